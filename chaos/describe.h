@@ -1,4 +1,4 @@
-// The maps of an experiment file (docs/formats/experiment.md): each key with its notation and its
+// The maps of an experiment file (docs/reference/experiment.md): each key with its notation and its
 // limits stands in one of these functions and nowhere else (map_io.h). Defaults are those of the
 // structs (experiment.h), or what Usual() says where they depend on something.
 #ifndef KONSUL_CHAOS_DESCRIBE_H_

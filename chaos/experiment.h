@@ -1,5 +1,5 @@
 // An experiment file as typed values: validated once (parse.h), assumed afterwards.
-// Format: docs/formats/experiment.md. Plain data; nothing here knows a simulator or a process.
+// Format: docs/reference/experiment.md. Plain data; nothing here knows a simulator or a process.
 #ifndef KONSUL_CHAOS_EXPERIMENT_H_
 #define KONSUL_CHAOS_EXPERIMENT_H_
 

@@ -1,5 +1,5 @@
 // An experiment as a file that chaos::ParseExperiment reads back as the same experiment. Pure.
-// Format: docs/formats/experiment.md.
+// Format: docs/reference/experiment.md.
 #ifndef KONSUL_CHAOS_WRITE_H_
 #define KONSUL_CHAOS_WRITE_H_
 

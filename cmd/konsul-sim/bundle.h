@@ -1,5 +1,5 @@
 // What is kept of a run that failed: enough to run it again elsewhere, later, and to see whether it
-// is the same. One file, which a person can read. Format: docs/formats/bundle.md.
+// is the same. One file, which a person can read. Format: docs/internals/formats/bundle.md.
 #ifndef KONSUL_CMD_KONSUL_SIM_BUNDLE_H_
 #define KONSUL_CMD_KONSUL_SIM_BUNDLE_H_
 

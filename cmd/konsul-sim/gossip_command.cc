@@ -25,7 +25,7 @@ double Percentile(std::vector<Duration> times, double share) {
   return ToSeconds(times[static_cast<size_t>(share * static_cast<double>(times.size() - 1))]);
 }
 
-// The tables of docs/features/gossip.md.
+// The tables of docs/internals/gossip.md.
 int Experiment(uint64_t seeds) {
   std::printf(
       "| protocol | false failures | of these seen by members that are well | packets/s | bytes/s "

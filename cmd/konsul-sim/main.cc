@@ -37,7 +37,7 @@ event for event, on every machine and in every build.
                               them (or for one) and says who noticed
 
 SCENARIO is the name of one of them or the path of an experiment file
-(docs/formats/experiment.md); without one it is "default".
+(docs/reference/experiment.md); without one it is "default".
 
   konsul-sim run --seed 7
   konsul-sim run five --seed 7 --schedule --trace /tmp/trace.jsonl
@@ -149,7 +149,7 @@ const std::vector<flags::Flag>& MutantsFlags() {
       {"search", Kind::kBool, "", "Looks for each that this build has."},
       {"without-checks", Kind::kBool, "",
        "Switches the checks inside the servers off: the oracles must find it alone."},
-      {"markdown", Kind::kBool, "", "Prints the table of docs/mutants.md."},
+      {"markdown", Kind::kBool, "", "Prints the table of docs/development/mutants.md."},
       {"seeds", Kind::kString, "N", "How many seeds of each scenario at most; 500 without it."},
       {"jobs", Kind::kString, "N", "Processes at once; one per processor without it."},
   };

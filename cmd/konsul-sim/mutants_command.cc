@@ -107,7 +107,7 @@ std::string OracleOf(const SearchOutcome& outcome) {
   return outcome.found.failed ? finding.substr(0, finding.find(':')) : "NOT FOUND";
 }
 
-// Rows of docs/mutants.md.
+// Rows of docs/development/mutants.md.
 class Page {
  public:
   void Begin() const {

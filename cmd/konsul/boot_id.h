@@ -1,4 +1,5 @@
-// Which boot of this machine this is: the tables do not outlive it (docs/formats/tables.md).
+// Which boot of this machine this is: the tables do not outlive it
+// (docs/internals/formats/tables.md).
 #ifndef KONSUL_CMD_KONSUL_BOOT_ID_H_
 #define KONSUL_CMD_KONSUL_BOOT_ID_H_
 

@@ -12,7 +12,7 @@
 namespace konsul::ctl {
 namespace {
 
-// The first bytes of every snapshot: docs/formats/snapshot.md.
+// The first bytes of every snapshot: docs/internals/formats/snapshot.md.
 constexpr absl::string_view kSnapshotMagic = "KNSLSNAP";
 
 absl::Status ReadOnly() { return absl::UnimplementedError("a snapshot is only read here"); }

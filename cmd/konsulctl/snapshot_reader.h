@@ -22,10 +22,10 @@ namespace konsul::ctl {
 
 class SnapshotFeed;
 
-// The rows of an archive (docs/formats/archive.md), or of a bare snapshot file as servers have it
-// (snapshot.md). Every error names the source. A row is intact when it is handed out; that nothing
-// is missing, and that the archive's checksums are right, is known once Next has said that there
-// are no more.
+// The rows of an archive (docs/internals/formats/archive.md), or of a bare snapshot file as servers
+// have it (snapshot.md). Every error names the source. A row is intact when it is handed out; that
+// nothing is missing, and that the archive's checksums are right, is known once Next has said that
+// there are no more.
 class SnapshotReader final : public state::RowSource {
  public:
   // `name` is for messages. On a fiber of `scheduler`, which outlives the reader.

@@ -61,7 +61,7 @@ absl::StatusOr<http::Response> Upload(Api& api, const std::string& path, bool dr
   return reply;
 }
 
-// The reply to a dry run (docs/api/snapshot.md) as text.
+// The reply to a dry run (docs/reference/api/snapshot.md) as text.
 std::string DiffText(const object& diff, uint64_t lines) {
   std::vector<std::vector<std::string>> rows = {{"", "Added", "Changed", "Removed", "Unchanged"}};
   for (const char* kind : {"Keys", "Sessions", "Nodes", "Checks"}) {

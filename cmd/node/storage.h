@@ -2,8 +2,9 @@
 // the log, the latest snapshot, and the tables.
 //
 // Each of these was written at its own pace, and the process or the machine may have ended between
-// any two. docs/formats/recovery.md says which combinations a crash leaves and what becomes of
-// each; whatever no crash leaves is an error, because something that was promised is gone.
+// any two. docs/internals/formats/recovery.md says which combinations a crash leaves and what
+// becomes of each; whatever no crash leaves is an error, because something that was promised is
+// gone.
 #ifndef KONSUL_CMD_NODE_STORAGE_H_
 #define KONSUL_CMD_NODE_STORAGE_H_
 

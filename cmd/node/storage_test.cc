@@ -1,5 +1,5 @@
 // What a start makes of a data directory, for every moment at which the process or the power may
-// have gone before it, and for what no crash leaves (docs/formats/recovery.md).
+// have gone before it, and for what no crash leaves (docs/internals/formats/recovery.md).
 #include "cmd/node/storage.h"
 
 #include <unistd.h>

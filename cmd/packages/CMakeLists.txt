@@ -1,5 +1,5 @@
 # What is installed where, and packages of it: `cpack -G DEB` or `cpack -G RPM` in the build directory
-# (docs/guides/install.md).
+# (docs/operations/install.md).
 install(TARGETS konsul konsulctl RUNTIME DESTINATION bin)
 install(FILES konsul.service DESTINATION lib/systemd/system)
 install(FILES konsul.hcl DESTINATION /etc/konsul.d)

@@ -1,5 +1,5 @@
 // An agent's own services and checks: what programs on its machine register with it, whether they
-// are well, and that the catalog knows (docs/api/agent.md).
+// are well, and that the catalog knows (docs/reference/api/agent.md).
 //
 // The same on a server and on a machine without one: all that it needs of the servers is Catalog.
 #ifndef KONSUL_CORE_AGENT_AGENT_H_

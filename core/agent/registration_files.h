@@ -1,5 +1,5 @@
 // Registrations in the data directory, a file for each, so that an agent has its services again
-// after a restart, and damage costs one of them. Bytes: docs/formats/agent.md.
+// after a restart, and damage costs one of them. Bytes: docs/internals/formats/agent-state.md.
 #ifndef KONSUL_CORE_AGENT_REGISTRATION_FILES_H_
 #define KONSUL_CORE_AGENT_REGISTRATION_FILES_H_
 

@@ -1,5 +1,5 @@
 // The catalog for agents that are no servers. They ask by RemoteCatalog, on their connection to a
-// server, and CatalogService answers there (docs/formats/rpc.md).
+// server, and CatalogService answers there (docs/internals/formats/rpc.md).
 //
 // When nothing has changed, all that travels are digests of the node's rows.
 #ifndef KONSUL_CORE_AGENT_REMOTE_CATALOG_H_

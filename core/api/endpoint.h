@@ -1,7 +1,8 @@
 // Endpoints: what a client can ask of a node, each said once.
 //
 // From an Endpoint come its route, the answers to OPTIONS and to methods that it does not have, its
-// name in the access log, its path in docs/openapi.yaml, and what access control will ask for.
+// name in the access log, its path in docs/reference/openapi.yaml, and what access control will ask
+// for.
 #ifndef KONSUL_CORE_API_ENDPOINT_H_
 #define KONSUL_CORE_API_ENDPOINT_H_
 
@@ -51,7 +52,7 @@ enum class Reads {
   kNothing,      // none is looked at
   kConsistency,  // ?stale and ?consistent
   kParameters,   // all are checked, but only the first three have an effect
-  kBlocking,     // all: the answer may wait for a change (docs/api/blocking.md)
+  kBlocking,     // all: the answer may wait for a change (docs/reference/api/blocking.md)
 };
 
 // One request on its way through a handler.
@@ -75,7 +76,7 @@ using Answer = absl::StatusOr<http::Response>;
 // Consul, because clients match on them.
 using Handler = Answer (*)(Call& call);
 
-// A kind of record in a request or an answer, as docs/openapi.yaml calls it.
+// A kind of record in a request or an answer, as docs/reference/openapi.yaml calls it.
 struct Schema {
   absl::string_view name;
   std::vector<record::Member> (*members)();  // &record::Describe<R>
@@ -89,7 +90,7 @@ struct Endpoint {
   Permission needs;
   Handler handler;
   Reads reads = Reads::kNothing;
-  // Names in the query, beside those of `reads`; docs/openapi.yaml says what they mean.
+  // Names in the query, beside those of `reads`; docs/reference/openapi.yaml says what they mean.
   std::vector<absl::string_view> parameters = {};
   std::vector<Schema> records = {};  // in the bodies
   // The body is read while it arrives, not gathered in memory before (http::Request::upload).

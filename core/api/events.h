@@ -1,5 +1,5 @@
 // Server-sent events (https://html.spec.whatwg.org/multipage/server-sent-events.html), in which
-// change streams reach their clients: docs/api/stream.md.
+// change streams reach their clients: docs/reference/api/stream.md.
 #ifndef KONSUL_CORE_API_EVENTS_H_
 #define KONSUL_CORE_API_EVENTS_H_
 

@@ -1,4 +1,4 @@
-// `?filter=` and `?node-meta=` (docs/api/filtering.md).
+// `?filter=` and `?node-meta=` (docs/reference/api/filtering.md).
 #ifndef KONSUL_CORE_API_FILTERING_H_
 #define KONSUL_CORE_API_FILTERING_H_
 

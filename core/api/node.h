@@ -74,7 +74,7 @@ class IdSource {
   env::Random random_;
 };
 
-// What the HTTP server of this node has to do (docs/api/metrics.md).
+// What the HTTP server of this node has to do (docs/reference/metrics.md).
 struct HttpLoad {
   size_t connections = 0;  // open ones, parked or not
   size_t parked = 0;       // of these, those that wait without a fiber

@@ -22,7 +22,7 @@ absl::StatusOr<server::Consistency> ParseConsistency(const http::Request& reques
 // How stale an answer may be by `?max_stale`; 0 when that was not said.
 absl::StatusOr<Duration> ParseMaxStale(const http::Request& request);
 
-// ?stale, ?consistent, ?max_stale, ?index, ?wait (docs/api/blocking.md).
+// ?stale, ?consistent, ?max_stale, ?index, ?wait (docs/reference/api/blocking.md).
 struct ReadParameters {
   server::Consistency consistency = server::Consistency::kDefault;
   Duration stale_max{};  // ReadOptions

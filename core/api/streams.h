@@ -1,4 +1,4 @@
-// What all change streams of a node share (docs/api/stream.md).
+// What all change streams of a node share (docs/reference/api/stream.md).
 #ifndef KONSUL_CORE_API_STREAMS_H_
 #define KONSUL_CORE_API_STREAMS_H_
 

@@ -1,4 +1,4 @@
-// What an archive says of its snapshot: meta.json. Format: docs/formats/archive.md.
+// What an archive says of its snapshot: meta.json. Format: docs/internals/formats/archive.md.
 #ifndef KONSUL_CORE_ARCHIVE_META_H_
 #define KONSUL_CORE_ARCHIVE_META_H_
 

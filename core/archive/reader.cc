@@ -15,7 +15,7 @@
 namespace konsul::archive {
 namespace {
 
-// The first bytes of every snapshot of Konsul: docs/formats/snapshot.md.
+// The first bytes of every snapshot of Konsul: docs/internals/formats/snapshot.md.
 constexpr absl::string_view kSnapshotMagic = "KNSLSNAP";
 
 absl::Status Foreign() {

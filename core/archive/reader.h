@@ -1,5 +1,5 @@
 // Takes the archive of a snapshot apart: what PUT /v1/snapshot is given. Believes nothing of it.
-// Format: docs/formats/archive.md.
+// Format: docs/internals/formats/archive.md.
 #ifndef KONSUL_CORE_ARCHIVE_READER_H_
 #define KONSUL_CORE_ARCHIVE_READER_H_
 

@@ -1,4 +1,5 @@
-// Makes the archive of a snapshot: what GET /v1/snapshot gives. Format: docs/formats/archive.md.
+// Makes the archive of a snapshot: what GET /v1/snapshot gives. Format:
+// docs/internals/formats/archive.md.
 #ifndef KONSUL_CORE_ARCHIVE_WRITER_H_
 #define KONSUL_CORE_ARCHIVE_WRITER_H_
 

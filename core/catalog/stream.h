@@ -1,5 +1,5 @@
 // Change streams of services: the instances that there are, with their health; then those that have
-// changed, as they are by then (docs/api/stream.md).
+// changed, as they are by then (docs/reference/api/stream.md).
 //
 // What the stream of keys promises (core/kv/stream.h), every step, nobody asks of services: they
 // change faster than anybody needs to know. So a client that has been away, or is slow, gets what

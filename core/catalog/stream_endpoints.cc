@@ -1,4 +1,4 @@
-// /v1/stream/services: docs/api/stream.md.
+// /v1/stream/services: docs/reference/api/stream.md.
 #include <memory>
 #include <utility>
 

@@ -1,4 +1,4 @@
-// /v1/agent: docs/api/agent.md, docs/api/metrics.md.
+// /v1/agent: docs/reference/api/agent.md, docs/reference/metrics.md.
 #include <algorithm>
 #include <memory>
 #include <optional>

@@ -5,7 +5,7 @@
 // So a server may be away for as long as it likes: where it is missed, its place stays free, and
 // where another one has taken its place, it counts as one more when it is back. Consul removes it
 // (https://developer.hashicorp.com/consul/docs/manage/scale/autopilot), which here it could not
-// come back from: docs/decisions/0008-an-id-is-used-once.md.
+// come back from: docs/internals/decisions/0008-an-id-is-used-once.md.
 #ifndef KONSUL_CORE_CLUSTER_AUTOPILOT_H_
 #define KONSUL_CORE_CLUSTER_AUTOPILOT_H_
 

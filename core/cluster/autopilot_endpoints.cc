@@ -1,4 +1,4 @@
-// /v1/operator/autopilot: docs/api/operator.md.
+// /v1/operator/autopilot: docs/reference/api/operator.md.
 #include <algorithm>
 #include <string>
 #include <vector>

@@ -1,4 +1,4 @@
-// /v1/cluster, Konsul's own paths: docs/api/cluster.md.
+// /v1/cluster, Konsul's own paths: docs/reference/api/cluster.md.
 #include <string>
 
 #include "core/api/endpoint.h"

@@ -1,7 +1,7 @@
 // Metrics under the names, with the types and in the units that Consul gives them, for dashboards
 // and alarms that were made for it
 // (https://developer.hashicorp.com/consul/docs/reference/agent/telemetry). Which there are, and
-// what is to be known of them: docs/api/metrics.md.
+// what is to be known of them: docs/reference/metrics.md.
 #ifndef KONSUL_CORE_CLUSTER_CONSUL_METRICS_H_
 #define KONSUL_CORE_CLUSTER_CONSUL_METRICS_H_
 

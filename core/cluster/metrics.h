@@ -1,4 +1,4 @@
-// What a server measures, by name. The names and their meaning: docs/api/metrics.md.
+// What a server measures, by name. The names and their meaning: docs/reference/metrics.md.
 #ifndef KONSUL_CORE_CLUSTER_METRICS_H_
 #define KONSUL_CORE_CLUSTER_METRICS_H_
 

@@ -1,4 +1,4 @@
-// /v1/operator/raft and /v1/status: docs/api/operator.md, docs/api/status.md.
+// /v1/operator/raft and /v1/status: docs/reference/api/operator.md, docs/reference/api/status.md.
 #include "core/api/endpoint.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"

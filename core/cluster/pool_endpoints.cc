@@ -1,5 +1,5 @@
-// Changes of who gossips with whom, and of the keys for that: docs/api/agent.md,
-// docs/api/operator.md.
+// Changes of who gossips with whom, and of the keys for that: docs/reference/api/agent.md,
+// docs/reference/api/operator.md.
 #include <algorithm>
 #include <map>
 #include <string>

@@ -1,9 +1,9 @@
 // What the catalog says of a name, kept in memory for as long as it is true.
 //
 // The catalog is asked by the HTTP API, of a server or of an agent: so both answer DNS alike.
-// Behind each name that was found stays a blocking query (docs/api/blocking.md) that nobody waits
-// for; when something has changed, the name is looked up anew by the next who asks. What was not
-// found is not kept, so that names that somebody makes up take the place of no others.
+// Behind each name that was found stays a blocking query (docs/reference/api/blocking.md) that
+// nobody waits for; when something has changed, the name is looked up anew by the next who asks.
+// What was not found is not kept, so that names that somebody makes up take the place of no others.
 #ifndef KONSUL_CORE_DNS_DIRECTORY_H_
 #define KONSUL_CORE_DNS_DIRECTORY_H_
 

@@ -1,4 +1,4 @@
-// Encrypted connections (docs/decisions/0020-tls-is-a-network.md).
+// Encrypted connections (docs/internals/decisions/0020-tls-is-a-network.md).
 #ifndef KONSUL_CORE_ENV_TLS_H_
 #define KONSUL_CORE_ENV_TLS_H_
 

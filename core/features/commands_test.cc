@@ -251,7 +251,7 @@ TEST(Command, ForeignBytesAreRefused) {
   EXPECT_TRUE(absl::IsDataLoss(record::Decode<kv::EntryView>("abc").status()));
 }
 
-// The bytes are an on-disk format: a change of these is a change of docs/formats/kv.md.
+// The bytes are an on-disk format: a change of these is a change of docs/internals/formats/kv.md.
 TEST(Command, BytesAreStable) {
   EXPECT_EQ(absl::BytesToHexString(EncodeCommand(kv::Put{"k", "v", 1, 0})),
             "140000004b434d440000000008000c0007000800080000000000000110000000"

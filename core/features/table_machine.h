@@ -1,10 +1,11 @@
 // The replicated state: committed commands in, tables and results out. What there is to be done is
 // listed in table_machine.cc; what a command does is said by the rules.h of its feature. Tables and
-// digest: docs/formats/kv.md.
+// digest: docs/internals/formats/kv.md.
 //
 // The log of a new cluster begins at 1, but a state that is restored into it may have had clients
 // who have seen much higher indexes. So what clients see is not the place in the log but that and
-// an offset, which only a restore raises (docs/decisions/0017-indexes-continue-after-a-restore.md).
+// an offset, which only a restore raises
+// (docs/internals/decisions/0017-indexes-continue-after-a-restore.md).
 #ifndef KONSUL_CORE_FEATURES_TABLE_MACHINE_H_
 #define KONSUL_CORE_FEATURES_TABLE_MACHINE_H_
 

@@ -1,4 +1,4 @@
-// Filter expressions as text (docs/api/filtering.md has the grammar).
+// Filter expressions as text (docs/reference/api/filtering.md has the grammar).
 //
 // https://developer.hashicorp.com/consul/api-docs/features/filtering. A recursive descent that
 // takes the first alternative that fits and goes back when it leads nowhere, in time linear in the

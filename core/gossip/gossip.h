@@ -12,7 +12,7 @@
 //     }
 //     sleep until gossip.NextDeadline(), then gossip.Tick(now)
 //
-// docs/features/gossip.md says which rule solves which problem.
+// docs/internals/gossip.md says which rule solves which problem.
 #ifndef KONSUL_CORE_GOSSIP_GOSSIP_H_
 #define KONSUL_CORE_GOSSIP_GOSSIP_H_
 

@@ -1,5 +1,6 @@
 // HTTP messages as values: what a handler is given, what it answers, and what a client sends.
-// Nothing here does I/O. Semantics: RFC 9110; bytes: RFC 9112; limits: docs/formats/http.md.
+// Nothing here does I/O. Semantics: RFC 9110; bytes: RFC 9112; limits:
+// docs/internals/formats/http.md.
 #ifndef KONSUL_CORE_HTTP_MESSAGE_H_
 #define KONSUL_CORE_HTTP_MESSAGE_H_
 

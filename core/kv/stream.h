@@ -1,5 +1,5 @@
 // Change streams: the present state of some prefixes of a table, then every change to them, each
-// once and in the order of the log (docs/api/stream.md).
+// once and in the order of the log (docs/reference/api/stream.md).
 //
 // A stream holds a place in the server's change log (core/state/change_log.h) and no queue, so a
 // slow reader costs as much as a quick one; who falls out of the history is told so. It holds no

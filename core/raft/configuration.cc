@@ -7,7 +7,7 @@
 namespace konsul::raft {
 namespace {
 
-// docs/formats/configuration.md
+// docs/internals/formats/configuration.md
 constexpr char kVersion = 2;
 constexpr size_t kMembersMax = 1024;  // of each list
 constexpr size_t kRetiredMax = 1 << 20;

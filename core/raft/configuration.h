@@ -56,7 +56,7 @@ struct Configuration {
   // InvalidArgument when empty, out of order, with an id of 0 or with overlong texts.
   absl::Status Validate() const;
 
-  // As stored in an entry of kind kConfiguration; docs/formats/configuration.md.
+  // As stored in an entry of kind kConfiguration; docs/internals/formats/configuration.md.
   std::string Encode() const;
   // DataLoss when the bytes are not what Encode makes of a valid configuration.
   static absl::StatusOr<Configuration> Decode(absl::string_view bytes);

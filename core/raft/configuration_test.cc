@@ -1,4 +1,5 @@
-// docs/formats/configuration.md, the way from one configuration to the next, and which one holds.
+// docs/internals/formats/configuration.md, the way from one configuration to the next, and which
+// one holds.
 #include "core/raft/configuration.h"
 
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
-// Leases and promises (thesis 6.4.1, docs/decisions/0007-promises-and-leases.md), what a closed
-// connection changes, and what holds a leader back: its disk, and too much work.
+// Leases and promises (thesis 6.4.1, docs/internals/decisions/0007-promises-and-leases.md), what a
+// closed connection changes, and what holds a leader back: its disk, and too much work.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

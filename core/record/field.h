@@ -1,6 +1,6 @@
 // How a record says what it consists of. One list, from which everything else about the record
 // follows: its stored bytes (codec.h), its JSON (json.h), in what two of them differ (diff.h), what
-// filters may ask of it and its schema in docs/openapi.yaml.
+// filters may ask of it and its schema in docs/reference/openapi.yaml.
 //
 //   struct Event {
 //     std::string id, payload;

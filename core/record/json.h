@@ -34,7 +34,7 @@ enum class Others { kAllowed, kRefused };
 template <typename Record>
 absl::Status ReadJson(const boost::json::value& value, Others others, Record& record);
 
-// One member of the JSON, for those who describe it: filters and docs/openapi.yaml.
+// One member of the JSON, for those who describe it: filters and docs/reference/openapi.yaml.
 struct Member {
   enum class Kind {
     kText,

@@ -1,6 +1,6 @@
 // By what a cluster decides on its own which servers vote, and which of them are well: Consul's
 // autopilot (https://developer.hashicorp.com/consul/api-docs/operator/autopilot). What follows from
-// it: docs/api/operator.md.
+// it: docs/reference/api/operator.md.
 #ifndef KONSUL_CORE_SERVER_AUTOPILOT_H_
 #define KONSUL_CORE_SERVER_AUTOPILOT_H_
 

@@ -3,7 +3,7 @@
 // A snapshot is a file that holds the rows of every table as of one index. It is written (Create)
 // or received from the leader in pieces (Receive), becomes complete and durable in one step
 // (Finish), and is never changed afterwards. Fibers of the server only; every call may suspend
-// unless it says otherwise. Byte format: docs/formats/snapshot.md.
+// unless it says otherwise. Byte format: docs/internals/formats/snapshot.md.
 #ifndef KONSUL_CORE_SERVER_SNAPSHOT_STORE_H_
 #define KONSUL_CORE_SERVER_SNAPSHOT_STORE_H_
 

@@ -1,5 +1,5 @@
 // What a restore makes of the state: the rows of a snapshot take the place of the present ones, and
-// every promise to clients holds across it (docs/api/snapshot.md).
+// every promise to clients holds across it (docs/reference/api/snapshot.md).
 //
 // A restore is a change like any other. What is in the snapshot as it is in the tables keeps its
 // indexes; what differs has the index of the restore; what the snapshot does not have is deleted at

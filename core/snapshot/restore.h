@@ -1,5 +1,5 @@
 // Putting a snapshot in the place of the state of the whole cluster, and telling what that would
-// change. What is promised across a restore: docs/api/snapshot.md, restoration.h.
+// change. What is promised across a restore: docs/reference/api/snapshot.md, restoration.h.
 #ifndef KONSUL_CORE_SNAPSHOT_RESTORE_H_
 #define KONSUL_CORE_SNAPSHOT_RESTORE_H_
 

@@ -1,5 +1,5 @@
 // Rows of tables one behind the other, as pieces of a restore carry them. Little-endian: table u8,
-// length of the key u16, length of the value u32, key, value. docs/formats/kv.md.
+// length of the key u16, length of the value u32, key, value. docs/internals/formats/kv.md.
 #ifndef KONSUL_CORE_SNAPSHOT_ROW_BYTES_H_
 #define KONSUL_CORE_SNAPSHOT_ROW_BYTES_H_
 

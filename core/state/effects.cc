@@ -6,7 +6,7 @@
 namespace konsul::state {
 namespace {
 
-// In the digest: docs/formats/kv.md.
+// In the digest: docs/internals/formats/kv.md.
 constexpr uint64_t kPut = 1;
 constexpr uint64_t kDelete = 2;
 

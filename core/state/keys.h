@@ -1,5 +1,5 @@
 // The keys of tables whose records belong together, so that one prefix names them all. Bytes:
-// docs/formats/kv.md.
+// docs/internals/formats/kv.md.
 #ifndef KONSUL_CORE_STATE_KEYS_H_
 #define KONSUL_CORE_STATE_KEYS_H_
 

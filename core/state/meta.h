@@ -1,5 +1,5 @@
 // The state machine's own records in table kMeta, fixed-width and big-endian. Bytes:
-// docs/formats/kv.md.
+// docs/internals/formats/kv.md.
 #ifndef KONSUL_CORE_STATE_META_H_
 #define KONSUL_CORE_STATE_META_H_
 

@@ -12,7 +12,7 @@ namespace konsul::state {
 
 // The numbers are stored; never reuse one.
 enum class Table : uint8_t {
-  kMeta = 0,           // the state machine's own numbers: docs/formats/kv.md
+  kMeta = 0,           // the state machine's own numbers: docs/internals/formats/kv.md
   kKv = 1,             // key -> kv::Entry
   kTombstones = 2,     // deleted key -> index of the deletion
   kSessions = 3,       // id -> session::Session

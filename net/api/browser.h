@@ -4,7 +4,8 @@
 // servers of an inner network included. It must not change anything there: browsers say from which
 // site a request comes. Nor may it read anything, which it could if its own name were to lead to
 // the server's address all of a sudden (DNS rebinding): browsers still send that name as Host.
-// What is no browser is never refused. Rules and examples: docs/formats/http.md, "Browsers".
+// What is no browser is never refused. Rules and examples: docs/internals/formats/http.md,
+// "Browsers".
 #ifndef KONSUL_NET_API_BROWSER_H_
 #define KONSUL_NET_API_BROWSER_H_
 

@@ -1,4 +1,5 @@
-// docs/openapi.yaml and the server say the same. A failure names what to add or to change.
+// docs/reference/openapi.yaml and the server say the same. A failure names what to add or to
+// change.
 #include "tests/support/net/api/openapi.h"
 
 #include <boost/json.hpp>
@@ -104,7 +105,8 @@ TEST_F(OpenApiTest, RouterAndFileNameTheSameOperations) {
       const std::string name = absl::StrCat(method, " ", path);
       in_router.insert(name);
       EXPECT_TRUE(in_file.contains(name))
-          << "docs/openapi.yaml lacks an operation that the router has. Under `paths:` add\n  "
+          << "docs/reference/openapi.yaml lacks an operation that the router has. Under `paths:` "
+             "add\n  "
           << path << (path.back() == '/' ? "{...}:" : ":") << "\n    "
           << absl::AsciiStrToLower(method)
           << ":\n      tags: [...]\n      operationId: ...\n      summary: ...\n"
@@ -116,14 +118,14 @@ TEST_F(OpenApiTest, RouterAndFileNameTheSameOperations) {
   }
   for (const Operation& operation : api_.operations()) {
     EXPECT_TRUE(in_router.contains(absl::StrCat(operation.method, " ", operation.route())))
-        << "docs/openapi.yaml has " << operation.name() << ", line "
+        << "docs/reference/openapi.yaml has " << operation.name() << ", line "
         << operation.node.Mark().line + 1 << ", which the router does not know: take it out there";
   }
 }
 
 // KONSUL_WRITE_OPENAPI=1 has the test write them.
 TEST_F(OpenApiTest, TheFileHasWhatTheCodeSays) {
-  const std::string path = KONSUL_SOURCE_DIR "/docs/openapi.yaml";
+  const std::string path = KONSUL_SOURCE_DIR "/docs/reference/openapi.yaml";
   std::ifstream file(path);
   const std::string text((std::istreambuf_iterator<char>(file)), std::istreambuf_iterator<char>());
   const std::string right = WithWhatCodeSays(text, routes_.router().endpoints());
@@ -132,9 +134,10 @@ TEST_F(OpenApiTest, TheFileHasWhatTheCodeSays) {
     std::ofstream(path) << right;
     return;
   }
-  ADD_FAILURE() << "Summaries, permissions or schemas in docs/openapi.yaml are not those of the "
-                   "endpoints and records. To have them written:\n  KONSUL_WRITE_OPENAPI=1 "
-                   "build/release/net/api/net_api_test --gtest_filter='OpenApi*'";
+  ADD_FAILURE()
+      << "Summaries, permissions or schemas in docs/reference/openapi.yaml are not those of the "
+         "endpoints and records. To have them written:\n  KONSUL_WRITE_OPENAPI=1 "
+         "build/release/net/api/net_api_test --gtest_filter='OpenApi*'";
 }
 
 TEST_F(OpenApiTest, ParametersAreThoseOfTheEndpoints) {
@@ -181,7 +184,8 @@ TEST_F(OpenApiTest, ExamplesAreWhatTheServerAnswers) {
     const std::string result = Compare(tried, response, TypeOf(response));
     EXPECT_EQ(result, "ok") << "step " << tried.step << ": " << tried.method << " " << tried.target
                             << " " << tried.body << "\nis answered with " << response.status << " "
-                            << TypeOf(response) << ". If that is right, docs/openapi.yaml, "
+                            << TypeOf(response)
+                            << ". If that is right, docs/reference/openapi.yaml, "
                             << tried.operation << ", responses " << tried.status << ", example `"
                             << tried.name << "` has to be\nvalue: " << response.body;
   }

@@ -2,7 +2,7 @@
 // at once, also while no server answers, and then with the time since which it may have changed.
 //
 // Behind each entry is one blocking query at a server, however many clients ask or wait for changes
-// here. docs/features/forwarding.md says what clients see.
+// here. docs/internals/forwarding.md says what clients see.
 #ifndef KONSUL_NET_FORWARD_CACHE_H_
 #define KONSUL_NET_FORWARD_CACHE_H_
 

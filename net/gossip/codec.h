@@ -1,6 +1,6 @@
-// What members tell each other, as bytes: docs/formats/gossip.md. Not FlatBuffers, as between
-// servers: a packet has to fit into what the network passes in one piece, and so holds twice the
-// news.
+// What members tell each other, as bytes: docs/internals/formats/gossip.md. Not FlatBuffers, as
+// between servers: a packet has to fit into what the network passes in one piece, and so holds
+// twice the news.
 #ifndef KONSUL_NET_GOSSIP_CODEC_H_
 #define KONSUL_NET_GOSSIP_CODEC_H_
 

@@ -1,5 +1,5 @@
 // One conversation between two members on a stream: sealed messages in frames
-// (docs/formats/gossip.md).
+// (docs/internals/formats/gossip.md).
 #ifndef KONSUL_NET_GOSSIP_LINK_H_
 #define KONSUL_NET_GOSSIP_LINK_H_
 

@@ -2,7 +2,7 @@
 //
 // The name is what the client sent as X-Request-Id, or one of our own; it is answered in the same
 // header and stands in the line, so that both sides talk of the same request
-// (docs/formats/http.md).
+// (docs/internals/formats/http.md).
 #ifndef KONSUL_NET_HTTP_ACCESS_LOG_H_
 #define KONSUL_NET_HTTP_ACCESS_LOG_H_
 

@@ -1,5 +1,6 @@
 // HTTP/1.x parsers without I/O: bytes in, messages out. Whatever way a byte stream is cut into
-// reads, the same messages and the same error come out. docs/formats/http.md tells what is refused.
+// reads, the same messages and the same error come out. docs/internals/formats/http.md tells what
+// is refused.
 //
 //   while (true) {
 //     switch (parser.Next()) {

@@ -4,7 +4,7 @@
 // pipelined requests leave in one write for as long as nothing makes the fiber wait. A request that
 // the handler parks (message.h) gives the fiber up, and so does its connection between requests
 // from then on: a client that waits once will do so again.
-// Limits and behaviour: docs/formats/http.md.
+// Limits and behaviour: docs/internals/formats/http.md.
 #ifndef KONSUL_NET_HTTP_SERVER_H_
 #define KONSUL_NET_HTTP_SERVER_H_
 

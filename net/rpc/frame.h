@@ -1,5 +1,5 @@
 // Frames on a byte stream: how one RPC message ends and the next begins. Byte layout and limits:
-// docs/formats/rpc.md.
+// docs/internals/formats/rpc.md.
 #ifndef KONSUL_NET_RPC_FRAME_H_
 #define KONSUL_NET_RPC_FRAME_H_
 

@@ -1,5 +1,5 @@
 // An agent's way to a server: a connection to the port of the servers that carries HTTP/2 once both
-// have introduced themselves (docs/formats/rpc.md).
+// have introduced themselves (docs/internals/formats/rpc.md).
 #ifndef KONSUL_NET_RPC_TUNNEL_H_
 #define KONSUL_NET_RPC_TUNNEL_H_
 

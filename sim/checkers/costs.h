@@ -1,5 +1,5 @@
-// No client takes from a server what the others need (docs/limits.md). Counted in rows and bytes,
-// not in time, since none passes in the simulator while a server computes:
+// No client takes from a server what the others need (docs/reference/limits.md). Counted in rows
+// and bytes, not in time, since none passes in the simulator while a server computes:
 //
 //   turns   between two moments in which other fibers run, those that send heartbeats among them,
 //           nobody reads and writes more rows than the server gives a turn

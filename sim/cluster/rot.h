@@ -1,9 +1,9 @@
 // Bits that change at rest, where a server can notice.
 //
 // Damage to the last batch of a log looks like an append that a crash interrupted; nothing on one
-// disk can tell the two apart (docs/formats/wal.md, "What this does not find"). So the last two
-// batches, of which the older one was durable for certain, are spared. Everything before them, and
-// every other file, may be hit.
+// disk can tell the two apart (docs/internals/formats/wal.md, "What this does not find"). So the
+// last two batches, of which the older one was durable for certain, are spared. Everything before
+// them, and every other file, may be hit.
 #ifndef KONSUL_SIM_CLUSTER_ROT_H_
 #define KONSUL_SIM_CLUSTER_ROT_H_
 

@@ -68,8 +68,8 @@ class ServerHost {
   void Damaged() { damaged_ = true; }
   bool damaged() const { return damaged_; }
   // As long as the write that went to a wrong place may be the last one: nothing on one disk can
-  // tell it from one that a crash interrupted (docs/formats/wal.md), so this is no moment for a
-  // crash. `fault` is the number of the armed fault.
+  // tell it from one that a crash interrupted (docs/internals/formats/wal.md), so this is no moment
+  // for a crash. `fault` is the number of the armed fault.
   void Misdirect(uint64_t fault);
   bool fragile();
 

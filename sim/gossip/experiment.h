@@ -1,6 +1,6 @@
 // The experiments of the Lifeguard paper (arXiv 1707.00788, section V): how often members that are
 // well are taken for failed while others are slow, what that costs, and how long it takes to notice
-// a real failure. docs/features/gossip.md has the results.
+// a real failure. docs/internals/gossip.md has the results.
 #ifndef KONSUL_SIM_GOSSIP_EXPERIMENT_H_
 #define KONSUL_SIM_GOSSIP_EXPERIMENT_H_
 

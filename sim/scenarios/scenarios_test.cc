@@ -26,7 +26,7 @@ TEST(Scenarios, EachIsValidAndSaysWhatItIsFor) {
 
 TEST(Scenarios, EachIsInTheGallery) {
   std::stringstream page;
-  page << std::ifstream(KONSUL_SOURCE_DIR "/docs/scenarios.md").rdbuf();
+  page << std::ifstream(KONSUL_SOURCE_DIR "/docs/development/scenarios.md").rdbuf();
   for (const Scenario& scenario : All()) {
     EXPECT_NE(page.str().find("| `" + scenario.name + "` |"), std::string::npos) << scenario.name;
   }

@@ -12,7 +12,7 @@ namespace {
 // What workloads add to experiment files is in the description of the format, once each.
 TEST(Registry, EveryWordIsDocumentedAndBelongsToOneWorkload) {
   std::stringstream page;
-  page << std::ifstream(KONSUL_SOURCE_DIR "/docs/formats/experiment.md").rdbuf();
+  page << std::ifstream(KONSUL_SOURCE_DIR "/docs/reference/experiment.md").rdbuf();
   std::set<std::string> words;
   for (const chaos::Setting& setting : Vocabulary().settings) {
     EXPECT_TRUE(words.insert(setting.name).second) << setting.name;

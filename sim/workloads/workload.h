@@ -2,7 +2,7 @@
 //
 // A workload is a file of this folder with its clients; its oracle is there, too, or in
 // sim/checkers. It stands in the list of registry.cc; nobody else knows it by name.
-// docs/features/simulation.md, "Add a workload", tells how to add one.
+// docs/development/simulator.md, "Add a workload", tells how to add one.
 #ifndef KONSUL_SIM_WORKLOADS_WORKLOAD_H_
 #define KONSUL_SIM_WORKLOADS_WORKLOAD_H_
 

@@ -1,4 +1,4 @@
-// Names within the file: docs/formats/tables.md.
+// Names within the file: docs/internals/formats/tables.md.
 #ifndef KONSUL_STORAGE_LMDB_FORMAT_H_
 #define KONSUL_STORAGE_LMDB_FORMAT_H_
 

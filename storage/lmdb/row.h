@@ -1,7 +1,8 @@
-// Rows as they lie in the file (docs/formats/tables.md). LMDB has no checksums, so each value ends
-// with one of its own. And a value of more than half a page needs free pages that are neighbours:
-// LMDB looks for them through all free pages of the file, which takes as long as an election when a
-// large tree was deleted. So a large value lies in parts, each of which fits anywhere.
+// Rows as they lie in the file (docs/internals/formats/tables.md). LMDB has no checksums, so each
+// value ends with one of its own. And a value of more than half a page needs free pages that are
+// neighbours: LMDB looks for them through all free pages of the file, which takes as long as an
+// election when a large tree was deleted. So a large value lies in parts, each of which fits
+// anywhere.
 #ifndef KONSUL_STORAGE_LMDB_ROW_H_
 #define KONSUL_STORAGE_LMDB_ROW_H_
 

@@ -1,5 +1,5 @@
 // The tables of the state machine in LMDB: read in place from the map, ordered, MVCC. What lies in
-// the file: docs/formats/tables.md.
+// the file: docs/internals/formats/tables.md.
 //
 // The store is rebuildable, and that is why it is opened without any sync: after a crash of the
 // process the kernel still holds every page; after a power loss the boot id stored inside is not

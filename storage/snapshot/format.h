@@ -1,4 +1,5 @@
-// The bytes of a snapshot: docs/formats/snapshot.md. Pure functions; nothing here touches a disk.
+// The bytes of a snapshot: docs/internals/formats/snapshot.md. Pure functions; nothing here touches
+// a disk.
 #ifndef KONSUL_STORAGE_SNAPSHOT_FORMAT_H_
 #define KONSUL_STORAGE_SNAPSHOT_FORMAT_H_
 

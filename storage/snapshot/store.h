@@ -1,5 +1,5 @@
 // The snapshots of one server, as files of one directory. Byte format, names, and what a crash may
-// leave: docs/formats/snapshot.md.
+// leave: docs/internals/formats/snapshot.md.
 #ifndef KONSUL_STORAGE_SNAPSHOT_STORE_H_
 #define KONSUL_STORAGE_SNAPSHOT_STORE_H_
 

@@ -1,5 +1,5 @@
-// The bytes of the log: docs/formats/wal.md, section "Bytes". Pure functions; nothing here touches
-// a disk.
+// The bytes of the log: docs/internals/formats/wal.md, section "Bytes". Pure functions; nothing
+// here touches a disk.
 #ifndef KONSUL_STORAGE_WAL_FORMAT_H_
 #define KONSUL_STORAGE_WAL_FORMAT_H_
 

@@ -1,5 +1,5 @@
-// Who a data directory belongs to: the file `node` at its root. Byte format: docs/formats/wal.md,
-// section "The node file".
+// Who a data directory belongs to: the file `node` at its root. Byte format:
+// docs/internals/formats/wal.md, section "The node file".
 #ifndef KONSUL_STORAGE_WAL_IDENTITY_H_
 #define KONSUL_STORAGE_WAL_IDENTITY_H_
 

@@ -1,5 +1,5 @@
 // Reads a log back: what is durable, what was being written when the power went, what is damaged.
-// The rules and why they suffice: docs/formats/wal.md, section "Recovery".
+// The rules and why they suffice: docs/internals/formats/wal.md, section "Recovery".
 #ifndef KONSUL_STORAGE_WAL_RECOVERY_H_
 #define KONSUL_STORAGE_WAL_RECOVERY_H_
 

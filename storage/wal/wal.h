@@ -1,5 +1,5 @@
 // The segmented write-ahead log: the source of truth of a server. Byte format, recovery rules and
-// the reasons behind both: docs/formats/wal.md.
+// the reasons behind both: docs/internals/formats/wal.md.
 //
 // One fiber appends (core/server/log_writer.h); an Append is one batch, written contiguously and
 // synced once, and is atomic: after a crash a batch is there wholly or not at all, and a batch that

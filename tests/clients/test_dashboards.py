@@ -15,7 +15,7 @@ FOLDER = os.path.join(HERE, "../../cmd/packages/dashboards")
 ALERTS = os.path.join(FOLDER, "alerts.yaml")
 GUIDE = os.path.join(HERE, "../../docs/guides/prometheus.md")
 
-# What public dashboards and alarms ask for, without what Konsul does not have (docs/api/metrics.md).
+# What public dashboards and alarms ask for, without what Konsul does not have (docs/reference/metrics.md).
 FOR_CONSUL = {
     "Consul Server Monitoring (grafana.com 13396)": [
         "consul_raft_commitTime", "rate(consul_raft_apply[5m])", "consul_raft_leader_lastContact != 0",

@@ -13,14 +13,14 @@ import unittest
 
 from harness import BIN, HTTP_PORT, RPC_PORT, ClusterTest, crc32c, raw_exchange, wait_until
 
-SEGMENT_HEADER = 36  # bytes of a segment's header, with its checksum (docs/formats/wal.md)
+SEGMENT_HEADER = 36  # bytes of a segment's header, with its checksum (docs/internals/formats/wal.md)
 
 
 SCHEMA = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "net", "rpc", "rpc.fbs")
 
 
 class Stranger:
-    """Speaks the protocol between servers (docs/formats/rpc.md) well, and belongs to nobody."""
+    """Speaks the protocol between servers (docs/internals/formats/rpc.md) well, and belongs to nobody."""
 
     ID = 99
 

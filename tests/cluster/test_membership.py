@@ -264,7 +264,7 @@ def cluster_id(asked, server):
 
 
 def note_that_it_leaves(server):
-    """What a server does before it asks to be removed (docs/formats/wal.md, the node file)."""
+    """What a server does before it asks to be removed (docs/internals/formats/wal.md, the node file)."""
     path = os.path.join(server.data, "node")
     with open(path, "rb") as file:
         content = bytearray(file.read()[:-4])

@@ -1,4 +1,4 @@
-"""docs/operations.md, typed: each command of its sh blocks in order, and each does what it should.
+"""docs/operations/cluster.md, typed: each command of its sh blocks in order, and each does what it should.
 
 A command that fails is repeated for a while, as a person does who waits for a server to be ready.
 `# exit code N` behind a command says that it has to end with that. The page's addresses are
@@ -16,7 +16,7 @@ import unittest
 
 from harness import BIN, DEADLINE, fresh_subnet, wait_until
 
-PAGE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs/operations.md")
+PAGE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs/operations/cluster.md")
 
 
 def commands():

@@ -1,5 +1,5 @@
 # Alarms for Prometheus: name this file under `rule_files`. What to do is in each summary; sections are those of
-# docs/operations.md. The metrics: docs/api/metrics.md.
+# docs/operations/cluster.md. The metrics: docs/reference/metrics.md.
 groups:
   - name: konsul
     rules:

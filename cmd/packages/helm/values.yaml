@@ -1,5 +1,5 @@
 # Servers, and voters: an odd number, 3 or 5. Half of them, rounded down, may be away at once.
-# To have fewer, see docs/guides/install.md.
+# To have fewer, see docs/operations/install.md.
 servers: 3
 
 image:
@@ -10,7 +10,7 @@ image:
 
 datacenter: dc1
 
-# More settings, in HCL, for all servers: docs/features/agent.md.
+# More settings, in HCL, for all servers: docs/reference/configuration.md.
 config: ""
 # The name of a secret whose files are beside them in /konsul/config: keys, and settings in *.hcl that
 # name them. Servers read it when they start.

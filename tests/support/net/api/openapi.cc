@@ -82,7 +82,7 @@ json::value ToJson(const YAML::Node& node) {
   return node.IsScalar() ? Scalar(node) : json::value(nullptr);
 }
 
-OpenApi::OpenApi() : root_(YAML::LoadFile(KONSUL_SOURCE_DIR "/docs/openapi.yaml")) {
+OpenApi::OpenApi() : root_(YAML::LoadFile(KONSUL_SOURCE_DIR "/docs/reference/openapi.yaml")) {
   for (const auto& item : At(root_, {"paths"})) {
     for (const char* method : kMethods) {
       if (At(item.second, {method})) ReadOperation(item.first.Scalar(), method, item.second);
@@ -99,7 +99,7 @@ YAML::Node OpenApi::Resolve(const YAML::Node& node) const {
     if (part == "#") continue;
     const YAML::Node next = At(found, {std::string(part)});
     if (!next) {
-      ADD_FAILURE() << "docs/openapi.yaml, line " << node.Mark().line + 1 << ": " << ref
+      ADD_FAILURE() << "docs/reference/openapi.yaml, line " << node.Mark().line + 1 << ": " << ref
                     << " is not there";
       return {};
     }

@@ -1,4 +1,4 @@
-// docs/openapi.yaml, read for the tests that hold it against the server.
+// docs/reference/openapi.yaml, read for the tests that hold it against the server.
 #ifndef KONSUL_TESTS_SUPPORT_NET_API_OPENAPI_H_
 #define KONSUL_TESTS_SUPPORT_NET_API_OPENAPI_H_
 

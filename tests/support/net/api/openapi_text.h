@@ -1,4 +1,4 @@
-// What docs/openapi.yaml says about endpoints and records that the code says already.
+// What docs/reference/openapi.yaml says about endpoints and records that the code says already.
 #ifndef KONSUL_TESTS_SUPPORT_NET_API_OPENAPI_TEXT_H_
 #define KONSUL_TESTS_SUPPORT_NET_API_OPENAPI_TEXT_H_
 

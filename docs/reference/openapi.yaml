@@ -1,0 +1,4310 @@
+# Every path and method of a Konsul server. A test (net/api/openapi_test.cc) compares this file with
+# the router and asks the server for every example, in the order of `x-tried` ... `step`, on a
+# cluster of three fake servers with a fixed clock and fixed ids. What a step names as `name` is its
+# example under requestBody and under the response of its status. How to add a path:
+# docs/reference/api/openapi.md.
+openapi: 3.1.0
+info:
+  title: Konsul HTTP API
+  version: '1'
+  summary: Configuration, coordination and cluster operation; compatible with Consul's API.
+  description: |
+    Any server can be asked; what only the leader can do is forwarded to it. Errors are plain text.
+    There is one namespace in one partition: a request with another `ns` or `partition`, or with
+    another name in the headers `X-Consul-Namespace` or `X-Consul-Partition`, is answered with 400.
+    Every path answers `OPTIONS` with `Allow`, and any method that it does not have with 405 and
+    `Allow`. Every answer carries `Konsul-Version` and `X-Request-Id`; the latter is taken from the
+    request when it has one. JSON keys in bodies match in either case, and durations are strings
+    (`"10s"`) or numbers of nanoseconds. Answers of 1,400 bytes or more are packed with gzip for who
+    accepts that. The pages beside this file say more.
+  license: {name: Apache License 2.0, identifier: Apache-2.0}
+servers:
+  - {url: 'http://127.0.0.1:8500', description: The agent on this machine.}
+tags:
+  - {name: kv, description: Small values under names; docs/reference/api/kv.md.}
+  - {name: txn, description: 'Several changes, all or none; docs/reference/api/txn.md.'}
+  - {name: snapshot, description: All of it as a file; docs/reference/api/snapshot.md.}
+  - {name: session, description: What locks are held by; docs/reference/api/session.md.}
+  - {name: event, description: Short messages to everyone; docs/reference/api/event.md.}
+  - {name: catalog, description: Which nodes and services there are; docs/reference/api/catalog.md.}
+  - {name: health, description: Whether they are well; docs/reference/api/health.md.}
+  - {name: coordinate, description: How far apart they are; docs/reference/api/coordinate.md.}
+  - {name: query, description: Questions for services that have names; docs/reference/api/query.md.}
+  - {name: eureka, description: The catalog for clients of Eureka; docs/reference/api/eureka.md.}
+  - {name: status, description: Who leads; docs/reference/api/status.md.}
+  - {name: agent, description: 'The server that is asked; docs/reference/api/agent.md, docs/reference/metrics.md.'}
+  - {name: operator, description: 'Consensus, as Consul''s operators know it; docs/reference/api/operator.md.'}
+  - {name: cluster, description: 'Consensus, Konsul''s own paths; docs/reference/api/cluster.md.'}
+
+paths:
+  /v1/kv/{key}:
+    parameters:
+      - name: key
+        in: path
+        required: true
+        description: Everything behind /v1/kv/, slashes included, decoded once; 1 to 511 bytes.
+        schema: {type: string}
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    get:
+      tags: [kv]
+      operationId: kvGet
+      summary: Read a key, the keys below a prefix, or their names.
+      x-permission: key:read
+      parameters:
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+        - {name: raw, in: query, description: The bytes of the value alone., allowEmptyValue: true, schema: {type: string}, example: ''}
+        - {name: recurse, in: query, description: All entries whose keys begin with the key., allowEmptyValue: true, schema: {type: string}, example: ''}
+        - {name: keys, in: query, description: Only the names of these., allowEmptyValue: true, schema: {type: string}, example: ''}
+        - {name: separator, in: query, description: 'With `keys`: cut names behind the first of these.', schema: {type: string}, example: /}
+      responses:
+        '200':
+          description: What there is.
+          headers: &readHeaders
+            X-Consul-Index: {$ref: '#/components/headers/X-Consul-Index'}
+            X-Consul-KnownLeader: {$ref: '#/components/headers/X-Consul-KnownLeader'}
+            X-Consul-LastContact: {$ref: '#/components/headers/X-Consul-LastContact'}
+            X-Consul-Effective-Consistency: {$ref: '#/components/headers/X-Consul-Effective-Consistency'}
+          content:
+            application/json:
+              schema:
+                anyOf:
+                  - {type: array, items: {$ref: '#/components/schemas/KvEntry'}}
+                  - {type: array, items: {type: string}}
+              examples:
+                entry:
+                  value:
+                    - {LockIndex: 0, Key: app/greeting, Flags: 18446744073709551615, Value: aGVsbG8=, CreateIndex: 3,
+                      ModifyIndex: 3}
+                tree:
+                  value:
+                    - {LockIndex: 0, Key: app/greeting, Flags: 18446744073709551615, Value: aGVsbG8=, CreateIndex: 3,
+                      ModifyIndex: 3}
+                    - {LockIndex: 0, Key: app/limits/cpu, Flags: 0, Value: MQ==, CreateIndex: 4, ModifyIndex: 4}
+                names:
+                  value:
+                    [app/]
+                locked:
+                  value:
+                    - {LockIndex: 1, Key: app/leader, Flags: 0, Value: bjE=, Session: 3a376be5-7dc3-4a01-ac5e-12c449e3e0e5,
+                      CreateIndex: 9, ModifyIndex: 9}
+                again:
+                  value:
+                    - {LockIndex: 0, Key: app/greeting, Flags: 18446744073709551615, Value: aGVsbG8=, CreateIndex: 3,
+                      ModifyIndex: 3}
+            text/plain:
+              schema: {type: string}
+              examples:
+                bytes: {value: hello}
+        '404':
+          description: There is no such key, or none below it. Without a body.
+          headers: *readHeaders
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 110, name: entry, target: /v1/kv/app/greeting, status: 200, headers: {X-Consul-Index: '3', X-Consul-KnownLeader: 'true', X-Consul-LastContact: '0', X-Consul-Effective-Consistency: leader}}
+        - {step: 111, name: bytes, target: '/v1/kv/app/greeting?raw', status: 200, headers: {X-Content-Type-Options: nosniff, Content-Security-Policy: sandbox}}
+        - {step: 130, name: tree, target: '/v1/kv/app?recurse', status: 200, headers: {X-Consul-Index: '4'}}
+        - {step: 131, name: names, target: '/v1/kv/?keys&separator=/', status: 200}
+        - {step: 132, name: missing, target: /v1/kv/app/none, status: 404, headers: {X-Consul-Index: '1'}}
+        - {step: 133, name: conflict, target: '/v1/kv/app/greeting?stale&consistent', status: 400}
+        - {step: 134, name: index, target: '/v1/kv/app/greeting?index=soon', status: 400}
+        - {step: 135, name: wait, target: '/v1/kv/app/greeting?index=3&wait=5', status: 400}
+        - {step: 136, name: again, target: '/v1/kv/app/greeting?index=2&wait=10s&stale', status: 200, headers: {X-Consul-Effective-Consistency: stale}}
+        - {step: 241, name: locked, target: /v1/kv/app/leader, status: 200}
+    put:
+      tags: [kv]
+      operationId: kvPut
+      summary: Store a value, under a condition or with a lock if so asked.
+      x-permission: key:write
+      parameters:
+        - {name: flags, in: query, description: A number of the client's own., schema: {$ref: '#/components/schemas/Unsigned'}, example: '18446744073709551615'}
+        - {name: cas, in: query, description: 'Only if ModifyIndex is this; 0: only if the key is missing.', schema: {$ref: '#/components/schemas/Unsigned'}, example: '0'}
+        - {name: acquire, in: query, description: Take the lock of the key for this session., schema: {type: string, format: uuid}}
+        - {name: release, in: query, description: Give the lock back., schema: {type: string, format: uuid}}
+      requestBody:
+        description: The value, at most 512 KiB.
+        content:
+          application/octet-stream:
+            examples:
+              stored: {value: hello}
+              limit: {value: '1'}
+              exists: {value: hi}
+              locked: {value: n1}
+              released: {value: n1}
+      responses:
+        '200':
+          description: Whether it was done; `false` when the condition did not hold.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples:
+                stored: {value: true}
+                limit: {value: true}
+                exists: {value: false}
+                locked: {value: true}
+                released: {value: true}
+        '400':
+          description: The request makes no sense.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                no key: {value: Missing key name}
+                no number: {value: 'strconv.ParseUint: parsing "many": invalid syntax'}
+                conflict: {value: "Conflicting flags: acquire=s&cas=0\n"}
+        '413':
+          description: The value is too large.
+          content: {text/plain: {schema: {type: string}}}
+        '429': {$ref: '#/components/responses/Overloaded'}
+        '500':
+          description: Not done, or its outcome is not known.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                no session: {value: invalid session "00000000-0000-0000-0000-000000000000"}
+      x-tried:
+        - {step: 812, name: changed-since, target: /v1/kv/since, status: 200, content: application/json}
+        - {step: 100, name: stored, target: '/v1/kv/app/greeting?flags=18446744073709551615', status: 200}
+        - {step: 120, name: limit, target: /v1/kv/app/limits/cpu, status: 200}
+        - {step: 121, name: exists, target: '/v1/kv/app/greeting?cas=0', status: 200}
+        - {step: 122, name: no key, target: /v1/kv/, status: 400}
+        - {step: 123, name: no number, target: '/v1/kv/app/greeting?flags=many', status: 400}
+        - {step: 124, name: conflict, target: '/v1/kv/app/greeting?cas=0&acquire=s', status: 400}
+        - {step: 125, name: no session, target: '/v1/kv/app/leader?acquire=00000000-0000-0000-0000-000000000000', status: 500}
+        - {step: 240, name: locked, target: '/v1/kv/app/leader?acquire=3a376be5-7dc3-4a01-ac5e-12c449e3e0e5', status: 200}
+        - {step: 242, name: released, target: '/v1/kv/app/leader?release=3a376be5-7dc3-4a01-ac5e-12c449e3e0e5', status: 200}
+    delete:
+      tags: [kv]
+      operationId: kvDelete
+      summary: Delete a key, or all keys below a prefix.
+      x-permission: key:write
+      parameters:
+        - {name: recurse, in: query, description: All keys that begin with the key., allowEmptyValue: true, schema: {type: string}, example: ''}
+        - {name: cas, in: query, description: 'Only if ModifyIndex is this, which is not 0.', schema: {$ref: '#/components/schemas/Unsigned'}, example: '7'}
+      responses:
+        '200':
+          description: Whether it was done; `true` also when there was nothing to delete.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples:
+                deleted: {value: true}
+                changed: {value: false}
+                all: {value: true}
+        '400':
+          description: The request makes no sense.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                no key: {value: Missing key name}
+        '429': {$ref: '#/components/responses/Overloaded'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 800, name: changed, target: '/v1/kv/app/greeting?cas=1', status: 200}
+        - {step: 801, name: deleted, target: /v1/kv/app/greeting, status: 200}
+        - {step: 802, name: no key, target: /v1/kv/, status: 400}
+        - {step: 803, name: all, target: '/v1/kv/?recurse', status: 200}
+
+  /v1/txn:
+    put:
+      tags: [txn]
+      operationId: txn
+      summary: Up to 128 operations, all or none.
+      x-permission: per-operation
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      requestBody:
+        required: true
+        description: At most 512 KiB with its base64.
+        content:
+          application/json:
+            schema: {type: array, maxItems: 128, items: {$ref: '#/components/schemas/TxnOp'}}
+            examples:
+              done:
+                value: [{KV: {Verb: set, Key: app/a, Value: dGVzdA==}}, {KV: {Verb: get, Key: app/a}}]
+              read:
+                value: [{KV: {Verb: get, Key: app/a}}]
+              rolled back:
+                value: [{KV: {Verb: set, Key: app/b, Value: dGVzdA==}}, {KV: {Verb: check-not-exists, Key: app/a}}]
+              unknown:
+                value: [{KV: {Verb: increment, Key: app/a}}]
+              misspelt:
+                value: [{KV: {Verb: get, Keys: app/a}}]
+              check:
+                value: [{Node: {Verb: set, Node: {Node: t1, Address: 10.0.0.9}}}, {Check: {Verb: set, Check: {Node: t1, CheckID: disk, Name: Disk, Status: passing}}}]
+              gone:
+                value: [{Node: {Verb: delete, Node: {Node: t1}}}]
+      responses:
+        '200':
+          description: All were done. Deletions give no result.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/TxnReply'}
+              examples:
+                done:
+                  value:
+                    Results:
+                    - KV: {LockIndex: 0, Key: app/a, Flags: 0, Value: null, CreateIndex: 13, ModifyIndex: 13}
+                    - KV: {LockIndex: 0, Key: app/a, Flags: 0, Value: dGVzdA==, CreateIndex: 13, ModifyIndex: 13}
+                    Errors: null
+                read:
+                  value:
+                    Results:
+                    - KV: {LockIndex: 0, Key: app/a, Flags: 0, Value: dGVzdA==, CreateIndex: 13, ModifyIndex: 13}
+                    Errors: null
+                check:
+                  value:
+                    Results:
+                    - Node: {ID: '', Node: t1, Address: 10.0.0.9, Datacenter: dc1, TaggedAddresses: null, Meta: null,
+                        CreateIndex: 23, ModifyIndex: 23}
+                    - Check: {Node: t1, CheckID: disk, Name: Disk, Status: passing, Notes: '', Output: '', ServiceID: '',
+                        ServiceName: '', ServiceTags: [], Type: '', Interval: '', Timeout: '', ExposedPort: 0,
+                        Definition: {}, CreateIndex: 23, ModifyIndex: 23}
+                    Errors: null
+                gone:
+                  value: {Results: [], Errors: null}
+        '409':
+          description: None was done; each that failed is named.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/TxnReply'}
+              examples:
+                rolled back:
+                  value:
+                    Results: null
+                    Errors:
+                    - {OpIndex: 1, What: key "app/a" exists}
+                unknown:
+                  value:
+                    Results: null
+                    Errors:
+                    - {OpIndex: 0, What: unknown KV verb "increment"}
+        '400':
+          description: The body is no list of operations.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                misspelt: {value: 'Failed to parse body: json: unknown field "Keys"'}
+        '413':
+          description: Too many operations, or too large a value.
+          content: {text/plain: {schema: {type: string}}}
+        '429': {$ref: '#/components/responses/Overloaded'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 300, name: done, target: /v1/txn, status: 200}
+        - {step: 301, name: read, target: '/v1/txn?stale', status: 200, headers: {X-Consul-Effective-Consistency: stale}}
+        - {step: 302, name: rolled back, target: /v1/txn, status: 409}
+        - {step: 303, name: unknown, target: /v1/txn, status: 409}
+        - {step: 304, name: misspelt, target: /v1/txn, status: 400}
+        - {step: 990, name: check, target: /v1/txn, status: 200}
+        - {step: 991, name: gone, target: /v1/txn, status: 200}
+
+  /v1/stream:
+    get:
+      tags: [kv]
+      operationId: stream
+      summary: Every change below some prefixes, as server-sent events.
+      x-permission: key:read
+      parameters:
+        - {name: prefix, in: query, description: 'Keys that begin with it; repeated, up to 64 of them; without it all.', schema: {type: array, items: {type: string}}, example: app/}
+        - {name: coalesce, in: query, description: Of what is pending only the last change of each key., allowEmptyValue: true, schema: {type: string}, example: ''}
+        - {name: table, in: query, description: What is followed., schema: {type: string, enum: [kv]}, example: kv}
+        - {name: index, in: query, description: 'Go on behind this index; without it, or with 0, begin with the state.', schema: {$ref: '#/components/schemas/Unsigned'}, example: '0'}
+        - {name: Last-Event-ID, in: header, description: 'As `index`, and wins over it.', schema: {$ref: '#/components/schemas/Unsigned'}}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: Events `state`, `change`, `progress` and `too-late`, until the client goes; docs/reference/api/stream.md.
+          content:
+            text/event-stream:
+              schema: {type: string}
+        '400':
+          description: The request makes no sense.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                other table: {value: 'Unknown table "nodes"; there is: kv'}
+        '410':
+          description: What came behind that index is no longer known; begin anew without one.
+          content: {text/plain: {schema: {type: string}}}
+        '429': {$ref: '#/components/responses/Overloaded'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 140, name: events, target: '/v1/stream?prefix=app/', status: 200, content: text/event-stream, headers: {Cache-Control: no-store}}
+        - {step: 141, name: other table, target: '/v1/stream?table=nodes', status: 400}
+
+  /v1/stream/services:
+    get:
+      tags: [health]
+      operationId: streamServices
+      summary: The instances of services with their health, and each that changes, as events.
+      x-permission: service:read
+      parameters:
+        - {name: service, in: query, description: 'The name of a service; repeated, up to 64 of them; without it all.', schema: {type: array, items: {type: string}}, example: web}
+        - {name: passing, in: query, description: Only instances all of whose checks pass., allowEmptyValue: true, schema: {type: string}, example: '1'}
+        - {name: tag, in: query, description: 'Only instances with this tag, in either case; repeated, with all of them.', schema: {type: string}, example: v1}
+        - $ref: '#/components/parameters/node_meta'
+        - {name: index, in: query, description: 'Go on behind this index; without it, or with 0, begin with all there is.', schema: {$ref: '#/components/schemas/Unsigned'}, example: '0'}
+        - {name: Last-Event-ID, in: header, description: 'As `index`, and wins over it.', schema: {$ref: '#/components/schemas/Unsigned'}}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: Events `state`, `change` and `progress`, until the client goes; docs/reference/api/stream.md.
+          content:
+            text/event-stream:
+              schema: {type: string}
+        '400':
+          description: The request makes no sense.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                no name: {value: Missing service name}
+        '429': {$ref: '#/components/responses/Overloaded'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1040, name: events, target: '/v1/stream/services?service=web', status: 200, content: text/event-stream, headers: {Cache-Control: no-store}}
+        - {step: 1041, name: no name, target: '/v1/stream/services?service=', status: 400}
+
+  /v1/snapshot:
+    parameters:
+      - $ref: '#/components/parameters/dc'
+    get:
+      tags: [snapshot]
+      operationId: snapshotSave
+      summary: The state of the whole cluster as one archive.
+      x-permission: management
+      parameters:
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: A gzip-compressed tar with meta.json, state.bin and SHA256SUMS; docs/internals/formats/archive.md.
+          headers: *readHeaders
+          content:
+            application/x-gzip: {}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 811, name: archive, target: /v1/snapshot, status: 200, content: application/x-gzip}
+    put:
+      tags: [snapshot]
+      operationId: snapshotRestore
+      summary: Put the state of an archive in the place of the cluster's, all or nothing.
+      x-permission: management
+      parameters:
+        - $ref: '#/components/parameters/pretty'
+        - {name: dry-run, in: query, description: Change nothing; tell what would be., allowEmptyValue: true, schema: {type: string}, example: ''}
+      requestBody:
+        required: true
+        description: An archive of any size. Verified before anything is changed.
+        content:
+          application/x-gzip:
+            examples:
+              no-archive: {value: hello}
+      responses:
+        '200':
+          description: Done, without a body; of a dry run, what would be.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/SnapshotDiff'}
+              examples:
+                would-change:
+                  value:
+                    {"SnapshotIndex":19,"Keys":{"Added":0,"Changed":0,"Removed":1,"Unchanged":0},"Sessions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Nodes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Checks":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Services":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Queries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"LocksLost":0,"Changes":[{"Change":"removed","Kind":"key","Key":"since"}]}
+        '400':
+          description: It is no archive.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                no-archive: {value: "not a snapshot archive of Konsul's: it does not begin as gzip does (at offset 0)"}
+        '500':
+          description: It is damaged, contradicts itself, or the restore did not come through.
+          content: {text/plain: {schema: {type: string}}}
+      x-tried:
+        - {step: 813, name: would-change, target: '/v1/snapshot?dry-run', sends: archive, status: 200}
+        - {step: 814, name: restored, target: /v1/snapshot, sends: archive, status: 200}
+        - {step: 815, name: no-archive, target: /v1/snapshot, status: 400}
+
+  /v1/session/create:
+    put:
+      tags: [session]
+      operationId: sessionCreate
+      summary: Make a session.
+      x-permission: session:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+      requestBody:
+        description: May be missing.
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/SessionRequest'}
+            examples:
+              created: {value: {Name: web, TTL: 15s, LockDelay: 5s}}
+              too short: {value: {TTL: 1s}}
+      responses:
+        '200':
+          description: Its id.
+          content:
+            application/json:
+              schema: {type: object, required: [ID], properties: {ID: {type: string, format: uuid}}}
+              examples:
+                created:
+                  value:
+                    {ID: 3a376be5-7dc3-4a01-ac5e-12c449e3e0e5}
+        '400': {$ref: '#/components/responses/BadBody'}
+        '429': {$ref: '#/components/responses/Overloaded'}
+        '500':
+          description: Not done; the text says why.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                too short: {value: "Invalid Session TTL '1000000000', must be between [10s=24h0m0s]"}
+      x-tried:
+        - {step: 200, name: created, target: /v1/session/create, status: 200}
+        - {step: 201, name: too short, target: /v1/session/create, status: 500}
+
+  /v1/session/renew/{id}:
+    parameters:
+      - $ref: '#/components/parameters/session'
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    put:
+      tags: [session]
+      operationId: sessionRenew
+      summary: Start the TTL of a session anew.
+      x-permission: session:write
+      responses:
+        '200':
+          description: The session.
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Session'}}
+              examples:
+                renewed:
+                  value:
+                    - ID: 3a376be5-7dc3-4a01-ac5e-12c449e3e0e5
+                      Name: web
+                      Node: n1
+                      LockDelay: 5000000000
+                      Behavior: release
+                      TTL: 15s
+                      NodeChecks: [serfHealth]
+                      ServiceChecks: null
+                      CreateIndex: 7
+                      ModifyIndex: 7
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404':
+          description: There is no such session.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                gone: {value: "Session id '3a376be5-7dc3-4a01-ac5e-12c449e3e0e5' not found"}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 220, name: renewed, target: /v1/session/renew/3a376be5-7dc3-4a01-ac5e-12c449e3e0e5, status: 200}
+        - {step: 260, name: gone, target: /v1/session/renew/3a376be5-7dc3-4a01-ac5e-12c449e3e0e5, status: 404}
+
+  /v1/session/destroy/{id}:
+    parameters:
+      - $ref: '#/components/parameters/session'
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    put:
+      tags: [session]
+      operationId: sessionDestroy
+      summary: End a session; its locks are released or their keys deleted.
+      x-permission: session:write
+      responses:
+        '200':
+          description: Always `true`.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples:
+                destroyed: {value: true}
+        '400':
+          description: No id.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                no id: {value: Missing session}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 250, name: destroyed, target: /v1/session/destroy/3a376be5-7dc3-4a01-ac5e-12c449e3e0e5, status: 200}
+        - {step: 251, name: no id, target: /v1/session/destroy/, status: 400}
+
+  /v1/session/info/{id}:
+    parameters:
+      - $ref: '#/components/parameters/session'
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    get:
+      tags: [session]
+      operationId: sessionInfo
+      summary: One session.
+      x-permission: session:read
+      parameters: &read
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: A list with the session, or an empty one.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Session'}}
+              examples:
+                shown:
+                  value:
+                    - ID: 3a376be5-7dc3-4a01-ac5e-12c449e3e0e5
+                      Name: web
+                      Node: n1
+                      LockDelay: 5000000000
+                      Behavior: release
+                      TTL: 15s
+                      NodeChecks: [serfHealth]
+                      ServiceChecks: null
+                      CreateIndex: 7
+                      ModifyIndex: 7
+                none: {value: []}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 210, name: shown, target: /v1/session/info/3a376be5-7dc3-4a01-ac5e-12c449e3e0e5, status: 200, headers: {X-Consul-Index: '7'}}
+        - {step: 261, name: none, target: /v1/session/info/3a376be5-7dc3-4a01-ac5e-12c449e3e0e5, status: 200}
+
+  /v1/session/node/{node}:
+    parameters:
+      - {name: node, in: path, required: true, description: The name of a node., schema: {type: string}}
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    get:
+      tags: [session]
+      operationId: sessionNode
+      summary: The sessions of one node.
+      x-permission: session:read
+      parameters: *read
+      responses:
+        '200':
+          description: The sessions.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Session'}}
+              examples:
+                of n1:
+                  value:
+                    - ID: 3a376be5-7dc3-4a01-ac5e-12c449e3e0e5
+                      Name: web
+                      Node: n1
+                      LockDelay: 5000000000
+                      Behavior: release
+                      TTL: 15s
+                      NodeChecks: [serfHealth]
+                      ServiceChecks: null
+                      CreateIndex: 7
+                      ModifyIndex: 7
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 211, name: of n1, target: /v1/session/node/n1, status: 200}
+
+  /v1/session/list:
+    get:
+      tags: [session]
+      operationId: sessionList
+      summary: All sessions.
+      x-permission: session:read
+      parameters: &readAll
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The sessions.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Session'}}
+              examples:
+                all:
+                  value:
+                    - ID: 3a376be5-7dc3-4a01-ac5e-12c449e3e0e5
+                      Name: web
+                      Node: n1
+                      LockDelay: 5000000000
+                      Behavior: release
+                      TTL: 15s
+                      NodeChecks: [serfHealth]
+                      ServiceChecks: null
+                      CreateIndex: 7
+                      ModifyIndex: 7
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 212, name: all, target: '/v1/session/list?consistent', status: 200, headers: {X-Consul-Effective-Consistency: consistent}}
+
+  /v1/event/fire/{name}:
+    parameters:
+      - {name: name, in: path, required: true, description: What the event is called., schema: {type: string}}
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    put:
+      tags: [event]
+      operationId: eventFire
+      summary: Tell everyone something.
+      x-permission: event:write
+      parameters:
+        - {name: node, in: query, description: A filter that is handed on to who reads., schema: {type: string}, example: '^web'}
+        - {name: service, in: query, description: Likewise., schema: {type: string}, example: web}
+        - {name: tag, in: query, description: Likewise., schema: {type: string}, example: v2}
+      requestBody:
+        description: The payload.
+        content:
+          application/octet-stream:
+            examples:
+              fired: {value: hi}
+      responses:
+        '200':
+          description: The event. `LTime` is not known yet and 0.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Event'}
+              examples:
+                fired:
+                  value:
+                    {ID: f9d3c141-c4ef-1d28-f9d3-c141c4ef1d27, Name: deploy, Payload: aGk=, NodeFilter: '', ServiceFilter: web,
+                      TagFilter: '', Version: 1, LTime: 0}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '413':
+          description: The payload is too large.
+          content: {text/plain: {schema: {type: string}}}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 400, name: fired, target: '/v1/event/fire/deploy?service=web', status: 200}
+
+  /v1/event/list:
+    get:
+      tags: [event]
+      operationId: eventList
+      summary: The last 256 events, oldest first.
+      x-permission: event:read
+      parameters:
+        - {name: name, in: query, description: Only those of this name., schema: {type: string}, example: deploy}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The events.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Event'}}
+              examples:
+                deploys:
+                  value:
+                    - {ID: f9d3c141-c4ef-1d28-f9d3-c141c4ef1d27, Name: deploy, Payload: aGk=, NodeFilter: '', ServiceFilter: web,
+                      TagFilter: '', Version: 1, LTime: 1}
+                others: {value: []}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 410, name: deploys, target: '/v1/event/list?name=deploy', status: 200}
+        - {step: 411, name: others, target: '/v1/event/list?name=other', status: 200}
+
+  /v1/catalog/datacenters:
+    get:
+      tags: [catalog]
+      operationId: catalogDatacenters
+      summary: The datacenter that the servers are in.
+      x-permission: anyone
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+      responses:
+        '200':
+          description: A list with one name.
+          content:
+            application/json:
+              schema: {type: array, items: {type: string}}
+              examples:
+                own: {value: [dc1]}
+        '500':
+          description: Another datacenter was asked for.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                elsewhere: {value: No path to datacenter}
+      x-tried:
+        - {step: 30, name: own, target: '/v1/catalog/datacenters?dc=dc1', status: 200}
+        - {step: 31, name: elsewhere, target: '/v1/catalog/datacenters?dc=dc2', status: 500}
+
+  /v1/catalog/nodes:
+    get:
+      tags: [catalog]
+      operationId: catalogNodes
+      summary: All nodes, by name.
+      x-permission: node:read
+      parameters:
+        - $ref: '#/components/parameters/near'
+        - $ref: '#/components/parameters/filter'
+        - $ref: '#/components/parameters/node_meta'
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The nodes.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Node'}}
+              examples:
+                nodes:
+                  value:
+                    - ID: ''
+                      Node: n1
+                      Address: 10.0.0.1
+                      Datacenter: dc1
+                      TaggedAddresses: null
+                      Meta: {rack: r7}
+                      CreateIndex: 2
+                      ModifyIndex: 2
+                none left: {value: []}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500':
+          description: Not read, or the filter is none; the text says why.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                unknown selector:
+                  value: 'Failed to create boolean expression evaluator: Selector "Rack" is not valid'
+      x-tried:
+        - {step: 50, name: nodes, target: '/v1/catalog/nodes?near=_agent', status: 200}
+        - {step: 51, name: nodes, target: '/v1/catalog/nodes?filter=Meta.rack+==+r7&node-meta=rack:r7', status: 200}
+        - {step: 52, name: none left, target: '/v1/catalog/nodes?filter=Meta.rack+!=+r7', status: 200}
+        - {step: 53, name: unknown selector, target: '/v1/catalog/nodes?filter=Rack+==+r7', status: 500}
+        - {step: 511, name: none left, target: /v1/catalog/nodes, status: 200}
+
+  /v1/catalog/register:
+    put:
+      tags: [catalog]
+      operationId: catalogRegister
+      summary: Make a node, a service or checks known, or change them.
+      x-permission: node:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/RegisterRequest'}
+            examples:
+              registered:
+                value:
+                  Node: n1
+                  Address: 10.0.0.1
+                  NodeMeta: {rack: r7}
+                  Check: {CheckID: serfHealth, Name: alive, Status: passing}
+              service:
+                value:
+                  Node: w1
+                  Address: 10.0.0.7
+                  Service: {Service: web, Port: 80, Tags: [v1]}
+                  Check: {CheckID: 'service:web', Name: ping, Status: passing, ServiceID: web}
+              dependent:
+                value:
+                  Node: w2
+                  Address: 10.0.0.8
+                  Service: {Service: shop, Meta: {depends-on: db}}
+              no address: {value: {Node: n2}}
+              no name: {value: {Node: 2}}
+      responses:
+        '200':
+          description: Always `true`.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples:
+                registered: {value: true}
+                service: {value: true}
+                dependent: {value: true}
+        '400':
+          description: The body is not what it must be.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                no name: {value: 'Request decode failed: "Node" is not a string'}
+        '429': {$ref: '#/components/responses/Overloaded'}
+        '500':
+          description: Not done; the text says why.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                no address: {value: Must provide address if SkipNodeUpdate is not set}
+      x-tried:
+        - {step: 40, name: registered, target: /v1/catalog/register, status: 200}
+        - {step: 41, name: no address, target: /v1/catalog/register, status: 500}
+        - {step: 42, name: no name, target: /v1/catalog/register, status: 400}
+        - {step: 1000, name: service, target: /v1/catalog/register, status: 200}
+        - {step: 1400, name: dependent, target: /v1/catalog/register, status: 200}
+
+  /v1/catalog/deregister:
+    put:
+      tags: [catalog]
+      operationId: catalogDeregister
+      summary: Forget a node, or one of its services or checks; their sessions end.
+      x-permission: node:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [Node]
+              properties:
+                Node: {type: string}
+                ServiceID: {type: string}
+                CheckID: {type: string}
+                Datacenter: {type: string}
+            examples:
+              deregistered: {value: {Node: n1}}
+              service: {value: {Node: w1, ServiceID: web}}
+      responses:
+        '200':
+          description: Always `true`, also when there was no such thing.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples:
+                deregistered: {value: true}
+                service: {value: true}
+        '400': {$ref: '#/components/responses/BadBody'}
+        '429': {$ref: '#/components/responses/Overloaded'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 510, name: deregistered, target: /v1/catalog/deregister, status: 200}
+        - {step: 1030, name: service, target: /v1/catalog/deregister, status: 200}
+
+  /v1/catalog/services:
+    get:
+      tags: [catalog]
+      operationId: catalogServices
+      summary: The names of all services, with the tags of their instances.
+      x-permission: service:read
+      parameters:
+        - $ref: '#/components/parameters/filter'
+        - $ref: '#/components/parameters/node_meta'
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: Names of services, each with the tags of its instances.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object, additionalProperties: {type: array, items: {type: string}}}
+              examples:
+                names:
+                  value: {web: [v1]}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1010, name: names, target: /v1/catalog/services, status: 200}
+
+  /v1/catalog/dependencies:
+    get:
+      tags: [catalog]
+      operationId: catalogDependencies
+      summary: Which services need which, with circles marked.
+      x-permission: service:read
+      description: Instances name what they need in their `Meta`, as `depends-on`, with commas in between.
+      parameters:
+        - {name: of, in: query, description: 'Only this service, what it needs, and what these need. Not with `on`.', schema: {type: string}, example: shop}
+        - {name: on, in: query, description: 'Only this service, who needs it, and who needs these. Not with `of`.', schema: {type: string}, example: db}
+        - {name: format, in: query, description: 'As a list, or as a picture for Graphviz or Mermaid.', schema: {type: string, enum: [json, dot, mermaid]}, example: dot}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The services that need others or are needed, by name.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Dependent'}}
+              examples:
+                all:
+                  value:
+                    [{Service: db, Registered: false, DependsOn: [], Cycle: ''}, {Service: shop, Registered: true, DependsOn: [db], Cycle: ''}]
+            text/plain:
+              schema: {type: string}
+              examples:
+                picture:
+                  value: "flowchart LR\n  classDef missing stroke-dasharray: 5\n  s0[\"db\"]:::missing\n  s1[\"shop\"]\n  s1 --> s0\n"
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1401, name: all, target: /v1/catalog/dependencies, status: 200}
+        - {step: 1402, name: picture, target: '/v1/catalog/dependencies?on=db&format=mermaid', status: 200}
+
+  /v1/catalog/service/{service}:
+    parameters:
+      - {name: service, in: path, required: true, description: The name of a service., schema: {type: string}}
+    get:
+      tags: [catalog]
+      operationId: catalogService
+      summary: The instances of a service, with their nodes.
+      x-permission: service:read
+      parameters:
+        - {name: tag, in: query, description: 'Only instances with this tag, in either case; repeated, with all of them.', schema: {type: string}, example: v1}
+        - $ref: '#/components/parameters/near'
+        - $ref: '#/components/parameters/filter'
+        - $ref: '#/components/parameters/node_meta'
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The instances, by node.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/ServiceNode'}}
+              examples:
+                instances:
+                  value:
+                    [{ID: '', Node: w1, Address: 10.0.0.7, Datacenter: dc1, TaggedAddresses: null, NodeMeta: null, ServiceKind: '', ServiceID: web,
+                      ServiceName: web, ServiceTags: [v1], ServiceAddress: '', ServiceWeights: {Passing: 1, Warning: 1}, ServiceMeta: {},
+                      ServicePort: 80, ServiceSocketPath: '', ServiceEnableTagOverride: false, ServiceProxy: {Mode: '', MeshGateway: {},
+                      Expose: {}}, ServiceConnect: {}, CreateIndex: 25, ModifyIndex: 25}]
+                none:
+                  value: []
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1011, name: instances, target: '/v1/catalog/service/web?tag=v1', status: 200}
+        - {step: 1031, name: none, target: /v1/catalog/service/web, status: 200}
+
+  /v1/catalog/connect/{service}:
+    parameters:
+      - {name: service, in: path, required: true, description: The name of a service., schema: {type: string}}
+    get:
+      tags: [catalog]
+      operationId: catalogConnect
+      summary: Those by which the service can be reached in a service mesh.
+      x-permission: service:read
+      parameters:
+        - {name: tag, in: query, description: 'Only instances with this tag, in either case; repeated, with all of them.', schema: {type: string}, example: v1}
+        - $ref: '#/components/parameters/near'
+        - $ref: '#/components/parameters/filter'
+        - $ref: '#/components/parameters/node_meta'
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The instances, by node.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/ServiceNode'}}
+              examples:
+                none:
+                  value: []
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1016, name: none, target: /v1/catalog/connect/web, status: 200}
+
+  /v1/catalog/node/{node}:
+    parameters:
+      - {name: node, in: path, required: true, description: The name of a node, or its ID., schema: {type: string}}
+    get:
+      tags: [catalog]
+      operationId: catalogNode
+      summary: A node with its services, by their ids.
+      x-permission: node:read
+      parameters:
+        - $ref: '#/components/parameters/filter'
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The node with its services; null when there is none.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: [object, 'null'], properties: {Node: {$ref: '#/components/schemas/Node'}, Services: {type: object, additionalProperties: {$ref: '#/components/schemas/Service'}}}}
+              examples:
+                services:
+                  value:
+                    {Node: {ID: '', Node: w1, Address: 10.0.0.7, Datacenter: dc1, TaggedAddresses: null, Meta: null, CreateIndex: 25,
+                      ModifyIndex: 25}, Services: {web: {ID: web, Service: web, Tags: [v1], Address: '', Meta: {}, Port: 80, Weights: {
+                      Passing: 1, Warning: 1}, EnableTagOverride: false, Proxy: {Mode: '', MeshGateway: {}, Expose: {}}, Connect: {},
+                      CreateIndex: 25, ModifyIndex: 25}}}
+                no node:
+                  value: null
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1012, name: services, target: /v1/catalog/node/w1, status: 200}
+        - {step: 1013, name: no node, target: /v1/catalog/node/w2, status: 200}
+
+  /v1/catalog/node-services/{node}:
+    parameters:
+      - {name: node, in: path, required: true, description: The name of a node, or its ID., schema: {type: string}}
+    get:
+      tags: [catalog]
+      operationId: catalogNodeServices
+      summary: A node with its services, in a list.
+      x-permission: node:read
+      parameters:
+        - $ref: '#/components/parameters/filter'
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The node with its services; both are null when there is none.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object, properties: {Node: {oneOf: [{$ref: '#/components/schemas/Node'}, {type: 'null'}]}, Services: {type: [array, 'null'], items: {$ref: '#/components/schemas/Service'}}}}
+              examples:
+                services:
+                  value:
+                    {Node: {ID: '', Node: w1, Address: 10.0.0.7, Datacenter: dc1, TaggedAddresses: null, Meta: null, CreateIndex: 25,
+                      ModifyIndex: 25}, Services: [{ID: web, Service: web, Tags: [v1], Address: '', Meta: {}, Port: 80, Weights: {Passing: 1,
+                      Warning: 1}, EnableTagOverride: false, Proxy: {Mode: '', MeshGateway: {}, Expose: {}}, Connect: {}, CreateIndex: 25,
+                      ModifyIndex: 25}]}
+                no node:
+                  value:
+                    {Node: null, Services: null}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1014, name: services, target: /v1/catalog/node-services/w1, status: 200}
+        - {step: 1015, name: no node, target: /v1/catalog/node-services/w2, status: 200}
+
+  /v1/health/service/{service}:
+    parameters:
+      - {name: service, in: path, required: true, description: The name of a service., schema: {type: string}}
+    get:
+      tags: [health]
+      operationId: healthService
+      summary: The instances of a service, with their nodes and the checks of both.
+      x-permission: service:read
+      parameters:
+        - {name: passing, in: query, description: Only instances all of whose checks pass., allowEmptyValue: true, schema: {type: string}, example: '1'}
+        - {name: tag, in: query, description: 'Only instances with this tag, in either case; repeated, with all of them.', schema: {type: string}, example: v1}
+        - $ref: '#/components/parameters/near'
+        - $ref: '#/components/parameters/filter'
+        - $ref: '#/components/parameters/node_meta'
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The instances, by node.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Instance'}}
+              examples:
+                instances:
+                  value:
+                    [{Node: {ID: '', Node: w1, Address: 10.0.0.7, Datacenter: dc1, TaggedAddresses: null, Meta: null, CreateIndex: 25,
+                      ModifyIndex: 25}, Service: {ID: web, Service: web, Tags: [v1], Address: '', Meta: {}, Port: 80, Weights: {Passing: 1,
+                      Warning: 1}, EnableTagOverride: false, Proxy: {Mode: '', MeshGateway: {}, Expose: {}}, Connect: {}, CreateIndex: 25,
+                      ModifyIndex: 25}, Checks: [{Node: w1, CheckID: 'service:web', Name: ping, Status: passing, Notes: '', Output: '',
+                      ServiceID: web, ServiceName: web, ServiceTags: [v1], Type: '', Interval: '', Timeout: '', ExposedPort: 0,
+                      Definition: {}, CreateIndex: 25, ModifyIndex: 25}]}]
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1020, name: instances, target: '/v1/health/service/web?passing', status: 200}
+
+  /v1/health/connect/{service}:
+    parameters:
+      - {name: service, in: path, required: true, description: The name of a service., schema: {type: string}}
+    get:
+      tags: [health]
+      operationId: healthConnect
+      summary: The same of those by which it can be reached in a service mesh.
+      x-permission: service:read
+      parameters:
+        - {name: passing, in: query, description: Only instances all of whose checks pass., allowEmptyValue: true, schema: {type: string}, example: '1'}
+        - {name: tag, in: query, description: 'Only instances with this tag, in either case; repeated, with all of them.', schema: {type: string}, example: v1}
+        - $ref: '#/components/parameters/near'
+        - $ref: '#/components/parameters/filter'
+        - $ref: '#/components/parameters/node_meta'
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The instances, by node.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Instance'}}
+              examples:
+                none:
+                  value: []
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1024, name: none, target: /v1/health/connect/web, status: 200}
+
+  /v1/health/explain/{service}:
+    parameters:
+      - {name: service, in: path, required: true, description: 'The name of a service; behind a slash, the `ID` of an instance.', schema: {type: string}}
+    get:
+      tags: [health]
+      operationId: healthExplain
+      summary: Why the instances of a service are returned to who asks so, or are not.
+      x-permission: service:read
+      description: Takes what `/v1/health/service` is asked with, and tells what that leaves out.
+      parameters:
+        - {name: passing, in: query, description: Only instances all of whose checks pass., allowEmptyValue: true, schema: {type: string}, example: '1'}
+        - {name: tag, in: query, description: 'Only instances with this tag, in either case; repeated, with all of them.', schema: {type: string}, example: v1}
+        - $ref: '#/components/parameters/filter'
+        - $ref: '#/components/parameters/node_meta'
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The instances by node, then those that were deregistered, as far as that is remembered.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [Service, HistoryBegins, Instances]
+                properties:
+                  Service: {type: string}
+                  HistoryBegins: {type: string, description: 'When; empty: there is none, or its time is not known.'}
+                  Instances: {type: array, items: {$ref: '#/components/schemas/Explanation'}}
+              examples:
+                no tag:
+                  value: {Service: shop, HistoryBegins: '2017-08-08T02:55:10Z', Instances: [{Node: w2, ServiceID: shop, Returned: false,
+                      Why: ['it has no tag "v1"'], Checks: [], History: [{Time: '2017-08-08T02:55:10Z', Index: 27, CheckID: '',
+                          Status: registered, Output: ''}]}]}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1403, name: no tag, target: '/v1/health/explain/shop?passing&tag=v1', status: 200}
+
+  /v1/health/checks/{service}:
+    parameters:
+      - {name: service, in: path, required: true, description: The name of a service., schema: {type: string}}
+    get:
+      tags: [health]
+      operationId: healthChecks
+      summary: The checks of a service's instances.
+      x-permission: service:read
+      parameters:
+        - $ref: '#/components/parameters/near'
+        - $ref: '#/components/parameters/filter'
+        - $ref: '#/components/parameters/node_meta'
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The checks, by node.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Check'}}
+              examples:
+                checks:
+                  value:
+                    [{Node: w1, CheckID: 'service:web', Name: ping, Status: passing, Notes: '', Output: '', ServiceID: web, ServiceName: web,
+                      ServiceTags: [v1], Type: '', Interval: '', Timeout: '', ExposedPort: 0, Definition: {}, CreateIndex: 25, ModifyIndex: 25}]
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1021, name: checks, target: /v1/health/checks/web, status: 200}
+
+  /v1/health/node/{node}:
+    parameters:
+      - {name: node, in: path, required: true, description: The name of a node., schema: {type: string}}
+    get:
+      tags: [health]
+      operationId: healthNode
+      summary: The checks of a node and of its services.
+      x-permission: node:read
+      parameters:
+        - $ref: '#/components/parameters/filter'
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The checks.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Check'}}
+              examples:
+                checks:
+                  value:
+                    [{Node: w1, CheckID: 'service:web', Name: ping, Status: passing, Notes: '', Output: '', ServiceID: web, ServiceName: web,
+                      ServiceTags: [v1], Type: '', Interval: '', Timeout: '', ExposedPort: 0, Definition: {}, CreateIndex: 25, ModifyIndex: 25}]
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1022, name: checks, target: /v1/health/node/w1, status: 200}
+
+  /v1/health/state/{state}:
+    parameters:
+      - {name: state, in: path, required: true, description: 'passing, warning, critical or any.', schema: {type: string}}
+    get:
+      tags: [health]
+      operationId: healthState
+      summary: All checks that are passing, warning or critical, or any.
+      x-permission: node:read
+      parameters:
+        - $ref: '#/components/parameters/near'
+        - $ref: '#/components/parameters/filter'
+        - $ref: '#/components/parameters/node_meta'
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The checks, by node.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Check'}}
+              examples:
+                none:
+                  value: []
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1023, name: none, target: /v1/health/state/critical, status: 200}
+
+  /v1/status/leader:
+    get:
+      tags: [status]
+      operationId: statusLeader
+      summary: The RPC address of the leader.
+      x-permission: anyone
+      parameters: &plain
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+      responses:
+        '200':
+          description: Empty when there is none.
+          content:
+            application/json:
+              schema: {type: string}
+              examples:
+                leader: {value: '127.0.0.1:8300'}
+      x-tried:
+        - {step: 10, name: leader, target: /v1/status/leader, status: 200}
+
+  /v1/status/peers:
+    get:
+      tags: [status]
+      operationId: statusPeers
+      summary: The RPC addresses of the servers.
+      x-permission: anyone
+      parameters: *plain
+      responses:
+        '200':
+          description: The addresses.
+          content:
+            application/json:
+              schema: {type: array, items: {type: string}}
+              examples:
+                peers: {value: ['127.0.0.1:8300', '127.0.0.2:8300']}
+      x-tried:
+        - {step: 20, name: peers, target: /v1/status/peers, status: 200}
+
+  /v1/agent/self:
+    get:
+      tags: [agent]
+      operationId: agentSelf
+      summary: What the server that is asked says of itself.
+      x-permission: agent:read
+      parameters: *plain
+      responses:
+        '200':
+          description: Some of its configuration and where its log stands.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AgentSelf'}
+              examples:
+                n1:
+                  value:
+                    Config: {Datacenter: dc1, PrimaryDatacenter: dc1, NodeName: n1, NodeID: 00000000-0000-0001-8000-6b6f6e73756c,
+                      Server: true, Revision: '', Version: 1.16.1+konsul., SessionTTLMin: 10000000000}
+                    DebugConfig:
+                      ConnectEnabled: false
+                      SerfAdvertiseAddrLAN: 'tcp://127.0.0.1:8301'
+                      AdvertiseAddrLAN: 127.0.0.1
+                      AdvertiseAddrWAN: 127.0.0.1
+                      TaggedAddresses: {lan: 127.0.0.1, lan_ipv4: 127.0.0.1, wan: 127.0.0.1, wan_ipv4: 127.0.0.1}
+                      Telemetry: {MetricsPrefix: consul, DisableHostname: true, PrometheusOpts: {Expiration: 0s}}
+                      SessionTTLMin: 10000000000
+                    Coord: null
+                    Member:
+                      Name: n1
+                      Addr: 127.0.0.1
+                      Port: 8301
+                      Tags: {acls: '0', build: 0.1.0, dc: dc1, id: 00000000-0000-0001-8000-6b6f6e73756c, port: '8300', raft_vsn: '3',
+                        role: consul, segment: '', vsn: '2', vsn_max: '3', vsn_min: '2'}
+                      Status: 1
+                      ProtocolMin: 1
+                      ProtocolMax: 5
+                      ProtocolCur: 2
+                      DelegateMin: 2
+                      DelegateMax: 5
+                      DelegateCur: 4
+                    Stats:
+                      build: {prerelease: '', revision: '', version: '', version_metadata: ''}
+                      consul: {acl: disabled, bootstrap: 'false', known_datacenters: '1', leader: 'true',
+                        leader_addr: '127.0.0.1:8300', server: 'true'}
+                      raft: {applied_index: '119', commit_index: '119', last_contact: '0', last_log_index: '120',
+                        last_snapshot_index: '0', num_peers: '2', protocol_version: '3', state: Leader, term: '3'}
+                    Meta: null
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 700, name: n1, target: /v1/agent/self, status: 200}
+
+  /v1/agent/members:
+    get:
+      tags: [agent]
+      operationId: agentMembers
+      summary: The members of the pool, as this one sees them.
+      x-permission: node:read
+      parameters:
+        - {name: wan, in: query, description: 'Not empty: the datacenter is added to the names.', schema: {type: string}, example: '1'}
+        - $ref: '#/components/parameters/filter'
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+      responses:
+        '200':
+          description: The servers.
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/AgentMember'}}
+              examples:
+                three:
+                  value:
+                    - Name: n1
+                      Addr: 127.0.0.1
+                      Port: 8301
+                      Tags: {acls: '0', build: 0.1.0, dc: dc1, id: 00000000-0000-0001-8000-6b6f6e73756c, port: '8300', raft_vsn: '3',
+                        role: consul, segment: '', vsn: '2', vsn_max: '3', vsn_min: '2'}
+                      Status: 1
+                      ProtocolMin: 1
+                      ProtocolMax: 5
+                      ProtocolCur: 2
+                      DelegateMin: 2
+                      DelegateMax: 5
+                      DelegateCur: 4
+                    - Name: n2
+                      Addr: 127.0.0.2
+                      Port: 8301
+                      Tags: {acls: '0', build: 0.1.0, dc: dc1, id: 00000000-0000-0002-8000-6b6f6e73756c, port: '8300', raft_vsn: '3',
+                        role: consul, segment: '', vsn: '2', vsn_max: '3', vsn_min: '2'}
+                      Status: 1
+                      ProtocolMin: 1
+                      ProtocolMax: 5
+                      ProtocolCur: 2
+                      DelegateMin: 2
+                      DelegateMax: 5
+                      DelegateCur: 4
+                    - Name: n3
+                      Addr: 127.0.0.3
+                      Port: 8301
+                      Tags: {acls: '0', build: 0.1.0, dc: dc1, id: 00000000-0000-0003-8000-6b6f6e73756c, port: '8300', raft_vsn: '3',
+                        role: consul, segment: '', vsn: '2', vsn_max: '3', vsn_min: '2'}
+                      Status: 4
+                      ProtocolMin: 1
+                      ProtocolMax: 5
+                      ProtocolCur: 2
+                      DelegateMin: 2
+                      DelegateMax: 5
+                      DelegateCur: 4
+                filtered: {value: []}
+        '500':
+          description: Not read, or the filter is none; the text says why.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                bad number:
+                  value: 'Failed to create boolean expression evaluator: Failed to coerce value "x" for selector "Port": strconv.ParseUint: parsing "x": invalid syntax'
+      x-tried:
+        - {step: 710, name: three, target: /v1/agent/members, status: 200}
+        - {step: 711, name: filtered, target: '/v1/agent/members?filter=Name+==+n4', status: 200}
+        - {step: 712, name: bad number, target: '/v1/agent/members?filter=Port+==+x', status: 500}
+
+  /v1/agent/metrics:
+    get:
+      tags: [agent]
+      operationId: agentMetrics
+      summary: What this server measures.
+      x-permission: agent:read
+      parameters:
+        - {name: format, in: query, description: '`prometheus` for its text format.', schema: {type: string}, example: prometheus}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+      responses:
+        '200':
+          description: All metrics.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Metrics'}
+              examples:
+                json:
+                  value:
+                    {"Timestamp":"2017-08-08 02:55:10 +0000 UTC","Gauges":[{"Name":"konsul_raft_state","Value":0,"Labels":{"state":"follower"}},{"Name":"konsul_raft_state","Value":0,"Labels":{"state":"pre-candidate"}},{"Name":"konsul_raft_state","Value":0,"Labels":{"state":"candidate"}},{"Name":"konsul_raft_state","Value":1,"Labels":{"state":"leader"}},{"Name":"konsul_raft_term","Value":3,"Labels":{}},{"Name":"konsul_raft_leader_last_contact_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_members","Value":3,"Labels":{"voter":"true"}},{"Name":"konsul_raft_members","Value":0,"Labels":{"voter":"false"}},{"Name":"konsul_raft_replication_lag_entries","Value":0,"Labels":{"peer":"0000000000000002","node":"n2"}},{"Name":"konsul_raft_replication_lag_entries","Value":0,"Labels":{"peer":"0000000000000003","node":"n3"}},{"Name":"konsul_raft_peer_last_contact_seconds","Value":0.0015,"Labels":{"peer":"0000000000000002","node":"n2"}},{"Name":"konsul_raft_peer_last_contact_seconds","Value":0.0015,"Labels":{"peer":"0000000000000003","node":"n3"}},{"Name":"konsul_cluster_healthy","Value":1,"Labels":{}},{"Name":"konsul_cluster_failure_tolerance","Value":1,"Labels":{}},{"Name":"konsul_raft_last_index","Value":120,"Labels":{}},{"Name":"konsul_raft_commit_index","Value":119,"Labels":{}},{"Name":"konsul_raft_applied_index","Value":119,"Labels":{}},{"Name":"konsul_raft_durable_index","Value":120,"Labels":{}},{"Name":"konsul_raft_log_base_index","Value":0,"Labels":{}},{"Name":"konsul_raft_uncommitted_bytes","Value":0,"Labels":{}},{"Name":"konsul_raft_follower_silence_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_commit_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_apply_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_sync_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_snapshot_index","Value":0,"Labels":{}},{"Name":"konsul_raft_snapshot_size_bytes","Value":0,"Labels":{}},{"Name":"konsul_raft_snapshot_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_state_entries","Value":4,"Labels":{"kind":"keys"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"sessions"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"nodes"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"services"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"service-instances"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"checks"}},{"Name":"konsul_blocking_queries","Value":0,"Labels":{}},{"Name":"konsul_build_info","Value":1,"Labels":{"version":""}},{"Name":"konsul_fibers","Value":1,"Labels":{}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"alive","role":"client"}},{"Name":"konsul_gossip_members","Value":2,"Labels":{"status":"alive","role":"server"}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"failed","role":"client"}},{"Name":"konsul_gossip_members","Value":1,"Labels":{"status":"failed","role":"server"}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"left","role":"client"}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"left","role":"server"}},{"Name":"konsul_gossip_health_score","Value":0,"Labels":{}},{"Name":"konsul_connected_agents","Value":4,"Labels":{}},{"Name":"konsul_http_connections","Value":3,"Labels":{}},{"Name":"konsul_http_parked_connections","Value":2,"Labels":{}},{"Name":"konsul_http_request_bytes","Value":0,"Labels":{}},{"Name":"konsul_dns_names","Value":0,"Labels":{}},{"Name":"konsul_http_reply_bytes","Value":0,"Labels":{}},{"Name":"konsul_long_reads","Value":0,"Labels":{}}],"Points":[],"Counters":[{"Name":"konsul_raft_leader_changes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_elections_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_leaderships_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_log_entries_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_rejected_proposals_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_refused_messages_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_snapshot_sent_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_snapshot_installed_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_followers_gone_back_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_reads_total","Count":18,"Sum":18,"Min":1,"Max":1,"Mean":1,"Stddev":0,"Labels":{}},{"Name":"konsul_gossip_failed_probes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_gossip_refutations_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_accepted_connections_total","Count":5,"Sum":5,"Min":1,"Max":1,"Mean":1,"Stddev":0,"Labels":{}},{"Name":"konsul_http_refused_connections_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_requests_total","Count":7,"Sum":7,"Min":1,"Max":1,"Mean":1,"Stddev":0,"Labels":{}},{"Name":"konsul_http_malformed_requests_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_timed_out_requests_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_dns_questions_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_dns_dropped_questions_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_dns_shortened_answers_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_refused_replies_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}}],"Samples":[{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"deregistration"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"kv"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"registration"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"session"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"session-renewal"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"txn"}},{"Name":"konsul_raft_follower_silence_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_commit_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_apply_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_sync_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_snapshot_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_api_answer_time_seconds","Count":2,"Sum":0.003,"Mean":0.0015,"Labels":{"endpoint":"kvGet"}}]}
+            text/plain:
+              schema: {type: string}
+              examples:
+                prometheus:
+                  value: |
+                    # HELP konsul_raft_state 1 for the state that this server is in, 0 for the others.
+                    # TYPE konsul_raft_state gauge
+                    konsul_raft_state{state="follower"} 0
+                    konsul_raft_state{state="pre-candidate"} 0
+                    konsul_raft_state{state="candidate"} 0
+                    konsul_raft_state{state="leader"} 1
+                    # HELP konsul_raft_term The current term.
+                    # TYPE konsul_raft_term gauge
+                    konsul_raft_term 3
+                    # HELP konsul_raft_leader_changes_total Changes of leader that this server has seen.
+                    # TYPE konsul_raft_leader_changes_total counter
+                    konsul_raft_leader_changes_total 0
+                    # HELP konsul_raft_elections_total Elections that this server has stood in.
+                    # TYPE konsul_raft_elections_total counter
+                    konsul_raft_elections_total 0
+                    # HELP konsul_raft_leaderships_total Times that this server became the leader.
+                    # TYPE konsul_raft_leaderships_total counter
+                    konsul_raft_leaderships_total 0
+                    # HELP konsul_raft_leader_last_contact_seconds Time since this server heard from the leader; 0 on it.
+                    # TYPE konsul_raft_leader_last_contact_seconds gauge
+                    konsul_raft_leader_last_contact_seconds 0
+                    # HELP konsul_raft_members Servers in the configuration, by whether they vote.
+                    # TYPE konsul_raft_members gauge
+                    konsul_raft_members{voter="true"} 3
+                    konsul_raft_members{voter="false"} 0
+                    # HELP konsul_raft_replication_lag_entries Entries of the leader's log that a follower does not have durably; on the leader.
+                    # TYPE konsul_raft_replication_lag_entries gauge
+                    konsul_raft_replication_lag_entries{peer="0000000000000002",node="n2"} 0
+                    konsul_raft_replication_lag_entries{peer="0000000000000003",node="n3"} 0
+                    # HELP konsul_raft_peer_last_contact_seconds Time since a follower answered; on the leader.
+                    # TYPE konsul_raft_peer_last_contact_seconds gauge
+                    konsul_raft_peer_last_contact_seconds{peer="0000000000000002",node="n2"} 0.0015
+                    konsul_raft_peer_last_contact_seconds{peer="0000000000000003",node="n3"} 0.0015
+                    # HELP konsul_cluster_healthy 1 when all servers are well; on the leader.
+                    # TYPE konsul_cluster_healthy gauge
+                    konsul_cluster_healthy 1
+                    # HELP konsul_cluster_failure_tolerance How many servers may fail without an outage; on the leader.
+                    # TYPE konsul_cluster_failure_tolerance gauge
+                    konsul_cluster_failure_tolerance 1
+                    # HELP konsul_write_time_seconds Time to make one write durable and apply it, by kind; on the leader.
+                    # TYPE konsul_write_time_seconds summary
+                    konsul_write_time_seconds_sum{kind="deregistration"} 0
+                    konsul_write_time_seconds_count{kind="deregistration"} 0
+                    konsul_write_time_seconds_sum{kind="kv"} 0
+                    konsul_write_time_seconds_count{kind="kv"} 0
+                    konsul_write_time_seconds_sum{kind="registration"} 0
+                    konsul_write_time_seconds_count{kind="registration"} 0
+                    konsul_write_time_seconds_sum{kind="session"} 0
+                    konsul_write_time_seconds_count{kind="session"} 0
+                    konsul_write_time_seconds_sum{kind="session-renewal"} 0
+                    konsul_write_time_seconds_count{kind="session-renewal"} 0
+                    konsul_write_time_seconds_sum{kind="txn"} 0
+                    konsul_write_time_seconds_count{kind="txn"} 0
+                    # HELP konsul_raft_last_index The last entry of this server's log.
+                    # TYPE konsul_raft_last_index gauge
+                    konsul_raft_last_index 120
+                    # HELP konsul_raft_commit_index The last entry known to be committed.
+                    # TYPE konsul_raft_commit_index gauge
+                    konsul_raft_commit_index 119
+                    # HELP konsul_raft_applied_index The last entry applied to this server's state.
+                    # TYPE konsul_raft_applied_index gauge
+                    konsul_raft_applied_index 119
+                    # HELP konsul_raft_durable_index The last entry that is durable on this server.
+                    # TYPE konsul_raft_durable_index gauge
+                    konsul_raft_durable_index 120
+                    # HELP konsul_raft_log_base_index The log begins behind this entry.
+                    # TYPE konsul_raft_log_base_index gauge
+                    konsul_raft_log_base_index 0
+                    # HELP konsul_raft_log_entries_total Entries written to this server's log.
+                    # TYPE konsul_raft_log_entries_total counter
+                    konsul_raft_log_entries_total 0
+                    # HELP konsul_raft_uncommitted_bytes Proposed on this server and not committed yet.
+                    # TYPE konsul_raft_uncommitted_bytes gauge
+                    konsul_raft_uncommitted_bytes 0
+                    # HELP konsul_raft_rejected_proposals_total Proposals that were refused because too much was under way.
+                    # TYPE konsul_raft_rejected_proposals_total counter
+                    konsul_raft_rejected_proposals_total 0
+                    # HELP konsul_raft_refused_messages_total Messages that came in a member's name and cannot be from one.
+                    # TYPE konsul_raft_refused_messages_total counter
+                    konsul_raft_refused_messages_total 0
+                    # HELP konsul_raft_follower_silence_seconds Time since a follower answered, whenever a heartbeat is due; on the leader.
+                    # TYPE konsul_raft_follower_silence_seconds summary
+                    konsul_raft_follower_silence_seconds_sum 0
+                    konsul_raft_follower_silence_seconds_count 0
+                    # HELP konsul_raft_follower_silence_max_seconds Time since a follower answered, whenever a heartbeat is due; on the leader: the longest since the start.
+                    # TYPE konsul_raft_follower_silence_max_seconds gauge
+                    konsul_raft_follower_silence_max_seconds 0
+                    # HELP konsul_raft_commit_time_seconds Time from proposal to commit, on the leader.
+                    # TYPE konsul_raft_commit_time_seconds summary
+                    konsul_raft_commit_time_seconds_sum 0
+                    konsul_raft_commit_time_seconds_count 0
+                    # HELP konsul_raft_commit_time_max_seconds Time from proposal to commit, on the leader: the longest since the start.
+                    # TYPE konsul_raft_commit_time_max_seconds gauge
+                    konsul_raft_commit_time_max_seconds 0
+                    # HELP konsul_raft_apply_time_seconds Time to apply one batch of entries.
+                    # TYPE konsul_raft_apply_time_seconds summary
+                    konsul_raft_apply_time_seconds_sum 0
+                    konsul_raft_apply_time_seconds_count 0
+                    # HELP konsul_raft_apply_time_max_seconds Time to apply one batch of entries: the longest since the start.
+                    # TYPE konsul_raft_apply_time_max_seconds gauge
+                    konsul_raft_apply_time_max_seconds 0
+                    # HELP konsul_raft_sync_time_seconds Time to make one batch of the log durable.
+                    # TYPE konsul_raft_sync_time_seconds summary
+                    konsul_raft_sync_time_seconds_sum 0
+                    konsul_raft_sync_time_seconds_count 0
+                    # HELP konsul_raft_sync_time_max_seconds Time to make one batch of the log durable: the longest since the start.
+                    # TYPE konsul_raft_sync_time_max_seconds gauge
+                    konsul_raft_sync_time_max_seconds 0
+                    # HELP konsul_raft_snapshot_index The last entry that the latest snapshot covers.
+                    # TYPE konsul_raft_snapshot_index gauge
+                    konsul_raft_snapshot_index 0
+                    # HELP konsul_raft_snapshot_size_bytes The size of the latest snapshot.
+                    # TYPE konsul_raft_snapshot_size_bytes gauge
+                    konsul_raft_snapshot_size_bytes 0
+                    # HELP konsul_raft_snapshot_time_seconds Time to write one snapshot.
+                    # TYPE konsul_raft_snapshot_time_seconds summary
+                    konsul_raft_snapshot_time_seconds_sum 0
+                    konsul_raft_snapshot_time_seconds_count 0
+                    # HELP konsul_raft_snapshot_time_max_seconds Time to write one snapshot: the longest since the start.
+                    # TYPE konsul_raft_snapshot_time_max_seconds gauge
+                    konsul_raft_snapshot_time_max_seconds 0
+                    # HELP konsul_raft_snapshot_sent_total Snapshots sent to followers, complete.
+                    # TYPE konsul_raft_snapshot_sent_total counter
+                    konsul_raft_snapshot_sent_total 0
+                    # HELP konsul_raft_snapshot_installed_total Snapshots taken over from a leader.
+                    # TYPE konsul_raft_snapshot_installed_total counter
+                    konsul_raft_snapshot_installed_total 0
+                    # HELP konsul_raft_followers_gone_back_total Followers that had lost what they had acknowledged to this leader.
+                    # TYPE konsul_raft_followers_gone_back_total counter
+                    konsul_raft_followers_gone_back_total 0
+                    # HELP konsul_state_entries What this server holds, by kind.
+                    # TYPE konsul_state_entries gauge
+                    konsul_state_entries{kind="keys"} 4
+                    konsul_state_entries{kind="sessions"} 0
+                    konsul_state_entries{kind="nodes"} 0
+                    konsul_state_entries{kind="services"} 0
+                    konsul_state_entries{kind="service-instances"} 0
+                    konsul_state_entries{kind="checks"} 0
+                    # HELP konsul_reads_total Reads of what the servers hold, answered by this one.
+                    # TYPE konsul_reads_total counter
+                    konsul_reads_total 18
+                    # HELP konsul_blocking_queries Reads that wait for a change.
+                    # TYPE konsul_blocking_queries gauge
+                    konsul_blocking_queries 0
+                    # HELP konsul_build_info 1, with the version that runs.
+                    # TYPE konsul_build_info gauge
+                    konsul_build_info{version=""} 1
+                    # HELP konsul_fibers Things that this process does at a time.
+                    # TYPE konsul_fibers gauge
+                    konsul_fibers 1
+                    # HELP konsul_gossip_members Members of the pool, as this one sees them.
+                    # TYPE konsul_gossip_members gauge
+                    konsul_gossip_members{status="alive",role="client"} 0
+                    konsul_gossip_members{status="alive",role="server"} 2
+                    konsul_gossip_members{status="failed",role="client"} 0
+                    konsul_gossip_members{status="failed",role="server"} 1
+                    konsul_gossip_members{status="left",role="client"} 0
+                    konsul_gossip_members{status="left",role="server"} 0
+                    # HELP konsul_gossip_health_score How much this member doubts its own health; 0 is good, 8 is bad.
+                    # TYPE konsul_gossip_health_score gauge
+                    konsul_gossip_health_score 0
+                    # HELP konsul_gossip_failed_probes_total Members that did not answer this one in time.
+                    # TYPE konsul_gossip_failed_probes_total counter
+                    konsul_gossip_failed_probes_total 0
+                    # HELP konsul_gossip_refutations_total Times that others took this member for failed, and it objected.
+                    # TYPE konsul_gossip_refutations_total counter
+                    konsul_gossip_refutations_total 0
+                    # HELP konsul_connected_agents Agents that are no servers, and ask this one.
+                    # TYPE konsul_connected_agents gauge
+                    konsul_connected_agents 4
+                    # HELP konsul_http_connections Open connections of clients, with the parked ones.
+                    # TYPE konsul_http_connections gauge
+                    konsul_http_connections 3
+                    # HELP konsul_http_parked_connections Connections that wait without a fiber: for a change, or for the next request of a client that waited once.
+                    # TYPE konsul_http_parked_connections gauge
+                    konsul_http_parked_connections 2
+                    # HELP konsul_http_request_bytes Memory for requests that arrive or are being answered.
+                    # TYPE konsul_http_request_bytes gauge
+                    konsul_http_request_bytes 0
+                    # HELP konsul_http_accepted_connections_total Connections that were accepted.
+                    # TYPE konsul_http_accepted_connections_total counter
+                    konsul_http_accepted_connections_total 5
+                    # HELP konsul_http_refused_connections_total Connections that were refused or ended because of a limit.
+                    # TYPE konsul_http_refused_connections_total counter
+                    konsul_http_refused_connections_total 0
+                    # HELP konsul_http_requests_total Well-formed requests.
+                    # TYPE konsul_http_requests_total counter
+                    konsul_http_requests_total 7
+                    # HELP konsul_http_malformed_requests_total Requests that were not HTTP as it must be.
+                    # TYPE konsul_http_malformed_requests_total counter
+                    konsul_http_malformed_requests_total 0
+                    # HELP konsul_http_timed_out_requests_total Requests that did not arrive in time.
+                    # TYPE konsul_http_timed_out_requests_total counter
+                    konsul_http_timed_out_requests_total 0
+                    # HELP konsul_dns_questions_total DNS questions, by UDP and TCP.
+                    # TYPE konsul_dns_questions_total counter
+                    konsul_dns_questions_total 0
+                    # HELP konsul_dns_dropped_questions_total Of these, those that were not answered.
+                    # TYPE konsul_dns_dropped_questions_total counter
+                    konsul_dns_dropped_questions_total 0
+                    # HELP konsul_dns_shortened_answers_total DNS answers that said no more than that they are to be had by TCP.
+                    # TYPE konsul_dns_shortened_answers_total counter
+                    konsul_dns_shortened_answers_total 0
+                    # HELP konsul_dns_names Names that DNS remembers.
+                    # TYPE konsul_dns_names gauge
+                    konsul_dns_names 0
+                    # HELP konsul_http_reply_bytes Memory for answers that clients have not taken yet.
+                    # TYPE konsul_http_reply_bytes gauge
+                    konsul_http_reply_bytes 0
+                    # HELP konsul_http_refused_replies_total Large answers that were refused because too much was on its way to clients.
+                    # TYPE konsul_http_refused_replies_total counter
+                    konsul_http_refused_replies_total 0
+                    # HELP konsul_long_reads Reads of many rows that are under way.
+                    # TYPE konsul_long_reads gauge
+                    konsul_long_reads 0
+                    # HELP konsul_api_answer_time_seconds Time to answer a request, by endpoint; without the time that a read waited.
+                    # TYPE konsul_api_answer_time_seconds summary
+                    konsul_api_answer_time_seconds_sum{endpoint="kvGet"} 0.003
+                    konsul_api_answer_time_seconds_count{endpoint="kvGet"} 2
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 720, name: json, target: /v1/agent/metrics, status: 200}
+        - {step: 721, name: prometheus, target: '/v1/agent/metrics?format=prometheus', status: 200}
+
+  /v1/agent/host:
+    get:
+      tags: [agent]
+      operationId: agentHost
+      summary: The machine that this server runs on.
+      x-permission: operator:read
+      parameters: *plain
+      responses:
+        '200':
+          description: What could be found out; the rest is null and in `Errors`.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Host'}
+              examples:
+                machine:
+                  value:
+                    Memory: {total: 8192, free: 2048, used: 2048, usedPercent: 25}
+                    CPU:
+                    - cpu: 0
+                      vendorId: V
+                      family: '6'
+                      model: '85'
+                      stepping: 7
+                      physicalId: '0'
+                      coreId: '1'
+                      cores: 1
+                      modelName: M
+                      mhz: 3100.5
+                      cacheSize: 512
+                      flags: [fpu]
+                      microcode: '0x1'
+                    Host: {hostname: box, uptime: 60, bootTime: 1502160850, procs: 42, os: linux, platform: debian,
+                      platformFamily: debian, platformVersion: '12', kernelVersion: 6.1.0, kernelArch: x86_64,
+                      virtualizationSystem: '', virtualizationRole: '', hostId: 01234567-89ab-cdef-0123-456789abcdef}
+                    Disk: {path: /var/lib/konsul, fstype: '', total: 1000, free: 600, used: 200, usedPercent: 25,
+                      inodesTotal: 100, inodesUsed: 10, inodesFree: 90, inodesUsedPercent: 10}
+                    CollectionTime: 1502160910000000000
+                    Errors: null
+      x-tried:
+        - {step: 730, name: machine, target: /v1/agent/host, status: 200}
+
+  /v1/agent/version:
+    get:
+      tags: [agent]
+      operationId: agentVersion
+      summary: What is running here.
+      x-permission: agent:read
+      parameters: *plain
+      responses:
+        '200':
+          description: Under Consul's names; `SHA`, `BuildDate` and `FIPS` are not told.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AgentVersion'}
+              examples:
+                unnamed: {value: {SHA: '', BuildDate: '1970-01-01T00:00:01Z', HumanVersion: '', FIPS: ''}}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 735, name: unnamed, target: /v1/agent/version, status: 200}
+
+  /v1/agent/reload:
+    put:
+      tags: [agent]
+      operationId: agentReload
+      summary: Read the configuration files anew, as SIGHUP does.
+      x-permission: agent:write
+      parameters: *plain
+      responses:
+        '200': {description: What may change has changed. Without a body.}
+        '500':
+          description: All stays as it was; the text says what is wrong with which file.
+          content: {text/plain: {schema: {type: string}}}
+      x-tried:
+        - {step: 740, name: reloaded, target: /v1/agent/reload, status: 200}
+
+  /v1/agent/monitor:
+    get:
+      tags: [agent]
+      operationId: agentMonitor
+      summary: The log of this server from now on, line by line, until the client leaves.
+      x-permission: agent:read
+      parameters:
+        - {name: loglevel, in: query, description: 'Of this level and above, whatever the log itself keeps; `info` without.', schema: {type: string, enum: [trace, debug, info, warn, error]}, example: debug}
+        - {name: logjson, in: query, description: An object a line., schema: {type: boolean}, example: true}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+      responses:
+        '200':
+          description: Lines, until the client goes. One of them says how many were lost to a client that read too slowly.
+          content: {text/plain: {schema: {type: string}}}
+        '400':
+          description: There is no such level.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                no level: {value: 'Unknown log level: loud'}
+        '429':
+          description: The log has 16 readers, the most it takes.
+          content: {text/plain: {schema: {type: string}}}
+      x-tried:
+        - {step: 744, name: lines, target: '/v1/agent/monitor?loglevel=debug', status: 200, content: text/plain}
+        - {step: 745, name: no level, target: '/v1/agent/monitor?loglevel=loud', status: 400}
+
+  /v1/agent/join/{address}:
+    parameters:
+      - {name: address, in: path, required: true, description: Where a member gossips; its port is 8301 unless given., schema: {type: string}}
+    put:
+      tags: [agent]
+      operationId: agentJoin
+      summary: Exchange all that is known with the member at this address.
+      x-permission: agent:write
+      parameters:
+        - {name: wan, in: query, description: 'Not empty: refused, as there is one datacenter only.', schema: {type: string}, example: ''}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+      responses:
+        '200': {description: Both know the same members. Without a body.}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500':
+          description: Not done; the text says why.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                no such pool: {value: 'there is one datacenter only, and no pool of several'}
+      x-tried:
+        - {step: 1330, name: joined, target: /v1/agent/join/127.0.0.2, status: 200}
+        - {step: 1331, name: no such pool, target: '/v1/agent/join/127.0.0.2?wan=1', status: 500}
+
+  /v1/agent/leave:
+    put:
+      tags: [agent]
+      operationId: agentLeave
+      summary: Leave the cluster, and end the process.
+      x-permission: agent:write
+      parameters: *plain
+      responses:
+        '200': {description: 'The others know it, and the process ends. Without a body.'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1390, name: left, target: /v1/agent/leave, status: 200}
+
+  /v1/agent/force-leave/{node}:
+    parameters:
+      - {name: node, in: path, required: true, description: The name of a member., schema: {type: string}}
+    put:
+      tags: [agent]
+      operationId: agentForceLeave
+      summary: Count a member that has failed as one that has left.
+      x-permission: operator:write
+      parameters:
+        - {name: prune, in: query, description: It is not shown among the members any more., allowEmptyValue: true, schema: {type: string}, example: ''}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+      responses:
+        '200': {description: 'It has left, unless it is alive. Without a body.'}
+        '500':
+          description: Not done; the text says why.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                unknown: {value: "agent: No node found with name 'n9'"}
+      x-tried:
+        - {step: 1340, name: gone, target: '/v1/agent/force-leave/n3?prune', status: 200}
+        - {step: 1341, name: unknown, target: /v1/agent/force-leave/n9, status: 500}
+
+  /v1/coordinate/datacenters:
+    get:
+      tags: [coordinate]
+      operationId: coordinateDatacenters
+      summary: Where the servers are in the network, by datacenter.
+      x-permission: anyone
+      parameters: *plain
+      responses:
+        '200':
+          description: Those that this node has asked so far, and itself.
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/DatacenterCoordinates'}}
+              examples:
+                one:
+                  value: [{Datacenter: dc1, AreaID: wan, Coordinates: [{Node: n1.dc1, Segment: '', Coord: {Vec: [0, 0, 0, 0, 0, 0, 0, 0], Error: 1.5, Adjustment: 0, Height: 0.00001}}]}]
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1350, name: one, target: /v1/coordinate/datacenters, status: 200}
+
+  /v1/coordinate/nodes:
+    get:
+      tags: [coordinate]
+      operationId: coordinateNodes
+      summary: Where the members are in the network.
+      x-permission: node:read
+      parameters:
+        - {name: segment, in: query, description: Has no effect; there is one., schema: {type: string}, example: ''}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: Those that this node has asked so far, and itself.
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/NodeCoordinate'}}
+              examples:
+                begun:
+                  value: [{Node: n1, Segment: '', Coord: {Vec: [0, 0, 0, 0, 0, 0, 0, 0], Error: 1.5, Adjustment: 0, Height: 0.00001}}]
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1351, name: begun, target: /v1/coordinate/nodes, status: 200}
+
+  /v1/coordinate/node/{node}:
+    parameters:
+      - {name: node, in: path, required: true, description: The name of a member., schema: {type: string}}
+    get:
+      tags: [coordinate]
+      operationId: coordinateNode
+      summary: Where a member is in the network.
+      x-permission: node:read
+      parameters:
+        - {name: segment, in: query, description: Has no effect; there is one., schema: {type: string}, example: ''}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: Those that this node has asked so far, and itself.
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/NodeCoordinate'}}
+              examples:
+                n1:
+                  value: [{Node: n1, Segment: '', Coord: {Vec: [0, 0, 0, 0, 0, 0, 0, 0], Error: 1.5, Adjustment: 0, Height: 0.00001}}]
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404': {description: This node knows no such member., content: {text/plain: {schema: {type: string}, examples: {unknown: {value: ''}}}}}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1352, name: n1, target: /v1/coordinate/node/n1, status: 200}
+        - {step: 1353, name: unknown, target: /v1/coordinate/node/n9, status: 404}
+
+  /v1/operator/keyring:
+    parameters:
+      - {name: relay-factor, in: query, description: Has no effect., schema: {type: string}, example: '0'}
+      - {name: local-only, in: query, description: Has no effect., schema: {type: string}, example: 'true'}
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    get:
+      tags: [operator]
+      operationId: keyringList
+      summary: The keys of gossip, and how many members have each.
+      x-permission: keyring:read
+      responses:
+        '200':
+          description: One pool, that of this datacenter.
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Keyring'}}
+              examples:
+                two members:
+                  value:
+                    - WAN: false
+                      Datacenter: dc1
+                      Segment: ''
+                      PrimaryKeys: {b29vb29vb29vb29vb29vb29vb29vb29vb29vb29vb28=: 2}
+                      Keys: {b29vb29vb29vb29vb29vb29vb29vb29vb29vb29vb28=: 2}
+                      NumNodes: 2
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1310, name: two members, target: /v1/operator/keyring, status: 200}
+    post:
+      tags: [operator]
+      operationId: keyringInstall
+      summary: Give all members one more key.
+      x-permission: keyring:write
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/GossipKey'}
+            examples:
+              new key: {value: {Key: bm5ubm5ubm5ubm5ubm5ubm5ubm5ubm5ubm5ubm5ubm4=}}
+      responses:
+        '200': {description: All members have done it. Without a body.}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1311, name: new key, target: /v1/operator/keyring, status: 200}
+    put:
+      tags: [operator]
+      operationId: keyringUse
+      summary: Have all members encrypt with a key that they have.
+      x-permission: keyring:write
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/GossipKey'}
+            examples:
+              used key: {value: {Key: bm5ubm5ubm5ubm5ubm5ubm5ubm5ubm5ubm5ubm5ubm4=}}
+      responses:
+        '200': {description: All members have done it. Without a body.}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1312, name: used key, target: /v1/operator/keyring, status: 200}
+    delete:
+      tags: [operator]
+      operationId: keyringRemove
+      summary: Take a key away that nobody uses.
+      x-permission: keyring:write
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/GossipKey'}
+            examples:
+              old key: {value: {Key: b29vb29vb29vb29vb29vb29vb29vb29vb29vb29vb28=}}
+      responses:
+        '200': {description: All members have done it. Without a body.}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1313, name: old key, target: /v1/operator/keyring, status: 200}
+
+  /v1/agent/services:
+    get:
+      tags: [agent]
+      operationId: agentServices
+      summary: The services of this agent, by their ids.
+      x-permission: service:read
+      parameters:
+        - $ref: '#/components/parameters/filter'
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+      responses:
+        '200':
+          description: The services.
+          content:
+            application/json:
+              schema: {type: object, additionalProperties: {$ref: '#/components/schemas/AgentService'}}
+              examples:
+                all:
+                  value:
+                    web: {ID: web, Service: web, Tags: [v1], Meta: {}, Port: 80, Address: '', Weights: {Passing: 1, Warning: 1},
+                      EnableTagOverride: false, Datacenter: dc1}
+                none: {value: {}}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1120, name: all, target: '/v1/agent/services', status: 200}
+        - {step: 1121, name: none, target: '/v1/agent/services?filter=Port+==+81', status: 200}
+
+  /v1/agent/service/register:
+    put:
+      tags: [agent]
+      operationId: agentServiceRegister
+      summary: Register a service that runs on this machine, with its checks.
+      x-permission: service:write
+      parameters:
+        - {name: replace-existing-checks, in: query, description: Checks that the service had and the request does not name go., allowEmptyValue: true, schema: {type: string}, example: ''}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: 
+              type: object
+              required: [Name]
+              properties:
+                Name: {type: string}
+                ID: {type: string, description: Without it the name.}
+                Tags: {$ref: '#/components/schemas/Names'}
+                Address: {type: string}
+                Port: {type: integer}
+                SocketPath: {type: string}
+                TaggedAddresses: {type: [object, 'null']}
+                Meta: {$ref: '#/components/schemas/Texts'}
+                Weights: {type: [object, 'null'], properties: {Passing: {type: integer}, Warning: {type: integer}}}
+                EnableTagOverride: {type: boolean}
+                Check: {$ref: '#/components/schemas/CheckDefinition'}
+                Checks: {type: [array, 'null'], items: {$ref: '#/components/schemas/CheckDefinition'}}
+            examples:
+              web: {value: {Name: web, Port: 80, Tags: [v1], Check: {TTL: 30000000000}}}
+              nameless: {value: {Name: ''}}
+      responses:
+        '200': {description: Done. Without a body.}
+        '400':
+          description: The definition makes no sense; the text says why.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                nameless: {value: Missing service name}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1100, name: web, target: '/v1/agent/service/register', status: 200}
+        - {step: 1101, name: nameless, target: '/v1/agent/service/register', status: 400}
+
+  /v1/agent/service/deregister/{id}:
+    parameters:
+      - $ref: '#/components/parameters/service_id'
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    put:
+      tags: [agent]
+      operationId: agentServiceDeregister
+      summary: Forget a service and its checks.
+      x-permission: service:write
+      responses:
+        '200': {description: Done. Without a body.}
+        '404':
+          description: This agent has no such service.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                unknown: {value: 'Unknown service ID "cat". Ensure that the service ID is passed, not the service name.'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1190, name: web, target: '/v1/agent/service/deregister/web', status: 200}
+        - {step: 1191, name: unknown, target: '/v1/agent/service/deregister/cat', status: 404}
+
+  /v1/agent/service/maintenance/{id}:
+    parameters:
+      - $ref: '#/components/parameters/service_id'
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    put:
+      tags: [agent]
+      operationId: agentServiceMaintenance
+      summary: Take a service out of use while somebody works on it, or put it back.
+      x-permission: service:write
+      parameters:
+        - {name: enable, in: query, required: true, description: Whether it begins or ends., schema: {type: boolean}, example: 'true'}
+        - {name: reason, in: query, description: For people., schema: {type: string}, example: moving}
+      responses:
+        '200': {description: Done. Without a body.}
+        '400':
+          description: '`enable` is missing or neither true nor false.'
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                unclear: {value: Missing value for enable}
+        '404':
+          description: This agent has no such service.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                unknown: {value: 'Unknown service ID "cat". Ensure that the service ID is passed, not the service name.'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1150, name: web, target: '/v1/agent/service/maintenance/web?enable=true&reason=moving', status: 200}
+        - {step: 1151, name: unclear, target: '/v1/agent/service/maintenance/web', status: 400}
+        - {step: 1153, name: unknown, target: '/v1/agent/service/maintenance/cat?enable=true', status: 404}
+
+  /v1/agent/service/{id}:
+    parameters:
+      - $ref: '#/components/parameters/service_id'
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    get:
+      tags: [agent]
+      operationId: agentService
+      summary: A service of this agent.
+      x-permission: service:read
+      parameters:
+        - {name: hash, in: query, description: Wait until the service has another ContentHash., schema: {type: string}, example: none}
+        - {name: wait, in: query, description: 'With `hash`: at most this long; 5m without, 10m at most.', schema: {type: string}, example: 10ms}
+      responses:
+        '200':
+          description: 'The service, with a hash of what is shown.'
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AgentService'}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '404':
+          description: This agent has no such service.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                unknown: {value: 'unknown service ID: cat'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1122, name: web, target: '/v1/agent/service/web', status: 200, content: application/json}
+        - {step: 1123, name: unknown, target: '/v1/agent/service/cat', status: 404}
+
+  /v1/agent/health/service/id/{id}:
+    parameters:
+      - $ref: '#/components/parameters/service_id'
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    get:
+      tags: [agent]
+      operationId: agentServiceHealth
+      summary: Whether a service of this agent is well, as a status code.
+      x-permission: service:read
+      parameters:
+        - {name: format, in: query, description: '`text`: a word alone.', schema: {type: string}, example: text}
+      responses:
+        '200': {description: All checks pass., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
+        '404': {description: This agent has no such service., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
+        '429': {description: A check warns., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
+        '503': {description: 'A check is critical, or somebody works on it.', content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1130, name: web, target: '/v1/agent/health/service/id/web', status: 200, content: application/json}
+        - {step: 1131, name: unknown, target: '/v1/agent/health/service/id/cat', status: 404, content: application/json}
+
+  /v1/agent/health/service/name/{service}:
+    parameters:
+      - {name: service, in: path, required: true, description: The name of a service., schema: {type: string}}
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    get:
+      tags: [agent]
+      operationId: agentServiceHealthByName
+      summary: Whether all services of this agent with one name are well, as a status code.
+      x-permission: service:read
+      parameters:
+        - {name: format, in: query, description: '`text`: a word alone.', schema: {type: string}, example: text}
+      responses:
+        '200': {description: All checks pass., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
+        '404': {description: This agent has no such service., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
+        '429': {description: A check warns., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
+        '503': {description: 'A check is critical, or somebody works on it.', content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1132, name: web, target: '/v1/agent/health/service/name/web?format=text', status: 200, content: text/plain}
+        - {step: 1152, name: moving, target: '/v1/agent/health/service/name/web?format=text', status: 503, content: text/plain}
+
+  /v1/agent/checks:
+    get:
+      tags: [agent]
+      operationId: agentChecks
+      summary: The checks of this agent, by their ids.
+      x-permission: node:read
+      parameters:
+        - $ref: '#/components/parameters/filter'
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+      responses:
+        '200':
+          description: The checks.
+          content:
+            application/json:
+              schema: {type: object, additionalProperties: {$ref: '#/components/schemas/Check'}}
+              examples:
+                disk:
+                  value:
+                    disk: {Node: n1, CheckID: disk, Name: disk, Status: passing, Notes: '', Output: '', ServiceID: '', ServiceName: '',
+                      ServiceTags: [], Type: ttl, Interval: '', Timeout: '', ExposedPort: 0, Definition: {}, CreateIndex: 0, ModifyIndex: 0}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1124, name: disk, target: '/v1/agent/checks?filter=Name+==+disk', status: 200}
+
+  /v1/agent/check/register:
+    put:
+      tags: [agent]
+      operationId: agentCheckRegister
+      summary: Register a check of this node, or of one of its services.
+      x-permission: service:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/CheckDefinition'}
+            examples:
+              disk: {value: {Name: disk, TTL: 60000000000, Status: passing}}
+              nothing to do: {value: {Name: disk}}
+      responses:
+        '200': {description: Done. Without a body.}
+        '400':
+          description: The definition makes no sense; the text says why.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                nothing to do: {value: 'Invalid check: TTL must be > 0 for TTL checks'}
+        '404': {description: This agent does not have the service., content: {text/plain: {schema: {type: string}}}}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1102, name: disk, target: '/v1/agent/check/register', status: 200}
+        - {step: 1103, name: nothing to do, target: '/v1/agent/check/register', status: 400}
+
+  /v1/agent/check/deregister/{id}:
+    parameters:
+      - $ref: '#/components/parameters/check_id'
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    put:
+      tags: [agent]
+      operationId: agentCheckDeregister
+      summary: Forget a check.
+      x-permission: service:write
+      responses:
+        '200': {description: Done. Without a body.}
+        '404':
+          description: This agent has no such check.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                unknown: {value: 'Unknown check ID "cat". Ensure that the check ID is passed, not the check name.'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1180, name: disk, target: '/v1/agent/check/deregister/disk', status: 200}
+        - {step: 1181, name: unknown, target: '/v1/agent/check/deregister/cat', status: 404}
+
+  /v1/agent/check/results/{id}:
+    parameters:
+      - $ref: '#/components/parameters/check_id'
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    get:
+      tags: [agent]
+      operationId: agentCheckResults
+      summary: What was found out about a check the last ten times, the latest first.
+      x-permission: node:read
+      responses:
+        '200':
+          description: The results.
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/CheckResult'}}
+              examples:
+                web:
+                  value:
+                    - {Time: 2017-08-08 02:55:10 +0000 UTC, Status: passing, Output: up}
+                    - {Time: 2017-08-08 02:55:10 +0000 UTC, Status: passing, Output: ''}
+                    - {Time: 2017-08-08 02:55:10 +0000 UTC, Status: critical, Output: ''}
+                    - {Time: 2017-08-08 02:55:10 +0000 UTC, Status: warning, Output: ''}
+        '404':
+          description: This agent has no such check.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                unknown: {value: 'Unknown check ID "cat". Ensure that the check ID is passed, not the check name.'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1125, name: web, target: '/v1/agent/check/results/service:web', status: 200}
+        - {step: 1126, name: unknown, target: '/v1/agent/check/results/cat', status: 404}
+
+  /v1/agent/check/warn/{id}:
+    parameters:
+      - $ref: '#/components/parameters/check_id'
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    put:
+      tags: [agent]
+      operationId: agentCheckWarn
+      summary: Say that something about it needs attention.
+      x-permission: service:write
+      parameters:
+        - {name: note, in: query, description: For people., schema: {type: string}, example: up}
+      responses:
+        '200': {description: Done. Without a body.}
+        '404':
+          description: This agent has no such check.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                unknown: {value: 'Unknown check ID "cat". Ensure that the check ID is passed, not the check name.'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1110, name: web, target: '/v1/agent/check/warn/service:web', status: 200}
+        - {step: 1111, name: unknown, target: '/v1/agent/check/warn/cat', status: 404}
+
+  /v1/agent/check/fail/{id}:
+    parameters:
+      - $ref: '#/components/parameters/check_id'
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    put:
+      tags: [agent]
+      operationId: agentCheckFail
+      summary: Say that it does not work.
+      x-permission: service:write
+      parameters:
+        - {name: note, in: query, description: For people., schema: {type: string}, example: up}
+      responses:
+        '200': {description: Done. Without a body.}
+        '404':
+          description: This agent has no such check.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                unknown: {value: 'Unknown check ID "cat". Ensure that the check ID is passed, not the check name.'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1112, name: web, target: '/v1/agent/check/fail/service:web', status: 200}
+        - {step: 1113, name: unknown, target: '/v1/agent/check/fail/cat', status: 404}
+
+  /v1/agent/check/pass/{id}:
+    parameters:
+      - $ref: '#/components/parameters/check_id'
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    put:
+      tags: [agent]
+      operationId: agentCheckPass
+      summary: Say that what a TTL check looks after is well.
+      x-permission: service:write
+      parameters:
+        - {name: note, in: query, description: For people., schema: {type: string}, example: up}
+      responses:
+        '200': {description: Done. Without a body.}
+        '404':
+          description: This agent has no such check.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                unknown: {value: 'Unknown check ID "cat". Ensure that the check ID is passed, not the check name.'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1114, name: web, target: '/v1/agent/check/pass/service:web', status: 200}
+        - {step: 1115, name: unknown, target: '/v1/agent/check/pass/cat', status: 404}
+
+  /v1/agent/check/update/{id}:
+    parameters:
+      - $ref: '#/components/parameters/check_id'
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    put:
+      tags: [agent]
+      operationId: agentCheckUpdate
+      summary: Say how it is, in a body.
+      x-permission: service:write
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, properties: {Status: {type: string}, Output: {type: string}}}
+            examples:
+              web: {value: {Status: passing, Output: up}}
+              unclear: {value: {Status: fine}}
+              unknown: {value: {Status: passing}}
+      responses:
+        '200': {description: Done. Without a body.}
+        '400':
+          description: '`Status` is not passing, warning or critical.'
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                unclear: {value: "Invalid check status: 'fine'"}
+        '404':
+          description: This agent has no such check.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                unknown: {value: 'Unknown check ID "cat". Ensure that the check ID is passed, not the check name.'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1116, name: web, target: '/v1/agent/check/update/service:web', status: 200}
+        - {step: 1117, name: unclear, target: '/v1/agent/check/update/service:web', status: 400}
+        - {step: 1118, name: unknown, target: '/v1/agent/check/update/cat', status: 404}
+
+  /v1/agent/maintenance:
+    put:
+      tags: [agent]
+      operationId: agentMaintenance
+      summary: Take this node out of use while somebody works on it, or put it back.
+      x-permission: node:write
+      parameters:
+        - {name: enable, in: query, required: true, description: Whether it begins or ends., schema: {type: boolean}, example: 'true'}
+        - {name: reason, in: query, description: For people., schema: {type: string}, example: moving}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+      responses:
+        '200': {description: Done. Without a body.}
+        '400':
+          description: '`enable` is missing or neither true nor false.'
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                unclear: {value: 'Invalid value for enable: "maybe"'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1160, name: begins, target: '/v1/agent/maintenance?enable=true', status: 200}
+        - {step: 1161, name: ends, target: '/v1/agent/maintenance?enable=false', status: 200}
+        - {step: 1162, name: unclear, target: '/v1/agent/maintenance?enable=maybe', status: 400}
+
+  /v1/operator/raft/configuration:
+    get:
+      tags: [operator]
+      operationId: raftConfiguration
+      summary: Who takes part in consensus.
+      x-permission: operator:read
+      parameters: &readOnce
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The servers, and where in the log this was decided.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/RaftConfiguration'}
+              examples:
+                three:
+                  value:
+                    Servers:
+                    - {ID: 00000000-0000-0001-8000-6b6f6e73756c, Node: n1, Address: '127.0.0.1:8300', Leader: true, ProtocolVersion: '3',
+                      Voter: true, LastIndex: 120}
+                    - {ID: 00000000-0000-0002-8000-6b6f6e73756c, Node: n2, Address: '127.0.0.2:8300', Leader: false, ProtocolVersion: '3',
+                      Voter: true, LastIndex: 120}
+                    - {ID: 00000000-0000-0003-8000-6b6f6e73756c, Node: n3, Address: '127.0.0.3:8300', Leader: false, ProtocolVersion: '3',
+                      Voter: true, LastIndex: 120}
+                    Index: 9
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 600, name: three, target: /v1/operator/raft/configuration, status: 200}
+
+  /v1/operator/raft/transfer-leader:
+    parameters:
+      - {name: id, in: query, description: The server that is to lead; without it the best one., schema: {$ref: '#/components/schemas/NodeUuid'}, example: 00000000-0000-0002-8000-6b6f6e73756c}
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    post:
+      tags: [operator]
+      operationId: raftTransferLeader
+      summary: Let another server lead.
+      x-permission: operator:write
+      responses:
+        '200':
+          description: It leads.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Success'}
+              examples:
+                done: {value: {Success: true}}
+        '500':
+          description: Not done; the text says why.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                unknown: {value: 'id "17" was not found in the Raft configuration'}
+      x-tried:
+        - {step: 610, name: done, target: '/v1/operator/raft/transfer-leader?id=0000000000000002', status: 200}
+        - {step: 611, name: unknown, target: '/v1/operator/raft/transfer-leader?id=17', status: 500}
+    put:
+      tags: [operator]
+      operationId: raftTransferLeaderPut
+      summary: As POST.
+      x-permission: operator:write
+      responses:
+        '200':
+          description: It leads.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Success'}
+              examples:
+                done: {value: {Success: true}}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 612, name: done, target: /v1/operator/raft/transfer-leader, status: 200}
+
+  /v1/operator/raft/peer:
+    delete:
+      tags: [operator]
+      operationId: raftRemovePeer
+      summary: Take a server out of consensus.
+      x-permission: operator:write
+      parameters:
+        - {name: id, in: query, description: 'Which one; this, or `address`.', schema: {$ref: '#/components/schemas/NodeUuid'}}
+        - {name: address, in: query, description: Its RPC address., schema: {type: string}}
+        - $ref: '#/components/parameters/dc'
+      responses:
+        '200': {description: It is out. Without a body.}
+        '400':
+          description: Neither or both were said.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                neither: {value: "Must specify either ?id with the server's ID or ?address with IP:port of peer to remove"}
+        '500':
+          description: Not done; the text says why.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                unknown: {value: 'address "127.0.0.9:8300" was not found in the Raft configuration'}
+      x-tried:
+        - {step: 620, name: out, target: '/v1/operator/raft/peer?address=127.0.0.3:8300', status: 200}
+        - {step: 621, name: out by id, target: '/v1/operator/raft/peer?id=00000000-0000-0003-8000-6b6f6e73756c', status: 200}
+        - {step: 622, name: neither, target: /v1/operator/raft/peer, status: 400}
+        - {step: 623, name: unknown, target: '/v1/operator/raft/peer?address=127.0.0.9:8300', status: 500}
+
+  /v1/operator/autopilot/configuration:
+    get:
+      tags: [operator]
+      operationId: autopilotConfiguration
+      summary: By what it is decided which servers vote, and which are well.
+      x-permission: operator:read
+      parameters: *readOnce
+      responses:
+        '200':
+          description: The same for all servers, once somebody has changed it.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AutopilotConfiguration'}
+              examples:
+                unchanged:
+                  value: {CleanupDeadServers: true, LastContactThreshold: 200ms, MaxTrailingLogs: 250, MinQuorum: 0,
+                    ServerStabilizationTime: 0s, RedundancyZoneTag: '', DisableUpgradeMigration: false,
+                    UpgradeVersionTag: '', CreateIndex: 0, ModifyIndex: 0}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1404, name: unchanged, target: /v1/operator/autopilot/configuration, status: 200}
+    put:
+      tags: [operator]
+      operationId: autopilotConfigure
+      summary: Change that.
+      x-permission: operator:write
+      parameters:
+        - {name: cas, in: query, description: Only if ModifyIndex is this., schema: {$ref: '#/components/schemas/Unsigned'}, example: '0'}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+      requestBody:
+        required: true
+        description: What is not named is as by default.
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/AutopilotConfiguration'}
+            examples:
+              five keep their votes: {value: {MinQuorum: 5}}
+              too late: {value: {MinQuorum: 3}}
+              nobody would be well: {value: {LastContactThreshold: 0s}}
+      responses:
+        '200':
+          description: Whether it was changed. False when ModifyIndex is another one.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples:
+                five keep their votes: {value: true}
+                too late: {value: false}
+        '400':
+          description: It makes no sense.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                nobody would be well: {value: 'LastContactThreshold must be more than 0s, such as 200ms'}
+      x-tried:
+        - {step: 1405, name: five keep their votes, target: /v1/operator/autopilot/configuration, status: 200}
+        - {step: 1406, name: too late, target: '/v1/operator/autopilot/configuration?cas=0', status: 200}
+        - {step: 1407, name: nobody would be well, target: /v1/operator/autopilot/configuration, status: 400}
+
+  /v1/operator/autopilot/health:
+    get:
+      tags: [operator]
+      operationId: autopilotHealth
+      summary: Whether the servers are well, as the leader sees them.
+      x-permission: operator:read
+      parameters: *plain
+      responses:
+        '200':
+          description: All are.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AutopilotHealth'}
+              examples:
+                healthy:
+                  value:
+                    Healthy: true
+                    FailureTolerance: 1
+                    Servers:
+                    - {ID: 00000000-0000-0001-8000-6b6f6e73756c, Name: n1, Address: '127.0.0.1:8300', SerfStatus: alive, Leader: true,
+                      LastContact: 0s, LastTerm: 3, LastIndex: 120, Healthy: true, Voter: true}
+                    - {ID: 00000000-0000-0002-8000-6b6f6e73756c, Name: n2, Address: '127.0.0.2:8300', SerfStatus: alive, Leader: false,
+                      LastContact: 1.5ms, LastTerm: 3, LastIndex: 120, Healthy: true, Voter: true}
+                    - {ID: 00000000-0000-0003-8000-6b6f6e73756c, Name: n3, Address: '127.0.0.3:8300', SerfStatus: alive, Leader: false,
+                      LastContact: 1.5ms, LastTerm: 3, LastIndex: 120, Healthy: true, Voter: true}
+        '429':
+          description: Not all are; the same body.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AutopilotHealth'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 630, name: healthy, target: /v1/operator/autopilot/health, status: 200}
+
+  /v1/operator/autopilot/state:
+    get:
+      tags: [operator]
+      operationId: autopilotState
+      summary: The same, by server id.
+      x-permission: operator:read
+      parameters: *plain
+      responses:
+        '200':
+          description: The servers.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AutopilotState'}
+              examples:
+                three:
+                  value:
+                    Healthy: true
+                    FailureTolerance: 1
+                    OptimisticFailureTolerance: 1
+                    Servers:
+                      00000000-0000-0001-8000-6b6f6e73756c: {ID: 00000000-0000-0001-8000-6b6f6e73756c, Name: n1, Address: '127.0.0.1:8300', NodeStatus: alive,
+                        LastContact: 0s, LastTerm: 3, LastIndex: 120, Healthy: true, ReadReplica: false, Status: leader,
+                        NodeType: voter}
+                      00000000-0000-0002-8000-6b6f6e73756c: {ID: 00000000-0000-0002-8000-6b6f6e73756c, Name: n2, Address: '127.0.0.2:8300', NodeStatus: alive,
+                        LastContact: 1.5ms, LastTerm: 3, LastIndex: 120, Healthy: true, ReadReplica: false, Status: voter,
+                        NodeType: voter}
+                      00000000-0000-0003-8000-6b6f6e73756c: {ID: 00000000-0000-0003-8000-6b6f6e73756c, Name: n3, Address: '127.0.0.3:8300', NodeStatus: alive,
+                        LastContact: 1.5ms, LastTerm: 3, LastIndex: 120, Healthy: true, ReadReplica: false, Status: voter,
+                        NodeType: voter}
+                    Leader: 00000000-0000-0001-8000-6b6f6e73756c
+                    Voters: [00000000-0000-0001-8000-6b6f6e73756c, 00000000-0000-0002-8000-6b6f6e73756c, 00000000-0000-0003-8000-6b6f6e73756c]
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 640, name: three, target: /v1/operator/autopilot/state, status: 200}
+
+  /v1/cluster/status:
+    get:
+      tags: [cluster]
+      operationId: clusterStatus
+      summary: Where this server stands.
+      x-permission: operator:read
+      parameters: *plain
+      responses:
+        '200':
+          description: Without asking others.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ClusterStatus'}
+              examples:
+                n1:
+                  value:
+                    ID: '0000000000000001'
+                    Node: n1
+                    Cluster: 0000000000000abc
+                    State: leader
+                    Term: 3
+                    LastContact: 0s
+                    LastIndex: 120
+                    CommitIndex: 119
+                    AppliedIndex: 119
+                    Leader: {ID: '0000000000000001', Node: n1, Address: '127.0.0.1:8300'}
+                    Voters: 3
+                    Servers: 3
+                    Changing: false
+                    Member: true
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 650, name: n1, target: /v1/cluster/status, status: 200}
+
+  /v1/cluster/leader:
+    get:
+      tags: [cluster]
+      operationId: clusterLeader
+      summary: Who leads.
+      x-permission: operator:read
+      parameters: *plain
+      responses:
+        '200':
+          description: The leader.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Member'}
+              examples:
+                n1:
+                  value:
+                    {ID: '0000000000000001', Node: n1, Address: '127.0.0.1:8300'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 651, name: n1, target: /v1/cluster/leader, status: 200}
+
+  /v1/cluster/peers:
+    get:
+      tags: [cluster]
+      operationId: clusterPeers
+      summary: The servers, and how far each has come.
+      x-permission: operator:read
+      parameters: *readOnce
+      responses:
+        '200':
+          description: As the leader knows it; with `stale`, as this server does.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ClusterPeers'}
+              examples:
+                three:
+                  value:
+                    Index: 9
+                    Term: 3
+                    LastIndex: 120
+                    Changing: false
+                    Peers:
+                    - {ID: '0000000000000001', Node: n1, Address: '127.0.0.1:8300', Leader: true, Voter: true,
+                      Leaving: false}
+                    - {ID: '0000000000000002', Node: n2, Address: '127.0.0.2:8300', Leader: false, Voter: true,
+                      Leaving: false, MatchIndex: 120, Lag: 0, LastContact: 1.5ms, Snapshot: false}
+                    - {ID: '0000000000000003', Node: n3, Address: '127.0.0.3:8300', Leader: false, Voter: true,
+                      Leaving: false, MatchIndex: 120, Lag: 0, LastContact: 1.5ms, Snapshot: false}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 652, name: three, target: '/v1/cluster/peers?stale', status: 200}
+
+  /v1/cluster/stats:
+    get:
+      tags: [cluster]
+      operationId: clusterStats
+      summary: What this server has counted.
+      x-permission: operator:read
+      parameters: *plain
+      responses:
+        '200':
+          description: Numbers since the start of the process.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ClusterStats'}
+              examples:
+                n1:
+                  value:
+                    ID: '0000000000000001'
+                    Node: n1
+                    Cluster: 0000000000000abc
+                    State: leader
+                    Term: 3
+                    LastContact: 0s
+                    LastIndex: 120
+                    CommitIndex: 119
+                    AppliedIndex: 119
+                    Leader: '0000000000000001'
+                    DurableIndex: 120
+                    LogBaseIndex: 0
+                    SnapshotIndex: 0
+                    SnapshotBytes: 0
+                    LeaderChanges: 0
+                    Elections: 0
+                    LogEntries: 0
+                    RejectedProposals: 0
+                    UncommittedBytes: 0
+                    SnapshotsSent: 0
+                    SnapshotsInstalled: 0
+                    FollowersGoneBack: 0
+                    CommitTime: {Count: 0, Sum: 0s, Max: 0s}
+                    ApplyTime: {Count: 0, Sum: 0s, Max: 0s}
+                    SyncTime: {Count: 0, Sum: 0s, Max: 0s}
+                    SnapshotTime: {Count: 0, Sum: 0s, Max: 0s}
+      x-tried:
+        - {step: 653, name: n1, target: /v1/cluster/stats, status: 200}
+
+  /v1/cluster/join:
+    parameters: *plain
+    post:
+      tags: [cluster]
+      operationId: clusterJoin
+      summary: Let this server join the cluster of another one.
+      x-permission: operator:write
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [address]
+              properties:
+                address: {type: string, description: 'ADDR or ADDR:PORT of a server.'}
+            examples:
+              joined: {value: {address: '127.0.0.9:8300'}}
+              nowhere: {value: {}}
+      responses:
+        '200':
+          description: It is a member.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Success'}
+              examples:
+                joined: {value: {Success: true}}
+        '400':
+          description: The body is not what it must be.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                nowhere: {value: the address of a server to join is missing}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 660, name: joined, target: /v1/cluster/join, status: 200}
+        - {step: 661, name: nowhere, target: /v1/cluster/join, status: 400}
+    put:
+      tags: [cluster]
+      operationId: clusterJoinPut
+      summary: As POST.
+      x-permission: operator:write
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, properties: {address: {type: string}}}
+            examples:
+              joined: {value: {address: 127.0.0.9}}
+      responses:
+        '200':
+          description: It is a member.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Success'}
+              examples:
+                joined: {value: {Success: true}}
+        '400': {$ref: '#/components/responses/BadBody'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 662, name: joined, target: /v1/cluster/join, status: 200}
+
+  /v1/cluster/leave/{server}:
+    parameters:
+      - {name: server, in: path, required: true, description: 'Its id, name or address.', schema: {type: string}}
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    post:
+      tags: [cluster]
+      operationId: clusterLeave
+      summary: Remove a server from the cluster; it can come back only as a new one.
+      x-permission: operator:write
+      responses:
+        '200':
+          description: It is out.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Success'}
+              examples:
+                gone: {value: {Success: true}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404':
+          description: There is no such server.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                unknown: {value: 'no member has the id, name or address "n9"'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 670, name: gone, target: /v1/cluster/leave/n3, status: 200}
+        - {step: 671, name: unknown, target: /v1/cluster/leave/n9, status: 404}
+    put:
+      tags: [cluster]
+      operationId: clusterLeavePut
+      summary: As POST.
+      x-permission: operator:write
+      responses:
+        '200':
+          description: It is out.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Success'}
+              examples:
+                gone: {value: {Success: true}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404': {$ref: '#/components/responses/BadRequest'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 672, name: gone, target: '/v1/cluster/leave/127.0.0.3:8300', status: 200}
+
+  /v1/cluster/snapshot:
+    parameters: *plain
+    post:
+      tags: [cluster]
+      operationId: clusterSnapshot
+      summary: Have this server write a snapshot of its own and shorten its log.
+      x-permission: operator:write
+      responses:
+        '200':
+          description: The last entry that it covers.
+          content:
+            application/json:
+              schema: {type: object, required: [Index], properties: {Index: {type: integer}}}
+              examples:
+                taken: {value: {Index: 119}}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 680, name: taken, target: /v1/cluster/snapshot, status: 200}
+    put:
+      tags: [cluster]
+      operationId: clusterSnapshotPut
+      summary: As POST.
+      x-permission: operator:write
+      responses:
+        '200':
+          description: The last entry that it covers.
+          content:
+            application/json:
+              schema: {type: object, required: [Index], properties: {Index: {type: integer}}}
+              examples:
+                taken: {value: {Index: 119}}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 681, name: taken, target: /v1/cluster/snapshot, status: 200}
+
+  /v1/operator/usage:
+    get:
+      tags: [operator]
+      operationId: operatorUsage
+      summary: How many nodes, services and instances there are.
+      x-permission: operator:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: By datacenter.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [Usage]
+                properties:
+                  Usage:
+                    type: object
+                    additionalProperties:
+                      type: object
+                      properties:
+                        Nodes: {type: integer}
+                        Services: {type: integer}
+                        ServiceInstances: {type: integer}
+                        ConnectServiceInstances: {type: object, additionalProperties: {type: integer}}
+                        BillableServiceInstances: {type: integer, description: Of services that are neither a proxy nor the servers' own.}
+              examples:
+                usage:
+                  value:
+                    {"Usage":{"dc1":{"Nodes":1,"Services":1,"ServiceInstances":1,"ConnectServiceInstances":{"api-gateway":0,"connect-native":0,"connect-proxy":0,"ingress-gateway":0,"mesh-gateway":0,"terminating-gateway":0},"BillableServiceInstances":1}}}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1028, name: usage, target: /v1/operator/usage, status: 200}
+
+  /v1/discovery/prometheus:
+    get:
+      tags: [catalog]
+      operationId: discoveryPrometheus
+      summary: Instances of services as targets for Prometheus.
+      x-permission: service:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+        - {name: service, in: query, description: Those of this service alone., schema: {type: string}, example: web}
+        - {name: passing, in: query, description: Only instances whose checks and those of their nodes all pass., allowEmptyValue: true, schema: {type: string}, example: ''}
+        - {name: tag, in: query, description: 'Only instances with this tag; repeated, with all of them.', schema: {type: string}, example: v1}
+        - $ref: '#/components/parameters/filter'
+        - $ref: '#/components/parameters/node_meta'
+      responses:
+        '200':
+          description: One target each, with the labels that Prometheus's discovery by Consul gives.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema:
+                type: array
+                items:
+                  type: object
+                  required: [targets, labels]
+                  properties:
+                    targets: {type: array, items: {type: string}}
+                    labels: {type: object, additionalProperties: {type: string}}
+              examples:
+                targets:
+                  value:
+                    [{"targets":["10.0.0.7:80"],"labels":{"__meta_consul_address":"10.0.0.7","__meta_consul_dc":"dc1","__meta_consul_health":"passing","__meta_consul_node":"w1","__meta_consul_service":"web","__meta_consul_service_address":"","__meta_consul_service_id":"web","__meta_consul_service_port":"80","__meta_consul_tags":",v1,"}}]
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1029, name: targets, target: '/v1/discovery/prometheus?service=web', status: 200}
+
+  /v1/query:
+    parameters:
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    post:
+      tags: [query]
+      operationId: queryCreate
+      summary: Keep a question for a service under a name.
+      x-permission: query:write
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/PreparedQueryRequest'}
+            examples:
+              created: {value: {Name: web, Service: {Service: web, OnlyPassing: true}, DNS: {TTL: 10s}}}
+              nameless: {value: {Service: {Service: web}}}
+      responses:
+        '200':
+          description: Its id.
+          content:
+            application/json:
+              schema: {type: object, required: [ID], properties: {ID: {type: string, format: uuid}}}
+              examples:
+                created:
+                  value:
+                    {"ID":"5eefa427-4a17-4a62-8dd9-ab1e6c4550bd"}
+        '400': {$ref: '#/components/responses/BadBody'}
+        '413': {description: The definition is longer than 64 KiB., content: {text/plain: {schema: {type: string}}}}
+        '429': {$ref: '#/components/responses/Overloaded'}
+        '500':
+          description: Not done; the text says why.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                nameless: {value: 'Invalid prepared query: Must be bound to a session'}
+      x-tried:
+        - {step: 1500, name: created, target: /v1/query, status: 200}
+        - {step: 1501, name: nameless, target: /v1/query, status: 500}
+    get:
+      tags: [query]
+      operationId: queryList
+      summary: All prepared queries.
+      x-permission: query:read
+      parameters: *read
+      responses:
+        '200':
+          description: By id.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/PreparedQuery'}}
+              examples:
+                list:
+                  value:
+                    [{"ID":"5eefa427-4a17-4a62-8dd9-ab1e6c4550bd","Name":"web","Session":"","Token":"","Template":{"Type":"","Regexp":"","RemoveEmptyTags":false},"Service":{"Service":"web","SamenessGroup":"","Failover":{"NearestN":0,"Datacenters":null,"Targets":null},"OnlyPassing":true,"IgnoreCheckIDs":null,"Near":"","Tags":null,"NodeMeta":null,"ServiceMeta":null,"Connect":false,"Peer":""},"DNS":{"TTL":"10s"},"CreateIndex":30,"ModifyIndex":30}]
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1510, name: list, target: /v1/query, status: 200}
+
+  /v1/query/{query}:
+    parameters:
+      - {name: query, in: path, required: true, description: The id of a prepared query., schema: {type: string, format: uuid}}
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    put:
+      tags: [query]
+      operationId: queryUpdate
+      summary: Replace a prepared query.
+      x-permission: query:write
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/PreparedQueryRequest'}
+            examples:
+              replaced: {value: {Name: db, Service: {Service: db, Tags: [primary]}}}
+      responses:
+        '200': {description: Done.}
+        '400': {$ref: '#/components/responses/BadBody'}
+        '413': {description: The definition is longer than 64 KiB., content: {text/plain: {schema: {type: string}}}}
+        '429': {$ref: '#/components/responses/Overloaded'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1520, name: replaced, target: /v1/query/5eefa427-4a17-4a62-8dd9-ab1e6c4550bd, status: 200}
+    get:
+      tags: [query]
+      operationId: queryInfo
+      summary: One prepared query, by its ID.
+      x-permission: query:read
+      parameters: *read
+      responses:
+        '200':
+          description: A list with the query.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/PreparedQuery'}}
+              examples:
+                shown:
+                  value:
+                    [{"ID":"5eefa427-4a17-4a62-8dd9-ab1e6c4550bd","Name":"db","Session":"","Token":"","Template":{"Type":"","Regexp":"","RemoveEmptyTags":false},"Service":{"Service":"db","SamenessGroup":"","Failover":{"NearestN":0,"Datacenters":null,"Targets":null},"OnlyPassing":false,"IgnoreCheckIDs":null,"Near":"","Tags":["primary"],"NodeMeta":null,"ServiceMeta":null,"Connect":false,"Peer":""},"DNS":{"TTL":""},"CreateIndex":30,"ModifyIndex":31}]
+        '400': {$ref: '#/components/responses/BadRead'}
+        '404':
+          description: There is no such query.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                gone: {value: Query not found}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1530, name: shown, target: /v1/query/5eefa427-4a17-4a62-8dd9-ab1e6c4550bd, status: 200}
+        - {step: 1590, name: gone, target: /v1/query/5eefa427-4a17-4a62-8dd9-ab1e6c4550bd, status: 404}
+    delete:
+      tags: [query]
+      operationId: queryDelete
+      summary: Remove a prepared query.
+      x-permission: query:write
+      responses:
+        '200': {description: Done.}
+        '429': {$ref: '#/components/responses/Overloaded'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1580, name: deleted, target: /v1/query/5eefa427-4a17-4a62-8dd9-ab1e6c4550bd, status: 200}
+
+  /v1/query/{query}/execute:
+    parameters:
+      - {name: query, in: path, required: true, description: The id of a prepared query or any name., schema: {type: string}}
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    get:
+      tags: [query]
+      operationId: queryExecute
+      summary: The instances that a prepared query finds, by its ID or a name.
+      x-permission: service:read
+      parameters:
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/near'
+        - {name: limit, in: query, description: Not more than this number of them., schema: {$ref: '#/components/schemas/Unsigned'}, example: '3'}
+        - {name: connect, in: query, description: '`true`: those by which the service can be reached in a service mesh.', schema: {type: string}, example: 'false'}
+      responses:
+        '200':
+          description: In random order, or the nearest first. What follows Failovers says nothing that the headers do not say.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [Service, Nodes, DNS, Datacenter, PeerName, Failovers]
+                properties:
+                  Service: {type: string}
+                  Nodes: {type: array, items: {$ref: '#/components/schemas/Instance'}}
+                  DNS: {type: object, properties: {TTL: {type: string}}}
+                  Datacenter: {type: string}
+                  PeerName: {type: string}
+                  Failovers: {type: integer}
+                  Index: {type: integer}
+                  LastContact: {type: integer}
+                  KnownLeader: {type: boolean}
+                  ConsistencyLevel: {type: string}
+                  NotModified: {type: boolean}
+                  Backend: {type: integer}
+                  ResultsFilteredByACLs: {type: boolean}
+              examples:
+                found:
+                  value:
+                    {"Service":"db","Nodes":[],"DNS":{"TTL":""},"Datacenter":"dc1","PeerName":"","Failovers":0,"Index":0,"LastContact":0,"KnownLeader":true,"ConsistencyLevel":"leader","NotModified":false,"Backend":0,"ResultsFilteredByACLs":false}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '404': {description: No query answers for the name., content: {text/plain: {schema: {type: string}}}}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1540, name: found, target: /v1/query/db/execute, status: 200}
+
+  /v1/query/{query}/explain:
+    parameters:
+      - {name: query, in: path, required: true, description: The id of a prepared query or any name., schema: {type: string}}
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    get:
+      tags: [query]
+      operationId: queryExplain
+      summary: The prepared query that answers for a name, with its template filled in.
+      x-permission: query:read
+      parameters:
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The query.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [Query]
+                properties:
+                  Query: {$ref: '#/components/schemas/PreparedQuery'}
+                  Index: {type: integer}
+                  LastContact: {type: integer}
+                  KnownLeader: {type: boolean}
+                  ConsistencyLevel: {type: string}
+                  NotModified: {type: boolean}
+                  Backend: {type: integer}
+                  ResultsFilteredByACLs: {type: boolean}
+              examples:
+                explained:
+                  value:
+                    {"Query":{"ID":"5eefa427-4a17-4a62-8dd9-ab1e6c4550bd","Name":"db","Session":"","Token":"","Template":{"Type":"","Regexp":"","RemoveEmptyTags":false},"Service":{"Service":"db","SamenessGroup":"","Failover":{"NearestN":0,"Datacenters":null,"Targets":null},"OnlyPassing":false,"IgnoreCheckIDs":null,"Near":"","Tags":["primary"],"NodeMeta":null,"ServiceMeta":null,"Connect":false,"Peer":""},"DNS":{"TTL":""},"CreateIndex":30,"ModifyIndex":31},"Index":0,"LastContact":0,"KnownLeader":true,"ConsistencyLevel":"leader","NotModified":false,"Backend":0,"ResultsFilteredByACLs":false}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '404': {description: No query answers for the name., content: {text/plain: {schema: {type: string}}}}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1550, name: explained, target: /v1/query/db/explain, status: 200}
+
+  /eureka/apps:
+    get:
+      tags: [eureka]
+      operationId: eurekaApps
+      summary: All services as applications.
+      x-permission: service:read
+      parameters:
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200': &applications
+          description: JSON when Accept says so.
+          headers: *readHeaders
+          content: {application/xml: {schema: {type: string}}}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1610, name: all, target: /eureka/apps, status: 200, content: application/xml}
+
+  /eureka/apps/delta:
+    get:
+      tags: [eureka]
+      operationId: eurekaDelta
+      summary: Those of which something has changed lately.
+      x-permission: service:read
+      parameters:
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200': *applications
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1611, name: all, target: /eureka/apps/delta, status: 200, content: application/xml}
+
+  /eureka/apps/{app}:
+    parameters:
+      - {name: app, in: path, required: true, description: 'The name of a service; but for POST, with the id of an instance behind a slash.', schema: {type: string}}
+    post:
+      tags: [eureka]
+      operationId: eurekaRegister
+      summary: Register an instance with the agent that is asked.
+      x-permission: service:write
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [instance], properties: {instance: {type: object}}}
+            examples:
+              registered: {value: {instance: {instanceId: 'h:a:1', ipAddr: 10.0.0.7, status: UP}}}
+          application/xml: {schema: {type: string}}
+      responses:
+        '204': {description: Done.}
+        '400': {$ref: '#/components/responses/BadBody'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1600, name: registered, target: /eureka/apps/A, status: 204}
+    put:
+      tags: [eureka]
+      operationId: eurekaRenew
+      summary: Have the lease of APP/ID begin anew.
+      x-permission: service:write
+      responses:
+        '200': {description: Done.}
+        '404': &noLease {description: The agent has no such lease., content: {text/plain: {schema: {type: string}}}}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1601, name: renewed, target: '/eureka/apps/A/h:a:1', status: 200}
+    delete:
+      tags: [eureka]
+      operationId: eurekaCancel
+      summary: Deregister APP/ID.
+      x-permission: service:write
+      responses:
+        '200': {description: Done.}
+        '404': *noLease
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1620, name: cancelled, target: '/eureka/apps/A/h:a:1', status: 200}
+    get:
+      tags: [eureka]
+      operationId: eurekaApp
+      summary: One application, or an instance of it, APP/ID.
+      x-permission: service:read
+      parameters:
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200': *applications
+        '400': {$ref: '#/components/responses/BadRead'}
+        '404': {description: There is none., content: {text/plain: {schema: {type: string}}}}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1612, name: one, target: /eureka/apps/SHOP, status: 200, content: application/xml}
+
+  /eureka/apps/{instance}/status:
+    parameters:
+      - {name: instance, in: path, required: true, description: 'APP/ID.', schema: {type: string}}
+    put:
+      tags: [eureka]
+      operationId: eurekaOverride
+      summary: Take APP/ID out of service, or put it back.
+      x-permission: service:write
+      parameters:
+        - {name: value, in: query, required: true, description: '`OUT_OF_SERVICE` or `UP`.', schema: {type: string}, example: UP}
+      responses:
+        '200': {description: Done.}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404': *noLease
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1602, name: out, target: '/eureka/apps/A/h:a:1/status?value=OUT_OF_SERVICE', status: 200}
+    delete:
+      tags: [eureka]
+      operationId: eurekaEndOverride
+      summary: Put APP/ID back into service.
+      x-permission: service:write
+      responses:
+        '200': {description: Done.}
+        '404': *noLease
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1603, name: back, target: '/eureka/apps/A/h:a:1/status', status: 200}
+
+components:
+  headers:
+    X-Consul-Index: {description: Of the last change that concerns the question; at least 1., schema: {type: integer, minimum: 1}}
+    X-Consul-KnownLeader: {description: Whether the server knows a leader., schema: {type: boolean}}
+    X-Consul-LastContact: {description: Milliseconds since the server heard from it., schema: {type: integer}}
+    X-Consul-Effective-Consistency: {description: How it was read., schema: {type: string, enum: [leader, consistent, stale]}}
+  parameters:
+    dc: {name: dc, in: query, description: 'The datacenter; any but the server''s own is 500 `No path to datacenter`.', schema: {type: string}, example: dc1}
+    pretty: {name: pretty, in: query, description: Indent the JSON by 4 spaces., allowEmptyValue: true, schema: {type: string}, example: ''}
+    filter: {name: filter, in: query, description: Only items that this expression keeps (docs/reference/api/filtering.md)., schema: {type: string}, example: ''}
+    node_meta: {name: node-meta, in: query, description: 'Only nodes with this KEY:VALUE in their metadata; repeated, with all of them.', schema: {type: string}, example: 'rack:r7'}
+    near: {name: near, in: query, description: 'The name of a node, or `_agent`: what is nearest to it comes first.', schema: {type: string}, example: _agent}
+    stale: {name: stale, in: query, description: From this server's state as it is. Not with `consistent`., allowEmptyValue: true, schema: {type: string}, example: ''}
+    consistent: {name: consistent, in: query, description: Once a quorum has confirmed the leader., allowEmptyValue: true, schema: {type: string}, example: ''}
+    max_stale: {name: max_stale, in: query, description: 'As `stale`, if this server has heard from the leader within this time.', schema: {type: string}, example: 5s}
+    index: {name: index, in: query, description: Wait until the answer has a higher X-Consul-Index than this., schema: {$ref: '#/components/schemas/Unsigned'}, example: '1'}
+    wait: {name: wait, in: query, description: 'With `index`: at most this long; 5m without, 10m at most.', schema: {type: string}, example: 10ms}
+    cached: {name: cached, in: query, description: 'From the memory of the agent that is asked, which keeps it fresh. A server answers as without it. Not with `consistent`.', allowEmptyValue: true, schema: {type: string}, example: ''}
+    service_id: {name: id, in: path, required: true, description: The id of a service of this agent., schema: {type: string}}
+    check_id: {name: id, in: path, required: true, description: The id of a check of this agent., schema: {type: string}}
+    session: {name: id, in: path, required: true, description: The id of a session., schema: {type: string, format: uuid}}
+  responses:
+    BadRead:
+      description: Conflicting or unreadable parameters.
+      content:
+        text/plain:
+          schema: {type: string}
+          examples:
+            conflict: {value: 'Cannot specify ?stale with ?consistent, conflicting semantics.'}
+            index: {value: Invalid index}
+            wait: {value: Invalid wait time}
+    BadRequest:
+      description: The request makes no sense.
+      content: {text/plain: {schema: {type: string}}}
+    BadBody:
+      description: The body is not what it must be.
+      content: {text/plain: {schema: {type: string}}}
+    Conflict:
+      description: It makes no sense in the state that the cluster is in.
+      content: {text/plain: {schema: {type: string}}}
+    Overloaded:
+      description: More is under way than the cluster can take. Nothing was changed.
+      headers: {Retry-After: {description: Seconds., schema: {type: integer}}}
+      content: {text/plain: {schema: {type: string}}}
+    ServerError:
+      description: '`No cluster leader`, or a failure. A write whose outcome is unknown may still happen.'
+      content: {text/plain: {schema: {type: string}}}
+  schemas:
+    Unsigned: {type: integer, minimum: 0, maximum: 18446744073709551615}
+    NodeId: {type: string, pattern: '^[0-9a-f]{16}$'}
+    NodeUuid:
+      description: A node id as a UUID; where one is asked for, its sixteen digits alone will do.
+      type: string
+      pattern: '^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-8000-6b6f6e73756c$'
+    Coordinate:
+      description: Where a member is, in seconds; two of them tell how long a round trip takes.
+      type: object
+      required: [Vec, Error, Adjustment, Height]
+      properties:
+        Vec: {type: array, minItems: 8, maxItems: 8, items: {type: number}}
+        Error: {type: number}
+        Adjustment: {type: number}
+        Height: {type: number}
+    NodeCoordinate:
+      type: object
+      required: [Node, Segment, Coord]
+      properties:
+        Node: {type: string}
+        Segment: {type: string}
+        Coord: {$ref: '#/components/schemas/Coordinate'}
+    DatacenterCoordinates:
+      type: object
+      required: [Datacenter, AreaID, Coordinates]
+      properties:
+        Datacenter: {type: string}
+        AreaID: {type: string}
+        Coordinates: {type: array, items: {$ref: '#/components/schemas/NodeCoordinate'}}
+    GossipKey: {type: object, required: [Key], properties: {Key: {description: '16, 24 or 32 bytes in base64.', type: string}}}
+    Keyring:
+      description: The keys of a pool, with the number of members that have each.
+      type: object
+      required: [WAN, Datacenter, Segment, PrimaryKeys, Keys, NumNodes]
+      properties:
+        WAN: {type: boolean}
+        Datacenter: {type: string}
+        Segment: {type: string}
+        PrimaryKeys: {description: Those with which members encrypt., type: object, additionalProperties: {$ref: '#/components/schemas/Unsigned'}}
+        Keys: {type: object, additionalProperties: {$ref: '#/components/schemas/Unsigned'}}
+        NumNodes: {$ref: '#/components/schemas/Unsigned'}
+    Success: {type: object, required: [Success], properties: {Success: {type: boolean}}}
+    Duration:
+      description: As "10s" or "1m30s", or nanoseconds.
+      type: [string, integer]
+    Names: {type: [array, 'null'], items: {type: string}}
+    Texts: {type: [object, 'null'], additionalProperties: {type: string}}
+    TxnOp:
+      type: object
+      description: One of the five.
+      properties:
+        KV:
+          type: object
+          required: [Verb, Key]
+          properties:
+            Verb: {type: string, description: 'set, cas, lock, unlock, get, get-or-empty, get-tree, check-index, check-session, check-not-exists, delete, delete-tree or delete-cas.'}
+            Key: {type: string}
+            Value: {type: string, contentEncoding: base64}
+            Flags: {$ref: '#/components/schemas/Unsigned'}
+            Index: {$ref: '#/components/schemas/Unsigned'}
+            Session: {type: string}
+        Node:
+          type: object
+          required: [Verb, Node]
+          properties:
+            Verb: {type: string, description: 'get, set, cas, delete or delete-cas.'}
+            Node: {$ref: '#/components/schemas/Node'}
+        Service:
+          type: object
+          required: [Verb, Node, Service]
+          properties:
+            Verb: {type: string, description: 'get, set, cas, delete or delete-cas.'}
+            Node: {type: string}
+            Service: {$ref: '#/components/schemas/Service'}
+        Check:
+          type: object
+          required: [Verb, Check]
+          properties:
+            Verb: {type: string, description: 'get, set, cas, delete or delete-cas.'}
+            Check: {$ref: '#/components/schemas/Check'}
+        Session:
+          type: object
+          required: [Verb, Session]
+          properties:
+            Verb: {type: string, const: delete}
+            Session: {type: object, required: [ID], properties: {ID: {type: string}}}
+    TxnReply:
+      type: object
+      required: [Results, Errors]
+      properties:
+        Results:
+          type: [array, 'null']
+          items:
+            type: object
+            description: One of the four; `Value` is there only for the verbs that get.
+            properties:
+              KV: {$ref: '#/components/schemas/KvEntry'}
+              Node: {$ref: '#/components/schemas/Node'}
+              Service: {$ref: '#/components/schemas/Service'}
+              Check: {$ref: '#/components/schemas/Check'}
+        Errors:
+          type: [array, 'null']
+          items:
+            type: object
+            required: [OpIndex, What]
+            properties:
+              OpIndex: {type: integer}
+              What: {type: string}
+    SnapshotCounts:
+      type: object
+      required: [Added, Changed, Removed, Unchanged]
+      properties:
+        Added: {type: integer}
+        Changed: {type: integer}
+        Removed: {type: integer}
+        Unchanged: {type: integer}
+    SnapshotDiff:
+      type: object
+      required: [SnapshotIndex, Keys, Sessions, Nodes, Checks, LocksLost, Changes]
+      properties:
+        SnapshotIndex: {type: integer}
+        Keys: {$ref: '#/components/schemas/SnapshotCounts'}
+        Sessions: {$ref: '#/components/schemas/SnapshotCounts'}
+        Nodes: {$ref: '#/components/schemas/SnapshotCounts'}
+        Checks: {$ref: '#/components/schemas/SnapshotCounts'}
+        Services: {$ref: '#/components/schemas/SnapshotCounts'}
+        Queries: {$ref: '#/components/schemas/SnapshotCounts'}
+        LocksLost: {type: integer}
+        Changes:
+          type: array
+          maxItems: 1000
+          items:
+            type: object
+            required: [Change, Kind, Key]
+            properties:
+              Change: {type: string, enum: [added, changed, removed]}
+              Kind: {type: string, enum: [key, session, node, check]}
+              Key: {type: string}
+    PreparedQueryRequest:
+      type: object
+      required: [Service]
+      properties:
+        Name: {type: string, maxLength: 255, description: 'By which it is asked for, in either case. Without one, a Session is needed.'}
+        Session: {type: string, description: The query goes with it.}
+        Token: {type: string}
+        Template: {type: object, description: docs/reference/api/query.md}
+        Service:
+          type: object
+          description: docs/reference/api/query.md
+          required: [Service]
+          properties:
+            Service: {type: string}
+            Failover: {type: object}
+            OnlyPassing: {type: boolean}
+            IgnoreCheckIDs: {type: array, items: {type: string}}
+            Near: {type: string}
+            Tags: {type: array, items: {type: string}}
+            NodeMeta: {type: object}
+            ServiceMeta: {type: object}
+            Connect: {type: boolean}
+        DNS: {type: object, properties: {TTL: {type: string}}}
+    SessionRequest:
+      type: object
+      properties:
+        Name: {type: string}
+        Node: {type: string, description: That the session ends with; the server that is asked without it.}
+        TTL: {type: [string, integer], description: '10s to 24h, or nanoseconds; without it the session does not end by time.'}
+        LockDelay: {$ref: '#/components/schemas/Duration'}
+        Behavior: {type: string, enum: [release, delete]}
+        Checks:
+          type: array
+          description: Consul's older name of NodeChecks; if either is there and empty, the session depends on no check of the two.
+          items: {type: string}
+        NodeChecks: {type: array, items: {type: string}}
+        ServiceChecks:
+          type: array
+          items: {type: object, required: [ID], properties: {ID: {type: string}, Namespace: {type: string}}}
+    RegisterRequest:
+      type: object
+      required: [Node]
+      properties:
+        ID: {type: string}
+        Node: {type: string}
+        Address: {type: string}
+        Datacenter: {type: string}
+        TaggedAddresses: {$ref: '#/components/schemas/Texts'}
+        NodeMeta: {$ref: '#/components/schemas/Texts'}
+        SkipNodeUpdate: {type: boolean}
+        Service: {$ref: '#/components/schemas/Service'}
+        Check: {$ref: '#/components/schemas/RegisteredCheck'}
+        Checks: {type: array, items: {$ref: '#/components/schemas/RegisteredCheck'}}
+    RegisteredCheck:
+      type: object
+      properties:
+        Node: {type: string}
+        CheckID: {type: string}
+        Name: {type: string}
+        Status: {type: string, enum: [passing, warning, critical]}
+        Notes: {type: string}
+        Output: {type: string}
+        ServiceID: {type: string, description: Of a service of the node. Without it the check is the node's.}
+        Type: {type: string}
+    AgentVersion:
+      type: object
+      required: [SHA, BuildDate, HumanVersion, FIPS]
+      properties:
+        SHA: {type: string}
+        BuildDate: {type: string}
+        HumanVersion: {type: string}
+        FIPS: {type: string}
+    AgentSelf:
+      type: object
+      required: [Config, DebugConfig, Coord, Member, Stats, Meta]
+      properties:
+        Config:
+          type: object
+          required: [Datacenter, NodeName, NodeID, Server, Version, SessionTTLMin]
+          properties:
+            Datacenter: {type: string}
+            PrimaryDatacenter: {type: string}
+            NodeName: {type: string}
+            NodeID: {type: string}
+            Server: {type: boolean}
+            Revision: {type: string}
+            Version: {type: string, description: 'That of Consul whose API this is, and behind the plus that of Konsul.'}
+            SessionTTLMin: {type: integer, description: Nanoseconds.}
+        DebugConfig:
+          type: object
+          properties:
+            ConnectEnabled: {type: boolean}
+            SerfAdvertiseAddrLAN: {type: string}
+            AdvertiseAddrLAN: {type: string}
+            AdvertiseAddrWAN: {type: string}
+            TaggedAddresses: {type: object, additionalProperties: {type: string}}
+            SessionTTLMin: {type: integer}
+            Telemetry:
+              type: object
+              description: By this, collectors know whether there are metrics under Consul's names.
+              properties:
+                MetricsPrefix: {type: string}
+                DisableHostname: {type: boolean}
+                PrometheusOpts: {type: object, properties: {Expiration: {type: string}}}
+        Coord: {type: 'null'}
+        Member:
+          oneOf: [{$ref: '#/components/schemas/AgentMember'}, {type: 'null'}]
+        Stats: {type: object, additionalProperties: {type: object, additionalProperties: {type: string}}}
+        Meta: {type: 'null'}
+    Metrics:
+      type: object
+      required: [Timestamp, Gauges, Points, Counters, Samples]
+      properties:
+        Timestamp: {type: string}
+        Gauges: {type: array, items: {$ref: '#/components/schemas/Metric'}}
+        Points: {type: array, items: {$ref: '#/components/schemas/Metric'}}
+        Counters: {type: array, items: {$ref: '#/components/schemas/Metric'}}
+        Samples: {type: array, items: {$ref: '#/components/schemas/Metric'}}
+    Metric:
+      type: object
+      required: [Name, Labels]
+      properties:
+        Name: {type: string}
+        Labels: {type: object, additionalProperties: {type: string}}
+        Value: {type: number}
+        Count: {type: number}
+        Sum: {type: number}
+        Min: {type: number}
+        Max: {type: number}
+        Mean: {type: number}
+        Stddev: {type: number}
+    Host:
+      type: object
+      required: [Memory, CPU, Host, Disk, CollectionTime, Errors]
+      properties:
+        Memory: {type: [object, 'null'], additionalProperties: {type: number}, description: Bytes.}
+        CPU:
+          type: [array, 'null']
+          items:
+            type: object
+            properties:
+              cpu: {type: integer}
+              vendorId: {type: string}
+              family: {type: string}
+              model: {type: string}
+              stepping: {type: integer}
+              physicalId: {type: string}
+              coreId: {type: string}
+              cores: {type: integer}
+              modelName: {type: string}
+              mhz: {type: number}
+              cacheSize: {type: integer, description: KiB.}
+              flags: {type: array, items: {type: string}}
+              microcode: {type: string}
+        Host:
+          type: [object, 'null']
+          properties:
+            hostname: {type: string}
+            uptime: {type: integer, description: Seconds.}
+            bootTime: {type: integer, description: Seconds since the epoch.}
+            procs: {type: integer}
+            os: {type: string}
+            platform: {type: string}
+            platformFamily: {type: string}
+            platformVersion: {type: string}
+            kernelVersion: {type: string}
+            kernelArch: {type: string}
+            virtualizationSystem: {type: string}
+            virtualizationRole: {type: string}
+            hostId: {type: string}
+        Disk:
+          type: [object, 'null']
+          description: The file system of the data directory.
+          properties:
+            path: {type: string}
+            fstype: {type: string}
+            total: {type: integer}
+            free: {type: integer}
+            used: {type: integer}
+            usedPercent: {type: number}
+            inodesTotal: {type: integer}
+            inodesUsed: {type: integer}
+            inodesFree: {type: integer}
+            inodesUsedPercent: {type: number}
+        CollectionTime: {type: integer, description: Nanoseconds since the epoch.}
+        Errors: {$ref: '#/components/schemas/Names'}
+    RaftConfiguration:
+      type: object
+      required: [Servers, Index]
+      properties:
+        Servers:
+          type: array
+          items:
+            type: object
+            required: [ID, Node, Address, Leader, ProtocolVersion, Voter, LastIndex]
+            properties:
+              ID: {$ref: '#/components/schemas/NodeUuid'}
+              Node: {type: string}
+              Address: {type: string}
+              Leader: {type: boolean}
+              ProtocolVersion: {type: string}
+              Voter: {type: boolean}
+              LastIndex: {type: integer}
+        Index: {type: integer}
+    AutopilotServer:
+      type: object
+      required: [ID, Name, Address, LastContact, LastTerm, LastIndex, Healthy]
+      properties:
+        ID: {$ref: '#/components/schemas/NodeUuid'}
+        Name: {type: string}
+        Address: {type: string}
+        SerfStatus: {type: string}
+        NodeStatus: {type: string}
+        Leader: {type: boolean}
+        LastContact: {type: string}
+        LastTerm: {type: integer}
+        LastIndex: {type: integer}
+        Healthy: {type: boolean}
+        Voter: {type: boolean}
+        ReadReplica: {type: boolean}
+        Status: {type: string}
+        NodeType: {type: string}
+    AutopilotHealth:
+      type: object
+      required: [Healthy, FailureTolerance, Servers]
+      properties:
+        Healthy: {type: boolean}
+        FailureTolerance: {type: integer}
+        Servers: {type: array, items: {$ref: '#/components/schemas/AutopilotServer'}}
+    AutopilotState:
+      type: object
+      required: [Healthy, FailureTolerance, OptimisticFailureTolerance, Servers, Leader, Voters]
+      properties:
+        Healthy: {type: boolean}
+        FailureTolerance: {type: integer}
+        OptimisticFailureTolerance: {type: integer}
+        Servers: {type: object, additionalProperties: {$ref: '#/components/schemas/AutopilotServer'}}
+        Leader: {type: string}
+        Voters: {type: array, items: {type: string}}
+    Member:
+      type: object
+      required: [ID, Node, Address]
+      properties:
+        ID: {$ref: '#/components/schemas/NodeId'}
+        Node: {type: string}
+        Address: {type: string}
+    ClusterStatus:
+      type: object
+      required: [ID, Node, Cluster, State, Term, Leader, Voters, Servers, Changing, Member]
+      properties:
+        ID: {$ref: '#/components/schemas/NodeId'}
+        Node: {type: string}
+        Cluster: {type: string}
+        State: {type: string, enum: [follower, pre-candidate, candidate, leader]}
+        Term: {type: integer}
+        LastContact: {type: string}
+        LastIndex: {type: integer}
+        CommitIndex: {type: integer}
+        AppliedIndex: {type: integer}
+        Leader:
+          oneOf: [{$ref: '#/components/schemas/Member'}, {type: 'null'}]
+        Voters: {type: integer}
+        Servers: {type: integer}
+        Changing: {type: boolean}
+        Member: {type: boolean}
+    ClusterPeers:
+      type: object
+      required: [Index, Term, LastIndex, Changing, Peers]
+      properties:
+        Index: {type: integer}
+        Term: {type: integer}
+        LastIndex: {type: integer}
+        Changing: {type: boolean}
+        Peers:
+          type: array
+          items:
+            type: object
+            required: [ID, Node, Address, Leader, Voter, Leaving]
+            properties:
+              ID: {$ref: '#/components/schemas/NodeId'}
+              Node: {type: string}
+              Address: {type: string}
+              Leader: {type: boolean}
+              Voter: {type: boolean}
+              Leaving: {type: boolean}
+              MatchIndex: {type: integer}
+              Lag: {type: integer}
+              LastContact: {type: string}
+              Snapshot: {type: boolean}
+    Timing:
+      type: object
+      required: [Count, Sum, Max]
+      properties:
+        Count: {type: integer}
+        Sum: {type: string}
+        Max: {type: string}
+    ClusterStats:
+      type: object
+      required: [ID, Node, Cluster, State, Term]
+      properties:
+        ID: {$ref: '#/components/schemas/NodeId'}
+        Node: {type: string}
+        Cluster: {type: string}
+        State: {type: string}
+        Term: {type: integer}
+        LastContact: {type: string}
+        LastIndex: {type: integer}
+        CommitIndex: {type: integer}
+        AppliedIndex: {type: integer}
+        Leader: {type: string}
+        DurableIndex: {type: integer}
+        LogBaseIndex: {type: integer}
+        SnapshotIndex: {type: integer}
+        SnapshotBytes: {type: integer}
+        LeaderChanges: {type: integer}
+        Elections: {type: integer}
+        LogEntries: {type: integer}
+        RejectedProposals: {type: integer}
+        UncommittedBytes: {type: integer}
+        SnapshotsSent: {type: integer}
+        SnapshotsInstalled: {type: integer}
+        FollowersGoneBack: {type: integer}
+        CommitTime: {$ref: '#/components/schemas/Timing'}
+        ApplyTime: {$ref: '#/components/schemas/Timing'}
+        SyncTime: {$ref: '#/components/schemas/Timing'}
+        SnapshotTime: {$ref: '#/components/schemas/Timing'}
+    # Records, written by net/api/openapi_test.cc.
+    AgentMember:
+      type: object
+      properties:
+        Name: {type: string}
+        Addr: {type: string}
+        Port: {type: integer}
+        Tags: {type: [object, 'null'], additionalProperties: {type: string}}
+        Status: {type: integer, description: 1 alive, 2 leaving, 3 left, 4 failed.}
+        ProtocolMin: {type: integer}
+        ProtocolMax: {type: integer}
+        ProtocolCur: {type: integer}
+        DelegateMin: {type: integer}
+        DelegateMax: {type: integer}
+        DelegateCur: {type: integer}
+    AgentService:
+      type: object
+      properties:
+        Kind: {type: string, description: Missing when empty.}
+        ID: {type: string}
+        Service: {type: string}
+        Tags: {type: array, items: {type: string}}
+        Meta: {type: object, additionalProperties: {type: string}}
+        Port: {type: integer}
+        Address: {type: string}
+        SocketPath: {type: string, description: Missing when empty.}
+        TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}, description: Missing when empty.}
+        Weights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}
+        EnableTagOverride: {type: boolean}
+        ContentHash: {type: string, description: Missing when empty.}
+        Proxy: {type: object, additionalProperties: {}, description: Missing when empty.}
+        Connect: {type: object, properties: {Native: {type: boolean}}, description: Missing when empty.}
+        Datacenter: {type: string}
+        Locality: {type: object, additionalProperties: {}, description: Missing when empty.}
+    AgentServiceHealth:
+      type: object
+      properties:
+        AggregatedStatus: {type: string}
+        Service: {type: object, properties: {Kind: {type: string}, ID: {type: string}, Service: {type: string}, Tags: {type: array, items: {type: string}}, Meta: {type: object, additionalProperties: {type: string}}, Port: {type: integer}, Address: {type: string}, SocketPath: {type: string}, TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}}, Weights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}, EnableTagOverride: {type: boolean}, ContentHash: {type: string}, Proxy: {type: object, additionalProperties: {}}, Connect: {type: object, properties: {Native: {type: boolean}}}, Datacenter: {type: string}, Locality: {type: object, additionalProperties: {}}}}
+        Checks: {type: array, items: {type: object, properties: {Node: {type: string}, CheckID: {type: string}, Name: {type: string}, Status: {type: string}, Notes: {type: string}, Output: {type: string}, ServiceID: {type: string}, ServiceName: {type: string}, ServiceTags: {type: array, items: {type: string}}, Type: {type: string}, Interval: {type: string}, Timeout: {type: string}, ExposedPort: {type: integer}, Definition: {type: object, additionalProperties: {}}, CreateIndex: {type: integer}, ModifyIndex: {type: integer}}}}
+    AutopilotConfiguration:
+      type: object
+      properties:
+        CleanupDeadServers: {type: boolean, description: Servers that are gone lose their votes, and are removed in the end.}
+        LastContactThreshold: {type: string}
+        MaxTrailingLogs: {type: integer}
+        MinQuorum: {type: integer}
+        ServerStabilizationTime: {type: string}
+        RedundancyZoneTag: {type: string}
+        DisableUpgradeMigration: {type: boolean}
+        UpgradeVersionTag: {type: string}
+        CreateIndex: {type: integer}
+        ModifyIndex: {type: integer}
+    Check:
+      type: object
+      properties:
+        Node: {type: string}
+        CheckID: {type: string, description: In a request, the name without it.}
+        Name: {type: string}
+        Status: {type: string, description: passing, warning or critical.}
+        Notes: {type: string}
+        Output: {type: string}
+        ServiceID: {type: string}
+        ServiceName: {type: string}
+        ServiceTags: {type: array, items: {type: string}}
+        Type: {type: string}
+        Interval: {type: string}
+        Timeout: {type: string}
+        ExposedPort: {type: integer}
+        Definition: {type: object, additionalProperties: {}}
+        CreateIndex: {type: integer}
+        ModifyIndex: {type: integer}
+    CheckDefinition:
+      type: object
+      properties:
+        ID: {type: string, description: Without it the name.}
+        Name: {type: string}
+        Notes: {type: string}
+        ServiceID: {type: string}
+        Status: {type: string, description: 'How it begins: passing, warning or critical.'}
+        TTL: {type: integer, description: Or as "30s", as the other times.}
+        HTTP: {type: string}
+        Method: {type: string}
+        Body: {type: string}
+        TCP: {type: string}
+        Interval: {type: integer}
+        Timeout: {type: integer}
+        DeregisterCriticalServiceAfter: {type: integer}
+        SuccessBeforePassing: {type: integer}
+        FailuresBeforeWarning: {type: integer}
+        FailuresBeforeCritical: {type: integer}
+        UDP: {type: string}
+        Args: {type: array, items: {type: string}, description: The program first.}
+        AliasNode: {type: string}
+        AliasService: {type: string}
+        DisableRedirects: {type: boolean}
+        OutputMaxSize: {type: integer}
+        GRPC: {type: string, description: An address, and behind a slash a service.}
+        GRPCUseTLS: {type: boolean}
+        TCPUseTLS: {type: boolean}
+        H2PING: {type: string}
+        TLSSkipVerify: {type: boolean}
+        TLSServerName: {type: string, description: That the certificate has to be for, if not the host.}
+    CheckResult:
+      type: object
+      properties:
+        Time: {type: string}
+        Status: {type: string}
+        Output: {type: string}
+    Dependent:
+      type: object
+      properties:
+        Service: {type: string}
+        Registered: {type: boolean, description: 'False: it is needed, and has no instance.'}
+        DependsOn: {type: array, items: {type: string}}
+        Cycle: {type: string, description: The same for all services that need each other in a circle.}
+    Event:
+      type: object
+      properties:
+        ID: {type: string}
+        Name: {type: string}
+        Payload: {type: [string, 'null'], contentEncoding: base64}
+        NodeFilter: {type: string}
+        ServiceFilter: {type: string}
+        TagFilter: {type: string}
+        Version: {type: integer}
+        LTime: {type: integer}
+    Explanation:
+      type: object
+      properties:
+        Node: {type: string}
+        ServiceID: {type: string}
+        Returned: {type: boolean}
+        Why: {type: array, items: {type: string}}
+        Checks: {type: array, items: {type: object, properties: {CheckID: {type: string}, Name: {type: string}, OfNode: {type: boolean}, Status: {type: string}, Since: {type: string}, Output: {type: string}}}}
+        History: {type: array, items: {type: object, properties: {Time: {type: string}, Index: {type: integer}, CheckID: {type: string}, Status: {type: string}, Output: {type: string}}}, description: What changed in the last hour, oldest first.}
+    Instance:
+      type: object
+      properties:
+        Node: {type: object, properties: {ID: {type: string}, Node: {type: string}, Address: {type: string}, Datacenter: {type: string}, TaggedAddresses: {type: [object, 'null'], additionalProperties: {type: string}}, Meta: {type: [object, 'null'], additionalProperties: {type: string}}, CreateIndex: {type: integer}, ModifyIndex: {type: integer}}}
+        Service: {type: object, properties: {Kind: {type: string}, ID: {type: string}, Service: {type: string}, Tags: {type: array, items: {type: string}}, Address: {type: string}, TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}}, Meta: {type: object, additionalProperties: {type: string}}, Port: {type: integer}, SocketPath: {type: string}, Weights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}, EnableTagOverride: {type: boolean}, Proxy: {type: object, additionalProperties: {}}, Connect: {type: object, properties: {Native: {type: boolean}}}, Locality: {type: object, additionalProperties: {}}, CreateIndex: {type: integer}, ModifyIndex: {type: integer}}}
+        Checks: {type: array, items: {type: object, properties: {Node: {type: string}, CheckID: {type: string}, Name: {type: string}, Status: {type: string}, Notes: {type: string}, Output: {type: string}, ServiceID: {type: string}, ServiceName: {type: string}, ServiceTags: {type: array, items: {type: string}}, Type: {type: string}, Interval: {type: string}, Timeout: {type: string}, ExposedPort: {type: integer}, Definition: {type: object, additionalProperties: {}}, CreateIndex: {type: integer}, ModifyIndex: {type: integer}}}}
+    KvEntry:
+      type: object
+      properties:
+        LockIndex: {type: integer, description: How often the lock was taken by a new holder.}
+        Key: {type: string}
+        Flags: {type: integer}
+        Value: {type: [string, 'null'], contentEncoding: base64}
+        Session: {type: string, description: Who holds the lock. Missing when empty.}
+        CreateIndex: {type: integer}
+        ModifyIndex: {type: integer}
+    Node:
+      type: object
+      properties:
+        ID: {type: string}
+        Node: {type: string}
+        Address: {type: string}
+        Datacenter: {type: string}
+        TaggedAddresses: {type: [object, 'null'], additionalProperties: {type: string}}
+        Meta: {type: [object, 'null'], additionalProperties: {type: string}}
+        CreateIndex: {type: integer}
+        ModifyIndex: {type: integer}
+    PreparedQuery:
+      type: object
+      properties:
+        ID: {type: string}
+        Name: {type: string}
+        Session: {type: string}
+        Token: {type: string}
+        Template: {type: object, properties: {Type: {type: string}, Regexp: {type: string}, RemoveEmptyTags: {type: boolean}}}
+        Service: {type: object, properties: {Service: {type: string}, SamenessGroup: {type: string}, Failover: {type: object, properties: {NearestN: {type: integer}, Datacenters: {type: [array, 'null'], items: {type: string}}, Targets: {type: [array, 'null'], items: {type: object, properties: {Peer: {type: string}, Datacenter: {type: string}}}}}}, OnlyPassing: {type: boolean}, IgnoreCheckIDs: {type: [array, 'null'], items: {type: string}}, Near: {type: string}, Tags: {type: [array, 'null'], items: {type: string}}, NodeMeta: {type: [object, 'null'], additionalProperties: {type: string}}, ServiceMeta: {type: [object, 'null'], additionalProperties: {type: string}}, Connect: {type: boolean}, Peer: {type: string}}}
+        DNS: {type: object, properties: {TTL: {type: string}}}
+        CreateIndex: {type: integer}
+        ModifyIndex: {type: integer}
+    Service:
+      type: object
+      properties:
+        Kind: {type: string, description: Missing when empty.}
+        ID: {type: string}
+        Service: {type: string}
+        Tags: {type: array, items: {type: string}}
+        Address: {type: string}
+        TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}, description: Missing when empty.}
+        Meta: {type: object, additionalProperties: {type: string}}
+        Port: {type: integer}
+        SocketPath: {type: string, description: Missing when empty.}
+        Weights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}
+        EnableTagOverride: {type: boolean}
+        Proxy: {type: object, additionalProperties: {}}
+        Connect: {type: object, properties: {Native: {type: boolean}}}
+        Locality: {type: object, additionalProperties: {}, description: Missing when empty.}
+        CreateIndex: {type: integer}
+        ModifyIndex: {type: integer}
+    ServiceNode:
+      type: object
+      properties:
+        ID: {type: string}
+        Node: {type: string}
+        Address: {type: string}
+        Datacenter: {type: string}
+        TaggedAddresses: {type: [object, 'null'], additionalProperties: {type: string}}
+        NodeMeta: {type: [object, 'null'], additionalProperties: {type: string}}
+        ServiceKind: {type: string}
+        ServiceID: {type: string}
+        ServiceName: {type: string}
+        ServiceTags: {type: array, items: {type: string}}
+        ServiceAddress: {type: string}
+        ServiceTaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}, description: Missing when empty.}
+        ServiceWeights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}
+        ServiceMeta: {type: object, additionalProperties: {type: string}}
+        ServicePort: {type: integer}
+        ServiceSocketPath: {type: string}
+        ServiceEnableTagOverride: {type: boolean}
+        ServiceProxy: {type: object, additionalProperties: {}}
+        ServiceConnect: {type: object, properties: {Native: {type: boolean}}}
+        ServiceLocality: {type: object, additionalProperties: {}, description: Missing when empty.}
+        CreateIndex: {type: integer}
+        ModifyIndex: {type: integer}
+    Session:
+      type: object
+      properties:
+        ID: {type: string}
+        Name: {type: string}
+        Node: {type: string}
+        LockDelay: {type: integer, description: Nanoseconds.}
+        Behavior: {type: string}
+        TTL: {type: string}
+        NodeChecks: {type: array, items: {type: string}}
+        ServiceChecks: {type: [array, 'null'], items: {type: object, properties: {ID: {type: string}, Namespace: {type: string}}}}
+        Checks: {type: array, items: {type: string}, description: Missing when empty.}
+        CreateIndex: {type: integer}
+        ModifyIndex: {type: integer}
+    # End of the records.
