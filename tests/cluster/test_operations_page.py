@@ -1,4 +1,4 @@
-"""docs/operations/cluster.md, typed: each command of its sh blocks in order, and each does what it should.
+"""Runs the sh blocks of cluster.md, backup.md and upgrade.md in docs/operations on one cluster.
 
 A command that fails is repeated for a while, as a person does who waits for a server to be ready.
 `# exit code N` behind a command says that it has to end with that. The page's addresses are
@@ -16,13 +16,20 @@ import unittest
 
 from harness import BIN, DEADLINE, fresh_subnet, wait_until
 
-PAGE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs/operations/cluster.md")
+PAGES = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs/operations")
+
+
+def page(name):
+    with open(os.path.join(PAGES, name), encoding="utf-8") as file:
+        return file.read()
 
 
 def commands():
-    """[(line, exit code)] of the page, in order."""
-    with open(PAGE, encoding="utf-8") as file:
-        blocks = re.findall(r"^```sh\n(.*?)^```", file.read(), re.DOTALL | re.MULTILINE)
+    """[(line, exit code)] of the pages, in order."""
+    # The backup and upgrade examples need n1, n2 and n6 at their original addresses.
+    before, after = page("cluster.md").split("## Change server addresses\n")
+    text = before + page("backup.md") + page("upgrade.md") + after
+    blocks = re.findall(r"^```sh\n(.*?)^```", text, re.DOTALL | re.MULTILINE)
     for line in "".join(blocks).splitlines():
         command, _, code = line.partition(" # exit code ")
         yield command, int(code or 0)
