@@ -17,7 +17,9 @@ using namespace konsul;
 
 Hash128 DigestAfter(absl::string_view command) {
   state::MemoryStore store;
-  const auto machine = *features::TableMachine::Open(store);
+  const auto machine = *features::TableMachine::Open(store, {.level_max = UINT64_MAX});
+  const std::string raise = state::EncodeCommand(state::RaiseLevel{state::kLevelMax});
+  KONSUL_CHECK(machine->Apply({{machine->applied() + 1, raise}}).ok());
   for (int i = 0; i < 2; ++i) {
     const auto results = machine->Apply({{machine->applied() + 1, command}});
     KONSUL_CHECK(results.ok(), results.status().message());

@@ -22,7 +22,7 @@ class Programs final : public env::Programs {
       : clock_(clock), scheduler_(scheduler) {}
 
   absl::StatusOr<env::ProgramEnd> Run(const std::vector<std::string>& words, size_t,
-                                      Instant deadline) override {
+                                      Instant deadline, const env::ProgramOptions&) override {
     int seconds = 0, code = 0;
     if (words.size() != 4 || !absl::SimpleAtoi(words[1], &seconds) ||
         !absl::SimpleAtoi(words[3], &code)) {

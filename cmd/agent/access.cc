@@ -16,10 +16,11 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
-#include "cmd/agent/addresses.h"
+#include "cmd/addresses/addresses.h"
 #include "core/base/status.h"
 #include "core/base/uuid.h"
 #include "core/env/network.h"
@@ -260,10 +261,10 @@ Access CaFile() {
 Access Port(int32_t Config::* member) {
   return {[member](const Values& values, Config& config) {
             int32_t port = 0;
-            if (!absl::SimpleAtoi(values.back(), &port) || port < -1 || port > 65535) {
+            if (!absl::SimpleAtoi(values.back(), &port) || port > 65535) {
               return Wrong(values.back(), "a port, or -1 for none");
             }
-            config.*member = port == 0 ? -1 : port;
+            config.*member = port <= 0 ? -1 : port;
             return absl::OkStatus();
           },
           [member](const Config& config) { return absl::StrCat(config.*member); }};
@@ -317,6 +318,26 @@ Access Encrypt() {
 Access Level() {
   return {ApplyLevel,
           [](const Config& config) { return std::string(LogLevelName(config.log_level)); }};
+}
+
+Access ZeroIsDefault(Access access) {
+  access.apply = [apply = access.apply](const Values& values, Config& config) {
+    return flags::ParseDuration(values.back()) == Duration() ? absl::OkStatus()
+                                                             : apply(values, config);
+  };
+  return access;
+}
+
+Access Clamped(uint32_t Config::* member, uint32_t high, absl::string_view key) {
+  return {[=](const Values& values, Config& config) {
+            int64_t number = 0;
+            if (!absl::SimpleAtoi(values.back(), &number)) return Wrong(values.back(), "a number");
+            if (number > high)
+              config.warnings.push_back(absl::StrCat(key, " is lowered to its maximum, ", high));
+            config.*member = static_cast<uint32_t>(std::clamp<int64_t>(number, 0, high));
+            return absl::OkStatus();
+          },
+          Whole(member, 0, high).show};
 }
 
 }  // namespace konsul::agent

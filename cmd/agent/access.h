@@ -46,6 +46,12 @@ Access Whole(Number Config::* member, uint64_t low, uint64_t high) {
           [member](const Config& config) { return absl::StrCat(config.*member); }};
 }
 
+// Zero, as a number or a duration, leaves the default.
+Access ZeroIsDefault(Access access);
+// Numbers beyond the range are taken as its nearest end. Lowering one gives a warning that names
+// `key`.
+Access Clamped(uint32_t Config::* member, uint32_t high, absl::string_view key);
+
 // One address of this machine (addresses.h).
 Access Address(std::string Config::* member);
 

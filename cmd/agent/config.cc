@@ -13,9 +13,10 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
-#include "cmd/agent/addresses.h"
+#include "cmd/addresses/addresses.h"
 #include "cmd/agent/config_file.h"
 #include "cmd/agent/consul_keys.h"
+#include "cmd/agent/definitions.h"
 #include "cmd/agent/settings.h"
 #include "cmd/flags/nearest.h"
 #include "core/base/status.h"
@@ -32,13 +33,6 @@ struct Given {
 };
 // The key is the setting's place in Settings(). A later source overwrites an earlier one.
 using AllGiven = std::map<size_t, Given>;
-
-// A definition of a service or check, and where it stands.
-struct Defined {
-  std::string origin;
-  bool is_service = false;
-  std::string json;
-};
 
 // What all files together say.
 struct Sources {
@@ -82,12 +76,16 @@ std::optional<size_t> FindSetting(absl::string_view key) {
   return std::nullopt;
 }
 
-std::string Unknown(const std::string& key) {
+std::vector<std::string> KnownKeys() {
   std::vector<std::string> known = ConsulKeys();
   for (const Setting& setting : Settings()) {
     if (!setting.key.empty()) known.push_back(setting.key);
   }
-  return absl::StrCat("unknown key \"", key, "\"", flags::DidYouMean(key, known));
+  return known;
+}
+
+std::string Unknown(const std::string& key) {
+  return absl::StrCat("unknown key \"", key, "\"", flags::DidYouMean(key, KnownKeys()));
 }
 
 // What one file says, or the flag -hcl. Later ones add to the lists of earlier ones, and replace
@@ -98,12 +96,16 @@ absl::Status Take(const std::string& source, FileItems items,
     if (IsDefinition(key)) {
       for (size_t i = 0; i < values.size(); ++i) {
         const std::string place = values.size() > 1 ? absl::StrCat(key, "[", i, "]") : key;
-        sources.defined.push_back({absl::StrCat(source, ": ", place),
-                                   absl::StartsWith(key, "service"), std::move(values[i])});
+        sources.defined.push_back({absl::StrCat(source, ": ", place), key, std::move(values[i])});
       }
       continue;
     }
     const std::optional<size_t> found = FindSetting(key);
+    if (values.empty() && (!found || Settings()[*found].flag.kind != flags::Kind::kList)) {
+      // As in Consul, an empty list in the place of a value or block says nothing.
+      const auto is_below = [&](const std::string& each) { return each.starts_with(key + "."); };
+      if (found || absl::c_any_of(KnownKeys(), is_below) || WithoutEffect(key + ".", {})) continue;
+    }
     if (!found) {
       const size_t line = line_of(key);
       const std::string place = line == 0 ? source : absl::StrCat(source, ", line ", line);
@@ -209,12 +211,6 @@ absl::Status Check(const Config& config) {
     return absl::InvalidArgumentError(
         "a server needs a directory for its data: -data-dir=DIR (it is made when missing)");
   }
-  if (config.bootstrap_expect == 0 && config.retry_join.empty() &&
-      config.retry_join_clouds.empty()) {
-    return absl::InvalidArgumentError(
-        "say how many servers begin the cluster: -bootstrap-expect=3, or 1 for a single server; "
-        "or which server of a cluster to join: -retry-join=ADDR");
-  }
   for (const env::Endpoint& http : config.HttpAddresses()) {
     if (http.port != config.server_port) continue;
     if (http.host != config.bind_addr && !IsAny(http.host) && !IsAny(config.bind_addr)) continue;
@@ -240,10 +236,12 @@ absl::Status Complete(bool has_bind, Config& config) {
   // Whoever has to do with other machines has to be reached by them.
   if (!has_bind && !is_alone) config.bind_addr = "0.0.0.0";
   KONSUL_RETURN_IF_ERROR(Check(config));
-  if (config.server && !config.node_id.empty()) {
+  KONSUL_RETURN_IF_ERROR(CheckDefinitions(config));
+  if (config.server && config.bootstrap_expect == 0 && config.retry_join.empty() &&
+      config.retry_join_clouds.empty()) {
     config.warnings.emplace_back(
-        "node_id has no effect on a server: it makes a new ID whenever it begins without data, "
-        "since one that has lost them must not be taken for the one that it was");
+        "without -bootstrap-expect or -retry-join, a new server waits for `konsulctl join`; use "
+        "-bootstrap-expect=1 for a single server");
   }
   if (IsAny(config.bind_addr) && config.advertise_addr.empty()) {
     KONSUL_ASSIGN_OR_RETURN(config.advertise_addr,
@@ -252,44 +250,15 @@ absl::Status Complete(bool has_bind, Config& config) {
   return absl::OkStatus();
 }
 
-absl::Status CheckScript(const CheckDefinition& check, const Config& config) {
-  if (check.Kind() != CheckKind::kScript || config.enable_local_script_checks ||
-      config.enable_script_checks) {
-    return absl::OkStatus();
+// A wildcard serves every address of both families, so other addresses would collide with it.
+std::vector<env::Endpoint> WithoutOverlap(const std::vector<env::Endpoint>& all) {
+  const auto any = absl::c_find_if(all, [](const env::Endpoint& each) { return IsAny(each.host); });
+  std::vector<env::Endpoint> kept;
+  for (const env::Endpoint& each : all) {
+    const bool covered = any != all.end() && each != *any && !each.host.starts_with('/');
+    if (!covered && !absl::c_linear_search(kept, each)) kept.push_back(each);
   }
-  return absl::InvalidArgumentError(
-      "scripts are disabled: \"enable_local_script_checks\": true lets those of configuration "
-      "files "
-      "run");
-}
-
-absl::Status Define(const Defined& one, Config& config) {
-  Definitions& all = config.definitions;
-  if (!one.is_service) {
-    KONSUL_ASSIGN_OR_RETURN(CheckDefinition check, ReadCheck(one.json));
-    KONSUL_RETURN_IF_ERROR(CheckScript(check, config));
-    check.configured = true;
-    all.checks.push_back(std::move(check));
-    return absl::OkStatus();
-  }
-  KONSUL_ASSIGN_OR_RETURN(Registration service, ReadService(one.json, config.node_name));
-  service.configured = true;
-  if (absl::StrContains(one.json, "\"sidecar_service\"")) {
-    config.warnings.push_back(absl::StrCat(one.origin, ": `sidecar_service` of ",
-                                           service.service.name,
-                                           " has no effect: there is no service mesh yet"));
-  }
-  for (CheckDefinition& check : service.checks) {
-    KONSUL_RETURN_IF_ERROR(CheckScript(check, config));
-    check.configured = true;
-  }
-  for (const Registration& other : all.services) {
-    if (!absl::EqualsIgnoreCase(other.service.id, service.service.id)) continue;
-    return absl::InvalidArgumentError(absl::StrCat("there is another service with the id \"",
-                                                   other.service.id, "\": give each its own"));
-  }
-  all.services.push_back(std::move(service));
-  return absl::OkStatus();
+  return kept;
 }
 
 }  // namespace
@@ -300,7 +269,7 @@ std::vector<env::Endpoint> Config::HttpAddresses() const {
   for (const std::string& host : client_addrs) {
     all.push_back({host, static_cast<uint16_t>(host.starts_with('/') ? 0 : http_port)});
   }
-  return all;
+  return WithoutOverlap(all);
 }
 
 std::vector<env::Endpoint> Config::DnsAddresses() const {
@@ -311,7 +280,7 @@ std::vector<env::Endpoint> Config::DnsAddresses() const {
   for (const std::string& host : dns_addrs.empty() ? client_addrs : dns_addrs) {
     if (!host.starts_with('/')) all.push_back({host, port});
   }
-  return all;
+  return WithoutOverlap(all);
 }
 
 std::vector<std::string> AgentVariables() {
@@ -350,8 +319,19 @@ absl::StatusOr<Config> LoadConfig(const flags::Parsed& flags, const Environment&
   }
   // All that is wrong is said at once.
   std::vector<std::string> wrong = std::move(sources.unknown);
+  // As in Consul, an empty string stands for the default.
+  std::erase_if(sources.given, [](const auto& each) {
+    return Settings()[each.first].flag.kind != flags::Kind::kList &&
+           each.second.values.back().empty();
+  });
   for (const auto& [i, one] : sources.given) {
     if (!Settings()[i].apply) continue;
+    // DNS stays at a client_addr that was given, and cannot move to a unix socket.
+    if (Settings()[i].key == "addresses.http" &&
+        (sources.given.contains(*FindSetting("client_addr")) ||
+         one.values.back().starts_with("unix:"))) {
+      config.dns_addrs = config.client_addrs;
+    }
     const absl::Status applied = Settings()[i].apply(one.values, config);
     if (!applied.ok()) wrong.push_back(absl::StrCat(one.origin, ": ", applied.message()));
   }
@@ -365,7 +345,7 @@ absl::StatusOr<Config> LoadConfig(const flags::Parsed& flags, const Environment&
 
   const bool has_bind = sources.given.contains(*FindSetting("bind_addr"));
   const absl::Status complete = Complete(has_bind, config);
-  if (incomplete == nullptr) {
+  if (incomplete == nullptr || !config.data_dir.empty()) {
     KONSUL_RETURN_IF_ERROR(complete);
   } else {
     *incomplete = complete;

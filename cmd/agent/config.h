@@ -24,6 +24,7 @@
 #include "core/dns/options.h"
 #include "core/env/network.h"
 #include "core/record/field.h"
+#include "net/api/policy.h"
 
 namespace konsul::agent {
 
@@ -84,7 +85,14 @@ struct Config {
   bool enable_local_script_checks = false;  // for those of configuration files
   std::vector<std::string> dns_addrs;       // empty: client_addrs
   dns::Options dns;
-  // Of services and checks; from all files together.
+  net_api::Policy http_policy;
+  uint32_t http_max_header_bytes = 0;  // 0: the default
+  Duration session_ttl_min{};          // likewise
+  uint32_t check_output_max_size = 4096;
+  bool discard_check_output = false;
+  uint64_t feature_level_max = UINT64_MAX;
+  std::vector<std::string> watches;  // each as JSON
+                                     // Of services and checks; from all files together.
   Definitions definitions;
   // What was configured and has no effect here, a sentence for each reason.
   std::vector<std::string> warnings;
@@ -107,8 +115,8 @@ std::vector<flags::Flag> AgentFlags();
 
 // Puts everything together and checks it. `machine_name` is the default for the node's name.
 // InvalidArgument with a text for the user: which flag, file and key, or variable, what is wrong
-// with it, and what would be right. With `incomplete`, what is missing for a start is no error and
-// goes there: a folder may hold services only.
+// with it, and what would be right. With `incomplete`, what keeps a configuration without data_dir
+// from starting is no error and goes there: a folder may hold services only.
 absl::StatusOr<Config> LoadConfig(const flags::Parsed& flags, const Environment& environment,
                                   absl::string_view machine_name,
                                   absl::Status* incomplete = nullptr);

@@ -4,20 +4,20 @@
 
 #include <algorithm>
 #include <boost/json.hpp>
-#include <cerrno>
-#include <cstring>
 #include <filesystem>
-#include <fstream>
 #include <optional>
-#include <sstream>
 #include <system_error>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
+#include "cmd/flags/read_file.h"
 #include "core/base/status.h"
 #include "core/hcl/hcl.h"
+#include "core/yaml/load.h"
 
 namespace konsul::agent {
 namespace {
@@ -35,41 +35,50 @@ absl::Status NotAValue(absl::string_view key) {
 
 std::optional<std::string> Scalar(const json::value& value) {
   if (value.is_string()) return std::string(value.get_string().data(), value.get_string().size());
+  if (value.is_double()) return absl::StrFormat("%.15g", value.get_double());
   if (value.is_bool() || value.is_number()) return json::serialize(value);
   return std::nullopt;
 }
 
+// Its keys are the user's own.
+bool IsMap(absl::string_view key) {
+  return key == "node_meta" || key == "dns_config.service_ttl" ||
+         key == "http_config.response_headers" || key == "tagged_addresses";
+}
+
+absl::Status FlattenMap(const json::object& map, absl::string_view key, FileItems& items) {
+  std::vector<std::string> pairs;
+  for (const auto& [name, value] : map) {
+    const std::optional<std::string> text = value.is_null() ? "" : Scalar(value);
+    if (!text) return NotAValue(Below(key, std::string(name)));
+    pairs.push_back(absl::StrCat(std::string(name), ":", *text));
+  }
+  items.emplace_back(key, std::move(pairs));
+  return absl::OkStatus();
+}
+
 absl::Status Flatten(const json::object& object, absl::string_view prefix, FileItems& items) {
   for (const auto& member : object) {
-    std::string key = Below(prefix, {member.key().data(), member.key().size()});
+    std::string key =
+        absl::AsciiStrToLower(Below(prefix, {member.key().data(), member.key().size()}));
     const json::value& value = member.value();
     if (value.is_null()) continue;  // as if it were not there
     const bool is_definition = IsDefinition(key);
-    // Its keys are the user's own.
-    const bool has_names = key == "node_meta" || key == "dns_config.service_ttl";
-    if (has_names && value.is_object()) {
-      std::vector<std::string> pairs;
-      for (const auto& [name, text] : value.get_object()) {
-        const std::optional<std::string> scalar = Scalar(text);
-        if (!scalar) return NotAValue(absl::StrCat(key, ".", std::string(name)));
-        pairs.push_back(absl::StrCat(std::string(name), ":", *scalar));
-      }
-      items.emplace_back(std::move(key), std::move(pairs));
-      continue;
-    }
     std::vector<std::string> values;
-    json::array one{value};
+    const json::array one(1, value);
     const json::array& elements = value.is_array() ? value.get_array() : one;
     // Also a list of them, which HCL makes of several blocks.
     const auto is_object = [](const json::value& each) { return each.is_object(); };
     if (!is_definition && !elements.empty() &&
         std::all_of(elements.begin(), elements.end(), is_object)) {
       for (const json::value& element : elements) {
-        KONSUL_RETURN_IF_ERROR(Flatten(element.get_object(), key, items));
+        KONSUL_RETURN_IF_ERROR(
+            (IsMap(key) ? FlattenMap : Flatten)(element.get_object(), key, items));
       }
       continue;
     }
     for (const json::value& element : elements) {
+      if (element.is_null()) continue;
       std::optional<std::string> text = is_definition ? json::serialize(element) : Scalar(element);
       if (!text) return NotAValue(key);
       values.push_back(*std::move(text));
@@ -81,6 +90,7 @@ absl::Status Flatten(const json::object& object, absl::string_view prefix, FileI
 
 // A number or bool only where its JSON is what was written: 007 and 1.10 are texts.
 json::value PlainScalar(const std::string& text) {
+  if (text == "True" || text == "TRUE" || text == "False" || text == "FALSE") return text[0] == 'T';
   json::error_code error;
   const json::value value = json::parse(text, error);
   const bool same =
@@ -88,24 +98,23 @@ json::value PlainScalar(const std::string& text) {
   return same ? value : json::value(text);
 }
 
-absl::StatusOr<json::value> ToJson(const YAML::Node& node) {
-  if (node.IsScalar()) {
-    const bool quoted = node.Tag() == "!";
-    return quoted ? json::value(node.Scalar()) : PlainScalar(node.Scalar());
-  }
+// `as_text`: plain scalars are strings here, as in `tags: [1]`.
+json::value ToJson(const YAML::Node& node, bool as_text = false) {
+  if (node.IsScalar())
+    return as_text || node.Tag() != "?" ? json::value(node.Scalar()) : PlainScalar(node.Scalar());
   if (node.IsSequence()) {
     json::array list;
-    for (const YAML::Node& element : node) {
-      KONSUL_ASSIGN_OR_RETURN(json::value value, ToJson(element));
-      list.push_back(std::move(value));
-    }
+    for (const YAML::Node& element : node) list.push_back(ToJson(element, as_text));
     return list;
   }
-  if (!node.IsMap()) return json::value(nullptr);
+  if (!node.IsMap()) return nullptr;
+  constexpr absl::string_view kTexts[] = {"args", "body", "header",    "id",    "key",
+                                          "meta", "name", "node_meta", "notes", "tags"};
   json::object object;
   for (const auto& member : node) {
-    if (!member.first.IsScalar()) return absl::InvalidArgumentError("a key is not a text");
-    KONSUL_ASSIGN_OR_RETURN(object[member.first.Scalar()], ToJson(member.second));
+    const std::string& key = member.first.Scalar();
+    object[key] =
+        ToJson(member.second, as_text || absl::c_linear_search(kTexts, absl::AsciiStrToLower(key)));
   }
   return object;
 }
@@ -138,21 +147,20 @@ absl::StatusOr<FileItems> ParseJson(absl::string_view text) {
   return items;
 }
 
-// The one place that meets yaml-cpp's exceptions.
+// Several documents count as several files.
 absl::StatusOr<FileItems> ParseYaml(absl::string_view text) {
-  try {
-    YAML::Node root = YAML::Load(std::string(text));
-    FileItems items;
-    if (root.IsNull()) return items;
-    if (!root.IsMap()) return NotAnObject();
-    KONSUL_ASSIGN_OR_RETURN(const json::value value, ToJson(root));
-    KONSUL_RETURN_IF_ERROR(Flatten(value.get_object(), "", items));
-    return items;
-  } catch (const YAML::Exception& error) {
-    return absl::InvalidArgumentError(absl::StrCat("line ", error.mark.line + 1, ", column ",
-                                                   error.mark.column + 1,
-                                                   ": not YAML: ", error.msg));
+  YAML::Mark where;
+  const auto documents = yaml::Load(text, where);
+  if (!documents.ok()) {
+    return Annotate(documents.status(), absl::StrCat("line ", where.line + 1, ", column ",
+                                                     where.column + 1, ": not YAML"));
   }
+  FileItems items;
+  for (const YAML::Node& document : *documents) {
+    if (!document.IsMap()) return NotAnObject();
+    KONSUL_RETURN_IF_ERROR(Flatten(ToJson(document).get_object(), "", items));
+  }
+  return items;
 }
 
 absl::StatusOr<FileItems> ParseHcl(absl::string_view text) {
@@ -174,7 +182,8 @@ std::optional<FileFormat> FormatOf(absl::string_view path) {
 }  // namespace
 
 bool IsDefinition(absl::string_view key) {
-  return key == "service" || key == "services" || key == "check" || key == "checks";
+  return key == "service" || key == "services" || key == "check" || key == "checks" ||
+         key == "watches";
 }
 
 absl::StatusOr<FileItems> ParseConfigText(FileFormat format, absl::string_view text) {
@@ -194,38 +203,22 @@ absl::StatusOr<FileItems> ParseConfigText(FileFormat format, absl::string_view t
 absl::StatusOr<FileItems> ReadConfigFile(const std::string& path,
                                          std::optional<FileFormat> format) {
   if (!format) format = FormatOf(path);
-  std::ifstream file(path);
-  if (file && !format) {
+  const absl::StatusOr<std::string> text = flags::ReadFile(path);
+  if (!text.ok())
+    return absl::InvalidArgumentError(absl::StrCat("config file ", text.status().message()));
+  if (!format) {
     return absl::InvalidArgumentError(absl::StrCat(
         "config file ", path,
         ": the name must end in .hcl, .json, .yaml or .yml, which tells its format; or "
         "say -config-format"));
   }
-  std::stringstream text;
-  // A directory opens, but cannot be read.
-  if (!file || !(text << file.rdbuf())) {
-    if (file && file.peek() == std::ifstream::traits_type::eof() && !file.bad()) {
-      return ParseConfigText(*format, "");
-    }
-    return absl::InvalidArgumentError(
-        absl::StrCat("config file ", path, " cannot be read: ", std::strerror(errno)));
-  }
-  // So much as all registrations of an agent may take.
-  constexpr size_t kBytesMax = 16 << 20;
-  if (text.view().size() > kBytesMax) {
-    return absl::InvalidArgumentError(
-        absl::StrCat("config file ", path, " has more than ", kBytesMax, " bytes"));
-  }
-  absl::StatusOr<FileItems> items = ParseConfigText(*format, text.str());
+  absl::StatusOr<FileItems> items = ParseConfigText(*format, *text);
   if (!items.ok()) return Annotate(items.status(), absl::StrCat("config file ", path));
   return items;
 }
 
 size_t FindLine(const std::string& path, absl::string_view key) {
-  std::ifstream file(path);
-  std::stringstream buffer;
-  buffer << file.rdbuf();
-  const std::string content = buffer.str();
+  const std::string content = absl::AsciiStrToLower(flags::ReadFile(path).value_or(""));
   const absl::string_view text = content;
   const auto is_of_word = [&](size_t at) {
     return at < text.size() && (absl::ascii_isalnum(text[at]) || text[at] == '_');

@@ -19,7 +19,7 @@ namespace konsul::agent {
 // value of its key (IsDefinition), as JSON.
 using FileItems = std::vector<std::pair<std::string, std::vector<std::string>>>;
 
-// "service", "services", "check" and "checks", which hold objects, or lists of them.
+// "service", "services", "check", "checks" and "watches", which hold objects, or lists of them.
 bool IsDefinition(absl::string_view key);
 
 enum class FileFormat { kHcl, kJson, kYaml };

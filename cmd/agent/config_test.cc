@@ -162,7 +162,7 @@ TEST_F(ConfigTest, ServicesAreGatheredFromAllFiles) {
   EXPECT_THAT(error(R"({"services": [{"name": "x"}, {"name": "y", "port": 70000}]})"),
               HasSubstr("c.json: services[1]: Invalid port 70000"));
   EXPECT_THAT(error(R"({"service": {"port": 1}})"), HasSubstr("service: Missing service name"));
-  EXPECT_THAT(error(R"({"service": {"name": "WEB"}})"), HasSubstr("another service with the id"));
+  EXPECT_EQ(error(R"({"service": {"name": "WEB"}})"), "") << "the later one counts, as in Consul";
   EXPECT_THAT(error(R"({"check": {"name": "a", "args": ["a"], "interval": "5s"}})"),
               HasSubstr("enable_local_script_checks"));
 }
@@ -278,8 +278,7 @@ TEST_F(ConfigTest, AnAgentMayHaveAnIdOfItsOwn) {
   ASSERT_TRUE(agent.ok()) << agent.status();
   EXPECT_EQ(agent->node_id, "8f246b77-f3e1-ff88-5b48-8ec93abf3e05");
   EXPECT_TRUE(agent->warnings.empty());
-  EXPECT_THAT(Load({"-dev", "-node-id=" + id})->warnings,
-              ElementsAre(HasSubstr("node_id has no effect on a server")));
+  EXPECT_TRUE(Load({"-dev", "-node-id=" + id})->warnings.empty());
   EXPECT_THAT(Error({"-dev", "-node-id=n1"}), HasSubstr("-node-id: \"n1\""));
 }
 
@@ -376,7 +375,7 @@ TEST_F(ConfigTest, WhatIsMissingIsSaid) {
   EXPECT_THAT(Error({"-retry-join=127.0.0.1", "-data-dir=D", "-bootstrap-expect=3"}),
               HasSubstr("-bootstrap-expect is for servers"));
   EXPECT_THAT(Error({"-server"}), HasSubstr("-data-dir=DIR"));
-  EXPECT_THAT(Error({"-server", "-data-dir=D"}), HasSubstr("-bootstrap-expect=3"));
+  EXPECT_THAT(Load({"-server", "-data-dir=D"})->warnings.at(0), HasSubstr("-bootstrap-expect"));
 }
 
 TEST_F(ConfigTest, ServicesInHcl) {

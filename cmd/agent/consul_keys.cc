@@ -62,9 +62,7 @@ constexpr Keys kKeys[] = {
      "verify_server_hostname tls_prefer_server_cipher_suites",
      "false", kNoTls},
     {"", "server_name", "", kNoTls},
-    {"", "check_output_max_size", "", "each check has an `output_max_size` of its own"},
     {"", "check_update_interval", "", "a changed output is told once a minute"},
-    {"", "discard_check_output", "false", "outputs of checks are kept"},
     {"cloud", "*", "", "there is no such cloud service"},
     {"config_entries", "*", "", kNoMesh},
     {"connect", "*", "false", kNoMesh},
@@ -94,10 +92,6 @@ constexpr Keys kKeys[] = {
      "gossip_interval gossip_nodes probe_interval probe_timeout retransmit_mult "
      "suspicion_mult",
      "", kNoWan},
-    {"http_config", "allow_write_http_from", "", "whoever reaches the HTTP API may write"},
-    {"http_config", "block_endpoints", "", "all endpoints are open"},
-    {"http_config", "response_headers.*", "", "no further headers are sent"},
-    {"http_config", "max_header_bytes", "", kFixed},
     {"http_config", "use_cache", "*", ""},
     {"", "license_path", "*", ""},
     {"", "log_sublevels.*", "", "`log_level` is that of all lines"},
@@ -120,6 +114,7 @@ constexpr Keys kKeys[] = {
     {"", "primary_gateways primary_gateways_interval", "", kNoWan},
     {"", "protocol raft_protocol", "*", ""},
     {"", "raft_snapshot_interval", "", "`raft_snapshot_threshold` alone decides"},
+    {"raft_boltdb", "*", "*", ""},
     {"raft_logstore", "*", "", kFixed},
     {"",
      "reconnect_timeout_wan retry_interval_wan retry_join_wan retry_max_wan serf_wan "
@@ -135,7 +130,6 @@ constexpr Keys kKeys[] = {
     {"", "serf_lan", "", "gossip is where -bind is"},
     {"", "serf_lan_allowed_cidrs", "", "a key (`encrypt`) keeps strangers out"},
     {"", "server_rejoin_age_max", "", "a server may come back at any time"},
-    {"", "session_ttl_min", "", kFixed},
     {"telemetry",
      "disable_hostname enable_host_metrics "
      "disable_compat_1.9 disable_per_tenancy_usage_metrics",
@@ -153,7 +147,6 @@ constexpr Keys kKeys[] = {
     {"", "ui", "false", kNoUi},
     {"", "ui_content_path ui_dir", "", kNoUi},
     {"ui_config", "*", "false", kNoUi},
-    {"", "watches watches.*", "", "`konsulctl watch` runs programs when something changes"},
     {"xds", "*", "", kNoMesh},
     {"", "snapshot_agent.*", "", kEnterprise},
     {"audit", "*", "false", kEnterprise},
@@ -212,13 +205,13 @@ const std::vector<ConsulFlag>& ConsulFlags() {
          "auto-reload-config disable-host-node-id disable-keyring-file rejoin:rejoin_after_leave "
          "non-voting-server:read_replica read-replica syslog:enable_syslog ui"},
         {Kind::kString,
-         "check_output_max_size default-query-time "
+         "default-query-time "
          "grpc-port:ports.grpc grpc-tls-port:ports.grpc_tls "
          "https-port:ports.https max-query-time protocol raft-protocol retry-interval "
          "retry-interval-wan retry-max retry-max-wan segment serf-lan-bind:serf_lan "
          "serf-wan-bind:serf_wan serf-wan-port:ports.serf_wan ui-content-path ui-dir"},
         {Kind::kList,
-         "allow-write-http-from:http_config.allow_write_http_from join-wan:start_join_wan "
+         "join-wan:start_join_wan "
          "primary-gateway:primary_gateways retry-join-wan "
          "serf-lan-allowed-cidrs serf-wan-allowed-cidrs"}};
     auto* flags = new std::vector<ConsulFlag>;

@@ -73,7 +73,7 @@ constexpr std::pair<absl::string_view, absl::string_view> kDocumented[] = {
     {"gossip_wan",
      "gossip_interval gossip_nodes probe_interval probe_timeout retransmit_mult suspicion_mult"},
     {"http_config",
-     "allow_write_http_from block_endpoints max_header_bytes response_headers.x use_cache"},
+     "allow_write_http_from block_endpoints max_header_bytes response_headers use_cache"},
     {"limits",
      "http_max_conns_per_client https_handshake_timeout kv_max_value_size request_limits.mode "
      "request_limits.read_rate request_limits.write_rate rpc_client_timeout rpc_handshake_timeout "
@@ -135,7 +135,7 @@ TEST(ConsulKeys, EachIsUsedOrSaidToHaveNoEffect) {
 
 // The rows behind "Not there yet", second column.
 std::vector<std::string> KeysOfTheGuide() {
-  std::ifstream guide(KONSUL_SOURCE_DIR "/docs/guides/from-consul.md");
+  std::ifstream guide(KONSUL_SOURCE_DIR "/docs/reference/compatibility.md");
   std::vector<std::string> patterns;
   bool is_behind = false;
   for (std::string line; std::getline(guide, line);) {
@@ -162,7 +162,7 @@ TEST(ConsulKeys, TheGuideNamesThoseOfWhatIsNotThereYet) {
     }
     const std::string missing = WithoutEffect(key, {"something"}).value_or("");
     EXPECT_EQ(named, absl::StrContains(missing, " yet"))
-        << key << ": docs/guides/from-consul.md and consul_keys.cc differ (" << missing << ")";
+        << key << ": docs/reference/compatibility.md and consul_keys.cc differ (" << missing << ")";
   }
   EXPECT_THAT(unused, testing::IsEmpty());
 }

@@ -201,7 +201,7 @@ checks:
      ""},
     {"watches", "json", R"({"watches": [{"type": "key", "key": "foo/bar", "handler_type": "script",
   "args": ["/usr/bin/my-handler.sh", "-redis"]}, {"type": "services", "handler": "x"}]})",
-     "watches.args watches.handler watches.handler_type watches.key watches.type watches.type"},
+     ""},
     {"metrics to others", "json", R"({"telemetry": {"dogstatsd_addr": "127.0.0.1:8125",
   "dogstatsd_tags": ["env:prod"], "statsite_address": "127.0.0.1:2180", "metrics_prefix": "consul",
   "prefix_filter": ["+consul.raft.apply"], "filter_default": true}})",

@@ -6,13 +6,15 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "cmd/addresses/addresses.h"
 #include "cmd/agent/access.h"
-#include "cmd/agent/addresses.h"
 #include "core/base/status.h"
 #include "core/dns/name.h"
+#include "net/reactor/names.h"
 
 namespace konsul::agent {
 namespace {
@@ -102,8 +104,13 @@ absl::Status Recursors(const Values& values, Config& config) {
   for (const std::string& value : values) {
     if (value.empty()) continue;
     KONSUL_ASSIGN_OR_RETURN(const env::Endpoint server, env::Endpoint::Parse(value, kDnsPort));
-    KONSUL_ASSIGN_OR_RETURN(const auto hosts, FindAddresses(server.host, MachineAddresses()));
-    for (const std::string& host : hosts) servers.push_back({host, server.port});
+    auto hosts = FindAddresses(server.host, MachineAddresses());
+    if (!hosts.ok() && !absl::StrContains(value, "{{")) {
+      KONSUL_ASSIGN_OR_RETURN(const std::string address, reactor::FindName(server.host));
+      hosts = std::vector{address};
+    }
+    KONSUL_RETURN_IF_ERROR(hosts.status());
+    for (const std::string& host : *hosts) servers.push_back({host, server.port});
   }
   return absl::OkStatus();
 }
@@ -155,27 +162,27 @@ std::vector<Setting> DnsSettings() {
                                              return config.dns.recursors.random ? "random"
                                                                                 : "sequential";
                                            }}),
-      Key("dns_config.recursor_timeout", {RecursorTimeout,
-                                          [](const Config& config) {
-                                            return absl::StrCat(
-                                                ToMillis(config.dns.recursors.timeout), "ms");
-                                          }}),
+      Key("dns_config.recursor_timeout",
+          ZeroIsDefault({RecursorTimeout,
+                         [](const Config& config) {
+                           return absl::StrCat(ToMillis(config.dns.recursors.timeout), "ms");
+                         }})),
       Key("dns_config.allow_stale",
           BoolAt([](auto& config) -> auto& { return config.dns.directory.allow_stale; })),
-      Key("dns_config.max_stale", {StaleMax,
-                                   [](const Config& config) {
-                                     return absl::StrCat(ToMillis(config.dns.directory.stale_max),
-                                                         "ms");
-                                   }}),
+      Key("dns_config.max_stale",
+          ZeroIsDefault({StaleMax,
+                         [](const Config& config) {
+                           return absl::StrCat(ToMillis(config.dns.directory.stale_max), "ms");
+                         }})),
       Key("dns_config.only_passing",
           BoolAt([](auto& config) -> auto& { return config.dns.directory.only_passing; })),
       Key("dns_config.node_ttl",
           {NodeTtl, [](const Config& config) { return absl::StrCat(config.dns.node_ttl, "s"); }}),
-      Key("dns_config.service_ttl", {ServiceTtl,
-                                     [](const Config& config) {
-                                       return absl::StrJoin(config.dns.service_ttl, ",",
-                                                            absl::PairFormatter(":"));
-                                     }}),
+      Live({"", Kind::kList}, "dns_config.service_ttl",
+           {ServiceTtl,
+            [](const Config& config) {
+              return absl::StrJoin(config.dns.service_ttl, ",", absl::PairFormatter(":"));
+            }}),
       Key("dns_config.enable_truncate",
           BoolAt([](auto& config) -> auto& { return config.dns.enable_truncate; })),
       Key("dns_config.enable_additional_node_meta_txt",

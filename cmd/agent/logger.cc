@@ -12,6 +12,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "core/base/utf8.h"
 
 namespace konsul::agent {
 namespace {
@@ -48,29 +49,14 @@ class FunctionSink final : public spdlog::sinks::base_sink<spdlog::details::null
   LogOutput output_;
 };
 
-// Bytes of a valid UTF-8 sequence at the start of `text`; 0 when there is none. Overlong forms and
-// surrogates pass: harmless in a log line.
-size_t Utf8Length(absl::string_view text) {
-  auto byte = [&](size_t i) { return static_cast<unsigned char>(text[i]); };
-  size_t length = byte(0) < 0x80       ? 1
-                  : byte(0) >> 5 == 6  ? 2
-                  : byte(0) >> 4 == 14 ? 3
-                  : byte(0) >> 3 == 30 ? 4
-                                       : 0;
-  if (length == 0 || length > text.size()) return 0;
-  for (size_t i = 1; i < length; ++i) {
-    if (byte(i) >> 6 != 2) return 0;
-  }
-  return length;
-}
-
 // Foreign bytes get into log lines (a peer's name, an HTTP request). One line stays one line, and
 // valid UTF-8; `json` also escapes what would end a JSON text.
 void AppendEscaped(absl::string_view text, bool json, std::string& out) {
   while (!text.empty()) {
     unsigned char c = static_cast<unsigned char>(text[0]);
-    size_t length = Utf8Length(text);
-    if (length == 0 || c < 0x20 || c == 0x7f) {
+    const Rune rune = FirstRune(text);
+    size_t length = rune.size;
+    if (!rune.valid || c < 0x20 || (rune.value >= 0x7f && rune.value < 0xa0)) {
       length = 1;
       if (json) {
         absl::StrAppendFormat(&out, "\\u%04x", c);

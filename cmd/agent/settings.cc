@@ -7,6 +7,7 @@
 #include "absl/strings/str_replace.h"
 #include "cmd/agent/access.h"
 #include "cmd/agent/dns_settings.h"
+#include "cmd/agent/http_settings.h"
 
 namespace konsul::agent {
 namespace {
@@ -41,10 +42,11 @@ std::vector<Setting> MakeSettings() {
           "ID of this node in the catalog, which no other may have. Servers make one themselves. "
           "Default: one that is kept in -data-dir."},
          "node_id", NodeUuid()),
-      Of({"node-meta", Kind::kList, "KEY:VALUE",
-          "What else the catalog is to know of this node, to be asked for with ?node-meta and "
-          "filters. May be repeated."},
-         "node_meta", NodeMeta()),
+      Live(&Config::node_meta,
+           {"node-meta", Kind::kList, "KEY:VALUE",
+            "What else the catalog is to know of this node, to be asked for with ?node-meta and "
+            "filters. May be repeated."},
+           "node_meta", NodeMeta()),
       Of({"datacenter", Kind::kString, "NAME", "The datacenter that it is in. Default: dc1."},
          "datacenter", Text(&Config::datacenter)),
       Of({"bind", Kind::kString, "ADDR",
@@ -72,7 +74,7 @@ std::vector<Setting> MakeSettings() {
           "How many servers begin a new cluster. It is formed once that many have found each "
           "other; afterwards the number is not looked at again. Without it, this server joins the "
           "cluster of -retry-join."},
-         "bootstrap_expect", Whole(&Config::bootstrap_expect, 1, 9)),
+         "bootstrap_expect", Whole(&Config::bootstrap_expect, 0, 9)),
       Of({"bootstrap", Kind::kBool, "", "The same as -bootstrap-expect=1."}, "bootstrap",
          Bool(&Config::bootstrap)),
       Of({"retry-join", Kind::kList, "ADDR",
@@ -109,14 +111,15 @@ std::vector<Setting> MakeSettings() {
           "Where to write the process id; removed at the end. Refuses to start when it names a "
           "living konsul."},
          "pid_file", Text(&Config::pid_file)),
-      Of({"ca-file", Kind::kString, "FILE",
-          "Certificates (PEM) of authorities that checks trust, beside those that the machine "
-          "trusts."},
-         "tls.defaults.ca_file", CaFile()),
+      Live(&Config::ca_file,
+           {"ca-file", Kind::kString, "FILE",
+            "Certificates (PEM) of authorities that checks trust, beside those that the machine "
+            "trusts."},
+           "tls.defaults.ca_file", CaFile()),
       Of({"http-port", Kind::kString, "PORT", "Port of the HTTP API; -1 for none. Default: 8500."},
          "ports.http", Port(&Config::http_port)),
       Of({"server-port", Kind::kString, "PORT", "Port for the other servers (RPC). Default: 8300."},
-         "ports.server", Whole(&Config::server_port, 1, 65535)),
+         "ports.server", ZeroIsDefault(Whole(&Config::server_port, 1, 65535))),
       Of({"serf-lan-port", Kind::kString, "PORT",
           "Port for gossip, UDP and TCP; -1 for none. Default: 8301, or any other when that is "
           "taken."},
@@ -128,12 +131,13 @@ std::vector<Setting> MakeSettings() {
       Of({"reconnect-timeout", Kind::kString, "TIME",
           "After which a member that has failed is removed from the catalog. Default: 72h."},
          "reconnect_timeout",
-         Time(&Config::reconnect_timeout, 1s, "a time of a second or more, such as 72h")),
+         ZeroIsDefault(
+             Time(&Config::reconnect_timeout, 1s, "a time of a second or more, such as 72h"))),
       Of({.name = ""}, "leave_on_terminate", Bool(&Config::leave_on_terminate)),
       Of({.name = ""}, "skip_leave_on_interrupt", Bool(&Config::skip_leave_on_interrupt)),
       Of({.name = ""}, "autopilot.cleanup_dead_servers", Bool(&Config::cleanup_dead_servers)),
       Of({.name = ""}, "autopilot.last_contact_threshold",
-         Time(&Config::last_contact_threshold, 1ms, "a time such as 200ms")),
+         ZeroIsDefault(Time(&Config::last_contact_threshold, 1ms, "a time such as 200ms"))),
       Of({.name = ""}, "autopilot.max_trailing_logs",
          Whole(&Config::max_trailing_logs, 0, 1'000'000'000)),
       Of({.name = ""}, "autopilot.min_quorum", Whole(&Config::min_quorum, 0, 9)),
@@ -156,7 +160,8 @@ std::vector<Setting> MakeSettings() {
       Of({"log-rotate-duration", Kind::kString, "TIME",
           "After which time a log file begins anew. Default: 24h."},
          "log_rotate_duration",
-         Time(&Config::log_rotate_duration, 1s, "a time of a second or more, such as 24h")),
+         ZeroIsDefault(
+             Time(&Config::log_rotate_duration, 1s, "a time of a second or more, such as 24h"))),
       Of({"log-rotate-max-files", Kind::kString, "N",
           "How many older log files are kept: -1 for none. Default, or 0: all."},
          "log_rotate_max_files", OldFiles()),
@@ -175,11 +180,28 @@ std::vector<Setting> MakeSettings() {
           "change things on it. Needed for names of public domains only; other clients may use "
           "any. May be repeated."},
          "http_config.allowed_hosts", Texts(&Config::http_allowed_hosts)),
-      Of({"http-max-conns-per-client", Kind::kString, "N",
-          "How many connections one address may have to the HTTP API, waiting ones too; 0 for any "
-          "number. Default: 200."},
-         "limits.http_max_conns_per_client",
-         Whole(&Config::http_max_conns_per_client, 0, 10'000'000)),
+      Live(
+          &Config::http_max_conns_per_client,
+          {"http-max-conns-per-client", Kind::kString, "N",
+           "How many connections one address may have to the HTTP API, waiting ones too; 0 for any "
+           "number. Default: 200."},
+          "limits.http_max_conns_per_client",
+          Clamped(&Config::http_max_conns_per_client, 10'000'000,
+                  "limits.http_max_conns_per_client")),
+      Of({.name = ""}, "http_config.max_header_bytes",
+         Clamped(&Config::http_max_header_bytes, 1 << 20, "http_config.max_header_bytes")),
+      Of({.name = ""}, "session_ttl_min", Time(&Config::session_ttl_min, 0s, "a time such as 10s")),
+      Live(&Config::check_output_max_size,
+           {"check_output_max_size", Kind::kString, "N",
+            "Bytes of check output to keep. Default and maximum: 4096."},
+           "check_output_max_size",
+           ZeroIsDefault(Clamped(&Config::check_output_max_size, 4096, "check_output_max_size"))),
+      Live(&Config::discard_check_output, {.name = ""}, "discard_check_output",
+           Bool(&Config::discard_check_output)),
+      Of({"feature-level-max", Kind::kString, "N",
+          "Hold the cluster at this feature level, so that an upgrade can be rolled back. Default: "
+          "the highest that this version supports."},
+         "feature_level_max", Whole(&Config::feature_level_max, 0, UINT32_MAX)),
       Of({"raft-multiplier", Kind::kString, "N",
           "Multiplies the timeouts of consensus, 1 to 10: higher for slow machines and networks, "
           "at the price of later failover. Default: 1."},
@@ -197,13 +219,15 @@ std::vector<Setting> MakeSettings() {
           "in "
           "the default mode rely on it; 1000000 makes them ask a quorum instead. Default: 50000."},
          "performance.clock_drift_max_ppm", Whole(&Config::clock_drift_max_ppm, 0, 1'000'000)),
-      Of({"raft-snapshot-threshold", Kind::kString, "N",
-          "Log entries between two snapshots. Default: 200000, or 256 MiB of entries."},
-         "raft_snapshot_threshold", Whole(&Config::raft_snapshot_threshold, 1, 1'000'000'000)),
-      Of({"raft-trailing-logs", Kind::kString, "N",
-          "Log entries kept behind a snapshot for followers that are a little late. Default: "
-          "20000, within 32 MiB."},
-         "raft_trailing_logs", Whole(&Config::raft_trailing_logs, 0, 1'000'000'000)),
+      Live(&Config::raft_snapshot_threshold,
+           {"raft-snapshot-threshold", Kind::kString, "N",
+            "Log entries between two snapshots. Default: 200000, or 256 MiB of entries."},
+           "raft_snapshot_threshold", Whole(&Config::raft_snapshot_threshold, 0, 1'000'000'000)),
+      Live(&Config::raft_trailing_logs,
+           {"raft-trailing-logs", Kind::kString, "N",
+            "Log entries kept behind a snapshot for followers that are a little late. Default: "
+            "20000, within 32 MiB."},
+           "raft_trailing_logs", Whole(&Config::raft_trailing_logs, 0, 1'000'000'000)),
       Of({"enable-local-script-checks", Kind::kBool, "",
           "Run the scripts of checks that configuration files define."},
          "enable_local_script_checks", Bool(&Config::enable_local_script_checks)),
@@ -225,6 +249,7 @@ const std::vector<Setting>& Settings() {
   static const std::vector<Setting> settings = [] {
     std::vector<Setting> all = MakeSettings();
     for (Setting& each : DnsSettings()) all.push_back(std::move(each));
+    for (Setting& each : HttpSettings()) all.push_back(std::move(each));
     return all;
   }();
   return settings;

@@ -4,11 +4,14 @@
 #include <boost/json.hpp>
 #include <boost/property_tree/ptree.hpp>
 #include <boost/property_tree/xml_parser.hpp>
+#include <map>
 #include <sstream>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
 #include "core/agent/url.h"
 #include "core/base/status.h"
 #include "core/http/uri.h"
@@ -32,6 +35,41 @@ std::string Member(const boost::json::value& object, absl::string_view name) {
   return found != nullptr && found->is_string() ? std::string(found->get_string()) : "";
 }
 
+absl::StatusOr<tree::ptree> ParseXml(const std::string& xml) {
+  tree::ptree document;
+  try {
+    std::istringstream text(xml);
+    tree::read_xml(text, document);
+  } catch (const tree::xml_parser_error& error) {
+    return absl::UnavailableError(absl::StrCat("the answer is no XML: ", error.what()));
+  }
+  return document;
+}
+
+std::string UrlOf(absl::string_view service, absl::string_view region) {
+  return absl::StrCat("https://", service, ".", region, ".amazonaws.com",
+                      absl::StartsWith(region, "cn-") ? ".cn" : "");
+}
+
+// The settings of one profile. The config file writes "[profile NAME]".
+std::map<std::string, std::string> ReadProfile(absl::string_view file, absl::string_view profile) {
+  std::map<std::string, std::string> settings;
+  bool is_ours = false;
+  for (absl::string_view line : absl::StrSplit(file, '\n')) {
+    line = absl::StripAsciiWhitespace(line);
+    if (absl::ConsumePrefix(&line, "[")) {
+      is_ours = absl::StripAsciiWhitespace(
+                    absl::StripPrefix(line.substr(0, line.find(']')), "profile ")) == profile;
+    } else if (is_ours) {
+      const std::pair<absl::string_view, absl::string_view> parts =
+          absl::StrSplit(line, absl::MaxSplits('=', 1));
+      settings[std::string(absl::StripAsciiWhitespace(parts.first))] =
+          std::string(absl::StripAsciiWhitespace(parts.second));
+    }
+  }
+  return settings;
+}
+
 absl::Status Refused(absl::string_view what, const http::Response& response) {
   constexpr size_t kShown = 300;
   return absl::UnavailableError(
@@ -48,11 +86,7 @@ absl::StatusOr<http::Response> Aws::Ask(absl::string_view url, http::Request req
                                         Instant deadline) {
   KONSUL_ASSIGN_OR_RETURN(const agent::Url place, agent::Url::Parse(url));
   std::unique_ptr<env::Network> secure;
-  if (place.is_secure) {
-    // As it is written there: "localhost" and not 127.0.0.1.
-    KONSUL_ASSIGN_OR_RETURN(env::Endpoint written, env::Endpoint::Parse(place.host, 0));
-    secure = tls_.Over(env_.network, {.name = std::move(written.host)});
-  }
+  if (place.is_secure) secure = tls_.Over(env_.network, {.name = place.endpoint.host});
   const env::Env env{env_.clock,   secure == nullptr ? env_.network : *secure,
                      env_.disk,    env_.random,
                      env_.secrets, env_.scheduler,
@@ -63,20 +97,24 @@ absl::StatusOr<http::Response> Aws::Ask(absl::string_view url, http::Request req
 }
 
 absl::StatusOr<std::string> Aws::Metadata(const std::string& path, Instant deadline) {
+  if (absl::EqualsIgnoreCase(Variable("AWS_EC2_METADATA_DISABLED"), "true")) {
+    return absl::UnavailableError("AWS_EC2_METADATA_DISABLED is set");
+  }
   std::string at = Variable("AWS_EC2_METADATA_SERVICE_ENDPOINT");
   if (at.empty()) at = std::string(kMetadata);
-  deadline = std::min(deadline, env_.After(kMetadataTimeout));
   const auto ask = [&](absl::string_view method, absl::string_view target, absl::string_view header,
                        absl::string_view value) -> absl::StatusOr<std::string> {
     http::Request request = http::Request::Make(method, target);
-    request.headers.Set(header, value);
-    KONSUL_ASSIGN_OR_RETURN(http::Response response, Ask(at, std::move(request), deadline));
+    if (!value.empty()) request.headers.Set(header, value);
+    KONSUL_ASSIGN_OR_RETURN(
+        http::Response response,
+        Ask(at, std::move(request), std::min(deadline, env_.After(kMetadataTimeout))));
     if (response.status != 200) return Refused(absl::StrCat(at, target), response);
     return std::move(response.body);
   };
-  KONSUL_ASSIGN_OR_RETURN(
-      const std::string token,
-      ask("PUT", "/latest/api/token", "X-aws-ec2-metadata-token-ttl-seconds", "60"));
+  // Without a token, Amazon's SDK goes on with IMDSv1.
+  const std::string token =
+      ask("PUT", "/latest/api/token", "X-aws-ec2-metadata-token-ttl-seconds", "60").value_or("");
   return ask("GET", absl::StrCat("/latest/meta-data/", path), "X-aws-ec2-metadata-token", token);
 }
 
@@ -101,16 +139,53 @@ absl::StatusOr<std::string> Aws::AskForRole(Instant deadline) {
   return std::move(response.body);
 }
 
-absl::StatusOr<Credentials> Aws::FindCredentials(Instant deadline) {
+absl::StatusOr<Credentials> Aws::AssumeRole(const std::string& region, Instant deadline) {
+  const std::string path = Variable("AWS_WEB_IDENTITY_TOKEN_FILE");
+  const std::optional<std::string> token = surroundings_.file(path);
+  if (!token) return absl::UnavailableError("cannot read AWS_WEB_IDENTITY_TOKEN_FILE " + path);
+  std::string url = Variable("AWS_ENDPOINT_URL_STS");
+  if (url.empty()) url = Variable("AWS_ENDPOINT_URL");
+  if (url.empty()) url = UrlOf("sts", region);
+  http::Request request = http::Request::Make(
+      "POST", "/",
+      absl::StrCat(
+          "Action=AssumeRoleWithWebIdentity&Version=2011-06-15&RoleArn=",
+          http::EncodeQueryComponent(Variable("AWS_ROLE_ARN")), "&RoleSessionName=",
+          http::EncodeQueryComponent(
+              surroundings_.variable("AWS_ROLE_SESSION_NAME").value_or("konsul")),
+          "&WebIdentityToken=", http::EncodeQueryComponent(absl::StripAsciiWhitespace(*token))));
+  request.headers.Set("Content-Type", "application/x-www-form-urlencoded");
+  KONSUL_ASSIGN_OR_RETURN(const http::Response response, Ask(url, std::move(request), deadline));
+  if (response.status != 200) return Refused(url, response);
+  KONSUL_ASSIGN_OR_RETURN(const tree::ptree document, ParseXml(response.body));
+  const auto field = [&](const std::string& name) {
+    return document.get<std::string>(
+        "AssumeRoleWithWebIdentityResponse.AssumeRoleWithWebIdentityResult.Credentials." + name,
+        "");
+  };
+  return Credentials{field("AccessKeyId"), field("SecretAccessKey"), field("SessionToken")};
+}
+
+absl::StatusOr<Credentials> Aws::FindCredentials(const std::string& region, Instant deadline) {
   Credentials found{Variable("AWS_ACCESS_KEY_ID"), Variable("AWS_SECRET_ACCESS_KEY"),
                     Variable("AWS_SESSION_TOKEN")};
   if (!found.access_key_id.empty() && !found.secret_access_key.empty()) return found;
-  std::string path = Variable("AWS_SHARED_CREDENTIALS_FILE");
-  if (path.empty()) path = absl::StrCat(Variable("HOME"), "/.aws/credentials");
+  if (!Variable("AWS_WEB_IDENTITY_TOKEN_FILE").empty()) return AssumeRole(region, deadline);
   std::string profile = Variable("AWS_PROFILE");
   if (profile.empty()) profile = "default";
-  if (const std::optional<std::string> file = surroundings_.file(path)) {
-    if (std::optional<Credentials> read = ReadCredentials(*file, profile)) return *std::move(read);
+  for (const auto& [variable, name] : {std::pair("AWS_SHARED_CREDENTIALS_FILE", "credentials"),
+                                       std::pair("AWS_CONFIG_FILE", "config")}) {
+    std::string path = Variable(variable);
+    if (path.empty()) path = absl::StrCat(Variable("HOME"), "/.aws/", name);
+    const std::string file = surroundings_.file(path).value_or("");
+    if (std::optional<Credentials> read = ReadCredentials(file, profile)) return *std::move(read);
+    for (const char* key : {"role_arn", "credential_process", "sso_account_id"}) {
+      if (!ReadProfile(file, profile).contains(key)) continue;
+      env_.logger.Warn("discovery",
+                       "this AWS profile setting is not supported; using the role of the machine "
+                       "or container instead",
+                       {{"setting", key}, {"file", path}});
+    }
   }
   const absl::StatusOr<std::string> of_role = AskForRole(deadline);
   if (absl::IsCancelled(of_role.status())) return of_role.status();
@@ -129,6 +204,17 @@ absl::StatusOr<std::string> Aws::FindRegion(Instant deadline) {
   for (const char* name : {"AWS_REGION", "AWS_DEFAULT_REGION"}) {
     if (std::string region = Variable(name); !region.empty()) return region;
   }
+  if (const auto task = agent::Url::Parse(Variable("ECS_CONTAINER_METADATA_URI_V4") + "/task");
+      task.ok()) {
+    KONSUL_ASSIGN_OR_RETURN(
+        const http::Response response,
+        Ask(task->ToString(), http::Request::Make("GET", task->target), deadline));
+    boost::json::error_code error;
+    // arn:aws:ecs:REGION:ACCOUNT:task/ID
+    const std::vector<std::string> arn =
+        absl::StrSplit(Member(boost::json::parse(response.body, error), "TaskARN"), ':');
+    if (arn.size() > 3) return arn[3];
+  }
   const absl::StatusOr<std::string> region = Metadata("placement/region", deadline);
   if (region.ok() || absl::IsCancelled(region.status())) return region;
   return absl::UnavailableError(
@@ -142,16 +228,13 @@ absl::StatusOr<std::vector<std::string>> Aws::Find(const Query& query, Instant d
   }
   Credentials credentials = query.credentials;
   if (credentials.secret_access_key.empty()) {
-    KONSUL_ASSIGN_OR_RETURN(credentials, FindCredentials(deadline));
+    KONSUL_ASSIGN_OR_RETURN(credentials, FindCredentials(region, deadline));
   }
   std::string url = query.endpoint;
   for (const char* name : {"AWS_ENDPOINT_URL_EC2", "AWS_ENDPOINT_URL"}) {
     if (url.empty()) url = Variable(name);
   }
-  if (url.empty()) {
-    url = absl::StrCat("https://ec2.", region, ".amazonaws.com",
-                       absl::StartsWith(region, "cn-") ? ".cn" : "");
-  }
+  if (url.empty()) url = UrlOf("ec2", region);
   KONSUL_ASSIGN_OR_RETURN(const agent::Url place, agent::Url::Parse(url));
   http::Request request = http::Request::Make(
       "POST", "/",
@@ -168,36 +251,16 @@ absl::StatusOr<std::vector<std::string>> Aws::Find(const Query& query, Instant d
 }
 
 std::optional<Credentials> ReadCredentials(absl::string_view file, absl::string_view profile) {
-  Credentials found;
-  bool is_ours = false;
-  for (absl::string_view line : absl::StrSplit(file, '\n')) {
-    line = absl::StripAsciiWhitespace(line);
-    if (absl::StartsWith(line, "[")) {
-      is_ours = absl::StripAsciiWhitespace(line.substr(1, line.find(']') - 1)) == profile;
-      continue;
-    }
-    const std::pair<absl::string_view, absl::string_view> parts =
-        absl::StrSplit(line, absl::MaxSplits('=', 1));
-    const absl::string_view name = absl::StripAsciiWhitespace(parts.first);
-    const std::string value(absl::StripAsciiWhitespace(parts.second));
-    if (!is_ours) continue;
-    if (name == "aws_access_key_id") found.access_key_id = value;
-    if (name == "aws_secret_access_key") found.secret_access_key = value;
-    if (name == "aws_session_token") found.session_token = value;
-  }
+  auto settings = ReadProfile(file, profile);
+  const Credentials found{settings["aws_access_key_id"], settings["aws_secret_access_key"],
+                          settings["aws_session_token"]};
   if (found.access_key_id.empty() || found.secret_access_key.empty()) return std::nullopt;
   return found;
 }
 
 absl::StatusOr<std::vector<std::string>> ReadAddresses(const std::string& xml,
                                                        absl::string_view addr_type) {
-  tree::ptree answer;
-  try {
-    std::istringstream text(xml);
-    tree::read_xml(text, answer);
-  } catch (const tree::xml_parser_error& error) {
-    return absl::UnavailableError(absl::StrCat("the answer is no XML: ", error.what()));
-  }
+  KONSUL_ASSIGN_OR_RETURN(const tree::ptree answer, ParseXml(xml));
   const std::string name = addr_type == "private_v4"  ? "privateIpAddress"
                            : addr_type == "public_v4" ? "ipAddress"
                                                       : "ipv6Address";
@@ -209,6 +272,13 @@ absl::StatusOr<std::vector<std::string>> ReadAddresses(const std::string& xml,
     for (const auto& [item, instance] : reservation.get_child("instancesSet", none)) {
       const std::string address = instance.get<std::string>(name, "");
       if (!address.empty()) addresses.push_back(address);
+      if (name != "ipv6Address") continue;
+      for (const auto& interface : instance.get_child("networkInterfaceSet", none)) {
+        for (const auto& each : interface.second.get_child("ipv6AddressesSet", none)) {
+          const std::string more = each.second.get<std::string>(name, "");
+          if (!more.empty() && more != address) addresses.push_back(more);
+        }
+      }
     }
   }
   return addresses;

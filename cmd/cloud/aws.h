@@ -26,7 +26,7 @@ struct Surroundings {
 };
 
 // Credentials are those of the query, or of the first place that has some: the environment
-// (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN), the shared file
+// (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN), a web identity, the shared file
 // (~/.aws/credentials, or AWS_SHARED_CREDENTIALS_FILE, with AWS_PROFILE), the role of this
 // container (AWS_CONTAINER_CREDENTIALS_RELATIVE_URI, _FULL_URI) or machine. AWS_ENDPOINT_URL_EC2,
 // AWS_ENDPOINT_URL and AWS_EC2_METADATA_SERVICE_ENDPOINT lead elsewhere than to Amazon.
@@ -46,7 +46,9 @@ class Aws {
   std::string Variable(const std::string& name) const;
   // What the machine is told of itself.
   absl::StatusOr<std::string> Metadata(const std::string& path, Instant deadline);
-  absl::StatusOr<Credentials> FindCredentials(Instant deadline);
+  // The role of a pod: AWS_WEB_IDENTITY_TOKEN_FILE and AWS_ROLE_ARN.
+  absl::StatusOr<Credentials> AssumeRole(const std::string& region, Instant deadline);
+  absl::StatusOr<Credentials> FindCredentials(const std::string& region, Instant deadline);
   // As a container is told them, or a machine.
   absl::StatusOr<std::string> AskForRole(Instant deadline);
   absl::StatusOr<std::string> FindRegion(Instant deadline);

@@ -15,6 +15,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "cmd/flags/nearest.h"
+#include "cmd/flags/read_file.h"
 #include "core/base/check.h"
 #include "core/base/status.h"
 #include "sim/cluster/runner.h"
@@ -44,13 +45,9 @@ std::pair<std::string, bool> ParseMutant(const std::string& text) {
 }  // namespace
 
 absl::StatusOr<std::string> ReadFile(const std::string& path) {
-  std::ifstream file(path);
-  std::stringstream text;
-  text << file.rdbuf();
-  if (!file) {
-    return absl::UnavailableError(absl::StrCat("cannot read ", path, ": ", strerror(errno)));
-  }
-  return text.str();
+  constexpr size_t kBytesMax = 1 << 30;  // a bundle lists every operation of a run
+  absl::StatusOr<std::string> text = flags::ReadFile(path, kBytesMax);
+  return text.ok() ? text : absl::UnavailableError(text.status().message());
 }
 
 absl::Status WriteFile(const std::string& path, const std::string& text) {

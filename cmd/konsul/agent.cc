@@ -5,10 +5,8 @@
 #include <algorithm>
 #include <csignal>
 #include <cstdlib>
-#include <fstream>
 #include <functional>
 #include <iostream>
-#include <iterator>
 #include <memory>
 #include <optional>
 #include <string>
@@ -16,18 +14,21 @@
 
 #include "absl/strings/str_cat.h"
 #include "cmd/agent/advice.h"
+#include "cmd/agent/debug_config.h"
 #include "cmd/agent/followed_log.h"
 #include "cmd/agent/log_file.h"
 #include "cmd/agent/machine.h"
 #include "cmd/agent/pid_file.h"
+#include "cmd/agent/tables_seal.h"
 #include "cmd/cloud/aws.h"
-#include "cmd/konsul/boot_id.h"
+#include "cmd/flags/read_file.h"
 #include "cmd/konsul/service_manager.h"
 #include "cmd/node/agent.h"
 #include "cmd/node/node.h"
 #include "core/base/status.h"
 #include "core/env/named_network.h"
 #include "core/fiber/scheduler.h"
+#include "net/reactor/address.h"
 #include "net/reactor/names.h"
 #include "net/reactor/programs.h"
 #include "net/reactor/real_world.h"
@@ -56,7 +57,16 @@ raft::Options RaftOptions(const Config& config) {
 node::Options NodeOptions(const Config& config, const env::Env& env) {
   node::Options options;
   options.name = config.node_name;
-  if (!config.server) options.node_id = config.node_id;
+  options.node_id = config.node_id;
+  options.watches = config.watches;
+  options.http_policy = config.http_policy;
+  options.http_header_bytes_max = config.http_max_header_bytes;
+  if (config.session_ttl_min > 0s) options.session_ttl_min = config.session_ttl_min;
+  options.check_output_max = config.discard_check_output ? 0 : config.check_output_max_size;
+  options.level_max = std::min(options.level_max, config.feature_level_max);
+  options.docker_host = Variable("DOCKER_HOST").value_or("");
+  options.debug_config = DebugConfig(config);
+  options.runtime = RuntimeStats();
   options.server_address = config.ServerAddress();
   options.advertised_host = config.advertise_addr;
   options.advertised_wan = config.advertise_addr_wan;
@@ -113,15 +123,25 @@ node::Options NodeOptions(const Config& config, const env::Env& env) {
   } else {
     options.tables_path = absl::StrCat(env.disk.root(), "/tables");
   }
-  options.boot_id = BootId(env.random.Fork("boot-id"));
   return options;
 }
 
-// Asks those clouds that -retry-join names; null: there are none.
-node::FindServers ServersOfClouds(const Config& config, cloud::Aws& aws) {
-  if (config.retry_join_clouds.empty()) return nullptr;
-  return [&](Instant deadline) -> absl::StatusOr<std::vector<env::Endpoint>> {
+// Expands the clouds and host names of -retry-join; null: there are none. Dialing a name reaches
+// only its first live address, which may be this server's own.
+node::FindServers ServersToJoin(const Config& config, cloud::Aws& aws, env::Names& names) {
+  std::vector<env::Endpoint> named = config.retry_join;
+  std::erase_if(named, [](const auto& each) { return reactor::ToSocketAddress(each).ok(); });
+  if (named.empty() && config.retry_join_clouds.empty()) return nullptr;
+  return [&, named](Instant deadline) -> absl::StatusOr<std::vector<env::Endpoint>> {
     std::vector<env::Endpoint> servers;
+    for (const env::Endpoint& each : named) {
+      for (std::string& address :
+           names.Find(each.host, deadline).value_or(std::vector<std::string>())) {
+        servers.push_back({std::move(address), each.port});
+      }
+    }
+    std::erase(servers, config.ServerAddress());
+    std::erase(servers, env::Endpoint{config.advertise_addr, config.server_port});
     for (const cloud::Query& query : config.retry_join_clouds) {
       KONSUL_ASSIGN_OR_RETURN(std::vector<std::string> found, aws.Find(query, deadline));
       std::erase(found, config.advertise_addr);
@@ -191,7 +211,7 @@ absl::Status Start(const Config& config, const ConfigLoader& reload, reactor::Re
     KONSUL_ASSIGN_OR_RETURN(pid_file, PidFile::Create(config.pid_file));
   }
   reactor::RealNames names(world.reactor());
-  env::NamedNetwork network(machine.network, names);
+  env::NamedNetwork network(machine.clock, machine.network, names);
   const env::Env env{machine.clock,   network,           machine.disk,  machine.random,
                      machine.secrets, machine.scheduler, machine.logger};
   for (const std::string& warning : config.warnings) logger.Warn("config", warning);
@@ -211,13 +231,12 @@ absl::Status Start(const Config& config, const ConfigLoader& reload, reactor::Re
   options.tls = tls->get();
   const auto read = [&](const std::string& path) {
     return world.io_pool().Run([&]() -> std::optional<std::string> {
-      std::ifstream file(path);
-      if (!file) return std::nullopt;
-      return std::string(std::istreambuf_iterator<char>(file), {});
+      const absl::StatusOr<std::string> text = flags::ReadFile(path);
+      return text.ok() ? std::optional(*text) : std::nullopt;
     });
   };
   cloud::Aws aws(env, **tls, {.variable = Variable, .file = read});
-  options.find_servers = ServersOfClouds(config, aws);
+  options.find_servers = ServersToJoin(config, aws, names);
   reactor::RealPrograms programs(world.reactor(), world.io_pool());
   if (config.enable_script_checks || config.enable_local_script_checks) {
     options.programs = &programs;
@@ -225,8 +244,18 @@ absl::Status Start(const Config& config, const ConfigLoader& reload, reactor::Re
   }
   Process process(world.io_pool(), logger, config, reload,
                   config.data_dir.empty() ? "/" : env.disk.root());
+  process.prepare = [&](const Config& next) {
+    return Annotate((*tls)->Reload(next.ca_file), "-ca-file");
+  };
+  options.reloaded = [&] { return NodeOptions(process.config(), env); };
+  options.watch_programs = &programs;
   absl::Status result;
+  const bool has_tables = config.server && !options.tables_path.empty();
+  if (has_tables) options.boot_id = UnsealTables(options.tables_path, env.random.Fork("tables"));
   world.Run([&] { result = RunNode(world, env, process, options, config); });
+  if (has_tables && result.ok() && !SealTables(options.tables_path, options.boot_id)) {
+    logger.Warn("tables", "cannot sync the tables; the next start rebuilds them from the log");
+  }
   return result;
 }
 

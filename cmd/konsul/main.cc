@@ -17,6 +17,7 @@
 #include "cmd/flags/variables.h"
 #include "cmd/konsul/agent.h"
 #include "cmd/konsul/recover.h"
+#include "net/tls/client.h"
 
 namespace konsul {
 namespace {
@@ -137,6 +138,10 @@ int Validate(const std::vector<std::string>& args) {
   absl::Status incomplete;
   absl::StatusOr<agent::Config> config =
       agent::LoadConfig(files, Environment, MachineName(), &incomplete);
+  if (const absl::Status tls =
+          config.ok() ? tls::Client::CheckFile(config->ca_file) : config.status();
+      !tls.ok())
+    config = tls;
   if (!config.ok()) {
     std::cerr << "Config validation failed: " << config.status().message() << "\n";
     return agent::kExitFailure;

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "absl/algorithm/container.h"
 #include "cmd/agent/machine.h"
 #include "cmd/agent/reload.h"
 
@@ -31,7 +32,9 @@ std::optional<api::ProcessUse> Process::Use() {
 }
 
 absl::Status Process::Reload() {
-  const absl::StatusOr<Config> wanted = pool_.Run([&] { return load_(); });
+  absl::StatusOr<Config> wanted = pool_.Run([&] { return load_(); });
+  if (const absl::Status ready = wanted.ok() ? prepare(*wanted) : wanted.status(); !ready.ok())
+    wanted = ready;
   if (!wanted.ok()) {
     log_.Error("agent", "the configuration cannot be reloaded, all stays as it was",
                {{"error", wanted.status().message()}});
@@ -39,6 +42,11 @@ absl::Status Process::Reload() {
   }
   const Changes changes = Adopt(*wanted, config_);
   config_.definitions = wanted->definitions;
+  config_.watches = wanted->watches;
+  for (const std::string& warning : wanted->warnings) {
+    if (!absl::c_linear_search(config_.warnings, warning)) log_.Warn("config", warning);
+  }
+  config_.warnings = wanted->warnings;
   Apply();
   log_.Info("agent", "configuration reloaded");
   for (const std::string& change : changes.adopted) {

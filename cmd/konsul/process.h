@@ -34,7 +34,9 @@ class Process final : public api::AgentProcess {
     return log_.Follow(scheduler, {.level = level, .json = json});
   }
   const Definitions* definitions() const override { return &config_.definitions; }
-  const dns::Options* dns() const override { return &config_.dns; }
+  const Config& config() const { return config_; }
+  // Loads the files that a new configuration names, before it is taken over. May suspend.
+  std::function<absl::Status(const Config&)> prepare;
 
   const http::AccessLogOptions& access_log() const { return access_log_; }
 

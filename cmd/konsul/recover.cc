@@ -8,9 +8,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "cmd/agent/logger.h"
+#include "cmd/agent/tables_seal.h"
 #include "cmd/flags/flags.h"
 #include "cmd/konsul/agent.h"
-#include "cmd/konsul/boot_id.h"
 #include "cmd/node/forced_configuration.h"
 #include "cmd/node/storage.h"
 #include "core/base/status.h"
@@ -107,9 +107,11 @@ void Print(absl::string_view title, const raft::Configuration& configuration) {
 absl::Status Recover(const env::Env& env, const Request& request) {
   KONSUL_ASSIGN_OR_RETURN(const wal::Identity identity, wal::LoadIdentity(env.disk));
   node::Storage storage(env.scheduler);
-  KONSUL_RETURN_IF_ERROR(storage.Open(env, {.name = identity.name,
-                                            .tables_path = absl::StrCat(env.disk.root(), "/tables"),
-                                            .boot_id = BootId(env.random.Fork("boot-id"))}));
+  const std::string tables = absl::StrCat(env.disk.root(), "/tables");
+  KONSUL_RETURN_IF_ERROR(
+      storage.Open(env, {.name = identity.name,
+                         .tables_path = tables,
+                         .boot_id = UnsealTables(tables, env.random.Fork("tables"))}));
   const raft::Recovered recovered = storage.TakeRecovered();
   KONSUL_ASSIGN_OR_RETURN(const node::ForcedConfiguration forced,
                           node::ForceConfiguration(recovered, identity.id, request.voters));

@@ -20,6 +20,7 @@ http::Request Api::RequestOf(Question question) const {
   request.query = std::move(question.query);
   request.body = std::move(question.body);
   if (!options_.datacenter.empty()) request.query.push_back({"dc", options_.datacenter});
+  request.headers.Add("User-Agent", "konsulctl");
   if (!options_.token.empty()) request.headers.Add("X-Consul-Token", options_.token);
   return request;
 }
@@ -41,6 +42,12 @@ absl::StatusOr<http::Response> Api::Send(Question question) {
   const Duration timeout = question.timeout;
   const http::Request request = RequestOf(std::move(question));
   absl::StatusOr<http::Response> reply = client_.Do(request, env_.After(timeout));
+  // The server redirects a read of "a//b" to "a/b".
+  if (reply.ok() && reply->status == 301 && request.method == "GET") {
+    http::Request moved = request;
+    moved.target = std::string(reply->headers.Get("Location").value_or(""));
+    if (moved.target.starts_with("/v1/")) reply = client_.Do(moved, env_.After(timeout));
+  }
   if (!reply.ok()) return Explain(reply.status(), request);
   return reply;
 }

@@ -67,6 +67,7 @@ class Api {
     return std::make_unique<Api>(env_, client_.server(), options_);
   }
 
+  const Options& options() const { return options_; }
   const env::Endpoint& server() const { return client_.server(); }
   const env::Env& env() const { return env_; }
 

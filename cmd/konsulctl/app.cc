@@ -13,6 +13,7 @@
 #include "cmd/flags/nearest.h"
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/usage.h"
+#include "core/base/escape.h"
 #include "core/base/status.h"
 
 namespace konsul::ctl {
@@ -58,12 +59,13 @@ int RunCommand(const Command& command, const Words& args, const Variables& varia
     return UsageError(command, outcome.status().message());
   }
   if (!outcome.ok()) {
-    const absl::string_view message = outcome.status().message();
+    const std::string message = EscapeControls(outcome.status().message(), "\n\t");
     std::cerr << (absl::StartsWith(message, "Error") ? "" : "Error! ") << message << "\n";
     return kExitFailure;
   }
-  std::cout << outcome->out << std::flush;
-  if (!outcome->error.empty()) std::cerr << outcome->error << "\n";
+  std::cout << (outcome->is_data ? outcome->out : EscapeControls(outcome->out, "\n\t"))
+            << std::flush;
+  if (!outcome->error.empty()) std::cerr << EscapeControls(outcome->error, "\n\t") << "\n";
   if (!std::cout.good()) return kExitFailure;
   return outcome->code.value_or(outcome->error.empty() ? kExitOk : kExitFailure);
 }

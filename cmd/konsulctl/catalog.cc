@@ -1,9 +1,11 @@
 // What there is in the catalog: datacenters, nodes and services.
 #include <boost/json.hpp>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -102,19 +104,21 @@ absl::StatusOr<std::vector<std::vector<std::string>>> ServiceRows(absl::string_v
     services = inner == nullptr ? nullptr : inner->if_object();
     if (services == nullptr) return NotUnderstood();
   }
-  std::vector<std::vector<std::string>> rows;
+  std::map<std::string, std::vector<std::string>> by_name;
   for (const auto& [key, value] : *services) {
     const boost::json::object* service = of_node ? value.if_object() : nullptr;
     const boost::json::value* tags = service == nullptr ? &value : service->if_contains("Tags");
-    std::vector<std::string> texts;
+    std::vector<std::string>& texts =
+        by_name[service == nullptr ? std::string(key) : Text(*service, "Service")];
     if (tags != nullptr && tags->is_array()) {
       for (const boost::json::value& tag : tags->get_array()) {
-        if (tag.is_string()) texts.emplace_back(tag.get_string().c_str());
+        if (tag.is_string() && !absl::c_linear_search(texts, tag.get_string().c_str()))
+          texts.emplace_back(tag.get_string().c_str());
       }
     }
-    rows.push_back({service == nullptr ? std::string(key) : Text(*service, "Service"),
-                    absl::StrJoin(texts, ",")});
   }
+  std::vector<std::vector<std::string>> rows;
+  for (const auto& [name, tags] : by_name) rows.push_back({name, absl::StrJoin(tags, ",")});
   return rows;
 }
 

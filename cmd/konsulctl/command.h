@@ -28,6 +28,9 @@ struct Outcome {
   std::string error;        // for standard error; the command failed when not empty
   std::optional<int> code;  // the exit code, where it is neither kExitOk nor kExitFailure
 
+  bool is_data = false;  // `out` is printed byte for byte, control characters included
+
+  static Outcome Data(std::string out) { return {.out = std::move(out), .is_data = true}; }
   static Outcome Ok(std::string text) { return {std::move(text), ""}; }
   static Outcome Failed(std::string text) { return {"", std::move(text)}; }
 };

@@ -11,6 +11,7 @@
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/table.h"
+#include "core/base/escape.h"
 #include "core/base/status.h"
 
 namespace konsul::ctl {
@@ -38,11 +39,12 @@ std::string Section(const char* title, std::vector<std::vector<std::string>> row
 
 std::string Explained(const object& instance) {
   std::string out =
-      absl::StrCat(Text(instance, "ServiceID"), " on ", Text(instance, "Node"),
+      absl::StrCat(EscapeControls(Text(instance, "ServiceID") + " on " + Text(instance, "Node")),
                    Bool(instance, "Returned") ? " is returned:\n" : " is not returned:\n");
   if (const auto* why = instance.if_contains("Why"); why != nullptr && why->is_array()) {
     for (const boost::json::value& each : why->get_array()) {
-      if (each.is_string()) absl::StrAppend(&out, "  - ", each.get_string().c_str(), "\n");
+      if (each.is_string())
+        absl::StrAppend(&out, "  - ", EscapeControls(each.get_string().c_str()), "\n");
     }
   }
   std::vector<std::vector<std::string>> checks, history;

@@ -1,21 +1,22 @@
 #include "cmd/konsulctl/input.h"
 
-#include <fstream>
 #include <iostream>
 #include <iterator>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
+#include "cmd/flags/read_file.h"
 
 namespace konsul::ctl {
 
 absl::StatusOr<std::string> ReadFile(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  std::string content{std::istreambuf_iterator<char>(file), {}};
-  if (!file.is_open() || file.bad()) {
-    return absl::NotFoundError(absl::StrCat("Error! Cannot read the file ", path));
-  }
-  return content;
+  constexpr size_t kBytesMax = 2047 << 20;  // `kv import` takes a whole store
+  absl::StatusOr<std::string> content = flags::ReadFile(path, kBytesMax);
+  if (content.ok()) return content;
+  return absl::NotFoundError(
+      absl::StrCat("Error! Cannot read the file ",
+                   absl::StrReplaceAll(content.status().message(), {{" cannot be read", ""}})));
 }
 
 absl::StatusOr<std::string> ReadValue(const std::string& argument) {

@@ -51,13 +51,14 @@ absl::StatusOr<Outcome> Recurse(Api& api, const flags::Parsed& parsed, const std
   KONSUL_ASSIGN_OR_RETURN(std::vector<KvPair> pairs, ParsePairs(body));
   std::string out;
   for (size_t i = 0; i < pairs.size(); ++i) {
+    if (parsed.GetBool("base64")) pairs[i].value = absl::Base64Escape(pairs[i].value);
     if (parsed.GetBool("detailed")) {
       absl::StrAppend(&out, i > 0 ? "\n" : "", Detailed(pairs[i]));
     } else {
       absl::StrAppend(&out, pairs[i].key, ":", pairs[i].value, "\n");
     }
   }
-  return Outcome::Ok(std::move(out));
+  return Outcome::Data(std::move(out));
 }
 
 absl::StatusOr<Outcome> RunGet(Api& api, const flags::Parsed& parsed) {
@@ -75,11 +76,10 @@ absl::StatusOr<Outcome> RunGet(Api& api, const flags::Parsed& parsed) {
   if (WantsJson(parsed)) return Outcome::Ok(absl::StrCat(reply.body, "\n"));
   KONSUL_ASSIGN_OR_RETURN(std::vector<KvPair> pairs, ParsePairs(reply.body));
   if (pairs.size() != 1) return absl::InternalError("Error! The server sent more than one key");
-  if (parsed.GetBool("detailed")) return Outcome::Ok(Detailed(pairs[0]));
-  if (parsed.GetBool("base64")) {
-    return Outcome::Ok(absl::StrCat(absl::Base64Escape(pairs[0].value), "\n"));
-  }
-  return Outcome::Ok(absl::StrCat(pairs[0].value, parsed.GetBool("raw") ? "" : "\n"));
+  const bool base64 = parsed.GetBool("base64");
+  if (base64) pairs[0].value = absl::Base64Escape(pairs[0].value);
+  if (parsed.GetBool("detailed")) return Outcome::Data(Detailed(pairs[0]));
+  return Outcome::Data(absl::StrCat(pairs[0].value, parsed.GetBool("raw") && !base64 ? "" : "\n"));
 }
 
 absl::StatusOr<Outcome> RunList(Api& api, const flags::Parsed& parsed) {

@@ -49,7 +49,9 @@ absl::Status SnapshotFeed::Begin() {
     state_.append(bytes.data(), bytes.size());
     return absl::OkStatus();
   });
-  return Take(begin);
+  KONSUL_RETURN_IF_ERROR(Take(begin));
+  while (state_.empty() && !ended_) KONSUL_RETURN_IF_ERROR(Pull().status());
+  return absl::OkStatus();
 }
 
 absl::Status SnapshotFeed::Take(absl::string_view bytes) {

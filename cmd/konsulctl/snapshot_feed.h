@@ -26,6 +26,7 @@ class SnapshotFeed final : public env::Disk {
   absl::Status Begin();
   // The source is a snapshot file alone, not an archive.
   bool bare() const { return !archive_; }
+  bool is_consul() const { return archive_ && archive_->is_consul(); }
   // Reads the rest. Returns the meta data of the archive if the source is one; an error when
   // anything in it is wrong.
   absl::StatusOr<std::optional<archive::Meta>> End();

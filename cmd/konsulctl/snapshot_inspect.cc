@@ -123,12 +123,13 @@ std::string Text(const SnapshotReader& reader, const Survey& survey, const Wante
                                                 {"Size", absl::StrCat(meta.size)},
                                                 {"Index", absl::StrCat(meta.index)},
                                                 {"Term", absl::StrCat(meta.term)},
-                                                {"Version", "1"},
-                                                {"Digest", reader.snapshot().digest.ToHex()}};
+                                                {"Version", "1"}};
+  if (!reader.of_consul()) rows.push_back({"Digest", reader.snapshot().digest.ToHex()});
   for (const archive::Meta::Server& server : meta.servers) {
     rows.push_back({"Server", absl::StrCat(Printable(server.id), " at ", Printable(server.address),
                                            server.voter ? "" : ", does not vote")});
   }
+  if (!reader.skipped().empty()) rows.push_back({"Skipped", reader.skipped()});
   std::string out = absl::StrCat(Table(rows), "\n", StatsText("Type", survey.Tables()));
   if (wanted.keys) absl::StrAppend(&out, "\n", StatsText("Key Name", survey.Prefixes()));
   return out;
@@ -165,6 +166,7 @@ std::string Json(const SnapshotReader& reader, const Survey& survey, const Wante
     json["StatsKV"] = StatsJson(survey.Prefixes());
     json["TotalSizeKV"] = TotalOf(survey.Prefixes());
   }
+  if (!reader.skipped().empty()) json["Skipped"] = reader.skipped();
   return PrettyJson(json);
 }
 

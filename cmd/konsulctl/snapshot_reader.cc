@@ -19,14 +19,28 @@ SnapshotReader::SnapshotReader(std::unique_ptr<ByteSource> source, std::string n
 
 SnapshotReader::~SnapshotReader() = default;
 
+absl::Status SnapshotReader::ReadConsul() {
+  consul_.emplace(scheduler_);
+  std::string chunk(64 << 10, '\0');
+  for (size_t offset = 0, got = 1; got > 0; offset += got) {
+    KONSUL_ASSIGN_OR_RETURN(got, feed_->ReadAt(offset, absl::MakeSpan(chunk)));
+    KONSUL_RETURN_IF_ERROR(Annotate(consul_->Push({chunk.data(), got}), name_));
+  }
+  KONSUL_ASSIGN_OR_RETURN(meta_, feed_->End());
+  consul_rows_ = consul_->Rows();
+  return Annotate(consul_->Finish(*meta_), name_);
+}
+
 absl::Status SnapshotReader::Begin() {
   KONSUL_RETURN_IF_ERROR(feed_->Begin());
+  if (feed_->is_consul()) return ReadConsul();
   rows_.emplace(snapshot::Place{*feed_, scheduler_}, std::string(archive::kStateName), codec_);
   return absl::OkStatus();
 }
 
 absl::StatusOr<bool> SnapshotReader::Next(state::Row& row) {
-  if (!rows_) KONSUL_RETURN_IF_ERROR(Begin());
+  if (!rows_ && !consul_rows_) KONSUL_RETURN_IF_ERROR(Begin());
+  if (consul_rows_) return consul_rows_->Next(row);
   if (meta_) return false;
   const absl::StatusOr<bool> more = rows_->Next(row);
   if (!more.ok()) return Named(more.status());

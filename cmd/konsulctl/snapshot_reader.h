@@ -8,12 +8,14 @@
 #include <optional>
 #include <string>
 
+#include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "cmd/konsulctl/byte_source.h"
 #include "cmd/konsulctl/command.h"
 #include "core/archive/meta.h"
 #include "core/fiber/scheduler.h"
 #include "core/server/snapshot_store.h"
+#include "core/snapshot/consul_state.h"
 #include "core/state/snapshot_rows.h"
 #include "storage/snapshot/codec.h"
 #include "storage/snapshot/file_reader.h"
@@ -37,12 +39,16 @@ class SnapshotReader final : public state::RowSource {
   // Once Next has returned something: whether it is a snapshot file alone, without an archive.
   bool bare() const;
   // Likewise: what the snapshot itself says.
-  const server::SnapshotMeta& snapshot() const { return rows_->meta(); }
+  const server::SnapshotMeta& snapshot() const { return consul_ ? consul_->meta() : rows_->meta(); }
+  // Likewise: the record types of a snapshot of Consul that are not among the rows; may be empty.
+  std::string skipped() const { return consul_ ? consul_->Skipped() : ""; }
+  bool of_consul() const { return static_cast<bool>(consul_); }
   // After the end: what the archive says, or what one would say of a bare snapshot.
   const archive::Meta& meta() const { return *meta_; }
 
  private:
   absl::Status Begin();
+  absl::Status ReadConsul();
   absl::Status Named(const absl::Status& status) const;
   // Reads what follows the rows, and checks that the archive's meta data fits the snapshot.
   absl::Status End();
@@ -52,6 +58,8 @@ class SnapshotReader final : public state::RowSource {
   const std::unique_ptr<SnapshotFeed> feed_;
   snapshot::Codec codec_;
   std::optional<snapshot::FileRows> rows_;
+  std::optional<snapshot::ConsulState> consul_;
+  std::unique_ptr<state::RowSource> consul_rows_;
   std::optional<archive::Meta> meta_;
 };
 

@@ -27,10 +27,12 @@ constexpr uint64_t kLinesDefault = 100;
 constexpr uint64_t kLinesMax = 100'000;
 
 // Reads and checks the whole archive; returns its meta data.
-absl::StatusOr<archive::Meta> CheckFile(const std::string& path, fiber::Scheduler& scheduler) {
+absl::StatusOr<archive::Meta> CheckFile(const std::string& path, fiber::Scheduler& scheduler,
+                                        std::string& skipped) {
   KONSUL_ASSIGN_OR_RETURN(const std::unique_ptr<SnapshotReader> reader,
                           OpenSnapshot(path, scheduler));
   KONSUL_RETURN_IF_ERROR(CheckAll(*reader));
+  skipped = reader->skipped();
   if (!reader->bare()) return reader->meta();
   return absl::FailedPreconditionError(
       absl::StrCat(path,
@@ -64,7 +66,7 @@ absl::StatusOr<http::Response> Upload(Api& api, const std::string& path, bool dr
 // The reply to a dry run (docs/reference/api/snapshot.md) as text.
 std::string DiffText(const object& diff, uint64_t lines) {
   std::vector<std::vector<std::string>> rows = {{"", "Added", "Changed", "Removed", "Unchanged"}};
-  for (const char* kind : {"Keys", "Sessions", "Nodes", "Checks"}) {
+  for (const char* kind : {"Keys", "Sessions", "Nodes", "Checks", "Services", "Queries"}) {
     const boost::json::value* value = diff.if_contains(kind);
     if (value == nullptr || !value->is_object()) continue;
     const object& counts = value->get_object();
@@ -104,7 +106,10 @@ absl::StatusOr<Outcome> RunRestore(Api& api, const flags::Parsed& parsed) {
     return absl::InvalidArgumentError("-limit needs -dry-run");
   }
   KONSUL_ASSIGN_OR_RETURN(const uint64_t lines, CountOf(parsed, "limit", kLinesDefault, kLinesMax));
-  const absl::StatusOr<archive::Meta> meta = CheckFile(path, api.env().scheduler);
+  std::string skipped;
+  const absl::StatusOr<archive::Meta> meta = CheckFile(path, api.env().scheduler, skipped);
+  const std::string notice =
+      skipped.empty() ? "" : "Skipped Consul record types: " + skipped + "\n";
   if (absl::IsCancelled(meta.status())) return meta.status();
   if (!meta.ok()) {
     Outcome outcome = Refused(meta.status());
@@ -117,14 +122,15 @@ absl::StatusOr<Outcome> RunRestore(Api& api, const flags::Parsed& parsed) {
   if (dry_run) {
     if (WantsJson(parsed)) return Outcome::Ok(absl::StrCat(reply->body, "\n"));
     KONSUL_ASSIGN_OR_RETURN(const object diff, ParseObject(reply->body));
-    return Outcome::Ok(DiffText(diff, lines));
+    return Outcome::Ok(DiffText(diff, lines) + notice);
   }
   if (WantsJson(parsed)) {
-    const object json = {{"Restored", true}, {"ID", JsonText(meta->id)}, {"Index", meta->index}};
+    object json = {{"Restored", true}, {"ID", JsonText(meta->id)}, {"Index", meta->index}};
+    if (!skipped.empty()) json["Skipped"] = skipped;
     return Outcome::Ok(boost::json::serialize(json) + "\n");
   }
   return Outcome::Ok(
-      absl::StrCat("Restored snapshot of index ", meta->index, " from ", path, "\n"));
+      absl::StrCat("Restored snapshot of index ", meta->index, " from ", path, "\n", notice));
 }
 
 }  // namespace

@@ -3,6 +3,8 @@
 #include <memory>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
+#include "cmd/client/address.h"
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/template_run.h"
@@ -24,7 +26,18 @@ absl::StatusOr<std::unique_ptr<TemplateRun>> Load(Api& api, client::Host& host,
   TemplateAnswers::Options options;
   KONSUL_ASSIGN_OR_RETURN(options.mode, WithMode(parsed, {}));
   if (settings.once) options.attempts = kAttemptsOnce;
-  auto run = std::make_unique<TemplateRun>(api, host, std::move(settings), std::move(options));
+  if (options.mode.empty() && settings.max_stale > 0s) {
+    options.mode.push_back({"max_stale", absl::StrCat(ToMillis(settings.max_stale), "ms")});
+  }
+  for (const std::string& warning : settings.warnings) host.PrintError("Warning: " + warning);
+  env::Endpoint server = api.server();
+  if (!settings.address.empty() && !parsed.Has("http-addr")) {
+    KONSUL_ASSIGN_OR_RETURN(server, client::ResolveHttpAddress(settings.address));
+  }
+  Api::Options access = api.options();
+  if (!settings.token.empty() && !parsed.Has("token")) access.token = settings.token;
+  auto run = std::make_unique<TemplateRun>(Api(api.env(), server, access), host,
+                                           std::move(settings), std::move(options));
   KONSUL_RETURN_IF_ERROR(run->Parse());
   return run;
 }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/cleanup/cleanup.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
 
@@ -35,6 +37,7 @@ absl::StatusOr<const templates::Value*> TemplateAnswers::Find(const TemplateQuer
     }
     question = std::make_unique<Question>(api_.env().scheduler);
     question->query = query;
+    if (questions_.size() > kTemplateConnectionsMax) question->trigger = &TriggerFor(query);
     question->fiber.Spawn("template", [this, asked = question.get()] { Ask(*asked); });
   }
   question->used = true;
@@ -55,8 +58,53 @@ void TemplateAnswers::ForgetUnused() {
 
 absl::Status TemplateAnswers::AwaitChange(Instant deadline) {
   while (failed_.ok() && !has_changed_) KONSUL_RETURN_IF_ERROR(changed_.Wait(deadline));
+  // Rendering after each of a thousand responses would take quadratic time.
+  const Instant latest = std::min(deadline, api_.env().After(kLookAgain));
+  while (pending_ > 0 && api_.env().clock.Now() < latest)
+    KONSUL_RETURN_IF_ERROR(api_.env().Sleep(10ms));
   has_changed_ = false;
   return failed_;
+}
+
+TemplateAnswers::Trigger& TemplateAnswers::TriggerFor(const TemplateQuery& query) {
+  const bool of_keys = absl::StartsWith(query.path, "/v1/kv/");
+  const auto [it, is_new] = triggers_.try_emplace(of_keys, api_.env().scheduler);
+  Trigger& trigger = it->second;
+  if (!is_new) return trigger;
+  // Small responses whose indexes move with every change of their tables.
+  using Queries = std::vector<TemplateQuery>;
+  const Queries keys = {{.path = "/v1/kv/", .parameters = {{"keys", ""}, {"separator", "/"}}}};
+  const Queries catalog = {
+      {.path = "/v1/catalog/services"},
+      {.path = "/v1/catalog/nodes", .parameters = {{"filter", "Node == \"\""}}},
+      {.path = "/v1/health/state/warning"}};
+  for (const TemplateQuery& each : of_keys ? keys : catalog) {
+    trigger.fibers.Spawn("template-trigger", [this, each, &trigger] { Follow(each, trigger); });
+  }
+  return trigger;
+}
+
+void TemplateAnswers::Follow(const TemplateQuery& query, Trigger& trigger) {
+  const std::unique_ptr<Api> api = api_.Clone();
+  uint64_t index = 0;
+  do {
+    const absl::StatusOr<http::Response> reply = Get(*api, query, index);
+    index = reply.ok() ? IndexOf(*reply) : 0;
+    ++trigger.count;
+    trigger.fired.NotifyAll();
+  } while (api->env().Sleep(index == 0 ? kAskAgain : kLookAgain).ok());
+}
+
+absl::StatusOr<http::Response> TemplateAnswers::GetShared(Question& question, uint64_t index) {
+  Trigger& trigger = *question.trigger;
+  KONSUL_RETURN_IF_ERROR(
+      trigger.fired.Await([&] { return index == 0 || trigger.count != question.triggered; }));
+  if (pending_++ == 0) shared_ = api_.Clone();  // the server may have closed an idle connection
+  const absl::Cleanup done = [this] { --pending_; };
+  KONSUL_RETURN_IF_ERROR(sharing_.Lock());
+  const fiber::MutexLock lock(sharing_);
+  question.triggered = trigger.count;
+  return Get(*shared_, question.query, 0);
 }
 
 void TemplateAnswers::Ask(Question& question) {
@@ -68,7 +116,8 @@ void TemplateAnswers::Ask(Question& question) {
   Duration retry = kRetryMin;
   int failures = 0;
   while (true) {
-    const absl::StatusOr<http::Response> reply = Get(*api, question.query, index);
+    const absl::StatusOr<http::Response> reply =
+        question.trigger == nullptr ? Get(*api, question.query, index) : GetShared(question, index);
     const uint64_t now = reply.ok() ? IndexOf(*reply) : 0;
     const bool is_older = reply.ok() && now < newest;
     if (is_older) doubtful_until = std::min(doubtful_until, env.After(kDoubt));

@@ -14,14 +14,16 @@
 #include "cmd/client/host.h"
 #include "cmd/konsulctl/api.h"
 #include "cmd/konsulctl/template_query.h"
+#include "core/fiber/mutex.h"
 #include "core/fiber/scheduler.h"
 #include "core/template/value.h"
 
 namespace konsul::ctl {
 
-// Every question has a connection of its own, for blocking queries; a server gives 200 to one
-// address, which is not alone there.
-inline constexpr size_t kTemplateQueriesMax = 150;
+// A server gives 200 connections to one address, so only the first queries block on one of their
+// own. The others share one, and are repeated when the keys or the catalog change.
+inline constexpr size_t kTemplateConnectionsMax = 150;
+inline constexpr size_t kTemplateQueriesMax = 20'000;
 
 // One fiber at a time. Its destructor suspends.
 class TemplateAnswers {
@@ -32,7 +34,11 @@ class TemplateAnswers {
     std::optional<int> attempts;
   };
   TemplateAnswers(Api& api, client::Host& host, Options options)
-      : api_(api), host_(host), options_(std::move(options)), changed_(api.env().scheduler) {}
+      : api_(api),
+        host_(host),
+        options_(std::move(options)),
+        changed_(api.env().scheduler),
+        sharing_(api.env().scheduler) {}
 
   // The latest answer; null while there is none. The server is asked from the first call on until
   // ForgetUnused. ResourceExhausted beyond kTemplateQueriesMax.
@@ -44,18 +50,31 @@ class TemplateAnswers {
   absl::Status AwaitChange(Instant deadline);
 
  private:
+  // Counts the changes of all keys, or of the whole catalog.
+  struct Trigger {
+    explicit Trigger(fiber::Scheduler& scheduler) : fired(scheduler), fibers(scheduler) {}
+    uint64_t count = 0;
+    fiber::Condition fired;
+    fiber::Group fibers;
+  };
+
   struct Question {
     explicit Question(fiber::Scheduler& scheduler) : fiber(scheduler) {}
     TemplateQuery query;
     std::optional<templates::Value> answer;
     std::string body;  // of the last reply
     bool used = true;
+    Trigger* trigger = nullptr;  // null: it has a connection of its own
+    uint64_t triggered = 0;      // Trigger::count before its last request
     fiber::Group fiber;
   };
 
   void Ask(Question& question);
   // Waits for a change of what had that index, unless it is 0.
   absl::StatusOr<http::Response> Get(Api& api, const TemplateQuery& query, uint64_t index) const;
+  absl::StatusOr<http::Response> GetShared(Question& question, uint64_t index);
+  Trigger& TriggerFor(const TemplateQuery& query);
+  void Follow(const TemplateQuery& query, Trigger& trigger);
   absl::Status Take(Question& question, const http::Response& reply);
   void Complain(const absl::Status& status);
 
@@ -66,6 +85,10 @@ class TemplateAnswers {
   bool has_changed_ = false;
   absl::Status failed_;
   std::string complaint_;  // the last one, which is not repeated
+  fiber::Mutex sharing_;
+  std::unique_ptr<Api> shared_;
+  size_t pending_ = 0;                // requests that use or wait for the shared connection
+  std::map<bool, Trigger> triggers_;  // true: of the keys
   std::map<std::string, std::unique_ptr<Question>> questions_;  // by name
 };
 

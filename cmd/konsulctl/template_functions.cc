@@ -13,7 +13,9 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "absl/time/time.h"
+#include "cmd/addresses/sockaddr.h"
 #include "cmd/konsulctl/input.h"
+#include "core/template/time_layout.h"
 
 namespace konsul::ctl {
 namespace {
@@ -30,33 +32,10 @@ std::string Joined(Arguments& arguments, absl::string_view between) {
   return absl::StrJoin(texts, between);
 }
 
-// As Go writes a time: the layout says how Monday, January 2, 15:04:05 in 2006 would look.
-std::string InLayout(absl::string_view layout, absl::Time time) {
-  struct Part {
-    absl::string_view text, format;
-    bool short_number = false;
-  };
-  constexpr Part kParts[] = {
-      {"January", "%B"}, {"Jan", "%b"},     {"Monday", "%A"},  {"Mon", "%a"},     {"MST", "UTC"},
-      {"2006", "%Y"},    {"06", "%y"},      {"01", "%m"},      {"02", "%d"},      {"_2", "%e"},
-      {"15", "%H"},      {"03", "%I"},      {"04", "%M"},      {"05", "%S"},      {"PM", "%p"},
-      {"Z07:00", "Z"},   {"-0700", "%z"},   {"-07:00", "%Ez"}, {"1", "%m", true}, {"2", "%d", true},
-      {"3", "%I", true}, {"4", "%M", true}, {"5", "%S", true}};
-  std::string out;
-  while (!layout.empty()) {
-    const Part* const part =
-        std::find_if(std::begin(kParts), std::end(kParts),
-                     [&](const Part& each) { return absl::StartsWith(layout, each.text); });
-    if (part == std::end(kParts)) {
-      out += layout.front();
-      layout.remove_prefix(1);
-      continue;
-    }
-    const std::string written = absl::FormatTime(part->format, time, absl::UTCTimeZone());
-    absl::StrAppend(&out, part->short_number ? absl::StripPrefix(written, "0") : written);
-    layout.remove_prefix(part->text.size());
-  }
-  return out;
+Value Sockaddr(Arguments& arguments) {
+  const auto text =
+      agent::RenderSockaddr("{{ " + Joined(arguments, " ") + " }}", agent::MachineAddresses());
+  return text.ok() ? Value(*text) : arguments.Fail(text.status());
 }
 
 class World {
@@ -174,7 +153,7 @@ class World {
       return Value(absl::FormatTime("%Y-%m-%dT%H:%M:%SZ", now, absl::UTCTimeZone()));
     }
     if (arguments.Text(0) == "unix") return Value(absl::StrCat(absl::ToUnixSeconds(now)));
-    return Value(InLayout(arguments.Text(0), now));
+    return Value(templates::InLayout(arguments.Text(0), now));
   }
 
  private:
@@ -234,6 +213,7 @@ templates::Functions WorldFunctions(TemplateAnswers& answers, const env::Clock& 
       {"datacenters", {0, 1, [=](Arguments& a) { return world.Datacenters(a); }}},
       {"file", {1, 1, [=](Arguments& a) { return world.File(a); }}},
       {"timestamp", {0, 1, [=](Arguments& a) { return world.Timestamp(a); }}},
+      {"sockaddr", {1, kAnyNumber, Sockaddr}},
       {"env", {1, 1, [](Arguments& a) { return Variable(a, Value(""), false); }}},
       {"mustEnv", {1, 1, [](Arguments& a) { return Variable(a, Value(""), true); }}},
       {"envOrDefault", {2, 2, [](Arguments& a) { return Variable(a, a[1], false); }}},

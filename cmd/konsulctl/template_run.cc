@@ -3,6 +3,7 @@
 #include <signal.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <utility>
 
 #include "absl/strings/match.h"
@@ -23,13 +24,13 @@ constexpr Duration kLookAtFiles = 2s;
 
 }  // namespace
 
-TemplateRun::TemplateRun(Api& api, client::Host& host, TemplateSettings settings,
+TemplateRun::TemplateRun(const Api& api, client::Host& host, TemplateSettings settings,
                          TemplateAnswers::Options options)
-    : api_(api),
+    : api_(api.env(), api.server(), api.options()),
       host_(host),
       settings_(std::move(settings)),
       random_(api.env().random.Fork("splay")),
-      answers_(api, host, std::move(options)) {}
+      answers_(api_, host, std::move(options)) {}
 
 absl::Status TemplateRun::Parse() {
   for (const TemplateSpec& spec : settings_.templates) {
@@ -86,7 +87,8 @@ TemplateRun::Pass TemplateRun::WriteAll() {
   std::vector<std::vector<Target*>> groups;  // by command
   for (Target& target : targets_) {
     sight_ = {};
-    const absl::StatusOr<std::string> content = target.text->Render();
+    const absl::StatusOr<std::string> content =
+        target.text->Render({.strict_keys = target.spec->strict_keys});
     pass.read_files = pass.read_files || sight_.read_files;
     absent.insert(sight_.absent.begin(), sight_.absent.end());
     // A failure may come from what is missing.
@@ -145,6 +147,17 @@ absl::StatusOr<bool> TemplateRun::Prepare(Target& target, const std::string& con
   ReplacedFile& file = *target.file;
   KONSUL_ASSIGN_OR_RETURN(const std::optional<std::string> present, file.Read());
   if (present == content) return target.owes_command || file.IsUndecided();
+  std::error_code error;
+  const auto directory = std::filesystem::absolute(file.path(), error).parent_path();
+  if (!target.spec->create_dest_dirs && !std::filesystem::exists(directory, error)) {
+    return absl::NotFoundError(directory.string() + " is missing, and create_dest_dirs is false");
+  }
+  if (target.spec->backup && present &&
+      !std::filesystem::copy_file(file.path(), file.path() + ".bak",
+                                  std::filesystem::copy_options::overwrite_existing, error)) {
+    return absl::UnavailableError(
+        absl::StrCat("cannot write ", file.path(), ".bak: ", error.message()));
+  }
   KONSUL_RETURN_IF_ERROR(file.Prepare(content));
   if (target.spec->check.empty()) return true;
   const absl::Status good = RunProgram(*target.spec, target.spec->check, file);
@@ -186,7 +199,8 @@ absl::Status TemplateRun::RunProgram(const TemplateSpec& spec,
       child_, host_.Start({.words = words,
                            .environment = {{"KONSUL_TEMPLATE_FILE", file.path()},
                                            {"KONSUL_TEMPLATE_NEXT", file.next_path()}}}));
-  const absl::StatusOr<int> code = child_->Wait(api_.env().After(spec.command_timeout));
+  const absl::StatusOr<int> code = child_->Wait(
+      spec.command_timeout > 0s ? api_.env().After(spec.command_timeout) : Instant::Never());
   if (absl::IsCancelled(code.status())) return code.status();
   if (absl::IsDeadlineExceeded(code.status())) {
     StopCommand();

@@ -20,10 +20,10 @@
 
 namespace konsul::ctl {
 
-// One fiber; its destructor suspends. `api` and `host` outlive it.
+// One fiber; its destructor suspends. `host` outlives it.
 class TemplateRun {
  public:
-  TemplateRun(Api& api, client::Host& host, TemplateSettings settings,
+  TemplateRun(const Api& api, client::Host& host, TemplateSettings settings,
               TemplateAnswers::Options options);
 
   // InvalidArgument "Error! web.tmpl: line 2, ...".
@@ -61,7 +61,7 @@ class TemplateRun {
   void TellAbsent(const std::set<std::string>& absent);
   absl::Status AwaitQuiet();
 
-  Api& api_;
+  Api api_;
   client::Host& host_;
   const TemplateSettings settings_;
   env::Random random_;

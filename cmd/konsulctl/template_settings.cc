@@ -3,16 +3,23 @@
 #include <algorithm>
 #include <boost/json.hpp>
 #include <cstdlib>
+#include <filesystem>
+#include <set>
 #include <utility>
 
+#include "absl/algorithm/container.h"
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
 #include "absl/types/span.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/input.h"
 #include "core/base/status.h"
 #include "core/hcl/hcl.h"
+#include "core/record/json_reader.h"
 
 namespace konsul::ctl {
 namespace {
@@ -48,11 +55,23 @@ absl::StatusOr<TemplateSpec> SpecOf(const std::string& text, const flags::Parsed
   return spec;
 }
 
+// Whether a setting asks for nothing: null, false, "", or a block or list of only such.
+bool IsOff(const json::value& value) {
+  if (value.is_array()) return absl::c_all_of(value.get_array(), IsOff);
+  if (!value.is_object()) return value.is_null() || value == false || value == "";
+  const json::value* enabled = value.get_object().if_contains("enabled");
+  if (enabled != nullptr) return *enabled == false;
+  return absl::c_all_of(value.get_object(), [](const auto& each) { return IsOff(each.value()); });
+}
+
 // One block of a configuration file.
 class Block {
  public:
   Block(const std::string& file, absl::string_view name, const json::object& object)
-      : where_(absl::StrCat("Error! ", file, ": ", name)), object_(object) {}
+      : where_(absl::StrCat("Error! ", file, ": ", name)) {
+    for (const auto& [key, value] : object)
+      object_[absl::AsciiStrToLower(std::string(key))] = value;
+  }
 
   absl::Status Error(absl::string_view what) const {
     return absl::FailedPreconditionError(absl::StrCat(where_, what));
@@ -62,6 +81,19 @@ class Block {
     for (const auto& member : object_) {
       const std::string name(member.key());
       if (std::find(names.begin(), names.end(), name) != names.end()) continue;
+      constexpr absl::string_view kUnsupported[] = {"ssl",
+                                                    "auth",
+                                                    "vault",
+                                                    "nomad",
+                                                    "exec",
+                                                    "env",
+                                                    "namespace",
+                                                    "user",
+                                                    "group",
+                                                    "sandbox_path",
+                                                    "function_denylist",
+                                                    "function_blacklist"};
+      if (absl::c_linear_search(kUnsupported, name) && IsOff(member.value())) continue;
       return Error(
           absl::StrCat(name, " is not understood; there are ", absl::StrJoin(names, ", ")));
     }
@@ -71,7 +103,7 @@ class Block {
   // A text, number or bool as a text; nothing without it.
   absl::StatusOr<std::optional<std::string>> Text(absl::string_view name) const {
     const json::value* value = object_.if_contains({name.data(), name.size()});
-    if (value == nullptr) return std::nullopt;
+    if (value == nullptr || value->is_null()) return std::nullopt;
     if (value->is_string()) return std::string(value->get_string());
     if (value->is_array() || value->is_object()) {
       return Error(absl::StrCat(name, " has to be a text or number"));
@@ -79,10 +111,20 @@ class Block {
     return json::serialize(*value);
   }
 
+  bool Has(const char* name) const { return object_.contains(name); }
+
+  absl::Status Read(absl::string_view name, bool& out) const {
+    KONSUL_ASSIGN_OR_RETURN(const auto text, Text(name));
+    const std::optional<bool> value = text ? flags::ParseBool(*text) : out;
+    if (!value) return Error(absl::StrCat(name, " has to be true or false"));
+    out = *value;
+    return absl::OkStatus();
+  }
+
   // 0644, which is a number already, or "0644".
   absl::StatusOr<std::optional<mode_t>> Mode(absl::string_view name) const {
     const json::value* value = object_.if_contains({name.data(), name.size()});
-    if (value == nullptr) return std::nullopt;
+    if (value == nullptr || *value == 0 || IsOff(*value)) return std::nullopt;
     int64_t mode = -1;
     if (value->is_int64()) mode = value->get_int64();
     if (value->is_string()) mode = std::strtol(value->get_string().c_str(), nullptr, 8);
@@ -122,17 +164,23 @@ class Block {
 
  private:
   std::string where_;
-  const json::object& object_;
+  json::object object_;
 };
 
 absl::StatusOr<TemplateSpec> SpecOf(const Block& block, const std::string& file,
                                     const flags::Parsed& parsed) {
   KONSUL_RETURN_IF_ERROR(
       block.Knows({"source", "contents", "destination", "command", "command_timeout", "check",
-                   "perms", "left_delimiter", "right_delimiter"}));
+                   "perms", "left_delimiter", "right_delimiter", "wait", "exec", "backup",
+                   "create_dest_dirs", "error_on_missing_key", "error_fatal"}));
   TemplateSpec spec;
-  KONSUL_ASSIGN_OR_RETURN(const auto source, block.Text("source"));
-  KONSUL_ASSIGN_OR_RETURN(const auto contents, block.Text("contents"));
+  KONSUL_RETURN_IF_ERROR(block.Read("backup", spec.backup));
+  KONSUL_RETURN_IF_ERROR(block.Read("create_dest_dirs", spec.create_dest_dirs));
+  KONSUL_RETURN_IF_ERROR(block.Read("error_on_missing_key", spec.strict_keys));
+  KONSUL_ASSIGN_OR_RETURN(auto source, block.Text("source"));
+  KONSUL_ASSIGN_OR_RETURN(auto contents, block.Text("contents"));
+  if (source == "") source.reset();
+  if (source && contents == "") contents.reset();
   if (source.has_value() == contents.has_value()) {
     return block.Error("needs either source or contents");
   }
@@ -146,7 +194,15 @@ absl::StatusOr<TemplateSpec> SpecOf(const Block& block, const std::string& file,
   spec.destination = destination.value_or("");
   KONSUL_ASSIGN_OR_RETURN(spec.command, block.Command("command", parsed));
   KONSUL_ASSIGN_OR_RETURN(spec.check, block.Command("check", parsed));
-  KONSUL_ASSIGN_OR_RETURN(const auto timeout, block.Text("command_timeout"));
+  KONSUL_ASSIGN_OR_RETURN(auto timeout, block.Text("command_timeout"));
+  for (const json::object* each : block.Blocks("exec")) {
+    const Block exec(file, "template: exec: ", *each);
+    KONSUL_RETURN_IF_ERROR(exec.Knows({"command", "timeout"}));
+    KONSUL_ASSIGN_OR_RETURN(spec.command, exec.Command("command", parsed));
+    if (exec.Has("timeout")) {
+      KONSUL_ASSIGN_OR_RETURN(timeout, exec.Text("timeout"));
+    }
+  }
   if (timeout) {
     KONSUL_ASSIGN_OR_RETURN(spec.command_timeout, DurationOf("command_timeout", *timeout));
   }
@@ -158,30 +214,86 @@ absl::StatusOr<TemplateSpec> SpecOf(const Block& block, const std::string& file,
   return spec;
 }
 
-absl::Status ReadConfig(const std::string& file, const flags::Parsed& parsed,
-                        TemplateSettings& settings) {
-  KONSUL_ASSIGN_OR_RETURN(const std::string text, ReadFile(file));
-  const absl::StatusOr<json::object> read = hcl::Parse(text);
-  if (!read.ok()) {
-    return absl::FailedPreconditionError(
-        absl::StrCat("Error! ", file, ": ", read.status().message()));
-  }
-  const Block all(file, "", *read);
-  KONSUL_RETURN_IF_ERROR(all.Knows({"template", "wait"}));
-  for (const json::object* each : all.Blocks("wait")) {
+// "MIN:MAX" or a block. Templates are rendered together, so the longest wait counts for all.
+absl::Status ReadWait(const Block& block, const std::string& file, TemplateSettings& settings) {
+  std::string text = block.Text("wait").value_or(std::nullopt).value_or("0");
+  for (const json::object* each : block.Blocks("wait")) {
     const Block wait(file, "wait: ", *each);
-    KONSUL_RETURN_IF_ERROR(wait.Knows({"min", "max"}));
+    KONSUL_RETURN_IF_ERROR(wait.Knows({"min", "max", "enabled"}));
+    bool enabled = true;
+    KONSUL_RETURN_IF_ERROR(wait.Read("enabled", enabled));
+    if (!enabled) continue;
     KONSUL_ASSIGN_OR_RETURN(const auto min, wait.Text("min"));
     KONSUL_ASSIGN_OR_RETURN(const auto max, wait.Text("max"));
     if (!min) return wait.Error("needs min");
-    KONSUL_RETURN_IF_ERROR(SetWait(max ? absl::StrCat(*min, ":", *max) : *min, settings));
+    text = max ? absl::StrCat(*min, ":", *max) : *min;
+  }
+  TemplateSettings read;
+  KONSUL_RETURN_IF_ERROR(SetWait(text, read));
+  settings.quiet_min = std::max(settings.quiet_min, read.quiet_min);
+  settings.quiet_max = std::max(settings.quiet_max, read.quiet_max);
+  return absl::OkStatus();
+}
+
+absl::Status ReadConfig(const std::string& file, const flags::Parsed& parsed,
+                        TemplateSettings& settings) {
+  KONSUL_ASSIGN_OR_RETURN(const std::string content, ReadFile(file));
+  const absl::string_view text = absl::StripPrefix(content, "\xEF\xBB\xBF");
+  const absl::StatusOr<json::value> read =
+      absl::StartsWith(absl::StripLeadingAsciiWhitespace(text), "{")
+          ? record::ParseJson(text)
+          : absl::StatusOr<json::value>(hcl::Parse(text));
+  if (!read.ok()) {
+    return absl::FailedPreconditionError(absl::StrCat(
+        "Error! ", file, ": ", absl::StripPrefix(read.status().message(), record::kDecodeFailed)));
+  }
+  const auto warn = [&](const Block& block, std::initializer_list<const char*> names) {
+    for (const char* name : names) {
+      if (block.Has(name))
+        settings.warnings.push_back(absl::StrCat(file, ": ", name, " has no effect"));
+    }
+  };
+  const Block all(file, "", read->get_object());
+  KONSUL_RETURN_IF_ERROR(
+      all.Knows({"template", "wait", "consul", "max_stale", "log_level", "syslog", "pid_file",
+                 "deduplicate", "block_query_wait", "reload_signal", "kill_signal"}));
+  warn(all,
+       {"syslog", "pid_file", "deduplicate", "block_query_wait", "reload_signal", "kill_signal"});
+  KONSUL_RETURN_IF_ERROR(ReadWait(all, file, settings));
+  KONSUL_ASSIGN_OR_RETURN(const auto stale, all.Text("max_stale"));
+  if (stale) {
+    KONSUL_ASSIGN_OR_RETURN(settings.max_stale, DurationOf("max_stale", *stale));
+  }
+  if (all.Has("consul") && all.Blocks("consul").empty())
+    return all.Error("consul has to be a block");
+  for (const json::object* each : all.Blocks("consul")) {
+    const Block consul(file, "consul: ", *each);
+    KONSUL_RETURN_IF_ERROR(consul.Knows({"address", "token", "retry", "transport"}));
+    warn(consul, {"retry", "transport"});
+    KONSUL_ASSIGN_OR_RETURN(const auto address, consul.Text("address"));
+    KONSUL_ASSIGN_OR_RETURN(const auto token, consul.Text("token"));
+    settings.address = address.value_or(settings.address);
+    settings.token = token.value_or(settings.token);
   }
   for (const json::object* each : all.Blocks("template")) {
-    KONSUL_ASSIGN_OR_RETURN(TemplateSpec spec,
-                            SpecOf(Block(file, "template: ", *each), file, parsed));
-    settings.templates.push_back(std::move(spec));
+    const Block block(file, "template: ", *each);
+    warn(block, {"error_fatal"});
+    KONSUL_ASSIGN_OR_RETURN(settings.templates.emplace_back(), SpecOf(block, file, parsed));
+    KONSUL_RETURN_IF_ERROR(ReadWait(block, file, settings));
   }
   return absl::OkStatus();
+}
+
+// The file itself, or the files of a directory that are not hidden, by name.
+std::set<std::string> FilesOf(const std::string& path) {
+  std::error_code error, ignored;
+  std::set<std::string> files;
+  for (std::filesystem::directory_iterator it(path, error), end; !error && it != end;
+       it.increment(error)) {
+    if (!it->is_directory(ignored) && !it->path().filename().string().starts_with('.'))
+      files.insert(it->path());
+  }
+  return error ? std::set{path} : files;
 }
 
 }  // namespace
@@ -192,8 +304,10 @@ absl::StatusOr<TemplateSettings> TemplateSettings::Of(const flags::Parsed& parse
     const auto found = parsed.values.find(flag);
     return found == parsed.values.end() ? std::vector<std::string>() : found->second;
   };
-  for (const std::string& file : all("config")) {
-    KONSUL_RETURN_IF_ERROR(ReadConfig(file, parsed, settings));
+  for (const std::string& path : all("config")) {
+    for (const std::string& file : FilesOf(path)) {
+      KONSUL_RETURN_IF_ERROR(ReadConfig(file, parsed, settings));
+    }
   }
   for (const std::string& text : all("template")) {
     KONSUL_ASSIGN_OR_RETURN(TemplateSpec spec, SpecOf(text, parsed));

@@ -23,6 +23,9 @@ struct TemplateSpec {
   Duration command_timeout = 30s;
   std::optional<mode_t> mode;
   templates::Delimiters delimiters;
+  bool strict_keys = false;  // error_on_missing_key
+  bool create_dest_dirs = true;
+  bool backup = false;  // the previous version stays as DESTINATION.bak
 };
 
 struct TemplateSettings {
@@ -33,6 +36,10 @@ struct TemplateSettings {
   Duration splay{};
   bool once = false;
   bool dry = false;
+  // From files; flags take precedence.
+  std::string address, token;
+  Duration max_stale{};
+  std::vector<std::string> warnings;  // about settings without effect
 
   // Reads the files that the flags name. InvalidArgument for flags; errors that begin with "Error!"
   // for files.

@@ -302,7 +302,11 @@ TEST_F(TemplateCommandTest, ConfigurationFiles) {
   struct stat present;
   ASSERT_EQ(stat(Path("out").c_str(), &present), 0);
   EXPECT_EQ(present.st_mode & 07777, 0600u);
-  Write("config.hcl", "vault {}");
+  Write("config.hcl", R"(vault { renew_token = false }
+                         consul { ssl { enabled = false, verify = true } }
+                         template { Contents = "x", source = "", perms = 0, function_denylist = [] })");
+  EXPECT_EQ(Run({"template", "-once", "-config", Path("config.hcl")}).error, "");
+  Write("config.hcl", R"(vault { address = "https://vault.example" })");
   EXPECT_THAT(Run({"template", "-config", Path("config.hcl")}).error,
               HasSubstr("vault is not understood"));
 }

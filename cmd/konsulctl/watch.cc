@@ -13,8 +13,8 @@
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/pretty_json.h"
 #include "cmd/konsulctl/until_signal.h"
-#include "cmd/konsulctl/watch_view.h"
 #include "core/base/status.h"
+#include "core/watch/view.h"
 
 namespace konsul::ctl {
 namespace {
@@ -30,7 +30,7 @@ constexpr Duration kRetryMax = 30s;
 
 class Watcher {
  public:
-  Watcher(Api& api, client::Host& host, const flags::Parsed& parsed, WatchView view)
+  Watcher(Api& api, client::Host& host, const flags::Parsed& parsed, watch::View view)
       : api_(api), host_(host), parsed_(parsed), view_(std::move(view)) {}
 
   // Returns when the handler fails or, without a handler, when the first change was printed.
@@ -103,14 +103,20 @@ class Watcher {
   Api& api_;
   client::Host& host_;
   const flags::Parsed& parsed_;
-  WatchView view_;
+  watch::View view_;
   uint64_t index_ = 0;
   bool told_ = false;
   std::unique_ptr<client::Child> handler_;
 };
 
 absl::StatusOr<Outcome> RunWatch(Api& api, client::Host& host, const flags::Parsed& parsed) {
-  KONSUL_ASSIGN_OR_RETURN(WatchView view, WatchView::Of(parsed));
+  watch::Parameters parameters{.dash = "-"};
+  KONSUL_ASSIGN_OR_RETURN(parameters.query, WithMode(parsed, {}));
+  if (parsed.GetBool("passingonly")) parameters.query.push_back({"passing", ""});
+  for (const auto& [name, values] : parsed.values) {
+    for (const std::string& value : values) parameters.values.emplace(name, value);
+  }
+  KONSUL_ASSIGN_OR_RETURN(watch::View view, watch::View::Of(parameters));
   Watcher watcher(api, host, parsed, std::move(view));
   const absl::Status status = RunUntilSignal(api.env(), host, [&] { return watcher.Follow(); });
   watcher.StopHandler();
@@ -139,7 +145,7 @@ Command WatchCommand() {
           {{"type", Kind::kString, "TYPE",
             "key (with -key), keyprefix (with -prefix), services, service (with -service), nodes, "
             "checks, or event. Must be given.",
-            WatchView::Types()},
+            watch::View::Types()},
            {"key", Kind::kString, "KEY", "The key of -type=key."},
            {"prefix", Kind::kString, "PREFIX", "The prefix of -type=keyprefix; may be empty."},
            {"service", Kind::kString, "NAME",

@@ -8,6 +8,7 @@
 #include "cmd/node/common.h"
 #include "cmd/node/discovery.h"
 #include "cmd/node/dns.h"
+#include "cmd/node/frontend.h"
 #include "cmd/node/pool.h"
 #include "core/agent/agent.h"
 #include "core/agent/remote_catalog.h"
@@ -42,21 +43,20 @@ forward::ServerLink::Options LinkOptionsOf(const Options& options, NodeId id,
   return out;
 }
 
-http::ServerOptions HttpOptionsOf(const Options& options, const net_api::Router& all) {
-  http::ServerOptions out;
-  out.drain_grace = kDrainGrace;
-  out.request_bytes_max = options.request_bytes_max;
-  out.connections_per_client_max = options.http_max_conns_per_client;
-  if (options.descriptors > 0) {
-    out.descriptors_max =
-        std::max(options.descriptors / 2,
-                 options.descriptors - std::min(options.descriptors, kDescriptorsReserved));
+size_t ClientDescriptors(uint64_t all) {
+  return all == 0 ? SIZE_MAX : std::max(all / 2, all - std::min(all, kDescriptorsReserved));
+}
+
+// Unlike a server's, the directory of a client agent follows a change of its name.
+absl::StatusOr<wal::Identity> IdentityOf(const env::Env& env, const std::string& name) {
+  if (auto before = wal::LoadIdentity(env.disk);
+      before.ok() && before->name != name && !before->has_log) {
+    env.logger.Info("agent", "the node was renamed", {{"from", before->name}, {"to", name}});
+    before->name = name;
+    KONSUL_RETURN_IF_ERROR(wal::UpdateIdentity(env.disk, *before));
   }
-  out.uploads = [&all](const http::Request& request) {
-    const api::Endpoint* endpoint = all.Find(request);
-    return endpoint != nullptr && endpoint->uploads;
-  };
-  return out;
+  env::Random random = env.random.Fork("identity");
+  return wal::LoadOrCreateIdentity(env.disk, name, random);
 }
 
 // By the server to which this agent is connected.
@@ -74,13 +74,10 @@ ServersFound FoundBy(forward::ServerLink& link) {
 }  // namespace
 
 absl::Status RunAgent(const env::Env& env, const Options& options) {
-  KONSUL_ASSIGN_OR_RETURN(auto listeners, ListenForHttp(env, options));
-  KONSUL_ASSIGN_OR_RETURN(const DnsPorts dns_ports, ListenForDns(env, options));
+  KONSUL_ASSIGN_OR_RETURN(ClientPorts ports, ClientPorts::Listen(env, options));
   KONSUL_ASSIGN_OR_RETURN(std::optional<gossip::Ports> gossip_ports,
                           ListenForGossip(env.network, options));
-  env::Random random = env.random.Fork("identity");
-  KONSUL_ASSIGN_OR_RETURN(const wal::Identity identity,
-                          wal::LoadOrCreateIdentity(env.disk, options.name, random));
+  KONSUL_ASSIGN_OR_RETURN(const wal::Identity identity, IdentityOf(env, options.name));
   std::unique_ptr<gossip::Driver> pool;
   if (gossip_ports) {
     KONSUL_ASSIGN_OR_RETURN(pool, MakeDriver(env, options, *gossip_ports, identity.id, nullptr));
@@ -113,7 +110,7 @@ absl::Status RunAgent(const env::Env& env, const Options& options) {
   forward::Cache cache(env, ask,
                        [&](const http::Request& request) { return forwarder.Handle(request); });
   agent::RemoteCatalog catalog(options.name, ask, [&] { return link.restored(); });
-  agent::Agent agent(env, SelfOf(env, options, identity.id, pool.get()), catalog,
+  agent::Agent agent(env, SelfOf(env, options, UuidOf(options, identity.id), pool.get()), catalog,
                      MeansOf(env, options));
   KONSUL_RETURN_IF_ERROR(agent.Load(process.definitions()));
   node.agent = &agent;
@@ -127,25 +124,19 @@ absl::Status RunAgent(const env::Env& env, const Options& options) {
   };
   const auto handle = [&](const http::Request& request) {
     const api::Endpoint* endpoint = routes.router().Find(request);
-    if (endpoint != nullptr && endpoint->own) return routes.Handle(request);
+    if (endpoint == nullptr ? request.path == "/" : endpoint->own) return routes.Handle(request);
     const absl::Status status = net_api::CheckBrowser(request, node.options.hosts);
     if (!status.ok()) return http::Response::Text(403, status.message());
     // Servers would take it for the agent's own word.
     if (agent::CatalogService::IsFor(request)) return routes.Handle(request);
     return ask_servers(request);
   };
-  const http::AccessLogOptions access_defaults;
-  http::AccessLog access_log(env,
-                             options.access_log == nullptr ? access_defaults : *options.access_log);
-  http::Server http_server(env, HttpOptionsOf(options, routes.router()), access_log.Around(handle));
-  node.http_load = [&] { return LoadOf(http_server); };
   node.asks = [&] {
     const auto connection = link.current();
     return connection == nullptr ? "" : connection->tunnel.server.name;
   };
 
-  Dns dns(env, options, dns_ports, ask_servers);
-  node.dns_load = [&] { return dns.load(); };
+  Frontend frontend(node, options, routes.router(), ClientDescriptors(options.descriptors), handle);
 
   fiber::Group fibers(env.scheduler);
   fibers.Spawn("server link", [&] { link.Run(); });
@@ -161,17 +152,7 @@ absl::Status RunAgent(const env::Env& env, const Options& options) {
       JoinServers(env, [&] { return FoundBy(link); }, *pool, [&] { agent.TellAgain(); });
     });
   }
-  ServeHttp(fibers, http_server, std::move(listeners));
-  node.reload = [&] {
-    const absl::Status reloaded = agent.Reload(process);
-    if (process.dns() != nullptr) dns.Use(*process.dns());
-    return reloaded;
-  };
-  if (options.reload != nullptr) {
-    fibers.Spawn("reload", [&] {
-      while (options.reload->Await().ok()) node.reload().IgnoreError();  // the log has it
-    });
-  }
+  frontend.Start(std::move(ports));
   env.logger.Info("agent", "serving", {{"http", HttpPlaces(options)}});
   if (options.on_serving) options.on_serving();
   fiber::WaitList for_ever(env.scheduler);
@@ -179,9 +160,9 @@ absl::Status RunAgent(const env::Env& env, const Options& options) {
     // Nobody is to wait for a machine that was taken away, or to look for its services.
     const bool leaves = options.stop == nullptr || !options.stop->pauses();
     if (pool != nullptr && leaves) (void)pool->Leave();
-    (void)http_server.Stop(env.After(kDrainTimeout));
+    frontend.Drain(env.After(kDrainTimeout));
   }
-  (void)http_server.Stop(Instant::Past());
+  frontend.Close();
   return absl::OkStatus();
 }
 

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "cmd/node/fetch.h"
@@ -27,30 +28,11 @@ absl::StatusOr<std::unique_ptr<env::Listener>> Listen(const env::Env& env,
                                                   " (", flags, ")"));
 }
 
-absl::StatusOr<std::vector<std::unique_ptr<env::Listener>>> ListenForHttp(const env::Env& env,
-                                                                          const Options& options) {
-  std::vector<std::unique_ptr<env::Listener>> listeners;
-  for (const env::Endpoint& address : options.http) {
-    KONSUL_ASSIGN_OR_RETURN(listeners.emplace_back(),
-                            Listen(env, address, "HTTP", "-client and -http-port"));
-  }
-  return listeners;
-}
-
 std::string HttpPlaces(const Options& options) {
   if (options.http.empty()) return "off";
   return absl::StrJoin(options.http, ",", [](std::string* out, const env::Endpoint& each) {
     absl::StrAppend(out, each.ToString());
   });
-}
-
-void ServeHttp(fiber::Group& fibers, http::Server& server,
-               std::vector<std::unique_ptr<env::Listener>> listeners) {
-  for (std::unique_ptr<env::Listener>& each : listeners) {
-    fibers.Spawn("http-server", [&server, listener = std::move(each)]() mutable {
-      (void)server.Serve(std::move(listener));
-    });
-  }
 }
 
 env::Endpoint Advertised(const Options& options, const env::Endpoint& local) {
@@ -60,7 +42,11 @@ env::Endpoint Advertised(const Options& options, const env::Endpoint& local) {
 api::Options ApiOptionsOf(const Options& options) {
   api::Options out;
   out.autopilot = options.autopilot;
-  out.datacenter = options.datacenter;
+  // Between nodes it stays as it was written: older versions compare it letter by letter.
+  out.datacenter = absl::AsciiStrToLower(options.datacenter);
+  out.debug_config = options.debug_config;
+  out.runtime = options.runtime;
+  out.gossip_encrypted = !options.gossip_key.empty();
   out.version = options.version;
   out.meta = options.meta;
   out.wan_address = options.advertised_wan;
@@ -90,7 +76,7 @@ std::string UuidOf(const Options& options, NodeId id) {
   return options.node_id.empty() ? server::NodeUuid(id) : options.node_id;
 }
 
-agent::Self SelfOf(const env::Env& env, const Options& options, NodeId id,
+agent::Self SelfOf(const env::Env& env, const Options& options, const std::string& uuid,
                    const gossip::Pool* pool) {
   const auto name_is_taken = [pool, &clock = env.clock, patience = env.After(kPoolPatience)] {
     if (pool == nullptr) return false;
@@ -99,7 +85,7 @@ agent::Self SelfOf(const env::Env& env, const Options& options, NodeId id,
         gossip.self().role == gossip::kClientRole && gossip.members_known() == 1;
     return gossip.name_is_disputed() || (knows_nobody && clock.Now() < patience);
   };
-  const auto id_taken_by = [pool, self = UuidOf(options, id), name = options.name] {
+  const auto id_taken_by = [pool, self = uuid, name = options.name] {
     std::string other;
     if (pool == nullptr) return other;
     pool->gossip().ForEachMember([&](const gossip::Member& member) {
@@ -111,11 +97,12 @@ agent::Self SelfOf(const env::Env& env, const Options& options, NodeId id,
     return other;
   };
   return {.node = options.name,
-          .id = UuidOf(options, id),
+          .id = uuid,
           .meta = options.meta,
           .wan = options.advertised_wan,
           .name_is_taken = name_is_taken,
-          .id_taken_by = id_taken_by};
+          .id_taken_by = id_taken_by,
+          .output_max = options.check_output_max};
 }
 
 agent::Means MeansOf(const env::Env& env, const Options& options) {
@@ -126,7 +113,8 @@ agent::Means MeansOf(const env::Env& env, const Options& options) {
           .programs_of_clients = options.programs_of_clients,
           .http = options.http.empty() ? env::Endpoint() : options.http.front(),
           .names = options.names,
-          .tls = options.tls};
+          .tls = options.tls,
+          .docker_host = options.docker_host};
 }
 
 }  // namespace konsul::node

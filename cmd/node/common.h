@@ -3,6 +3,7 @@
 #define KONSUL_CMD_NODE_COMMON_H_
 
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -26,24 +27,20 @@ absl::StatusOr<std::unique_ptr<env::Listener>> Listen(const env::Env& env,
                                                       const env::Endpoint& address,
                                                       absl::string_view what,
                                                       absl::string_view flags);
-absl::StatusOr<std::vector<std::unique_ptr<env::Listener>>> ListenForHttp(const env::Env& env,
-                                                                          const Options& options);
+
 // "127.0.0.1:8500", several with commas between, or "off": for the log.
 std::string HttpPlaces(const Options& options);
-// A fiber for each.
-void ServeHttp(fiber::Group& fibers, http::Server& server,
-               std::vector<std::unique_ptr<env::Listener>> listeners);
+
 // Where others reach what listens there.
 env::Endpoint Advertised(const Options& options, const env::Endpoint& local);
 
 api::Options ApiOptionsOf(const Options& options);
 api::HttpLoad LoadOf(const http::Server& server);
+// The ID that others know a client agent by: a UUID.
+std::string UuidOf(const Options& options, NodeId id);
 // What the catalog is to know of this node. `pool` and the clock outlive the agent; null: there is
 // no pool.
-// The ID that others know the node by: a UUID.
-std::string UuidOf(const Options& options, NodeId id);
-
-agent::Self SelfOf(const env::Env& env, const Options& options, NodeId id,
+agent::Self SelfOf(const env::Env& env, const Options& options, const std::string& uuid,
                    const gossip::Pool* pool);
 // With which the agent's checks look at services.
 agent::Means MeansOf(const env::Env& env, const Options& options);

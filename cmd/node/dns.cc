@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
@@ -40,7 +41,7 @@ absl::StatusOr<DnsPorts> ListenForDns(const env::Env& env, const Options& option
 
 Dns::Dns(const env::Env& env, const Options& options, const DnsPorts& ports, http::Handler ask)
     : env_(env),
-      datacenter_(options.datacenter),
+      datacenter_(absl::AsciiStrToLower(options.datacenter)),
       ask_(std::move(ask)),
       options_(options.dns),
       zone_(MakeZone()),

@@ -16,7 +16,9 @@ env::Env On(env::Network& network, const env::Env& env) {
 agent::Fetch FetchWith(const env::Env& env) {
   return [env](env::Network& network, const env::Endpoint& server, const http::Request& request,
                size_t body_max, Instant deadline) -> absl::StatusOr<http::Response> {
-    http::Client client(On(network, env), server);
+    http::Client client(
+        On(network, env), server,
+        {.limits = {.head_bytes_max = 256 << 10, .header_count_max = 4096, .lenient = true}});
     KONSUL_ASSIGN_OR_RETURN(http::Response response, client.Begin(request, deadline));
     bool more = true;
     // The status is there: a body that breaks off or has no end changes nothing.
@@ -31,9 +33,9 @@ agent::Fetch FetchWith(const env::Env& env) {
 }
 
 agent::AskGrpc AskGrpcWith(const env::Env& env) {
-  return [env](env::Network& network, const env::Endpoint& server, absl::string_view service,
-               Instant deadline) {
-    return http2::CheckGrpcHealth(On(network, env), server, service, deadline);
+  return [env](env::Network& network, const env::Endpoint& server, const std::string& authority,
+               absl::string_view service, Instant deadline) {
+    return http2::CheckGrpcHealth(On(network, env), server, authority, service, deadline);
   };
 }
 

@@ -9,6 +9,7 @@
 #include "cmd/node/common.h"
 #include "cmd/node/discovery.h"
 #include "cmd/node/dns.h"
+#include "cmd/node/frontend.h"
 #include "cmd/node/pool.h"
 #include "cmd/node/storage.h"
 #include "core/agent/agent.h"
@@ -22,6 +23,7 @@
 #include "core/cluster/membership.h"
 #include "core/features/endpoints.h"
 #include "core/server/disk_reserve.h"
+#include "core/server/node_uuid.h"
 #include "core/session/expirer.h"
 #include "core/state/change_log.h"
 #include "core/state/watch_index.h"
@@ -73,7 +75,8 @@ StorageOptions StorageOptionsOf(const Options& options) {
           .tables_in_memory = options.tables_in_memory,
           .boot_id = options.boot_id,
           .meter = options.meter,
-          .renews = true};
+          .renews = true,
+          .level_max = options.level_max};
 }
 
 // Whether the server takes part in consensus, as the leader says.
@@ -101,7 +104,7 @@ bool HasLeft(const env::Env& env, server::Server& server, Storage& storage) {
 // Suspends until the node has to end: its failure, OK when it was asked to and is ready, Cancelled.
 // Sets `again` when it is to begin anew.
 absl::Status AwaitEnd(const env::Env& env, const Options& options, api::Node& node,
-                      server::Server& server, Storage& storage, http::Server& http_server,
+                      server::Server& server, Storage& storage, Frontend& frontend,
                       rpc::RpcServer& rpc_server, http2::Server& agents, bool& again) {
   absl::Status failure;
   bool stopped = false;
@@ -129,7 +132,7 @@ absl::Status AwaitEnd(const env::Env& env, const Options& options, api::Node& no
     const Instant deadline = env.After(kDrainTimeout);
     fiber::Group agents_go(env.scheduler);
     agents_go.Spawn("agents", [&] { agents.Stop(deadline); });
-    (void)http_server.Stop(deadline);
+    frontend.Drain(deadline);
     agents_go.Join();
     stopped = true;
     ended.NotifyAll();
@@ -170,8 +173,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, bool& again) {
   // Ports first: a second server on the same ports must not touch the data.
   KONSUL_ASSIGN_OR_RETURN(std::unique_ptr<env::Listener> rpc_listener,
                           Listen(env, options.server_address, "servers", "-bind and -server-port"));
-  KONSUL_ASSIGN_OR_RETURN(auto http_listeners, ListenForHttp(env, options));
-  KONSUL_ASSIGN_OR_RETURN(const DnsPorts dns_ports, ListenForDns(env, options));
+  KONSUL_ASSIGN_OR_RETURN(ClientPorts ports, ClientPorts::Listen(env, options));
 
   KONSUL_ASSIGN_OR_RETURN(const std::optional<gossip::Ports> gossip_ports,
                           ListenForGossip(env.network, options));
@@ -200,6 +202,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, bool& again) {
     const auto autopilot = server::FindAutopilot(*storage.tables().Read(), options.autopilot);
     return autopilot.ok() ? autopilot->server_stabilization_time : Duration();
   };
+  server_options.level_max = options.level_max;
   server_options.observer = options.observer;
   const std::unique_ptr<server::Server> server = server::Server::Create(
       env, server_options,
@@ -232,13 +235,13 @@ absl::Status RunOnce(const env::Env& env, const Options& options, bool& again) {
       options.raft.clock_drift_max_ppm);
   catalog::Registrar registrar(
       {env.clock, env.scheduler, env.logger, *server, *server, storage.tables(), watches},
-      options.datacenter, options.version);
+      node.options.datacenter, options.version);
   catalog::SecondaryIndex catalog_index(node, watches);
   node.catalog_index = &catalog_index;
   agent::ServerCatalog catalog(node);
   agent::CatalogService catalog_service(env.clock, catalog);
-  agent::Agent agent(env, SelfOf(env, options, storage.identity().id, pool.get()), catalog,
-                     MeansOf(env, options));
+  agent::Agent agent(env, SelfOf(env, options, server::NodeUuid(storage.identity().id), pool.get()),
+                     catalog, MeansOf(env, options));
   KONSUL_RETURN_IF_ERROR(agent.Load(process.definitions()));
   node.agent = &agent;
   if (pool != nullptr) registrar.Follow(*pool, options.reconnect_timeout);
@@ -247,24 +250,14 @@ absl::Status RunOnce(const env::Env& env, const Options& options, bool& again) {
                                  return server->Prune(pruning, deadline);
                                });
   const net_api::Routes routes(node, features::AllEndpoints());
-  const http::AccessLogOptions access_defaults;
-  http::AccessLog access_log(env,
-                             options.access_log == nullptr ? access_defaults : *options.access_log);
-  http::ServerOptions http_options;
-  http_options.uploads = [&](const http::Request& request) { return routes.Uploads(request); };
-  http_options.drain_grace = kDrainGrace;
-  http_options.replies = &node.replies;
-  http_options.request_bytes_max = options.request_bytes_max;
   const Descriptors descriptors = ShareOut(options.descriptors);
-  http_options.descriptors_max = descriptors.clients;
-  http_options.connections_per_client_max = options.http_max_conns_per_client;
-  http::Server http_server(env, http_options, access_log.Around(routes.handler()));
+  Frontend frontend(node, options, routes.router(), descriptors.clients, routes.handler());
   http2::ServerOptions agent_options;
-  agent_options.uploads = http_options.uploads;
+  agent_options.uploads = [&](const http::Request& request) { return routes.Uploads(request); };
   agent_options.replies = &node.replies;
   agent_options.request_bytes_max = options.request_bytes_max;
   agent_options.limits.silence *= options.timeout_factor;
-  const http::Handler for_clients = access_log.Around(routes.handler());
+  const http::Handler for_clients = frontend.Logged();
   http2::Server agents(env, agent_options, [&](const http::Request& request) {
     if (agent::CatalogService::IsFor(request)) return catalog_service.Handle(request);
     http::Response response = for_clients(request);
@@ -275,7 +268,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, bool& again) {
   });
 
   node.http_load = [&] {
-    api::HttpLoad load = LoadOf(http_server);
+    api::HttpLoad load = frontend.load();
     load.agents = agents.connection_count();
     return load;
   };
@@ -313,32 +306,19 @@ absl::Status RunOnce(const env::Env& env, const Options& options, bool& again) {
             *pool, [] {});
       });
     }
-    if (options.reload != nullptr) {
-      fibers.Spawn("reload", [&] {
-        while (options.reload->Await().ok()) node.reload().IgnoreError();  // the log has it
-      });
-    }
     fibers.Spawn("rpc-server", [&] { (void)rpc_server.Serve(*rpc_listener); });
     fibers.Spawn("rpc-by-gossip", [&] { (void)rpc_server.Serve(servers_by_gossip); });
-    ServeHttp(fibers, http_server, std::move(http_listeners));
-    std::optional<Dns> dns(std::in_place, env, options, dns_ports, routes.handler());
-    node.dns_load = [&] { return dns ? dns->load() : api::DnsLoad(); };
-    node.reload = [&] {
-      const absl::Status reloaded = agent.Reload(process);
-      if (dns && process.dns() != nullptr) dns->Use(*process.dns());
-      return reloaded;
-    };
+    frontend.Start(std::move(ports), [&](const Options& now) { server->Configure(now.snapshots); });
     env.logger.Info("server", "serving",
                     {{"http", HttpPlaces(options)}, {"rpc", server_options.address.ToString()}});
     if (options.meter != nullptr) options.meter->Serves(&node);
     if (options.on_serving) options.on_serving();
-    status = AwaitEnd(env, options, node, *server, storage, http_server, rpc_server, agents, again);
+    status = AwaitEnd(env, options, node, *server, storage, frontend, rpc_server, agents, again);
     // Nobody is to wait for one that does not come back.
     const bool is_out = storage.identity().left || !IsMember(*server);
     if (status.ok() && pool != nullptr && is_out) (void)pool->Leave();
     // Handlers first: they wait for the server's fibers.
-    dns.reset();
-    (void)http_server.Stop(Instant::Past());
+    frontend.Close();
     agents.Stop(Instant::Past());
     fibers.Cancel();
     fibers.Join();

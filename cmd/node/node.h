@@ -26,6 +26,8 @@
 #include "core/server/observer.h"
 #include "core/server/server.h"
 #include "core/state/change_log.h"
+#include "core/state/level.h"
+#include "net/api/policy.h"
 #include "net/http/access_log.h"
 
 namespace konsul::node {
@@ -35,7 +37,7 @@ using FindServers = std::function<absl::StatusOr<std::vector<env::Endpoint>>(Ins
 
 struct Options {
   std::string name;                        // -node
-  std::string node_id;                     // -node-id of an agent that is no server
+  std::string node_id;                     // -node-id
   std::string datacenter = "dc1";          // -datacenter
   record::Texts meta;                      // -node-meta
   std::string version;                     // of the program, for those who ask; empty: not told
@@ -101,8 +103,19 @@ struct Options {
   // clients, too. Null: there are none.
   env::Programs* programs = nullptr;
   bool programs_of_clients = false;
-  env::Names* names = nullptr;  // for checks of hosts that have names; null: those fail
-  env::Tls* tls = nullptr;      // for checks by TLS; null: those fail
+  env::Names* names = nullptr;              // for checks of hosts that have names; null: those fail
+  env::Tls* tls = nullptr;                  // for checks by TLS; null: those fail
+  std::string docker_host;                  // DOCKER_HOST, for Docker checks
+  size_t check_output_max = 4 << 10;        // 0 with discard_check_output
+  std::vector<std::string> watches;         // each as watch::Plan::Read takes it
+  env::Programs* watch_programs = nullptr;  // for their handlers
+  net_api::Policy http_policy;
+  size_t http_header_bytes_max = 0;       // 0: the default
+  uint64_t level_max = state::kLevelMax;  // feature_level_max
+  std::string debug_config = "{}";        // api::Options
+  record::Texts runtime;                  // api::Options
+  // The options after `process` has reloaded. Only those count that may change; null: none do.
+  std::function<Options()> reloaded;
   // Called once both ports are bound and the log is recovered.
   std::function<void()> on_serving;
 };

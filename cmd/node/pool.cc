@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "cmd/node/common.h"
 #include "core/base/status.h"
+#include "core/catalog/server_id.h"
 #include "core/server/node_uuid.h"
 
 namespace konsul::node {
@@ -60,7 +61,7 @@ absl::StatusOr<std::unique_ptr<gossip::Driver>> MakeDriver(const env::Env& env,
                                                            gossip::Handover* servers) {
   gossip::Profile self;
   self.name = options.name;
-  self.id = UuidOf(options, id);
+  self.id = servers != nullptr ? server::NodeUuid(id) : UuidOf(options, id);
   self.address = Advertised(options, ports.streams->local());
   self.datacenter = options.datacenter;
   self.protocol_min = self.protocol_max = self.protocol = 1;
@@ -68,6 +69,8 @@ absl::StatusOr<std::unique_ptr<gossip::Driver>> MakeDriver(const env::Env& env,
   self.role = servers != nullptr ? gossip::kServerRole : gossip::kClientRole;
   self.tags = {{"build", options.version}};
   if (servers != nullptr) self.tags[kPortTag] = absl::StrCat(options.server_address.port);
+  if (servers != nullptr && !options.node_id.empty())
+    self.tags[catalog::kNodeIdTag] = options.node_id;
   KONSUL_RETURN_IF_ERROR(gossip::CheckProfile(self));
 
   gossip::DriverOptions driver_options;

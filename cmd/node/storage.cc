@@ -143,7 +143,8 @@ absl::Status Storage::OpenTables(const env::Env& env, const StorageOptions& opti
   }
   KONSUL_RETURN_IF_ERROR(WriteTablesBack(env, options));
   if (options.meter != nullptr) measured_ = options.meter->Around(*tables_, env.scheduler);
-  KONSUL_ASSIGN_OR_RETURN(machine_, features::TableMachine::Open(tables()));
+  KONSUL_ASSIGN_OR_RETURN(machine_,
+                          features::TableMachine::Open(tables(), {.level_max = options.level_max}));
   return absl::OkStatus();
 }
 

@@ -37,6 +37,7 @@ struct StorageOptions {
   Meter* meter = nullptr;
   // Where the server has left its cluster, it becomes a new one without any data.
   bool renews = false;
+  uint64_t level_max = state::kLevelMax;
 };
 
 // Lives on a fiber: its background fibers end with it.

@@ -1,6 +1,7 @@
 #include "core/agent/agent.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -85,7 +86,20 @@ absl::Status Agent::Load(const Definitions* definitions) {
   for (const Registration& registration : all) state_.Put(registration, true);
   KONSUL_RETURN_IF_ERROR(changing_.Lock());
   const fiber::MutexLock lock(changing_);
-  return Adopt(definitions == nullptr ? Definitions() : *definitions, true);
+  KONSUL_RETURN_IF_ERROR(Adopt(definitions == nullptr ? Definitions() : *definitions, true));
+  KONSUL_ASSIGN_OR_RETURN(const TtlStates ttls, files_.TakeTtls());
+  checker_.RestoreTtls(ttls);
+  return absl::OkStatus();
+}
+
+void Agent::SaveTtls() {
+  if (!changing_.Lock().ok()) return;
+  const fiber::MutexLock lock(changing_);
+  const TtlStates states = checker_.SaveTtls();
+  if (states.checks.empty()) return;
+  if (const absl::Status stored = files_.StoreTtls(states); !stored.ok()) {
+    env_.logger.Warn("agent", "cannot save the state of TTL checks", {{"error", stored.message()}});
+  }
 }
 
 void Agent::Run() {
@@ -249,12 +263,37 @@ absl::Status Agent::Adopt(const Definitions& definitions, bool loaded) {
       if (!Has(checks, each.id)) checks.push_back(std::move(each));
     }
   }
+  const auto tags_before = std::exchange(configured_tags_, {});
   for (auto& [key, registration] : wanted) {
+    catalog::Service& service = registration.service;
+    configured_tags_[key] = service.tags;
+    // Tags that were overridden in the catalog stay, unless the file has new ones.
+    const auto tags = tags_before.find(key);
+    const catalog::Service* running = state_.FindService(key);
+    if (service.enable_tag_override && running != nullptr && tags != tags_before.end() &&
+        tags->second == service.tags) {
+      service.tags = running->tags;
+    }
     KONSUL_RETURN_IF_ERROR(Store(std::move(registration), loaded));
   }
   return absl::OkStatus();
 }
 
 void Agent::AwaitCatalog() { syncer_.AwaitTry(env_.After(kCatalogWait)); }
+
+absl::Status ValidateDefinitions(const std::string& node, const Definitions& definitions) {
+  std::set<std::string> ids = {""};
+  for (const Registration& each : definitions.services) {
+    KONSUL_RETURN_IF_ERROR(RefuseServers(each));
+    for (const CheckDefinition& check : each.checks) KONSUL_RETURN_IF_ERROR(Validate(node, check));
+    ids.insert(absl::AsciiStrToLower(each.service.id));
+  }
+  for (const CheckDefinition& check : definitions.checks)
+    KONSUL_RETURN_IF_ERROR(Validate(node, check));
+  for (const CheckDefinition& check : definitions.checks) {
+    if (!ids.contains(absl::AsciiStrToLower(check.service_id))) return NoSuchService(check);
+  }
+  return absl::OkStatus();
+}
 
 }  // namespace konsul::agent

@@ -8,6 +8,7 @@
 #include <map>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -25,6 +26,10 @@
 
 namespace konsul::agent {
 
+// Whether an agent without registrations of clients takes these. NotFound: a check names a service
+// that they lack.
+absl::Status ValidateDefinitions(const std::string& node, const Definitions& definitions);
+
 // Owned by the composition root, outlives every request. Whatever changes is durable when a call
 // returns OK. Errors: FailedPrecondition when it cannot be; those of env::Disk.
 class Agent {
@@ -37,6 +42,9 @@ class Agent {
   absl::Status Load(const Definitions* definitions);
   // Until the calling fiber is cancelled.
   void Run();
+  // At a graceful shutdown, after the last request: keeps the state of TTL checks for Load.
+  // Suspends; a failure is logged.
+  void SaveTtls();
 
   const LocalState& state() const { return state_; }
 
@@ -61,6 +69,10 @@ class Agent {
   void AwaitCatalog();
   // The catalog may be another one than before, which has to be told of everything.
   void TellAgain() { syncer_.CompareAgain(); }
+  // After a reload.
+  void Update(record::Texts meta, size_t output_max) {
+    if (state_.Update(std::move(meta), output_max)) TellAgain();
+  }
 
  private:
   // With all that a service has, or the node: makes it durable, and what it takes from others; then
@@ -77,6 +89,8 @@ class Agent {
   LocalState state_;
   RegistrationFiles files_;
   fiber::Mutex changing_;  // held while files are written
+  // The tags that the configuration last gave to each service.
+  std::map<std::string, std::vector<std::string>> configured_tags_;
   const Probe probe_;
   Checker checker_;
   Syncer syncer_;

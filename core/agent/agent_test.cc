@@ -8,6 +8,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/substitute.h"
 #include "gmock/gmock.h"
+#include "gtest/gtest.h"
 #include "tests/support/core/agent/world.h"
 
 namespace konsul::agent {
@@ -538,6 +539,33 @@ TEST_F(AgentTest, DamageCostsOneRegistration) {
   EXPECT_THAT(logger_.lines, ::testing::Contains(HasSubstr("register it anew")));
   Register(R"({"Name":"c"})");
   EXPECT_EQ(disk_->Files().at("agent/1"), bytes);
+}
+
+TEST_F(AgentTest, TtlStateSurvivesAGracefulRestartWithTheTimeLeft) {
+  Register(R"({"Name":"a","Checks":[{"TTL":"60s"},{"TTL":"20s"}]})");
+  Hear("service:a:1", "warning");
+  Hear("service:a:2", "passing");
+  Do([&] { return agent_->SaveTtls(), absl::OkStatus(); });
+  Stop();
+  catalog_.checks.clear();
+  clock_.wall.ns += Duration(30s).count();
+  Start();
+  Pass(29s);
+  EXPECT_EQ(catalog_.Show(), "a service:a:1:warning service:a:2:critical");
+  Pass(2s);
+  EXPECT_EQ(catalog_.checks["service:a:1"].status, "critical");
+}
+
+TEST_F(AgentTest, AReloadKeepsOverriddenTagsAndSendsNodeFailuresFirst) {
+  Definitions files{{*ReadService(R"({"Name":"db","EnableTagOverride":true})", "n1")},
+                    {*ReadCheck(R"({"Name":"disk","TTL":"1h"})")}};
+  files.services[0].configured = files.checks[0].configured = true;
+  catalog_.before_write = [&] { EXPECT_NE(catalog_.Show(), "db"); };
+  Do([&] { return agent_->Configure(files); });
+  catalog_.services["db"].tags = {"primary"};
+  Pass(2min);
+  Do([&] { return agent_->Configure(files); });
+  EXPECT_EQ(catalog_.services["db"].tags, std::vector<std::string>{"primary"});
 }
 
 }  // namespace

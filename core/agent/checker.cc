@@ -187,4 +187,34 @@ absl::Status Checker::Hear(absl::string_view id, absl::string_view status, std::
   return absl::OkStatus();
 }
 
+TtlStates Checker::SaveTtls() const {
+  // Of the outputs together: the file has a size limit, and the statuses matter more.
+  size_t room = 8 << 20;
+  TtlStates states{.saved = Duration(env_.clock.WallNow().ns)};
+  for (const auto& [id, job] : jobs_) {
+    const LocalCheck& check = *state_.FindCheck(id);
+    if (check.definition.Kind() != CheckKind::kTtl || !check.heard) continue;
+    const Duration left = job.next == Instant::Never() ? Duration() : job.next - env_.clock.Now();
+    states.checks.push_back({id, check.row.status, check.row.output.substr(0, room), left});
+    room -= states.checks.back().output.size();
+  }
+  return states;
+}
+
+void Checker::RestoreTtls(const TtlStates& states) {
+  const Duration down = std::max(Duration(env_.clock.WallNow().ns) - states.saved, Duration());
+  for (const TtlState& saved : states.checks) {
+    const LocalCheck* check = state_.FindCheck(saved.id);
+    if (check == nullptr || check->definition.Kind() != CheckKind::kTtl) continue;
+    Job& job = jobs_.at(saved.id);
+    const bool expired = saved.left <= down;
+    job.next =
+        expired ? Instant::Never() : env_.After(std::min(saved.left - down, check->definition.ttl));
+    const absl::string_view status = expired ? catalog::kCritical : saved.status;
+    state_.SetStatus(saved.id, status, status,
+                     status == saved.status ? saved.output : ExpiredOutput(saved.output));
+    Schedule(saved.id, job);
+  }
+}
+
 }  // namespace konsul::agent

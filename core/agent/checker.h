@@ -16,6 +16,7 @@
 #include "absl/strings/string_view.h"
 #include "core/agent/local_state.h"
 #include "core/agent/probe.h"
+#include "core/agent/ttl_state.h"
 #include "core/agent/verdict.h"
 #include "core/env/env.h"
 
@@ -37,6 +38,10 @@ class Checker {
   void Run();
   // What its program says of a check with a TTL, which begins anew. NotFound: there is none.
   absl::Status Hear(absl::string_view id, absl::string_view status, std::string output);
+
+  // For a graceful restart. The downtime counts against each TTL.
+  TtlStates SaveTtls() const;
+  void RestoreTtls(const TtlStates& states);
 
  private:
   struct Job {

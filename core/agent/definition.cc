@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
@@ -19,7 +20,7 @@ namespace {
 using record::JsonReader;
 
 // What Consul can do besides, by the member that asks for it.
-constexpr absl::string_view kUnsupported[] = {"Script", "Shell", "DockerContainerID", "OSService"};
+constexpr absl::string_view kUnsupported[] = {"Script", "OSService"};
 constexpr absl::string_view kServiceMembers[] = {
     "ID",         "Name",  "Tags",      "Address",  "TaggedAddresses",
     "Meta",       "Port",  "Kind",      "Weights",  "EnableTagOverride",
@@ -76,6 +77,9 @@ absl::Status ValidateKind(const CheckDefinition& check) {
   const KindName* found = nullptr;
   for (const KindName& each : kKinds) {
     if (!Is(check, each.kind)) continue;
+    // Of several that run at an interval the first one counts, as in Consul.
+    if (found != nullptr && found->kind != CheckKind::kTtl && each.kind != CheckKind::kAlias)
+      continue;
     if (found != nullptr) {
       return InvalidCheck(
           absl::StrCat(found->member, " and ", each.member, " cannot both be specified"));
@@ -126,7 +130,8 @@ absl::Status Validate(const CheckDefinition& check) {
     return InvalidCheck("FailuresBeforeWarning can't be higher than FailuresBeforeCritical");
   }
   if (check.timeout < Duration::zero()) return InvalidCheck("Timeout must not be negative");
-  if (!std::all_of(check.method.begin(), check.method.end(), absl::ascii_isalpha)) {
+  if (!std::all_of(check.method.begin(), check.method.end(),
+                   [](char c) { return absl::ascii_isalnum(c) || c == '-' || c == '_'; })) {
     return InvalidCheck("Method must be a word such as GET");
   }
   const absl::Status target = ValidateTarget(check);
@@ -138,7 +143,11 @@ bool IsEmpty(const boost::json::value& value) {
   if (const auto* text = value.if_string()) return text->empty();
   if (const auto* list = value.if_array()) return list->empty();
   if (const auto* yes = value.if_bool()) return !*yes;
-  return value.is_null();
+  if (const auto* object = value.if_object()) {
+    return std::all_of(object->begin(), object->end(),
+                       [](const auto& each) { return IsEmpty(each.value()); });
+  }
+  return value.is_null() || value == 0;
 }
 
 absl::Status DropUnsupported(boost::json::object& definition) {
@@ -171,33 +180,24 @@ absl::Status ReadHeader(const boost::json::value& value, std::vector<HeaderLine>
   return reader.status();
 }
 
-// Files write "tagged_addresses", and Consul takes some of that from clients, too. What is within
-// members has names that users choose. HCL does not tell an object from a list of one: only checks
-// are in a list here.
-boost::json::value Plain(const boost::json::value& definition) {
-  if (!definition.is_object()) return definition;
-  boost::json::object plain;
-  for (const auto& [name, member] : definition.as_object()) {
-    std::string key(name);
-    std::erase(key, '_');
-    const bool is_list =
-        absl::EqualsIgnoreCase(key, "Check") || absl::EqualsIgnoreCase(key, "Checks");
-    const auto* const list = member.if_array();
-    if (is_list && member.is_object()) {
-      plain[key] = boost::json::array(1, member);
-    } else if (!is_list && list != nullptr && list->size() == 1 && list->front().is_object()) {
-      plain[key] = list->front();
-    } else {
-      plain[key] = member;
-    }
+// HCL makes a list of a block that is repeated, and so do programs that turn HCL into JSON.
+boost::json::value Merged(const boost::json::value& value) {
+  const auto* const list = value.if_array();
+  if (list == nullptr || list->empty() ||
+      !absl::c_all_of(*list, [](const auto& each) { return each.is_object(); })) {
+    return value;
   }
-  return plain;
+  boost::json::object merged;
+  for (const boost::json::value& block : *list) {
+    for (const auto& member : block.get_object()) merged[member.key()] = member.value();
+  }
+  return merged;
 }
 
 // For a service with this id, or of whichever service it names.
 absl::StatusOr<CheckDefinition> ReadDefinition(const boost::json::value& written,
                                                const std::string& service_id) {
-  boost::json::value value = Plain(written);
+  boost::json::value value = PlainDefinition(written);
   if (value.is_object()) KONSUL_RETURN_IF_ERROR(DropUnsupported(value.get_object()));
   CheckDefinition check;
   KONSUL_RETURN_IF_ERROR(record::ReadJson(value, record::Others::kRefused, check));
@@ -267,6 +267,24 @@ absl::Status AddCheck(const boost::json::value& value, size_t place, size_t coun
 
 }  // namespace
 
+boost::json::value PlainDefinition(const boost::json::value& definition) {
+  if (!definition.is_object()) return definition;
+  boost::json::object plain;
+  for (const auto& [name, member] : definition.as_object()) {
+    if (member == "") continue;
+    std::string key(name);
+    std::erase(key, '_');
+    if (absl::EqualsIgnoreCase(key, "Check") || absl::EqualsIgnoreCase(key, "Checks")) {
+      plain[key] = member.is_object() ? boost::json::array(1, member) : member;
+      continue;
+    }
+    boost::json::value& value = plain[key] = Merged(member);
+    if (!value.is_object() || !absl::EqualsIgnoreCase(key, "TaggedAddresses")) continue;
+    for (auto& address : value.get_object()) address.value() = Merged(address.value());
+  }
+  return plain;
+}
+
 CheckKind CheckDefinition::Kind() const {
   for (const KindName& each : kKinds) {
     if (Is(*this, each.kind)) return each.kind;
@@ -275,6 +293,7 @@ CheckKind CheckDefinition::Kind() const {
 }
 
 absl::string_view CheckDefinition::Type() const {
+  if (Kind() == CheckKind::kScript && !container.empty()) return "docker";
   for (const KindName& each : kKinds) {
     if (Is(*this, each.kind)) return each.type;
   }
@@ -286,9 +305,10 @@ Duration CheckDefinition::Period() const {
   return alias_node.empty() ? kAliasPeriod : kRemoteAliasPeriod;
 }
 
-absl::StatusOr<Registration> ReadService(absl::string_view body, absl::string_view node) {
+absl::StatusOr<Registration> ReadService(absl::string_view body, absl::string_view node,
+                                         bool of_file) {
   KONSUL_ASSIGN_OR_RETURN(const boost::json::value written, record::ParseJson(body));
-  const boost::json::value value = Plain(written);
+  const boost::json::value value = PlainDefinition(written);
   Registration registration;
   catalog::Service& service = registration.service;
   KONSUL_RETURN_IF_ERROR(record::ReadJson(value, record::Others::kAllowed, service));
@@ -297,6 +317,16 @@ absl::StatusOr<Registration> ReadService(absl::string_view body, absl::string_vi
   service.name.clear();  // the catalog calls it "Service"
   reader.Read("Name", service.name);
   const bool weighted = reader.IsThere("Weights");
+  if (const auto* weights = reader.Object("Weights"); weights != nullptr && of_file) {
+    if (!JsonReader(*weights).IsThere("Passing")) service.weights.passing = 1;
+    if (!JsonReader(*weights).IsThere("Warning")) service.weights.warning = 1;
+  }
+  if (const auto* connect = reader.Object("Connect");
+      connect != nullptr && !of_file &&
+      JsonReader(PlainDefinition(*connect)).IsThere("SidecarService")) {
+    return Invalid(
+        "Connect.SidecarService is not supported: Konsul has no service mesh; remove it");
+  }
   KONSUL_RETURN_IF_ERROR(reader.status());
   if (service.name.empty()) return Invalid("Missing service name");
   if (weighted) KONSUL_RETURN_IF_ERROR(ValidateWeights(service.weights));
@@ -310,7 +340,7 @@ absl::StatusOr<Registration> ReadService(absl::string_view body, absl::string_vi
   if (const auto* list = reader.List("Check")) {
     for (const boost::json::value& each : *list) {
       // Clients send an empty one for none.
-      if (each != boost::json::object()) checks.push_back(&each);
+      if (!IsEmpty(each)) checks.push_back(&each);
     }
   }
   if (const auto* list = reader.List("Checks")) {
@@ -323,11 +353,12 @@ absl::StatusOr<Registration> ReadService(absl::string_view body, absl::string_vi
   return registration;
 }
 
-absl::StatusOr<CheckDefinition> ReadCheck(absl::string_view body) {
+absl::StatusOr<CheckDefinition> ReadCheck(absl::string_view body, bool of_file) {
   KONSUL_ASSIGN_OR_RETURN(const boost::json::value value, record::ParseJson(body));
   std::string name;
   JsonReader reader(value);
   reader.Read("Name", name);
+  if (of_file && name.empty()) reader.Read("ID", name);
   KONSUL_RETURN_IF_ERROR(reader.status());
   if (name.empty()) return Invalid("Missing check name");
   KONSUL_ASSIGN_OR_RETURN(CheckDefinition check, ReadDefinition(value, ""));

@@ -3,6 +3,7 @@
 #ifndef KONSUL_CORE_AGENT_DEFINITION_H_
 #define KONSUL_CORE_AGENT_DEFINITION_H_
 
+#include <boost/json/value.hpp>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -45,9 +46,10 @@ struct CheckDefinition {
   // What there is of these says of which kind it is.
   Duration ttl{};  // its program says how it is, at least so often
   std::string http, tcp, udp;
-  std::string grpc;                       // "127.0.0.1:50051/service", or without a service
-  std::string h2ping;                     // an address that is pinged by HTTP/2
-  std::vector<std::string> args;          // of a script, the program first
+  std::string grpc;               // "127.0.0.1:50051/service", or without a service
+  std::string h2ping;             // an address that is pinged by HTTP/2
+  std::vector<std::string> args;  // of a script, the program first
+  std::string container;          // in which Docker runs `args`; empty: they run on this machine
   std::string alias_node, alias_service;  // without a node: one of this agent
 
   std::string method, body;  // with `http`
@@ -91,8 +93,9 @@ struct CheckDefinition {
         record::Unused{"H2PingUseTLS"}, Field("TLSSkipVerify", &Def::tls_skip_verify, 29),
         Field("TLSServerName", &Def::tls_server_name, 30)
             .About("That the certificate has to be for, if not the host."),
-        Unused{"CheckID"}, Unused{"ScriptArgs"}, Unused{"Token"}, Unused{"Namespace"},
-        Unused{"Partition"});
+        Field("DockerContainerID", &Def::container, 31).About("The container in which Args run."),
+        Unused{"Shell"}, Unused{"CheckID"}, Unused{"ScriptArgs"}, Unused{"Token"},
+        Unused{"Namespace"}, Unused{"Partition"});
   }
   friend bool operator==(const CheckDefinition&, const CheckDefinition&) = default;
 
@@ -132,8 +135,14 @@ struct Definitions {
 // Bodies of PUT /v1/agent/service/register and /v1/agent/check/register, and definitions in files,
 // which write "service_id" for "ServiceID"; what they leave open is filled in. `node` is this
 // agent's. InvalidArgument, in Consul's words, when they make no sense.
-absl::StatusOr<Registration> ReadService(absl::string_view body, absl::string_view node);
-absl::StatusOr<CheckDefinition> ReadCheck(absl::string_view body);
+absl::StatusOr<Registration> ReadService(absl::string_view body, absl::string_view node,
+                                         bool of_file = false);
+// A check `of_file` needs only one of ID and name.
+absl::StatusOr<CheckDefinition> ReadCheck(absl::string_view body, bool of_file = false);
+
+// A definition with the spellings of files undone: keys without underscores, repeated blocks
+// merged, and no empty strings.
+boost::json::value PlainDefinition(const boost::json::value& definition);
 
 }  // namespace konsul::agent
 

@@ -56,8 +56,7 @@ TEST(Definition, SaysWhatIsWrong) {
               HasSubstr("a word such as GET"));
   EXPECT_THAT(WhyNotCheck(R"("GRPC":"x/y","Interval":"1s")"), HasSubstr("the port is missing"));
   EXPECT_THAT(WhyNotCheck(R"("OSService":"x","Interval":"1s")"), HasSubstr("is not supported"));
-  EXPECT_EQ(WhyNotCheck(R"("HTTP":"http://127.0.0.1/","TCP":"127.0.0.1:1","Interval":"1s")"),
-            "Invalid check: HTTP and TCP cannot both be specified");
+  EXPECT_EQ(WhyNotCheck(R"("HTTP":"http://127.0.0.1/","TCP":"127.0.0.1:1","Interval":"1s")"), "");
   EXPECT_THAT(WhyNotService(R"({"Name":"a","TaggedAddresses":5})"), HasSubstr("TaggedAddresses"));
   EXPECT_THAT(WhyNotService(R"({"Name":"a","Checks":[5]})"), HasSubstr("Request decode failed"));
   EXPECT_THAT(WhyNotService("5"), HasSubstr("Request decode failed"));
@@ -95,11 +94,11 @@ TEST(Definition, OneObjectIsAListOfOne) {
 TEST(Url, HasAnAddressAndATarget) {
   const auto url = Url::Parse("http://localhost:8080?full#here");
   ASSERT_TRUE(url.ok()) << url.status();
-  EXPECT_EQ(url->endpoint, (env::Endpoint{"127.0.0.1", 8080}));
+  EXPECT_EQ(url->endpoint, (env::Endpoint{"localhost", 8080}));
   EXPECT_EQ(url->host, "localhost:8080");
   EXPECT_EQ(url->target, "/?full");
   EXPECT_EQ(Url::Parse("http://[::1]/a/b")->endpoint, (env::Endpoint{"::1", 80}));
-  EXPECT_FALSE(Url::Parse("http://127.0.0.1/a b").ok());
+  EXPECT_EQ(Url::Parse("http://127.0.0.1/a b")->target, "/a%20b");
   EXPECT_EQ(Url::Parse("https://127.0.0.1/a")->endpoint, (env::Endpoint{"127.0.0.1", 443}));
   EXPECT_TRUE(Url::Parse("https://127.0.0.1/a")->Resolve("/b")->is_secure);
   EXPECT_FALSE(Url::Parse("ftp://127.0.0.1/").ok());

@@ -96,8 +96,10 @@ void LocalState::PutCheck(const CheckDefinition& definition, const catalog::Serv
                      .interval = Spelled(definition.interval),
                      .timeout = Spelled(definition.timeout)};
   if (row.status.empty()) row.status = std::string(catalog::kCritical);
+  // Nothing runs such a check, so only its definition sets its status.
+  const bool is_fixed = definition.Kind() == CheckKind::kNone;
   if (!fresh) {
-    row.status = check.row.status;
+    if (!is_fixed) row.status = check.row.status;
     row.output = check.row.output;
     Disown(check.row);
   }
@@ -111,7 +113,7 @@ void LocalState::PutCheck(const CheckDefinition& definition, const catalog::Serv
     check.version = ++last_version_;
   }
   if (fresh) {
-    check.heard = !loaded;
+    check.heard = !loaded || is_fixed;
     if (check.row.status == catalog::kCritical) check.critical_since = clock_.Now();
   }
   // Its service may have a thousand others, and each would be a write.
@@ -161,7 +163,7 @@ void LocalState::SetStatus(absl::string_view id, absl::string_view found, absl::
   const auto it = checks_.find(std::string(id));
   if (it == checks_.end()) return;
   const uint64_t wanted = it->second.definition.output_max;
-  const size_t most = wanted > 0 ? std::min(wanted, catalog::kOutputMax) : catalog::kOutputMax;
+  const size_t most = wanted > 0 ? std::min(wanted, self_.output_max) : self_.output_max;
   if (output.size() > most) output.resize(most);
   std::deque<CheckResult>& results = it->second.results;
   const bool is_news = results.empty() && output != it->second.row.output;

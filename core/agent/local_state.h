@@ -57,6 +57,7 @@ struct Self {
   std::function<bool()> name_is_taken = nullptr;
   // The name of another node of the pool that has this ID, if one has. Likewise.
   std::function<std::string()> id_taken_by = nullptr;
+  size_t output_max = catalog::kOutputMax;  // bytes that are kept of any check's output
 };
 
 // Whether the catalog need not be told of a change from one to the other: it says itself which
@@ -73,6 +74,12 @@ class LocalState {
 
   const Self& self() const { return self_; }
   const std::string& node() const { return self_.node; }
+  // Returns whether the metadata has changed.
+  bool Update(record::Texts meta, size_t output_max) {
+    self_.output_max = output_max;
+    self_.meta.swap(meta);
+    return self_.meta != meta;
+  }
   // Ascending by id, in lower case.
   const std::map<std::string, catalog::Service>& services() const { return services_; }
   const std::map<std::string, LocalCheck>& checks() const { return checks_; }
@@ -124,7 +131,7 @@ class LocalState {
   bool ChangeStatus(LocalCheck& check, absl::string_view status, std::string output);
 
   const env::Clock& clock_;
-  const Self self_;
+  Self self_;
   std::map<std::string, catalog::Service> services_;
   std::map<std::string, LocalCheck> checks_;
   // The ids of the checks of each service by its key; of the node itself by "".

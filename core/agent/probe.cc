@@ -7,6 +7,8 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "core/agent/docker.h"
+#include "core/agent/http_call.h"
 #include "core/agent/url.h"
 #include "core/base/check.h"
 #include "core/base/status.h"
@@ -22,41 +24,25 @@ constexpr absl::string_view kPing = "ping";
 constexpr absl::string_view kOwnHealth = "/v1/agent/health/";
 
 // Whether `endpoint` is where `own` listens, as far as the addresses say so.
-bool IsAt(const env::Endpoint& endpoint, const env::Endpoint& own) {
+bool IsAt(env::Endpoint endpoint, const env::Endpoint& own) {
+  if (absl::EqualsIgnoreCase(endpoint.host, "localhost")) endpoint.host = "127.0.0.1";
   if (endpoint.port != own.port) return false;
   const bool everywhere = own.host == "0.0.0.0" || own.host == "::";
   return endpoint.host == own.host ||
          (everywhere && (absl::StartsWith(endpoint.host, "127.") || endpoint.host == "::1"));
 }
 
-bool IsNumeric(absl::string_view host) {
-  return absl::StrContains(host, ':') ||
-         host.find_first_not_of("0123456789.") == absl::string_view::npos;
-}
-
-bool IsRedirect(int status) {
-  return status == 301 || status == 302 || status == 303 || status == 307 || status == 308;
-}
-
-http::Request RequestOf(const CheckDefinition& check, const Url& url) {
-  http::Request request =
-      http::Request::Make(check.method.empty() ? "GET" : check.method, url.target, check.body);
-  for (const HeaderLine& line : check.header) {
-    // These follow from the body.
-    if (absl::EqualsIgnoreCase(line.name, "Content-Length") ||
-        absl::EqualsIgnoreCase(line.name, "Transfer-Encoding")) {
-      continue;
-    }
-    request.headers.Add(line.name, line.value);
-  }
-  const auto otherwise = [&](absl::string_view name, absl::string_view value) {
-    if (!request.headers.Has(name)) request.headers.Set(name, value);
-  };
-  otherwise("Host", url.host);
-  otherwise("User-Agent", "Konsul Health Check");
-  otherwise("Accept", "text/plain, text/*, */*");
-  otherwise("Connection", "close");
-  return request;
+// That connects to `host`; by TLS when `is_secure`, for whatever `protocol` is spoken then.
+absl::StatusOr<std::shared_ptr<env::Network>> NetworkTo(env::Network& plain, env::Tls* tls,
+                                                        const CheckDefinition& check,
+                                                        const std::string& host, bool is_secure,
+                                                        std::string protocol) {
+  // Not owned.
+  if (!is_secure) return std::shared_ptr<env::Network>(std::shared_ptr<void>(), &plain);
+  if (tls == nullptr) return absl::FailedPreconditionError("this agent does not know TLS");
+  return tls->Over(plain, {.name = check.tls_server_name.empty() ? host : check.tls_server_name,
+                           .anybody = check.tls_skip_verify,
+                           .protocol = std::move(protocol)});
 }
 
 // Any other failure is what the check is there to find.
@@ -101,7 +87,7 @@ absl::StatusOr<Finding> Probe::Look(const CheckDefinition& check) const {
       env_.After(check.timeout > Duration::zero() ? std::min(check.timeout, most) : otherwise);
   switch (check.Kind()) {
     case CheckKind::kHttp:
-      return LookByHttp(check, deadline);
+      return CheckHttp(means_, env_.network, check, deadline);
     case CheckKind::kTcp:
       return LookByTcp(check, deadline);
     case CheckKind::kUdp:
@@ -121,56 +107,31 @@ absl::StatusOr<Finding> Probe::Look(const CheckDefinition& check) const {
   KONSUL_CHECK(false, "nobody looks at ", check.id);
 }
 
-absl::Status Probe::Locate(env::Endpoint& endpoint, Instant deadline) const {
-  if (IsNumeric(endpoint.host)) return absl::OkStatus();
-  if (means_.names == nullptr) {
-    return absl::FailedPreconditionError(absl::StrCat(
-        "\"", endpoint.host, "\" is no IP address, and this agent does not look names up"));
-  }
-  KONSUL_ASSIGN_OR_RETURN(endpoint.host, means_.names->Find(endpoint.host, deadline));
-  return absl::OkStatus();
-}
-
-absl::StatusOr<std::shared_ptr<env::Network>> Probe::NetworkTo(const CheckDefinition& check,
-                                                               absl::string_view host,
-                                                               bool is_secure,
-                                                               std::string protocol) const {
-  // Not owned.
-  if (!is_secure) return std::shared_ptr<env::Network>(std::shared_ptr<void>(), &env_.network);
-  if (means_.tls == nullptr) return absl::FailedPreconditionError("this agent does not know TLS");
-  env::Tls::Peer peer{.name = check.tls_server_name,
-                      .anybody = check.tls_skip_verify,
-                      .protocol = std::move(protocol)};
-  if (peer.name.empty()) {
-    KONSUL_ASSIGN_OR_RETURN(const env::Endpoint written, env::Endpoint::Parse(host, 0));
-    peer.name = written.host;
-  }
-  return means_.tls->Over(env_.network, std::move(peer));
-}
-
-absl::StatusOr<Finding> Probe::LookByHttp(const CheckDefinition& check, Instant deadline) const {
-  absl::StatusOr<Url> url = Url::Parse(check.http);
-  if (!url.ok()) return Failed(url.status());
-  http::Request request = RequestOf(check, *url);
+absl::StatusOr<Finding> CheckHttp(const Means& means, env::Network& plain,
+                                  const CheckDefinition& check, Instant deadline) {
+  absl::StatusOr<HttpCall> call = HttpCall::Of(check);
+  if (!call.ok()) return Failed(call.status());
+  // The output is public, and the password is not.
+  const std::string shown =
+      absl::StrCat("HTTP ", call->request.method, " ",
+                   call->url.credentials.empty() ? check.http : call->url.ToString());
   absl::StatusOr<http::Response> response;
   for (int i = 0; i <= kRedirectsMax; ++i) {
-    const absl::Status located = Locate(url->endpoint, deadline);
-    if (!located.ok()) return Failed(located);
-    const auto network = NetworkTo(check, url->host, url->is_secure, "http/1.1");
+    const auto network = NetworkTo(plain, means.tls, check, call->url.endpoint.host,
+                                   call->url.is_secure, "http/1.1");
     if (!network.ok()) return Failed(network.status());
-    response = means_.fetch(**network, url->endpoint, request, catalog::kOutputMax, deadline);
+    response =
+        means.fetch(**network, call->url.endpoint, call->request, catalog::kOutputMax, deadline);
     if (!response.ok()) return Failed(response.status());
-    const auto location = response->headers.Get("Location");
-    if (!IsRedirect(response->status) || !location || check.disable_redirects) break;
-    url = url->Resolve(*location);
-    if (!url.ok()) return Failed(Annotate(url.status(), "redirected to another place"));
-    request.target = url->target;
-    request.headers.Set("Host", url->host);
+    if (check.disable_redirects) break;
+    const absl::StatusOr<bool> redirected = call->Follow(*response);
+    if (!redirected.ok())
+      return Failed(Annotate(redirected.status(), "redirected to another place"));
+    if (!*redirected) break;
   }
   const int code = response->status;
-  Finding finding{catalog::kCritical,
-                  absl::StrCat("HTTP ", request.method, " ", check.http, ": ", code, " ",
-                               http::ReasonPhrase(code), " Output: ", response->body)};
+  Finding finding{catalog::kCritical, absl::StrCat(shown, ": ", code, " ", http::ReasonPhrase(code),
+                                                   " Output: ", response->body)};
   if (code == kTooManyRequests) finding.status = catalog::kWarning;
   if (code >= 200 && code < 300) finding.status = catalog::kPassing;
   return finding;
@@ -179,37 +140,37 @@ absl::StatusOr<Finding> Probe::LookByHttp(const CheckDefinition& check, Instant 
 absl::StatusOr<Finding> Probe::LookByTcp(const CheckDefinition& check, Instant deadline) const {
   absl::StatusOr<env::Endpoint> endpoint = ParseHostPort(check.tcp);
   if (!endpoint.ok()) return Failed(endpoint.status());
-  if (const absl::Status located = Locate(*endpoint, deadline); !located.ok()) {
-    return Failed(located);
-  }
-  const auto network = NetworkTo(check, check.tcp, check.tcp_by_tls, "");
+  const auto network =
+      NetworkTo(env_.network, means_.tls, check, endpoint->host, check.tcp_by_tls, "");
   if (!network.ok()) return Failed(network.status());
   const auto stream = (*network)->Dial(*endpoint, deadline);
   if (!stream.ok()) return Failed(stream.status());
   return Finding{catalog::kPassing, absl::StrCat("TCP connect ", check.tcp, ": Success")};
 }
 
-// Any answer passes.
+// Silence passes, as in Consul: receivers such as statsd never respond.
+absl::Status Probe::SendUdp(const env::Endpoint& to, Instant deadline) const {
+  KONSUL_ASSIGN_OR_RETURN(
+      const auto socket,
+      env_.network.Bind({absl::StrContains(to.host, ':') ? "::" : "0.0.0.0", 0}));
+  KONSUL_RETURN_IF_ERROR(socket->ReportErrorsOf(to));
+  KONSUL_RETURN_IF_ERROR(socket->Send(to, kPing));
+  const absl::Status received = socket->Receive(deadline).status();
+  return absl::IsDeadlineExceeded(received) ? absl::OkStatus() : received;
+}
+
 absl::StatusOr<Finding> Probe::LookByUdp(const CheckDefinition& check, Instant deadline) const {
   absl::StatusOr<env::Endpoint> endpoint = ParseHostPort(check.udp);
   if (!endpoint.ok()) return Failed(endpoint.status());
-  if (const absl::Status located = Locate(*endpoint, deadline); !located.ok()) {
-    return Failed(located);
+  const auto hosts = means_.names == nullptr ? std::vector{endpoint->host}
+                                             : means_.names->Find(endpoint->host, deadline);
+  if (!hosts.ok()) return Failed(hosts.status());
+  absl::Status status;
+  for (const std::string& host : *hosts) {
+    status = SendUdp({host, endpoint->port}, deadline);
+    if (status.ok() || absl::IsCancelled(status)) break;
   }
-  const bool v6 = absl::StrContains(endpoint->host, ':');
-  const auto socket = env_.network.Bind({v6 ? "::" : "0.0.0.0", 0});
-  if (!socket.ok()) return Failed(socket.status());
-  const absl::Status sent = (*socket)->Send(*endpoint, kPing);
-  if (!sent.ok()) return Failed(sent);
-  while (true) {
-    const absl::StatusOr<env::Datagram> answer = (*socket)->Receive(deadline);
-    // Strangers that send without end let nobody wait until the deadline.
-    if (absl::IsDeadlineExceeded(answer.status()) || env_.clock.Now() > deadline) {
-      return Finding{catalog::kCritical, absl::StrCat("UDP ", check.udp, ": no answer")};
-    }
-    if (!answer.ok()) return Failed(answer.status());
-    if (answer->from == *endpoint) break;
-  }
+  if (!status.ok()) return Failed(Annotate(status, absl::StrCat("UDP ", check.udp)));
   return Finding{catalog::kPassing, absl::StrCat("UDP connect ", check.udp, ": Success")};
 }
 
@@ -218,10 +179,13 @@ absl::StatusOr<Finding> Probe::LookByGrpc(const CheckDefinition& check, Instant 
       absl::StrSplit(check.grpc, absl::MaxSplits('/', 1));
   absl::StatusOr<env::Endpoint> endpoint = ParseHostPort(parts.first);
   if (!endpoint.ok()) return Failed(endpoint.status());
-  const auto network = NetworkTo(check, parts.first, check.grpc_by_tls, "h2");
+  const auto network =
+      NetworkTo(env_.network, means_.tls, check, endpoint->host, check.grpc_by_tls, "h2");
   if (!network.ok()) return Failed(network.status());
-  absl::Status status = Locate(*endpoint, deadline);
-  if (status.ok()) status = means_.grpc(**network, *endpoint, parts.second, deadline);
+  const bool renamed = check.grpc_by_tls && !check.tls_server_name.empty();
+  const std::string authority = absl::StrCat(
+      check.grpc_by_tls ? "https://" : "", renamed ? check.tls_server_name : endpoint->ToString());
+  const absl::Status status = means_.grpc(**network, *endpoint, authority, parts.second, deadline);
   if (!status.ok()) return Failed(status);
   return Finding{catalog::kPassing, absl::StrCat("gRPC check ", check.grpc, ": success")};
 }
@@ -229,10 +193,10 @@ absl::StatusOr<Finding> Probe::LookByGrpc(const CheckDefinition& check, Instant 
 absl::StatusOr<Finding> Probe::LookByH2Ping(const CheckDefinition& check, Instant deadline) const {
   absl::StatusOr<env::Endpoint> endpoint = ParseHostPort(check.h2ping);
   if (!endpoint.ok()) return Failed(endpoint.status());
-  const auto network = NetworkTo(check, check.h2ping, !check.h2ping_plain, "h2");
+  const auto network =
+      NetworkTo(env_.network, means_.tls, check, endpoint->host, !check.h2ping_plain, "h2");
   if (!network.ok()) return Failed(network.status());
-  absl::Status status = Locate(*endpoint, deadline);
-  if (status.ok()) status = means_.h2ping(**network, *endpoint, deadline);
+  const absl::Status status = means_.h2ping(**network, *endpoint, deadline);
   if (!status.ok()) return Failed(status);
   return Finding{catalog::kPassing, absl::StrCat("HTTP2 ping ", check.h2ping, ": success")};
 }
@@ -242,7 +206,8 @@ absl::StatusOr<Finding> Probe::LookByScript(const CheckDefinition& check, Instan
   // One that was registered before the agent was started without scripts.
   if (const absl::Status permitted = Permits(check); !permitted.ok()) return Failed(permitted);
   absl::StatusOr<env::ProgramEnd> end =
-      means_.programs->Run(check.args, catalog::kOutputMax, deadline);
+      check.container.empty() ? means_.programs->Run(check.args, catalog::kOutputMax, deadline)
+                              : RunInContainer(means_, env_.network, check, deadline);
   if (absl::IsDeadlineExceeded(end.status())) {
     return Finding{catalog::kCritical,
                    absl::StrCat("Timed out: ", check.args[0], " was ended before it was done")};

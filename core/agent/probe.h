@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "core/agent/catalog.h"
@@ -32,7 +33,8 @@ using Fetch = std::function<absl::StatusOr<http::Response>(
 // Likewise, asks a program for its health by gRPC: OK when the service is serving, "" for all of
 // it. Other texts say why not.
 using AskGrpc = std::function<absl::Status(env::Network& network, const env::Endpoint& server,
-                                           absl::string_view service, Instant deadline)>;
+                                           const std::string& authority, absl::string_view service,
+                                           Instant deadline)>;
 
 // Likewise, OK when a ping by HTTP/2 is answered.
 using Ping = std::function<absl::Status(env::Network& network, const env::Endpoint& server,
@@ -47,15 +49,20 @@ struct Means {
   env::Programs* programs = nullptr;  // for those with `Args`; null: there are none
   // Clients may register such checks, too, not only files of the configuration define them.
   bool programs_of_clients = false;
-  env::Endpoint http = {};      // where this agent serves its own API
-  env::Names* names = nullptr;  // null: checks look at numeric addresses only
-  env::Tls* tls = nullptr;      // null: checks by TLS fail
+  env::Endpoint http = {};       // where this agent serves its own API
+  env::Names* names = nullptr;   // null: checks look at numeric addresses only
+  env::Tls* tls = nullptr;       // null: checks by TLS fail
+  std::string docker_host = {};  // DOCKER_HOST; empty: Docker's default socket
 };
 
 struct Finding {
   absl::string_view status;  // catalog::kPassing, kWarning or kCritical
   std::string output;
 };
+
+// Sends the request of an HTTP check and follows redirects. Suspends. The only error is Cancelled.
+absl::StatusOr<Finding> CheckHttp(const Means& means, env::Network& plain,
+                                  const CheckDefinition& check, Instant deadline);
 
 class Probe {
  public:
@@ -76,14 +83,9 @@ class Probe {
   absl::StatusOr<Finding> Look(const CheckDefinition& check) const;
 
  private:
-  // Where the host of an endpoint is now. Suspends.
-  absl::Status Locate(env::Endpoint& endpoint, Instant deadline) const;
-  // That connects to `host`, as it stands in the check, with or without a port; by TLS when
-  // `is_secure`, for whatever `protocol` is spoken then.
-  absl::StatusOr<std::shared_ptr<env::Network>> NetworkTo(const CheckDefinition& check,
-                                                          absl::string_view host, bool is_secure,
-                                                          std::string protocol) const;
-  absl::StatusOr<Finding> LookByHttp(const CheckDefinition& check, Instant deadline) const;
+  // OK unless the network reports that nothing listens there.
+  absl::Status SendUdp(const env::Endpoint& to, Instant deadline) const;
+
   absl::StatusOr<Finding> LookByTcp(const CheckDefinition& check, Instant deadline) const;
   absl::StatusOr<Finding> LookByUdp(const CheckDefinition& check, Instant deadline) const;
   absl::StatusOr<Finding> LookByGrpc(const CheckDefinition& check, Instant deadline) const;

@@ -13,6 +13,7 @@
 #include "core/base/fixed.h"
 #include "core/base/status.h"
 #include "core/record/codec.h"
+#include "core/record/codec_impl.h"
 
 namespace konsul::agent {
 namespace {
@@ -20,6 +21,7 @@ namespace {
 constexpr absl::string_view kDirectory = "agent";
 constexpr absl::string_view kTemporary = "agent/new";
 constexpr absl::string_view kPresence = "agent/presence";
+constexpr char kTtls[] = "agent/ttl";
 constexpr absl::string_view kMagic = "KNSLREG1";
 constexpr size_t kHeadBytes = 12;  // and the CRC of what follows
 
@@ -91,6 +93,21 @@ absl::Status RegistrationFiles::StorePresence(uint64_t presence) {
   KONSUL_RETURN_IF_ERROR(Write(std::string(kPresence), WithHead(body)));
   presence_ = presence;
   return absl::OkStatus();
+}
+
+absl::Status RegistrationFiles::StoreTtls(const TtlStates& states) {
+  return Write(kTtls, WithHead(record::Encode(states)));
+}
+
+absl::StatusOr<TtlStates> RegistrationFiles::TakeTtls() {
+  if (!has_directory_) return TtlStates();
+  const absl::StatusOr<std::string> bytes = Read(kTtls);
+  if (absl::IsNotFound(bytes.status())) return TtlStates();
+  if (const absl::Status removed = disk_.Remove(kTtls); !absl::IsNotFound(removed)) {
+    KONSUL_RETURN_IF_ERROR(removed);
+  }
+  KONSUL_RETURN_IF_ERROR(disk_.SyncDir(kDirectory));
+  return bytes.ok() ? record::Decode<TtlStates>(BodyOf(*bytes)).value_or(TtlStates()) : TtlStates();
 }
 
 absl::Status RegistrationFiles::Write(const std::string& name, absl::string_view bytes) {

@@ -12,6 +12,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "core/agent/definition.h"
+#include "core/agent/ttl_state.h"
 #include "core/base/log.h"
 #include "core/env/disk.h"
 
@@ -39,6 +40,11 @@ class RegistrationFiles {
   // What was stored last (syncer.h says what it is); 0 when there is nothing, or it is damaged.
   uint64_t presence() const { return presence_; }
   absl::Status StorePresence(uint64_t presence);
+
+  absl::Status StoreTtls(const TtlStates& states);
+  // Reads and removes them, so that a later crash does not bring them back. Empty when the file is
+  // missing or damaged.
+  absl::StatusOr<TtlStates> TakeTtls();
 
  private:
   struct Known {

@@ -4,12 +4,14 @@
 #include <set>
 #include <utility>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/catalog/alive.h"
+#include "core/catalog/server_id.h"
 #include "core/state/keys.h"
 #include "core/state/rows.h"
 
@@ -20,6 +22,16 @@ namespace {
 constexpr size_t kChecksAtOnce = 64;
 // Of a comparison, which takes some microseconds for each.
 constexpr size_t kRowsInOneTurn = 64;
+
+bool IsFailing(const LocalCheck* check) { return check->row.status != catalog::kPassing; }
+
+// A failing check of the node itself that the catalog does not know yet; null: there is none.
+const LocalCheck* PendingNodeFailure(const LocalState& state) {
+  for (const LocalCheck* check : state.ChecksOf("")) {
+    if (IsFailing(check) && state.changes.checks.contains(check->row.id)) return check;
+  }
+  return nullptr;
+}
 
 }  // namespace
 
@@ -47,7 +59,8 @@ absl::Status Syncer::Compare() {
   const catalog::Node& node = there.nodes.front();
   // What is told about another node of the same name would go with it, when the leader finds out
   // that this one has taken its place.
-  const bool is_other = !node.id.empty() && !absl::EqualsIgnoreCase(node.id, state_.self().id);
+  const bool is_other =
+      !node.id.empty() && !absl::EqualsIgnoreCase(catalog::InternalId(node), state_.self().id);
   if (is_other && !mutation::On(Mutation::kTellsNodeBefore)) {
     return absl::UnavailableError(absl::StrCat("the catalog has another node named ", state_.node(),
                                                ", with the ID ", node.id, "; this one has ",
@@ -131,7 +144,9 @@ absl::Status Syncer::TellService(const std::string& key) {
   }
   catalog::Register command{
       .node = {.name = state_.node()}, .skip_node = true, .services = {*service}};
-  for (const LocalCheck* check : state_.ChecksOf(service->id)) {
+  std::vector<const LocalCheck*> checks = state_.ChecksOf(service->id);
+  if (checks.size() > kChecksAtOnce) absl::c_stable_partition(checks, IsFailing);
+  for (const LocalCheck* check : checks) {
     if (command.checks.size() == kChecksAtOnce) break;
     command.checks.push_back(check->row);
     state_.changes.checks.erase(check->row.id);
@@ -155,10 +170,12 @@ absl::Status Syncer::Tell() {
   // Services first: their checks go with them.
   while (!changes.empty()) {
     KONSUL_RETURN_IF_ERROR(CheckName());
-    const bool is_service = !changes.services.empty();
+    // But a new service must not appear healthy on a failing node.
+    const LocalCheck* urgent = changes.services.empty() ? nullptr : PendingNodeFailure(state_);
+    const bool is_service = !changes.services.empty() && urgent == nullptr;
     std::set<std::string>& ids = is_service ? changes.services : changes.checks;
-    const std::string id = *ids.begin();
-    ids.erase(ids.begin());
+    const std::string id = urgent == nullptr ? *ids.begin() : urgent->row.id;
+    ids.erase(id);
     const absl::Status status = is_service ? TellService(id) : TellCheck(id);
     if (mutation::On(Mutation::kNewcomerForgotten)) ids.erase(id);
     // The comparison that follows notes it again if need be.

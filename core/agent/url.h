@@ -1,4 +1,4 @@
-// Where checks look.
+// Targets of health checks, in the forms that Go accepts. Pure; errors are InvalidArgument.
 #ifndef KONSUL_CORE_AGENT_URL_H_
 #define KONSUL_CORE_AGENT_URL_H_
 
@@ -10,20 +10,22 @@
 
 namespace konsul::agent {
 
-// "127.0.0.1:80", "[::1]:80", "web.example:80". The host may be a name; that of "localhost" is not,
-// but 127.0.0.1.
+// "127.0.0.1:80", "[::1]:80", "web.example:http". Without a host, ":80", it is localhost.
 absl::StatusOr<env::Endpoint> ParseHostPort(absl::string_view text);
 
-// "http://127.0.0.1:8080/health?full" (RFC 3986), or https.
+// An http or https URL (RFC 3986). Characters that URLs cannot have are percent-encoded.
 struct Url {
   bool is_secure = false;
-  env::Endpoint endpoint;  // as ParseHostPort has it
-  std::string host;        // as it stands there, with its port: what the server is called by
-  std::string target;      // "/health?full"
+  env::Endpoint endpoint;   // its host may be a name
+  std::string host;         // with its port, if one is written: the Host header
+  std::string target;       // "/health?full"
+  std::string credentials;  // "user:password", decoded; empty: none
 
   static absl::StatusOr<Url> Parse(absl::string_view text);
-  // What a Location in the answer from here means: another URL, or another path here.
+  // Resolves the Location of a response from this URL (RFC 3986, 5).
   absl::StatusOr<Url> Resolve(absl::string_view location) const;
+  // Without the credentials.
+  std::string ToString() const;
 };
 
 }  // namespace konsul::agent

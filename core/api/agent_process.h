@@ -104,8 +104,6 @@ class AgentProcess {
   }
   // The services and checks of the configuration, as it was read last; null: there are none.
   virtual const agent::Definitions* definitions() const { return nullptr; }
-  // What the configuration sets of DNS, likewise; null: it is as the node was started.
-  virtual const dns::Options* dns() const { return nullptr; }
 };
 
 // For a node without a process of its own, as in the simulator.

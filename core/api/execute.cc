@@ -2,7 +2,10 @@
 
 #include <utility>
 
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "core/base/status.h"
+#include "core/state/level.h"
 
 namespace konsul::api {
 
@@ -12,6 +15,28 @@ absl::StatusOr<state::Outcome> ExecuteBytes(Node& node, std::string command) {
   KONSUL_ASSIGN_OR_RETURN(state::Outcome outcome, record::Decode<state::Outcome>(bytes));
   if (!outcome.error.empty()) return absl::FailedPreconditionError(outcome.error);
   return outcome;
+}
+
+absl::Status RequireLevel(Node& node, uint64_t level) {
+  const auto reached = [&] { return state::LevelOf(*node.store.Read()) >= level; };
+  const Instant deadline = node.WriteDeadline();
+  while (!reached()) {
+    KONSUL_RETURN_IF_ERROR(
+        node.consensus.ReadBarrier(server::Consistency::kDefault, deadline).status());
+    if (reached()) break;
+    const std::vector<std::string> behind = node.cluster.ServersBelow(level);
+    if (!behind.empty()) {
+      return absl::FailedPreconditionError(absl::StrCat(
+          "This request needs feature level ", level,
+          ". Upgrade, start or remove these servers first: ", absl::StrJoin(behind, ", ")));
+    }
+    if (node.env.clock.Now() >= deadline) {
+      return absl::UnavailableError(
+          absl::StrCat("The leader has not committed feature level ", level, " yet"));
+    }
+    KONSUL_RETURN_IF_ERROR(node.env.Sleep(50ms));
+  }
+  return absl::OkStatus();
 }
 
 }  // namespace konsul::api

@@ -2,10 +2,13 @@
 #ifndef KONSUL_CORE_API_EXECUTE_H_
 #define KONSUL_CORE_API_EXECUTE_H_
 
+#include <cstdint>
 #include <string>
 
+#include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "core/api/node.h"
+#include "core/base/status.h"
 #include "core/state/command.h"
 #include "core/state/outcome.h"
 
@@ -14,8 +17,15 @@ namespace konsul::api {
 // Suspends until the command is applied. FailedPrecondition when the state machine refuses it.
 absl::StatusOr<state::Outcome> ExecuteBytes(Node& node, std::string command);
 
+// OK once the cluster is at this feature level. Suspends briefly if the leader is about to raise
+// it. FailedPrecondition names the servers to upgrade.
+absl::Status RequireLevel(Node& node, uint64_t level);
+
 template <typename Command>
 absl::StatusOr<state::Outcome> Execute(Node& node, const Command& command) {
+  if constexpr (requires { Command::kLevel; }) {
+    KONSUL_RETURN_IF_ERROR(RequireLevel(node, Command::kLevel));
+  }
   return ExecuteBytes(node, state::EncodeCommand(command));
 }
 

@@ -60,6 +60,10 @@ struct Options {
   Streams::Options streams = {};
   LongReads::Options long_reads = {};
   size_t reply_bytes_max = http::ReplyMemory::kDefaultBytes;  // that clients have not taken yet
+  // For /v1/agent/self: the settings as a JSON object, and facts about the process.
+  std::string debug_config = "{}";
+  record::Texts runtime = {};
+  bool gossip_encrypted = false;
 };
 
 // Makes names that nobody else has made.
@@ -117,7 +121,7 @@ struct Node {
   Node& operator=(const Node&) = delete;
 
   env::Env env;
-  const Options options;
+  Options options;  // a reload replaces `meta` and `debug_config`
   server::Consensus& consensus;
   server::Operator& cluster;
   state::TableStore& store;

@@ -17,12 +17,13 @@ namespace {
 
 // The first bytes of every snapshot of Konsul: docs/internals/formats/snapshot.md.
 constexpr absl::string_view kSnapshotMagic = "KNSLSNAP";
+// Consul's begin with the MessagePack map {"LastIndex": ...}.
+constexpr absl::string_view kConsulMagic = "\x81\xa9LastIndex";
 
 absl::Status Foreign() {
   return absl::InvalidArgumentError(
-      "it is an archive of another program: its state.bin is not a snapshot of Konsul's, whose "
-      "form is its own. To take data over from Consul, use `consul kv export` and `konsulctl kv "
-      "import`");
+      "it is an archive of another program: its state.bin is neither a snapshot of Konsul's nor of "
+      "Consul's");
 }
 
 absl::Status TooBig(absl::string_view name, uint64_t size, uint64_t most) {
@@ -75,8 +76,10 @@ absl::Status ArchiveReader::BeginFile(const std::string& name, uint64_t size) {
 }
 
 absl::Status ArchiveReader::TakeState(absl::string_view bytes) {
-  if (state_seen_ < kSnapshotMagic.size()) {
-    const absl::string_view expected = kSnapshotMagic.substr(state_seen_, bytes.size());
+  if (state_seen_ == 0) is_consul_ = absl::StartsWith(bytes, kConsulMagic.substr(0, 1));
+  const absl::string_view magic = is_consul_ ? kConsulMagic : kSnapshotMagic;
+  if (state_seen_ < magic.size()) {
+    const absl::string_view expected = magic.substr(state_seen_, bytes.size());
     if (bytes.substr(0, expected.size()) != expected) return Foreign();
   }
   state_seen_ += bytes.size();

@@ -43,6 +43,8 @@ class ArchiveReader final : private TarReader::Receiver {
 
   // How long state.bin says it is, once it has begun.
   const std::optional<uint64_t>& state_size() const { return state_size_; }
+  // Once the sink has been called: whether Consul saved it (core/snapshot/consul_state.h).
+  bool is_consul() const { return is_consul_; }
   // All of state.bin has been handed out.
   bool state_is_there() const { return !state_hash_.empty(); }
 
@@ -62,6 +64,7 @@ class ArchiveReader final : private TarReader::Receiver {
   TarReader tar_;
   absl::Status error_;
   bool sink_failed_ = false;
+  bool is_consul_ = false;
 
   std::string file_;  // the one that is being read; empty between files
   std::optional<std::string> meta_json_;

@@ -31,6 +31,7 @@ absl::string_view LogLevelName(LogLevel level) {
 
 std::optional<LogLevel> ParseLogLevel(absl::string_view name) {
   if (absl::EqualsIgnoreCase(name, "err")) return LogLevel::kError;
+  if (absl::EqualsIgnoreCase(name, "warning")) return LogLevel::kWarn;
   for (const LogLevel level :
        {LogLevel::kTrace, LogLevel::kDebug, LogLevel::kInfo, LogLevel::kWarn, LogLevel::kError}) {
     if (absl::EqualsIgnoreCase(name, LogLevelName(level))) return level;

@@ -23,9 +23,10 @@ namespace konsul::catalog {
 namespace {
 
 // Whether the leader has registered the node: it is a server or another agent, or was one. Those
-// that were given an ID (-node-id) are known by what leaders say of whom they look after.
+// that were given an ID (-node-id), or came from Consul's snapshot without one, are known by what
+// leaders say of whom they look after.
 absl::StatusOr<bool> IsOurs(const state::ReadTxn& txn, const Node& node) {
-  if (node.id.empty() || server::IsNodeUuid(node.id)) return !node.id.empty();
+  if (server::IsNodeUuid(node.id)) return true;
   KONSUL_ASSIGN_OR_RETURN(const auto check, FindCheck(txn, node.name, state::kAliveCheck));
   return check && check->output == AliveCheck(node.name, check->status == kPassing).output;
 }

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
@@ -197,8 +198,14 @@ std::string DrawDot(const std::vector<Dependent>& services) {
 std::string DrawMermaid(const std::vector<Dependent>& services) {
   std::string out = "flowchart LR\n  classDef missing stroke-dasharray: 5\n";
   for (size_t i = 0; i < services.size(); ++i) {
-    const std::string name =
-        absl::StrReplaceAll(services[i].name, {{"#", "#35;"}, {"\"", "#quot;"}, {"\n", " "}});
+    std::string name;
+    for (const char c : services[i].name) {
+      // Mermaid reads HTML, Markdown, math and directives even within quotes.
+      const bool is_markup = absl::ascii_ispunct(c) && !absl::StrContains("-_./", c);
+      name += c == '"'    ? "#quot;"
+              : is_markup ? absl::StrCat("#", int{c}, ";")
+                          : std::string(1, absl::ascii_iscntrl(c) ? ' ' : c);
+    }
     absl::StrAppend(&out, "  s", i, "[\"", name, "\"]", services[i].registered ? "" : ":::missing",
                     "\n");
   }

@@ -2,6 +2,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/api/endpoint.h"
 #include "core/api/execute.h"
@@ -32,7 +33,8 @@ absl::StatusOr<boost::json::value> ParseObject(absl::string_view body) {
 }
 
 absl::Status CheckDatacenter(const api::Node& node, absl::string_view name) {
-  if (name.empty() || name == node.options.datacenter) return absl::OkStatus();
+  if (name.empty() || absl::EqualsIgnoreCase(name, node.options.datacenter))
+    return absl::OkStatus();
   return absl::FailedPreconditionError("No path to datacenter");
 }
 
@@ -53,6 +55,10 @@ absl::StatusOr<Register> ReadRegister(absl::string_view body) {
   reader.Known({"ID", "Node", "Address", "TaggedAddresses", "NodeMeta", "Datacenter", "Service",
                 "Check", "Checks", "SkipNodeUpdate", "Locality", "PeerName", "Namespace",
                 "Partition", "WriteRequest", "Token"});
+  std::string peer;
+  reader.Read("PeerName", peer);
+  if (!peer.empty())
+    return absl::InvalidArgumentError("PeerName: cluster peering is not supported");
   reader.Read("NodeMeta", reg.node.meta);
   reader.Read("SkipNodeUpdate", reg.skip_node);
   if (const auto* checks = reader.List("Checks")) {

@@ -3,12 +3,13 @@
 #include <algorithm>
 
 #include "core/base/status.h"
+#include "core/catalog/reader.h"
 #include "core/record/codec_impl.h"
+#include "core/state/level.h"
 #include "core/state/meta.h"
 #include "core/state/rows.h"
 
 namespace konsul::catalog {
-namespace {
 
 using state::Effects;
 using state::EncodeU64;
@@ -27,7 +28,22 @@ absl::Status Remember(Effects& effects, HealthChange change) {
   return effects.Put(Table::kMeta, kMetaHistoryCount, EncodeU64(number));
 }
 
-}  // namespace
+absl::StatusOr<HealthChange> DepartureOf(const state::ReadTxn& txn, const Service& service) {
+  HealthChange change{.node = service.node,
+                      .service_id = service.id,
+                      .service = service.name,
+                      .status = kDeregistered};
+  if (state::LevelOf(txn) < state::kLevelConsulParity) return change;
+  KONSUL_ASSIGN_OR_RETURN(const auto node, FindNode(txn, service.node));
+  KONSUL_ASSIGN_OR_RETURN(const auto lease,
+                          FindCheck(txn, service.node, kLeasePrefix + service.id));
+  constexpr size_t kAddressMax = 255;
+  change.address =
+      (service.address.empty() && node ? node->address : service.address).substr(0, kAddressMax);
+  change.port = service.port;
+  if (lease) change.lease = lease->notes;
+  return change;
+}
 
 absl::StatusOr<RecentChanges> FindRecent(const state::ReadTxn& txn, Duration time) {
   KONSUL_ASSIGN_OR_RETURN(uint64_t last, ReadMetaU64(txn, kMetaHistoryCount));

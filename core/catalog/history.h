@@ -9,6 +9,7 @@
 #include <string>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "core/base/time.h"
 #include "core/catalog/node.h"
@@ -26,6 +27,8 @@ inline constexpr size_t kHistoryOutputMax = 200;
 
 inline constexpr char kRegistered[] = "registered", kDeregistered[] = "deregistered";
 
+inline constexpr char kLeasePrefix[] = "eureka:";
+
 struct HealthChange {
   Duration time{};  // state::Effects::asked
   uint64_t index = 0;
@@ -34,6 +37,10 @@ struct HealthChange {
   std::string check;                // empty: the instance has come or gone
   std::string status;               // what it is now: of the check, or one of the two above
   std::string output;
+  // Of a deregistered instance: some Eureka clients find it in their cache by these, not by its ID.
+  std::string address;
+  uint64_t port = 0;
+  std::string lease;  // the notes of its check kLeasePrefix + ID
 
   static constexpr state::Table kTable = state::Table::kHistory;
   static constexpr auto Fields() {
@@ -41,7 +48,9 @@ struct HealthChange {
     return record::List(Hidden(&HealthChange::time, 0), Hidden(&HealthChange::index, 1),
                         Hidden(&HealthChange::node, 2), Hidden(&HealthChange::service_id, 3),
                         Hidden(&HealthChange::service, 4), Hidden(&HealthChange::check, 5),
-                        Hidden(&HealthChange::status, 6), Hidden(&HealthChange::output, 7));
+                        Hidden(&HealthChange::status, 6), Hidden(&HealthChange::output, 7),
+                        Hidden(&HealthChange::address, 8), Hidden(&HealthChange::port, 9),
+                        Hidden(&HealthChange::lease, 10));
   }
 };
 
@@ -58,6 +67,11 @@ absl::StatusOr<RecentChanges> FindRecent(const state::ReadTxn& txn, Duration tim
 
 absl::Status Remember(state::Effects& effects, const Service& service, absl::string_view status);
 absl::Status Remember(state::Effects& effects, const Check& check, absl::string_view status);
+
+// The change to remember of an instance that is about to be removed, while its checks are still
+// there.
+absl::StatusOr<HealthChange> DepartureOf(const state::ReadTxn& txn, const Service& service);
+absl::Status Remember(state::Effects& effects, HealthChange change);
 
 }  // namespace konsul::catalog
 

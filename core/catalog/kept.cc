@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/record/json_impl.h"
+#include "core/record/text.h"
 
 namespace konsul::catalog {
 namespace {
@@ -69,6 +70,17 @@ absl::Status Kept::ReadFrom(const value& written) {
   clear();
   if (!members.empty()) append(boost::json::serialize(members));
   return absl::OkStatus();
+}
+
+void Kept::SpellDurations() {
+  if (empty()) return;
+  object members = Parse(*this);
+  for (const char* name : {"Interval", "Timeout", "DeregisterCriticalServiceAfter", "TTL"}) {
+    value* time = members.if_contains(name);
+    if (time != nullptr && time->is_int64())
+      *time = record::FormatDuration(Duration(time->get_int64()));
+  }
+  assign(boost::json::serialize(members));
 }
 
 bool Kept::Has(absl::string_view name) const {

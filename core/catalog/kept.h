@@ -20,6 +20,8 @@ struct Kept : std::string {
   using basic_string::basic_string;
   void WriteTo(record::JsonWriter& json) const;
   absl::Status ReadFrom(const boost::json::value& value);
+  // Rewrites the durations of a check definition from nanoseconds to "5s".
+  void SpellDurations();
   bool Has(absl::string_view name) const;
   // A text among its members; empty when there is none.
   std::string TextOf(absl::string_view name) const;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/status.h"
+#include "core/catalog/coordinates.h"
 #include "core/catalog/node.h"
 #include "core/gossip/pool.h"
 #include "core/state/rows.h"
@@ -39,17 +40,17 @@ api::Rows NearestFirst(const api::Call& call, api::Rows rows) {
 }
 
 api::Rows NearestFirst(const api::Call& call, absl::string_view near, api::Rows rows) {
-  if (near.empty() || call.node.pool == nullptr) return rows;
-  const gossip::Gossip& gossip = call.node.pool->gossip();
+  if (near.empty()) return rows;
+  const gossip::Pool* pool = call.node.pool;
   const std::string name = near == "_agent" ? api::AskedNode(call) : std::string(near);
-  const auto from = gossip.CoordinateOf(name);
+  const auto from = CoordinateOf(*call.node.store.Read(), pool, name);
   if (!from && rows.rank == nullptr) return rows;
-  rows.rank = [name, from, &gossip, table = rows.table, prefix = rows.prefix, others = rows.rank](
+  rows.rank = [name, from, pool, table = rows.table, prefix = rows.prefix, others = rows.rank](
                   const api::FrozenTables& tables, absl::string_view key,
                   absl::string_view value) -> absl::StatusOr<double> {
     KONSUL_ASSIGN_OR_RETURN(const std::string node, NodeOf(table, prefix, tables, key, value));
     if (node == name) return -1.0;
-    const auto there = from ? gossip.CoordinateOf(node) : std::nullopt;
+    const auto there = from ? CoordinateOf(tables, pool, node) : std::nullopt;
     if (there) return static_cast<double>(gossip::RoundTrip(*from, *there).count());
     if (others == nullptr) return std::numeric_limits<double>::infinity();
     KONSUL_ASSIGN_OR_RETURN(const double rank, others(tables, key, value));

@@ -37,6 +37,7 @@ absl::Status Complete(Check& check) {
   if (check.id.empty()) check.id = check.name;
   if (check.status.empty()) check.status = std::string(kCritical);
   if (check.type.empty() && !check.definition.empty()) check.type = TypeOf(check.definition);
+  check.definition.SpellDurations();
   check.create_index = check.modify_index = 0;
   if (check.output.size() > kOutputMax) check.output.resize(kOutputMax);
   const size_t bytes = record::Encode(check).size();

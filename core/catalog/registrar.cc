@@ -9,10 +9,12 @@
 #include "core/base/status.h"
 #include "core/catalog/alive.h"
 #include "core/catalog/reader.h"
+#include "core/catalog/server_id.h"
 #include "core/env/network.h"
 #include "core/server/node_uuid.h"
 #include "core/state/command.h"
 #include "core/state/keys.h"
+#include "core/state/level.h"
 #include "core/state/outcome.h"
 #include "core/state/pace.h"
 #include "core/state/rows.h"
@@ -54,7 +56,7 @@ absl::StatusOr<std::optional<Deregister>> Registrar::FindGone(const state::ReadT
     if (!absl::ConsumeSuffix(&key, own)) return true;
     const auto node = state::FindRow<Node>(tables, key);
     status = node.status();
-    if (!node.ok() || !*node || !server::IsNodeUuid((*node)->id)) return node.ok();
+    if (!node.ok() || !*node || !server::IsNodeUuid(InternalId(**node))) return node.ok();
     const std::string& name = (*node)->name;
     const bool member = std::any_of(
         members.peers.begin(), members.peers.end(),
@@ -66,6 +68,16 @@ absl::StatusOr<std::optional<Deregister>> Registrar::FindGone(const state::ReadT
   });
   KONSUL_RETURN_IF_ERROR(status);
   return gone;
+}
+
+std::string Registrar::IdToShow(const state::ReadTxn& tables, const raft::Member& server,
+                                const std::optional<Node>& node) const {
+  const std::string present = node && !node->id.empty() ? node->id : NodeUuid(server.id);
+  const std::string wanted = VisibleId(pool_, server).value_or(present);
+  if (wanted == present || state::LevelOf(tables) < state::kLevelConsulParity) return present;
+  // Taking the ID of another node would remove that node.
+  const auto holder = FindNodeById(tables, wanted);
+  return holder.ok() && !*holder ? wanted : present;
 }
 
 std::optional<std::string> Registrar::NextCommand(const Membership& members) {
@@ -85,10 +97,10 @@ std::optional<std::string> Registrar::NextCommand(const Membership& members) {
     if (!node.ok()) return std::nullopt;
     // Whoever took the name of a server, or was one before, is another node; but of two members
     // with one name the first stays.
-    if (*node && !(*node)->id.empty() && !absl::EqualsIgnoreCase((*node)->id, id)) {
+    if (*node && !(*node)->id.empty() && !absl::EqualsIgnoreCase(InternalId(**node), id)) {
       const bool namesake =
           std::any_of(members.peers.begin(), members.peers.end(), [&](const Peer& other) {
-            return NodeUuid(other.member.id) == (*node)->id &&
+            return NodeUuid(other.member.id) == InternalId(**node) &&
                    absl::EqualsIgnoreCase(other.member.name, peer.member.name);
           });
       if (namesake) continue;
@@ -105,7 +117,10 @@ std::optional<std::string> Registrar::NextCommand(const Membership& members) {
         AddressesOf(address, *node ? WanOf((*node)->tagged_addresses) : "");
     record::Texts wanted = *node ? (*node)->meta : record::Texts();
     for (const auto& [key, value] : meta) wanted[key] = value;
-    const bool right = *node && (*node)->id == id && (*node)->address == address &&
+    const std::string shown = IdToShow(tables, peer.member, *node);
+    wanted.erase(kRaftIdMeta);
+    if (shown != id) wanted[kRaftIdMeta] = id;
+    const bool right = *node && (*node)->id == shown && (*node)->address == address &&
                        (*node)->tagged_addresses == tagged && (*node)->meta == wanted;
     const auto check = FindCheck(tables, peer.member.name, state::kAliveCheck);
     if (!check.ok()) return std::nullopt;
@@ -114,7 +129,7 @@ std::optional<std::string> Registrar::NextCommand(const Membership& members) {
     if (!known.ok()) return std::nullopt;
     const bool served = *known && state::SameRow(service, **known);
     if (right && served && *check && (*check)->status == status) continue;
-    const Register command{.node = {.id = id,
+    const Register command{.node = {.id = shown,
                                     .name = peer.member.name,
                                     .address = address,
                                     .datacenter = datacenter_,

@@ -51,6 +51,7 @@ class Registrar {
 
   // Before Run. `pool` outlives it; `reap`: how long a member that has failed stays.
   void Follow(gossip::Pool& pool, Duration reap) {
+    pool_ = &pool;
     agents_.emplace(world_.scheduler, pool, world_.store, world_.watches, datacenter_, reap);
   }
 
@@ -60,6 +61,9 @@ class Registrar {
  private:
   // The next command that brings the catalog closer to what is; nothing when it is right.
   std::optional<std::string> NextCommand(const server::Membership& members);
+  // The ID that the catalog is to show for a server; `node` is its row, if it has one.
+  std::string IdToShow(const state::ReadTxn& tables, const raft::Member& server,
+                       const std::optional<Node>& node) const;
   // Removes a node that was a server and is no member any more.
   absl::StatusOr<std::optional<Deregister>> FindGone(const state::ReadTxn& tables,
                                                      const server::Membership& members) const;
@@ -77,6 +81,7 @@ class Registrar {
   bool IsAlive(const server::Peer& peer) const;
 
   const World world_;
+  const gossip::Pool* pool_ = nullptr;
   const std::string datacenter_, version_;
   uint64_t caught_up_ = 0;              // in which leadership, by ServerStats::leaderships
   std::map<NodeId, int> silent_looks_;  // one after the other, while this server leads

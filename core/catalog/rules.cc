@@ -11,8 +11,10 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
 #include "core/catalog/reader.h"
+#include "core/catalog/server_id.h"
 #include "core/catalog/tables.h"
 #include "core/state/keys.h"
+#include "core/state/level.h"
 #include "core/state/rows.h"
 
 namespace konsul::catalog {
@@ -47,7 +49,9 @@ OutcomeOr SetNode(Effects& effects, const Node& node) {
   if (!node.id.empty() && !(before && absl::EqualsIgnoreCase(before->id, node.id))) {
     KONSUL_ASSIGN_OR_RETURN(const auto namesake, FindNodeById(effects.read(), node.id));
     KONSUL_ASSIGN_OR_RETURN(const bool alive, IsAlive(effects.read(), before));
-    if (alive && (namesake || !before->id.empty())) {
+    const bool same_server = before && InternalId(*before) == InternalId(node) &&
+                             state::LevelOf(effects.read()) >= state::kLevelConsulParity;
+    if (alive && (namesake || (!before->id.empty() && !same_server))) {
       return Outcome::Refused(absl::StrCat("Error while renaming Node ID: \"", node.id, "\"",
                                            namesake ? absl::StrCat(" (", node.address, ")") : "",
                                            ": Node name ", node.name, " is reserved by node ",
@@ -124,7 +128,9 @@ std::string WhyNot(const state::ReadTxn& tables, const Register& reg) {
     if (const absl::Status valid = check.Validate(); !valid.ok()) {
       return std::string(valid.message());
     }
-    if (!IsStatus(check.status)) {
+    const bool unknown =
+        check.status == "unknown" && state::LevelOf(tables) >= state::kLevelConsulParity;
+    if (!IsStatus(check.status) && !unknown) {
       return absl::StrCat("invalid check status \"", check.status, "\"");
     }
     if (check.service_id.empty()) continue;

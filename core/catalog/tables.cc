@@ -42,10 +42,14 @@ absl::Status TouchServicesOf(Effects& effects, Table table, absl::string_view no
 
 // The instance is no longer one of this service. Its indexes go with the last one:
 // TableInfo::removed says when that was, for those who wait for it.
-absl::Status Leave(Effects& effects, const Service& service) {
+absl::Status Leave(Effects& effects, const Service& service,
+                   std::optional<HealthChange> departure = std::nullopt) {
+  if (!departure) {
+    KONSUL_ASSIGN_OR_RETURN(departure, DepartureOf(effects.read(), service));
+  }
   const DerivedRow row = RowOf(service);
   KONSUL_RETURN_IF_ERROR(effects.Delete(row.table, row.key));
-  KONSUL_RETURN_IF_ERROR(Remember(effects, service, kDeregistered));
+  KONSUL_RETURN_IF_ERROR(Remember(effects, *std::move(departure)));
   bool others = false;
   effects.read().ScanPrefix(Table::kServiceNames, state::ServiceNamePrefix(service.name),
                             [&](absl::string_view, absl::string_view) {
@@ -144,11 +148,12 @@ absl::Status RemoveCheck(Effects& effects, const Check& check) {
 }
 
 absl::Status RemoveService(Effects& effects, const Service& service) {
+  KONSUL_ASSIGN_OR_RETURN(HealthChange departure, DepartureOf(effects.read(), service));
   KONSUL_ASSIGN_OR_RETURN(const std::vector<Check> checks,
                           ListChecks(effects.read(), service.node, service.id));
   for (const Check& check : checks) KONSUL_RETURN_IF_ERROR(DeleteCheck(effects, check));
   KONSUL_RETURN_IF_ERROR(effects.Delete(Table::kServices, service.Key()));
-  return Leave(effects, service);
+  return Leave(effects, service, std::move(departure));
 }
 
 absl::Status RemoveNode(Effects& effects, const Node& node) {

@@ -45,6 +45,8 @@ Answer Usage(Call& call) {
   KONSUL_RETURN_IF_ERROR(tables->status());
   return api::JsonReply(call.request, [&](record::JsonWriter& json) {
     json.BeginObject();
+    json.Add("Index", call.meta->index.value);
+    json.Add("KnownLeader", call.meta->known_leader);
     json.Key("Usage");
     json.BeginObject();
     json.Key(call.node.options.datacenter);

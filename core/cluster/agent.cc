@@ -2,9 +2,11 @@
 
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
 #include "core/catalog/registrar.h"
+#include "core/catalog/server_id.h"
 #include "core/env/network.h"
 #include "core/gossip/pool.h"
 #include "core/record/json_impl.h"
@@ -41,13 +43,14 @@ std::vector<AgentMember> MembersOf(const gossip::Gossip& gossip) {
     shown.name = profile.name;
     shown.host = profile.address.host;
     shown.port = profile.address.port;
-    shown.id = profile.id;
+    shown.id = catalog::VisibleId(profile);
     shown.status = StatusOf(member.state);
     // Its process runs as long as it is asked.
     if (shown.status == AgentMember::kLeft && profile.id == gossip.self().id) {
       shown.status = AgentMember::kLeaving;
     }
-    shown.tags = TagsOf(profile.datacenter, profile.id, profile.role == gossip::kServerRole);
+    shown.tags = TagsOf(absl::AsciiStrToLower(profile.datacenter), shown.id,
+                        profile.role == gossip::kServerRole);
     shown.tags.insert(profile.tags.begin(), profile.tags.end());
   });
   return out;

@@ -1,18 +1,22 @@
 // /v1/agent: docs/reference/api/agent.md, docs/reference/metrics.md.
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "core/agent/agent.h"
 #include "core/api/endpoint.h"
 #include "core/api/filtering.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
 #include "core/catalog/alive.h"
+#include "core/catalog/kept.h"
 #include "core/cluster/agent.h"
 #include "core/cluster/consul_metrics.h"
 #include "core/cluster/host_json.h"
@@ -22,7 +26,9 @@
 #include "core/cluster/stats_json.h"
 #include "core/env/network.h"
 #include "core/fiber/continuation.h"
+#include "core/gossip/pool.h"
 #include "core/record/json.h"
+#include "core/record/json_reader.h"
 #include "core/record/text.h"
 
 namespace konsul::cluster {
@@ -71,6 +77,33 @@ void WriteStats(const api::Node& node, const server::ServerStats& stats,
       servers.peers.begin(), servers.peers.end(),
       [&](const server::Peer& peer) { return peer.voter && peer.member.id != stats.id; });
   json.BeginObject();
+  if (node.agent != nullptr) {
+    const auto& checks = node.agent->state().checks();
+    const auto count = [&](agent::CheckKind kind) {
+      return absl::StrCat(absl::c_count_if(
+          checks, [&](const auto& each) { return each.second.definition.Kind() == kind; }));
+    };
+    json.Key("agent");
+    WriteTexts({{"check_monitors", count(agent::CheckKind::kScript)},
+                {"check_ttls", count(agent::CheckKind::kTtl)},
+                {"checks", absl::StrCat(checks.size())},
+                {"services", absl::StrCat(node.agent->state().services().size())}},
+               json);
+  }
+  if (node.pool != nullptr) {
+    const gossip::Gossip& gossip = node.pool->gossip();
+    std::map<gossip::State, size_t> counts;
+    gossip.ForEachMember([&](const gossip::Member& member) { ++counts[member.state]; });
+    json.Key("serf_lan");
+    WriteTexts({{"members", absl::StrCat(gossip.members_known())},
+                {"failed", absl::StrCat(counts[gossip::State::kFailed])},
+                {"left", absl::StrCat(counts[gossip::State::kLeft])},
+                {"health_score", absl::StrCat(gossip.health())},
+                {"encrypted", node.options.gossip_encrypted ? "true" : "false"}},
+               json);
+  }
+  json.Key("runtime");
+  WriteTexts(node.options.runtime, json);
   json.Key("build");
   json.BeginObject();
   Text("prerelease", "", json);
@@ -93,6 +126,7 @@ void WriteStats(const api::Node& node, const server::ServerStats& stats,
   json.BeginObject();
   Text("applied_index", absl::StrCat(stats.applied.value), json);
   Text("commit_index", absl::StrCat(stats.commit.value), json);
+  Text("feature_level", absl::StrCat(stats.level), json);
   Text("last_contact", leads ? "0" : ContactText(stats.last_contact), json);
   Text("last_log_index", absl::StrCat(stats.last_index.value), json);
   Text("last_snapshot_index", absl::StrCat(stats.snapshot_index.value), json);
@@ -148,6 +182,12 @@ Answer Self(Call& call) {
     json.Key("DebugConfig");
     json.BeginObject();
     json.Add("ConnectEnabled", false);
+    const boost::json::value settings =
+        record::ParseJson(options.debug_config).value_or(boost::json::object());
+    for (const auto& [name, value] : settings.as_object()) {
+      json.Key({name.data(), name.size()});
+      catalog::CopyJson(value, json);
+    }
     if (self != members.end()) {
       const env::Endpoint gossip = {self->host, self->port};
       Text("SerfAdvertiseAddrLAN", absl::StrCat("tcp://", gossip.ToString()), json);

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/time/time.h"
 #include "core/api/endpoint.h"
 #include "core/api/execute.h"
 #include "core/api/parameters.h"
@@ -32,14 +33,20 @@ absl::string_view Liveness(const api::Node& node, const ServerHealth& server) {
   return gossip::IsUp(member->state) ? "alive" : gossip::StateName(member->state);
 }
 
-std::string IdOf(const ServerHealth& server) { return server::NodeUuid(server.peer.member.id); }
-
 void WriteBeginning(const api::Node& node, const ServerHealth& server,
                     absl::string_view liveness_key, JsonWriter& json) {
-  json.Add("ID", IdOf(server));
+  json.Add("ID", ShownId(node, server.peer.member));
   json.Add("Name", server.peer.member.name);
   json.Add("Address", server.peer.member.address);
   json.Add(liveness_key, Liveness(node, server));
+  const std::optional<gossip::Member> member = InPool(node, server.peer.member);
+  if (!member) return;
+  const auto build = member->profile->tags.find("build");
+  if (build != member->profile->tags.end()) json.Add("Version", build->second);
+  const int64_t since =
+      node.env.clock.WallNow().ns - (node.env.clock.Now() - member->since).count();
+  json.Add("StableSince",
+           absl::FormatTime("%Y-%m-%dT%H:%M:%SZ", absl::FromUnixNanos(since), absl::UTCTimeZone()));
 }
 
 void WriteEnd(const ServerHealth& server, Term term, JsonWriter& json) {
@@ -89,9 +96,9 @@ Answer GetState(Call& call) {
     json.Key("Servers");
     json.BeginObject();
     for (const ServerHealth& server : health.servers) {
-      if (server.peer.leader) leader = IdOf(server);
-      if (server.peer.voter) voters.push_back(IdOf(server));
-      json.Key(IdOf(server));
+      if (server.peer.leader) leader = ShownId(call.node, server.peer.member);
+      if (server.peer.voter) voters.push_back(ShownId(call.node, server.peer.member));
+      json.Key(ShownId(call.node, server.peer.member));
       json.BeginObject();
       WriteBeginning(call.node, server, "NodeStatus", json);
       WriteEnd(server, health.term, json);

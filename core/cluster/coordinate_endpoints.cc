@@ -1,12 +1,21 @@
 // /v1/coordinate: where members are in the network, as gossip finds out
 // (https://developer.hashicorp.com/consul/api-docs/coordinate).
+#include <cmath>
+#include <set>
 #include <string>
 
+#include "absl/algorithm/container.h"
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "core/api/endpoint.h"
+#include "core/api/execute.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
+#include "core/catalog/coordinates.h"
 #include "core/gossip/pool.h"
+#include "core/record/json_reader.h"
+#include "core/state/keys.h"
+#include "core/state/rows.h"
 
 namespace konsul::cluster {
 namespace {
@@ -47,20 +56,75 @@ void WriteAll(const Call& call, absl::string_view suffix,
   json.EndArray();
 }
 
-Answer ListNodes(Call& call) {
-  return api::JsonReply(call.request, [&](JsonWriter& json) {
-    WriteAll(call, "", [](const gossip::Profile&) { return true; }, json);
+// Of one node, or with an empty name of all.
+Answer List(Call& call, absl::string_view name) {
+  const auto query = [](const state::ReadTxn& txn, state::WatchSet& watches) {
+    watches.Prefix(state::Table::kNodes, "");
+    watches.Prefix(state::Table::kCoordinates, "");
+    return catalog::LastCoordinateChange(txn);
+  };
+  KONSUL_ASSIGN_OR_RETURN(const auto tables, api::Freeze(call, query));
+  std::set<std::string> nodes;
+  if (!name.empty()) {
+    nodes.emplace(name);
+  } else {
+    KONSUL_RETURN_IF_ERROR(
+        state::ScanRows<catalog::StoredCoordinate>(*tables, "", [&](const auto& row) {
+          nodes.insert(row.node);
+          return true;
+        }));
+    if (call.node.pool != nullptr) {
+      call.node.pool->gossip().ForEachMember(
+          [&](const gossip::Member& member) { nodes.insert(member.profile->name); });
+    }
+  }
+  // Every node is in the default segment.
+  if (!call.request.Query("segment").value_or("").empty()) nodes.clear();
+  bool found = false;
+  http::Response response = api::JsonReply(call.request, [&](JsonWriter& json) {
+    json.BeginArray();
+    for (const std::string& node : nodes) {
+      const auto coordinate = catalog::CoordinateOf(*tables, call.node.pool, node);
+      if (coordinate) Write(node, *coordinate, json);
+      found = found || coordinate;
+    }
+    json.EndArray();
   });
+  KONSUL_RETURN_IF_ERROR(tables->status());
+  if (!found && !name.empty()) return http::Response::Text(404, "");
+  return response;
 }
 
+Answer ListNodes(Call& call) { return List(call, ""); }
 Answer ShowNode(Call& call) {
-  const std::string name(call.rest);
-  if (call.node.pool == nullptr || !call.node.pool->gossip().CoordinateOf(name)) {
-    return http::Response::Text(404, "");
+  return call.rest.empty() ? http::Response::Text(404, "") : List(call, call.rest);
+}
+
+Answer Update(Call& call) {
+  KONSUL_ASSIGN_OR_RETURN(const boost::json::value body, record::ParseJson(call.request.body));
+  record::JsonReader reader(body);
+  std::string node;
+  reader.Read("Node", node);
+  const boost::json::value* written = reader.Object("Coord");
+  KONSUL_RETURN_IF_ERROR(reader.status());
+  const auto* vec = written == nullptr ? nullptr : record::JsonReader(*written).List("Vec");
+  gossip::Coordinate coordinate{.height = 0, .error = 0};
+  if (vec == nullptr || vec->size() != coordinate.vec.size()) {
+    return absl::FailedPreconditionError("incompatible coordinate: Coord.Vec must have 8 numbers");
   }
-  return api::JsonReply(call.request, [&](JsonWriter& json) {
-    WriteAll(call, "", [&](const gossip::Profile& profile) { return profile.name == name; }, json);
-  });
+  const auto number = [](const boost::json::value& value) {
+    return value.is_number() ? value.to_number<double>() : std::nan("");
+  };
+  absl::c_transform(*vec, coordinate.vec.begin(), number);
+  for (const auto& [key, value] : written->get_object()) {
+    const std::string name = absl::AsciiStrToLower(std::string(key));
+    if (name == "height") coordinate.height = number(value);
+    if (name == "adjustment") coordinate.adjustment = number(value);
+    if (name == "error") coordinate.error = number(value);
+  }
+  KONSUL_RETURN_IF_ERROR(
+      api::Execute(call.node, catalog::StoredCoordinate::Of(node, coordinate)).status());
+  return http::Response();
 }
 
 Answer ListDatacenters(Call& call) {
@@ -89,13 +153,19 @@ api::Endpoints CoordinateEndpoints() {
        .about = "Where the servers are in the network, by datacenter.",
        .needs = api::kAnyone,
        .handler = &ListDatacenters},
+      {.method = "PUT",
+       .path = "/v1/coordinate/update",
+       .name = "coordinateUpdate",
+       .about = "Store the network coordinate of a node.",
+       .needs = api::kNodeWrite,
+       .handler = &Update},
       {.method = "GET",
        .path = "/v1/coordinate/nodes",
        .name = "coordinateNodes",
        .about = "Where the members are in the network.",
        .needs = api::kNodeRead,
        .handler = &ListNodes,
-       .reads = api::Reads::kParameters,
+       .reads = api::Reads::kBlocking,
        .parameters = {"segment"}},
       {.method = "GET",
        .path = "/v1/coordinate/node/{node}",
@@ -103,7 +173,7 @@ api::Endpoints CoordinateEndpoints() {
        .about = "Where a member is in the network.",
        .needs = api::kNodeRead,
        .handler = &ShowNode,
-       .reads = api::Reads::kParameters,
+       .reads = api::Reads::kBlocking,
        .parameters = {"segment"}},
   };
 }

@@ -6,6 +6,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
+#include "core/catalog/server_id.h"
 #include "core/env/network.h"
 #include "core/gossip/pool.h"
 #include "core/server/node_uuid.h"
@@ -35,8 +36,9 @@ absl::Status NoSuchId(absl::string_view text) {
 
 absl::StatusOr<NodeId> MemberWithId(api::Node& node, absl::string_view text) {
   const std::optional<NodeId> id = ParseNodeId(text);
-  KONSUL_ASSIGN_OR_RETURN(const std::optional<NodeId> member,
-                          Find(node, [&](const raft::Member& m) { return m.id == id; }));
+  KONSUL_ASSIGN_OR_RETURN(
+      const std::optional<NodeId> member,
+      Find(node, [&](const raft::Member& m) { return m.id == id || ShownId(node, m) == text; }));
   if (member.has_value()) return *member;
   return NoSuchId(text);
 }
@@ -60,8 +62,15 @@ std::optional<gossip::Member> InPool(const api::Node& node, const raft::Member& 
   return member;
 }
 
+std::string ShownId(const api::Node& node, const raft::Member& server) {
+  return catalog::VisibleId(node.pool, server).value_or(server::NodeUuid(server.id));
+}
+
 absl::Status RemoveById(api::Node& node, absl::string_view id) {
-  const std::optional<NodeId> member = ParseNodeId(id);
+  std::optional<NodeId> member = ParseNodeId(id);
+  if (!member) {
+    KONSUL_ASSIGN_OR_RETURN(member, MemberWithId(node, id));
+  }
   // Not looked up before: a removal whose answer got lost may be asked for again.
   const absl::Status status = member.has_value()
                                   ? node.cluster.RemoveServer(*member, node.AdminDeadline())
@@ -82,10 +91,10 @@ absl::Status RemoveByAddress(api::Node& node, absl::string_view address) {
 
 absl::Status Remove(api::Node& node, absl::string_view who) {
   const std::optional<NodeId> id = ParseNodeId(who);
-  KONSUL_ASSIGN_OR_RETURN(const std::optional<NodeId> member,
-                          Find(node, [&](const raft::Member& m) {
-                            return m.id == id || m.name == who || m.address == who;
-                          }));
+  KONSUL_ASSIGN_OR_RETURN(
+      const std::optional<NodeId> member, Find(node, [&](const raft::Member& m) {
+        return m.id == id || m.name == who || ShownId(node, m) == who || m.address == who;
+      }));
   // By its id it may have been removed already, by a request whose answer got lost.
   if (!member.has_value() && id.has_value()) return RemoveById(node, who);
   if (!member.has_value()) {

@@ -4,6 +4,7 @@
 #define KONSUL_CORE_CLUSTER_MEMBERSHIP_H_
 
 #include <optional>
+#include <string>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -37,6 +38,9 @@ absl::Status Leave(api::Node& node, bool if_spare, Instant deadline);
 
 // Lets this server join the cluster of the one at `address`; its port may be missing.
 absl::Status Join(api::Node& node, absl::string_view address);
+
+// The ID that the API shows for a server: its node_id, if it has one.
+std::string ShownId(const api::Node& node, const raft::Member& server);
 
 }  // namespace konsul::cluster
 

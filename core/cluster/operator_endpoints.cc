@@ -29,7 +29,7 @@ Answer RaftConfiguration(Call& call) {
     json.BeginArray();
     for (const server::Peer& peer : members.peers) {
       json.BeginObject();
-      json.Add("ID", server::NodeUuid(peer.member.id));
+      json.Add("ID", ShownId(call.node, peer.member));
       json.Add("Node", peer.member.name);
       json.Add("Address", peer.member.address);
       json.Add("Leader", peer.leader);

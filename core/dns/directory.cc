@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
 #include "core/dns/list_reader.h"
+#include "core/http/await.h"
 #include "core/http/uri.h"
 #include "core/record/text.h"
 
@@ -203,22 +204,7 @@ absl::StatusOr<std::shared_ptr<const Places>> Directory::LookUp(const std::strin
 }
 
 absl::StatusOr<http::Response> Directory::Ask(const http::Request& request) {
-  http::Request again = request;
-  while (true) {
-    http::Response response = ask_(again);
-    if (response.parked == nullptr) return response;
-    again.parked = std::move(response.parked);
-    const Instant deadline = again.parked->deadline;
-    bool woken = false;
-    fiber::Condition news(env_.scheduler);
-    fiber::Group waits(env_.scheduler);
-    waits.Park(std::move(again.parked->wakes), "dns-answer", deadline, [&] {
-      woken = true;
-      news.NotifyAll();
-    });
-    KONSUL_RETURN_IF_ERROR(news.Await([&] { return woken; }));
-    if (env_.clock.Now() >= deadline) again.parked->answer_now = true;
-  }
+  return http::Await(env_, ask_, request);
 }
 
 absl::StatusOr<std::shared_ptr<Places>> Directory::Read(Kind kind, http::Response answer) {

@@ -181,7 +181,8 @@ std::optional<Query> ReadQuery(absl::string_view packet) {
 
 size_t SizeMax(const Query& query, Transport transport) {
   if (transport == Transport::kTcp) return kTcpMax;
-  return query.edns ? std::min(query.edns->udp_max, kUdpMax) : kPlainUdpMax;
+  constexpr size_t kDatagramMax = 65'507;
+  return query.edns ? std::min(query.edns->udp_max, kDatagramMax) : kPlainUdpMax;
 }
 
 Record::Record(Type type, uint32_t ttl, absl::string_view data, size_t name_at)

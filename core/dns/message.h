@@ -115,6 +115,7 @@ class Record {
   void Prefetch() const { __builtin_prefetch(bytes_.data()); }
   // A record about the name in the data, which spares a further question. It goes with this one.
   void AddMore(const Record& other);
+  bool has_more() const { return bytes_.size() > size_; }
   // The same, but it only goes with it when there is room.
   void AddText(const Record& other);
 

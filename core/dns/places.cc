@@ -44,7 +44,7 @@ absl::StatusOr<Health> ReadChecks(const boost::json::array& checks) {
     std::string status;
     json.Read("Status", status);
     KONSUL_RETURN_IF_ERROR(json.status());
-    health.critical |= status != "passing" && status != "warning";
+    health.critical |= status == "critical";
     health.warns |= status == "warning";
   }
   return health;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "absl/strings/escaping.h"
@@ -13,6 +14,7 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "core/base/mutation.h"
+#include "core/env/cidr.h"
 
 namespace konsul::dns {
 namespace {
@@ -105,9 +107,9 @@ std::optional<Record> RecordOfAddress(const std::string& text, uint32_t ttl) {
 // Whether the instance has given the very name as its address that it is looked up by.
 bool LeadsBack(const Place& place, const Naming& naming) {
   if (AddressData(place.address)) return false;
-  const std::optional<Name> service = ServiceName(naming, place);
   const absl::StatusOr<Name> address = Name::Parse(place.address);
-  return service && address.ok() && *address == *service;
+  return address.ok() && (*address == ServiceName(naming, place) ||
+                          *address == ServiceName({.domain = naming.domain}, place));
 }
 
 // To the list of its type.
@@ -122,10 +124,10 @@ void AddByType(Type type, Item item, Lists& lists) {
 }  // namespace
 
 std::optional<std::string> AddressData(const std::string& text) {
-  std::array<char, 16> bytes;
-  if (inet_pton(AF_INET, text.c_str(), bytes.data()) == 1) return std::string(bytes.data(), 4);
-  if (inet_pton(AF_INET6, text.c_str(), bytes.data()) == 1) return std::string(bytes.data(), 16);
-  return std::nullopt;
+  std::optional<std::string> bytes = env::AddressBytes(text);
+  // ::ffff:10.0.0.1 is an IPv4 address (RFC 4291, 2.5.5.2).
+  if (bytes && bytes->starts_with(std::string(10, '\0') + "\xff\xff")) bytes->erase(0, 12);
+  return bytes;
 }
 
 std::string AddressText(absl::string_view data) {
@@ -150,8 +152,9 @@ std::optional<Name> NodeName(const Naming& naming, const Place& place) {
 
 std::optional<Name> ServiceName(const Naming& naming, const Place& place) {
   Name name;
-  const bool fits =
-      name.Append(place.service) && name.Append("service") && name.Append(naming.domain);
+  const bool fits = name.Append(place.service) && name.Append("service") &&
+                    (naming.datacenter.empty() || name.Append(naming.datacenter)) &&
+                    name.Append(naming.domain);
   return fits ? std::optional(name) : std::nullopt;
 }
 
@@ -190,6 +193,7 @@ InstanceRecords RecordsOfInstances(const Places& places, const Naming& naming) {
 Chosen ChooseRecords(const Places& places, const InstanceRecords& from, absl::string_view tag) {
   Chosen out;
   std::vector<bool> there(from.all.size());
+  std::set<absl::string_view> targets;  // a set of records has no duplicates (RFC 2181, 5)
   for (size_t i = 0; i < from.instances.size(); ++i) {
     const std::vector<std::string>& tags = places.all[i].tags;
     const bool wanted =
@@ -198,7 +202,8 @@ Chosen ChooseRecords(const Places& places, const InstanceRecords& from, absl::st
         });
     if (!wanted) continue;
     const auto [first, other, srv, ns] = from.instances[i];
-    if (srv != InstanceRecords::kNone) out.srv.push_back(&from.all[srv]);
+    if (srv != InstanceRecords::kNone && targets.insert(from.all[srv].data()).second)
+      out.srv.push_back(&from.all[srv]);
     if (ns != InstanceRecords::kNone) out.ns.push_back(&from.all[ns]);
     for (const uint32_t address : {first, other}) {
       if (address == InstanceRecords::kNone || there[address]) continue;

@@ -32,7 +32,7 @@ struct Naming {
 
 // "NODE.node.DATACENTER.DOMAIN"; nothing when that cannot be a name.
 std::optional<Name> NodeName(const Naming& naming, const Place& place);
-// "SERVICE.service.DOMAIN", likewise.
+// "SERVICE.service.DATACENTER.DOMAIN", likewise.
 std::optional<Name> ServiceName(const Naming& naming, const Place& place);
 
 // Of a node, for each type. An address that is a name is in `aliases`.

@@ -86,6 +86,7 @@ absl::StatusOr<std::string> TakeAnswer(absl::string_view message) {
   (void)reader.ReadName();
   (void)reader.U32();
   size_t size = reader.at(), kept = 0;
+  const size_t question_end = size;
   while (kept < all) {
     (void)reader.ReadName();
     const Type type{reader.U16()};
@@ -94,6 +95,10 @@ absl::StatusOr<std::string> TakeAnswer(absl::string_view message) {
     const size_t data_size = reader.U16();
     const Reader data = reader;
     (void)reader.Bytes(data_size);
+    // A truncated response may end within a record; the client retries by TCP (RFC 2181, 9).
+    if (!reader.ok() && question_end > kHeaderSize && (message[2] & 0x02) != 0) {
+      return std::string(message.substr(0, question_end)).replace(6, 6, 6, '\0');
+    }
     const bool is_opt = type == Type::kOpt;
     if (!reader.ok() || !MakesSense(type, data, data_size) || (is_opt && kept < others)) {
       return absl::InvalidArgumentError("its answer makes no sense");

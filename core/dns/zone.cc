@@ -20,6 +20,8 @@ namespace {
 
 // Aliases that are followed for one question.
 constexpr size_t kAliasesMax = 3;
+// Instances of a service whose targets are looked up for one SRV response.
+constexpr size_t kTargetsMax = 256;
 // Of the servers, who stand for the domain.
 constexpr size_t kNameServersMax = 3;
 // Instances for one answer.
@@ -233,7 +235,18 @@ absl::StatusOr<Rcode> Zone::Instances(Question& question, const Name& domain, co
   if (records.empty()) return Rcode::kNxDomain;
   question.in_order = places.in_order;
   if (question.query.type == Type::kSrv) {
-    AddSome(question, records.srv, SIZE_MAX);
+    if (records.aliases.empty() || records.srv.size() > kTargetsMax) {
+      AddSome(question, records.srv, SIZE_MAX);
+      return Rcode::kNoError;
+    }
+    std::list<Record> completed;
+    // A copy: other requests reorder the records while this one waits.
+    std::vector<const Record*> srv = records.srv;
+    for (const Record*& each : srv) {
+      KONSUL_ASSIGN_OR_RETURN(Record record, WithLocalTarget(*each, question.deadline));
+      each = &completed.emplace_back(std::move(record));
+    }
+    AddSome(question, srv, SIZE_MAX);
     return Rcode::kNoError;
   }
   if (records.a.empty() && records.aaaa.empty() && !records.aliases.empty()) {
@@ -369,31 +382,6 @@ absl::Status Zone::AddFromOthers(Question& question, const Name& name) {
     if (!question.writer.Answer(each.record, &each.owner)) question.cut = true;
   }
   return absl::OkStatus();
-}
-
-uint32_t Zone::TtlOf(absl::string_view service) const {
-  std::string name = absl::AsciiStrToLower(service);
-  auto found = options_.service_ttl.find(name);
-  for (size_t size = name.size() + 1; found == options_.service_ttl.end() && size-- > 0;) {
-    found = options_.service_ttl.find(name.replace(size, std::string::npos, "*"));
-  }
-  return found == options_.service_ttl.end() ? 0 : found->second;
-}
-
-Record Zone::SoaRecord(const Name& domain, uint32_t ttl) const {
-  std::string data;
-  for (const char* host : {"ns", "hostmaster"}) {
-    Name name;
-    name.Append(host);
-    name.Append(domain);
-    absl::StrAppend(&data, name.wire());
-  }
-  const auto serial = static_cast<uint32_t>(env_.clock.WallNow().ns / 1'000'000'000);
-  for (const uint32_t each : {serial, options_.soa.refresh, options_.soa.retry, options_.soa.expire,
-                              options_.soa.min_ttl}) {
-    for (int shift = 24; shift >= 0; shift -= 8) data.push_back(static_cast<char>(each >> shift));
-  }
-  return {Type::kSoa, ttl, data};
 }
 
 }  // namespace konsul::dns

@@ -68,6 +68,10 @@ class Zone {
   // Those of the instances with the tag, or of all, made once for as long as nothing changes.
   const Chosen& RecordsOf(const Places& places, absl::string_view tag, const Name& domain) const;
   Naming NamingOf(const Name& domain, uint32_t ttl) const;
+  // zone_records.cc
+  // A copy of an SRV record with the addresses of its target, if that is a node or service of this
+  // zone.
+  absl::StatusOr<Record> WithLocalTarget(Record srv, Instant deadline);
   uint32_t TtlOf(absl::string_view service) const;
   Record SoaRecord(const Name& domain, uint32_t ttl) const;
 

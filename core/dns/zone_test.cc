@@ -91,6 +91,7 @@ TEST(RecordsTest, AreMadeOnceForAllTags) {
   for (const char* tag : {"v1", "v2", "v1"}) {
     places.all.push_back(
         {.node = "n", .node_address = "10.0.0.1", .service = "web", .tags = {tag}});
+    places.all.back().port = static_cast<uint16_t>(places.all.size());
   }
   const InstanceRecords all =
       RecordsOfInstances(places, {.domain = Name::Parse("consul").value(), .datacenter = "dc1"});

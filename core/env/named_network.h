@@ -3,10 +3,15 @@
 #ifndef KONSUL_CORE_ENV_NAMED_NETWORK_H_
 #define KONSUL_CORE_ENV_NAMED_NETWORK_H_
 
+#include <algorithm>
+#include <cstdint>
 #include <memory>
 #include <string>
 
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "core/base/status.h"
+#include "core/env/clock.h"
 #include "core/env/names.h"
 #include "core/env/network.h"
 
@@ -14,17 +19,31 @@ namespace konsul::env {
 
 class NamedNetwork final : public Network {
  public:
-  // Both outlive it.
-  NamedNetwork(Network& network, Names& names) : network_(network), names_(names) {}
+  // All outlive it.
+  NamedNetwork(const Clock& clock, Network& network, Names& names)
+      : clock_(clock), network_(network), names_(names) {}
 
-  // Errors of Names::Find count as Unavailable: the name may be there later.
+  // Tries each address in turn with a share of the time left, and returns the first error if none
+  // connects. An unknown name counts as Unavailable: it may exist later.
   absl::StatusOr<std::unique_ptr<Stream>> Dial(const Endpoint& to, Instant deadline) override {
-    absl::StatusOr<std::string> address = names_.Find(to.host, deadline);
-    if (absl::IsNotFound(address.status())) {
-      return absl::UnavailableError(address.status().message());
+    constexpr Duration kShareMin = 250ms, kShareMax = 5s;
+    const auto addresses = names_.Find(to.host, deadline);
+    if (absl::IsNotFound(addresses.status())) {
+      return absl::UnavailableError(addresses.status().message());
     }
-    KONSUL_RETURN_IF_ERROR(address.status());
-    return network_.Dial({*std::move(address), to.port}, deadline);
+    KONSUL_RETURN_IF_ERROR(addresses.status());
+    absl::Status first;
+    int64_t left = std::ssize(*addresses);
+    for (const std::string& address : *addresses) {
+      const Instant now = clock_.Now();
+      const Duration share =
+          std::clamp((std::max(deadline, now) - now) / left, kShareMin, kShareMax);
+      auto stream = network_.Dial({address, to.port},
+                                  --left == 0 ? deadline : std::min(deadline, now + share));
+      if (stream.ok() || absl::IsCancelled(stream.status())) return stream;
+      first.Update(stream.status());
+    }
+    return first;
   }
   absl::StatusOr<std::unique_ptr<Listener>> Listen(const Endpoint& at) override {
     return network_.Listen(at);
@@ -34,6 +53,7 @@ class NamedNetwork final : public Network {
   }
 
  private:
+  const Clock& clock_;
   Network& network_;
   Names& names_;
 };

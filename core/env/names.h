@@ -3,6 +3,7 @@
 #define KONSUL_CORE_ENV_NAMES_H_
 
 #include <string>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "core/base/time.h"
@@ -13,9 +14,11 @@ namespace konsul::env {
 class Names {
  public:
   virtual ~Names() = default;
-  // The numeric address that a name has now; one that is numeric is its own. Suspends. NotFound
-  // names the host, ResourceExhausted when too many ask at once; DeadlineExceeded, Cancelled.
-  virtual absl::StatusOr<std::string> Find(const std::string& host, Instant deadline) = 0;
+  // All numeric addresses of a name, at least one, IPv4 first; a numeric address is its own.
+  // Suspends. NotFound names the host, ResourceExhausted when too many lookups are pending;
+  // DeadlineExceeded, Cancelled.
+  virtual absl::StatusOr<std::vector<std::string>> Find(const std::string& host,
+                                                        Instant deadline) = 0;
 };
 
 }  // namespace konsul::env

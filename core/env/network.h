@@ -97,6 +97,9 @@ class DatagramSocket {
                                 absl::string_view data) {
     return Send(to, data);
   }
+  // For a socket that is used with one peer only: Receive returns Unavailable when the network
+  // reports (by ICMP) that nothing listens there. Networks need not report that. Never suspends.
+  virtual absl::Status ReportErrorsOf(const Endpoint& /*peer*/) { return absl::OkStatus(); }
   virtual void Close() = 0;
   virtual const Endpoint& local() const = 0;
 };

@@ -16,6 +16,14 @@ struct ProgramEnd {
   std::string output;  // what it has written to its standard output and error, from the beginning
 };
 
+struct ProgramOptions {
+  std::string input;                   // its standard input
+  std::vector<std::string> variables;  // "NAME=value", in addition to the agent's environment
+  // For watch handlers: output beyond kWrittenMax is discarded, and the daemons that it has started
+  // keep running after it exits.
+  bool unrestricted = false;
+};
+
 // Outlives those who run programs.
 class Programs {
  public:
@@ -24,12 +32,12 @@ class Programs {
 
   virtual ~Programs() = default;
 
-  // Runs a program, looked for in PATH, with its arguments and without input. Suspends until it has
+  // Runs a program, looked for in PATH, with its arguments. Suspends until it has
   // ended. Nothing that it has started goes on when this returns, be it an error: NotFound and
   // others name a program that cannot be run, ResourceExhausted is one that has written more than
   // kWrittenMax; DeadlineExceeded, Cancelled. Of the output `output_max` bytes are kept.
   virtual absl::StatusOr<ProgramEnd> Run(const std::vector<std::string>& words, size_t output_max,
-                                         Instant deadline) = 0;
+                                         Instant deadline, const ProgramOptions& options = {}) = 0;
 };
 
 }  // namespace konsul::env

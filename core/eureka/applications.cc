@@ -24,12 +24,12 @@ absl::StatusOr<Recent> Recent::Read(const state::ReadTxn& txn, WallTime now) {
     status = change.status();
     if (!status.ok()) return false;
     if (!change->check.empty() || change->status != catalog::kDeregistered) return true;
-    std::set<std::string>& ids = recent.gone[absl::AsciiStrToUpper(change->service)];
-    ids.insert(absl::StrCat(change->node, ":", change->service_id));
-    // Nobody knows any more whether a client of Eureka had registered it. Clients do not mind an id
-    // that they have never heard of.
+    auto& ids = recent.gone[absl::AsciiStrToUpper(change->service)];
+    if (change->lease.empty()) ids[absl::StrCat(change->node, ":", change->service_id)] = *change;
+    // Below feature level 1 nobody knows any more whether a client of Eureka had registered it.
+    // Clients do not mind an id that they have never heard of.
     absl::string_view id = change->service_id;
-    if (absl::ConsumePrefix(&id, ServiceIdOf(change->service, ""))) ids.emplace(id);
+    if (absl::ConsumePrefix(&id, ServiceIdOf(change->service, ""))) ids[std::string(id)] = *change;
     return ++gone < kGoneMax;
   });
   KONSUL_RETURN_IF_ERROR(status);
@@ -65,7 +65,14 @@ absl::Status Applications::Add(const state::ReadTxn& txn, const catalog::Instanc
   if (recent_) {
     const auto gone = recent_->gone.find(name);
     const auto* id = shown["instanceId"].if_string();
-    if (gone != recent_->gone.end() && id != nullptr) gone->second.erase(std::string(*id));
+    if (gone != recent_->gone.end() && id != nullptr) {
+      gone->second.erase(std::string(*id));
+      // A client that deletes by host and port must not lose the successor at the same place.
+      for (auto& [other, change] : gone->second) {
+        if (change.port == instance.service.port && shown["ipAddr"] == json::value(change.address))
+          change = {};
+      }
+    }
     if (instance.service.create_index <= recent_->since.value) shown["actionType"] = "MODIFIED";
   }
   catalog::CopyJson(shown, json);
@@ -116,9 +123,14 @@ void Applications::Open(const std::string& name, record::JsonWriter& json) {
 void Applications::Close(record::JsonWriter& json) {
   if (open_.empty()) return;
   if (recent_) {
-    for (const std::string& id : recent_->gone[open_]) {
-      json::object shown = Show({.service = {.name = absl::AsciiStrToLower(open_)}});
-      shown["instanceId"] = shown["hostName"] = id;  // Java's client wants both
+    for (const auto& [id, change] : recent_->gone[open_]) {
+      // Java's client wants a host name in any case.
+      json::object shown =
+          Show({.service = {.name = absl::AsciiStrToLower(open_),
+                            .address = change.address.empty() ? id : change.address,
+                            .port = change.port},
+                .checks = {{.id = LeaseOf(""), .notes = change.lease}}});
+      shown["instanceId"] = id;
       shown["status"] = "DOWN";
       shown["actionType"] = "DELETED";
       catalog::CopyJson(shown, json);

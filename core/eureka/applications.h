@@ -20,6 +20,7 @@
 #include "core/base/ids.h"
 #include "core/base/time.h"
 #include "core/catalog/answers.h"
+#include "core/catalog/history.h"
 #include "core/record/json_writer.h"
 #include "core/state/table_store.h"
 
@@ -36,7 +37,7 @@ struct Recent {
 
   Index since;  // what has not changed after it is old
   // By application, the ids of instances that it had.
-  std::map<std::string, std::set<std::string>> gone;
+  std::map<std::string, std::map<std::string, catalog::HealthChange>> gone;
 };
 
 // Writes them. Instances come one after the other, by service.

@@ -11,6 +11,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "core/agent/agent.h"
@@ -63,7 +64,12 @@ Answer Register(Call& call) {
   agent::Agent& agent = *call.node.agent;
   registration.service.node = agent.state().node();
   KONSUL_RETURN_IF_ERROR(registration.service.Validate());
+  const std::string id = registration.service.id;
+  if (const auto* check = agent.state().FindCheck(OverrideOf(id))) {
+    registration.checks.push_back(check->definition);
+  }
   KONSUL_RETURN_IF_ERROR(agent.RegisterService(std::move(registration), true));
+  KONSUL_RETURN_IF_ERROR(agent.Hear(LeaseOf(id), catalog::kPassing, ""));
   agent.AwaitCatalog();
   http::Response done;
   done.status = 204;
@@ -84,6 +90,13 @@ absl::StatusOr<const catalog::Service*> Find(const Call& call) {
 Answer Renew(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const catalog::Service* service, Find(call));
   KONSUL_RETURN_IF_ERROR(call.node.agent->Hear(LeaseOf(service->id), catalog::kPassing, ""));
+  // The client has newer data than the agent; 404 makes it register again.
+  const auto known =
+      DirtyTimeOf(call.node.agent->state().FindCheck(LeaseOf(service->id))->definition);
+  int64_t time = 0;
+  if (known && absl::SimpleAtoi(call.request.Query("lastDirtyTimestamp").value_or(""), &time) &&
+      time > *known)
+    return absl::NotFoundError("");
   return http::Response();
 }
 
@@ -94,24 +107,52 @@ Answer Cancel(Call& call) {
   return http::Response();
 }
 
-Answer SetMaintenance(Call& call, bool enable) {
+// Sets the operator's status, or with `ends` removes it; ?value= is then the instance's own status.
+// The new check comes before the old one goes, so the instance is never healthy in between.
+Answer SetStatus(Call& call, bool ends) {
+  const absl::string_view status = call.request.Query("value").value_or("");
+  const bool is_down = status == "DOWN" || status == "STARTING" || status == "UNKNOWN";
+  if (!is_down && status != "OUT_OF_SERVICE" && status != "UP" && !(ends && status.empty())) {
+    return absl::InvalidArgumentError("?value= is DOWN, STARTING, UNKNOWN, OUT_OF_SERVICE or UP");
+  }
   KONSUL_ASSIGN_OR_RETURN(const catalog::Service* service, Find(call));
-  KONSUL_RETURN_IF_ERROR(
-      agent::SetMaintenance(call, enable,
-                            {.id = absl::StrCat(catalog::kServiceMaintenance, service->id),
-                             .name = "Service Maintenance Mode",
-                             .service_id = service->id})
-          .status());
+  agent::Agent& agent = *call.node.agent;
+  const std::string maintenance = absl::StrCat(catalog::kServiceMaintenance, service->id),
+                    overridden = OverrideOf(service->id);
+  agent::CheckDefinition check = StatusCheck(service->id, status);
+  if (!ends && status != "UP") {
+    check.id = is_down ? overridden : maintenance;
+    check.name = is_down ? "Eureka status override" : "Service Maintenance Mode";
+  }
+  if (!ends || (!status.empty() && status != "UNKNOWN")) {
+    KONSUL_RETURN_IF_ERROR(agent.RegisterCheck(check));
+    agent.AwaitCatalog();
+  }
+  for (const std::string& id : {maintenance, overridden}) {
+    if (id != check.id) KONSUL_RETURN_IF_ERROR(agent.DeregisterCheck(id));
+  }
+  agent.AwaitCatalog();
   return http::Response();
 }
-Answer Override(Call& call) {
-  const absl::string_view status = call.request.Query("value").value_or("");
-  if (status != "OUT_OF_SERVICE" && status != "UP") {
-    return absl::InvalidArgumentError("?value= is OUT_OF_SERVICE or UP");
-  }
-  return SetMaintenance(call, status == "OUT_OF_SERVICE");
+
+Answer Override(Call& call) { return SetStatus(call, false); }
+Answer EndOverride(Call& call) { return SetStatus(call, true); }
+
+Answer UpdateMetadata(Call& call) {
+  KONSUL_ASSIGN_OR_RETURN(const catalog::Service* service, Find(call));
+  agent::Agent& agent = *call.node.agent;
+  record::Texts more;
+  for (const auto& [key, value] : call.request.query) more[key] = value;
+  const catalog::Instance instance{.service = *service,
+                                   .checks = {agent.state().FindCheck(LeaseOf(service->id))->row}};
+  KONSUL_ASSIGN_OR_RETURN(agent::Registration registration,
+                          ReadInstance(WithMetadata(instance, more), service->name));
+  registration.service.node = service->node;
+  registration.checks.resize(1);  // the lease; the status stays
+  KONSUL_RETURN_IF_ERROR(agent.RegisterService(std::move(registration), false));
+  agent.AwaitCatalog();
+  return http::Response();
 }
-Answer EndOverride(Call& call) { return SetMaintenance(call, false); }
 
 // As XML, unless the client wants JSON.
 Answer InItsForm(const Call& call, http::Response response) {
@@ -144,12 +185,21 @@ Answer InItsForm(const Call& call, http::Response response) {
   return xml;
 }
 
-// All applications, or what is new of them.
-Answer List(Call& call, bool delta) {
-  const auto query = [](const state::ReadTxn& txn, state::WatchSet& watches) {
-    return catalog::WatchTables(txn, watches, {Table::kServices, Table::kNodes, Table::kChecks});
-  };
-  KONSUL_ASSIGN_OR_RETURN(auto tables, api::Freeze(call, query));
+absl::StatusOr<Index> WatchAll(const state::ReadTxn& txn, state::WatchSet& watches) {
+  return catalog::WatchTables(txn, watches, {Table::kServices, Table::kNodes, Table::kChecks});
+}
+
+// Whether `field`, a list with commas, names the virtual address.
+bool HasVip(const catalog::Instance& instance, const char* field, const std::string& vip) {
+  const json::value names = Show(instance)[field];
+  return names.is_string() &&
+         absl::StrContains(absl::StrCat(",", names.get_string().c_str(), ","), "," + vip + ",");
+}
+
+// All applications, or what is new of them. With `vip_field`, only the instances that have the
+// path's virtual address there.
+Answer List(Call& call, bool delta, const char* vip_field = nullptr) {
+  KONSUL_ASSIGN_OR_RETURN(auto tables, api::Freeze(call, WatchAll));
   std::optional<Recent> recent;
   if (delta) {
     absl::StatusOr<Recent> read = Recent::Read(*tables, call.node.env.clock.WallNow());
@@ -157,10 +207,12 @@ Answer List(Call& call, bool delta) {
     KONSUL_ASSIGN_OR_RETURN(recent, std::move(read));
   }
   const auto all = std::make_shared<Applications>(call.meta->index, std::move(recent));
-  const auto write = [all](const api::FrozenTables& tables, catalog::Node node,
-                           catalog::Service service, record::JsonWriter& json) -> absl::Status {
+  const auto write = [all, vip_field, vip = std::string(call.rest)](
+                         const api::FrozenTables& tables, catalog::Node node,
+                         catalog::Service service, record::JsonWriter& json) -> absl::Status {
     KONSUL_ASSIGN_OR_RETURN(const catalog::Instance instance,
                             catalog::WithChecks(tables, std::move(node), std::move(service)));
+    if (vip_field != nullptr && !HasVip(instance, vip_field, vip)) return absl::OkStatus();
     return all->Add(tables, instance, json);
   };
   api::Rows rows = catalog::InstancesByName(write);
@@ -175,13 +227,14 @@ Answer List(Call& call, bool delta) {
 Answer ListAll(Call& call) { return List(call, false); }
 Answer ListDelta(Call& call) { return List(call, true); }
 
-// An application, or one of its instances.
-Answer ListOne(Call& call) {
-  const auto [app, id] = Split(call.rest);
-  if (app.empty()) return ListAll(call);
+Answer ListVip(Call& call) { return List(call, false, "vipAddress"); }
+Answer ListSecureVip(Call& call) { return List(call, false, "secureVipAddress"); }
+
+// An application, or one of its instances; without `app`, the first instance of any with that id.
+Answer ShowOne(Call& call, absl::string_view app, absl::string_view id) {
   const std::string name = absl::AsciiStrToLower(app);
   const auto query = [&](const state::ReadTxn& txn, state::WatchSet& watches) {
-    return catalog::WatchHealth(txn, watches, name);
+    return app.empty() ? WatchAll(txn, watches) : catalog::WatchHealth(txn, watches, name);
   };
   KONSUL_ASSIGN_OR_RETURN(auto tables, api::Freeze(call, query));
   // The last one that was shown.
@@ -194,7 +247,8 @@ Answer ListOne(Call& call) {
     catalog::CopyJson(*shown, json);
     return absl::OkStatus();
   };
-  api::Rows rows = catalog::InstancesOf(name, write);
+  api::Rows rows =
+      app.empty() ? catalog::InstancesByName(write) : catalog::InstancesOf(name, write);
   bool found = false;
   absl::Status status;
   tables->ScanPrefix(rows.table, rows.prefix, [&](absl::string_view key, absl::string_view value) {
@@ -227,6 +281,15 @@ Answer ListOne(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(http::Response list,
                           api::ListReply(call, std::move(tables), std::move(rows)));
   return InItsForm(call, std::move(list));
+}
+
+Answer ListOne(Call& call) {
+  const auto [app, id] = Split(call.rest);
+  return app.empty() ? ListAll(call) : ShowOne(call, app, id);
+}
+
+Answer ShowInstance(Call& call) {
+  return call.rest.empty() ? absl::NotFoundError("") : ShowOne(call, "", call.rest);
 }
 
 }  // namespace
@@ -263,7 +326,14 @@ api::Endpoints LeaseEndpoints() {
        .name = "eurekaEndOverride",
        .about = "Put APP/ID back into service.",
        .needs = api::kServiceWrite,
-       .handler = &EndOverride},
+       .handler = &EndOverride,
+       .parameters = {"value"}},
+      {.method = "PUT",
+       .path = "/eureka/apps/{instance}/metadata",
+       .name = "eurekaMetadata",
+       .about = "Add the query parameters to the metadata of the Eureka instance APP/ID.",
+       .needs = api::kServiceWrite,
+       .handler = &UpdateMetadata},
   });
 }
 
@@ -289,6 +359,27 @@ api::Endpoints MakeEndpoints() {
        .about = "One application, or an instance of it, APP/ID.",
        .needs = api::kServiceRead,
        .handler = &ListOne,
+       .reads = api::Reads::kConsistency},
+      {.method = "GET",
+       .path = "/eureka/instances/{instance}",
+       .name = "eurekaInstance",
+       .about = "Read a Eureka instance by its ID.",
+       .needs = api::kServiceRead,
+       .handler = &ShowInstance,
+       .reads = api::Reads::kConsistency},
+      {.method = "GET",
+       .path = "/eureka/vips/{vip}",
+       .name = "eurekaVip",
+       .about = "List the Eureka instances with a virtual address.",
+       .needs = api::kServiceRead,
+       .handler = &ListVip,
+       .reads = api::Reads::kConsistency},
+      {.method = "GET",
+       .path = "/eureka/svips/{vip}",
+       .name = "eurekaSecureVip",
+       .about = "List the Eureka instances with a secure virtual address.",
+       .needs = api::kServiceRead,
+       .handler = &ListSecureVip,
        .reads = api::Reads::kConsistency},
   };
 }

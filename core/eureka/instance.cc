@@ -8,11 +8,14 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
+#include "core/catalog/history.h"
 #include "core/catalog/instances.h"
 #include "core/catalog/node.h"
+#include "core/record/json_reader.h"
 
 namespace konsul::eureka {
 namespace {
@@ -142,9 +145,39 @@ void AddSaid(const json::object& said, json::object& shown) {
 std::string ServiceIdOf(absl::string_view app, absl::string_view id) {
   return absl::StrCat(absl::AsciiStrToLower(app), ":", id);
 }
-std::string LeaseOf(absl::string_view service_id) { return absl::StrCat("eureka:", service_id); }
+std::string LeaseOf(absl::string_view service_id) {
+  return absl::StrCat(catalog::kLeasePrefix, service_id);
+}
 std::string StatusCheckOf(absl::string_view service_id) {
   return absl::StrCat("eureka-status:", service_id);
+}
+
+std::string OverrideOf(absl::string_view service_id) {
+  return absl::StrCat("eureka-override:", service_id);
+}
+
+agent::CheckDefinition StatusCheck(absl::string_view service_id, absl::string_view status) {
+  if (status.empty()) status = kUp;
+  return {.id = StatusCheckOf(service_id),
+          .name = "Eureka status",
+          .notes = std::string(status),
+          .service_id = std::string(service_id),
+          .status = std::string(status == kUp ? catalog::kPassing : catalog::kCritical)};
+}
+
+std::optional<int64_t> DirtyTimeOf(const agent::CheckDefinition& lease) {
+  const json::value said = record::ParseJson(lease.notes).value_or(nullptr);
+  int64_t time = 0;
+  const bool known =
+      said.is_object() && absl::SimpleAtoi(TextOf(said.get_object(), "lastDirtyTimestamp"), &time);
+  return known ? std::optional(time) : std::nullopt;
+}
+
+json::object WithMetadata(const catalog::Instance& instance, const record::Texts& more) {
+  json::object said = Said(instance);
+  if (ObjectOf(said, "metadata") == nullptr) said["metadata"] = ToJson(instance.service.meta);
+  for (const auto& [key, value] : more) said["metadata"].get_object()[key] = value;
+  return {{"instance", std::move(said)}};
 }
 
 bool IsLeased(const catalog::Instance& instance) {
@@ -160,6 +193,12 @@ absl::StatusOr<agent::Registration> ReadInstance(const json::object& body, absl:
   catalog::Service& service = registration.service;
   service.name = absl::AsciiStrToLower(app);
   std::string id = TextOf(*said, "instanceId");
+  const json::object* center = ObjectOf(*said, "dataCenterInfo");
+  const json::object* amazon =
+      center == nullptr || !absl::EqualsIgnoreCase(TextOf(*center, "name"), "Amazon")
+          ? nullptr
+          : ObjectOf(*center, "metadata");
+  if (id.empty() && amazon != nullptr) id = TextOf(*amazon, "instance-id");
   if (id.empty()) id = TextOf(*said, "hostName");
   if (id.empty()) {
     return absl::InvalidArgumentError("\"instanceId\" and \"hostName\" are missing");
@@ -178,7 +217,8 @@ absl::StatusOr<agent::Registration> ReadInstance(const json::object& body, absl:
   Duration lease = kLeaseDefault;
   uint32_t seconds = 0;
   if (const json::object* info = ObjectOf(*said, "leaseInfo");
-      info != nullptr && absl::SimpleAtoi(TextOf(*info, "durationInSecs"), &seconds)) {
+      info != nullptr && absl::SimpleAtoi(TextOf(*info, "durationInSecs"), &seconds) &&
+      seconds > 0) {
     lease = std::clamp<Duration>(std::chrono::seconds(seconds), kLeaseMin, kLeaseMax);
   }
   json::object kept = *said;
@@ -195,13 +235,7 @@ absl::StatusOr<agent::Registration> ReadInstance(const json::object& body, absl:
                                  .ttl = lease,
                                  .deregister_after = kGoneAfter});
   const std::string status = absl::AsciiStrToUpper(TextOf(*said, "status"));
-  const bool up = status.empty() || status == kUp;
-  registration.checks.push_back(
-      {.id = StatusCheckOf(service.id),
-       .name = "Eureka status",
-       .notes = up ? std::string(kUp) : status,
-       .service_id = service.id,
-       .status = std::string(up ? catalog::kPassing : catalog::kCritical)});
+  registration.checks.push_back(StatusCheck(service.id, status));
   return registration;
 }
 
@@ -209,11 +243,12 @@ std::string StatusOf(const catalog::Instance& instance) {
   const std::string status = catalog::StatusOf(instance.checks);
   if (status == "maintenance") return "OUT_OF_SERVICE";
   if (status != catalog::kCritical) return std::string(kUp);
-  std::string said = "DOWN";
+  std::string said;
   for (const catalog::Check& check : instance.checks) {
     if (check.status != catalog::kCritical) continue;
-    if (check.id != StatusCheckOf(instance.service.id)) return "DOWN";
-    said = check.notes;
+    const bool overrides = check.id == OverrideOf(instance.service.id);
+    if (!overrides && check.id != StatusCheckOf(instance.service.id)) return "DOWN";
+    if (overrides || said.empty()) said = check.notes;
   }
   // Clients know others, and count them, as this one.
   return said == "STARTING" || said == "DOWN" || said == "OUT_OF_SERVICE" ? said : "UNKNOWN";
@@ -240,6 +275,10 @@ json::object Show(const catalog::Instance& instance) {
   shown["app"] = absl::AsciiStrToUpper(service.name);
   shown["status"] = StatusOf(instance);
   if (!shown.contains("overriddenStatus")) shown["overriddenStatus"] = "UNKNOWN";
+  for (const catalog::Check& check : checks) {
+    if (catalog::IsMaintenance(check.id) || check.id == OverrideOf(service.id))
+      shown["overriddenStatus"] = StatusOf(instance);
+  }
   shown["lastUpdatedTimestamp"] = absl::StrCat(service.modify_index);
   shown["actionType"] = "ADDED";
   return shown;

@@ -4,6 +4,8 @@
 #define KONSUL_CORE_EUREKA_INSTANCE_H_
 
 #include <boost/json/object.hpp>
+#include <cstdint>
+#include <optional>
 #include <string>
 
 #include "absl/status/statusor.h"
@@ -22,6 +24,14 @@ std::string LeaseOf(absl::string_view service_id);
 bool IsLeased(const catalog::Instance& instance);
 // How the instance says that it is is another check, which stays until it says otherwise.
 std::string StatusCheckOf(absl::string_view service_id);
+agent::CheckDefinition StatusCheck(absl::string_view service_id, absl::string_view status);
+// A status that an operator has set is a third one, which outlasts the client's registrations.
+std::string OverrideOf(absl::string_view service_id);
+
+// "lastDirtyTimestamp" of the registration with this lease; nothing when it had none.
+std::optional<int64_t> DirtyTimeOf(const agent::CheckDefinition& lease);
+// The body that registers the instance again with more metadata.
+boost::json::object WithMetadata(const catalog::Instance& instance, const record::Texts& more);
 
 // A body of POST /eureka/apps/APP: {"instance": {...}}. InvalidArgument says what is wrong.
 absl::StatusOr<agent::Registration> ReadInstance(const boost::json::object& body,

@@ -86,7 +86,7 @@ void Write(const char* name, const json::value& value, pugi::xml_node parent, st
 void Write(const json::object& object, pugi::xml_node parent, state::Pace& pace) {
   for (const auto& [key, value] : object) {
     const std::string name(key);
-    if (name == "$") {
+    if (name == "$" && parent.name() != absl::string_view("metadata")) {
       parent.text().set(TextOf(value).c_str());
     } else if (name.starts_with('@')) {
       const std::string attribute = NameOf(name.substr(1));

@@ -8,8 +8,10 @@
 #include "core/api/reply.h"
 #include "core/base/status.h"
 #include "core/event/event.h"
+#include "core/event/recipients.h"
 #include "core/filter/regex.h"
 #include "core/record/json.h"
+#include "core/state/level.h"
 
 namespace konsul::event {
 namespace {
@@ -17,7 +19,6 @@ namespace {
 using api::Answer;
 using api::Call;
 
-// Whoever reads the events matches; what nobody could match is refused.
 absl::Status CheckFilter(const char* what, const std::string& pattern) {
   if (pattern.empty()) return absl::OkStatus();
   const absl::Status status = filter::Regex::Compile(pattern).status();
@@ -44,6 +45,19 @@ Answer Fire(Call& call) {
   KONSUL_RETURN_IF_ERROR(CheckFilter("node", event.node_filter));
   KONSUL_RETURN_IF_ERROR(CheckFilter("service", event.service_filter));
   KONSUL_RETURN_IF_ERROR(CheckFilter("tag", event.tag_filter));
+  if (!event.node_filter.empty() || !event.service_filter.empty()) {
+    api::ReadMeta meta;
+    KONSUL_ASSIGN_OR_RETURN(const auto tables,
+                            api::Freeze(call.node, {}, meta, [](auto&, auto&) { return Index(); }));
+    if (state::LevelOf(*tables) >= state::kLevelConsulParity) {
+      const auto yield = [&] {
+        KONSUL_RETURN_IF_ERROR(tables->BecomeLong());
+        return call.node.env.scheduler.YieldInBackground();
+      };
+      KONSUL_ASSIGN_OR_RETURN(event.recipients, RecipientsOf(*tables, event, yield));
+    }
+    KONSUL_RETURN_IF_ERROR(tables->status());
+  }
   KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, api::Execute(call.node, event));
   event.id = EventId(random, outcome.index);
   return api::RecordReply(call.request, event);
@@ -51,12 +65,15 @@ Answer Fire(Call& call) {
 
 Answer ListEvents(Call& call) {
   const std::string name(call.request.Query("name").value_or(""));
+  const std::string node = api::AskedNode(call);
   const auto query = [&](const state::ReadTxn& txn, state::WatchSet& watches) {
     watches.Prefix(state::Table::kEvents, "");
-    return LastOf(txn, name);
+    return LastOf(txn, name, node);
   };
   KONSUL_ASSIGN_OR_RETURN(auto tables, api::Freeze(call, query));
-  const auto named = [name](const Event& event) { return name.empty() || event.name == name; };
+  const auto named = [name, node](const Event& event) {
+    return (name.empty() || event.name == name) && IsFor(event, node);
+  };
   return api::ListReply(call, std::move(tables), api::AllRows<Event>(named));
 }
 

@@ -5,6 +5,7 @@
 #include "absl/strings/numbers.h"
 #include "core/base/status.h"
 #include "core/base/uuid.h"
+#include "core/event/recipients.h"
 #include "core/record/codec_impl.h"
 #include "core/record/json_impl.h"
 #include "core/state/meta.h"
@@ -38,12 +39,14 @@ state::OutcomeOr Apply(state::Effects& effects, const Event& fire) {
   return Outcome::Done();
 }
 
-absl::StatusOr<Index> LastOf(const state::ReadTxn& txn, absl::string_view name) {
+absl::StatusOr<Index> LastOf(const state::ReadTxn& txn, absl::string_view name,
+                             absl::string_view node) {
   Index last = state::kNeverChanged;
   KONSUL_RETURN_IF_ERROR(state::ScanRows<Event>(txn, "", [&](const Event& event) {
     // Ones that are forgotten may have been of that name.
     const bool forgotten = last == state::kNeverChanged && event.ltime > 1;
-    if (name.empty() || event.name == name || forgotten) last = Index(event.index);
+    if (((name.empty() || event.name == name) && IsFor(event, node)) || forgotten)
+      last = Index(event.index);
     return true;
   }));
   return last;

@@ -28,8 +28,9 @@ struct Event {
   std::string node_filter;
   std::string service_filter;
   std::string tag_filter;
-  uint64_t ltime = 0;  // counts all events of the cluster
-  uint64_t index = 0;  // of the command that fired it
+  uint64_t ltime = 0;           // counts all events of the cluster
+  uint64_t index = 0;           // of the command that fired it
+  std::string recipients = {};  // recipients.h; empty: they were not determined
 
   static constexpr state::Table kTable = state::Table::kEvents;
   static constexpr absl::string_view kNoun = "event";
@@ -43,7 +44,8 @@ struct Event {
                         Field("NodeFilter", &Event::node_filter, 3),
                         Field("ServiceFilter", &Event::service_filter, 4),
                         Field("TagFilter", &Event::tag_filter, 5), record::Constant("Version", 1),
-                        Field("LTime", &Event::ltime, 6), record::Hidden(&Event::index, 7));
+                        Field("LTime", &Event::ltime, 6), record::Hidden(&Event::index, 7),
+                        record::Bytes("", &Event::recipients, 8));
   }
   friend bool operator==(const Event&, const Event&) = default;
 };
@@ -55,7 +57,9 @@ std::string EventId(uint64_t random, Index index);
 state::OutcomeOr Apply(state::Effects& effects, const Event& fire);
 
 // The index of a query for the events of a name; with an empty one, for all.
-absl::StatusOr<Index> LastOf(const state::ReadTxn& txn, absl::string_view name);
+// Only those count that are for `node`.
+absl::StatusOr<Index> LastOf(const state::ReadTxn& txn, absl::string_view name,
+                             absl::string_view node = {});
 
 }  // namespace konsul::event
 

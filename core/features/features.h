@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/api/endpoint.h"
+#include "core/catalog/coordinates.h"
 #include "core/catalog/node.h"
 #include "core/event/event.h"
 #include "core/kv/entry.h"
@@ -14,6 +15,7 @@
 #include "core/server/autopilot.h"
 #include "core/session/session.h"
 #include "core/snapshot/staging.h"
+#include "core/state/level.h"
 #include "core/txn/txn.h"
 
 // From the folder of each.
@@ -66,10 +68,11 @@ api::Endpoints MakeEndpoints();
 namespace konsul::features {
 
 // A new command takes the next number (core/state/command.h).
-using Commands = std::tuple<kv::Put, kv::Delete, kv::Op, txn::Txn, session::Create,
-                            session::Destroy, session::Renew, session::Expire, catalog::Register,
-                            catalog::Deregister, event::Event, snapshot::Restore, query::Store,
-                            query::Remove, server::ConfigureAutopilot>;
+using Commands =
+    std::tuple<kv::Put, kv::Delete, kv::Op, txn::Txn, session::Create, session::Destroy,
+               session::Renew, session::Expire, catalog::Register, catalog::Deregister,
+               event::Event, snapshot::Restore, query::Store, query::Remove,
+               server::ConfigureAutopilot, state::RaiseLevel, catalog::StoredCoordinate>;
 inline constexpr size_t kCommandCount = std::tuple_size_v<Commands>;
 
 // Each stands where its number says.

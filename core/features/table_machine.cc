@@ -44,8 +44,16 @@ constexpr size_t kRowOverheadBytes = 64;
 // Numbers beyond 2^53 are not exact in all that reads JSON; this leaves as many to the cluster.
 constexpr uint64_t kSeenMax = uint64_t{1} << 52;
 
+// Several seconds at full load, which is more than healthy replicas are apart.
+constexpr size_t kDigestsKept = 65'536;
+
 template <typename Command>
 state::OutcomeOr DecodeAndApply(Effects& effects, absl::string_view bytes) {
+  // Below its level, a command has the outcome that older servers compute.
+  if constexpr (requires { Command::kLevel; }) {
+    if (state::LevelOf(effects.read()) < Command::kLevel)
+      return Outcome::Refused("unknown command");
+  }
   Command command;
   if (!state::DecodeCommand(bytes, command)) return Outcome::Refused("malformed command");
   if constexpr (requires { command.asked; }) effects.SetAsked(command.asked);
@@ -55,7 +63,10 @@ state::OutcomeOr DecodeAndApply(Effects& effects, absl::string_view bytes) {
 }  // namespace
 
 TableMachine::TableMachine(state::TableStore& store, Options options)
-    : store_(store), max_tombstones_(options.max_tombstones), tombstones_(options.max_tombstones) {}
+    : store_(store),
+      max_tombstones_(options.max_tombstones),
+      level_max_(options.level_max),
+      tombstones_(options.max_tombstones) {}
 
 absl::StatusOr<std::unique_ptr<TableMachine>> TableMachine::Open(state::TableStore& store,
                                                                  Options options) {
@@ -72,7 +83,23 @@ absl::Status TableMachine::Load() {
   KONSUL_RETURN_IF_ERROR(tombstones_.Load(*txn));
   applied_ = Index(applied);
   digest_.Restore(digest);
-  return absl::OkStatus();
+  digests_.clear();
+  level_ = state::LevelOf(*txn);
+  return CheckLevel(level_);
+}
+
+absl::Status TableMachine::CheckLevel(uint64_t level) const {
+  if (level <= level_max_) return absl::OkStatus();
+  return absl::FailedPreconditionError(absl::StrCat(
+      "the cluster is at feature level ", level, ", and this server supports only level ",
+      level_max_, ": upgrade it, or raise its feature_level_max"));
+}
+
+std::optional<Hash128> TableMachine::DigestAt(Index index) const {
+  if (index == applied_) return digest();
+  if (index > applied_ || digests_.empty() || digests_end_ - index >= digests_.size())
+    return std::nullopt;
+  return digests_[digests_.size() - 1 - (digests_end_ - index)];
 }
 
 void TableMachine::RecordIn(state::ChangeLog& changes) {
@@ -220,6 +247,7 @@ absl::StatusOr<std::vector<std::string>> TableMachine::ApplyTogether(
   if (!results.ok()) {
     // The order of tombstones in memory ran ahead of a transaction that never was.
     txn.reset();
+    digests_.clear();
     if (listeners_.watches != nullptr) listeners_.watches->Discard();
     if (listeners_.changes != nullptr) listeners_.changes->Discard();
     KONSUL_RETURN_IF_ERROR(tombstones_.Load(*store_.Read()));
@@ -239,6 +267,7 @@ absl::StatusOr<std::vector<std::string>> TableMachine::ApplyIn(state::WriteTxn& 
   std::vector<std::string> results;
   results.reserve(entries.size());
   Index last = applied_;
+  uint64_t level = level_;
   const std::array<state::Trigger, 3> triggers = {
       {session::kTriggers[0], session::kTriggers[1], query::kEndsWithSession}};
   for (const Committed& entry : entries) {
@@ -248,6 +277,10 @@ absl::StatusOr<std::vector<std::string>> TableMachine::ApplyIn(state::WriteTxn& 
     digest.Add(entry.command);
     std::string bytes;
     if (!entry.command.empty()) {
+      if (state::RaiseLevel raise; state::DecodeCommand(entry.command, raise)) {
+        KONSUL_RETURN_IF_ERROR(CheckLevel(raise.level));
+        level = std::max(level, raise.level);
+      }
       const Index index = Seen(entry.index);
       if (listeners_.changes != nullptr) listeners_.changes->Begin(index);
       Effects effects(txn, index, tombstones_, triggers, digest, listeners_, pace);
@@ -261,6 +294,9 @@ absl::StatusOr<std::vector<std::string>> TableMachine::ApplyIn(state::WriteTxn& 
       bytes = record::Encode(outcome);
     }
     results.push_back(std::move(bytes));
+    if (digests_.size() == kDigestsKept) digests_.pop_front();
+    digests_.push_back(digest.value());
+    digests_end_ = last;
     // Whoever waits for what was done so far has waited long.
     if (pace.gave_way()) break;
   }
@@ -268,6 +304,7 @@ absl::StatusOr<std::vector<std::string>> TableMachine::ApplyIn(state::WriteTxn& 
   KONSUL_RETURN_IF_ERROR(
       txn.Put(Table::kMeta, state::kMetaDigest, state::EncodeHash(digest.value())));
   KONSUL_RETURN_IF_ERROR(txn.Commit());
+  level_ = level;
   return results;
 }
 

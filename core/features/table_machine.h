@@ -9,7 +9,10 @@
 #ifndef KONSUL_CORE_FEATURES_TABLE_MACHINE_H_
 #define KONSUL_CORE_FEATURES_TABLE_MACHINE_H_
 
+#include <cstdint>
+#include <deque>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -20,6 +23,7 @@
 #include "core/snapshot/staging.h"
 #include "core/state/change_log.h"
 #include "core/state/effects.h"
+#include "core/state/level.h"
 #include "core/state/outcome.h"
 #include "core/state/state_machine.h"
 #include "core/state/table_store.h"
@@ -36,6 +40,8 @@ class TableMachine : public state::StateMachine {
   struct Options {
     // Part of what the state machine computes: the same on every server of a cluster.
     size_t max_tombstones = 4096;
+    // Opening or applying a state of a higher level is FailedPrecondition.
+    uint64_t level_max = state::kLevelMax;
   };
 
   // Goes on where the store stands. The store outlives the machine, and nobody else writes to the
@@ -60,6 +66,8 @@ class TableMachine : public state::StateMachine {
   absl::Status Restore(state::RowSource& rows) override;
   Index applied() const override { return applied_; }
   Hash128 digest() const override { return digest_.value(); }
+  std::optional<Hash128> DigestAt(Index index) const override;
+  uint64_t level() const override { return level_; }
 
  private:
   TableMachine(state::TableStore& store, Options options);
@@ -68,6 +76,7 @@ class TableMachine : public state::StateMachine {
   Index Seen(Index in_log) const { return in_log + offset_; }
   // Goes on from what the tables say.
   absl::Status Load();
+  absl::Status CheckLevel(uint64_t level) const;
   // In one transaction.
   absl::StatusOr<std::vector<std::string>> ApplyTogether(absl::Span<const state::Committed> entries,
                                                          state::Pace& pace);
@@ -87,6 +96,11 @@ class TableMachine : public state::StateMachine {
   std::string refused_;  // why the commit of a restore that is being applied cannot be done
   state::Effects::Listeners listeners_;
   const size_t max_tombstones_;
+  const uint64_t level_max_;
+  uint64_t level_ = 0;
+  // After each of the last entries, the newest last. Ahead of applied_ during a transaction.
+  std::deque<Hash128> digests_;
+  Index digests_end_;  // of the newest
   state::Tombstones tombstones_;
   Index applied_;
   uint64_t offset_ = 0;

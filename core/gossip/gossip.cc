@@ -247,7 +247,7 @@ void Gossip::Forget(Instant now, const std::function<bool(const Profile&)>& is_s
 
 bool Gossip::HasReady() const {
   const Ready& out = core_->out;
-  return !out.packets.empty() || !out.exchanges.empty() || !out.events.empty();
+  return !out.packets.empty() || !out.exchanges.empty() || !out.events.empty() || out.stream_ping;
 }
 Ready Gossip::TakeReady() { return std::exchange(core_->out, {}); }
 Instant Gossip::NextDeadline() const { return core_->NextDeadline(); }

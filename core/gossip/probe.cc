@@ -49,6 +49,7 @@ void Gossip::Core::AskOthers() {
     return entry.member.state == State::kAlive && &entry != target;
   });
   probe->helpers = helpers.size();
+  out.stream_ping = {target->member.profile->address, {probe->seq, name}, probe->ends};
   for (const Entry* helper : helpers) {
     Send(helper->member.profile->address,
          PingRequest{probe->seq, name, target->member.profile->address});

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -48,8 +49,16 @@ struct Outgoing {
   Packet packet;
 };
 
+// A probe that got no Ack by UDP, to be repeated by TCP. The Ack goes to Gossip::Receive.
+struct StreamPing {
+  env::Endpoint to;
+  Ping ping;
+  Instant deadline;
+};
+
 struct Ready {
   std::vector<Outgoing> packets;
+  std::optional<StreamPing> stream_ping;
   // To be dialled for an exchange of full states (Gossip::Marks). It may fail.
   std::vector<env::Endpoint> exchanges;
   std::vector<Event> events;

@@ -116,6 +116,10 @@ absl::StatusOr<std::string> Scanner::Text() {
       braces = braces + (c == '{') - (c == '}');
     } else if (c == '"') {
       ++at_;
+      for (absl::string_view left = out; !left.empty(); left.remove_prefix(FirstRune(left).size)) {
+        if (!FirstRune(left).valid)
+          return ErrorAt(all, "the escaped bytes of this text are no UTF-8");
+      }
       return out;
     } else if (c == '\n') {
       break;
@@ -149,13 +153,13 @@ absl::Status Scanner::Escape(std::string& out) {
   uint32_t rune = 0;
   const bool valid = digits > 0 && number.size() == digits &&
                      ParseAll(number, rune, octal ? 8 : 16) == std::errc() &&
-                     // The short ones are bytes, and those beyond ASCII no characters.
-                     rune < (digits < 4 ? 0x80 : 0x110000) && (rune < 0xd800 || rune > 0xdfff);
+                     // The short ones are bytes.
+                     rune < (digits < 4 ? 0x100 : 0x110000) && (rune < 0xd800 || rune > 0xdfff);
   if (!valid) {
     return ErrorAt(all, R"(\n, \t, \r, \", \\ or a character's number as \u00e9 is expected)");
   }
   at_ = number.data() + number.size() - text_.data() - 1;
-  AppendRune(rune, out);
+  digits < 4 ? out.push_back(static_cast<char>(rune)) : AppendRune(rune, out);
   return absl::OkStatus();
 }
 

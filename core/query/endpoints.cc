@@ -102,10 +102,7 @@ Answer Delete(Call& call) {
   return http::Response();
 }
 
-void Write(PreparedQuery query, record::JsonWriter& json) {
-  if (!query.token.empty()) query.token = std::string(kHidden);
-  record::WriteJson(query, json);
-}
+void Write(const PreparedQuery& query, record::JsonWriter& json) { record::WriteJson(query, json); }
 
 Answer List(Call& call) {
   const auto find = [](const state::ReadTxn& txn, state::WatchSet& watches) {

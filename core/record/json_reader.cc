@@ -7,6 +7,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "core/base/status.h"
@@ -110,6 +111,10 @@ void JsonReader::Read(absl::string_view key, uint64_t& out) {
   if (value == nullptr) return;
   boost::json::error_code error;
   const auto number = value->to_number<uint64_t>(error);
+  if (uint64_t quoted = 0;
+      value->is_string() && absl::SimpleAtoi(value->get_string().c_str(), &quoted)) {
+    return Fail(key, "a whole number but a string: remove the quotes");
+  }
   if (error) return Fail(key, "a whole number from 0 to 2^64-1");
   out = number;
 }

@@ -97,4 +97,14 @@ std::vector<NodeId> KnownPeers::StopDialing(Instant now) {
   return parted;
 }
 
+void KnownPeers::NoteLevel(NodeId id, uint64_t level) {
+  const auto it = known_.find(id);
+  if (it != known_.end()) it->second.level = level;
+}
+
+std::optional<uint64_t> KnownPeers::LevelOf(NodeId id) const {
+  const auto it = known_.find(id);
+  return it == known_.end() ? std::nullopt : it->second.level;
+}
+
 }  // namespace konsul::server

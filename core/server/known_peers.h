@@ -8,6 +8,7 @@
 #define KONSUL_CORE_SERVER_KNOWN_PEERS_H_
 
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -38,6 +39,9 @@ class KnownPeers {
   // Where the gossip of `id` is reached, as it has said; nothing when it is nowhere, or not known.
   void NoteGossip(NodeId id, uint16_t port);
   std::optional<env::Endpoint> GossipOf(NodeId id) const;
+  // The highest feature level that `id` supported at its last handshake; nothing before the first.
+  void NoteLevel(NodeId id, uint64_t level);
+  std::optional<uint64_t> LevelOf(NodeId id) const;
   // `id` has introduced itself and is at `address`. Unless `dialled`, it is dialled only when it
   // sends a message.
   void AddIntroduced(NodeId id, const env::Endpoint& address, bool dialled, Instant now);
@@ -58,6 +62,7 @@ class KnownPeers {
     env::Endpoint address;
     env::Endpoint configured;  // by the last configuration; only its changes are news
     uint16_t gossip_port = 0;
+    std::optional<uint64_t> level;
     bool dialled = false;
     bool member = false;
     bool removed = false;

@@ -64,6 +64,8 @@ struct ServerStats {
   uint64_t rejected_proposals = 0;  // with 429: too much under way
   uint64_t refused_messages = 0;    // of consensus, that no member can have sent
   uint64_t uncommitted_bytes = 0;
+  uint64_t level = 0;              // the cluster's feature level, as applied here
+  uint64_t digest_mismatches = 0;  // peers whose state differed at the last comparison
   // On the leader: how long followers had been silent whenever a heartbeat was due; and from
   // proposal to result, by state::CommandKind.
   Timing follower_silence;
@@ -110,6 +112,8 @@ class Operator {
   virtual absl::Status Join(const std::string& address, Instant deadline) = 0;
 
   virtual ServerStats Stats() const = 0;
+  // Names of the members that are not known to support a feature level: older, or unreachable.
+  virtual std::vector<std::string> ServersBelow(uint64_t /*level*/) const { return {}; }
 };
 
 }  // namespace konsul::server

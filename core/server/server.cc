@@ -73,6 +73,7 @@ void ServerImpl::Start(Transport& transport, fiber::Group& group) {
     return RunAddressUpdate();
   });
   run("search", [this] { return RunSearch(); });
+  run("level-update", [this] { return RunLevelUpdate(); });
 }
 
 absl::Status ServerImpl::WaitForFailure() {
@@ -99,7 +100,9 @@ void ServerImpl::PrepareToStop() {
 
 // Hands out the work that consensus wants done, in a safe order.
 void ServerImpl::Dispatch(raft::Ready ready) {
-  for (raft::Message& message : ready.messages) transport_->Send(std::move(message));
+  for (raft::Message& message : ready.messages) {
+    if (!IsOutdated(message.to)) transport_->Send(std::move(message));
+  }
   const bool configuration_changed =
       ready.restore.has_value() ||
       std::any_of(ready.entries.begin(), ready.entries.end(), [](const raft::Entry& entry) {

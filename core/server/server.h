@@ -16,6 +16,7 @@
 #ifndef KONSUL_CORE_SERVER_SERVER_H_
 #define KONSUL_CORE_SERVER_SERVER_H_
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -56,6 +57,7 @@ struct Options {
   uint64_t apply_lag_max = 65536;
   // Room on the disk below which writes are refused; snapshots of clients sooner.
   uint64_t disk_reserve_bytes = 0;
+  uint64_t level_max = 0;  // the highest feature level that this server offers
   Observer* observer = nullptr;
 };
 
@@ -89,6 +91,9 @@ class Server : public Consensus, public Operator, public TransportHandler {
   // On the leader that has found it; nobody else is asked, as Operator does. Aborted when the
   // membership has changed since. Suspends until it is committed.
   virtual absl::Status Prune(const Pruning& pruning, Instant deadline) = 0;
+
+  // Takes over the snapshot threshold and the trailing logs after a reload.
+  virtual void Configure(const SnapshotOptions& snapshots) = 0;
 
   virtual raft::Status raft_status() const = 0;
 

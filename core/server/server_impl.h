@@ -6,6 +6,7 @@
 //   server_peers.cc      what other servers say
 //   server_bootstrap.cc  the way into a cluster
 //   server_operator.cc   what operators ask
+//   server_levels.cc     feature levels
 #ifndef KONSUL_CORE_SERVER_SERVER_IMPL_H_
 #define KONSUL_CORE_SERVER_SERVER_IMPL_H_
 
@@ -15,6 +16,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/status/status.h"
 #include "absl/strings/string_view.h"
 #include "core/server/applier.h"
 #include "core/server/bootstrap.h"
@@ -64,6 +66,10 @@ class ServerImpl final : public Server {
   absl::Status SweepSnapshots() override;
   absl::Status Join(const std::string& address, Instant deadline) override;
   ServerStats Stats() const override;
+  std::vector<std::string> ServersBelow(uint64_t level) const override;
+  void Configure(const SnapshotOptions& snapshots) override {
+    snapshot_taker_.Configure(snapshots);
+  }
 
   Introduction Introduce() const override;
   absl::Status OnIntroduction(const Introduction& peer) override;
@@ -121,6 +127,12 @@ class ServerImpl final : public Server {
   bool MissesMembers() const;
   absl::Status AskForMembers();
   absl::Status RunClusterUpdate();
+
+  // server_levels.cc
+  absl::Status RunLevelUpdate();
+  // Whether the peer is below the cluster's level. It would apply the log differently, so consensus
+  // ignores it.
+  bool IsOutdated(NodeId peer) const;
 
   // kNever for Past().
   Duration Since(Instant past) const;

@@ -173,6 +173,7 @@ ServerStats ServerImpl::Stats() const {
   stats.rejected_proposals = rejected_proposals_;
   stats.refused_messages = refused_messages_;
   stats.uncommitted_bytes = status.uncommitted_bytes;
+  stats.level = storage_.state.level();
   stats.follower_silence = driver_.follower_silence();
   stats.write_times = write_times_;
   stats.commit_time = commit_timer_.timing();

@@ -40,7 +40,8 @@ Introduction ServerImpl::Introduce() const {
                       options_.bootstrap_expect,
                       raft_status().durable_index,
                       options_.datacenter,
-                      options_.gossip_port};
+                      options_.gossip_port,
+                      options_.level_max};
 }
 
 std::map<NodeId, env::Endpoint> ServerImpl::GossipOfPeers() const {
@@ -92,6 +93,11 @@ absl::Status ServerImpl::CheckPeer(const Introduction& peer) const {
     return absl::NotFoundError(
         absl::StrCat(describe(peer.name, peer.id), " was removed from the cluster; ", kComeBack));
   }
+  if (peer.level_max < storage_.state.level()) {
+    return absl::FailedPreconditionError(absl::StrCat(
+        describe(peer.name, peer.id), " supports feature level ", peer.level_max,
+        ", and the cluster is at level ", storage_.state.level(), ": upgrade that server"));
+  }
   return absl::OkStatus();
 }
 
@@ -139,6 +145,7 @@ void ServerImpl::NotePeer(const Introduction& peer) {
     known_peers_.AddIntroduced(peer.id, *address, false, env_.clock.Now());
   }
   known_peers_.NoteGossip(peer.id, peer.gossip_port);
+  known_peers_.NoteLevel(peer.id, peer.level_max);
 }
 
 void ServerImpl::Dial(NodeId id, const env::Endpoint& address) {
@@ -165,7 +172,7 @@ void ServerImpl::ForgetNonMembers() {
 }
 
 void ServerImpl::OnRaftMessage(raft::Message message) {
-  if (!failure_.ok()) return;
+  if (!failure_.ok() || IsOutdated(message.from)) return;
   if (Refuses(driver_.raft().Check(message), message.from)) return;
   const NodeId from = message.from;
   if (const auto address = known_peers_.OnMessage(from, env_.clock.Now())) Dial(from, *address);

@@ -27,6 +27,7 @@ class SnapshotTaker {
   // The fiber that takes a snapshot whenever one is due. Until cancelled; what goes wrong is tried
   // again later.
   absl::Status Run();
+  void Configure(const SnapshotOptions& options) { options_ = options; }
 
   // Takes one now, unless nothing was applied since the last, and that is intact as far as anybody
   // knows. Suspends; one at a time. The index
@@ -64,7 +65,7 @@ class SnapshotTaker {
   Index CompactTo(Index snapshot) const;
 
   const env::Env env_;
-  const SnapshotOptions options_;
+  SnapshotOptions options_;
   state::StateMachine& machine_;
   SnapshotStore& store_;
   RaftDriver& driver_;

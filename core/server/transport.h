@@ -9,6 +9,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "core/base/hash.h"
 #include "core/base/ids.h"
 #include "core/base/time.h"
 #include "core/env/network.h"
@@ -36,6 +37,11 @@ struct Introduction {
   // Where its gossip is reached, at the host of `address`; 0: nowhere. Whoever finds the servers
   // after all of them have moved so finds the pool, too.
   uint16_t gossip_port = 0;
+  uint64_t level_max = 0;  // the highest feature level that it supports (core/state/level.h)
+  // Its state, for others to compare theirs with; `applied` is 0 from a version that does not say.
+  Index applied = {};
+  Hash128 digest = {};
+  bool verified = false;  // a majority of the voters had the same state when it last compared
 };
 
 // A command for the leader to replicate, and its result once applied there.

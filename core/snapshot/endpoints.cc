@@ -8,6 +8,7 @@
 #include "core/archive/reader.h"
 #include "core/archive/writer.h"
 #include "core/base/status.h"
+#include "core/snapshot/consul_state.h"
 #include "core/snapshot/restore.h"
 #include "core/snapshot/transfer.h"
 #include "core/state/meta.h"
@@ -76,7 +77,10 @@ Answer Save(Call& call) {
 absl::StatusOr<std::unique_ptr<server::SnapshotFile>> Receive(const Call& call,
                                                               Transfer& transfer) {
   KONSUL_ASSIGN_OR_RETURN(const auto spool, call.node.cluster.SpoolSnapshot());
-  archive::ArchiveReader reader([&](absl::string_view bytes) { return spool->Write(bytes); });
+  auto of_consul = std::make_unique<ConsulState>(call.node.env.scheduler);
+  archive::ArchiveReader reader([&](absl::string_view bytes) -> absl::Status {
+    return reader.is_consul() ? of_consul->Push(bytes) : spool->Write(bytes);
+  });
   if (call.request.upload == nullptr) {
     KONSUL_RETURN_IF_ERROR(reader.Push(call.request.body));
   } else {
@@ -90,6 +94,12 @@ absl::StatusOr<std::unique_ptr<server::SnapshotFile>> Receive(const Call& call,
     }
   }
   KONSUL_ASSIGN_OR_RETURN(const archive::Meta meta, reader.Finish());
+  if (reader.is_consul()) {
+    KONSUL_RETURN_IF_ERROR(of_consul->Finish(meta));
+    call.node.env.logger.Info("snapshot", "read a snapshot of Consul",
+                              {{"skipped", of_consul->Skipped()}});
+    return of_consul;
+  }
   KONSUL_ASSIGN_OR_RETURN(auto file, spool->Finish());
   KONSUL_RETURN_IF_ERROR(archive::CheckFits(meta, file->meta().point));
   return file;

@@ -7,8 +7,10 @@
 #define KONSUL_CORE_STATE_STATE_MACHINE_H_
 
 #include <algorithm>
+#include <cstdint>
 #include <iterator>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -78,6 +80,10 @@ class StateMachine {
   virtual Index applied() const = 0;
   // A running digest over every applied command and its effect.
   virtual Hash128 digest() const = 0;
+  // What digest() was at a recently applied index; nothing when that is not remembered.
+  virtual std::optional<Hash128> DigestAt(Index /*index*/) const { return std::nullopt; }
+  // The cluster's feature level as of applied() (level.h).
+  virtual uint64_t level() const { return 0; }
 };
 
 }  // namespace konsul::state

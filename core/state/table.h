@@ -37,6 +37,7 @@ enum class Table : uint8_t {
   kQueries = 19,         // id -> query::PreparedQuery
   kQueryNames = 20,      // name -> id of the prepared query, and whether it is a template
   kSessionQueries = 21,  // id of a session, id of a prepared query that goes with it -> nothing
+  kCoordinates = 22,     // node, zero byte -> catalog::StoredCoordinate
   kCount,
 };
 inline constexpr int kTableCount = static_cast<int>(Table::kCount);
@@ -112,6 +113,7 @@ inline constexpr std::array<TableInfo, kTableCount> kTables = {{
      .changed = "queries"},
     {.table = Table::kQueryNames, .type = "PreparedQueryName"},
     {.table = Table::kSessionQueries, .type = "SessionQuery"},
+    {.table = Table::kCoordinates, .type = "Coordinate", .owner = Table::kNodes},
 }};
 
 constexpr const TableInfo& InfoOf(Table table) { return kTables[static_cast<size_t>(table)]; }

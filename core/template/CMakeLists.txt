@@ -1,1 +1,1 @@
-konsul_library(DEPS Boost::json OpenSSL::Crypto PkgConfig::YAMLCPP re2)
+konsul_library(DEPS Boost::json OpenSSL::Crypto PkgConfig::YAMLCPP re2 absl::time)

@@ -276,7 +276,7 @@ absl::StatusOr<Value> Evaluator::Base(const Operand& operand, const Value& dot) 
 absl::StatusOr<Value> Evaluator::Field(const Operand& operand, size_t field, const Value& of) {
   const absl::string_view name = operand.fields[field];
   if (const Value* found = of.Find(name)) return *found;
-  if (of.kind() == Kind::kMap) return of.Missing();
+  if (of.kind() == Kind::kMap && !limits_.strict_keys) return of.Missing();
   // As in Go: nothing has any field, but what comes out of that has none.
   if (of.kind() == Kind::kNothing && field == 0) return Value();
   return ErrorAt(name, absl::StrCat("there is no .", name, " in a ", of.TypeName()));

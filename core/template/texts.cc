@@ -1,5 +1,7 @@
 // Texts, as consul-template has them: what is worked on comes last, so that it can be piped in.
 #include <algorithm>
+#include <clocale>
+#include <cwctype>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
@@ -33,15 +35,24 @@ Value Trim(Arguments& arguments) {
   return Value(text);
 }
 
-// The first letter of each word.
-std::string Title(std::string text) {
-  bool in_word = false;
-  for (char& c : text) {
-    const unsigned char byte = static_cast<unsigned char>(c);
-    if (!in_word) c = absl::ascii_toupper(byte);
-    in_word = absl::ascii_isalnum(byte) || c == '_' || c == '\'' || byte >= 0x80;
+enum class Case { kLower, kUpper, kTitle };
+
+std::string InCase(Case wanted, absl::string_view text) {
+  static const locale_t unicode = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
+  static const locale_t locale =
+      unicode != nullptr ? unicode : newlocale(LC_CTYPE_MASK, "C", nullptr);
+  std::string out;
+  for (bool in_word = false; !text.empty();) {
+    const Rune rune = FirstRune(text);
+    if (!rune.valid || (wanted == Case::kTitle && in_word)) {
+      out.append(text.data(), rune.size);
+    } else {
+      AppendRune((wanted == Case::kLower ? towlower_l : towupper_l)(rune.value, locale), out);
+    }
+    in_word = absl::ascii_isalnum(text[0]) || text[0] == '_' || text[0] == '\'' || rune.size > 1;
+    text.remove_prefix(rune.size);
   }
-  return text;
+  return out;
 }
 
 Value Indent(Arguments& arguments) {
@@ -65,7 +76,12 @@ Value Indent(Arguments& arguments) {
 Value Split(Arguments& arguments) {
   const absl::string_view text = absl::StripAsciiWhitespace(arguments.Text(1));
   Value::List parts;
-  if (text.empty()) return Value::Of(std::move(parts));
+  if (text.empty() || arguments.Text(0).empty()) {
+    for (absl::string_view rest = text; !rest.empty(); rest.remove_prefix(FirstRune(rest).size)) {
+      parts.emplace_back(rest.substr(0, FirstRune(rest).size));
+    }
+    return Value::Of(std::move(parts));
+  }
   for (const absl::string_view part : absl::StrSplit(text, arguments.Text(0))) {
     parts.emplace_back(part);
   }
@@ -120,10 +136,11 @@ void AddTexts(Functions& functions) {
   functions["trimSuffix"] = {
       2, 2, [](Arguments& a) { return Value(absl::StripSuffix(a.Text(1), a.Text(0))); }};
   functions["toLower"] = {1, 1,
-                          [](Arguments& a) { return Value(absl::AsciiStrToLower(a.Text(0))); }};
+                          [](Arguments& a) { return Value(InCase(Case::kLower, a.Text(0))); }};
   functions["toUpper"] = {1, 1,
-                          [](Arguments& a) { return Value(absl::AsciiStrToUpper(a.Text(0))); }};
-  functions["toTitle"] = {1, 1, [](Arguments& a) { return Value(Title(a.Text(0))); }};
+                          [](Arguments& a) { return Value(InCase(Case::kUpper, a.Text(0))); }};
+  functions["toTitle"] = {1, 1,
+                          [](Arguments& a) { return Value(InCase(Case::kTitle, a.Text(0))); }};
   functions["indent"] = {2, 2, Indent};
   functions["split"] = {2, 2, Split};
   functions["splitToMap"] = {3, 3, SplitToMap};

@@ -1455,38 +1455,7 @@ paths:
               schema: {$ref: '#/components/schemas/AgentSelf'}
               examples:
                 n1:
-                  value:
-                    Config: {Datacenter: dc1, PrimaryDatacenter: dc1, NodeName: n1, NodeID: 00000000-0000-0001-8000-6b6f6e73756c,
-                      Server: true, Revision: '', Version: 1.16.1+konsul., SessionTTLMin: 10000000000}
-                    DebugConfig:
-                      ConnectEnabled: false
-                      SerfAdvertiseAddrLAN: 'tcp://127.0.0.1:8301'
-                      AdvertiseAddrLAN: 127.0.0.1
-                      AdvertiseAddrWAN: 127.0.0.1
-                      TaggedAddresses: {lan: 127.0.0.1, lan_ipv4: 127.0.0.1, wan: 127.0.0.1, wan_ipv4: 127.0.0.1}
-                      Telemetry: {MetricsPrefix: consul, DisableHostname: true, PrometheusOpts: {Expiration: 0s}}
-                      SessionTTLMin: 10000000000
-                    Coord: null
-                    Member:
-                      Name: n1
-                      Addr: 127.0.0.1
-                      Port: 8301
-                      Tags: {acls: '0', build: 0.1.0, dc: dc1, id: 00000000-0000-0001-8000-6b6f6e73756c, port: '8300', raft_vsn: '3',
-                        role: consul, segment: '', vsn: '2', vsn_max: '3', vsn_min: '2'}
-                      Status: 1
-                      ProtocolMin: 1
-                      ProtocolMax: 5
-                      ProtocolCur: 2
-                      DelegateMin: 2
-                      DelegateMax: 5
-                      DelegateCur: 4
-                    Stats:
-                      build: {prerelease: '', revision: '', version: '', version_metadata: ''}
-                      consul: {acl: disabled, bootstrap: 'false', known_datacenters: '1', leader: 'true',
-                        leader_addr: '127.0.0.1:8300', server: 'true'}
-                      raft: {applied_index: '119', commit_index: '119', last_contact: '0', last_log_index: '120',
-                        last_snapshot_index: '0', num_peers: '2', protocol_version: '3', state: Leader, term: '3'}
-                    Meta: null
+                  value: {"Config":{"Datacenter":"dc1","PrimaryDatacenter":"dc1","NodeName":"n1","NodeID":"00000000-0000-0001-8000-6b6f6e73756c","Server":true,"Revision":"","Version":"1.16.1+konsul.","SessionTTLMin":10000000000},"DebugConfig":{"ConnectEnabled":false,"SerfAdvertiseAddrLAN":"tcp://127.0.0.1:8301","AdvertiseAddrLAN":"127.0.0.1","AdvertiseAddrWAN":"127.0.0.1","TaggedAddresses":{"lan":"127.0.0.1","lan_ipv4":"127.0.0.1","wan":"127.0.0.1","wan_ipv4":"127.0.0.1"},"Telemetry":{"MetricsPrefix":"consul","DisableHostname":true,"PrometheusOpts":{"Expiration":"0s"}},"SessionTTLMin":10000000000},"Coord":null,"Member":{"Name":"n1","Addr":"127.0.0.1","Port":8301,"Tags":{"acls":"0","build":"0.1.0","dc":"dc1","id":"00000000-0000-0001-8000-6b6f6e73756c","port":"8300","raft_vsn":"3","role":"consul","segment":"","vsn":"2","vsn_max":"3","vsn_min":"2"},"Status":1,"ProtocolMin":1,"ProtocolMax":5,"ProtocolCur":2,"DelegateMin":2,"DelegateMax":5,"DelegateCur":4},"Stats":{"agent":{"check_monitors":"0","check_ttls":"0","checks":"0","services":"0"},"serf_lan":{"encrypted":"false","failed":"1","health_score":"0","left":"0","members":"3"},"runtime":{},"build":{"prerelease":"","revision":"","version":"","version_metadata":""},"consul":{"acl":"disabled","bootstrap":"false","known_datacenters":"1","leader":"true","leader_addr":"127.0.0.1:8300","server":"true"},"raft":{"applied_index":"119","commit_index":"119","feature_level":"0","last_contact":"0","last_log_index":"120","last_snapshot_index":"0","num_peers":"2","protocol_version":"3","state":"Leader","term":"3"}},"Meta":null}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
         - {step: 700, name: n1, target: /v1/agent/self, status: 200}
@@ -2006,6 +1975,10 @@ paths:
       x-permission: node:read
       parameters:
         - {name: segment, in: query, description: Has no effect; there is one., schema: {type: string}, example: ''}
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
         - $ref: '#/components/parameters/stale'
@@ -2024,6 +1997,28 @@ paths:
       x-tried:
         - {step: 1351, name: begun, target: /v1/coordinate/nodes, status: 200}
 
+  /v1/coordinate/update:
+    put:
+      tags: [coordinate]
+      operationId: coordinateUpdate
+      summary: Store the network coordinate of a node.
+      x-permission: node:write
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, description: '`Node` and `Coord`, as in NodeCoordinate.'}
+            examples:
+              short: {value: {Node: n1, Coord: {Vec: [0]}}}
+      responses:
+        '200': {description: 'Stored, if the node is in the catalog.'}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500':
+          description: The coordinate is invalid, or a server has to be upgraded first.
+          content: {text/plain: {schema: {type: string}, examples: {short: {value: 'incompatible coordinate: Coord.Vec must have 8 numbers'}}}}
+      x-tried:
+        - {step: 1730, name: short, target: /v1/coordinate/update, status: 500}
+
   /v1/coordinate/node/{node}:
     parameters:
       - {name: node, in: path, required: true, description: The name of a member., schema: {type: string}}
@@ -2034,6 +2029,10 @@ paths:
       x-permission: node:read
       parameters:
         - {name: segment, in: query, description: Has no effect; there is one., schema: {type: string}, example: ''}
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
         - $ref: '#/components/parameters/stale'
@@ -2794,16 +2793,7 @@ paths:
               schema: {$ref: '#/components/schemas/AutopilotHealth'}
               examples:
                 healthy:
-                  value:
-                    Healthy: true
-                    FailureTolerance: 1
-                    Servers:
-                    - {ID: 00000000-0000-0001-8000-6b6f6e73756c, Name: n1, Address: '127.0.0.1:8300', SerfStatus: alive, Leader: true,
-                      LastContact: 0s, LastTerm: 3, LastIndex: 120, Healthy: true, Voter: true}
-                    - {ID: 00000000-0000-0002-8000-6b6f6e73756c, Name: n2, Address: '127.0.0.2:8300', SerfStatus: alive, Leader: false,
-                      LastContact: 1.5ms, LastTerm: 3, LastIndex: 120, Healthy: true, Voter: true}
-                    - {ID: 00000000-0000-0003-8000-6b6f6e73756c, Name: n3, Address: '127.0.0.3:8300', SerfStatus: alive, Leader: false,
-                      LastContact: 1.5ms, LastTerm: 3, LastIndex: 120, Healthy: true, Voter: true}
+                  value: {"Healthy":true,"FailureTolerance":1,"Servers":[{"ID":"00000000-0000-0001-8000-6b6f6e73756c","Name":"n1","Address":"127.0.0.1:8300","SerfStatus":"alive","Version":"0.1.0","StableSince":"2017-08-08T02:55:10Z","Leader":true,"LastContact":"0s","LastTerm":3,"LastIndex":120,"Healthy":true,"Voter":true},{"ID":"00000000-0000-0002-8000-6b6f6e73756c","Name":"n2","Address":"127.0.0.2:8300","SerfStatus":"alive","Version":"0.1.0","StableSince":"2017-08-08T02:55:10Z","Leader":false,"LastContact":"1.5ms","LastTerm":3,"LastIndex":120,"Healthy":true,"Voter":true},{"ID":"00000000-0000-0003-8000-6b6f6e73756c","Name":"n3","Address":"127.0.0.3:8300","SerfStatus":"alive","Version":"0.1.0","StableSince":"2017-08-08T02:55:10Z","Leader":false,"LastContact":"1.5ms","LastTerm":3,"LastIndex":120,"Healthy":true,"Voter":true}]}
         '429':
           description: Not all are; the same body.
           content:
@@ -2828,22 +2818,7 @@ paths:
               schema: {$ref: '#/components/schemas/AutopilotState'}
               examples:
                 three:
-                  value:
-                    Healthy: true
-                    FailureTolerance: 1
-                    OptimisticFailureTolerance: 1
-                    Servers:
-                      00000000-0000-0001-8000-6b6f6e73756c: {ID: 00000000-0000-0001-8000-6b6f6e73756c, Name: n1, Address: '127.0.0.1:8300', NodeStatus: alive,
-                        LastContact: 0s, LastTerm: 3, LastIndex: 120, Healthy: true, ReadReplica: false, Status: leader,
-                        NodeType: voter}
-                      00000000-0000-0002-8000-6b6f6e73756c: {ID: 00000000-0000-0002-8000-6b6f6e73756c, Name: n2, Address: '127.0.0.2:8300', NodeStatus: alive,
-                        LastContact: 1.5ms, LastTerm: 3, LastIndex: 120, Healthy: true, ReadReplica: false, Status: voter,
-                        NodeType: voter}
-                      00000000-0000-0003-8000-6b6f6e73756c: {ID: 00000000-0000-0003-8000-6b6f6e73756c, Name: n3, Address: '127.0.0.3:8300', NodeStatus: alive,
-                        LastContact: 1.5ms, LastTerm: 3, LastIndex: 120, Healthy: true, ReadReplica: false, Status: voter,
-                        NodeType: voter}
-                    Leader: 00000000-0000-0001-8000-6b6f6e73756c
-                    Voters: [00000000-0000-0001-8000-6b6f6e73756c, 00000000-0000-0002-8000-6b6f6e73756c, 00000000-0000-0003-8000-6b6f6e73756c]
+                  value: {"Healthy":true,"FailureTolerance":1,"OptimisticFailureTolerance":1,"Servers":{"00000000-0000-0001-8000-6b6f6e73756c":{"ID":"00000000-0000-0001-8000-6b6f6e73756c","Name":"n1","Address":"127.0.0.1:8300","NodeStatus":"alive","Version":"0.1.0","StableSince":"2017-08-08T02:55:10Z","LastContact":"0s","LastTerm":3,"LastIndex":120,"Healthy":true,"ReadReplica":false,"Status":"leader","NodeType":"voter"},"00000000-0000-0002-8000-6b6f6e73756c":{"ID":"00000000-0000-0002-8000-6b6f6e73756c","Name":"n2","Address":"127.0.0.2:8300","NodeStatus":"alive","Version":"0.1.0","StableSince":"2017-08-08T02:55:10Z","LastContact":"1.5ms","LastTerm":3,"LastIndex":120,"Healthy":true,"ReadReplica":false,"Status":"voter","NodeType":"voter"},"00000000-0000-0003-8000-6b6f6e73756c":{"ID":"00000000-0000-0003-8000-6b6f6e73756c","Name":"n3","Address":"127.0.0.3:8300","NodeStatus":"alive","Version":"0.1.0","StableSince":"2017-08-08T02:55:10Z","LastContact":"1.5ms","LastTerm":3,"LastIndex":120,"Healthy":true,"ReadReplica":false,"Status":"voter","NodeType":"voter"}},"Leader":"00000000-0000-0001-8000-6b6f6e73756c","Voters":["00000000-0000-0001-8000-6b6f6e73756c","00000000-0000-0002-8000-6b6f6e73756c","00000000-0000-0003-8000-6b6f6e73756c"]}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
         - {step: 640, name: three, target: /v1/operator/autopilot/state, status: 200}
@@ -3158,6 +3133,8 @@ paths:
                 type: object
                 required: [Usage]
                 properties:
+                  Index: {type: integer}
+                  KnownLeader: {type: boolean}
                   Usage:
                     type: object
                     additionalProperties:
@@ -3170,8 +3147,7 @@ paths:
                         BillableServiceInstances: {type: integer, description: Of services that are neither a proxy nor the servers' own.}
               examples:
                 usage:
-                  value:
-                    {"Usage":{"dc1":{"Nodes":1,"Services":1,"ServiceInstances":1,"ConnectServiceInstances":{"api-gateway":0,"connect-native":0,"connect-proxy":0,"ingress-gateway":0,"mesh-gateway":0,"terminating-gateway":0},"BillableServiceInstances":1}}}
+                  value: {"Index":25,"KnownLeader":true,"Usage":{"dc1":{"Nodes":1,"Services":1,"ServiceInstances":1,"ConnectServiceInstances":{"api-gateway":0,"connect-native":0,"connect-proxy":0,"ingress-gateway":0,"mesh-gateway":0,"terminating-gateway":0},"BillableServiceInstances":1}}}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
@@ -3502,7 +3478,7 @@ paths:
       x-permission: service:write
       responses:
         '200': {description: Done.}
-        '404': &noLease {description: The agent has no such lease., content: {text/plain: {schema: {type: string}}}}
+        '404': &noLease {description: The agent has no such lease., content: {text/plain: {schema: {type: string}, examples: {unknown: {value: ''}}}}}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
         - {step: 1601, name: renewed, target: '/eureka/apps/A/h:a:1', status: 200}
@@ -3542,7 +3518,7 @@ paths:
       summary: Take APP/ID out of service, or put it back.
       x-permission: service:write
       parameters:
-        - {name: value, in: query, required: true, description: '`OUT_OF_SERVICE` or `UP`.', schema: {type: string}, example: UP}
+        - {name: value, in: query, required: true, description: '`UP`, `DOWN`, `STARTING`, `OUT_OF_SERVICE` or `UNKNOWN`.', schema: {type: string}, example: UP}
       responses:
         '200': {description: Done.}
         '400': {$ref: '#/components/responses/BadRequest'}
@@ -3555,12 +3531,77 @@ paths:
       operationId: eurekaEndOverride
       summary: Put APP/ID back into service.
       x-permission: service:write
+      parameters:
+        - {name: value, in: query, description: The status that the instance has afterwards., schema: {type: string}, example: UP}
       responses:
         '200': {description: Done.}
         '404': *noLease
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
         - {step: 1603, name: back, target: '/eureka/apps/A/h:a:1/status', status: 200}
+
+  /eureka/apps/{instance}/metadata:
+    parameters:
+      - {name: instance, in: path, required: true, description: 'APP/ID.', schema: {type: string}}
+    put:
+      tags: [eureka]
+      operationId: eurekaMetadata
+      summary: Add the query parameters to the metadata of the Eureka instance APP/ID.
+      x-permission: service:write
+      responses:
+        '200': {description: Updated.}
+        '404': *noLease
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1720, name: unknown, target: '/eureka/apps/A/missing/metadata', status: 404}
+
+  /eureka/instances/{instance}:
+    parameters:
+      - {name: instance, in: path, required: true, description: The instance ID., schema: {type: string}}
+    get:
+      tags: [eureka]
+      operationId: eurekaInstance
+      summary: Read a Eureka instance by its ID.
+      x-permission: service:read
+      parameters: &eurekaRead
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200': {description: The instance., content: {application/json: {schema: {type: object}}, application/xml: {schema: {type: string}}}}
+        '404': *noLease
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1613, name: one, target: '/eureka/instances/h:a:1', status: 200, content: application/xml}
+        - {step: 1721, name: unknown, target: /eureka/instances/missing, status: 404}
+
+  /eureka/vips/{vip}:
+    parameters: &vip
+      - {name: vip, in: path, required: true, description: The virtual address., schema: {type: string}}
+    get:
+      tags: [eureka]
+      operationId: eurekaVip
+      summary: List the Eureka instances with a virtual address.
+      x-permission: service:read
+      parameters: *eurekaRead
+      responses:
+        '200': *applications
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1722, name: all, target: /eureka/vips/web, status: 200, content: application/xml}
+
+  /eureka/svips/{vip}:
+    parameters: *vip
+    get:
+      tags: [eureka]
+      operationId: eurekaSecureVip
+      summary: List the Eureka instances with a secure virtual address.
+      x-permission: service:read
+      parameters: *eurekaRead
+      responses:
+        '200': *applications
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1723, name: all, target: /eureka/svips/web, status: 200, content: application/xml}
 
 components:
   headers:
@@ -3963,6 +4004,8 @@ components:
         NodeStatus: {type: string}
         Leader: {type: boolean}
         LastContact: {type: string}
+        Version: {type: string}
+        StableSince: {type: string}
         LastTerm: {type: integer}
         LastIndex: {type: integer}
         Healthy: {type: boolean}
@@ -4177,6 +4220,7 @@ components:
         H2PING: {type: string}
         TLSSkipVerify: {type: boolean}
         TLSServerName: {type: string, description: That the certificate has to be for, if not the host.}
+        DockerContainerID: {type: string, description: The container in which Args run.}
     CheckResult:
       type: object
       properties:

@@ -38,7 +38,7 @@ TEST_F(CatalogRoutesTest, WhatMakesNoSenseIsRefusedAndNothingIsDone) {
       {R"({"Node":"f","Address":"1.2.3.4","ID":"zaaaaaaa-6e26-13a9-51e1-76b952f0c8e4"})",
        "500 Bad node ID: encoding/hex: invalid byte: U+007A 'z'"},
       {R"({"Node":"f","Address":"1.2.3.4","Datacenter":"dc9"})", "500 No path to datacenter"},
-      {R"({"Node":"f","Address":"1.2.3.4","Datacenter":"DC1"})", "500 No path to datacenter"},
+      {R"({"Node":"f","Address":"1.2.3.4","Datacenter":"dc2"})", "500 No path to datacenter"},
       {R"({"Datacenter":"dc9"})", "500 No path to datacenter"},
       {R"({"Node":"f","Address":"1","Check":{"Node":"other","CheckID":"a"}})",
        "500 Node 'other' for check 'a' doesn't match register request node 'f'"},

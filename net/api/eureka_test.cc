@@ -220,5 +220,45 @@ TEST_F(EurekaTest, NobodyMakesTheListUnreadable) {
                                 HasSubstr("<_1>y</_1>"), HasSubstr("<_>z</_>")));
 }
 
+TEST_F(EurekaTest, RegistrationsAndOperatorsChangeTheStatus) {
+  Want("application/json");
+  const auto report = [&](const std::string& status) {
+    Brief("POST /eureka/v2/apps/A", R"({"instance":{"hostName":"h","status":")" + status + "\"}}");
+  };
+  const auto health = [&] { return Ask("GET /v1/agent/health/service/name/a").status; };
+  for (const char* down : {"STARTING", "DOWN", "OUT_OF_SERVICE"}) {
+    report(down);
+    EXPECT_EQ(health(), 503);
+    report("UP");
+    EXPECT_EQ(health(), 200);
+    EXPECT_EQ(Brief(absl::StrCat("PUT /eureka/v2/apps/A/h/status?value=", down)), "200");
+    report("UP");
+    EXPECT_EQ(health(), 503) << "an override outlasts a registration";
+    EXPECT_EQ(Brief("DELETE /eureka/apps/A/h/status"), "200");
+    EXPECT_EQ(health(), 200);
+  }
+}
+
+TEST_F(EurekaTest, AmazonIdsDirtyTimesAndMetadata) {
+  Want("application/json");
+  Brief("POST /eureka/apps/A",
+        R"({"instance":{"hostName":"h","lastDirtyTimestamp":"5","metadata":{"a":"1"},)"
+        R"("dataCenterInfo":{"name":"Amazon","metadata":{"instance-id":"i-1"}}}})");
+  EXPECT_EQ(Brief("PUT /eureka/apps/A/i-1?lastDirtyTimestamp=5"), "200");
+  EXPECT_EQ(Brief("PUT /eureka/apps/A/i-1?lastDirtyTimestamp=6"), "404");
+  EXPECT_EQ(Brief("PUT /eureka/apps/A/i-1/metadata?b=2"), "200");
+  EXPECT_THAT(Brief("GET /v1/agent/service/a:i-1"), HasSubstr(R"("Meta":{"a":"1","b":"2"})"));
+}
+
+TEST_F(EurekaTest, InstancesAreFoundByVipAndId) {
+  Want("application/json");
+  Brief("PUT /v1/catalog/register", R"({"Node":"n1","Address":"a","Service":{"Service":"web"}})");
+  for (const char* path : {"vips/web", "svips/web", "instances/n1:web"}) {
+    EXPECT_THAT(Brief(absl::StrCat("GET /eureka/", path)), HasSubstr("n1:web"));
+  }
+  EXPECT_THAT(Brief("GET /eureka/vips/we"), HasSubstr(R"("application":[])"));
+  EXPECT_EQ(Brief("GET /eureka/instances/web"), "404");
+}
+
 }  // namespace
 }  // namespace konsul::net_api

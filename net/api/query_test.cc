@@ -115,7 +115,7 @@ TEST_F(QueryRoutesTest, IsKeptReplacedAndRemoved) {
   const std::string id = Create(R"({"Name":"Web","Token":"secret","Service":{"Service":"web"}})");
   const std::string one = absl::StrCat(" /v1/query/", id);
   const std::string shown = absl::StrReplaceAll(
-      R"([{"ID":"$id","Name":"Web","Session":"","Token":"\u003chidden\u003e",)"
+      R"([{"ID":"$id","Name":"Web","Session":"","Token":"secret",)"
       R"("Template":{"Type":"","Regexp":"","RemoveEmptyTags":false},)"
       R"("Service":{"Service":"web","SamenessGroup":"",)"
       R"("Failover":{"NearestN":0,"Datacenters":null,"Targets":null},"OnlyPassing":false,)"

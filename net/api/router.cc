@@ -4,6 +4,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
 
 namespace konsul::net_api {
 namespace {
@@ -47,6 +48,17 @@ const api::Endpoint* Router::Find(const http::Request& request) const {
 }
 
 Router::Match Router::FindPath(absl::string_view path) const {
+  // Netflix's server has this prefix, and Spring's has not.
+  if (absl::ConsumePrefix(&path, "/eureka/v2/")) {
+    if (absl::StartsWith(path, "v2/")) return {};
+    const std::string plain = absl::StrCat("/eureka/", path);
+    Match match = FindPath(plain);
+    if (!match.rest.empty()) {
+      match.rest = path.substr(path.size() - (plain.data() + plain.size() - match.rest.data()),
+                               match.rest.size());
+    }
+    return match;
+  }
   if (const auto exact = routes_.find(std::string(path)); exact != routes_.end()) {
     return {&exact->second, ""};
   }
@@ -72,6 +84,11 @@ Router::Match Router::FindPath(absl::string_view path) const {
 http::Response Router::Handle(const http::Request& request) const {
   const Match match = FindPath(request.path);
   if (match.endpoints == nullptr) {
+    if (request.path == "/") return http::Response::Text(200, "Consul Agent");
+    if (absl::StartsWith(request.path, "/v1/acl/") ||
+        absl::StartsWith(request.path, "/v1/agent/token/")) {
+      return http::Response::Text(401, "ACL support disabled");
+    }
     const auto with_slash = routes_.find(absl::StrCat(request.path, "/"));
     if (with_slash != routes_.end()) return Redirect(with_slash->first, request.target);
     return http::Response::Text(

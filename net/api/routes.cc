@@ -3,8 +3,12 @@
 #include <utility>
 
 #include "absl/status/status.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "core/api/reply.h"
+#include "core/http/uri.h"
 #include "net/api/browser.h"
 #include "net/http/gzip.h"
 
@@ -32,7 +36,23 @@ absl::Status CheckTenancy(const http::Request& request) {
       return refused("query parameter", each.parameter, each);
     }
   }
+  for (const char* name : {"peer", "sameness-group"}) {
+    if (request.Query(name).value_or("").empty()) continue;
+    return absl::InvalidArgumentError(
+        absl::StrCat("Invalid query parameter: \"", name, "\" - cluster peering is not supported"));
+  }
   return absl::OkStatus();
+}
+
+// As Go's path.Clean, but a final slash stays.
+std::string CleanPath(absl::string_view path) {
+  std::vector<absl::string_view> parts;
+  for (const absl::string_view part : absl::StrSplit(path, '/', absl::SkipEmpty())) {
+    if (part == ".." && !parts.empty()) parts.pop_back();
+    if (part != "." && part != "..") parts.push_back(part);
+  }
+  if (absl::EndsWith(path, "/")) parts.emplace_back();
+  return absl::StrCat("/", absl::StrJoin(parts, "/"));
 }
 
 }  // namespace
@@ -52,10 +72,30 @@ http::Response Routes::Answer(const http::Request& request) const {
   if (const absl::Status status = CheckTenancy(request); !status.ok())
     return api::ErrorReply(status);
   const auto datacenter = request.Query("dc");
-  if (datacenter && !datacenter->empty() && *datacenter != options_.datacenter) {
+  if (datacenter && !datacenter->empty() &&
+      !absl::EqualsIgnoreCase(*datacenter, options_.datacenter)) {
     return http::Response::Text(500, "No path to datacenter");
   }
-  return router_.Handle(request);
+  http::Response response = router_.Handle(request);
+  if (response.status != 404) return response;
+  return RedirectToCleanPath(request).value_or(std::move(response));
+}
+
+std::optional<http::Response> Routes::RedirectToCleanPath(const http::Request& request) const {
+  http::Request clean{.method = request.method, .path = CleanPath(request.path)};
+  if (clean.path == request.path || router_.Find(clean) == nullptr) return std::nullopt;
+  // Keys may contain such segments, so a missing one stays missing unless the clean one exists.
+  if (router_.Find(request) != nullptr) {
+    clean.headers = request.headers;
+    clean.query = request.query;
+    std::erase_if(clean.query, [](const auto& each) { return each.key == "index"; });
+    clean.target = http::BuildTarget(clean.path, clean.query);
+    if (request.method != "GET" || router_.Handle(clean).status != 200) return std::nullopt;
+  }
+  // After 301, clients would repeat a write as GET and take that for a success.
+  http::Response redirect{.status = request.method == "GET" ? 301 : 308};
+  redirect.headers.Set("Location", http::BuildTarget(clean.path, request.query));
+  return redirect;
 }
 
 http::Response Routes::Handle(const http::Request& request) const {

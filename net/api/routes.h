@@ -2,6 +2,8 @@
 #ifndef KONSUL_NET_API_ROUTES_H_
 #define KONSUL_NET_API_ROUTES_H_
 
+#include <optional>
+
 #include "core/api/endpoint.h"
 #include "core/http/message.h"
 #include "net/api/router.h"
@@ -29,6 +31,8 @@ class Routes {
 
  private:
   http::Response Answer(const http::Request& request) const;
+  // For a request that got 404: a redirect if its path is found without "//", "." and "..".
+  std::optional<http::Response> RedirectToCleanPath(const http::Request& request) const;
 
   const api::Options& options_;
   const Router router_;

@@ -260,7 +260,7 @@ TEST_F(RoutesTest, MethodsAndPaths) {
             "method POST not allowed");
   EXPECT_EQ(Brief("HEAD /v1/kv/a"), "405 method HEAD not allowed");
   EXPECT_EQ(Brief("PUT /v1/status/peers"), "405 method PUT not allowed");
-  for (const char* path : {"/", "/v1", "/v1/", "/v2/kv/a", "/v1/kva", "/v1/status/leader/",
+  for (const char* path : {"/x", "/v1", "/v1/", "/v2/kv/a", "/v1/kva", "/v1/status/leader/",
                            "/v1/status/", "/v1/KV/a"}) {
     const std::string missing =
         absl::StartsWith(path, "/v1/")

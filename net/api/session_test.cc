@@ -332,8 +332,8 @@ TEST_F(SessionRoutesTest, ChecksOfTransactions) {
 
 TEST_F(SessionRoutesTest, AnEventsIdSaysItsIndex) {
   EXPECT_EQ(IndexOf("GET /v1/event/list"), "1");
-  const http::Response fired = Ask("PUT /v1/event/fire/deploy?node=web", "now");
-  EXPECT_THAT(fired.body, HasSubstr(R"("Name":"deploy","Payload":"bm93","NodeFilter":"web")"));
+  const http::Response fired = Ask("PUT /v1/event/fire/deploy?node=n1", "now");
+  EXPECT_THAT(fired.body, HasSubstr(R"("Name":"deploy","Payload":"bm93","NodeFilter":"n1")"));
   const auto hex = [&](size_t from, size_t size) {
     return std::stoull(fired.body.substr(7 + from, size), nullptr, 16);
   };

@@ -191,6 +191,8 @@ struct MessageWriter {
     out.Text(absl::string_view(reply.error).substr(0, kRefusalMax));
     for (const std::string& key : reply.keys) out.Text(key);
   }
+  void operator()(const Ping& ping) const { BodyWriter{out}(ping); }
+  void operator()(const Ack& ack) const { BodyWriter{out}(ack); }
   void operator()(const MarksPart& part) const {
     out.Fixed(part.last ? 1 : 0, 1);
     for (const uint64_t mark : part.marks) out.Fixed(mark, kMarkBytes);
@@ -228,6 +230,10 @@ Message GetMessage(Reader& in, uint64_t kind) {
       while (!in.at_end()) part.marks.push_back(in.Fixed(kMarkBytes));
       return part;
     }
+    case 5:
+      return std::get<Ping>(GetBody(in, 1));
+    case 6:
+      return std::get<Ack>(GetBody(in, 3));
     default:
       in.Fail();
       return {};

@@ -44,7 +44,7 @@ struct KeyReply {
   std::vector<std::string> keys;
   std::string error;
 };
-using Message = std::variant<StatePart, Refusal, KeyRequest, KeyReply, MarksPart>;
+using Message = std::variant<StatePart, Refusal, KeyRequest, KeyReply, MarksPart, Ping, Ack>;
 
 std::string Encode(const Message& message);
 absl::StatusOr<Message> DecodeMessage(absl::string_view bytes);

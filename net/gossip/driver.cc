@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "core/base/status.h"
@@ -88,6 +89,10 @@ void Driver::Dispatch(Ready ready, env::DatagramSocket& socket, fiber::Group& fi
         env_.logger.Debug("gossip", absl::StrCat("no exchange: ", status.message()));
     });
   }
+  if (ready.stream_ping) {
+    fibers.Spawn("gossip-ping",
+                 [this, probe = *ready.stream_ping] { PingByStream(probe).IgnoreError(); });
+  }
   for (const Event& event : ready.events) Note(event);
 }
 
@@ -159,7 +164,7 @@ absl::Status Driver::CheckPool(const std::vector<News>& news) const {
   for (const News& each : news) {
     if (each.profile == nullptr) continue;
     const std::string& datacenter = each.profile->datacenter;
-    if (!options_.datacenter.empty() && datacenter != options_.datacenter) {
+    if (!options_.datacenter.empty() && !absl::EqualsIgnoreCase(datacenter, options_.datacenter)) {
       return differ(each, "datacenter", datacenter, options_.datacenter);
     }
     const std::string theirs = ClusterOf(*each.profile);
@@ -209,6 +214,10 @@ void Driver::Answer(std::unique_ptr<env::Stream> stream) {
 
 absl::Status Driver::Converse(Link& link) {
   KONSUL_ASSIGN_OR_RETURN(Message message, link.Receive());
+  if (const auto* ping = std::get_if<Ping>(&message)) {
+    const bool is_meant = ping->name == gossip_.self().name && !gossip_.name_taken_by();
+    return is_meant ? link.Send(Ack{ping->seq}) : absl::OkStatus();
+  }
   if (const auto* request = std::get_if<KeyRequest>(&message)) {
     return link.Send(ChangeOwnKeys(*request));
   }
@@ -224,6 +233,23 @@ absl::Status Driver::Converse(Link& link) {
   gossip_.Merge(Now(), std::move(state));
   WakeIfNeeded();
   return sent;
+}
+
+absl::Status Driver::PingByStream(const StreamPing& probe) {
+  KONSUL_ASSIGN_OR_RETURN(auto stream, env_.network.Dial(probe.to, probe.deadline));
+  Link link(std::move(stream), keyring_, probe.deadline);
+  KONSUL_RETURN_IF_ERROR(link.Send(probe.ping));
+  KONSUL_ASSIGN_OR_RETURN(const Message reply, link.Receive());
+  if (!std::holds_alternative<Ack>(reply)) return absl::InvalidArgumentError("not an ack");
+  gossip_.Receive(Now(), probe.to, {Ack{probe.ping.seq}, {}});
+  WakeIfNeeded();
+  if (Now() >= fallback_noted_ + 1min) {
+    fallback_noted_ = Now();
+    env_.logger.Warn("gossip",
+                     "member responded over TCP but not in time over UDP; check the firewall",
+                     {{"member", probe.ping.name}, {"address", probe.to.ToString()}});
+  }
+  return absl::OkStatus();
 }
 
 absl::Status Driver::Exchange(const env::Endpoint& with) {

@@ -93,6 +93,7 @@ class Driver final : public Pool {
   void Accept(env::Listener& listener, fiber::Group& fibers);
   void Answer(std::unique_ptr<env::Stream> stream);
   absl::Status Converse(Link& link);
+  absl::Status PingByStream(const StreamPing& probe);
   absl::Status Exchange(const env::Endpoint& with);
   absl::StatusOr<KeyReply> AskForKeys(const env::Endpoint& member, const KeyRequest& request);
   // Refuses what comes from another datacenter, or from members of another cluster.
@@ -121,6 +122,7 @@ class Driver final : public Pool {
   std::vector<std::string> saved_peers_;
   bool leaving_ = false;
 
+  Instant fallback_noted_ = Instant::Past();
   uint64_t unreadable_ = 0;
   Instant unreadable_noted_ = Instant::Past();
 };

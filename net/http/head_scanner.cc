@@ -23,13 +23,14 @@ HeadScanner::Verdict HeadScanner::Scan(absl::string_view data) {
       scanned_ = visible.size();
       return data.size() > limit_ ? Verdict::kTooLarge : Verdict::kNeedMore;
     }
-    if (newline == line_ || data[newline - 1] != '\r') return Verdict::kBareNewline;
+    const bool bare = newline == line_ || data[newline - 1] != '\r';
+    if (bare && !lenient_) return Verdict::kBareNewline;
     const bool first = line_ == 0;
     const char begin = data[line_];
-    const bool empty = newline == line_ + 1;
+    const bool empty = newline == line_ + (bare ? 0 : 1);
     line_ = scanned_ = newline + 1;
     if (empty) return Verdict::kComplete;
-    if (!first && (begin == ' ' || begin == '\t')) return Verdict::kFolded;
+    if (!first && !lenient_ && (begin == ' ' || begin == '\t')) return Verdict::kFolded;
   }
 }
 

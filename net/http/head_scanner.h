@@ -23,7 +23,8 @@ class HeadScanner {
     kFolded,       // obs-fold (RFC 9112, 5.2)
   };
 
-  explicit HeadScanner(size_t limit) : limit_(limit) {}
+  // `lenient` accepts bare newlines and folded lines.
+  explicit HeadScanner(size_t limit, bool lenient = false) : limit_(limit), lenient_(lenient) {}
 
   // `data` begins where the message does, and holds at least what it held in the last call.
   Verdict Scan(absl::string_view data);
@@ -32,6 +33,7 @@ class HeadScanner {
 
  private:
   size_t limit_;
+  bool lenient_;
   size_t line_ = 0;     // where the line begins whose end is not known yet
   size_t scanned_ = 0;  // no newline in [line_, scanned_)
 };

@@ -22,6 +22,8 @@ struct ParserLimits {
   size_t head_bytes_max = 32 * 1024;  // start line and headers
   size_t header_count_max = 256;
   uint64_t body_bytes_max = 512 * 1024;  // after decoding
+  // Responses only: see NormalizeResponseHead. For connections that carry a single request.
+  bool lenient = false;
 };
 
 enum class Step {
@@ -77,11 +79,12 @@ class MessageParser {
 
   // `prefix` begins the text of every error about malformed bytes.
   MessageParser(const ParserLimits& limits, absl::string_view prefix)
-      : limits_(limits), prefix_(prefix), scanner_(limits.head_bytes_max) {}
+      : limits_(limits), prefix_(prefix), scanner_(limits.head_bytes_max, limits.lenient) {}
   ~MessageParser() = default;
 
   InputBuffer& input() { return input_; }
   const InputBuffer& input() const { return input_; }
+  bool lenient() const { return limits_.lenient; }
   State state() const { return state_; }
   const Head& head() const { return head_; }
 

@@ -1,6 +1,7 @@
 #include "net/http/parser.h"
 
 #include "core/http/uri.h"
+#include "net/http/lenient_head.h"
 
 namespace konsul::http {
 
@@ -70,7 +71,9 @@ Step ResponseParser::Next() {
   while (state() == State::kHead) {
     const Step found = FindHead();
     if (found != Step::kMessage) return found;
-    const absl::Status parsed = ParseResponseHead(head_text(), mutable_head(), response_.headers);
+    const std::string normalized = lenient() ? NormalizeResponseHead(head_text()) : "";
+    const absl::Status parsed =
+        ParseResponseHead(lenient() ? normalized : head_text(), mutable_head(), response_.headers);
     const int status = head().status;
     const bool interim = status / 100 == 1;
     const bool no_body = head_reply_ || interim || status == 204 || status == 304;

@@ -91,6 +91,8 @@ class Server {
   size_t parked_count() const { return parked_; }
   size_t request_bytes() const { return request_bytes_; }
   const ServerStats& stats() const { return stats_; }
+  // For connections from now on.
+  void LimitConnectionsPerClient(size_t most) { options_.connections_per_client_max = most; }
 
  private:
   friend class Connection;

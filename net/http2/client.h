@@ -67,7 +67,8 @@ class Client final : private Session::Events {
   static constexpr size_t kUntakenMax = 32 << 20;
   static constexpr size_t kUntakenSmall = 16 << 10;
 
-  // `stream` outlives it. `authority` is what the server is told that it is called.
+  // `stream` outlives it. `authority` is what the server is told that it is called, after
+  // "https://" on a TLS connection.
   Client(const env::Env& env, env::Stream& stream, std::string authority,
          const Limits& limits = {});
   ~Client() override;

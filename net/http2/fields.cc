@@ -7,6 +7,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
 #include "core/http/uri.h"
 
 namespace konsul::http2 {
@@ -41,7 +42,7 @@ void AddAll(const http::Headers& from, bool with_length, http::Headers& to) {
 http::Headers FieldsOf(const http::Request& request, absl::string_view authority) {
   http::Headers fields;
   fields.Add(":method", request.method);
-  fields.Add(":scheme", "http");
+  fields.Add(":scheme", absl::ConsumePrefix(&authority, "https://") ? "https" : "http");
   fields.Add(":authority", authority);
   fields.Add(":path", request.target.empty() ? http::BuildTarget(request.path, request.query)
                                              : request.target);

@@ -9,6 +9,7 @@
 
 namespace konsul::http2 {
 
+// `authority` begins with "https://" on a TLS connection.
 http::Headers FieldsOf(const http::Request& request, absl::string_view authority);
 http::Headers FieldsOf(const http::Response& response);
 

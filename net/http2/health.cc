@@ -93,12 +93,12 @@ absl::Status Ask(const env::Env& env, Client& client, absl::string_view service,
 }
 
 // What `ask` finds out.
-absl::Status Connect(const env::Env& env, const env::Endpoint& server, Instant deadline,
-                     absl::FunctionRef<absl::Status(Client&)> ask) {
+absl::Status Connect(const env::Env& env, const env::Endpoint& server, const std::string& authority,
+                     Instant deadline, absl::FunctionRef<absl::Status(Client&)> ask) {
   KONSUL_ASSIGN_OR_RETURN(const std::unique_ptr<env::Stream> stream,
                           env.network.Dial(server, deadline));
   // The deadline is enough; many servers take it ill to be pinged.
-  Client client(env, *stream, server.ToString(), {.ping = 0s, .silence = 1h});
+  Client client(env, *stream, authority, {.ping = 0s, .silence = 1h});
   fiber::Group running(env.scheduler);
   absl::Status ended;
   running.Spawn("health", [&] { ended = client.Run(); });
@@ -112,13 +112,15 @@ absl::Status Connect(const env::Env& env, const env::Endpoint& server, Instant d
 }  // namespace
 
 absl::Status CheckGrpcHealth(const env::Env& env, const env::Endpoint& server,
-                             absl::string_view service, Instant deadline) {
-  return Connect(env, server, deadline,
+                             const std::string& authority, absl::string_view service,
+                             Instant deadline) {
+  return Connect(env, server, authority, deadline,
                  [&](Client& client) { return Ask(env, client, service, deadline); });
 }
 
 absl::Status CheckPing(const env::Env& env, const env::Endpoint& server, Instant deadline) {
-  return Connect(env, server, deadline, [&](Client& client) { return client.Ping(deadline); });
+  return Connect(env, server, server.ToString(), deadline,
+                 [&](Client& client) { return client.Ping(deadline); });
 }
 
 }  // namespace konsul::http2

@@ -4,6 +4,8 @@
 #ifndef KONSUL_NET_HTTP2_HEALTH_H_
 #define KONSUL_NET_HTTP2_HEALTH_H_
 
+#include <string>
+
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
 #include "core/base/time.h"
@@ -14,9 +16,10 @@ namespace konsul::http2 {
 // By gRPC's protocol (github.com/grpc/grpc, doc/health-checking.md), the call
 // grpc.health.v1.Health/Check. The one message each way is so small that it is written and read by
 // hand. OK when `service` ("" is the whole program) is serving, FailedPrecondition when the program
-// says that it is not.
+// says that it is not. `authority` is as in Client.
 absl::Status CheckGrpcHealth(const env::Env& env, const env::Endpoint& server,
-                             absl::string_view service, Instant deadline);
+                             const std::string& authority, absl::string_view service,
+                             Instant deadline);
 
 // OK when it answers a ping (RFC 9113, 6.7).
 absl::Status CheckPing(const env::Env& env, const env::Endpoint& server, Instant deadline);

@@ -5,6 +5,7 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "net/http2/fields.h"
 #include "net/http2/server.h"
 #include "tests/support/net/http/memory_stream.h"
 #include "tests/support/net/http2/frame.h"
@@ -26,7 +27,9 @@ class GrpcHealthTest : public ::testing::Test {
 
   absl::Status Check(absl::string_view service = "web") {
     absl::Status status;
-    world.OnFiber([&] { status = CheckGrpcHealth(world.env, at, service, world.env.After(5s)); });
+    world.OnFiber([&] {
+      status = CheckGrpcHealth(world.env, at, at.ToString(), service, world.env.After(5s));
+    });
     return status;
   }
   // Of a program that says `bytes`, whatever it is asked.
@@ -115,6 +118,12 @@ TEST_F(GrpcHealthTest, APingIsAnswered) {
   EXPECT_TRUE(absl::IsDeadlineExceeded(ping()));
   world.group.Cancel();
   world.Run();
+}
+
+TEST(Fields, TheSchemeIsThatOfTheConnection) {
+  const http::Headers fields = FieldsOf(http::Request::Make("GET", "/"), "https://web.test:1");
+  EXPECT_EQ(fields.Get(":scheme"), "https");
+  EXPECT_EQ(fields.Get(":authority"), "web.test:1");
 }
 
 }  // namespace

@@ -1,1 +1,1 @@
-konsul_library(DEPS Threads::Threads)
+konsul_library(DEPS Threads::Threads PkgConfig::CARES)

@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 #include <net/if.h>
 
+#include <cstring>
 #include <string>
 
 #include "absl/strings/str_cat.h"
@@ -53,9 +54,11 @@ absl::StatusOr<SocketAddress> ToSocketAddress(const env::Endpoint& endpoint) {
 env::Endpoint ToEndpoint(const SocketAddress& address) {
   char text[INET6_ADDRSTRLEN] = "";
   if (address.family() == AF_UNIX) return {address.file.sun_path, 0};
-  if (address.family() == AF_INET) {
+  const bool mapped = address.family() == AF_INET6 && IN6_IS_ADDR_V4MAPPED(&address.v6.sin6_addr);
+  if (address.family() == AF_INET || mapped) {
     // For each datagram; inet_ntop takes four times as long.
-    const uint32_t host = ntohl(address.v4.sin_addr.s_addr);
+    const uint32_t host =
+        ntohl(mapped ? address.v6.sin6_addr.s6_addr32[3] : address.v4.sin_addr.s_addr);
     return {absl::StrCat(host >> 24, ".", host >> 16 & 255, ".", host >> 8 & 255, ".", host & 255),
             ntohs(address.v4.sin_port)};
   }
@@ -73,6 +76,27 @@ env::Endpoint LocalEndpoint(int fd) {
   SocketAddress address;
   if (getsockname(fd, &address.any, &address.size) != 0) return {};
   return ToEndpoint(address);
+}
+
+SocketAddress MappedToV6(const SocketAddress& address) {
+  if (address.family() != AF_INET) return address;
+  SocketAddress mapped;
+  mapped.v6 = {.sin6_family = AF_INET6, .sin6_port = address.v4.sin_port};
+  mapped.v6.sin6_addr.s6_addr16[5] = 0xffff;
+  mapped.v6.sin6_addr.s6_addr32[3] = address.v4.sin_addr.s_addr;
+  mapped.size = sizeof(mapped.v6);
+  return mapped;
+}
+
+int OpenForBinding(SocketAddress& address, int type) {
+  type |= SOCK_NONBLOCK | SOCK_CLOEXEC;
+  const int fd = address.wildcard() ? socket(AF_INET6, type, 0) : -1;
+  if (fd < 0) return socket(address.family(), type, 0);
+  const int off = 0;
+  setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof(off));
+  address = MappedToV6(address);
+  address.v6.sin6_addr = in6addr_any;
+  return fd;
 }
 
 }  // namespace konsul::reactor

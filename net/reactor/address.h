@@ -36,6 +36,13 @@ env::Endpoint ToEndpoint(const SocketAddress& address);
 // What getsockname says; an empty endpoint when it fails.
 env::Endpoint LocalEndpoint(int fd);
 
+// A non-blocking socket of `type` to bind to `address`, or -1 with errno. Either wildcard serves
+// IPv4 and IPv6, as far as the machine has them: `address` becomes "::" then.
+int OpenForBinding(SocketAddress& address, int type);
+
+// An IPv4 address as a dual-stack socket takes it (RFC 4291, 2.5.5.2); others as they are.
+SocketAddress MappedToV6(const SocketAddress& address);
+
 }  // namespace konsul::reactor
 
 #endif  // KONSUL_NET_REACTOR_ADDRESS_H_

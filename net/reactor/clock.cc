@@ -15,7 +15,8 @@ int64_t Read(clockid_t id) {
 
 }  // namespace
 
-Instant RealClock::Now() const { return Instant{Read(CLOCK_MONOTONIC)}; }
+// CLOCK_MONOTONIC stops during a suspend, so a leader's lease would outlast it.
+Instant RealClock::Now() const { return Instant{Read(CLOCK_BOOTTIME)}; }
 
 WallTime RealClock::WallNow() const { return WallTime{Read(CLOCK_REALTIME)}; }
 

@@ -74,14 +74,13 @@ std::string ReadPlace(const msghdr& message) {
 
 absl::StatusOr<std::unique_ptr<env::DatagramSocket>> UdpSocket::Bind(Reactor& reactor,
                                                                      const env::Endpoint& at) {
-  KONSUL_ASSIGN_OR_RETURN(const SocketAddress address, ToSocketAddress(at));
+  KONSUL_ASSIGN_OR_RETURN(SocketAddress address, ToSocketAddress(at));
   const std::string what = absl::StrCat("bind datagrams to ", at.ToString());
-  const int fd = socket(address.family(), SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+  const int fd = OpenForBinding(address, SOCK_DGRAM);
   if (fd < 0) return SocketError(what, errno);
   std::unique_ptr<UdpSocket> udp(new UdpSocket(reactor, fd));
   const int on = 1;
   // No SO_REUSEADDR: for UDP it would let two processes share the port.
-  if (address.family() == AF_INET6) setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &on, sizeof(on));
   if (address.wildcard() && address.family() == AF_INET) {
     setsockopt(fd, IPPROTO_IP, IP_PKTINFO, &on, sizeof(on));
   } else if (address.wildcard()) {
@@ -90,7 +89,9 @@ absl::StatusOr<std::unique_ptr<env::DatagramSocket>> UdpSocket::Bind(Reactor& re
   setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &kReceiveBuffer, sizeof(kReceiveBuffer));
   if (bind(fd, &address.any, address.size) != 0) return SocketError(what, errno);
   udp->family_ = address.family();
+  udp->dual_stack_ = address.wildcard() && address.family() == AF_INET6;
   udp->local_ = LocalEndpoint(fd);
+  if (address.wildcard()) udp->local_.host = at.host;
   KONSUL_RETURN_IF_ERROR(udp->socket_.WatchReading());
   return std::unique_ptr<env::DatagramSocket>(std::move(udp));
 }
@@ -101,6 +102,7 @@ absl::StatusOr<env::Datagram> UdpSocket::Receive(Instant deadline) {
     KONSUL_RETURN_IF_ERROR(socket_.AwaitReadable(deadline));
     if (socket_.closed()) return Closed();
     ReadAhead();
+    if (error_ != 0) return absl::UnavailableError(ErrnoText(std::exchange(error_, 0)));
   }
   env::Datagram first = std::move(ahead_.front());
   ahead_.pop_front();
@@ -130,13 +132,25 @@ void UdpSocket::ReadAhead() {
   }
   // Other errors report an earlier datagram's fate and are cleared by the call. They may also be
   // why fewer came than are there.
-  if (got < 0 && errno == EAGAIN) socket_.NotReadable();
+  if (got < 0 && errno == EAGAIN) {
+    socket_.NotReadable();
+  } else if (got < 0 && errno != EINTR && connected_) {
+    error_ = errno;
+  }
+}
+
+absl::Status UdpSocket::ReportErrorsOf(const env::Endpoint& peer) {
+  KONSUL_ASSIGN_OR_RETURN(SocketAddress address, ToSocketAddress(peer));
+  if (dual_stack_) address = MappedToV6(address);
+  connected_ = connect(socket_.fd(), &address.any, address.size) == 0;
+  return connected_ ? absl::OkStatus() : SocketError("connect", errno);
 }
 
 absl::Status UdpSocket::SendFrom(const std::string& host, const env::Endpoint& to,
                                  absl::string_view data) {
   if (socket_.closed()) return Closed();
   KONSUL_ASSIGN_OR_RETURN(SocketAddress address, ToSocketAddress(to));
+  if (dual_stack_) address = MappedToV6(address);
   if (address.family() != family_) {  // which the kernel would call an unreachable network
     return absl::InvalidArgumentError(absl::StrCat("send datagram from ", local_.ToString(), " to ",
                                                    to.ToString(), ": IPv4 and IPv6 do not mix"));
@@ -153,7 +167,7 @@ absl::Status UdpSocket::SendFrom(const std::string& host, const env::Endpoint& t
     message.msg_iov = &bytes;
     message.msg_iovlen = 1;
     Place place;
-    WritePlace(from, place, message);
+    WritePlace(dual_stack_ ? MappedToV6(from) : from, place, message);
     sent = sendmsg(socket_.fd(), &message, kSendFlags);
   }
   if (sent >= 0) return absl::OkStatus();

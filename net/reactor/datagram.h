@@ -5,6 +5,7 @@
 #include <deque>
 #include <memory>
 
+#include "absl/status/status.h"
 #include "core/env/network.h"
 #include "net/reactor/socket.h"
 
@@ -21,6 +22,7 @@ class UdpSocket final : public env::DatagramSocket {
   }
   absl::Status SendFrom(const std::string& host, const env::Endpoint& to,
                         absl::string_view data) override;
+  absl::Status ReportErrorsOf(const env::Endpoint& peer) override;
   void Close() override { socket_.Close(); }
   const env::Endpoint& local() const override { return local_; }
 
@@ -39,6 +41,9 @@ class UdpSocket final : public env::DatagramSocket {
   const std::unique_ptr<char[]> buffer_;
   std::deque<env::Datagram> ahead_;
   int family_ = 0;
+  bool dual_stack_ = false;
+  bool connected_ = false;
+  int error_ = 0;  // errno that Receive has yet to report
   env::Endpoint local_;
 };
 

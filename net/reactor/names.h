@@ -3,13 +3,12 @@
 #ifndef KONSUL_NET_REACTOR_NAMES_H_
 #define KONSUL_NET_REACTOR_NAMES_H_
 
-#include <atomic>
 #include <cstddef>
-#include <memory>
 #include <string>
+#include <vector>
 
+#include "absl/status/statusor.h"
 #include "core/env/names.h"
-#include "net/reactor/io_pool.h"
 #include "net/reactor/reactor.h"
 
 namespace konsul::reactor {
@@ -19,30 +18,23 @@ namespace konsul::reactor {
 // reason.
 absl::StatusOr<std::string> FindName(const std::string& host);
 
-// Has threads of its own: files must not wait for name servers. Fibers of the reactor's scheduler
-// only.
+// Resolves with c-ares on the event loop, from /etc/hosts and /etc/resolv.conf as they are at that
+// moment. Lookups are independent, so a silent name server delays only the names that need it.
+// Fibers of the reactor's scheduler only.
 class RealNames final : public env::Names {
  public:
-  static constexpr size_t kOpenMax = 256;  // that were begun and have not ended, asked for or not
+  static constexpr size_t kOpenMax = 2048;  // pending lookups
 
-  explicit RealNames(Reactor& reactor) : reactor_(reactor), pool_(reactor, kThreads) {}
-  // Waits for the one that each thread is at.
-  ~RealNames() override { state_->ending = true; }
+  // `servers`, as "10.0.0.1:53,10.0.0.2:53", replace those of resolv.conf.
+  explicit RealNames(Reactor& reactor, std::string servers = "")
+      : reactor_(reactor), servers_(std::move(servers)) {}
 
-  absl::StatusOr<std::string> Find(const std::string& host, Instant deadline) override;
+  absl::StatusOr<std::vector<std::string>> Find(const std::string& host, Instant deadline) override;
 
  private:
-  static constexpr int kThreads = 2;
-  struct State {
-    std::atomic<bool> ending = false;
-    size_t open = 0;
-  };
-  struct Answer;
-  struct Question;
-
   Reactor& reactor_;
-  const std::shared_ptr<State> state_ = std::make_shared<State>();
-  IoPool pool_;
+  const std::string servers_;
+  size_t open_ = 0;
 };
 
 }  // namespace konsul::reactor

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <spawn.h>
+#include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -12,6 +13,9 @@
 #include <array>
 #include <utility>
 
+#include "absl/algorithm/container.h"
+#include "absl/cleanup/cleanup.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "core/base/status.h"
@@ -31,15 +35,38 @@ struct Started {
   int output = -1;  // where it can be read, without blocking
 };
 
-int Spawn(const std::vector<std::string>& words, int output, pid_t& pid) {
+// Null-terminated. `more` takes precedence over the inherited variables.
+std::vector<char*> EnvironmentWith(const std::vector<std::string>& more) {
+  std::vector<char*> all;
+  for (const std::string& each : more) all.push_back(const_cast<char*>(each.c_str()));
+  for (char** inherited = environ; *inherited != nullptr; ++inherited) {
+    const auto replaces = [&](const std::string& each) {
+      return absl::StartsWith(*inherited, each.substr(0, each.find('=') + 1));
+    };
+    if (absl::c_none_of(more, replaces)) all.push_back(*inherited);
+  }
+  all.push_back(nullptr);
+  return all;
+}
+
+int Spawn(const std::vector<std::string>& words, const env::ProgramOptions& options, int output,
+          pid_t& pid) {
+  // A file in memory, so that a program that never reads its input blocks nothing.
+  const int input = memfd_create("input", MFD_CLOEXEC);
+  if (input < 0) return errno;
+  const absl::Cleanup close_input = [&] { close(input); };
+  if (pwrite(input, options.input.data(), options.input.size(), 0) != std::ssize(options.input))
+    return ENOMEM;
   std::vector<char*> arguments;
   for (const std::string& word : words) arguments.push_back(const_cast<char*>(word.c_str()));
   arguments.push_back(nullptr);
   posix_spawn_file_actions_t files;
   posix_spawn_file_actions_init(&files);
-  posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+  posix_spawn_file_actions_adddup2(&files, input, STDIN_FILENO);
   posix_spawn_file_actions_adddup2(&files, output, STDOUT_FILENO);
   posix_spawn_file_actions_adddup2(&files, output, STDERR_FILENO);
+  // Libraries open files without O_CLOEXEC; LMDB's data file is one.
+  posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
   posix_spawnattr_t attributes;
   posix_spawnattr_init(&attributes);
   // Signals are blocked in this thread, and some ignored in the whole process.
@@ -51,20 +78,21 @@ int Spawn(const std::vector<std::string>& words, int output, pid_t& pid) {
   posix_spawnattr_setpgroup(&attributes, 0);
   posix_spawnattr_setflags(&attributes,
                            POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
-  const int error =
-      posix_spawnp(&pid, arguments[0], &files, &attributes, arguments.data(), environ);
+  const int error = posix_spawnp(&pid, arguments[0], &files, &attributes, arguments.data(),
+                                 EnvironmentWith(options.variables).data());
   posix_spawnattr_destroy(&attributes);
   posix_spawn_file_actions_destroy(&files);
   return error;
 }
 
 // On an I/O thread: to begin a program takes a while.
-absl::StatusOr<Started> Start(const std::vector<std::string>& words) {
+absl::StatusOr<Started> Start(const std::vector<std::string>& words,
+                              const env::ProgramOptions& options) {
   int ends[2];
   if (pipe2(ends, O_CLOEXEC) != 0) return Failed(words[0], errno);
   fcntl(ends[0], F_SETFL, O_NONBLOCK);
   Started started{.output = ends[0]};
-  const int error = Spawn(words, ends[1], started.pid);
+  const int error = Spawn(words, options, ends[1], started.pid);
   close(ends[1]);
   if (error == 0) return started;
   close(ends[0]);
@@ -78,12 +106,12 @@ class Output {
 
   absl::Status Watch() { return pipe_.Watch(); }
   // Until nobody can write any more, or there was too much of it. ResourceExhausted, Cancelled.
-  absl::Status ReadAll() {
+  absl::Status ReadAll(bool limited) {
     while (true) {
       KONSUL_RETURN_IF_ERROR(pipe_.AwaitReadable(Instant::Never()));
       KONSUL_RETURN_IF_ERROR(pipe_.reactor().YieldPeriodically());
       if (!Read()) return absl::OkStatus();
-      if (written_ > env::Programs::kWrittenMax) {
+      if (limited && written_ > env::Programs::kWrittenMax) {
         return absl::ResourceExhaustedError(absl::StrCat("it was ended after it had written ",
                                                          env::Programs::kWrittenMax, " bytes"));
       }
@@ -136,33 +164,30 @@ absl::StatusOr<int> AwaitEnd(Reactor& reactor, const std::string& program, pid_t
 }  // namespace
 
 absl::StatusOr<env::ProgramEnd> RealPrograms::Run(const std::vector<std::string>& words,
-                                                  size_t output_max, Instant deadline) {
+                                                  size_t output_max, Instant deadline,
+                                                  const env::ProgramOptions& options) {
   if (words.empty()) return absl::InvalidArgumentError("no program is named");
-  KONSUL_ASSIGN_OR_RETURN(const Started started, pool_.Run([&] { return Start(words); }));
+  KONSUL_ASSIGN_OR_RETURN(const Started started, pool_.Run([&] { return Start(words, options); }));
   Output output(reactor_, started.output, output_max);
   absl::Status written = output.Watch();
   absl::StatusOr<int> code;
   if (written.ok()) {
     fiber::Group reader(reactor_.scheduler());
     reader.Spawn("output", [&] {
-      written = output.ReadAll();
+      written = output.ReadAll(!options.unrestricted);
       if (absl::IsResourceExhausted(written)) kill(-started.pid, SIGKILL);
     });
     code = AwaitEnd(reactor_, words[0], started.pid, deadline);
     reader.Cancel();
     reader.Join();
   }
-  End(started.pid);
+  if (!options.unrestricted || !code.ok()) kill(-started.pid, SIGKILL);
+  ending_.push_back(started.pid);
+  Reap();
   // What had no end is over now.
   if (!written.ok() && !absl::IsCancelled(written)) return written;
   KONSUL_RETURN_IF_ERROR(code.status());
   return env::ProgramEnd{*code, output.Take()};
-}
-
-void RealPrograms::End(pid_t pid) {
-  kill(-pid, SIGKILL);
-  ending_.push_back(pid);
-  Reap();
 }
 
 void RealPrograms::Reap() {

@@ -20,10 +20,10 @@ class RealPrograms final : public env::Programs {
   ~RealPrograms() override { Reap(); }
 
   absl::StatusOr<env::ProgramEnd> Run(const std::vector<std::string>& words, size_t output_max,
-                                      Instant deadline) override;
+                                      Instant deadline,
+                                      const env::ProgramOptions& options = {}) override;
 
  private:
-  void End(pid_t pid);
   void Reap();
 
   Reactor& reactor_;

@@ -89,6 +89,8 @@ absl::Status Reactor::Watch(int fd, EventSink* sink, uint32_t epoll_events) {
   return absl::OkStatus();
 }
 
+void Reactor::Unwatch(int fd) { epoll_ctl(epoll_, EPOLL_CTL_DEL, fd, nullptr); }
+
 void Reactor::Post(PostedTask* task) {
   task->next_ = posted_.load(std::memory_order_relaxed);
   while (!posted_.compare_exchange_weak(task->next_, task)) {

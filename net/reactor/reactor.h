@@ -58,9 +58,12 @@ class Reactor {
   // Runs fibers until `done()`, which is asked after each turn; at least one turn.
   void RunUntil(const std::function<bool()>& done);
 
-  // Watches a non-blocking descriptor for these events of epoll until it is closed.
-  // ResourceExhausted when the kernel refuses. `sink` must live until the descriptor is closed.
+  // Watches a non-blocking descriptor for these events of epoll until Unwatch.
+  // ResourceExhausted when the kernel refuses. `sink` must live until then.
   absl::Status Watch(int fd, EventSink* sink, uint32_t epoll_events);
+  // Call before closing `fd`. Closing alone leaves it in epoll while a child process that is being
+  // spawned holds a copy (epoll(7)), and its events would reach a destroyed sink.
+  void Unwatch(int fd);
 
   // Any thread; wakes the loop if it sleeps.
   void Post(PostedTask* task);

@@ -40,7 +40,8 @@ absl::Status Socket::AwaitWritable(Instant deadline) {
 
 void Socket::Close() {
   if (closed()) return;
-  close(fd_);  // which also ends the watching: the descriptor is never duplicated
+  reactor_.Unwatch(fd_);
+  close(fd_);
   fd_ = -1;
   readers_.WakeAll();
   writers_.WakeAll();

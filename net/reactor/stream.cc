@@ -162,16 +162,14 @@ absl::Status TcpStream::Closed() const {
 absl::StatusOr<std::unique_ptr<env::Listener>> TcpListener::Listen(Reactor& reactor,
                                                                    const env::Endpoint& at,
                                                                    const SocketFileOptions& files) {
-  KONSUL_ASSIGN_OR_RETURN(const SocketAddress address, ToSocketAddress(at));
-  const int fd = socket(address.family(), SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+  KONSUL_ASSIGN_OR_RETURN(SocketAddress address, ToSocketAddress(at));
+  const int fd = OpenForBinding(address, SOCK_STREAM);
   const std::string what = absl::StrCat("listen on ", at.ToString());
   if (fd < 0) return SocketError(what, errno);
   std::unique_ptr<TcpListener> listener(new TcpListener(reactor, fd));
   const int on = 1;
   // A restarted server takes its port back while old connections are in TIME_WAIT.
   setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
-  // Otherwise "::" would also take the IPv4 port, and peers would appear as ::ffff:1.2.3.4.
-  if (address.family() == AF_INET6) setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &on, sizeof(on));
   SetTcpOptions(fd);
   if (env::IsUnixSocket(at)) {
     KONSUL_ASSIGN_OR_RETURN(listener->file_, SocketFile::Bind(fd, address, files));
@@ -181,6 +179,7 @@ absl::StatusOr<std::unique_ptr<env::Listener>> TcpListener::Listen(Reactor& reac
   if (listen(fd, SOMAXCONN) != 0) return SocketError(what, errno);
   listener->local_ = LocalEndpoint(fd);
   listener->wildcard_ = address.wildcard();
+  if (address.wildcard()) listener->local_.host = at.host;
   KONSUL_RETURN_IF_ERROR(listener->socket_.Watch());
   return std::unique_ptr<env::Listener>(std::move(listener));
 }

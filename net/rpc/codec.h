@@ -17,6 +17,8 @@ namespace konsul::rpc {
 
 // Servers talk only to servers of the same protocol number.
 inline constexpr uint32_t kProtocol = 3;
+// This version speaks kProtocol to kProtocolMax. Peers use the highest that both speak.
+inline constexpr uint32_t kProtocolMax = 3;
 
 // What a connection is for. Only the loss of a link says something about its peer; the others are
 // closed by whoever dialled them as soon as they have served.

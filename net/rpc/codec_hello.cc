@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -36,7 +37,8 @@ Offset<wire::Introduction> EncodeHello(FlatBufferBuilder& fbb, const Hello& hell
   return wire::CreateIntroduction(fbb, kProtocol, m.id.value, m.cluster.value, name, address,
                                   members, m.bootstrap_expect, static_cast<uint8_t>(hello.purpose),
                                   m.log_end.value, datacenter, hello.to.value, 0, proof,
-                                  m.gossip_port);
+                                  m.gossip_port, kProtocolMax, m.level_max, m.applied.value,
+                                  m.digest.hi, m.digest.lo, m.verified);
 }
 
 Offset<wire::Introduction> EncodeChallenge(FlatBufferBuilder& fbb, const Challenge& challenge) {
@@ -44,12 +46,13 @@ Offset<wire::Introduction> EncodeChallenge(FlatBufferBuilder& fbb, const Challen
   wire::IntroductionBuilder builder(fbb);
   builder.add_nonce(nonce);
   builder.add_protocol(kProtocol);
+  builder.add_protocol_max(kProtocolMax);
   return builder.Finish();
 }
 
 absl::StatusOr<Body> DecodeIntroduction(const wire::Introduction& m) {
   // Older peers begin with the same field, so that either side can say what is wrong.
-  if (m.protocol() != kProtocol) {
+  if (m.protocol() > kProtocolMax || std::max(m.protocol(), m.protocol_max()) < kProtocol) {
     return absl::InvalidArgumentError(absl::StrCat("the peer speaks protocol ", m.protocol(),
                                                    ", this server speaks protocol ", kProtocol));
   }
@@ -81,6 +84,10 @@ absl::StatusOr<Body> DecodeIntroduction(const wire::Introduction& m) {
   hello.introduction.bootstrap_expect = m.bootstrap_expect();
   hello.introduction.log_end = Index(m.log_end());
   hello.introduction.gossip_port = m.gossip_port();
+  hello.introduction.level_max = m.level_max();
+  hello.introduction.applied = Index(m.applied());
+  hello.introduction.digest = {m.digest_hi(), m.digest_lo()};
+  hello.introduction.verified = m.verified();
   if (m.view() != nullptr) {
     for (const wire::Member* member : *m.view()) {
       hello.introduction.view.push_back(DecodeMember(*member));

@@ -7,6 +7,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
 #include "core/base/check.h"
 #include "core/base/status.h"
 #include "net/tls/certificate.h"
@@ -57,12 +58,7 @@ class ClientNetwork final : public env::Network {
   const env::Tls::Peer peer_;
 };
 
-}  // namespace
-
-absl::StatusOr<std::unique_ptr<Client>> Client::Make(const env::Clock& clock,
-                                                     fiber::Scheduler& scheduler,
-                                                     RunAside run_aside,
-                                                     const std::string& ca_file) {
+absl::StatusOr<Context> MakeContext(const std::string& ca_file) {
   Context context(SSL_CTX_new(TLS_client_method()));
   KONSUL_CHECK(context != nullptr);
   KONSUL_CHECK(SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION) == 1);
@@ -72,6 +68,28 @@ absl::StatusOr<std::unique_ptr<Client>> Client::Make(const env::Clock& clock,
     return absl::InvalidArgumentError(absl::StrCat(
         "\"", ca_file, "\" has no certificates in PEM that can be read: ", LastError()));
   }
+  return context;
+}
+
+}  // namespace
+
+absl::Status Client::CheckFile(const std::string& ca_file) { return MakeContext(ca_file).status(); }
+
+absl::Status Client::Reload(const std::string& ca_file) {
+  KONSUL_RETURN_IF_ERROR(loading_.Lock());
+  const fiber::MutexLock lock(loading_);
+  absl::StatusOr<Context> next;
+  run_aside_([&] { next = MakeContext(ca_file); });
+  KONSUL_ASSIGN_OR_RETURN(context_, std::move(next));
+  loaded_ = false;
+  return absl::OkStatus();
+}
+
+absl::StatusOr<std::unique_ptr<Client>> Client::Make(const env::Clock& clock,
+                                                     fiber::Scheduler& scheduler,
+                                                     RunAside run_aside,
+                                                     const std::string& ca_file) {
+  KONSUL_ASSIGN_OR_RETURN(Context context, MakeContext(ca_file));
   return std::unique_ptr<Client>(
       new Client(clock, scheduler, std::move(run_aside), std::move(context)));
 }
@@ -103,9 +121,13 @@ absl::StatusOr<std::unique_ptr<env::Stream>> Client::Connect(std::unique_ptr<env
   X509_VERIFY_PARAM* const wanted = SSL_get0_param(session);
   X509_VERIFY_PARAM_set_time(wanted, clock_.WallNow().ns / 1'000'000'000);
   X509_VERIFY_PARAM_set_hostflags(wanted, X509_CHECK_FLAG_NEVER_CHECK_SUBJECT);
-  if (X509_VERIFY_PARAM_set1_ip_asc(wanted, peer.name.c_str()) != 1 &&
-      (X509_VERIFY_PARAM_set1_host(wanted, peer.name.data(), peer.name.size()) != 1 ||
-       SSL_set_tlsext_host_name(session, peer.name.c_str()) != 1)) {
+  // As in Go: any certificate of the CA file is a trust anchor, and a final dot is not part of the
+  // name.
+  X509_VERIFY_PARAM_set_flags(wanted, X509_V_FLAG_PARTIAL_CHAIN);
+  const std::string name(absl::StripSuffix(peer.name, "."));
+  if (X509_VERIFY_PARAM_set1_ip_asc(wanted, name.c_str()) != 1 &&
+      (X509_VERIFY_PARAM_set1_host(wanted, name.data(), name.size()) != 1 ||
+       SSL_set_tlsext_host_name(session, name.c_str()) != 1)) {
     return absl::InvalidArgumentError(
         absl::StrCat("\"", absl::Utf8SafeCEscape(peer.name), "\" is no name of a server"));
   }

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "core/env/clock.h"
 #include "core/env/tls.h"
@@ -29,6 +30,11 @@ class Client final : public env::Tls {
                                                       RunAside run_aside,
                                                       const std::string& ca_file);
 
+  // Whether Make would take the file. Blocks.
+  static absl::Status CheckFile(const std::string& ca_file);
+  // New connections trust this file instead. Suspends. After an error nothing has changed.
+  absl::Status Reload(const std::string& ca_file);
+
   std::unique_ptr<env::Network> Over(env::Network& network, Peer peer) override;
 
   // For Over's network.
@@ -47,7 +53,7 @@ class Client final : public env::Tls {
   const env::Clock& clock_;
   fiber::Scheduler& scheduler_;
   const RunAside run_aside_;
-  const Context context_;
+  Context context_;
   fiber::Mutex loading_;
   bool loaded_ = false;  // the machine's authorities
 };

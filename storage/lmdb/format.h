@@ -6,7 +6,7 @@
 
 namespace konsul::lmdb {
 
-inline constexpr absl::string_view kFormatVersion = "4";
+inline constexpr absl::string_view kFormatVersion = "5";
 // The database for the store's own values, apart from the tables.
 inline constexpr char kOwnDatabase[] = "store";
 inline constexpr absl::string_view kBootKey = "boot";

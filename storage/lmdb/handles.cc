@@ -1,8 +1,10 @@
 #include "storage/lmdb/handles.h"
 
+#include <sys/resource.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdlib>
 
@@ -94,6 +96,10 @@ absl::StatusOr<Env> OpenEnv(const std::string& path, uint64_t map_bytes, unsigne
   int rc = mdb_env_create(&raw);
   if (rc != 0) return ToStatus(rc, path, "cannot make an environment");
   Env env(raw);
+  // Under `ulimit -v`, leave most of the address space to the heap and the fibers' stacks.
+  if (rlimit limit{}; getrlimit(RLIMIT_AS, &limit) == 0) {
+    map_bytes = std::min<uint64_t>(map_bytes, (limit.rlim_cur / 4) >> 20 << 20);
+  }
   rc = mdb_env_set_maxdbs(raw, databases);
   if (rc == 0) rc = mdb_env_set_mapsize(raw, map_bytes);
   if (rc == 0) rc = mdb_env_set_maxreaders(raw, kReaders);

@@ -114,7 +114,7 @@ absl::Status Store::OpenExisting(absl::string_view boot_id, std::string& unfit) 
   } else if (OwnValue(txn.get(), own_, kVersionKey) != kFormatVersion) {
     unfit = "another format version";
   } else if (boot_id.empty() || OwnValue(txn.get(), own_, kBootKey) != boot_id) {
-    unfit = "the machine was started anew since";
+    unfit = "no graceful shutdown, or a reboot or copy since";
   } else if (absl::Status status = OpenDatabases(txn.get(), 0); !status.ok()) {
     unfit = std::string(status.message());
   } else {

@@ -1,10 +1,9 @@
 // The tables of the state machine in LMDB: read in place from the map, ordered, MVCC. What lies in
 // the file: docs/internals/formats/tables.md.
 //
-// The store is rebuildable, and that is why it is opened without any sync: after a crash of the
-// process the kernel still holds every page; after a power loss the boot id stored inside is not
-// the one of this boot, the directory is wiped, and the log is applied again. No promise to a
-// client rests on it.
+// The store is rebuildable, and that is why it is opened without any sync. The caller decides by
+// `boot_id` whether the file can be trusted (cmd/agent/tables_seal.h); if not, the directory is
+// wiped and the log is applied again. No promise to a client rests on it.
 //
 // One thread. Nothing here suspends.
 #ifndef KONSUL_STORAGE_LMDB_STORE_H_

@@ -137,7 +137,7 @@ TEST_P(StoreTest, BeginsEmptyAfterAPowerLoss) {
     Put(*Open(), "a", "1");
   }
   auto store = Open("boot-2");
-  EXPECT_THAT(log.text, HasSubstr("the machine was started anew"));
+  EXPECT_THAT(log.text, HasSubstr("a reboot"));
   EXPECT_EQ(Get(*store->Read(), "a"), "-");
   Put(*store, "a", "2");
   store.reset();

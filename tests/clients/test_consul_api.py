@@ -13,7 +13,7 @@ from harness import BIN
 MODULE = "github.com/hashicorp/consul/api@v1.34.5"
 TESTS = ("Agent|Catalog|Client|Coordinate|Event|Headers|Health|KV|Lock|Operator|Options|PreparedQuery|Semaphore|"
          "Session|Snapshot|Status|Txn|Unix")
-# Of what Konsul has not, or has in another way (docs/guides/from-consul.md).
+# Of what Konsul has not, or has in another way (docs/reference/compatibility.md).
 MISSING = {
     "access control": "ACL|Token|Snapshot_Options",
     "service mesh": "Connect|ExposeChecks|Gateway|HealthIngress|Sidecar",

@@ -27,14 +27,14 @@ while True:
 
 
 class Eureka(ClientTest):
-    def check(self, command, **env):
+    def check(self, command, statuses=(), **env):
         """That the program, which gets the URL of an agent as its last argument, keeps up."""
         cluster = self.cluster(1)
         server = cluster[0].api
         agent = self.agent(cluster)
         wait_until("the agent to serve", agent.api.leader)
         with open(os.path.join(self.directory, "client.log"), "wb") as log:
-            program = subprocess.Popen([*command, f"http://{agent.http_address()}/eureka/"], text=True,
+            program = subprocess.Popen([*command, f"http://{agent.http_address()}/eureka/"], text=True, stdin=subprocess.PIPE,
                                        stdout=subprocess.PIPE, stderr=log, env={**os.environ, **env})
         self.addCleanup(program.stdout.close)
         self.addCleanup(program.wait)
@@ -80,6 +80,10 @@ class Eureka(ClientTest):
 
         ask("PUT", f"/v1/agent/service/deregister/{own()[0]}")
         wait_until("it to register anew", own)
+        for status in statuses:
+            print(status, file=program.stdin, flush=True)
+            wait_until(status, lambda: passing() == (status == "UP"))
+        program.stdin.close()
         program.kill()
         wait_until("its lease to end", lambda: passing() == 0)
 
@@ -94,7 +98,14 @@ class Eureka(ClientTest):
         packages = os.path.join(PACKAGES, "eureka-java")
         self.fetch(f"{packages}/eureka-client-1.10.18.jar", [
             "mvn", "-q", "-B", "-f", f"{HERE}/eureka", "dependency:copy-dependencies", f"-DoutputDirectory={packages}"])
-        self.check(["java", "-Xmx200m", "-cp", f"{packages}/*", f"{HERE}/eureka/Follow.java"])
+        self.check(["java", "-Xmx200m", "-cp", f"{packages}/*", f"{HERE}/eureka/Follow.java"],
+                   statuses=("DOWN", "UP", "OUT_OF_SERVICE", "UP"))
+
+    def test_javascript(self):
+        packages = os.path.join(PACKAGES, "eureka-js")
+        self.fetch(f"{packages}/node_modules/eureka-js-client", [
+            "npm", "install", "--no-audit", "--ignore-scripts", "--prefix", packages, "eureka-js-client@4.5.0"])
+        self.check(["node", f"{HERE}/eureka/follow.js"], NODE_PATH=f"{packages}/node_modules")
 
 
 if __name__ == "__main__":

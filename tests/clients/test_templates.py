@@ -58,6 +58,7 @@ class Templates(ClientTest):
         wait_until("both instances to be well", lambda: len(self.servers[0].api.request(
             "GET", "/v1/health/service/web?passing").json()) == 2)
         flag = f"-template={self.path('template')}:{self.path(name)}"
+        self.rendered = name
         self.assertEqual(self.templates("-once", flag).wait(timeout=30), 0)
         return flag
 
@@ -75,9 +76,13 @@ class Templates(ClientTest):
         both = {machine.name for machine in self.machines}
         wait_until("both instances to answer", lambda: self.answering() == both)
         self.instances[self.machines[1].name].stop()
+        # The balancer retries elsewhere by itself, so only the file shows that the change has arrived.
+        backend = f"{self.machines[1].host}:{PORT}"
+        wait_until("the instance to leave the file", lambda: backend not in self.read(self.rendered))
         wait_until("only one to be asked", lambda: self.answering() == {self.machines[0].name})
         self.servers.wait_for_leader().kill()
         self.begin(self.machines[1])
+        wait_until("the instance to be back in the file", lambda: backend in self.read(self.rendered))
         wait_until("the other one to be asked again", lambda: self.answering() == both)
 
     @unittest.skipUnless(shutil.which("haproxy"), "there is no HAProxy")

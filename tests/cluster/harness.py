@@ -338,6 +338,11 @@ class ClusterTest(unittest.TestCase):
         self._servers += cluster.servers
         return cluster.start() if start else cluster
 
+    def adopt(self, server):
+        """Has a Server that the test made itself killed at the end."""
+        self._servers.append(server)
+        return server
+
     def add_server(self, cluster, number=None):
         self._servers.append(cluster.add(number))
         return self._servers[-1]

@@ -31,7 +31,7 @@ class Stranger:
         self.hear()
         self.say("Introduction", {
             "protocol": 3, "id": self.ID, "name": "stranger", "address": "127.0.0.99:8300",
-            "datacenter": "dc1"})
+            "datacenter": "dc1", "level_max": 1000})
         self.server_id = self.hear()["body"]["id"]
 
     def say(self, kind, body):

@@ -43,7 +43,7 @@ class Usage(ClusterTest):
 class Agent(ClusterTest):
     def test_the_guide_names_the_commands_that_are_missing(self):
         guide = os.path.join(os.path.dirname(os.path.abspath(__file__)),
-                             "../../docs/guides/from-consul.md")
+                             "../../docs/reference/compatibility.md")
         with open(guide, encoding="utf-8") as file:
             rows = [line.split("|") for line in file.read().split("\nNot there yet")[1].splitlines()]
         missing = {word.strip(" `") for row in rows if len(row) == 5 for word in row[3].split(",")

@@ -97,6 +97,16 @@ class Cloud(ClusterTest):
         agent.args[-1] = cluster[0].args[-1]
         agent.start(env=environment)
         wait_until("the agent to have a server", lambda: agent.put("a", b"b"))
+        # A pod's web identity, where the machine's role must not be used.
+        agent.kill()
+        environment |= {"AWS_EC2_METADATA_DISABLED": "true", "AWS_REGION": "eu-west-1"}
+        shutil.rmtree(agent.data)
+        agent.start(["-serf-lan-port=-1"], env=environment)
+        wait_until("the log to name the variable", lambda: "AWS_EC2_METADATA_DISABLED" in agent.log())
+        agent.kill()
+        agent.start(["-serf-lan-port=-1"], env=environment | {
+            "AWS_WEB_IDENTITY_TOKEN_FILE": __file__, "AWS_ROLE_ARN": "arn:aws:iam::123456789012:role/pod"})
+        wait_until("the agent to have a server again", lambda: agent.put("a", b"c"))
 
 
 if __name__ == "__main__":

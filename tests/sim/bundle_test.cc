@@ -131,7 +131,7 @@ TEST_F(BundleTest, WhatIsNoBundleIsRefusedWithItsPlace) {
   const Output experiment = Sim("replay fails.yaml");
   EXPECT_EQ(experiment.code, 2);
   EXPECT_THAT(experiment.text, HasSubstr("fails.yaml is not a bundle"));
-  EXPECT_THAT(Sim("replay gone.yaml").text, HasSubstr("cannot read gone.yaml: No such file"));
+  EXPECT_THAT(Sim("replay gone.yaml").text, HasSubstr("gone.yaml cannot be read: No such file"));
   EXPECT_THAT(Sim("replay").text, HasSubstr("replay needs the path of a bundle"));
 
   Bundle bundle;

@@ -15,12 +15,15 @@ public class Follow {
     Map.of("eureka.serviceUrl.default", args[0], "eureka.shouldUseDns", "false",
            "eureka.client.refresh.interval", "1", "eureka.appinfo.initial.replicate.time", "0",
            "eureka.name", "My-App", "eureka.port", "9090", "eureka.lease.renewalInterval", "1",
-           "eureka.lease.duration", "10")
+           "eureka.lease.duration", "10", "eureka.appinfo.replicate.interval", "1")
         .forEach(ConfigurationManager.getConfigInstance()::setProperty);
     var settings = new MyDataCenterInstanceConfig();
     var self = new ApplicationInfoManager(settings, new EurekaConfigBasedInstanceInfoProvider(settings).get());
     self.setInstanceStatus(InstanceInfo.InstanceStatus.UP);
     var client = new DiscoveryClient(self, new DefaultEurekaClientConfig());
+    // Each line of input is a new status.
+    new Thread(() -> new java.util.Scanner(System.in).forEachRemaining(
+        status -> self.setInstanceStatus(InstanceInfo.InstanceStatus.valueOf(status)))).start();
     for (String told = ""; ; Thread.sleep(100)) {
       var found = new TreeSet<String>();
       for (Application app : client.getApplications().getRegisteredApplications()) {

@@ -10,6 +10,7 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/string_view.h"
 #include "core/agent/agent.h"
 #include "core/catalog/alive.h"
 #include "gtest/gtest.h"
@@ -119,7 +120,8 @@ class AgentTest : public ::testing::Test {
         Means{
             .fetch = [this](env::Network&, const env::Endpoint&, const http::Request&, size_t,
                             Instant deadline) { return fetch_(deadline); },
-            .grpc = [this](env::Network&, const env::Endpoint&, absl::string_view service,
+            .grpc = [this](env::Network&, const env::Endpoint&, const std::string&,
+                           absl::string_view service,
                            Instant) { return grpc_[std::string(service)]; },
             .h2ping = [](env::Network&, const env::Endpoint&, Instant) { return absl::OkStatus(); },
             .programs = scripts_ ? &programs_ : nullptr,

@@ -1,4 +1,4 @@
-#include "cmd/konsulctl/watch_view.h"
+#include "core/watch/view.h"
 
 #include <algorithm>
 #include <iterator>
@@ -6,12 +6,13 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "cmd/konsulctl/common_flags.h"
-#include "cmd/konsulctl/json.h"
+#include "absl/strings/strip.h"
 #include "core/base/status.h"
+#include "core/record/json_reader.h"
 
-namespace konsul::ctl {
+namespace konsul::watch {
 
 namespace json = boost::json;
 
@@ -30,30 +31,43 @@ constexpr Type kTypes[] = {{"key", "/v1/kv/", "key"},
                            {"checks", "/v1/health/state/", nullptr},
                            {"event", "/v1/event/list", nullptr}};
 
-absl::StatusOr<std::string> Need(const flags::Parsed& parsed, const std::string& flag) {
+absl::StatusOr<std::string> Need(const Parameters& parsed, const std::string& flag) {
   std::string value = parsed.Get(flag);
   if (!parsed.Has(flag) || (flag != "prefix" && value.empty())) {
-    return absl::InvalidArgumentError(absl::StrCat("-type=", parsed.Get("type"), " needs -", flag));
+    return absl::InvalidArgumentError(
+        absl::StrCat(parsed.dash, "type=", parsed.Get("type"), " needs ", parsed.dash, flag));
   }
   return value;
 }
 
-absl::StatusOr<std::string> PathOf(const Type& type, const flags::Parsed& parsed) {
+absl::StatusOr<std::string> PathOf(const Type& type, const Parameters& parsed) {
   if (type.name == absl::string_view("checks")) {
     if (!parsed.Has("service")) return absl::StrCat(type.path, parsed.Get("state", "any"));
     if (!parsed.Has("state")) return absl::StrCat("/v1/health/checks/", parsed.Get("service"));
-    return absl::InvalidArgumentError("-type=checks takes -service or -state, not both");
+    return absl::InvalidArgumentError(
+        absl::StrFormat("%1$stype=checks takes %1$sservice or %1$sstate, not both", parsed.dash));
   }
   if (type.needs == nullptr) return type.path;
   KONSUL_ASSIGN_OR_RETURN(const std::string value, Need(parsed, type.needs));
-  return absl::StrCat(type.path, value);
+  return absl::StrCat(type.path, absl::StripPrefix(value, "/"));
+}
+
+std::string IdOf(const json::value& event) {
+  std::string id;
+  record::JsonReader(event).Read("ID", id);
+  return id;
+}
+
+absl::Status NotUnderstood() {
+  return absl::InternalError(
+      "Error! The server's reply is not what /v1 promises; is it a Konsul server?");
 }
 
 // The events behind the one with the id `last`; all of them when that one is no longer in the list.
 json::array Behind(const json::array& events, const std::string& last) {
   json::array behind;
   for (const json::value& event : events) {
-    if (event.is_object() && Text(event.get_object(), "ID") == last) {
+    if (event.is_object() && IdOf(event) == last) {
       behind.clear();
     } else {
       behind.push_back(event);
@@ -64,40 +78,40 @@ json::array Behind(const json::array& events, const std::string& last) {
 
 }  // namespace
 
-std::vector<std::string> WatchView::Types() {
+std::vector<std::string> View::Types() {
   std::vector<std::string> names;
   for (const Type& type : kTypes) names.emplace_back(type.name);
   return names;
 }
 
-absl::StatusOr<WatchView> WatchView::Of(const flags::Parsed& parsed) {
-  WatchView view;
+absl::StatusOr<View> View::Of(const Parameters& parsed) {
+  View view;
   view.type_ = parsed.Get("type");
   const Type* const type = std::find_if(std::begin(kTypes), std::end(kTypes),
                                         [&](const Type& each) { return each.name == view.type_; });
   if (type == std::end(kTypes)) {
     const std::string types = absl::StrJoin(Types(), ", ");
     return absl::InvalidArgumentError(
-        view.type_.empty() ? absl::StrCat("what is to be watched? -type is one of ", types)
-                           : absl::StrCat("-type is one of ", types, "; not ", view.type_));
+        view.type_.empty()
+            ? absl::StrCat("what is to be watched? ", parsed.dash, "type is one of ", types)
+            : absl::StrCat(parsed.dash, "type is one of ", types, "; not ", view.type_));
   }
   KONSUL_ASSIGN_OR_RETURN(view.path_, PathOf(*type, parsed));
-  KONSUL_ASSIGN_OR_RETURN(view.query_, WithMode(parsed, {}));
+  view.query_ = parsed.query;
   if (view.type_ == "keyprefix") view.query_.push_back({"recurse", ""});
-  if (parsed.GetBool("passingonly")) view.query_.push_back({"passing", ""});
-  for (const char* flag : {"name", "tag", "filter"}) {
-    const auto values = parsed.values.find(flag);
-    if (values == parsed.values.end()) continue;
-    for (const std::string& value : values->second) view.query_.push_back({flag, value});
+  for (const auto& [name, value] : parsed.values) {
+    if (name == "name" || name == "tag" || name == "filter") view.query_.push_back({name, value});
   }
   return view;
 }
 
-absl::StatusOr<json::value> WatchView::Read(const http::Response& reply) const {
+absl::StatusOr<json::value> View::Read(const http::Response& reply) const {
   if (reply.status == 404)
     return type_ == "key" ? json::value(nullptr) : json::value(json::array());
-  if (type_ == "services") return ParseObject(reply.body);
-  KONSUL_ASSIGN_OR_RETURN(json::array list, ParseArray(reply.body));
+  json::value body = record::ParseJson(reply.body).value_or(nullptr);
+  if (type_ == "services" && body.is_object()) return body;
+  if (type_ == "services" || !body.is_array()) return NotUnderstood();
+  json::array& list = body.get_array();
   // The API leaves out what a key does not have; commands of Consul's watches find it empty.
   for (json::value& entry : list) {
     if (absl::StartsWith(path_, "/v1/kv/") && entry.is_object()) {
@@ -109,14 +123,14 @@ absl::StatusOr<json::value> WatchView::Read(const http::Response& reply) const {
   return std::move(list[0]);
 }
 
-absl::StatusOr<std::optional<json::value>> WatchView::Update(const http::Response& reply) {
+absl::StatusOr<std::optional<json::value>> View::Update(const http::Response& reply) {
   KONSUL_ASSIGN_OR_RETURN(json::value value, Read(reply));
   if (type_ == "event") {
     const bool first = !last_;
     json::array events = Behind(value.get_array(), last_event_);
     last_ = nullptr;
     if (!events.empty() && events.back().is_object()) {
-      last_event_ = Text(events.back().get_object(), "ID");
+      last_event_ = IdOf(events.back());
     } else if (!first) {
       return std::nullopt;
     }
@@ -127,4 +141,4 @@ absl::StatusOr<std::optional<json::value>> WatchView::Update(const http::Respons
   return std::optional<json::value>(std::move(value));
 }
 
-}  // namespace konsul::ctl
+}  // namespace konsul::watch

@@ -3,8 +3,8 @@
 // }}`,
 // `{{ GetAllInterfaces | include "network" "10.0.0.0/8" | attr "address" }}`.
 // Source: https://pkg.go.dev/github.com/hashicorp/go-sockaddr/template
-#ifndef KONSUL_CMD_AGENT_ADDRESSES_H_
-#define KONSUL_CMD_AGENT_ADDRESSES_H_
+#ifndef KONSUL_CMD_ADDRESSES_ADDRESSES_H_
+#define KONSUL_CMD_ADDRESSES_ADDRESSES_H_
 
 #include <string>
 #include <vector>
@@ -40,4 +40,4 @@ absl::StatusOr<std::string> AddressForOthers(bool ipv6, absl::Span<const Interfa
 
 }  // namespace konsul::agent
 
-#endif  // KONSUL_CMD_AGENT_ADDRESSES_H_
+#endif  // KONSUL_CMD_ADDRESSES_ADDRESSES_H_

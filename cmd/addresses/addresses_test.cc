@@ -1,4 +1,6 @@
-#include "cmd/agent/addresses.h"
+#include "cmd/addresses/addresses.h"
+
+#include <map>
 
 #include "absl/strings/str_join.h"
 #include "gmock/gmock.h"
@@ -55,8 +57,8 @@ TEST(Addresses, TemplatesPickThem) {
 
 TEST(Addresses, WhatIsNotUnderstoodIsSaid) {
   EXPECT_THAT(Find("{{ GetInterfaceIP \"eth7\" }}"), HasSubstr("fits no address of this machine"));
-  EXPECT_THAT(Find("{{ GetWeather }}"), HasSubstr("\"GetWeather\" is not understood"));
-  EXPECT_THAT(Find("{{ GetAllInterfaces | shuffle }}"), HasSubstr("\"shuffle\""));
+  EXPECT_THAT(Find("{{ GetWeather }}"), HasSubstr("no function `GetWeather`"));
+  EXPECT_THAT(Find("{{ GetAllInterfaces | shuffle }}"), HasSubstr("`shuffle`"));
   EXPECT_THAT(Find("{{ GetPrivateIP"), HasSubstr("is not understood"));
   EXPECT_THAT(
       Find("{{ GetAllInterfaces | include \"network\" \"10.0.0.0/99\" | attr \"address\" }}"),
@@ -71,6 +73,28 @@ TEST(Addresses, OthersAreToldThePrivateOneWithTheDefaultRoute) {
               HasSubstr("say -advertise=ADDR; this machine has 172.17.0.1 10.1.2.3 203.0.113.7"));
   EXPECT_EQ(*AddressForOthers(false, absl::MakeSpan(machine).subspan(4)), "203.0.113.7");
   EXPECT_THAT(AddressForOthers(true, machine).status().message(), HasSubstr("loopback"));
+}
+
+TEST(Addresses, TemplatesAreGoTemplates) {
+  for (
+      const auto& [text, address] : std::map<std::string, std::string>{
+          {R"( {{- GetInterfaceIP "^dock" -}} )", "172.17.0.1"},
+          {R"({{ GetPrivateInterfaces }})", "10.1.2.3 172.17.0.1"},
+          {R"({{ GetPrivateInterfaces | sort "type,-address" | attr "address" }})", "172.17.0.1"},
+          {R"({{ range GetPrivateInterfaces | offset 1 }}{{ attr "address" . }}{{ end }})",
+           "172.17.0.1"},
+          {R"({{ GetAllInterfaces | include "address" "^10\\." | math "address" "+254" | attr "address" }})",
+           "10.1.3.1"},
+          {R"({{ GetAllInterfaces | include "network" "1.0.0.0/8|203.0.0.0/8" | attr "address" }})",
+           "203.0.113.7"}}) {
+    EXPECT_EQ(Find(text), address);
+  }
+}
+
+TEST(Addresses, ARoutableAddressOnLoopbackIsFound) {
+  const InterfaceAddress routed{.interface = "lo", .address = "10.0.0.5", .loopback = true};
+  EXPECT_EQ(FindAddresses("{{ GetInterfaceIP `lo` }}", {Machine()[0], routed})->at(0), "10.0.0.5");
+  EXPECT_EQ(FindAddresses("{{ GetPrivateIP }}", {routed, Machine()[1]})->at(0), "172.17.0.1");
 }
 
 }  // namespace

@@ -1,0 +1,15 @@
+// The rows of the table of settings for Consul's `http_config`.
+#ifndef KONSUL_CMD_AGENT_HTTP_SETTINGS_H_
+#define KONSUL_CMD_AGENT_HTTP_SETTINGS_H_
+
+#include <vector>
+
+#include "cmd/agent/settings.h"
+
+namespace konsul::agent {
+
+std::vector<Setting> HttpSettings();
+
+}
+
+#endif  // KONSUL_CMD_AGENT_HTTP_SETTINGS_H_

@@ -1,0 +1,116 @@
+#include "cmd/node/frontend.h"
+
+#include "cmd/node/common.h"
+#include "core/agent/agent.h"
+#include "core/base/check.h"
+#include "core/base/status.h"
+#include "core/watch/plan.h"
+
+namespace konsul::node {
+namespace {
+
+http::ServerOptions HttpOptions(api::Node& node, const Options& options,
+                                const net_api::Router& router, size_t descriptors_max) {
+  http::ServerOptions out;
+  out.drain_grace = kDrainGrace;
+  if (node.options.server) out.replies = &node.replies;
+  out.request_bytes_max = options.request_bytes_max;
+  out.descriptors_max = descriptors_max;
+  out.connections_per_client_max = options.http_max_conns_per_client;
+  if (options.http_header_bytes_max > 0) out.limits.head_bytes_max = options.http_header_bytes_max;
+  out.uploads = [&router](const http::Request& request) {
+    const api::Endpoint* endpoint = router.Find(request);
+    return endpoint != nullptr && endpoint->uploads;
+  };
+  return out;
+}
+
+}  // namespace
+
+absl::StatusOr<ClientPorts> ClientPorts::Listen(const env::Env& env, const Options& options) {
+  ClientPorts ports;
+  for (const env::Endpoint& address : options.http) {
+    KONSUL_ASSIGN_OR_RETURN(ports.http.emplace_back(),
+                            node::Listen(env, address, "HTTP", "-client and -http-port"));
+  }
+  KONSUL_ASSIGN_OR_RETURN(ports.dns, ListenForDns(env, options));
+  return ports;
+}
+
+Frontend::Frontend(api::Node& node, const Options& options, const net_api::Router& router,
+                   size_t descriptors_max, http::Handler api)
+    : node_(node),
+      options_(options),
+      api_(std::move(api)),
+      policy_(options.http_policy),
+      access_log_(node.env, options.access_log == nullptr ? access_defaults_ : *options.access_log),
+      http_(node.env, HttpOptions(node, options, router, descriptors_max),
+            access_log_.Around(
+                [this](const http::Request& request) { return policy_.Handle(request, api_); })),
+      fibers_(node.env.scheduler) {
+  node.http_load = [this] { return load(); };
+  node.dns_load = [this] { return dns_ ? dns_->load() : api::DnsLoad(); };
+  node.reload = [this] { return Reload(); };
+}
+
+api::HttpLoad Frontend::load() const { return LoadOf(http_); }
+
+void Frontend::Start(ClientPorts ports, std::function<void(const Options&)> on_reload) {
+  on_reload_ = std::move(on_reload);
+  for (std::unique_ptr<env::Listener>& each : ports.http) {
+    fibers_.Spawn("http-server", [this, listener = std::move(each)]() mutable {
+      http_.Serve(std::move(listener)).IgnoreError();
+    });
+  }
+  dns_ports_ = std::move(ports.dns);
+  dns_.emplace(node_.env, options_, dns_ports_, api_);
+  Watch(options_.watches);
+  if (options_.reload == nullptr) return;
+  fibers_.Spawn("reload", [this] {
+    while (options_.reload->Await().ok()) Reload().IgnoreError();  // it is logged
+  });
+}
+
+void Frontend::Drain(Instant deadline) {
+  (void)http_.Stop(deadline);
+  node_.agent->SaveTtls();
+}
+
+void Frontend::Close() {
+  (void)http_.Stop(Instant::Past());
+  fibers_.Cancel();
+  fibers_.Join();
+  watches_.clear();
+  dns_.reset();
+}
+
+absl::Status Frontend::Reload() {
+  absl::Status status = node_.agent->Reload(node_.process);
+  if (!options_.reloaded) return status;
+  const Options now = options_.reloaded();
+  node_.options.meta = now.meta;
+  node_.options.debug_config = now.debug_config;
+  node_.agent->Update(now.meta, now.check_output_max);
+  policy_ = now.http_policy;
+  http_.LimitConnectionsPerClient(now.http_max_conns_per_client);
+  if (on_reload_) on_reload_(now);
+  if (dns_) dns_->Use(now.dns);
+  Watch(now.watches);
+  return status;
+}
+
+void Frontend::Watch(const std::vector<std::string>& definitions) {
+  auto before = std::exchange(watches_, {});  // what is left of it is cancelled on return
+  agent::Means means = MeansOf(node_.env, options_);
+  means.programs = options_.watch_programs;
+  for (const std::string& definition : definitions) {
+    watches_.insert(before.extract(definition));
+    const auto [it, is_new] = watches_.try_emplace(definition, node_.env.scheduler);
+    if (!is_new) continue;
+    const absl::StatusOr<watch::Plan> plan = watch::Plan::Read(definition);
+    KONSUL_CHECK(plan.ok(), "the configuration was validated: ", plan.status().message());
+    it->second.Spawn("watch", [this, plan, means] { watch::Run(node_.env, *plan, api_, means); });
+  }
+}
+
+}  // namespace konsul::node

@@ -1,0 +1,74 @@
+// The request pipeline that servers and client agents share: listeners, access log and
+// `http_config` in front of the API; DNS and watches as its clients within the node; and reloads of
+// them all.
+#ifndef KONSUL_CMD_NODE_FRONTEND_H_
+#define KONSUL_CMD_NODE_FRONTEND_H_
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "cmd/node/dns.h"
+#include "cmd/node/node.h"
+#include "core/api/node.h"
+#include "net/api/routes.h"
+#include "net/http/access_log.h"
+#include "net/http/server.h"
+
+namespace konsul::node {
+
+struct ClientPorts {
+  std::vector<std::unique_ptr<env::Listener>> http;
+  DnsPorts dns;
+
+  // An error names the address and its flags.
+  static absl::StatusOr<ClientPorts> Listen(const env::Env& env, const Options& options);
+};
+
+// Owned by the composition root, on a fiber; all references outlive it.
+class Frontend {
+ public:
+  // `api` serves a request: from the tables on a server, mostly by forwarding on a client agent.
+  Frontend(api::Node& node, const Options& options, const net_api::Router& router,
+           size_t descriptors_max, http::Handler api);
+  ~Frontend() { Close(); }
+
+  // Serves until Close. `on_reload` takes over what else may change.
+  void Start(ClientPorts ports, std::function<void(const Options&)> on_reload = nullptr);
+  // For a graceful shutdown: finishes the pending requests, and saves what they left in memory.
+  // Suspends.
+  void Drain(Instant deadline);
+  // Ends everything at once. Suspends; may be repeated.
+  void Close();
+
+  // `api` with the access log, for requests that client agents forward.
+  http::Handler Logged() { return access_log_.Around(api_); }
+  api::HttpLoad load() const;
+
+ private:
+  absl::Status Reload();
+  // Watches that stay the same keep running, so a reload neither repeats nor interrupts a handler.
+  void Watch(const std::vector<std::string>& definitions);
+
+  api::Node& node_;
+  const Options& options_;
+  const http::Handler api_;
+  net_api::Policy policy_;
+  const http::AccessLogOptions access_defaults_;
+  http::AccessLog access_log_;
+  http::Server http_;
+  DnsPorts dns_ports_;
+  std::optional<Dns> dns_;
+  std::function<void(const Options&)> on_reload_;
+  std::map<std::string, fiber::Group> watches_;
+  fiber::Group fibers_;
+};
+
+}  // namespace konsul::node
+
+#endif  // KONSUL_CMD_NODE_FRONTEND_H_

@@ -1,0 +1,166 @@
+#include "core/snapshot/consul_records.h"
+
+#include <map>
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_cat.h"
+#include "core/base/status.h"
+#include "core/catalog/alive.h"
+#include "core/record/codec.h"
+#include "core/record/json.h"
+#include "core/record/json_reader.h"
+#include "core/record/text.h"
+#include "core/snapshot/records.h"
+#include "core/state/keys.h"
+#include "core/state/table_store.h"
+
+namespace konsul::snapshot {
+namespace {
+
+namespace json = boost::json;
+using record::JsonReader;
+constexpr auto kAllowed = record::Others::kAllowed;
+
+template <typename Row>
+absl::Status Add(const Row& row, ImportedRows& rows) {
+  KONSUL_RETURN_IF_ERROR(Annotate(
+      row.Validate(), absl::StrCat(Row::kNoun, " \"", absl::Utf8SafeCEscape(row.name), "\"")));
+  rows.push_back({Row::kTable, row.Key(), record::Encode(row)});
+  return absl::OkStatus();
+}
+
+// Go writes every field of a struct. Returns whether nothing is left.
+bool DropZeroFields(json::value& value) {
+  if (!value.is_object()) return value.is_null() || value == "" || value == 0 || value == false;
+  json::object kept;
+  for (auto& member : value.get_object()) {
+    if (!DropZeroFields(member.value())) kept[member.key()] = std::move(member.value());
+  }
+  value = std::move(kept);
+  return value.get_object().empty();
+}
+
+// One for the node, and one for each of its services and checks.
+absl::Status ImportRegistration(const json::value& value, ImportedRows& rows) {
+  catalog::Node node;
+  KONSUL_RETURN_IF_ERROR(record::ReadJson(value, kAllowed, node));
+  JsonReader reader(value);
+  reader.Read("NodeMeta", node.meta);
+  const json::value* of_service = reader.Object("Service");
+  const json::value* of_check = reader.Object("Check");
+  KONSUL_RETURN_IF_ERROR(reader.status());
+  if (of_service != nullptr) {
+    json::value fields = *of_service;
+    for (const char* name : {"Proxy", "Connect"}) DropZeroFields(fields.get_object()[name]);
+    catalog::Service service{.node = node.name};
+    KONSUL_RETURN_IF_ERROR(record::ReadJson(fields, kAllowed, service));
+    KONSUL_RETURN_IF_ERROR(catalog::Complete(service));
+    // Konsul's servers register themselves.
+    return service.id == catalog::kServersService ? absl::OkStatus() : Add(service, rows);
+  }
+  if (of_check == nullptr) return Add(node, rows);
+  catalog::Check check;
+  KONSUL_RETURN_IF_ERROR(record::ReadJson(*of_check, kAllowed, check));
+  KONSUL_RETURN_IF_ERROR(catalog::Complete(check));
+  if (check.service_id == catalog::kServersService) return absl::OkStatus();
+  if (check.id != state::kAliveCheck) return Add(check, rows);
+  // The node of an agent. Without an ID, the Konsul agent of that name takes it over with its
+  // sessions. If none comes, the leader marks it failed.
+  node.id.clear();
+  KONSUL_RETURN_IF_ERROR(Add(node, rows));
+  return Add(catalog::AliveCheck(node.name, check.status == catalog::kPassing), rows);
+}
+
+absl::Status ImportKey(const json::value& value, ImportedRows& rows) {
+  kv::Entry entry;
+  JsonReader reader(value);
+  reader.Read("Key", entry.key);
+  reader.Read("Value", entry.value);
+  reader.Read("Flags", entry.flags);
+  reader.Read("Session", entry.session);
+  reader.Read("LockIndex", entry.lock_index);
+  reader.Read("CreateIndex", entry.create_index);
+  reader.Read("ModifyIndex", entry.modify_index);
+  rows.push_back({state::Table::kKv, entry.key,
+                  record::Encode(kv::EntryView{{},
+                                               entry.value,
+                                               entry.flags,
+                                               entry.create_index,
+                                               entry.modify_index,
+                                               entry.lock_index,
+                                               entry.session})});
+  return reader.status();
+}
+
+absl::Status ImportSession(const json::value& value, ImportedRows& rows) {
+  session::Session session;
+  std::string behavior;
+  JsonReader reader(value);
+  reader.Read("ID", session.id);
+  reader.Read("Name", session.name);
+  reader.Read("Node", session.node);
+  reader.Read("LockDelay", session.lock_delay);
+  reader.Read("Behavior", behavior);
+  reader.Read("TTL", session.ttl_text);
+  reader.Read("NodeChecks", session.checks);
+  reader.Read("Checks", session.old_checks);
+  if (const json::array* checks = reader.List("ServiceChecks")) {
+    for (const json::value& each : *checks)
+      JsonReader(each).Read("ID", session.service_checks.emplace_back());
+  }
+  session.ttl = record::ParseDuration(session.ttl_text).value_or(Duration());
+  if (behavior == "delete") session.behavior = session::Behavior::kDelete;
+  rows.push_back({state::Table::kSessions, session.id, record::Encode(session)});
+  return reader.status();
+}
+
+absl::Status ImportQuery(const json::value& value, ImportedRows& rows) {
+  query::PreparedQuery query;
+  KONSUL_RETURN_IF_ERROR(record::ReadJson(value, kAllowed, query));
+  json::error_code missing;
+  const json::value* targets = value.find_pointer("/Service/Failover/Targets", missing);
+  if (targets != nullptr && targets->is_array()) {
+    for (const json::value& each : targets->get_array()) {
+      KONSUL_RETURN_IF_ERROR(
+          record::ReadJson(each, kAllowed, query.service.failover.targets.emplace_back()));
+    }
+  }
+  return Add(query, rows);
+}
+
+}  // namespace
+
+ConsulType ConsulTypeOf(uint8_t type) {
+  static const auto& types = *new std::map<int, ConsulType>{{0, {"Register", ImportRegistration}},
+                                                            {2, {"KVS", ImportKey}},
+                                                            {3, {"Session", ImportSession}},
+                                                            {4, {"ACL"}},
+                                                            {5, {"Tombstone"}},
+                                                            {6, {"CoordinateBatchUpdate"}},
+                                                            {7, {"PreparedQuery", ImportQuery}},
+                                                            {9, {"Autopilot"}},
+                                                            {11, {"ACLBootstrap"}},
+                                                            {12, {"Intention"}},
+                                                            {13, {"ConnectCA"}},
+                                                            {14, {"ConnectCAProviderState"}},
+                                                            {15, {"ConnectCAConfig"}},
+                                                            {16, {"Index"}},
+                                                            {17, {"ACLToken"}},
+                                                            {19, {"ACLPolicy"}},
+                                                            {22, {"ConfigEntry"}},
+                                                            {23, {"ACLRole"}},
+                                                            {25, {"ACLBindingRule"}},
+                                                            {27, {"ACLAuthMethod"}},
+                                                            {29, {"ChunkingState"}},
+                                                            {30, {"FederationState"}},
+                                                            {31, {"SystemMetadata"}},
+                                                            {32, {"ServiceVirtualIP"}},
+                                                            {33, {"FreeVirtualIP"}},
+                                                            {34, {"KindServiceName"}},
+                                                            {35, {"Peering"}}};
+  // The highest bit says that a reader may ignore the type.
+  const auto found = types.find(type & 0x7f);
+  return found == types.end() ? ConsulType{absl::StrCat("Unknown(", type, ")")} : found->second;
+}
+
+}  // namespace konsul::snapshot

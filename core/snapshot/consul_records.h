@@ -1,0 +1,31 @@
+// The record types of Consul's snapshots, and the rows that they become. Pure.
+#ifndef KONSUL_CORE_SNAPSHOT_CONSUL_RECORDS_H_
+#define KONSUL_CORE_SNAPSHOT_CONSUL_RECORDS_H_
+
+#include <boost/json/value.hpp>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "core/state/table.h"
+
+namespace konsul::snapshot {
+
+struct ImportedRow {
+  state::Table table;
+  std::string key, value;
+};
+using ImportedRows = std::vector<ImportedRow>;
+
+struct ConsulType {
+  std::string name;  // as `consul snapshot inspect` has it
+  // Null: records of this type are skipped. An error says why the record cannot be stored.
+  absl::Status (*import)(const boost::json::value& record, ImportedRows& rows) = nullptr;
+};
+
+ConsulType ConsulTypeOf(uint8_t type);
+
+}  // namespace konsul::snapshot
+
+#endif  // KONSUL_CORE_SNAPSHOT_CONSUL_RECORDS_H_

@@ -1,0 +1,81 @@
+#include "core/snapshot/consul_state.h"
+
+#include <fstream>
+#include <map>
+#include <sstream>
+
+#include "core/record/codec.h"
+#include "core/snapshot/records.h"
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+
+namespace konsul::snapshot {
+namespace {
+
+using state::Table;
+using ::testing::HasSubstr;
+
+// Saved by `consul agent -dev` 1.7.3 with a locked key, an external service and a prepared query.
+std::string Saved() {
+  std::ostringstream bytes;
+  bytes << std::ifstream(KONSUL_SOURCE_DIR "/fuzz/corpus/consul_state/consul-1.7.3").rdbuf();
+  return bytes.str();
+}
+
+struct Imported {
+  absl::Status status;
+  std::string skipped;
+  std::map<Table, std::vector<std::string>> rows;
+};
+
+Imported Import(absl::string_view bytes, size_t bytes_max = ConsulState::kBytesMax) {
+  fiber::StackPool stacks;
+  fiber::Scheduler scheduler(stacks);
+  fiber::Group group(scheduler);
+  Imported out;
+  group.Spawn("import", [&] {
+    ConsulState imported(scheduler, bytes_max);
+    for (size_t at = 0; at < bytes.size() && out.status.ok(); at += 3)
+      out.status = imported.Push(bytes.substr(at, 3));
+    out.status.Update(imported.Finish({}));
+    out.skipped = imported.Skipped();
+    const auto rows = imported.Rows();
+    for (state::Row row; rows->Next(row).value();) out.rows[row.table].emplace_back(row.value);
+  });
+  while (!group.empty()) scheduler.Run(Instant{0});
+  return out;
+}
+
+TEST(ConsulState, BecomesRows) {
+  Imported imported = Import(Saved() + "\x63\x91\xc0");
+  ASSERT_TRUE(imported.status.ok()) << imported.status;
+  EXPECT_THAT(imported.skipped, AllOf(HasSubstr("Autopilot (1)"), HasSubstr("Unknown(99) (1)")));
+  const auto key = record::Decode<kv::EntryView>(imported.rows[Table::kKv].at(0)).value();
+  const auto session =
+      record::Decode<session::Session>(imported.rows[Table::kSessions].at(0)).value();
+  EXPECT_EQ(key.value, "\xff\xfe");
+  EXPECT_EQ(key.flags, UINT64_MAX);
+  EXPECT_EQ(key.session, session.id);
+  EXPECT_EQ(session.ttl, 1h);
+  ASSERT_EQ(imported.rows[Table::kServices].size(), 1) << "without the service consul";
+  const auto service = record::Decode<catalog::Service>(imported.rows[Table::kServices][0]).value();
+  EXPECT_EQ(service.port, 80);
+  EXPECT_TRUE(service.proxy.empty());
+  EXPECT_EQ(imported.rows[Table::kNodes].size(), 2);
+  EXPECT_EQ(imported.rows[Table::kChecks].size(), 2);
+  EXPECT_EQ(imported.rows[Table::kQueries].size(), 1);
+}
+
+TEST(ConsulState, IsBounded) {
+  const auto error = [](const std::string& more) {
+    return Import(Saved() + more).status.ToString();
+  };
+  EXPECT_THAT(error("\x02\xdd\xff\xff\xff\xff"), HasSubstr("ends within record"));
+  EXPECT_THAT(error("\x02" + std::string(100, '\x91')), HasSubstr("24 levels"));
+  EXPECT_THAT(error("\x02\xc1"), HasSubstr("malformed MessagePack"));
+  EXPECT_THAT(error("\x02\x81\xa3Key\xda\x02\x58" + std::string(600, 'k')), HasSubstr("511 bytes"));
+  EXPECT_THAT(Import(Saved(), 500).status.ToString(), HasSubstr("500 bytes of memory"));
+}
+
+}  // namespace
+}  // namespace konsul::snapshot

@@ -1,0 +1,25 @@
+#include "core/state/level.h"
+
+#include "core/base/status.h"
+#include "core/record/codec_impl.h"
+#include "core/state/effects.h"
+#include "core/state/meta.h"
+
+namespace konsul::state {
+namespace {
+
+constexpr absl::string_view kMetaLevel = "level";
+
+}
+
+uint64_t LevelOf(const ReadTxn& txn) { return ReadMetaU64(txn, kMetaLevel).value_or(0); }
+
+OutcomeOr Apply(Effects& effects, const RaiseLevel& raise) {
+  if (raise.level <= LevelOf(effects.read())) return Outcome::No();
+  KONSUL_RETURN_IF_ERROR(effects.Put(Table::kMeta, kMetaLevel, EncodeU64(raise.level)));
+  return Outcome::Done();
+}
+
+}  // namespace konsul::state
+
+template struct konsul::record::UnionCodec<konsul::state::RaiseLevel>;

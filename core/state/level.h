@@ -1,0 +1,39 @@
+// Feature levels keep replicas identical while servers of different versions run together. Anything
+// that changes what applying the log computes (a command, a stored field, a table, a rule) takes
+// effect only once the cluster has committed its level (docs/operations/upgrade.md).
+#ifndef KONSUL_CORE_STATE_LEVEL_H_
+#define KONSUL_CORE_STATE_LEVEL_H_
+
+#include <cstdint>
+
+#include "core/record/field.h"
+#include "core/state/outcome.h"
+
+namespace konsul::state {
+
+class Effects;
+class ReadTxn;
+
+// Level 0 is what servers without feature levels do.
+// Stored coordinates, event recipients, the check status "unknown", configured server IDs, and the
+// addresses of deregistered instances.
+inline constexpr uint64_t kLevelConsulParity = 1;
+// The highest that this version supports.
+inline constexpr uint64_t kLevelMax = kLevelConsulParity;
+
+// The committed level. May suspend, as any read of `txn`.
+uint64_t LevelOf(const ReadTxn& txn);
+
+// Proposed by the leader once every member supports `level`. Levels never go down.
+struct RaiseLevel {
+  uint64_t level = 0;
+
+  static constexpr uint8_t kCommand = 16;
+  static constexpr auto Fields() { return record::List(record::Hidden(&RaiseLevel::level, 0)); }
+  friend bool operator==(const RaiseLevel&, const RaiseLevel&) = default;
+};
+OutcomeOr Apply(Effects& effects, const RaiseLevel& raise);
+
+}  // namespace konsul::state
+
+#endif  // KONSUL_CORE_STATE_LEVEL_H_

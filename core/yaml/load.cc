@@ -1,0 +1,136 @@
+#include "core/yaml/load.h"
+
+#include <yaml-cpp/eventhandler.h>
+
+#include <algorithm>
+#include <map>
+#include <sstream>
+
+#include "absl/algorithm/container.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
+
+namespace konsul::yaml {
+namespace {
+
+constexpr absl::string_view kNoBreakSpace = "\xc2\xa0";
+
+// Explains an error by a character that an editor does not show, in its line or one before. Empty:
+// there is none.
+std::string InvisibleCause(absl::string_view text, YAML::Mark& where) {
+  const std::vector<absl::string_view> lines = absl::StrSplit(text, '\n');
+  for (int i = std::min(where.line + 1, static_cast<int>(lines.size()) - 1); i >= 0; --i) {
+    const absl::string_view line = lines[i].substr(0, lines[i].find_first_of("#\"'"));
+    const size_t tab = line.substr(0, line.find_first_not_of(" \t-")).find('\t');
+    const size_t at = std::min(tab, line.find(kNoBreakSpace));
+    if (at == line.npos) continue;
+    where.line = i;
+    where.column = static_cast<int>(at);
+    return at == tab ? "a tab in the indentation; indent with spaces"
+                     : "a non-breaking space (U+00A0); replace it with a plain space";
+  }
+  return "";
+}
+
+// Reports by exceptions, as yaml-cpp does. `path` holds the node's ancestors.
+void Resolve(YAML::Node node, std::vector<YAML::Node>& path, size_t& budget) {
+  const auto fail = [](const YAML::Node& at, const std::string& why) {
+    throw YAML::Exception(at.Mark(), why);
+  };
+  const std::string& text = node.Scalar();
+  if (text.size() >= budget) fail(node, "the aliases expand to too much; use fewer");
+  budget -= 1 + text.size();
+  // Where a space would have been syntax.
+  if (node.Tag() == "?" && (absl::StartsWith(absl::StripPrefix(text, "-"), kNoBreakSpace) ||
+                            absl::StrContains(text, absl::StrCat(":", kNoBreakSpace)))) {
+    fail(node, "a non-breaking space (U+00A0); replace it with a plain space");
+  }
+  if (!node.IsMap() && !node.IsSequence()) return;
+  if (absl::c_linear_search(path, node)) fail(node, "nested too deeply: an alias refers to itself");
+  if (path.size() == kDepthMax) fail(node, "nested too deeply");
+  path.push_back(node);
+  std::map<std::string, int> lines;
+  for (const auto& item : node) {
+    if (node.IsSequence()) {
+      Resolve(item, path, budget);
+      continue;
+    }
+    if (!item.first.IsScalar()) fail(item.first, "a key must be a plain name");
+    Resolve(item.first, path, budget);
+    const auto [first, is_new] = lines.emplace(item.first.Scalar(), item.first.Mark().line + 1);
+    if (!is_new) {
+      fail(item.first,
+           absl::StrCat("\"", first->first, "\" stands here twice, first in line ", first->second));
+    }
+    Resolve(item.second, path, budget);
+  }
+  path.pop_back();
+  if (!lines.contains("<<")) return;
+  const YAML::Node merged = node["<<"];
+  node.remove("<<");
+  for (const YAML::Node& source : merged.IsSequence()
+                                      ? std::vector<YAML::Node>(merged.begin(), merged.end())
+                                      : std::vector{merged}) {
+    if (!source.IsMap()) fail(source, "only maps can be merged with <<");
+    for (const auto& item : source) {
+      if (lines.emplace(item.first.Scalar(), 0).second) node.force_insert(item.first, item.second);
+    }
+  }
+}
+
+// At a stray comma yaml-cpp begins empty documents without end, and LoadAll exhausts the memory.
+class ProgressCheck final : public YAML::EventHandler {
+ public:
+  using Mark = const YAML::Mark&;
+  using Text = const std::string&;
+  void OnDocumentStart(Mark mark) override {
+    if (std::exchange(position_, mark.pos) == mark.pos)
+      throw YAML::Exception(mark, "unexpected character");
+  }
+  void OnDocumentEnd() override {}
+  void OnNull(Mark, YAML::anchor_t) override {}
+  void OnAlias(Mark, YAML::anchor_t) override {}
+  void OnScalar(Mark, Text, YAML::anchor_t, Text) override {}
+  void OnSequenceStart(Mark, Text, YAML::anchor_t, YAML::EmitterStyle::value) override {}
+  void OnSequenceEnd() override {}
+  void OnMapStart(Mark, Text, YAML::anchor_t, YAML::EmitterStyle::value) override {}
+  void OnMapEnd() override {}
+
+ private:
+  int position_ = -1;
+};
+
+}  // namespace
+
+absl::StatusOr<std::vector<YAML::Node>> Load(absl::string_view text, YAML::Mark& where) {
+  where = {};
+  if (absl::StrContains(text, '\r') && !absl::StrContains(text, '\n')) {
+    return absl::InvalidArgumentError(
+        "lines end in CR (carriage return) alone; save the file with LF or CR LF line ends");
+  }
+  try {
+    std::istringstream stream{std::string(text)};
+    ProgressCheck progress;
+    for (YAML::Parser parser(stream); parser.HandleNextDocument(progress);) {
+    }
+    std::vector<YAML::Node> documents, path;
+    size_t budget = 2 * text.size() + kExpansionMax;
+    for (const YAML::Node& document : YAML::LoadAll(std::string(text))) {
+      Resolve(document, path, budget);
+      if (!document.IsNull()) documents.push_back(document);
+    }
+    return documents;
+  } catch (const YAML::Exception& error) {
+    where = error.mark;
+    std::string cause = InvisibleCause(text, where);
+    if (cause.empty()) cause = error.msg;
+    if (cause == YAML::ErrorMsg::MAP_VALUE) {
+      cause = "unexpected colon; check the indentation, or quote a value that contains \": \"";
+    }
+    return absl::InvalidArgumentError(cause);
+  }
+}
+
+}  // namespace konsul::yaml
