@@ -1,0 +1,143 @@
+"""Sends the rows of tables/ to one program, Konsul or Consul, and notes what a client can see."""
+
+import json
+import os
+import pathlib
+import re
+import shlex
+import subprocess
+import time
+
+from harness import Server, fresh_subnet, wait_until
+from targets import Targets
+
+HERE = pathlib.Path(__file__).parent
+NODE_ID = "11111111-2222-3333-4444-555555555555"
+CONFIG = {
+    "server": True, "bootstrap_expect": 1, "node_name": "n1", "node_id": NODE_ID,
+    "datacenter": "DC1", "session_ttl_min": "1s", "enable_script_checks": True,
+    "disable_update_check": True, "performance": {"raft_multiplier": 3},
+    "dns_config": {"service_ttl": {"*": "5s", "own": "30s"}},
+    "http_config": {"block_endpoints": ["/v1/agent/host"], "response_headers": {"X-A": "b"}},
+}
+# They differ from run to run, or between any two versions.
+VOLATILE = {"CreateIndex", "ModifyIndex", "Index", "ContentHash", "LTime", "LastContact"}
+ZERO_VALUES = (None, 0, "", "0s", False, [], {})
+
+
+def rows(table):
+    lines = (HERE / "tables" / table).read_text().splitlines()
+    return [line for line in lines if line and not line.startswith("#")]
+
+
+def run(*command, cwd=None):
+    return subprocess.run(command, capture_output=True, text=True, timeout=60, cwd=cwd, check=False)
+
+
+class Subject:
+    """One program under test. Each public method returns {row: observation}."""
+
+    def __init__(self, test, program):
+        self.test, self.program = test, program
+        self.is_consul = os.path.basename(program) == "consul"
+        self.host = f"{fresh_subnet()}.1"
+        self.server = Server("n1", self.host, f"{test.directory}/{self.host}", [])
+        self.server.program = program
+        self.last_id = ""
+
+    def _file(self, name, text):
+        path = pathlib.Path(self.server.directory, name)
+        path.write_text(text)
+        return str(path)
+
+    def _start(self, **variables):
+        self.test.adopt(self.server).start(
+            [f"-bind={self.host}", f"-client={self.host}", f"-data-dir={self.server.data}",
+             "-config-file=" + self._file("agent.json", json.dumps(CONFIG))],
+            env={**os.environ, **variables})
+        wait_until("the server to be registered under its node_id", lambda: (
+            NODE_ID.encode() in self.server.api.request("GET", "/v1/health/service/consul").body))
+
+    def _value(self, text):
+        text = re.sub(rf"(?!{NODE_ID})\b\w{{8}}(-\w{{4}}){{3}}-\w{{12}}", "UUID", text)
+        text = text.replace(self.host, "HOST")
+        try:
+            return json.loads(text, object_hook=lambda fields: {
+                key: value for key, value in fields.items() if key not in VOLATILE})
+        except ValueError:
+            return text.strip()
+
+    def _http(self, method, target, body=""):
+        reply = self.server.api.request(method, target.replace("{ID}", self.last_id), body.encode())
+        seen = {"status": reply.status}
+        if 300 <= reply.status < 400:
+            return {**seen, "location": reply.headers["Location"]}
+        if reply.status in (200, 401, 403):
+            seen["body"] = self._value(reply.body.decode())
+        if reply.body.startswith(b'{"ID"'):
+            self.last_id = reply.json()["ID"]
+        for name in ("X-Consul-Index", "X-Consul-KnownLeader", "X-Consul-LastContact", "X-A"):
+            if name in reply.headers and reply.status in (200, 404):
+                seen[name] = True
+        if self.is_consul and method == "PUT" and reply.status == 200:
+            # Consul stores coordinates every 5 seconds, and delivers events by gossip.
+            time.sleep(5.5 if "coordinate" in target else 0.2 if "event" in target else 0)
+        return seen
+
+    def _dig(self, *words):
+        text = run("dig", f"@{self.host}", "-p8600", "+ignore", "+noauthority", *words).stdout
+        records = [" ".join(line.split()) for line in text.splitlines()
+                   if line and line[0] != ";" and "TXT" not in line]
+        return {"status": re.search(r"status: (\w+)", text)[1], "truncated": " tc " in text,
+                "records": sorted(records) if len(records) < 10 else len(records)}
+
+    def _command(self, *words):
+        done = run("env", f"CONSUL_HTTP_ADDR={self.server.http_address()}", self.program, *words)
+        return {"exit": done.returncode, "out": self._value(done.stdout)}
+
+    def _send(self, row):
+        kind, _, rest = row.partition(" ")
+        if kind == "repeat":
+            count, _, rest = rest.partition(" ")
+            return [self._send(rest.replace("{N}", str(n + 1))) for n in range(int(count))][-1]
+        if kind in ("dig", "$"):
+            return (self._dig if kind == "dig" else self._command)(*shlex.split(rest))
+        return self._http(*row.split(" ", 2))
+
+    def requests(self):
+        self._start()
+        return {row: self._send(row) for row in rows("requests.txt")}
+
+    def checks(self):
+        port = str(Targets(self.test).server_port)
+        self._start(DOCKER_HOST=f"tcp://127.0.0.1:{port}")
+        table = rows("checks.txt")
+        for number, row in enumerate(table):
+            self._http("PUT", "/v1/agent/check/register",
+                       f'{{"Name":"{number}","Interval":"1s",{row.replace("{PORT}", port)}}}')
+
+        def results():
+            found = self.server.api.request("GET", "/v1/agent/checks").json()
+            return all(check["Output"] for check in found.values()) and found
+        found = wait_until("every check to run", results)
+        return {row: found.get(str(n), {}).get("Status", "refused") for n, row in enumerate(table)}
+
+    def configs(self):
+        base = self._file("base.json", '{"data_dir":"d","bind_addr":"127.0.0.1"}')
+
+        def is_valid(text):
+            file = self._file("row.json" if text[0] == "{" else "row.hcl", text)
+            return run(self.program, "validate", base, file).returncode == 0
+
+        def nested(key, value):
+            first, _, rest = key.partition(".")
+            return {first: nested(rest, value) if rest else value}
+        seen = {}
+        for row in rows("configs.txt"):
+            if not row.startswith("each "):
+                seen[row] = "valid" if is_valid(row) else "invalid"
+                continue
+            for key in row.split()[1:]:
+                seen[f"each {key}"] = {json.dumps(value): "valid" for value in ZERO_VALUES
+                                       if is_valid(json.dumps(nested(key, value)))}
+        return seen
