@@ -146,16 +146,16 @@ Access Domain(std::string dns::Options::* member) {
 std::vector<Setting> DnsSettings() {
   return {
       Of({"dns-port", Kind::kString, "PORT",
-          "Port for DNS, UDP and TCP; -1 for none. Default: 8600, or none when that is taken."},
+          "DNS port (UDP and TCP); -1 disables. Default: 8600, or disabled if that is in use."},
          "ports.dns", Port(&Config::dns_port)),
       Of({.name = ""}, "addresses.dns",
          {Addresses, [](const Config& config) { return absl::StrJoin(config.dns_addrs, " "); }}),
-      Live({"domain", Kind::kString, "NAME", "Below which DNS answers. Default: consul."}, "domain",
+      Live({"domain", Kind::kString, "NAME", "DNS domain to serve. Default: consul."}, "domain",
            Domain(&dns::Options::domain)),
-      Live({"alt-domain", Kind::kString, "NAME", "Another domain for the same names."},
+      Live({"alt-domain", Kind::kString, "NAME", "Additional DNS domain for the same names."},
            "alt_domain", Domain(&dns::Options::alt_domain)),
       Live({"recursor", Kind::kList, "ADDR",
-            "A DNS server for other domains, \"ADDR\" or \"ADDR:PORT\". May be repeated."},
+            "Upstream DNS server for other domains, \"ADDR\" or \"ADDR:PORT\". May be repeated."},
            "recursors", {Recursors, ShowRecursors}),
       Key("dns_config.recursor_strategy", {Strategy,
                                            [](const Config& config) {

@@ -29,107 +29,100 @@ Setting Live(Member Config::* member, flags::Flag flag, std::string key, Access 
 std::vector<Setting> MakeSettings() {
   return {
       Of({"dev", Kind::kBool, "",
-          "Development: one server on loopback that serves at once. Its data is in memory and goes "
-          "with it, unless -data-dir names a directory."},
+          "Development mode: a single server on loopback, ready immediately. Data is kept in "
+          "memory unless -data-dir is set."},
          "", Bool(&Config::dev)),
       Of({"server", Kind::kBool, "",
-          "Be a server: hold a copy of the data and vote. Without it, an agent that asks the "
-          "servers of -retry-join."},
+          "Run as a server, which replicates data and votes. Default: a client agent that forwards "
+          "to the -retry-join servers."},
          "server", Bool(&Config::server)),
-      Of({"node", Kind::kString, "NAME", "Name of this node. Default: the machine's name."},
-         "node_name", NodeName()),
+      Of({"node", Kind::kString, "NAME", "Node name. Default: the hostname."}, "node_name",
+         NodeName()),
       Of({"node-id", Kind::kString, "UUID",
-          "ID of this node in the catalog, which no other may have. Servers make one themselves. "
-          "Default: one that is kept in -data-dir."},
+          "Unique catalog ID of this server or client agent. Default: generated and stored in "
+          "-data-dir."},
          "node_id", NodeUuid()),
       Live(&Config::node_meta,
            {"node-meta", Kind::kList, "KEY:VALUE",
-            "What else the catalog is to know of this node, to be asked for with ?node-meta and "
-            "filters. May be repeated."},
+            "Node metadata for ?node-meta queries and filters. May be repeated."},
            "node_meta", NodeMeta()),
-      Of({"datacenter", Kind::kString, "NAME", "The datacenter that it is in. Default: dc1."},
-         "datacenter", Text(&Config::datacenter)),
+      Of({"datacenter", Kind::kString, "NAME", "Datacenter name. Default: dc1."}, "datacenter",
+         Text(&Config::datacenter)),
       Of({"bind", Kind::kString, "ADDR",
-          "Address for the others: numeric, an interface, a template such as {{ GetPrivateIP }}, "
-          "or 0.0.0.0 for all. Default: 127.0.0.1, or all when -retry-join or -advertise name "
-          "other machines."},
+          "Bind address for cluster traffic: an IP, an interface, a template such as {{ "
+          "GetPrivateIP }}, or 0.0.0.0 for all. Default: 127.0.0.1, or all if -retry-join or "
+          "-advertise name other machines."},
          "bind_addr", Address(&Config::bind_addr)),
       Of({"advertise", Kind::kString, "ADDR",
-          "Address that others are told, where it is not that of -bind: behind NAT, or with "
-          "-bind=0.0.0.0."},
+          "Address advertised to other nodes, if not -bind: behind NAT, or with -bind=0.0.0.0."},
          "advertise_addr", Address(&Config::advertise_addr)),
       Of({"advertise-wan", Kind::kString, "ADDR",
-          "Address that the catalog has for other datacenters (TaggedAddresses). Default: that of "
-          "-advertise."},
+          "WAN address in the catalog (TaggedAddresses). Default: -advertise."},
          "advertise_addr_wan", Address(&Config::advertise_addr_wan)),
       Of({"client", Kind::kString, "ADDR",
-          "Address on which HTTP is served, or several with spaces between; 0.0.0.0 for all, "
-          "unix:///FILE for a unix socket. Default: 127.0.0.1."},
+          "Space-separated HTTP listen addresses; 0.0.0.0 for all, unix:///FILE for a Unix socket. "
+          "Default: 127.0.0.1."},
          "client_addr", ClientAddresses()),
       Of({.name = ""}, "addresses.http", ClientAddresses()),
       Of({.name = ""}, "unix_sockets.user", SocketUser()),
       Of({.name = ""}, "unix_sockets.group", SocketGroup()),
       Of({.name = ""}, "unix_sockets.mode", SocketMode()),
       Of({"bootstrap-expect", Kind::kString, "N",
-          "How many servers begin a new cluster. It is formed once that many have found each "
-          "other; afterwards the number is not looked at again. Without it, this server joins the "
-          "cluster of -retry-join."},
+          "Number of servers to wait for before bootstrapping a cluster; ignored afterwards. "
+          "Default: join the -retry-join cluster."},
          "bootstrap_expect", Whole(&Config::bootstrap_expect, 0, 9)),
-      Of({"bootstrap", Kind::kBool, "", "The same as -bootstrap-expect=1."}, "bootstrap",
+      Of({"bootstrap", Kind::kBool, "", "Alias for -bootstrap-expect=1."}, "bootstrap",
          Bool(&Config::bootstrap)),
       Of({"retry-join", Kind::kList, "ADDR",
-          "Another server, \"ADDR\" or \"ADDR:PORT\", by address or name; tried until it answers. "
-          "May be repeated."},
+          "IP or hostname of a server to join, \"ADDR\" or \"ADDR:PORT\"; retried until it "
+          "responds. May be repeated."},
          "retry_join", RetryJoin()),
-      Of({"join", Kind::kList, "ADDR", "The same as -retry-join."}, "start_join",
+      Of({"join", Kind::kList, "ADDR", "Alias for -retry-join."}, "start_join",
          {RetryJoin().apply, [](const Config&) { return std::string("see retry_join"); }}),
       Of({"join-secret-file", Kind::kString, "FILE",
-          "A file with a secret that all servers of the cluster share. Who does not have it is "
-          "refused at the server port. Default: none, and whoever reaches the port may join."},
+          "File with the cluster's shared secret, required of peers on the server port. Default: "
+          "none; any peer that reaches the port may join."},
          "join_secret_file", JoinSecretFile()),
-      Of({"data-dir", Kind::kString, "DIR",
-          "Where this server keeps its data. Made when missing. One directory per server."},
+      Of({"data-dir", Kind::kString, "DIR", "Data directory, one per server. Created if missing."},
          "data_dir", Text(&Config::data_dir)),
       Of({"config-file", Kind::kList, "FILE",
-          "An HCL (.hcl), JSON (.json) or YAML (.yaml, .yml) file with settings under Consul's key "
-          "names. May be repeated; later files win."},
+          "HCL (.hcl), JSON (.json) or YAML (.yaml, .yml) config file with Consul's key names. May "
+          "be repeated; later files take precedence."},
          "", {}),
       Of({"config-dir", Kind::kList, "DIR",
-          "All .hcl, .json, .yaml and .yml files of a directory, in order of their names. May be "
-          "repeated; files of -config-file come first."},
+          "Load a directory's .hcl, .json, .yaml and .yml files in name order, after -config-file. "
+          "May be repeated."},
          "", {}),
       Of({"config-format",
           Kind::kString,
           "FORMAT",
-          "The format of all config files, whatever their names end in.",
+          "Format of all config files, regardless of extension.",
           {"hcl", "json"}},
          "", {}),
       Of({"hcl", Kind::kList, "TEXT",
-          "Settings in HCL, as a last config file would have them. May be repeated."},
+          "Inline HCL, applied after the config files. May be repeated."},
          "", {}),
       Of({"pid-file", Kind::kString, "FILE",
-          "Where to write the process id; removed at the end. Refuses to start when it names a "
-          "living konsul."},
+          "PID file, removed on exit. Startup fails if it names a running konsul."},
          "pid_file", Text(&Config::pid_file)),
       Live(&Config::ca_file,
            {"ca-file", Kind::kString, "FILE",
-            "Certificates (PEM) of authorities that checks trust, beside those that the machine "
-            "trusts."},
+            "CA certificates (PEM) that health checks trust in addition to the system's."},
            "tls.defaults.ca_file", CaFile()),
-      Of({"http-port", Kind::kString, "PORT", "Port of the HTTP API; -1 for none. Default: 8500."},
+      Of({"http-port", Kind::kString, "PORT", "HTTP API port; -1 disables. Default: 8500."},
          "ports.http", Port(&Config::http_port)),
-      Of({"server-port", Kind::kString, "PORT", "Port for the other servers (RPC). Default: 8300."},
-         "ports.server", ZeroIsDefault(Whole(&Config::server_port, 1, 65535))),
+      Of({"server-port", Kind::kString, "PORT", "Server RPC port. Default: 8300."}, "ports.server",
+         ZeroIsDefault(Whole(&Config::server_port, 1, 65535))),
       Of({"serf-lan-port", Kind::kString, "PORT",
-          "Port for gossip, UDP and TCP; -1 for none. Default: 8301, or any other when that is "
-          "taken."},
+          "Gossip port (UDP and TCP); -1 disables. Default: 8301, or a free port if that is in "
+          "use."},
          "ports.serf_lan", Port(&Config::serf_lan_port)),
       Of({"encrypt", Kind::kString, "KEY",
-          "Key with which gossip is encrypted, the same on all members; `konsulctl keygen` makes "
-          "one. Others can read a process's arguments, so a config file is the better place."},
+          "Gossip encryption key shared by all members, from `konsulctl keygen`. Prefer a config "
+          "file: other users can read process arguments."},
          "encrypt", Encrypt()),
       Of({"reconnect-timeout", Kind::kString, "TIME",
-          "After which a member that has failed is removed from the catalog. Default: 72h."},
+          "Time until a failed member is removed from the catalog. Default: 72h."},
          "reconnect_timeout",
          ZeroIsDefault(
              Time(&Config::reconnect_timeout, 1s, "a time of a second or more, such as 72h"))),
@@ -147,47 +140,43 @@ std::vector<Setting> MakeSettings() {
          Time(&Config::prometheus_retention_time, 0s, "a time such as 60s, or 0s for none")),
       Live(&Config::log_level,
            {"log-level", Kind::kString, "LEVEL",
-            "trace, debug, info, warn or error: what is logged at least. Default: info."},
+            "Minimum log level: trace, debug, info, warn or error. Default: info."},
            "log_level", Level()),
-      Of({"log-json", Kind::kBool, "", "Log lines as JSON objects instead of text."}, "log_json",
-         Bool(&Config::log_json)),
+      Of({"log-json", Kind::kBool, "", "Log in JSON format."}, "log_json", Bool(&Config::log_json)),
       Of({"log-file", Kind::kString, "FILE",
-          "Where log lines go, too, beside standard error; or a directory."},
+          "File or directory to log to, in addition to standard error."},
          "log_file", Text(&Config::log_file)),
       Of({"log-rotate-bytes", Kind::kString, "N",
-          "After which size a log file begins anew. Default: any size."},
+          "Rotate the log at this size in bytes. Default: no limit."},
          "log_rotate_bytes", Whole(&Config::log_rotate_bytes, 0, UINT64_MAX)),
       Of({"log-rotate-duration", Kind::kString, "TIME",
-          "After which time a log file begins anew. Default: 24h."},
+          "Rotate the log at this age. Default: 24h."},
          "log_rotate_duration",
          ZeroIsDefault(
              Time(&Config::log_rotate_duration, 1s, "a time of a second or more, such as 24h"))),
       Of({"log-rotate-max-files", Kind::kString, "N",
-          "How many older log files are kept: -1 for none. Default, or 0: all."},
+          "Number of rotated logs to keep; -1 for none. Default, or 0: all."},
          "log_rotate_max_files", OldFiles()),
       Live(&Config::http_slow_request_ms,
            {"http-slow-request", Kind::kString, "MS",
-            "Milliseconds after which an HTTP request is logged as slow, the time that it waited "
-            "for a change not counted; 0 for none. Default: 1000."},
+            "Log HTTP requests slower than this many milliseconds, excluding blocking time; 0 "
+            "disables. Default: 1000."},
            "http_config.slow_request_ms", Whole(&Config::http_slow_request_ms, 0, 3'600'000)),
       Of({"http-reply-memory", Kind::kString, "MB",
-          "Megabytes of answers that clients may leave untaken, all together; beyond, large "
-          "answers are refused with 429. Default, or 0: 256, or an eighth of the memory if that is "
-          "less."},
+          "Total megabytes of unread responses above which large responses are refused with 429. "
+          "Default, or 0: the lesser of 256 and an eighth of memory."},
          "http_config.reply_memory_mb", Whole(&Config::http_reply_memory_mb, 0, 1'000'000)),
       Of({"http-allowed-host", Kind::kList, "NAME",
-          "A name, without a port, by which browsers may call this server, and whose pages may "
-          "change things on it. Needed for names of public domains only; other clients may use "
-          "any. May be repeated."},
+          "Hostname (no port) that browsers may use for this server and whose pages may write to "
+          "it. Needed only for public domains; other clients are unrestricted. May be repeated."},
          "http_config.allowed_hosts", Texts(&Config::http_allowed_hosts)),
-      Live(
-          &Config::http_max_conns_per_client,
-          {"http-max-conns-per-client", Kind::kString, "N",
-           "How many connections one address may have to the HTTP API, waiting ones too; 0 for any "
-           "number. Default: 200."},
-          "limits.http_max_conns_per_client",
-          Clamped(&Config::http_max_conns_per_client, 10'000'000,
-                  "limits.http_max_conns_per_client")),
+      Live(&Config::http_max_conns_per_client,
+           {"http-max-conns-per-client", Kind::kString, "N",
+            "Maximum HTTP connections per client address, including waiting ones; 0 for no limit. "
+            "Default: 200."},
+           "limits.http_max_conns_per_client",
+           Clamped(&Config::http_max_conns_per_client, 10'000'000,
+                   "limits.http_max_conns_per_client")),
       Of({.name = ""}, "http_config.max_header_bytes",
          Clamped(&Config::http_max_header_bytes, 1 << 20, "http_config.max_header_bytes")),
       Of({.name = ""}, "session_ttl_min", Time(&Config::session_ttl_min, 0s, "a time such as 10s")),
@@ -203,21 +192,19 @@ std::vector<Setting> MakeSettings() {
           "the highest that this version supports."},
          "feature_level_max", Whole(&Config::feature_level_max, 0, UINT32_MAX)),
       Of({"raft-multiplier", Kind::kString, "N",
-          "Multiplies the timeouts of consensus, 1 to 10: higher for slow machines and networks, "
-          "at the price of later failover. Default: 1."},
+          "Raft timeout multiplier, 1 to 10. Higher values tolerate slow machines and networks but "
+          "delay failover. Default: 1."},
          "performance.raft_multiplier", Whole(&Config::raft_multiplier, 1, 10)),
       Of({"raft-election-timeout", Kind::kString, "MS",
-          "Milliseconds without a leader before a server stands for election: between this and "
-          "twice this. Default: 130."},
+          "Election timeout in milliseconds, randomised up to 1.6 times this value. Default: 130."},
          "performance.raft_election_timeout_ms", Whole(&Config::election_timeout_ms, 10, 60000)),
       Of({"raft-heartbeat", Kind::kString, "MS",
-          "Milliseconds between a leader's heartbeats; at most a third of the election timeout. "
+          "Leader heartbeat interval in milliseconds; at most a third of the election timeout. "
           "Default: 25."},
          "performance.raft_heartbeat_ms", Whole(&Config::heartbeat_ms, 1, 20000)),
       Of({"clock-drift-max", Kind::kString, "PPM",
-          "How far the speed of any server's clock may be from true, in parts per million. Reads "
-          "in "
-          "the default mode rely on it; 1000000 makes them ask a quorum instead. Default: 50000."},
+          "Maximum server clock drift in parts per million. Default-mode reads rely on it; 1000000 "
+          "forces quorum reads. Default: 50000."},
          "performance.clock_drift_max_ppm", Whole(&Config::clock_drift_max_ppm, 0, 1'000'000)),
       Live(&Config::raft_snapshot_threshold,
            {"raft-snapshot-threshold", Kind::kString, "N",
@@ -225,15 +212,15 @@ std::vector<Setting> MakeSettings() {
            "raft_snapshot_threshold", Whole(&Config::raft_snapshot_threshold, 0, 1'000'000'000)),
       Live(&Config::raft_trailing_logs,
            {"raft-trailing-logs", Kind::kString, "N",
-            "Log entries kept behind a snapshot for followers that are a little late. Default: "
-            "20000, within 32 MiB."},
+            "Log entries kept after a snapshot for lagging followers. Default: 20000, up to 32 "
+            "MiB."},
            "raft_trailing_logs", Whole(&Config::raft_trailing_logs, 0, 1'000'000'000)),
       Of({"enable-local-script-checks", Kind::kBool, "",
-          "Run the scripts of checks that configuration files define."},
+          "Enable script checks defined in config files."},
          "enable_local_script_checks", Bool(&Config::enable_local_script_checks)),
       Of({"enable-script-checks", Kind::kBool, "",
-          "Run the scripts of all checks, also of those that clients register: whoever reaches the "
-          "HTTP API can run any program then."},
+          "Enable all script checks, including those registered over HTTP. Any API caller can then "
+          "run arbitrary programs."},
          "enable_script_checks", Bool(&Config::enable_script_checks)),
   };
 }

@@ -15,29 +15,27 @@ namespace {
 constexpr char kUsage[] =
     R"(Usage: konsul-sim COMMAND [ARGUMENTS]
 
-Runs complete Konsul servers (HTTP, RPC, consensus, log, tables) and their
-clients on one thread in virtual time, cuts their network, kills them, takes
-their power away, and judges what they did. The same seed gives the same run,
-event for event, on every machine and in every build.
+Runs complete Konsul servers (HTTP, RPC, Raft, log, state store) and clients on
+one thread in virtual time, injects partitions, crashes and power failures, and
+checks the results. A seed produces the same events on every machine and build.
 
-  run [SCENARIO] --seed N     one run: verdict, trace hash, what happened
-  search [SCENARIO] --seeds N many runs on all processors, until one fails; the
-                              last line is the command that repeats it. "all": every
-                              scenario that is there to be searched, in turn
-  replay BUNDLE               runs what a bundle keeps once more, and says whether it is the
-                              same; --until EVENT, --diff OTHER
-  shrink BUNDLE|SCENARIO      makes a failing run as small as it gets, while the same oracle
-                              fires: -o min.yaml, an experiment to read and to keep
-  crash-images [WORKLOAD]     records a server's disk, and starts one on everything that a power
-                              loss may leave of it at any moment; --bound N, --json
-  gossip [TRIAL]              pools of nothing but gossiping members, --seeds N of each kind;
-                              --experiment: the Lifeguard paper's, as tables
-  scenarios                   lists the scenarios that are compiled in
-  mutants [NAME]              lists the planted bugs; with --search, looks for each of
-                              them (or for one) and says who noticed
+  run [SCENARIO] --seed N     run one seed; print verdict, trace hash and summary
+  search [SCENARIO] --seeds N run seeds on all CPUs until one fails; the last line is the
+                              command to reproduce it. "all": every searchable scenario
+  replay BUNDLE               rerun a bundle and check that it matches;
+                              --until EVENT, --diff OTHER
+  shrink BUNDLE|SCENARIO      reduce a failing run to a minimal experiment that fails the
+                              same oracle; -o min.yaml
+  crash-images [WORKLOAD]     record a server's disk and test recovery from every state a
+                              power failure could leave; --bound N, --json
+  gossip [TRIAL]              simulate gossip-only pools, --seeds N per trial;
+                              --experiment: tables of the Lifeguard paper's experiments
+  scenarios                   list the built-in scenarios
+  mutants [NAME]              list the planted bugs; --search tests all (or NAME) and
+                              reports what detected each
 
-SCENARIO is the name of one of them or the path of an experiment file
-(docs/reference/experiment.md); without one it is "default".
+SCENARIO is a built-in scenario or the path of an experiment file
+(docs/reference/experiment.md). Default: "default".
 
   konsul-sim run --seed 7
   konsul-sim run five --seed 7 --schedule --trace /tmp/trace.jsonl
@@ -46,35 +44,32 @@ SCENARIO is the name of one of them or the path of an experiment file
   konsul-sim search five --seeds 500 --mutant commit-older-term
   konsul-sim shrink konsul-sim-five-7.bundle.yaml -o min.yaml
 
-Exit codes: 0 pass, 1 a promise was broken (safety), 2 wrong usage or scenario,
-3 the healed cluster does not work (liveness), 4 two runs of one seed differ, or a bundle and
-its replay, 5 a server gave up or a check failed, 6 a rare path was never taken
-(search --cover), 130 interrupted. `shrink` says 0 when it has
-written the result, 2 when there is nothing to shrink.
+Exit codes: 0 pass, 1 safety violation, 2 usage or scenario error, 3 liveness
+violation after healing, 4 nondeterministic run or replay, 5 fatal server error
+or failed assertion, 6 rare path not covered (search --cover), 130 interrupted.
+`shrink` exits with 0 after writing its result, 2 if there is nothing to shrink.
 )";
 
 const std::vector<flags::Flag>& RunFlags() {
   using flags::Kind;
   static const auto* const all = new std::vector<flags::Flag>{
-      {"seed", Kind::kString, "N",
-       "Which run. Without it the scenario's own seed, or a fresh one."},
+      {"seed", Kind::kString, "N", "Seed to run. Default: the scenario's seed, or a random one."},
       {"trace", Kind::kString, "FILE",
-       "Writes every event as a line of JSON. Does not change the run."},
+       "Write every event as a JSON line. Does not affect the run."},
       {"html", Kind::kString, "FILE",
-       "Draws the run: one page for a browser, without a network. Does not change the run."},
-      {"schedule", Kind::kBool, "", "Prints the faults of a run that passed, too."},
+       "Visualise the run as a self-contained HTML page. Does not affect the run."},
+      {"schedule", Kind::kBool, "", "Print the fault schedule even if the run passes."},
       {"bundle", Kind::kString, "FILE",
-       "Where a failed run is kept; konsul-sim-SCENARIO-SEED.bundle.yaml without it, nowhere when "
-       "empty."},
+       "File to save a failed run to; empty disables. Default: "
+       "konsul-sim-SCENARIO-SEED.bundle.yaml."},
       {"schedule-out", Kind::kString, "FILE",
-       "Writes what the run did to the cluster as an experiment file that does exactly this."},
-      {"operations", Kind::kBool, "",
-       "With --schedule-out: the clients' operations and the operator's turns, too."},
-      {"log", Kind::kBool, "", "Prints the servers' log lines as they come, to standard error."},
-      {"json", Kind::kBool, "", "Prints the report as one line of JSON."},
+       "Write the run's exact fault schedule as an experiment file."},
+      {"operations", Kind::kBool, "", "Include client and operator actions in --schedule-out."},
+      {"log", Kind::kBool, "", "Stream server logs to standard error."},
+      {"json", Kind::kBool, "", "Print the result as one line of JSON."},
       {"mutant", Kind::kString, "NAME",
-       "Switches a planted bug on (konsul-sim mutants lists them); NAME+unchecked: and the checks "
-       "inside the servers off, in builds of the preset mutants."},
+       "Enable a planted bug (see konsul-sim mutants). NAME+unchecked also disables server "
+       "assertions, in builds of the mutants preset."},
   };
   return *all;
 }
@@ -82,29 +77,29 @@ const std::vector<flags::Flag>& RunFlags() {
 const std::vector<flags::Flag>& SearchFlags() {
   using flags::Kind;
   static const auto* const all = new std::vector<flags::Flag>{
-      {"seeds", Kind::kString, "N", "How many seeds. Without it what the scenario says."},
-      {"start", Kind::kString, "N", "The first seed; 1 without it."},
-      {"jobs", Kind::kString, "N", "Processes at once; one per processor without it."},
+      {"seeds", Kind::kString, "N", "Number of seeds. Default: set by the scenario."},
+      {"start", Kind::kString, "N", "First seed. Default: 1."},
+      {"jobs", Kind::kString, "N", "Parallel processes. Default: one per CPU."},
       {"bundle", Kind::kString, "FILE",
-       "Where a failed run is kept; konsul-sim-SCENARIO-SEED.bundle.yaml without it, nowhere when "
-       "empty."},
-      {"until-found", Kind::kBool, "", "Goes on until something is found."},
+       "File to save a failed run to; empty disables. Default: "
+       "konsul-sim-SCENARIO-SEED.bundle.yaml."},
+      {"until-found", Kind::kBool, "", "Search until a run fails."},
       {"for", Kind::kString, "DURATION",
-       "No run begins later than this (60s, 5m); without --seeds there is no other limit."},
+       "Start no runs after this time (60s, 5m). The only limit unless --seeds is set."},
       {"index", Kind::kString, "I",
-       "This machine does share I of --count, from 0. Also from KONSUL_SEARCH_INDEX, from a "
-       "Kubernetes indexed job, or from a Slurm job array."},
+       "Zero-based shard of --count to run. Also read from KONSUL_SEARCH_INDEX, a Kubernetes "
+       "indexed job or a Slurm job array."},
       {"count", Kind::kString, "N",
-       "How many shares there are. Also from KONSUL_SEARCH_COUNT, or from a Slurm job array."},
+       "Number of shards. Also read from KONSUL_SEARCH_COUNT or a Slurm job array."},
       {"twice-every", Kind::kString, "N",
-       "Every N-th run is run twice, and the two compared; 50 without it."},
+       "Repeat every Nth run to check determinism. Default: 50."},
       {"coverage", Kind::kBool, "",
-       "Tells which faults met which servers when, and which rare paths were taken how often."},
-      {"cover", Kind::kBool, "", "Exit code 6 when a rare path was never taken."},
-      {"json", Kind::kBool, "", "Prints the result as one line of JSON."},
+       "Report which faults hit which servers and when, and hit counts of rare paths."},
+      {"cover", Kind::kBool, "", "Exit with 6 if a rare path was never taken."},
+      {"json", Kind::kBool, "", "Print the result as one line of JSON."},
       {"mutant", Kind::kString, "NAME",
-       "Switches a planted bug on (konsul-sim mutants lists them); NAME+unchecked: and the checks "
-       "inside the servers off, in builds of the preset mutants."},
+       "Enable a planted bug (see konsul-sim mutants). NAME+unchecked also disables server "
+       "assertions, in builds of the mutants preset."},
   };
   return *all;
 }
@@ -113,10 +108,9 @@ const std::vector<flags::Flag>& ReplayFlags() {
   using flags::Kind;
   static const auto* const all = new std::vector<flags::Flag>{
       {"until", Kind::kString, "EVENT",
-       "Stops after this event of the trace, and prints what every server knows."},
+       "Stop after this trace event and print each server's state."},
       {"diff", Kind::kString, "OTHER",
-       "Runs both, and prints the first event that differs: another bundle, a scenario, or "
-       "another seed."},
+       "Print the first event that differs from another bundle, scenario or seed."},
   };
   return *all;
 }
@@ -124,14 +118,14 @@ const std::vector<flags::Flag>& ReplayFlags() {
 const std::vector<flags::Flag>& ShrinkFlags() {
   using flags::Kind;
   static const auto* const all = new std::vector<flags::Flag>{
-      {"o", Kind::kString, "FILE", "Where the experiment goes; min.yaml without it."},
+      {"o", Kind::kString, "FILE", "Output experiment file. Default: min.yaml."},
       {"for", Kind::kString, "DURATION",
-       "Stops then, with what it has; 10m without it. What it writes says whether it is minimal."},
-      {"seed", Kind::kString, "N", "Which run of a scenario."},
-      {"jobs", Kind::kString, "N", "Processes at once; one per processor without it."},
+       "Time limit; the output states whether it is minimal. Default: 10m."},
+      {"seed", Kind::kString, "N", "Seed of the scenario to shrink."},
+      {"jobs", Kind::kString, "N", "Parallel processes. Default: one per CPU."},
       {"mutant", Kind::kString, "NAME",
-       "Switches a planted bug on (konsul-sim mutants lists them); NAME+unchecked: and the checks "
-       "inside the servers off, in builds of the preset mutants."},
+       "Enable a planted bug (see konsul-sim mutants). NAME+unchecked also disables server "
+       "assertions, in builds of the mutants preset."},
   };
   return *all;
 }
@@ -146,12 +140,12 @@ int ListScenarios() {
 const std::vector<flags::Flag>& MutantsFlags() {
   using flags::Kind;
   static const auto* const all = new std::vector<flags::Flag>{
-      {"search", Kind::kBool, "", "Looks for each that this build has."},
+      {"search", Kind::kBool, "", "Search for each mutant in this build."},
       {"without-checks", Kind::kBool, "",
-       "Switches the checks inside the servers off: the oracles must find it alone."},
-      {"markdown", Kind::kBool, "", "Prints the table of docs/development/mutants.md."},
-      {"seeds", Kind::kString, "N", "How many seeds of each scenario at most; 500 without it."},
-      {"jobs", Kind::kString, "N", "Processes at once; one per processor without it."},
+       "Disable server assertions, so that only oracles detect the bug."},
+      {"markdown", Kind::kBool, "", "Print the search results as a Markdown table."},
+      {"seeds", Kind::kString, "N", "Maximum seeds per scenario. Default: 500."},
+      {"jobs", Kind::kString, "N", "Parallel processes. Default: one per CPU."},
   };
   return *all;
 }
@@ -160,11 +154,10 @@ const std::vector<flags::Flag>& CrashImagesFlags() {
   using flags::Kind;
   static const auto* const all = new std::vector<flags::Flag>{
       {"bound", Kind::kString, "N",
-       "Images of one moment: all of them where there are no more, else a sample; 256 without it."},
-      {"seed", Kind::kString, "N", "Of the samples and of the order of fibers; 1 without it."},
-      {"json", Kind::kBool, "", "Prints the counts as one line of JSON."},
-      {"mutant", Kind::kString, "NAME",
-       "Switches a planted bug on (konsul-sim mutants lists them)."},
+       "Maximum images per crash point; larger sets are sampled. Default: 256."},
+      {"seed", Kind::kString, "N", "Seed for sampling and fiber scheduling. Default: 1."},
+      {"json", Kind::kBool, "", "Print the result as one line of JSON."},
+      {"mutant", Kind::kString, "NAME", "Enable a planted bug (see konsul-sim mutants)."},
   };
   return *all;
 }
@@ -172,18 +165,15 @@ const std::vector<flags::Flag>& CrashImagesFlags() {
 const std::vector<flags::Flag>& GossipFlags() {
   using flags::Kind;
   static const auto* const all = new std::vector<flags::Flag>{
-      {"seeds", Kind::kString, "N", "How many runs of each trial; 100 without it."},
-      {"start", Kind::kString, "N", "The first seed; 1 without it."},
+      {"seeds", Kind::kString, "N", "Runs per trial. Default: 100."},
+      {"start", Kind::kString, "N", "First seed. Default: 1."},
       {"experiment", Kind::kBool, "",
-       "Measures false failures, traffic and detection with and without the extensions; --seeds N "
-       "times, 1 without it. Takes minutes."},
+       "Measure false positives, traffic and detection with and without the Lifeguard extensions, "
+       "--seeds times (default: 1). Takes minutes."},
       {"grow", Kind::kString, "N",
-       "Measures how soon N members that begin within 30 seconds know each other, and what it "
-       "costs "
-       "each. 2,000 take a minute and a half of one processor, 5,000 far more; memory is N * N * "
-       "0.4 KB."},
-      {"mutant", Kind::kString, "NAME",
-       "Switches a planted bug on (konsul-sim mutants lists them)."},
+       "Measure convergence time and per-member cost for N members started within 30 seconds. "
+       "2,000 take 90 CPU seconds, 5,000 far more; memory is N * N * 0.4 KB."},
+      {"mutant", Kind::kString, "NAME", "Enable a planted bug (see konsul-sim mutants)."},
   };
   return *all;
 }

@@ -25,13 +25,13 @@ namespace {
 constexpr char kUsage[] =
     R"(Usage: konsul COMMAND [FLAGS]
 
-  agent     run a server, or an agent that asks servers; `konsul agent -dev` to try things out
-  validate  read config files, and say what is wrong or has no effect
-  recover   make a server decide alone whose quorum is lost for good; dangerous
+  agent     run a server or client agent; try `konsul agent -dev`
+  validate  check config files for errors and ignored settings
+  recover   force a new Raft configuration after permanent quorum loss; dangerous
   version   print the version
 
-`konsul agent -h` lists the flags. To talk to a running server: konsulctl,
-whose commands work here, too.
+`konsul agent -h` lists the flags. Use konsulctl to manage a running agent;
+konsul also accepts its commands.
 )";
 
 constexpr char kAgentUsage[] =
@@ -39,8 +39,9 @@ constexpr char kAgentUsage[] =
        konsul agent -server -data-dir=DIR -bootstrap-expect=N [FLAGS]
        konsul agent -data-dir=DIR -retry-join=ADDR [FLAGS]
 
-Runs a Konsul server until SIGINT or SIGTERM; without -server, an agent, which
-serves the same HTTP API and asks a server. Three servers on one machine:
+Runs a Konsul server until SIGINT or SIGTERM. Without -server, runs a client
+agent, which serves the same HTTP API and forwards requests to a server. Three
+servers on one machine:
 
   konsul agent -server -node=n1 -bind=127.0.0.1 -client=127.0.0.1 \
       -bootstrap-expect=3 -data-dir=/tmp/n1
@@ -49,15 +50,19 @@ serves the same HTTP API and asks a server. Three servers on one machine:
   konsul agent -server -node=n3 -bind=127.0.0.3 -client=127.0.0.3 \
       -bootstrap-expect=3 -retry-join=127.0.0.1 -data-dir=/tmp/n3
 
-A flag may be written -node n2, -node=n2 or --node=n2. Config files take the
-same settings under Consul's key names, e.g. {"node_name": "n2",
-"ports": {"http": 8501}}; so does the environment: KONSUL_NODE_NAME,
-KONSUL_PORTS_HTTP (lists with commas). Flags win over files, files over the
-environment. SIGHUP and PUT /v1/agent/reload read the files again: log_level,
-http_config.slow_request_ms, services, checks and what concerns DNS, but its
-port, count at once, the rest from the next start.
+Write flags as -node n2, -node=n2 or --node=n2. Config files use Consul's key
+names, e.g. {"node_name": "n2", "ports": {"http": 8501}}, as do environment
+variables: KONSUL_NODE_NAME, KONSUL_PORTS_HTTP (lists are comma-separated).
+Flags override files, which override the environment.
 
-Exit codes: 0 stopped by a signal, 1 could not start or go on, 2 wrong usage.
+SIGHUP and PUT /v1/agent/reload reread the files and apply services, checks, DNS
+settings (except port and address), log_level, node_meta, ca_file,
+check_output_max_size, discard_check_output, raft_snapshot_threshold,
+raft_trailing_logs, limits.http_max_conns_per_client and, in http_config,
+slow_request_ms, block_endpoints, allow_write_http_from and response_headers.
+Other changes need a restart.
+
+Exit codes: 0 stopped by a signal, 1 startup or runtime failure, 2 usage error.
 
 Flags:
 )";
@@ -112,11 +117,11 @@ int Agent(const std::vector<std::string>& args) {
 // Of files and directories, as `konsul agent` would read them.
 int Validate(const std::vector<std::string>& args) {
   const std::vector<flags::Flag> flags = {
-      {"quiet", flags::Kind::kBool, "", "Say nothing when all is well, not even warnings.", {}},
+      {"quiet", flags::Kind::kBool, "", "Print only errors, not warnings.", {}},
       {"config-format",
        flags::Kind::kString,
        "FORMAT",
-       "The format of all files, whatever their names end in.",
+       "Format of all config files, regardless of extension.",
        {"hcl", "json"}}};
   absl::StatusOr<flags::Parsed> parsed = flags::Parse(flags, args);
   if (parsed.ok() && parsed->help) {

@@ -22,38 +22,36 @@ namespace {
 constexpr char kUsage[] =
     R"(Usage: konsul recover -data-dir=DIR [-voter=ID[@ADDRESS]]... [-CONFIRMATION]
 
-For when a majority of the servers is lost FOR GOOD: disks gone, machines gone.
-As long as a majority may come back, wait for it, or repair it; nothing is lost
-then. This command breaks the rule that everything which was acknowledged stays.
+Use only when a majority of the servers is PERMANENTLY lost. If a majority can
+return, wait for it or repair it: that loses no data. This command breaks the
+guarantee that acknowledged writes are durable.
 
-What it does: it changes the data directory of one server that is left, so that
-this server (or those given with -voter) decides alone. What can happen:
+It changes the data directory of one surviving server so that this server (or
+those given with -voter) forms the quorum. Risks:
 
-  - Writes that were acknowledged are lost, if only lost servers had them.
-  - Writes that were never acknowledged appear.
-  - If one of the others runs on, or comes back with its old data, there are two
-    clusters under one name, each taking writes that the other does not see.
+  - Acknowledged writes are lost if only the lost servers had them.
+  - Unacknowledged writes may appear.
+  - Split brain: if another server keeps running or returns with its old data,
+    two clusters with the same name accept writes independently.
 
-How to go about it:
+Procedure:
 
-  1. Stop every server that is left. Make sure that none of the others starts
-     again: wipe their data directories, or take them from the network.
-  2. Run `konsul recover -data-dir=DIR` on each that is left. Without the
-     confirmation it changes nothing, and shows how far the log reaches. Choose
-     the one with the highest term of the last entry; of these, the one with the
-     highest index. The others have nothing that it lacks.
-  3. Keep a copy of its data directory.
-  4. Run the command there with the confirmation. Start the server as usual; it
-     leads a cluster of one after a moment, with all data that it has.
-  5. Wipe the data directories of all others, and start them to join as new
-     servers (-retry-join). Servers that were members before are not admitted
-     under their old ids.
+  1. Stop all surviving servers. Make sure the lost servers cannot return: wipe
+     their data directories or disconnect them.
+  2. Run `konsul recover -data-dir=DIR` on each survivor. Without the
+     confirmation it only shows the last log entry. Choose the most up-to-date
+     server: highest term of that entry, then highest index.
+  3. Back up its data directory.
+  4. Run the command there with the confirmation and start the server as usual.
+     It becomes the leader of a single-server cluster with all its data.
+  5. Wipe the other servers' data directories and join them as new servers
+     (-retry-join). Former members cannot rejoin under their old IDs.
 
-With several -voter, this server and the others given decide together. They keep
-their data directories and are started after this one was changed. This is of use
-only if they are so many that losing one of them soon must be survived.
+With several -voter flags, the listed servers vote together with this one. They
+keep their data directories; start them after recovering this one. This is
+useful only if the recovered cluster must survive another failure soon.
 
-Exit codes: 0 done, 1 could not be done or not confirmed, 2 wrong usage.
+Exit codes: 0 success, 1 failed or not confirmed, 2 usage error.
 
 Flags:
 )";
@@ -64,9 +62,10 @@ std::vector<flags::Flag> RecoverFlags() {
   return {
       {"data-dir", flags::Kind::kString, "DIR", "The server's data directory. Required."},
       {"voter", flags::Kind::kList, "ID[@ADDRESS]",
-       "A server that shall vote: its id, and its RPC address unless it is a member already. May "
-       "be repeated. Without it, only the server whose directory it is."},
-      {kConfirmation, flags::Kind::kBool, "", "The confirmation. Without it nothing is changed."},
+       "ID of a voter, with its RPC address unless it is already a member. May be repeated. "
+       "Default: only this server."},
+      {kConfirmation, flags::Kind::kBool, "",
+       "Confirm the recovery. Without this flag nothing is changed."},
   };
 }
 

@@ -148,21 +148,19 @@ flags::Flag NodeMeta() {
 }  // namespace
 
 Command CatalogDatacenters() {
-  return {"catalog datacenters", "", "Print the names of all datacenters.", {}, 0, 0,
-          RunDatacenters};
+  return {"catalog datacenters", "", "List datacenters.", {}, 0, 0, RunDatacenters};
 }
 
 Command CatalogNodes() {
   return {
       "catalog nodes",
       "",
-      "Print all nodes, or those that have a service.",
-      WithReadFlags({{"detailed", Kind::kBool, "", "Whole IDs, all addresses and metadata, too."},
-                     {"service", Kind::kString, "NAME", "Only nodes with an instance of it."},
+      "List nodes, optionally only those providing a service.",
+      WithReadFlags({{"detailed", Kind::kBool, "", "Show full IDs, all addresses and metadata."},
+                     {"service", Kind::kString, "NAME", "Only nodes providing this service."},
                      {"near", Kind::kString, "NODE",
-                      "The nearest to this one first; _agent: to the one "
-                      "that is asked."},
-                     {"filter", Kind::kString, "EXPRESSION", "Only those that fit it."},
+                      "Sort by round-trip time from this node; _agent for the queried agent."},
+                     {"filter", Kind::kString, "EXPRESSION", "Filter expression."},
                      NodeMeta()}),
       0,
       0,
@@ -172,10 +170,10 @@ Command CatalogNodes() {
 Command CatalogServices() {
   return {"catalog services",
           "",
-          "Print the names of all services, or of those on a node.",
-          WithReadFlags({{"node", Kind::kString, "NODE", "Only services on this one."},
-                         {"tags", Kind::kBool, "", "With all tags that instances have."},
-                         {"filter", Kind::kString, "EXPRESSION", "Only those that fit it."},
+          "List services, optionally only those on a node.",
+          WithReadFlags({{"node", Kind::kString, "NODE", "Only services on this node."},
+                         {"tags", Kind::kBool, "", "Show each service's tags."},
+                         {"filter", Kind::kString, "EXPRESSION", "Filter expression."},
                          NodeMeta()}),
           0,
           0,

@@ -62,10 +62,10 @@ Command ClusterJoin() {
   return {
       "cluster join",
       "ADDRESS",
-      "Let a server join the cluster of another one.\n\n"
-      "The server that joins is the one that is asked (-http-addr); ADDRESS is the RPC address\n"
-      "of any member, its port 8300 unless given. The new one gets the log first and votes once\n"
-      "it has caught up. A server that is started with -retry-join does the same by itself.",
+      "Join a server to an existing cluster.\n\n"
+      "The server at -http-addr joins through ADDRESS, the RPC address of any member (default\n"
+      "port: 8300). It becomes a voter once it has caught up with the log. Servers started with\n"
+      "-retry-join do this automatically.",
       {},
       1,
       1,
@@ -76,11 +76,11 @@ Command ClusterLeave() {
   return {"cluster leave",
           "[SERVER]",
           "Remove a server from the cluster.\n\n"
-          "SERVER is a member's id, name or RPC address. Without it, the server that is asked\n"
-          "(-http-addr) is removed itself. Returns once the remaining servers have agreed.\n\n"
-          "The server's process runs on, without a part in the cluster, and stays out when it is\n"
-          "started again. For one that is to come back, as a new server, use `konsulctl leave`.\n"
-          "To stop a server for a while, just stop its process.",
+          "SERVER is a member's ID, name or RPC address (default: the server at -http-addr).\n"
+          "Returns once the change is committed.\n\n"
+          "The removed server keeps running and does not rejoin after a restart. Use `konsulctl\n"
+          "leave` if it should return as a new server. For temporary downtime, just stop the\n"
+          "process.",
           {},
           0,
           1,
@@ -90,8 +90,8 @@ Command ClusterLeave() {
 Command ClusterSnapshot() {
   return {"cluster snapshot",
           "",
-          "Make a server write a snapshot of its state now and shorten its log.\n\n"
-          "Servers do so by themselves as their logs grow; before a planned restart it saves time.",
+          "Make a server take a Raft snapshot and compact its log.\n\n"
+          "Servers do this automatically as the log grows. Running it first speeds up a restart.",
           {},
           0,
           0,

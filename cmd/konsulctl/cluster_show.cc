@@ -97,8 +97,8 @@ absl::StatusOr<Outcome> RunPeers(Api& api, const flags::Parsed& parsed) {
 Command ClusterStatus() {
   return {"cluster status",
           "",
-          "Print what one server knows of itself and of its cluster.\n\n"
-          "Asks no other server, so it answers also without a leader; it fails then, and when the\n"
+          "Show a server's local view of itself and the cluster.\n\n"
+          "Contacts no other server. Prints the status but fails if there is no leader or the\n"
           "server is not a member.",
           {},
           0,
@@ -109,12 +109,10 @@ Command ClusterStatus() {
 Command ClusterPeers() {
   return {"cluster peers",
           "",
-          "Print the members, their roles and how far each one is behind the leader.\n\n"
-          "A learner gets the log and does not vote; it becomes a voter by itself once it has\n"
-          "caught up. One that is leaving votes until the change is complete. \"Behind\" counts\n"
-          "entries of the log.",
-          {{"stale", Kind::kBool, "",
-            "Let this server answer from what it has, also without a leader."}},
+          "List servers with their roles and replication lag.\n\n"
+          "A learner replicates the log without voting and is promoted once it has caught up. A\n"
+          "leaving server votes until the change completes. \"Behind\" counts log entries.",
+          {{"stale", Kind::kBool, "", "Read this server's local state; works without a leader."}},
           0,
           0,
           RunPeers};

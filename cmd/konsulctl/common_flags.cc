@@ -16,34 +16,32 @@ namespace konsul::ctl {
 using flags::Kind;
 
 std::vector<flags::Flag> GlobalFlags() {
-  return {{"http-addr", Kind::kString, "ADDR",
-           "The server's HTTP address. Default: KONSUL_HTTP_ADDR or CONSUL_HTTP_ADDR from the "
-           "environment, else 127.0.0.1:8500."},
-          {"token", Kind::kString, "TOKEN",
-           "Sent with every request. Default: KONSUL_HTTP_TOKEN or CONSUL_HTTP_TOKEN."},
-          {"token-file", Kind::kString, "FILE",
-           "A file that holds the token. Default: KONSUL_HTTP_TOKEN_FILE or "
-           "CONSUL_HTTP_TOKEN_FILE."},
-          {"datacenter", Kind::kString, "NAME", "Default: the one of the server."},
-          {"format",
-           Kind::kString,
-           "FORMAT",
-           "pretty (for people, the default) or json.",
-           {"pretty", "json"}}};
+  return {
+      {"http-addr", Kind::kString, "ADDR",
+       "Agent HTTP address. Default: KONSUL_HTTP_ADDR or CONSUL_HTTP_ADDR, else 127.0.0.1:8500."},
+      {"token", Kind::kString, "TOKEN",
+       "Token sent with every request. Default: KONSUL_HTTP_TOKEN or CONSUL_HTTP_TOKEN."},
+      {"token-file", Kind::kString, "FILE",
+       "File containing the token. Default: KONSUL_HTTP_TOKEN_FILE or CONSUL_HTTP_TOKEN_FILE."},
+      {"datacenter", Kind::kString, "NAME", "Datacenter to query. Default: the agent's."},
+      {"format",
+       Kind::kString,
+       "FORMAT",
+       "Output format: pretty (default) or json.",
+       {"pretty", "json"}}};
 }
 
 std::vector<flags::Flag> WithReadFlags(std::vector<flags::Flag> own) {
   own.push_back(
-      {"stale", Kind::kBool, "", "Let any server answer from what it has; may be outdated."});
+      {"stale", Kind::kBool, "", "Allow any server to respond, possibly with stale data."});
   own.push_back({"consistent", Kind::kBool, "",
-                 "Have a quorum confirm the leader first. The default is as exact here."});
+                 "Confirm leadership with a quorum first. Default reads are also linearizable."});
   return own;
 }
 
 flags::Flag ShellFlag() {
   return {"shell", Kind::kBool, "",
-          "Have $SHELL, or else /bin/sh, run the words of COMMAND as one line (the default); "
-          "-shell=false runs the program itself."};
+          "Run COMMAND through $SHELL or /bin/sh (default); -shell=false executes it directly."};
 }
 
 bool WantsJson(const flags::Parsed& parsed) { return parsed.Get("format") == "json"; }

@@ -237,9 +237,9 @@ std::string FishCompletion(const std::vector<Command>& commands) {
 Command CompletionCommand() {
   return {"completion",
           "bash|zsh|fish",
-          "Print a script that lets a shell complete konsulctl's commands and flags.\n\n"
-          "For bash: source <(konsulctl completion bash), for example in ~/.bashrc; zsh: the\n"
-          "same with zsh; fish: konsulctl completion fish | source.",
+          "Print a shell completion script.\n\n"
+          "For bash, add to ~/.bashrc: source <(konsulctl completion bash). Likewise for zsh. For\n"
+          "fish: konsulctl completion fish | source.",
           {},
           1,
           1,

@@ -245,25 +245,26 @@ absl::StatusOr<Outcome> RunDebug(Api& api, client::Host& host, const flags::Pars
 }  // namespace
 
 Command DebugCommand() {
-  return {"debug",
-          "",
-          "Collect what there is to know of an agent and its cluster, for those who help.\n\n"
-          "The archive has no keys and values, no definitions of services, no tokens, no keys of\n"
-          "gossip and no environment. It does have names and addresses of nodes, and the log has\n"
-          "the names of keys that are asked for meanwhile. What could not be had is listed in\n"
-          "index.json.",
-          {{"duration", Kind::kString, "TIME", "How long to follow metrics and log. Default: 5m."},
-           {"interval", Kind::kString, "TIME", "Between two looks at the metrics. Default: 30s."},
-           {"capture", Kind::kList, "WHAT",
-            "agent, host, members, cluster, metrics or logs; may be repeated. Default: all.",
-            AllCaptures()},
-           {"output", Kind::kString, "FILE",
-            "Where it goes, with .tar.gz behind. Default: konsul-debug-TIME."},
-           {"archive", Kind::kBool, "",
-            "Default: true. -archive=false leaves the files in a new directory, -output."}},
-          0,
-          0,
-          RunDebug};
+  return {
+      "debug",
+      "",
+      "Collect a debug archive from an agent and its cluster.\n\n"
+      "The archive excludes KV data, service definitions, tokens, gossip keys and the\n"
+      "environment. It includes node names and addresses, and the log names the keys requested\n"
+      "during capture. Failed captures are listed in index.json.",
+      {{"duration", Kind::kString, "TIME", "How long to capture metrics and logs. Default: 5m."},
+       {"interval", Kind::kString, "TIME", "Metrics sampling interval. Default: 30s."},
+       {"capture", Kind::kList, "WHAT",
+        "Data to capture: agent, host, members, cluster, metrics or logs. May be repeated. "
+        "Default: all.",
+        AllCaptures()},
+       {"output", Kind::kString, "FILE",
+        "Output path; .tar.gz is appended. Default: konsul-debug-TIME."},
+       {"archive", Kind::kBool, "",
+        "Create an archive (default); -archive=false writes a new directory at -output."}},
+      0,
+      0,
+      RunDebug};
 }
 
 }  // namespace konsul::ctl

@@ -50,21 +50,23 @@ absl::StatusOr<Outcome> RunDependencies(Api& api, const flags::Parsed& parsed) {
 }  // namespace
 
 Command Dependencies() {
-  return {"dependencies",
-          "",
-          "Print which services need which.\n\n"
-          "Instances say it in their Meta: {\"depends-on\": \"db, cache\"}. Services that need\n"
-          "each other in a circle have the same name in the column Cycle.",
-          WithReadFlags({{"of", Kind::kString, "SERVICE", "What the service needs, all the way."},
-                         {"on", Kind::kString, "SERVICE", "Who needs the service, all the way."},
-                         {"picture",
-                          Kind::kString,
-                          "LANGUAGE",
-                          "Print a picture for Graphviz (dot) or Mermaid (mermaid).",
-                          {"dot", "mermaid"}}}),
-          0,
-          0,
-          RunDependencies};
+  return {
+      "dependencies",
+      "",
+      "Show service dependencies.\n\n"
+      "Instances declare them in Meta: {\"depends-on\": \"db, cache\"}. Services in a dependency\n"
+      "cycle share a name in the Cycle column.",
+      WithReadFlags(
+          {{"of", Kind::kString, "SERVICE", "Show this service's transitive dependencies."},
+           {"on", Kind::kString, "SERVICE", "Show this service's transitive dependents."},
+           {"picture",
+            Kind::kString,
+            "LANGUAGE",
+            "Print a graph for Graphviz (dot) or Mermaid (mermaid).",
+            {"dot", "mermaid"}}}),
+      0,
+      0,
+      RunDependencies};
 }
 
 }  // namespace konsul::ctl

@@ -60,13 +60,13 @@ absl::StatusOr<Outcome> RunList(Api& api, const flags::Parsed& parsed) {
 Command EventFire() {
   return {"event fire",
           "[PAYLOAD|@FILE|-]",
-          "Fire an event and print its id.\n\n"
-          "All who watch events (`konsulctl watch -type=event`) are told. Events are kept in a\n"
-          "list of the latest ones; whoever does not look in time misses some.",
-          {{"name", Kind::kString, "NAME", "What it is called. Must be given."},
-           {"node", Kind::kString, "REGEX", "For nodes whose name matches."},
-           {"service", Kind::kString, "REGEX", "For nodes with a service whose name matches."},
-           {"tag", Kind::kString, "REGEX", "With -service: and one of its tags."}},
+          "Fire a user event and print its ID.\n\n"
+          "Notifies all event watchers (`konsulctl watch -type=event`). Only recent events are\n"
+          "retained, so slow watchers can miss some.",
+          {{"name", Kind::kString, "NAME", "Event name. Required."},
+           {"node", Kind::kString, "REGEX", "Target nodes with a matching name."},
+           {"service", Kind::kString, "REGEX", "Target nodes with a matching service."},
+           {"tag", Kind::kString, "REGEX", "With -service: also require a matching tag."}},
           0,
           1,
           RunFire};
@@ -75,8 +75,8 @@ Command EventFire() {
 Command EventList() {
   return {"event list",
           "",
-          "Print the latest events, the newest last.",
-          WithReadFlags({{"name", Kind::kString, "NAME", "Only those of this name."}}),
+          "List recent user events, oldest first.",
+          WithReadFlags({{"name", Kind::kString, "NAME", "Only events with this name."}}),
           0,
           0,
           RunList};

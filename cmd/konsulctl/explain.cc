@@ -91,22 +91,21 @@ absl::StatusOr<Outcome> RunExplain(Api& api, const flags::Parsed& parsed) {
 }  // namespace
 
 Command ExplainService() {
-  return {"explain service",
-          "NAME [INSTANCE]",
-          "Tell why the instances of a service are returned, or are not.\n\n"
-          "As GET /v1/health/service answers whoever asks with these flags: which checks keep an\n"
-          "instance out, since when, and what changed in the last hour. Also of instances that\n"
-          "were deregistered, as far as that is remembered.",
-          WithReadFlags(
-              {{"passing", Kind::kBool, "",
-                "Ask for instances all of whose checks pass (the default)."},
-               {"tag", Kind::kList, "TAG", "Ask for instances with this tag; may be repeated."},
-               {"node-meta", Kind::kList, "KEY:VALUE",
-                "Ask for instances on nodes with this in their Meta; may be repeated."},
-               {"filter", Kind::kString, "EXPRESSION", "Ask with a filter."}}),
-          1,
-          2,
-          RunExplain};
+  return {
+      "explain service",
+      "NAME [INSTANCE]",
+      "Explain why a query includes or excludes each service instance.\n\n"
+      "Evaluates GET /v1/health/service with these flags. Shows which checks exclude an\n"
+      "instance, since when, and the last hour's changes. Includes deregistered instances that\n"
+      "are still in the history.",
+      WithReadFlags(
+          {{"passing", Kind::kBool, "", "Require all checks to pass (default)."},
+           {"tag", Kind::kList, "TAG", "Require this tag; may be repeated."},
+           {"node-meta", Kind::kList, "KEY:VALUE", "Require this node metadata; may be repeated."},
+           {"filter", Kind::kString, "EXPRESSION", "Filter expression."}}),
+      1,
+      2,
+      RunExplain};
 }
 
 }  // namespace konsul::ctl

@@ -54,15 +54,14 @@ absl::StatusOr<Outcome> RunInfo(Api& api, const flags::Parsed& parsed) {
 }  // namespace
 
 Command InfoCommand() {
-  return {
-      "info",
-      "",
-      "Print what a node tells of itself; a server also where its log is and what it has done.\n\n"
-      "Asks no other server, so it answers also without a leader.",
-      {},
-      0,
-      0,
-      RunInfo};
+  return {"info",
+          "",
+          "Show agent information, including a server's log position and statistics.\n\n"
+          "Contacts no other server, so it works without a leader.",
+          {},
+          0,
+          0,
+          RunInfo};
 }
 
 }  // namespace konsul::ctl

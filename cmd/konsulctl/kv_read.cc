@@ -89,27 +89,28 @@ absl::StatusOr<Outcome> RunList(Api& api, const flags::Parsed& parsed) {
 }  // namespace
 
 Command KvGet() {
-  return {"kv get",
-          "KEY|PREFIX",
-          "Print the value of a key, or of all keys below a prefix.",
-          WithReadFlags(
-              {{"raw", Kind::kBool, "", "The value's bytes only, without a newline after them."},
-               {"base64", Kind::kBool, "", "The value in base64."},
-               {"detailed", Kind::kBool, "", "With indexes, flags and session."},
-               {"recurse", Kind::kBool, "", "All keys that begin with PREFIX, as KEY:VALUE lines."},
-               {"keys", Kind::kBool, "", "Names only, up to the next separator after PREFIX."},
-               {"separator", Kind::kString, "TEXT", "For -keys. Default: \"/\"."}}),
-          0,
-          1,
-          RunGet};
+  return {
+      "kv get",
+      "KEY|PREFIX",
+      "Read a key, or all keys with a prefix.",
+      WithReadFlags({{"raw", Kind::kBool, "", "Print the raw value without a trailing newline."},
+                     {"base64", Kind::kBool, "", "Print the value in base64."},
+                     {"detailed", Kind::kBool, "", "Include indexes, flags and session."},
+                     {"recurse", Kind::kBool, "", "Print all keys with PREFIX as KEY:VALUE lines."},
+                     {"keys", Kind::kBool, "",
+                      "Print only key names, up to the first separator after PREFIX."},
+                     {"separator", Kind::kString, "TEXT", "Separator for -keys. Default: \"/\"."}}),
+      0,
+      1,
+      RunGet};
 }
 
 Command KvList() {
   return {"kv list",
           "[PREFIX]",
-          "Print the names of all keys that begin with a prefix.",
-          WithReadFlags(
-              {{"separator", Kind::kString, "TEXT", "Only up to the next TEXT after PREFIX."}}),
+          "List the keys with a prefix.",
+          WithReadFlags({{"separator", Kind::kString, "TEXT",
+                          "Truncate names at the first TEXT after PREFIX."}}),
           0,
           1,
           RunList};

@@ -101,27 +101,26 @@ absl::StatusOr<Outcome> RunImport(Api& api, const flags::Parsed& parsed) {
 }  // namespace
 
 Command KvExport() {
-  return {"kv export",
-          "[PREFIX]",
-          "Print all keys that begin with a prefix as a JSON document.\n\n"
-          "A list of {\"key\", \"flags\", \"value\"} with values in base64, which `konsulctl kv\n"
-          "import` and Consul's own command read. It is of one moment; sessions and indexes are\n"
-          "not in it.",
-          WithReadFlags({}),
-          0,
-          1,
-          RunExport};
+  return {
+      "kv export",
+      "[PREFIX]",
+      "Export the keys with a prefix as JSON.\n\n"
+      "Prints a point-in-time list of {\"key\", \"flags\", \"value\"} with base64 values, without\n"
+      "sessions or indexes. Both `konsulctl kv import` and Consul can import it.",
+      WithReadFlags({}),
+      0,
+      1,
+      RunExport};
 }
 
 Command KvImport() {
   return {"kv import",
           "[DATA|@FILE|-]",
-          "Write the keys of a JSON document that `kv export` printed.\n\n"
-          "An answer of /v1/kv/PREFIX?recurse will do, too. "
-          "Reads standard input without an argument. Everything is checked before the first key\n"
-          "is written; then one key is written after the other, those that exist are replaced,\n"
-          "and others are left alone. An error stops it; doing it again is harmless.",
-          {{"prefix", Kind::kString, "PREFIX", "Write below PREFIX/ instead."}},
+          "Import keys from `kv export` JSON.\n\n"
+          "Also accepts a /v1/kv/PREFIX?recurse response. Reads standard input by default.\n"
+          "Validates all input, then writes one key at a time, overwriting existing keys and\n"
+          "leaving others unchanged. Stops at the first error; rerunning is safe.",
+          {{"prefix", Kind::kString, "PREFIX", "Import under PREFIX/."}},
           0,
           1,
           RunImport};

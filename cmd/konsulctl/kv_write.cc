@@ -16,12 +16,13 @@ namespace {
 using flags::Kind;
 
 flags::Flag Cas() {
-  return {"cas", Kind::kBool, "", "Check-and-set: only if the key still has -modify-index."};
+  return {"cas", Kind::kBool, "", "Check-and-set: require the key to match -modify-index."};
 }
 
 flags::Flag ModifyIndex() {
-  return {"modify-index", Kind::kString, "INDEX",
-          "The key's ModifyIndex for -cas. 0 (the default) for put: only if there is no such key."};
+  return {
+      "modify-index", Kind::kString, "INDEX",
+      "Expected ModifyIndex for -cas. For put, 0 (default) requires that the key does not exist."};
 }
 
 absl::StatusOr<Outcome> Done(const http::Response& reply, const flags::Parsed& parsed,
@@ -102,13 +103,13 @@ absl::StatusOr<Outcome> RunDelete(Api& api, const flags::Parsed& parsed) {
 Command KvPut() {
   return {"kv put",
           "KEY [VALUE|@FILE|-]",
-          "Write a key. The value is the argument, a file's content, or standard input.",
+          "Write a key from an argument, a file or standard input.",
           {Cas(),
            ModifyIndex(),
-           {"flags", Kind::kString, "N", "A number kept with the key; its meaning is yours."},
-           {"base64", Kind::kBool, "", "The value is given in base64."},
-           {"acquire", Kind::kBool, "", "Only if the session gets the lock on the key."},
-           {"release", Kind::kBool, "", "Give back the lock that the session has on the key."},
+           {"flags", Kind::kString, "N", "Application-defined number stored with the key."},
+           {"base64", Kind::kBool, "", "Decode the value from base64."},
+           {"acquire", Kind::kBool, "", "Write only if the session acquires the key's lock."},
+           {"release", Kind::kBool, "", "Release the session's lock on the key."},
            {"session", Kind::kString, "ID", "The session for -acquire and -release."}},
           1,
           2,
@@ -118,7 +119,7 @@ Command KvPut() {
 Command KvDelete() {
   return {"kv delete",
           "KEY|PREFIX",
-          "Delete a key, or all keys below a prefix.",
+          "Delete a key, or all keys with a prefix.",
           {Cas(),
            ModifyIndex(),
            {"recurse", Kind::kBool, "", "Delete all keys that begin with PREFIX."}},

@@ -247,34 +247,31 @@ Command LockCommand() {
       "lock",
       "PREFIX COMMAND...",
       "Run a command while holding a lock.\n\n"
-      "Waits until the lock at PREFIX/.lock is free, takes it, runs COMMAND, and gives it back.\n"
-      "With -n=N it is a semaphore of N places instead. Both are laid out as Consul's clients\n"
-      "do, and exclude these. Flags come before PREFIX.\n\n"
-      "COMMAND finds KONSUL_LOCK_HELD and CONSUL_LOCK_HELD set to true, the session's id in\n"
-      "KONSUL_LOCK_SESSION, and in KONSUL_LOCK_INDEX a number that is greater for each new\n"
-      "holder (not with -n): hand it to what the lock protects, and have that refuse smaller\n"
-      "ones than it has seen. When the lock is lost, or cannot be renewed in time, COMMAND gets\n"
-      "SIGTERM and 5 s later SIGKILL, and so do the programs that it has started. So it is when\n"
-      "a signal ends konsulctl, which gives the lock back only after that (SIGINT is passed on as\n"
-      "it is). When konsulctl is killed, all of them are, with -pass-stdin only COMMAND itself.\n"
-      "Choose -lock-delay longer than it may go on after the lock is lost.\n\n"
-      "Exit code: COMMAND's own, 128+N when signal N ended it; 1 and 2 as for other commands;\n"
-      "75 when -timeout passed without the lock; 76 when it was lost.",
-      {{"n", Kind::kString, "N", "How many may hold it at a time. Default: 1."},
-       {"timeout", Kind::kString, "DURATION", "Give up then. Default: wait without end."},
-       {"try", Kind::kString, "DURATION", "The same as -timeout."},
-       {"name", Kind::kString, "NAME", "Of the session, for people."},
-       {"session-ttl", Kind::kString, "DURATION",
-        "How long a holder may be silent; 10s to 24h. Default: 15s."},
+      "Waits for the lock at PREFIX/.lock, runs COMMAND and releases the lock. With -n=N, uses\n"
+      "a semaphore with N slots. Both interoperate with Consul's clients. Flags precede PREFIX.\n\n"
+      "COMMAND gets KONSUL_LOCK_HELD and CONSUL_LOCK_HELD set to true, the session ID in\n"
+      "KONSUL_LOCK_SESSION and, except with -n, a fencing token in KONSUL_LOCK_INDEX. The token\n"
+      "increases with each holder; the protected resource should reject older tokens.\n\n"
+      "If the lock is lost or not renewed in time, COMMAND and its descendants get SIGTERM,\n"
+      "then SIGKILL after 5 s. A signal that stops konsulctl does the same before the lock is\n"
+      "released (SIGINT is forwarded unchanged). Killing konsulctl kills them all, or only\n"
+      "COMMAND with -pass-stdin. Set -lock-delay longer than COMMAND can outlive the lock.\n\n"
+      "Exit code: COMMAND's own, or 128+N if signal N ended it; 1 and 2 as for other commands;\n"
+      "75 if -timeout expired; 76 if the lock was lost.",
+      {{"n", Kind::kString, "N", "Maximum concurrent holders. Default: 1."},
+       {"timeout", Kind::kString, "DURATION", "Maximum wait for the lock. Default: no limit."},
+       {"try", Kind::kString, "DURATION", "Alias for -timeout."},
+       {"name", Kind::kString, "NAME", "Human-readable session name."},
+       {"session-ttl", Kind::kString, "DURATION", "Session TTL, 10s to 24h. Default: 15s."},
        {"lock-delay", Kind::kString, "DURATION",
-        "How long nobody gets the lock after it was lost; up to 60s. Default: 15s."},
+        "Time before a lost lock can be reacquired, 0s to 60s. Default: 15s."},
        {"monitor-retry", Kind::kString, "N",
-        "How often in a row a server may fail to tell that the lock is ours, a second apart, "
-        "before it counts as lost. Default: 3."},
-       {"child-exit-code", Kind::kBool, "", "Exit with 2 whenever COMMAND failed, as Consul does."},
-       {"pass-stdin", Kind::kBool, "", "COMMAND reads what konsulctl would read."},
+        "Consecutive monitoring errors, a second apart, to tolerate before the lock counts as "
+        "lost. Default: 3."},
+       {"child-exit-code", Kind::kBool, "", "Exit with 2 if COMMAND fails, as Consul does."},
+       {"pass-stdin", Kind::kBool, "", "Pass standard input to COMMAND."},
        ShellFlag(),
-       {"verbose", Kind::kBool, "", "Say on standard error what happens."}},
+       {"verbose", Kind::kBool, "", "Log progress to standard error."}},
       2,
       kAnyNumber,
       RunLock,

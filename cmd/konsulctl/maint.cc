@@ -64,18 +64,19 @@ absl::StatusOr<Outcome> RunMaint(Api& api, const flags::Parsed& parsed) {
 }  // namespace
 
 Command MaintCommand() {
-  return {"maint",
-          "",
-          "Take the node or a service of the agent that is asked out of use, and put it back.\n\n"
-          "It has a critical check meanwhile, so that nobody is sent there. Without flags: show\n"
-          "what is under maintenance, or nothing.",
-          {{"enable", Kind::kBool, "", "Begin."},
-           {"disable", Kind::kBool, "", "End."},
-           {"service", Kind::kString, "ID", "A service. Default: the node, with all that it has."},
-           {"reason", Kind::kString, "TEXT", "For people, with -enable."}},
-          0,
-          0,
-          RunMaint};
+  return {
+      "maint",
+      "",
+      "Enable or disable maintenance mode for a node or service.\n\n"
+      "Maintenance mode adds a critical check on the agent to keep traffic away. Without flags,\n"
+      "lists anything in maintenance.",
+      {{"enable", Kind::kBool, "", "Enable maintenance mode."},
+       {"disable", Kind::kBool, "", "Disable maintenance mode."},
+       {"service", Kind::kString, "ID", "Service ID. Default: the node and all its services."},
+       {"reason", Kind::kString, "TEXT", "Human-readable reason, with -enable."}},
+      0,
+      0,
+      RunMaint};
 }
 
 }  // namespace konsul::ctl

@@ -195,52 +195,54 @@ absl::StatusOr<Outcome> RunKeygen(const flags::Parsed&) {
 }  // namespace
 
 Command MembersCommand() {
-  return {"members",
-          "",
-          "Print all members as the node that is asked sees them, by gossip.\n\n"
-          "Those that have failed or left are shown, too, until they are forgotten. Exit code 2\n"
-          "without a word says that there are none of those asked for.",
-          {{"detailed", Kind::kBool, "", "Print all tags of each."},
-           {"status", Kind::kString, "STATUS",
-            "Only those that are alive, leaving, left or failed; several with | between."},
-           {"filter", Kind::kString, "EXPRESSION",
-            "Only those for which it is true, such as 'Tags.role == consul'."},
-           {"wan", Kind::kBool, "", "Only servers, by names with the datacenter, as n1.dc1."}},
-          0,
-          0,
-          RunMembers};
+  return {
+      "members",
+      "",
+      "List the gossip members known to the agent.\n\n"
+      "Includes failed and left members until they are reaped. Exits silently with 2 if no\n"
+      "member matches.",
+      {{"detailed", Kind::kBool, "", "Show all member tags."},
+       {"status", Kind::kString, "STATUS",
+        "Filter by status: alive, leaving, left or failed; separate several with |."},
+       {"filter", Kind::kString, "EXPRESSION", "Filter expression, such as 'Tags.role == consul'."},
+       {"wan", Kind::kBool, "", "List only servers, with the datacenter in their names (n1.dc1)."}},
+      0,
+      0,
+      RunMembers};
 }
 
 Command JoinCommand() {
   return {"join",
           "ADDRESS ...",
-          "Let a node join the pool of others.\n\n"
-          "ADDRESS is where a member gossips, its port 8301 unless given. Servers of one cluster\n"
-          "find each other without it. A server without a cluster joins that of the pool.",
-          {{"wan", Kind::kBool, "", "Join another datacenter, which is refused: there is one."}},
+          "Join the agent to a gossip pool.\n\n"
+          "ADDRESS is a member's gossip address (default port: 8301). Servers of one cluster\n"
+          "discover each other automatically. A server without a cluster joins the pool's cluster.",
+          {{"wan", Kind::kBool, "", "Join another datacenter. Rejected: only one is supported."}},
           1,
           kAnyNumber,
           RunJoin};
 }
 
 Command LeaveCommand() {
-  return {"leave",
-          "",
-          "Let a node leave the cluster, and end its process.\n\n"
-          "It is removed from the catalog at once. A server gives up its vote first, and comes\n"
-          "back as a new one, which gets all data anew: to stop it for a while, just stop its\n"
-          "process. The last one stays a member.",
-          {},
-          0,
-          0,
-          RunLeave};
+  return {
+      "leave",
+      "",
+      "Gracefully leave the cluster and shut down the agent.\n\n"
+      "The node is deregistered immediately. A server first gives up its vote and can return\n"
+      "only as a new server with a full resync; for temporary downtime, just stop the process.\n"
+      "The last server remains a member.",
+      {},
+      0,
+      0,
+      RunLeave};
 }
 
 Command ReloadCommand() {
   return {"reload",
           "",
-          "Let a node read its configuration files again.\n\n"
-          "Services, checks and some settings count at once. A file with an error changes nothing.",
+          "Reload the agent's configuration files.\n\n"
+          "Services, checks and the settings named in `konsul agent -h` apply immediately. An\n"
+          "invalid file changes nothing.",
           {},
           0,
           0,
@@ -250,10 +252,10 @@ Command ReloadCommand() {
 Command ForceLeaveCommand() {
   return {"force-leave",
           "NODE",
-          "Count a member that has failed as one that has left.\n\n"
-          "It is removed from the catalog at once, a server from the cluster, too. A member that\n"
-          "is alive stays.",
-          {{"prune", Kind::kBool, "", "Show it no longer among the members."}},
+          "Mark a failed member as left.\n\n"
+          "Removes the member from the catalog immediately, and a server also from the cluster.\n"
+          "Live members are unaffected.",
+          {{"prune", Kind::kBool, "", "Also remove the member from the member list."}},
           1,
           1,
           RunForceLeave};
@@ -262,22 +264,22 @@ Command ForceLeaveCommand() {
 Command KeyringCommand() {
   return {"keyring",
           "",
-          "Show or change the keys with which members encrypt their gossip.\n\n"
-          "To replace a key: -install the new one, then -use it, then -remove the old one. Each\n"
-          "step concerns all members, and is refused while one of them could not follow.",
-          {{"list", Kind::kBool, "", "Print all keys, and how many members have each."},
-           {"install", Kind::kString, "KEY", "Give all members one more key."},
-           {"use", Kind::kString, "KEY", "Encrypt with this one, which all have."},
-           {"remove", Kind::kString, "KEY", "Take away one that nobody uses."},
-           {"relay-factor", Kind::kString, "N", "Without effect: members are asked directly."},
-           {"local-only", Kind::kBool, "", "Without effect: all members are asked."}},
+          "Manage gossip encryption keys.\n\n"
+          "To rotate a key: -install the new key, -use it, then -remove the old one. Each step\n"
+          "applies to all members and is rejected if any member cannot apply it.",
+          {{"list", Kind::kBool, "", "List keys and how many members have each."},
+           {"install", Kind::kString, "KEY", "Install a key on all members."},
+           {"use", Kind::kString, "KEY", "Make an installed key the primary key."},
+           {"remove", Kind::kString, "KEY", "Remove an unused key."},
+           {"relay-factor", Kind::kString, "N", "Ignored: members are contacted directly."},
+           {"local-only", Kind::kBool, "", "Ignored: all members are queried."}},
           0,
           0,
           RunKeyring};
 }
 
 Command KeygenCommand() {
-  return {"keygen", "", "Print a new key for -encrypt.", {}, 0, 0, RunKeygen};
+  return {"keygen", "", "Generate a gossip encryption key for -encrypt.", {}, 0, 0, RunKeygen};
 }
 
 }  // namespace konsul::ctl

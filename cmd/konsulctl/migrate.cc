@@ -314,20 +314,21 @@ absl::StatusOr<Outcome> RunCopy(Api& api, const flags::Parsed& parsed) {
 }  // namespace
 
 Command MigrateCopy() {
-  return {"migrate copy",
-          "",
-          "Copy keys, nodes and prepared queries from another cluster.\n\n"
-          "Writes only what differs, so that it can be run again, and compares afterwards. Nodes\n"
-          "are copied when no agent looks after them: agents register their own. Sessions, and so\n"
-          "locks, are made anew by whoever holds them.",
-          {FromFlag(),
-           FromTokenFlag(),
-           {"prefix", Kind::kString, "PREFIX", "Only keys that begin with it."},
-           {"delete", Kind::kBool, "", "Delete keys here that are not there."},
-           {"follow", Kind::kBool, "", "Go on with every change of keys, until Ctrl-C."}},
-          0,
-          0,
-          RunCopy};
+  return {
+      "migrate copy",
+      "",
+      "Copy keys, nodes and prepared queries from another cluster.\n\n"
+      "Writes only differences, then verifies the copy; rerunning is safe. Copies only nodes\n"
+      "without an agent, since agents register themselves. Clients must recreate their sessions\n"
+      "and locks.",
+      {FromFlag(),
+       FromTokenFlag(),
+       {"prefix", Kind::kString, "PREFIX", "Copy only keys with this prefix."},
+       {"delete", Kind::kBool, "", "Delete keys that are absent from the source."},
+       {"follow", Kind::kBool, "", "Keep replicating key changes until Ctrl-C."}},
+      0,
+      0,
+      RunCopy};
 }
 
 }  // namespace konsul::ctl

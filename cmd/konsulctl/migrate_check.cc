@@ -20,10 +20,10 @@ namespace konsul::ctl {
 using flags::Kind;
 
 flags::Flag FromFlag() {
-  return {"from", Kind::kString, "ADDR", "The HTTP address of an agent of the other cluster."};
+  return {"from", Kind::kString, "ADDR", "HTTP address of an agent in the source cluster."};
 }
 flags::Flag FromTokenFlag() {
-  return {"from-token", Kind::kString, "TOKEN", "Sent to the other cluster."};
+  return {"from-token", Kind::kString, "TOKEN", "Token for the source cluster."};
 }
 
 absl::StatusOr<std::unique_ptr<Api>> OtherCluster(const Api& api, const flags::Parsed& parsed) {
@@ -123,16 +123,15 @@ absl::StatusOr<Outcome> RunCheck(Api& api, const flags::Parsed& parsed) {
 }  // namespace
 
 Command MigrateCheck() {
-  return {
-      "migrate check",
-      "",
-      "Tell what of another cluster would be missing here.\n\n"
-      "Asks any agent of a cluster with Consul's API, and changes nothing. Configuration files\n"
-      "are checked by `konsul validate DIR`. Fails when something is missing.",
-      {FromFlag(), FromTokenFlag()},
-      0,
-      0,
-      RunCheck};
+  return {"migrate check",
+          "",
+          "Check another cluster for features that Konsul lacks.\n\n"
+          "Queries any agent with Consul's API, read-only, and fails if anything is unsupported.\n"
+          "Check configuration files with `konsul validate DIR`.",
+          {FromFlag(), FromTokenFlag()},
+          0,
+          0,
+          RunCheck};
 }
 
 }  // namespace konsul::ctl

@@ -229,10 +229,10 @@ Command MigrateServices() {
   return {
       "migrate services",
       "DIR",
-      "Register what was registered with a Consul agent on this machine.\n\n"
-      "DIR is the data_dir of that agent, which may have ended. Its services, their checks and\n"
-      "what was under maintenance go to the agent that is asked. What that one has already\n"
-      "stays as it is, and so do the files. Checks begin critical, until they are looked at.",
+      "Import the services of a local Consul agent.\n\n"
+      "DIR is the Consul agent's data_dir; that agent need not be running. Registers its\n"
+      "services, checks and maintenance state with the agent at -http-addr. Existing\n"
+      "registrations and the files are unchanged. Checks are critical until their first result.",
       {},
       1,
       1,

@@ -43,11 +43,12 @@ Command MonitorCommand() {
   return {
       "monitor",
       "",
-      "Print the log of the agent that is asked, from now on.\n\n"
-      "It goes on until SIGINT or SIGTERM, with exit code 0. Lines may be of a level that the\n"
-      "agent's own log leaves out.",
-      {{"log-level", Kind::kString, "LEVEL", "trace, debug, info, warn or error. Default: info."},
-       {"log-json", Kind::kBool, "", "Lines as JSON objects."}},
+      "Stream the agent's log.\n\n"
+      "Runs until SIGINT or SIGTERM, then exits with 0. The level is independent of the agent's\n"
+      "own log level.",
+      {{"log-level", Kind::kString, "LEVEL",
+        "Minimum log level: trace, debug, info, warn or error. Default: info."},
+       {"log-json", Kind::kBool, "", "Log in JSON format."}},
       0,
       0,
       RunMonitor};

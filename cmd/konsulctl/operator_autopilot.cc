@@ -25,24 +25,27 @@ const std::vector<std::pair<flags::Flag, const char*>>& Settings() {
       {{"cleanup-dead-servers",
         Kind::kBool,
         "",
-        "Let servers that are gone lose their votes, and remove them in the end.",
+        "Demote and eventually remove failed servers.",
         {}},
        "CleanupDeadServers"},
       {{"last-contact-threshold",
         Kind::kString,
         "TIME",
-        "Silence after which one is not healthy.",
+        "Time without contact before a server is unhealthy.",
         {}},
        "LastContactThreshold"},
-      {{"max-trailing-logs", Kind::kString, "N", "Entries that a healthy one may be behind.", {}},
+      {{"max-trailing-logs",
+        Kind::kString,
+        "N",
+        "Maximum log entries a healthy server may lag.",
+        {}},
        "MaxTrailingLogs"},
-      {{"min-quorum", Kind::kString, "N", "Servers that keep their votes, gone or not.", {}},
+      {{"min-quorum", Kind::kString, "N", "Minimum number of voters to keep, even if failed.", {}},
        "MinQuorum"},
       {{"server-stabilization-time",
         Kind::kString,
         "TIME",
-        "How long a new one has to be healthy "
-        "before it votes.",
+        "Time a new server must be healthy before it votes.",
         {}},
        "ServerStabilizationTime"}};
   return *all;
@@ -113,7 +116,7 @@ absl::StatusOr<Outcome> RunState(Api& api, const flags::Parsed& parsed) {
 Command AutopilotGetConfig() {
   return {"operator autopilot get-config",
           "",
-          "Print by what it is decided which servers vote and which are removed.",
+          "Show the Autopilot configuration.",
           {},
           0,
           0,
@@ -125,8 +128,8 @@ Command AutopilotSetConfig() {
   for (const auto& [flag, member] : Settings()) flags.push_back(flag);
   return {"operator autopilot set-config",
           "",
-          "Change by what it is decided which servers vote and which are removed.\n\n"
-          "What is not named stays.",
+          "Update the Autopilot configuration.\n\n"
+          "Omitted settings are unchanged.",
           std::move(flags),
           0,
           0,
@@ -136,7 +139,7 @@ Command AutopilotSetConfig() {
 Command AutopilotState() {
   return {"operator autopilot state",
           "",
-          "Print how the servers are, and how many of them may fail.",
+          "Show server health and failure tolerance.",
           {},
           0,
           0,

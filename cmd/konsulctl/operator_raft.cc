@@ -80,17 +80,15 @@ absl::StatusOr<Outcome> RunTransferLeader(Api& api, const flags::Parsed& parsed)
 }  // namespace
 
 Command RaftListPeers() {
-  return {
-      "operator raft list-peers",
-      "",
-      "Print the servers of the Raft configuration and how far each one is.\n\n"
-      "Asks the leader, through whichever server is named; -stale asks that server alone, which\n"
-      "works without a leader and does not know how far the others are. `konsulctl cluster\n"
-      "peers` tells more.",
-      {{"stale", Kind::kBool, "", "Let this server answer from what it has."}},
-      0,
-      0,
-      RunListPeers};
+  return {"operator raft list-peers",
+          "",
+          "List Raft peers and their replication progress.\n\n"
+          "The request is forwarded to the leader. -stale works without a leader but omits the\n"
+          "other servers' progress. See `konsulctl cluster peers` for more detail.",
+          {{"stale", Kind::kBool, "", "Read this server's local state; works without a leader."}},
+          0,
+          0,
+          RunListPeers};
 }
 
 Command RaftRemovePeer() {
@@ -98,11 +96,10 @@ Command RaftRemovePeer() {
       "operator raft remove-peer",
       "",
       "Remove a server from the Raft configuration.\n\n"
-      "Returns once the remaining servers have agreed. The server need not be running; if it\n"
-      "is, it is told and stops taking part. Its id is not admitted again: to bring the machine\n"
-      "back, start it with an empty data directory and let it join. Removing the leader hands\n"
-      "the leadership over.",
-      {{"id", Kind::kString, "ID", "The server's id, as list-peers prints it."},
+      "Returns once the change is committed. The server need not be running; if it is, it stops\n"
+      "participating. Its ID is retired: to rejoin, start it with an empty data directory.\n"
+      "Removing the leader transfers leadership.",
+      {{"id", Kind::kString, "ID", "Server ID, as shown by list-peers."},
        {"address", Kind::kString, "ADDR", "The server's RPC address, e.g. 127.0.0.1:8300."}},
       0,
       0,
@@ -110,17 +107,16 @@ Command RaftRemovePeer() {
 }
 
 Command RaftTransferLeader() {
-  return {
-      "operator raft transfer-leader",
-      "",
-      "Hand the leadership over to another server.\n\n"
-      "Returns once the other one leads. Requests wait for some milliseconds and none is lost.\n"
-      "When the hand-over does not succeed, the old leader goes on and the command fails.",
-      {{"id", Kind::kString, "ID",
-        "Who is to lead, as list-peers prints it. Default: the server that is furthest."}},
-      0,
-      0,
-      RunTransferLeader};
+  return {"operator raft transfer-leader",
+          "",
+          "Transfer Raft leadership to another server.\n\n"
+          "Returns once the new leader is elected. Requests pause for a few milliseconds; none is\n"
+          "lost. If the transfer fails, the old leader continues and the command fails.",
+          {{"id", Kind::kString, "ID",
+            "ID of the new leader, as shown by list-peers. Default: the most up-to-date server."}},
+          0,
+          0,
+          RunTransferLeader};
 }
 
 }  // namespace konsul::ctl

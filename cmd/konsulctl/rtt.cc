@@ -83,17 +83,16 @@ absl::StatusOr<Outcome> RunRtt(Api& api, const flags::Parsed& parsed) {
 }  // namespace
 
 Command RttCommand() {
-  return {
-      "rtt",
-      "NODE [NODE]",
-      "Estimate how long a round trip between two members takes.\n\n"
-      "Nobody is asked for it: members keep coordinates of where they are in the network, from\n"
-      "the pings of gossip. Without a second NODE it is the node that is asked.",
-      {{"wan", Kind::kBool, "",
-        "Nodes have names with the datacenter, as n1.dc1. There is one datacenter."}},
-      1,
-      2,
-      RunRtt};
+  return {"rtt",
+          "NODE [NODE]",
+          "Estimate the round-trip time between two nodes.\n\n"
+          "Uses network coordinates derived from gossip probes, not a new measurement. The second\n"
+          "NODE defaults to the queried agent.",
+          {{"wan", Kind::kBool, "",
+            "Use node names with the datacenter (n1.dc1). Only one datacenter is supported."}},
+          1,
+          2,
+          RunRtt};
 }
 
 }  // namespace konsul::ctl

@@ -170,36 +170,36 @@ absl::StatusOr<Outcome> RunDeregister(Api& api, const flags::Parsed& parsed) {
 }  // namespace
 
 Command ServicesRegister() {
-  return {"services register",
-          "[FILE|-]...",
-          "Register a service with the agent that is asked.\n\n"
-          "It is described by flags, or by files as the agent's own configuration has them, in\n"
-          "HCL or JSON:\n\n"
-          "  service {\n"
-          "    name = \"web\"\n"
-          "    port = 80\n"
-          "    check { http = \"http://127.0.0.1/\", interval = \"10s\" }\n"
-          "  }\n\n"
-          "So are checks of the node, or of a service with service_id, under check or checks.\n"
-          "The agent keeps it, also over a restart, until it is deregistered.",
-          {{"name", Kind::kString, "NAME", "What it is found by."},
-           {"id", Kind::kString, "ID", "Tells it from others of this name. Default: the name."},
-           {"address", Kind::kString, "ADDR", "Where it is. Default: the address of the node."},
-           {"port", Kind::kString, "PORT", "Its port."},
-           {"socket", Kind::kString, "PATH", "Its Unix socket, instead of address and port."},
-           {"tag", Kind::kList, "TAG", "May be repeated."},
-           {"meta", Kind::kList, "KEY=VALUE", "May be repeated."}},
-          0,
-          kAnyNumber,
-          RunRegister};
+  return {
+      "services register",
+      "[FILE|-]...",
+      "Register a service with the agent.\n\n"
+      "Define the service with flags, or with HCL or JSON files in agent configuration format:\n\n"
+      "  service {\n"
+      "    name = \"web\"\n"
+      "    port = 80\n"
+      "    check { http = \"http://127.0.0.1/\", interval = \"10s\" }\n"
+      "  }\n\n"
+      "Top-level check or checks entries define node checks, or service checks with service_id.\n"
+      "Registrations persist across restarts until deregistered.",
+      {{"name", Kind::kString, "NAME", "Service name."},
+       {"id", Kind::kString, "ID", "Service ID. Default: the name."},
+       {"address", Kind::kString, "ADDR", "Service address. Default: the node's address."},
+       {"port", Kind::kString, "PORT", "Service port."},
+       {"socket", Kind::kString, "PATH", "Unix socket path, instead of address and port."},
+       {"tag", Kind::kList, "TAG", "Service tag; may be repeated."},
+       {"meta", Kind::kList, "KEY=VALUE", "Service metadata; may be repeated."}},
+      0,
+      kAnyNumber,
+      RunRegister};
 }
 
 Command ServicesDeregister() {
   return {"services deregister",
           "[FILE|-]...",
-          "Deregister services from the agent that is asked, with their checks.\n\n"
-          "Files are those of `services register`.",
-          {{"id", Kind::kString, "ID", "Which one."}},
+          "Deregister services and their checks from the agent.\n\n"
+          "Accepts the same files as `services register`.",
+          {{"id", Kind::kString, "ID", "Service ID."}},
           0,
           kAnyNumber,
           RunDeregister};

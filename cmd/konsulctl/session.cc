@@ -75,24 +75,23 @@ absl::StatusOr<Outcome> RunDestroy(Api& api, const flags::Parsed& parsed) {
 Command SessionCreate() {
   return {"session create",
           "",
-          "Create a session and print its id.\n\n"
-          "A session can hold locks (`kv put` through the API with ?acquire=ID). It ends when it\n"
-          "is destroyed, when its TTL passes without a renewal, when its node is deregistered, or\n"
-          "when one of its checks becomes critical. Its locks are then released or their keys\n"
-          "deleted, and cannot be taken for the lock delay.",
-          {{"name", Kind::kString, "NAME", "For people."},
-           {"node", Kind::kString, "NODE", "Default: the server that is asked."},
-           {"ttl", Kind::kString, "DURATION",
-            "10s to 24h. Default: none; the session lasts until something else ends it."},
+          "Create a session and print its ID.\n\n"
+          "A session can hold locks (a KV write with ?acquire=ID). It is invalidated when it is\n"
+          "destroyed, its TTL expires, its node is deregistered or one of its checks becomes\n"
+          "critical. Its locks are then released or their keys deleted, and cannot be reacquired\n"
+          "during the lock delay.",
+          {{"name", Kind::kString, "NAME", "Human-readable session name."},
+           {"node", Kind::kString, "NODE", "Node of the session. Default: the queried agent."},
+           {"ttl", Kind::kString, "DURATION", "Session TTL, 10s to 24h. Default: no expiry."},
            {"behavior",
             Kind::kString,
             "WHAT",
-            "What happens to the keys it holds when it ends: release (the default) or delete.",
+            "Action on locked keys at invalidation: release (default) or delete.",
             {"release", "delete"}},
            {"lock-delay", Kind::kString, "DURATION",
-            "How long its keys cannot be locked after it was lost; 0s to 60s. Default: 15s."},
+            "Time before a lost lock can be reacquired, 0s to 60s. Default: 15s."},
            {"check", Kind::kList, "CHECK",
-            "Ends with this check of its node; may be repeated. Default: serfHealth. -check= for "
+            "Node check to bind the session to; may be repeated. Default: serfHealth. -check= for "
             "none."}},
           0,
           0,
@@ -102,8 +101,8 @@ Command SessionCreate() {
 Command SessionRenew() {
   return {"session renew",
           "ID",
-          "Have a session's TTL begin anew. Fails when there is no such session.\n\n"
-          "A session that was told so in time does not expire for its TTL from then on.",
+          "Renew a session. Fails if it does not exist.\n\n"
+          "A renewed session does not expire for another full TTL.",
           {},
           1,
           1,
@@ -113,9 +112,9 @@ Command SessionRenew() {
 Command SessionDestroy() {
   return {"session destroy",
           "ID",
-          "End a session.\n\n"
-          "Its locks are released, or their keys deleted, as its behavior says. To destroy one\n"
-          "that does not exist succeeds.",
+          "Destroy a session.\n\n"
+          "Releases its locks or deletes their keys, according to its behavior. Succeeds even if\n"
+          "the session does not exist.",
           {},
           1,
           1,

@@ -96,22 +96,17 @@ absl::StatusOr<Outcome> RunInfo(Api& api, const flags::Parsed& parsed) {
 }  // namespace
 
 Command SessionInfo() {
-  return {"session info",
-          "ID",
-          "Print one session. Fails when there is no such session.",
-          WithReadFlags({}),
-          1,
-          1,
-          RunInfo};
+  return {
+      "session info", "ID", "Show a session. Fails if it does not exist.", WithReadFlags({}), 1, 1,
+      RunInfo};
 }
 
 Command SessionNode() {
-  return {"session node", "NODE", "Print the sessions of a node.", WithReadFlags({}), 1, 1,
-          RunNode};
+  return {"session node", "NODE", "List a node's sessions.", WithReadFlags({}), 1, 1, RunNode};
 }
 
 Command SessionList() {
-  return {"session list", "", "Print all sessions.", WithReadFlags({}), 0, 0, RunList};
+  return {"session list", "", "List all sessions.", WithReadFlags({}), 0, 0, RunList};
 }
 
 }  // namespace konsul::ctl

@@ -131,12 +131,11 @@ Command SnapshotDiff() {
   return {
       "snapshot diff",
       "BEFORE AFTER",
-      "Print in what two snapshot archives differ.\n\n"
-      "Keys, sessions, nodes, checks and events that were added, removed or changed; of what\n"
-      "changed, which parts (\"indexes\": only those). Needs no server. Both files are read\n"
-      "wholly and every checksum compared before anything is printed. Exit codes: 0 when they\n"
-      "hold the same, 1 when they differ, 2 when one cannot be read or is damaged.",
-      {{"limit", Kind::kString, "N", "Name at most N differences; all are counted. Default: 100."}},
+      "Compare two snapshot archives.\n\n"
+      "Lists added, removed and changed keys, sessions, nodes, checks and events, with the\n"
+      "changed fields (\"indexes\" if nothing else changed). Works offline and verifies all\n"
+      "checksums first. Exit codes: 0 identical, 1 different, 2 unreadable or corrupt archive.",
+      {{"limit", Kind::kString, "N", "List at most N differences; all are counted. Default: 100."}},
       2,
       2,
       RunDiff};

@@ -202,21 +202,19 @@ absl::StatusOr<Outcome> RunInspect(const flags::Parsed& parsed) {
 }  // namespace
 
 Command SnapshotInspect() {
-  return {
-      "snapshot inspect",
-      "FILE",
-      "Check a snapshot archive, and print what is in it.\n\n"
-      "Needs no server. All of the file is read and every checksum compared before anything\n"
-      "is printed: with exit code 0 it can be restored. The sizes are those of keys and values\n"
-      "before they are packed. A bare snapshot file of a server's data directory will do, too.",
-      {{"kvdetails", Kind::kBool, "", "Also print which keys take how much, by their prefix."},
-       {"kvdepth", Kind::kString, "N",
-        "Of -kvdetails: keys whose first N parts between slashes are the same are counted "
-        "together. Default: 2."},
-       {"kvfilter", Kind::kString, "PREFIX", "Of -kvdetails: only keys that begin with PREFIX."}},
-      1,
-      1,
-      RunInspect};
+  return {"snapshot inspect",
+          "FILE",
+          "Verify and summarise a Konsul or Consul snapshot archive.\n\n"
+          "Works offline and verifies all checksums first; exit code 0 means the archive can be\n"
+          "restored. Sizes are of uncompressed keys and values. Also accepts a raw snapshot file\n"
+          "from a Konsul server's data directory.",
+          {{"kvdetails", Kind::kBool, "", "Show KV space usage by prefix."},
+           {"kvdepth", Kind::kString, "N",
+            "With -kvdetails: group keys by their first N path segments. Default: 2."},
+           {"kvfilter", Kind::kString, "PREFIX", "With -kvdetails: only keys with PREFIX."}},
+          1,
+          1,
+          RunInspect};
 }
 
 }  // namespace konsul::ctl

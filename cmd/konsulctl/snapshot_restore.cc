@@ -138,12 +138,12 @@ absl::StatusOr<Outcome> RunRestore(Api& api, const flags::Parsed& parsed) {
 Command SnapshotRestore() {
   return {"snapshot restore",
           "FILE",
-          "Put the state of a snapshot archive in the place of the servers' own.\n\n"
-          "The file is checked wholly before anything is sent, and by the server again before it\n"
-          "changes anything. What was written since the snapshot was taken is gone afterwards:\n"
-          "-dry-run tells what that is, and `konsulctl snapshot save` keeps it.",
-          {{"dry-run", Kind::kBool, "", "Change nothing, and print what a restore would change."},
-           {"limit", Kind::kString, "N", "Of -dry-run: name at most N changes. Default: 100."}},
+          "Restore cluster state from a Konsul or Consul snapshot archive.\n\n"
+          "The file is verified before upload, and again by the server before any change. Writes\n"
+          "made since the snapshot are lost: preview them with -dry-run, or back them up with\n"
+          "`konsulctl snapshot save`.",
+          {{"dry-run", Kind::kBool, "", "Show the changes without restoring."},
+           {"limit", Kind::kString, "N", "With -dry-run: list at most N changes. Default: 100."}},
           1,
           1,
           RunRestore};

@@ -147,14 +147,13 @@ absl::StatusOr<Outcome> RunSave(Api& api, const flags::Parsed& parsed) {
 Command SnapshotSave() {
   return {"snapshot save",
           "FILE",
-          "Save the servers' state as a snapshot archive.\n\n"
-          "Of one moment: everything that was written before the command began is in it, unless\n"
-          "-stale is given. What arrives is checked on its way, down to the last row; only when\n"
-          "all of it is right and on disk does FILE appear, or is replaced. It holds all values\n"
-          "in clear: only its owner may read it.",
+          "Save cluster state to a snapshot archive.\n\n"
+          "The point-in-time snapshot includes all earlier writes unless -stale is set. FILE is\n"
+          "created or replaced only once the download is fully verified and on disk. Values are\n"
+          "unencrypted, so the file is readable only by its owner.",
           WithReadFlags({{"append-filename", flags::Kind::kString, "WHAT",
-                          "Some of version,dc,node,status of the agent that is asked, put into the "
-                          "name before its extension: backup-0.1.0-dc1-n1-leader.snap."}}),
+                          "Add any of the agent's version,dc,node,status to the filename, before "
+                          "the extension: backup-0.1.0-dc1-n1-leader.snap."}}),
           1,
           1,
           RunSave};

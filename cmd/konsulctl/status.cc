@@ -33,7 +33,7 @@ absl::StatusOr<Outcome> RunStatus(Api& api, const flags::Parsed& parsed) {
 }  // namespace
 
 Command StatusCommand() {
-  return {"status", "", "Print the cluster's leader and servers. Fails when there is no leader.",
+  return {"status", "", "Show the cluster's leader and servers. Fails if there is no leader.",
           {},       0,  0,
           RunStatus};
 }

@@ -67,34 +67,32 @@ Command TemplateCommand() {
   return {
       "template",
       "",
-      "Write files from keys and services, and run a command when they change.\n\n"
-      "Templates are those of Consul's external template tool, in the syntax of Go:\n\n"
+      "Render files from keys and services, and run a command on changes.\n\n"
+      "Templates use consul-template's Go syntax:\n\n"
       "  {{ range service \"web\" }}server {{ .Node }} {{ .Address }}:{{ .Port }}\n"
       "  {{ end }}{{ key \"web/motto\" }}\n\n"
-      "A file is written when all that its template asks for has been answered, and only when it\n"
-      "is another one than before. It is replaced at once, with its mode and owner. When COMMAND\n"
-      "fails, the file from before comes back, and it is tried again later. When the servers are\n"
-      "away, files stay as they are. SIGHUP reads the templates again; SIGINT and SIGTERM end "
-      "it.\n\n"
+      "A file is written once all its queries have returned, and only if it changed. It is\n"
+      "replaced atomically, keeping its mode and owner. If COMMAND fails, the previous file is\n"
+      "restored and the update is retried later. Files are unchanged while the servers are\n"
+      "unreachable. SIGHUP reloads the templates; SIGINT and SIGTERM exit.\n\n"
       "  konsulctl template -template=haproxy.tmpl:/etc/haproxy/haproxy.cfg:'systemctl reload "
       "haproxy' \\\n"
       "    -check='haproxy -c -f $KONSUL_TEMPLATE_NEXT'",
       WithReadFlags(
           {{"template", Kind::kList, "IN[:OUT[:COMMAND]]",
-            "The template, the file to write (default: standard output), and what to run when that "
-            "has changed. May be repeated; the same command is run once for all its files."},
-           {"config", Kind::kList, "FILE", "Templates as blocks of an HCL file; may be repeated."},
+            "Template, destination (default: standard output) and command to run on change. May be "
+            "repeated; a shared command runs once for all its files."},
+           {"config", Kind::kList, "FILE", "HCL file with template blocks; may be repeated."},
            {"check", Kind::kString, "COMMAND",
-            "Run before a file is replaced, with the new one's name in KONSUL_TEMPLATE_NEXT. When "
-            "it fails, the file stays as it is."},
+            "Command that validates the new file, named in KONSUL_TEMPLATE_NEXT. On failure the "
+            "old file is kept."},
            {"wait", Kind::kString, "MIN[:MAX]",
-            "After a change, wait until there was none for MIN, but no longer than MAX. Default: "
-            "do not wait; MAX is 4 times MIN."},
+            "Wait for MIN without changes before rendering, up to MAX. Default: no wait; MAX is 4 "
+            "times MIN."},
            {"splay", Kind::kString, "DURATION",
-            "After a change, wait for a random time up to this, so that not all machines reload at "
-            "once."},
-           {"once", Kind::kBool, "", "End when everything is written."},
-           {"dry", Kind::kBool, "", "Print what would be written, and run nothing."},
+            "Maximum random delay after a change, to stagger reloads across machines."},
+           {"once", Kind::kBool, "", "Exit after rendering all templates."},
+           {"dry", Kind::kBool, "", "Print the output without writing files or running commands."},
            ShellFlag()}),
       0,
       0,

@@ -41,20 +41,20 @@ absl::StatusOr<Outcome> RunTxn(Api& api, const flags::Parsed& parsed) {
 }  // namespace
 
 Command TxnCommand() {
-  return {"txn",
-          "[OPERATIONS|@FILE|-]",
-          "Run several operations as one: all of them or none.\n\n"
-          "OPERATIONS is a JSON list as the API takes it, with values in base64, read from\n"
-          "standard input without an argument:\n\n"
-          "  [{\"KV\": {\"Verb\": \"check-not-exists\", \"Key\": \"a\"}},\n"
-          "   {\"KV\": {\"Verb\": \"set\", \"Key\": \"a\", \"Value\": \"MQ==\"}}]\n\n"
-          "Prints what the server answers. Fails when the transaction was rolled back, and says\n"
-          "which operation was the reason. Verbs: set cas lock unlock get get-or-empty get-tree\n"
-          "check-index check-session check-not-exists delete delete-tree delete-cas.",
-          WithReadFlags({}),
-          0,
-          1,
-          RunTxn};
+  return {
+      "txn",
+      "[OPERATIONS|@FILE|-]",
+      "Run an atomic transaction.\n\n"
+      "OPERATIONS is a JSON list in API format with base64 values (default: standard input):\n\n"
+      "  [{\"KV\": {\"Verb\": \"check-not-exists\", \"Key\": \"a\"}},\n"
+      "   {\"KV\": {\"Verb\": \"set\", \"Key\": \"a\", \"Value\": \"MQ==\"}}]\n\n"
+      "Prints the response. On rollback, fails and reports the operation that caused it. Verbs:\n"
+      "set cas lock unlock get get-or-empty get-tree check-index check-session check-not-exists\n"
+      "delete delete-tree delete-cas.",
+      WithReadFlags({}),
+      0,
+      1,
+      RunTxn};
 }
 
 }  // namespace konsul::ctl

@@ -64,7 +64,9 @@ std::string Overview() {
     absl::StrAppend(&out, "\n");
   }
   return absl::StrCat(out,
-                      "`konsulctl COMMAND -h` tells all about one.\n\nExit codes: ", ExitCodes());
+                      "Run `konsulctl COMMAND -h` for details.\n\n"
+                      "Exit codes: ",
+                      ExitCodes());
 }
 
 }  // namespace
@@ -105,11 +107,11 @@ std::vector<std::pair<std::string, std::string>> EnvironmentVariables() {
   return {{"HTTP_ADDR", "The server's HTTP address, as -http-addr."},
           {"HTTP_TOKEN", "The token, as -token."},
           {"HTTP_TOKEN_FILE", "The file that holds the token, as -token-file."},
-          {"HTTP_SSL", "Must not be true: TLS is not spoken yet."}};
+          {"HTTP_SSL", "Must not be true: TLS is not supported yet."}};
 }
 
 absl::string_view ExitCodes() {
-  return "0 done, 1 failed or not there, 2 wrong usage. `lock` has more.\n";
+  return "0 success, 1 failure or not found, 2 usage error. `lock` has more.\n";
 }
 
 }  // namespace konsul::ctl

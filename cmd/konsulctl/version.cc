@@ -12,8 +12,6 @@ absl::StatusOr<Outcome> RunVersion(const flags::Parsed& parsed) {
 
 }  // namespace
 
-Command VersionCommand() {
-  return {"version", "", "Print the version of this program.", {}, 0, 0, RunVersion};
-}
+Command VersionCommand() { return {"version", "", "Print the version.", {}, 0, 0, RunVersion}; }
 
 }  // namespace konsul::ctl

@@ -130,39 +130,36 @@ Command WatchCommand() {
   return {
       "watch",
       "[COMMAND...]",
-      "Run a command at each change of something, or print it.\n\n"
-      "COMMAND finds the present state as JSON on its standard input and the index in\n"
-      "KONSUL_INDEX and CONSUL_INDEX. It is run once at the beginning, then after changes, one\n"
-      "at a time: of changes that come meanwhile it sees the last. The watch ends with exit code\n"
-      "1 when COMMAND fails, and with 0 at SIGINT or SIGTERM, which COMMAND is sent too. Lost\n"
-      "connections are complained about and made again.\n\n"
-      "Without COMMAND, the state is printed once; with -follow, one line for each change. A key\n"
-      "that is not there is null. Flags come before COMMAND:\n\n"
+      "Watch for changes and run a command or print them.\n\n"
+      "COMMAND gets the current state as JSON on standard input and the index in KONSUL_INDEX\n"
+      "and CONSUL_INDEX. It runs at startup and after changes, never concurrently; changes\n"
+      "during a run are coalesced. The watch exits with 1 if COMMAND fails, or with 0 on SIGINT\n"
+      "or SIGTERM, which is forwarded to COMMAND. Lost connections are reported and retried.\n\n"
+      "Without COMMAND, prints the state once, or one line per change with -follow. A missing\n"
+      "key is null. Flags precede COMMAND:\n\n"
       "  konsulctl watch -type=keyprefix -prefix=config/ 'jq length'\n"
       "  konsulctl watch -type=service -service=web -passingonly ./new-backends\n"
       "  konsulctl watch -type=event -name=deploy -shell=false /usr/local/bin/deploy --now",
       WithReadFlags(
           {{"type", Kind::kString, "TYPE",
-            "key (with -key), keyprefix (with -prefix), services, service (with -service), nodes, "
-            "checks, or event. Must be given.",
+            "Watch type: key (with -key), keyprefix (with -prefix), services, service (with "
+            "-service), nodes, checks or event. Required.",
             watch::View::Types()},
-           {"key", Kind::kString, "KEY", "The key of -type=key."},
-           {"prefix", Kind::kString, "PREFIX", "The prefix of -type=keyprefix; may be empty."},
-           {"service", Kind::kString, "NAME",
-            "The service of -type=service; of -type=checks: only its checks."},
-           {"passingonly", Kind::kBool, "",
-            "Of -type=service: only instances all of whose checks pass."},
+           {"key", Kind::kString, "KEY", "Key for -type=key."},
+           {"prefix", Kind::kString, "PREFIX", "Prefix for -type=keyprefix; may be empty."},
+           {"service", Kind::kString, "NAME", "Service for -type=service or -type=checks."},
+           {"passingonly", Kind::kBool, "", "With -type=service: only healthy instances."},
            {"tag", Kind::kList, "TAG",
-            "Of -type=service: only instances with this tag; may be repeated."},
+            "With -type=service: only instances with this tag; may be repeated."},
            {"state",
             Kind::kString,
             "STATE",
-            "Of -type=checks: only those that are passing, warning or critical.",
+            "With -type=checks: filter by state (passing, warning or critical).",
             {"passing", "warning", "critical", "any"}},
            {"filter", Kind::kString, "EXPRESSION",
-            "Of services, instances, nodes and checks: only those of which it is true."},
-           {"name", Kind::kString, "NAME", "Of -type=event: only events of this name."},
-           {"follow", Kind::kBool, "", "Without COMMAND: go on after the first line."},
+            "Filter expression for services, instances, nodes and checks."},
+           {"name", Kind::kString, "NAME", "With -type=event: only events with this name."},
+           {"follow", Kind::kBool, "", "Without COMMAND: keep printing changes."},
            ShellFlag()}),
       0,
       kAnyNumber,

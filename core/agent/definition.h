@@ -71,10 +71,11 @@ struct CheckDefinition {
     using record::Field;
     using record::Unused;
     return record::List(
-        Field("ID", &Def::id, 0).About("Without it the name."), Field("Name", &Def::name, 1),
+        Field("ID", &Def::id, 0).About("Defaults to the name."), Field("Name", &Def::name, 1),
         Field("Notes", &Def::notes, 2), Field("ServiceID", &Def::service_id, 3),
-        Field("Status", &Def::status, 4).About("How it begins: passing, warning or critical."),
-        Field("TTL", &Def::ttl, 5).About("Or as \"30s\", as the other times."),
+        Field("Status", &Def::status, 4).About("Initial status: passing, warning or critical."),
+        Field("TTL", &Def::ttl, 5)
+            .About("Like other durations also accepts a string such as \"30s\"."),
         Field("HTTP", &Def::http, 6), Field("Method", &Def::method, 7),
         Field("Body", &Def::body, 8), record::Hidden(&Def::header, 9), Unused{"Header"},
         Field("TCP", &Def::tcp, 10), Field("Interval", &Def::interval, 11),
@@ -83,16 +84,17 @@ struct CheckDefinition {
         Field("SuccessBeforePassing", &Def::success_before_passing, 14),
         Field("FailuresBeforeWarning", &Def::failures_before_warning, 15),
         Field("FailuresBeforeCritical", &Def::failures_before_critical, 16),
-        Field("UDP", &Def::udp, 17), Field("Args", &Def::args, 18).About("The program first."),
+        Field("UDP", &Def::udp, 17),
+        Field("Args", &Def::args, 18).About("The program and its arguments."),
         Field("AliasNode", &Def::alias_node, 19), Field("AliasService", &Def::alias_service, 20),
         Field("DisableRedirects", &Def::disable_redirects, 21),
         Field("OutputMaxSize", &Def::output_max, 22), record::Hidden(&Def::configured, 23),
-        Field("GRPC", &Def::grpc, 24).About("An address, and behind a slash a service."),
+        Field("GRPC", &Def::grpc, 24).About("An address with an optional /SERVICE suffix."),
         Field("GRPCUseTLS", &Def::grpc_by_tls, 25), Field("TCPUseTLS", &Def::tcp_by_tls, 26),
         Field("H2PING", &Def::h2ping, 27), record::Hidden(&Def::h2ping_plain, 28),
         record::Unused{"H2PingUseTLS"}, Field("TLSSkipVerify", &Def::tls_skip_verify, 29),
         Field("TLSServerName", &Def::tls_server_name, 30)
-            .About("That the certificate has to be for, if not the host."),
+            .About("Name to verify the certificate against. Defaults to the host."),
         Field("DockerContainerID", &Def::container, 31).About("The container in which Args run."),
         Unused{"Shell"}, Unused{"CheckID"}, Unused{"ScriptArgs"}, Unused{"Token"},
         Unused{"Namespace"}, Unused{"Partition"});

@@ -53,7 +53,7 @@ Answer Run(const Endpoint& endpoint, Call& call) {
 Endpoint AsPut(Endpoint endpoint) {
   endpoint.method = "PUT";
   endpoint.name += "Put";
-  endpoint.about = "As POST.";
+  endpoint.about = "Alias for the POST operation on the same path.";
   return endpoint;
 }
 

@@ -30,10 +30,10 @@ struct Dependent {
     using record::kNotStored;
     return record::List(Field("Service", &Dependent::name, kNotStored),
                         Field("Registered", &Dependent::registered, kNotStored)
-                            .About("False: it is needed, and has no instance."),
+                            .About("False: a dependency without instances."),
                         Field("DependsOn", &Dependent::needs, kNotStored),
                         Field("Cycle", &Dependent::cycle, kNotStored)
-                            .About("The same for all services that need each other in a circle."));
+                            .About("Shared by all services in a dependency cycle."));
   }
   friend bool operator==(const Dependent&, const Dependent&) = default;
 };

@@ -41,7 +41,7 @@ api::Endpoints DependencyEndpoints() {
   return {{.method = "GET",
            .path = "/v1/catalog/dependencies",
            .name = "catalogDependencies",
-           .about = "Which services need which, with circles marked.",
+           .about = "List service dependencies and mark cycles.",
            .needs = api::kServiceRead,
            .handler = &ListDependencies,
            .reads = api::Reads::kBlocking,

@@ -94,7 +94,7 @@ api::Endpoints DiscoveryEndpoints() {
   return {{.method = "GET",
            .path = "/v1/discovery/prometheus",
            .name = "discoveryPrometheus",
-           .about = "Instances of services as targets for Prometheus.",
+           .about = "List service instances as Prometheus targets.",
            .needs = api::kServiceRead,
            .handler = &Targets,
            .reads = api::Reads::kBlocking,

@@ -84,7 +84,7 @@ struct Explanation {
                         Field("Why", &Explanation::why, kNotStored),
                         Field("Checks", &Explanation::checks, kNotStored),
                         Field("History", &Explanation::history, kNotStored)
-                            .About("What changed in the last hour, oldest first."));
+                            .About("Changes in the last hour (oldest first)."));
   }
 };
 
@@ -316,7 +316,7 @@ api::Endpoints ExplainEndpoints() {
   return {{.method = "GET",
            .path = "/v1/health/explain/{service}",
            .name = "healthExplain",
-           .about = "Why the instances of a service are returned to who asks so, or are not.",
+           .about = "Explain why a query includes or excludes each service instance.",
            .needs = api::kServiceRead,
            .handler = &ExplainService,
            .reads = api::Reads::kBlocking,

@@ -82,7 +82,7 @@ struct Check {
     using record::Field;
     using record::Unused;
     return record::List(Field("Node", &Check::node, 0),
-                        Field("CheckID", &Check::id, 1).About("In a request, the name without it."),
+                        Field("CheckID", &Check::id, 1).About("Defaults to the name in requests."),
                         Field("Name", &Check::name, 2),
                         Field("Status", &Check::status, 3).About("passing, warning or critical."),
                         Field("Notes", &Check::notes, 4), Field("Output", &Check::output, 5),

@@ -27,15 +27,14 @@ api::Answer Open(api::Call& call) {
 }  // namespace
 
 api::Endpoints StreamEndpoints() {
-  return {
-      {.method = "GET",
-       .path = "/v1/stream/services",
-       .name = "streamServices",
-       .about = "The instances of services with their health, and each that changes, as events.",
-       .needs = api::kServiceRead,
-       .handler = &Open,
-       .reads = api::Reads::kConsistency,
-       .parameters = {"service", "passing", "tag", "node-meta", "index"}}};
+  return {{.method = "GET",
+           .path = "/v1/stream/services",
+           .name = "streamServices",
+           .about = "Stream service instances and health changes as server-sent events.",
+           .needs = api::kServiceRead,
+           .handler = &Open,
+           .reads = api::Reads::kConsistency,
+           .parameters = {"service", "passing", "tag", "node-meta", "index"}}};
 }
 
 }  // namespace konsul::catalog

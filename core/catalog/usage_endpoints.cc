@@ -72,7 +72,7 @@ api::Endpoints UsageEndpoints() {
   return {{.method = "GET",
            .path = "/v1/operator/usage",
            .name = "operatorUsage",
-           .about = "How many nodes, services and instances there are.",
+           .about = "Count nodes, services and service instances.",
            .needs = api::kOperatorRead,
            .handler = &Usage,
            .reads = api::Reads::kBlocking}};

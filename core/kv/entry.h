@@ -33,12 +33,12 @@ struct BasicEntry {
     using Entry = BasicEntry;
     return record::List(Field("LockIndex", &Entry::lock_index, 4)
                             .Label("indexes")
-                            .About("How often the lock was taken by a new holder."),
+                            .About("Number of acquisitions by a new lock holder."),
                         Field("Key", &Entry::key, record::kNotStored),
                         Field("Flags", &Entry::flags, 1), record::Bytes("Value", &Entry::value, 0),
                         Field("Session", &Entry::session, 5)
                             .WhenEmpty(record::Empty::kLeftOut)
-                            .About("Who holds the lock."),
+                            .About("The session holding the lock."),
                         Field("CreateIndex", &Entry::create_index, 2).Label("indexes"),
                         Field("ModifyIndex", &Entry::modify_index, 3).Label("indexes"),
                         record::Hidden(&Entry::lock_slot, 6));

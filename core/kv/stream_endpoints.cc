@@ -122,7 +122,7 @@ api::Endpoints StreamEndpoints() {
   return {{.method = "GET",
            .path = "/v1/stream",
            .name = "stream",
-           .about = "Every change below some prefixes, as server-sent events.",
+           .about = "Stream changes under key prefixes as server-sent events.",
            .needs = api::kKeyRead,
            .handler = &Open,
            .reads = api::Reads::kConsistency,

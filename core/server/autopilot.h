@@ -43,7 +43,7 @@ struct AutopilotConfig {
     using Time = Field<C, Duration, record::Form::kSpelled>;
     return record::List(
         Field("CleanupDeadServers", &C::cleanup_dead_servers, 0)
-            .About("Servers that are gone lose their votes, and are removed in the end."),
+            .About("Demote and eventually remove failed servers."),
         Time("LastContactThreshold", &C::last_contact_threshold, 1),
         Field("MaxTrailingLogs", &C::max_trailing_logs, 2), Field("MinQuorum", &C::min_quorum, 3),
         Time("ServerStabilizationTime", &C::server_stabilization_time, 4),

@@ -163,7 +163,7 @@ api::Endpoints MakeEndpoints() {
   return {{.method = "PUT",
            .path = "/v1/txn",
            .name = "txn",
-           .about = "Up to 128 operations, all or none.",
+           .about = "Run an atomic transaction of up to 128 operations.",
            .needs = api::kPerOperation,
            .handler = &PutTxn,
            .reads = api::Reads::kConsistency,

@@ -9,32 +9,31 @@ info:
   version: '1'
   summary: Configuration, coordination and cluster operation; compatible with Consul's API.
   description: |
-    Any server can be asked; what only the leader can do is forwarded to it. Errors are plain text.
-    There is one namespace in one partition: a request with another `ns` or `partition`, or with
-    another name in the headers `X-Consul-Namespace` or `X-Consul-Partition`, is answered with 400.
-    Every path answers `OPTIONS` with `Allow`, and any method that it does not have with 405 and
-    `Allow`. Every answer carries `Konsul-Version` and `X-Request-Id`; the latter is taken from the
-    request when it has one. JSON keys in bodies match in either case, and durations are strings
-    (`"10s"`) or numbers of nanoseconds. Answers of 1,400 bytes or more are packed with gzip for who
-    accepts that. The pages beside this file say more.
+    Any server accepts requests and forwards them to the leader when necessary. Errors are plain
+    text. There is one namespace and one partition: any other `ns`, `partition`,
+    `X-Consul-Namespace` or `X-Consul-Partition` returns 400. Every path returns `Allow` for
+    `OPTIONS`, and 405 with `Allow` for unsupported methods. Every response carries
+    `Konsul-Version` and `X-Request-Id` (echoed from the request if present). JSON keys in bodies
+    are case-insensitive. Durations are strings (`"10s"`) or nanoseconds. Responses of 1,400 bytes
+    or more are gzip-compressed if the client accepts it. See docs/reference/api/ for details.
   license: {name: Apache License 2.0, identifier: Apache-2.0}
 servers:
-  - {url: 'http://127.0.0.1:8500', description: The agent on this machine.}
+  - {url: 'http://127.0.0.1:8500', description: The local agent.}
 tags:
-  - {name: kv, description: Small values under names; docs/reference/api/kv.md.}
-  - {name: txn, description: 'Several changes, all or none; docs/reference/api/txn.md.'}
-  - {name: snapshot, description: All of it as a file; docs/reference/api/snapshot.md.}
-  - {name: session, description: What locks are held by; docs/reference/api/session.md.}
-  - {name: event, description: Short messages to everyone; docs/reference/api/event.md.}
-  - {name: catalog, description: Which nodes and services there are; docs/reference/api/catalog.md.}
-  - {name: health, description: Whether they are well; docs/reference/api/health.md.}
-  - {name: coordinate, description: How far apart they are; docs/reference/api/coordinate.md.}
-  - {name: query, description: Questions for services that have names; docs/reference/api/query.md.}
-  - {name: eureka, description: The catalog for clients of Eureka; docs/reference/api/eureka.md.}
-  - {name: status, description: Who leads; docs/reference/api/status.md.}
-  - {name: agent, description: 'The server that is asked; docs/reference/api/agent.md, docs/reference/metrics.md.'}
-  - {name: operator, description: 'Consensus, as Consul''s operators know it; docs/reference/api/operator.md.'}
-  - {name: cluster, description: 'Consensus, Konsul''s own paths; docs/reference/api/cluster.md.'}
+  - {name: kv, description: Key/value store; docs/reference/api/kv.md.}
+  - {name: txn, description: Atomic transactions; docs/reference/api/txn.md.}
+  - {name: snapshot, description: Backup and restore; docs/reference/api/snapshot.md.}
+  - {name: session, description: Sessions for locks; docs/reference/api/session.md.}
+  - {name: event, description: User events; docs/reference/api/event.md.}
+  - {name: catalog, description: Node and service catalog; docs/reference/api/catalog.md.}
+  - {name: health, description: Node and service health; docs/reference/api/health.md.}
+  - {name: coordinate, description: Network coordinates; docs/reference/api/coordinate.md.}
+  - {name: query, description: Prepared queries; docs/reference/api/query.md.}
+  - {name: eureka, description: Eureka-compatible API; docs/reference/api/eureka.md.}
+  - {name: status, description: Raft leader and peers; docs/reference/api/status.md.}
+  - {name: agent, description: 'Local agent; docs/reference/api/agent.md, docs/reference/metrics.md.'}
+  - {name: operator, description: Consul-compatible operator API; docs/reference/api/operator.md.}
+  - {name: cluster, description: Konsul-specific cluster management; docs/reference/api/cluster.md.}
 
 paths:
   /v1/kv/{key}:
@@ -42,14 +41,14 @@ paths:
       - name: key
         in: path
         required: true
-        description: Everything behind /v1/kv/, slashes included, decoded once; 1 to 511 bytes.
+        description: The path after /v1/kv/, including slashes, decoded once; 1 to 511 bytes.
         schema: {type: string}
       - $ref: '#/components/parameters/dc'
       - $ref: '#/components/parameters/pretty'
     get:
       tags: [kv]
       operationId: kvGet
-      summary: Read a key, the keys below a prefix, or their names.
+      summary: Read a key, or list entries or key names by prefix.
       x-permission: key:read
       parameters:
         - $ref: '#/components/parameters/stale'
@@ -58,13 +57,13 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
-        - {name: raw, in: query, description: The bytes of the value alone., allowEmptyValue: true, schema: {type: string}, example: ''}
-        - {name: recurse, in: query, description: All entries whose keys begin with the key., allowEmptyValue: true, schema: {type: string}, example: ''}
-        - {name: keys, in: query, description: Only the names of these., allowEmptyValue: true, schema: {type: string}, example: ''}
-        - {name: separator, in: query, description: 'With `keys`: cut names behind the first of these.', schema: {type: string}, example: /}
+        - {name: raw, in: query, description: Return the raw value., allowEmptyValue: true, schema: {type: string}, example: ''}
+        - {name: recurse, in: query, description: Treat the key as a prefix., allowEmptyValue: true, schema: {type: string}, example: ''}
+        - {name: keys, in: query, description: Return only the key names with this prefix., allowEmptyValue: true, schema: {type: string}, example: ''}
+        - {name: separator, in: query, description: 'With `keys`: truncate names after the first separator.', schema: {type: string}, example: /}
       responses:
         '200':
-          description: What there is.
+          description: The matching entries, key names or raw value.
           headers: &readHeaders
             X-Consul-Index: {$ref: '#/components/headers/X-Consul-Index'}
             X-Consul-KnownLeader: {$ref: '#/components/headers/X-Consul-KnownLeader'}
@@ -102,7 +101,7 @@ paths:
               examples:
                 bytes: {value: hello}
         '404':
-          description: There is no such key, or none below it. Without a body.
+          description: No matching key. Empty body.
           headers: *readHeaders
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
@@ -120,13 +119,13 @@ paths:
     put:
       tags: [kv]
       operationId: kvPut
-      summary: Store a value, under a condition or with a lock if so asked.
+      summary: Write a key, optionally with check-and-set or a lock.
       x-permission: key:write
       parameters:
-        - {name: flags, in: query, description: A number of the client's own., schema: {$ref: '#/components/schemas/Unsigned'}, example: '18446744073709551615'}
-        - {name: cas, in: query, description: 'Only if ModifyIndex is this; 0: only if the key is missing.', schema: {$ref: '#/components/schemas/Unsigned'}, example: '0'}
-        - {name: acquire, in: query, description: Take the lock of the key for this session., schema: {type: string, format: uuid}}
-        - {name: release, in: query, description: Give the lock back., schema: {type: string, format: uuid}}
+        - {name: flags, in: query, description: Application-defined number., schema: {$ref: '#/components/schemas/Unsigned'}, example: '18446744073709551615'}
+        - {name: cas, in: query, description: Expected ModifyIndex; 0 requires that the key does not exist., schema: {$ref: '#/components/schemas/Unsigned'}, example: '0'}
+        - {name: acquire, in: query, description: Acquire the key's lock for this session., schema: {type: string, format: uuid}}
+        - {name: release, in: query, description: Release this session's lock., schema: {type: string, format: uuid}}
       requestBody:
         description: The value, at most 512 KiB.
         content:
@@ -139,7 +138,7 @@ paths:
               released: {value: n1}
       responses:
         '200':
-          description: Whether it was done; `false` when the condition did not hold.
+          description: '`true` if written; `false` if the condition failed.'
           content:
             application/json:
               schema: {type: boolean}
@@ -150,7 +149,7 @@ paths:
                 locked: {value: true}
                 released: {value: true}
         '400':
-          description: The request makes no sense.
+          description: Invalid request.
           content:
             text/plain:
               schema: {type: string}
@@ -163,7 +162,7 @@ paths:
           content: {text/plain: {schema: {type: string}}}
         '429': {$ref: '#/components/responses/Overloaded'}
         '500':
-          description: Not done, or its outcome is not known.
+          description: The write failed or its outcome is unknown.
           content:
             text/plain:
               schema: {type: string}
@@ -183,14 +182,14 @@ paths:
     delete:
       tags: [kv]
       operationId: kvDelete
-      summary: Delete a key, or all keys below a prefix.
+      summary: Delete a key, or all keys with a prefix.
       x-permission: key:write
       parameters:
-        - {name: recurse, in: query, description: All keys that begin with the key., allowEmptyValue: true, schema: {type: string}, example: ''}
-        - {name: cas, in: query, description: 'Only if ModifyIndex is this, which is not 0.', schema: {$ref: '#/components/schemas/Unsigned'}, example: '7'}
+        - {name: recurse, in: query, description: Treat the key as a prefix., allowEmptyValue: true, schema: {type: string}, example: ''}
+        - {name: cas, in: query, description: Expected ModifyIndex; must not be 0., schema: {$ref: '#/components/schemas/Unsigned'}, example: '7'}
       responses:
         '200':
-          description: Whether it was done; `true` also when there was nothing to delete.
+          description: Whether the delete succeeded; `true` even if no key matched.
           content:
             application/json:
               schema: {type: boolean}
@@ -199,7 +198,7 @@ paths:
                 changed: {value: false}
                 all: {value: true}
         '400':
-          description: The request makes no sense.
+          description: Invalid request.
           content:
             text/plain:
               schema: {type: string}
@@ -217,7 +216,7 @@ paths:
     put:
       tags: [txn]
       operationId: txn
-      summary: Up to 128 operations, all or none.
+      summary: Run an atomic transaction of up to 128 operations.
       x-permission: per-operation
       parameters:
         - $ref: '#/components/parameters/dc'
@@ -226,7 +225,7 @@ paths:
         - $ref: '#/components/parameters/consistent'
       requestBody:
         required: true
-        description: At most 512 KiB with its base64.
+        description: At most 512 KiB after base64 encoding.
         content:
           application/json:
             schema: {type: array, maxItems: 128, items: {$ref: '#/components/schemas/TxnOp'}}
@@ -247,7 +246,7 @@ paths:
                 value: [{Node: {Verb: delete, Node: {Node: t1}}}]
       responses:
         '200':
-          description: All were done. Deletions give no result.
+          description: Committed. Deletions return no result.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/TxnReply'}
@@ -275,7 +274,7 @@ paths:
                 gone:
                   value: {Results: [], Errors: null}
         '409':
-          description: None was done; each that failed is named.
+          description: Rolled back; lists each failed operation.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/TxnReply'}
@@ -291,7 +290,7 @@ paths:
                     Errors:
                     - {OpIndex: 0, What: unknown KV verb "increment"}
         '400':
-          description: The body is no list of operations.
+          description: The body is not a list of operations.
           content:
             text/plain:
               schema: {type: string}
@@ -315,32 +314,32 @@ paths:
     get:
       tags: [kv]
       operationId: stream
-      summary: Every change below some prefixes, as server-sent events.
+      summary: Stream changes under key prefixes as server-sent events.
       x-permission: key:read
       parameters:
-        - {name: prefix, in: query, description: 'Keys that begin with it; repeated, up to 64 of them; without it all.', schema: {type: array, items: {type: string}}, example: app/}
-        - {name: coalesce, in: query, description: Of what is pending only the last change of each key., allowEmptyValue: true, schema: {type: string}, example: ''}
-        - {name: table, in: query, description: What is followed., schema: {type: string, enum: [kv]}, example: kv}
-        - {name: index, in: query, description: 'Go on behind this index; without it, or with 0, begin with the state.', schema: {$ref: '#/components/schemas/Unsigned'}, example: '0'}
-        - {name: Last-Event-ID, in: header, description: 'As `index`, and wins over it.', schema: {$ref: '#/components/schemas/Unsigned'}}
+        - {name: prefix, in: query, description: Key prefix; up to 64 may be given. Defaults to all keys., schema: {type: array, items: {type: string}}, example: app/}
+        - {name: coalesce, in: query, description: Send only the latest pending change per key., allowEmptyValue: true, schema: {type: string}, example: ''}
+        - {name: table, in: query, description: The table to stream., schema: {type: string, enum: [kv]}, example: kv}
+        - {name: index, in: query, description: 'Resume after this index. If omitted or 0, start with the current state.', schema: {$ref: '#/components/schemas/Unsigned'}, example: '0'}
+        - {name: Last-Event-ID, in: header, description: Equivalent to `index`; takes precedence., schema: {$ref: '#/components/schemas/Unsigned'}}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/stale'
         - $ref: '#/components/parameters/consistent'
       responses:
         '200':
-          description: Events `state`, `change`, `progress` and `too-late`, until the client goes; docs/reference/api/stream.md.
+          description: '`state`, `change`, `progress` and `too-late` events until the client disconnects; docs/reference/api/stream.md.'
           content:
             text/event-stream:
               schema: {type: string}
         '400':
-          description: The request makes no sense.
+          description: Invalid request.
           content:
             text/plain:
               schema: {type: string}
               examples:
                 other table: {value: 'Unknown table "nodes"; there is: kv'}
         '410':
-          description: What came behind that index is no longer known; begin anew without one.
+          description: Changes after this index are no longer retained; restart without an index.
           content: {text/plain: {schema: {type: string}}}
         '429': {$ref: '#/components/responses/Overloaded'}
         '500': {$ref: '#/components/responses/ServerError'}
@@ -352,26 +351,26 @@ paths:
     get:
       tags: [health]
       operationId: streamServices
-      summary: The instances of services with their health, and each that changes, as events.
+      summary: Stream service instances and health changes as server-sent events.
       x-permission: service:read
       parameters:
-        - {name: service, in: query, description: 'The name of a service; repeated, up to 64 of them; without it all.', schema: {type: array, items: {type: string}}, example: web}
-        - {name: passing, in: query, description: Only instances all of whose checks pass., allowEmptyValue: true, schema: {type: string}, example: '1'}
-        - {name: tag, in: query, description: 'Only instances with this tag, in either case; repeated, with all of them.', schema: {type: string}, example: v1}
+        - {name: service, in: query, description: Service name; up to 64 may be given. Defaults to all services., schema: {type: array, items: {type: string}}, example: web}
+        - {name: passing, in: query, description: Only instances whose service and node checks all pass., allowEmptyValue: true, schema: {type: string}, example: '1'}
+        - {name: tag, in: query, description: 'Filter by tag (case-insensitive). If repeated, all must match.', schema: {type: string}, example: v1}
         - $ref: '#/components/parameters/node_meta'
-        - {name: index, in: query, description: 'Go on behind this index; without it, or with 0, begin with all there is.', schema: {$ref: '#/components/schemas/Unsigned'}, example: '0'}
-        - {name: Last-Event-ID, in: header, description: 'As `index`, and wins over it.', schema: {$ref: '#/components/schemas/Unsigned'}}
+        - {name: index, in: query, description: 'Resume after this index. If omitted or 0, start with the current state.', schema: {$ref: '#/components/schemas/Unsigned'}, example: '0'}
+        - {name: Last-Event-ID, in: header, description: Equivalent to `index`; takes precedence., schema: {$ref: '#/components/schemas/Unsigned'}}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/stale'
         - $ref: '#/components/parameters/consistent'
       responses:
         '200':
-          description: Events `state`, `change` and `progress`, until the client goes; docs/reference/api/stream.md.
+          description: '`state`, `change` and `progress` events until the client disconnects; docs/reference/api/stream.md.'
           content:
             text/event-stream:
               schema: {type: string}
         '400':
-          description: The request makes no sense.
+          description: Invalid request.
           content:
             text/plain:
               schema: {type: string}
@@ -411,7 +410,7 @@ paths:
       x-permission: management
       parameters:
         - $ref: '#/components/parameters/pretty'
-        - {name: dry-run, in: query, description: Change nothing; tell what would be., allowEmptyValue: true, schema: {type: string}, example: ''}
+        - {name: dry-run, in: query, description: Report the changes without restoring., allowEmptyValue: true, schema: {type: string}, example: ''}
       requestBody:
         required: true
         description: An archive of any size. Verified before anything is changed.
@@ -421,7 +420,7 @@ paths:
               no-archive: {value: hello}
       responses:
         '200':
-          description: Done, without a body; of a dry run, what would be.
+          description: Restored (empty body), or the changes found by a dry run.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/SnapshotDiff'}
@@ -430,14 +429,14 @@ paths:
                   value:
                     {"SnapshotIndex":19,"Keys":{"Added":0,"Changed":0,"Removed":1,"Unchanged":0},"Sessions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Nodes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Checks":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Services":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Queries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"LocksLost":0,"Changes":[{"Change":"removed","Kind":"key","Key":"since"}]}
         '400':
-          description: It is no archive.
+          description: The body is not an archive.
           content:
             text/plain:
               schema: {type: string}
               examples:
                 no-archive: {value: "not a snapshot archive of Konsul's: it does not begin as gzip does (at offset 0)"}
         '500':
-          description: It is damaged, contradicts itself, or the restore did not come through.
+          description: The archive is corrupt or inconsistent, or the restore failed.
           content: {text/plain: {schema: {type: string}}}
       x-tried:
         - {step: 813, name: would-change, target: '/v1/snapshot?dry-run', sends: archive, status: 200}
@@ -448,13 +447,13 @@ paths:
     put:
       tags: [session]
       operationId: sessionCreate
-      summary: Make a session.
+      summary: Create a session.
       x-permission: session:write
       parameters:
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
       requestBody:
-        description: May be missing.
+        description: Optional.
         content:
           application/json:
             schema: {$ref: '#/components/schemas/SessionRequest'}
@@ -463,7 +462,7 @@ paths:
               too short: {value: {TTL: 1s}}
       responses:
         '200':
-          description: Its id.
+          description: The new ID.
           content:
             application/json:
               schema: {type: object, required: [ID], properties: {ID: {type: string, format: uuid}}}
@@ -474,7 +473,7 @@ paths:
         '400': {$ref: '#/components/responses/BadBody'}
         '429': {$ref: '#/components/responses/Overloaded'}
         '500':
-          description: Not done; the text says why.
+          description: Failed; the body gives the reason.
           content:
             text/plain:
               schema: {type: string}
@@ -492,7 +491,7 @@ paths:
     put:
       tags: [session]
       operationId: sessionRenew
-      summary: Start the TTL of a session anew.
+      summary: Renew a session.
       x-permission: session:write
       responses:
         '200':
@@ -515,7 +514,7 @@ paths:
                       ModifyIndex: 7
         '400': {$ref: '#/components/responses/BadRequest'}
         '404':
-          description: There is no such session.
+          description: Session not found.
           content:
             text/plain:
               schema: {type: string}
@@ -534,7 +533,7 @@ paths:
     put:
       tags: [session]
       operationId: sessionDestroy
-      summary: End a session; its locks are released or their keys deleted.
+      summary: Destroy a session, releasing its locks or deleting their keys.
       x-permission: session:write
       responses:
         '200':
@@ -545,7 +544,7 @@ paths:
               examples:
                 destroyed: {value: true}
         '400':
-          description: No id.
+          description: Missing session ID.
           content:
             text/plain:
               schema: {type: string}
@@ -564,7 +563,7 @@ paths:
     get:
       tags: [session]
       operationId: sessionInfo
-      summary: One session.
+      summary: Read a session.
       x-permission: session:read
       parameters: &read
         - $ref: '#/components/parameters/stale'
@@ -608,7 +607,7 @@ paths:
     get:
       tags: [session]
       operationId: sessionNode
-      summary: The sessions of one node.
+      summary: List a node's sessions.
       x-permission: session:read
       parameters: *read
       responses:
@@ -640,7 +639,7 @@ paths:
     get:
       tags: [session]
       operationId: sessionList
-      summary: All sessions.
+      summary: List all sessions.
       x-permission: session:read
       parameters: &readAll
         - $ref: '#/components/parameters/dc'
@@ -678,18 +677,18 @@ paths:
 
   /v1/event/fire/{name}:
     parameters:
-      - {name: name, in: path, required: true, description: What the event is called., schema: {type: string}}
+      - {name: name, in: path, required: true, description: Event name., schema: {type: string}}
       - $ref: '#/components/parameters/dc'
       - $ref: '#/components/parameters/pretty'
     put:
       tags: [event]
       operationId: eventFire
-      summary: Tell everyone something.
+      summary: Fire a user event.
       x-permission: event:write
       parameters:
-        - {name: node, in: query, description: A filter that is handed on to who reads., schema: {type: string}, example: '^web'}
-        - {name: service, in: query, description: Likewise., schema: {type: string}, example: web}
-        - {name: tag, in: query, description: Likewise., schema: {type: string}, example: v2}
+        - {name: node, in: query, description: Filter passed on to event consumers., schema: {type: string}, example: '^web'}
+        - {name: service, in: query, description: Filter passed on to event consumers., schema: {type: string}, example: web}
+        - {name: tag, in: query, description: Filter passed on to event consumers., schema: {type: string}, example: v2}
       requestBody:
         description: The payload.
         content:
@@ -698,7 +697,7 @@ paths:
               fired: {value: hi}
       responses:
         '200':
-          description: The event. `LTime` is not known yet and 0.
+          description: The event. `LTime` is 0 because it is not yet assigned.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Event'}
@@ -719,10 +718,10 @@ paths:
     get:
       tags: [event]
       operationId: eventList
-      summary: The last 256 events, oldest first.
+      summary: List the last 256 user events, oldest first.
       x-permission: event:read
       parameters:
-        - {name: name, in: query, description: Only those of this name., schema: {type: string}, example: deploy}
+        - {name: name, in: query, description: Filter by event name., schema: {type: string}, example: deploy}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
         - $ref: '#/components/parameters/stale'
@@ -754,7 +753,7 @@ paths:
     get:
       tags: [catalog]
       operationId: catalogDatacenters
-      summary: The datacenter that the servers are in.
+      summary: List datacenters.
       x-permission: anyone
       parameters:
         - $ref: '#/components/parameters/dc'
@@ -768,7 +767,7 @@ paths:
               examples:
                 own: {value: [dc1]}
         '500':
-          description: Another datacenter was asked for.
+          description: Another datacenter was requested.
           content:
             text/plain:
               schema: {type: string}
@@ -782,7 +781,7 @@ paths:
     get:
       tags: [catalog]
       operationId: catalogNodes
-      summary: All nodes, by name.
+      summary: List nodes, sorted by name.
       x-permission: node:read
       parameters:
         - $ref: '#/components/parameters/near'
@@ -817,7 +816,7 @@ paths:
                 none left: {value: []}
         '400': {$ref: '#/components/responses/BadRead'}
         '500':
-          description: Not read, or the filter is none; the text says why.
+          description: Read failure or invalid filter; the body gives the reason.
           content:
             text/plain:
               schema: {type: string}
@@ -835,7 +834,7 @@ paths:
     put:
       tags: [catalog]
       operationId: catalogRegister
-      summary: Make a node, a service or checks known, or change them.
+      summary: Register or update a node, service or checks in the catalog.
       x-permission: node:write
       parameters:
         - $ref: '#/components/parameters/dc'
@@ -876,7 +875,7 @@ paths:
                 service: {value: true}
                 dependent: {value: true}
         '400':
-          description: The body is not what it must be.
+          description: Invalid request body.
           content:
             text/plain:
               schema: {type: string}
@@ -884,7 +883,7 @@ paths:
                 no name: {value: 'Request decode failed: "Node" is not a string'}
         '429': {$ref: '#/components/responses/Overloaded'}
         '500':
-          description: Not done; the text says why.
+          description: Failed; the body gives the reason.
           content:
             text/plain:
               schema: {type: string}
@@ -901,7 +900,7 @@ paths:
     put:
       tags: [catalog]
       operationId: catalogDeregister
-      summary: Forget a node, or one of its services or checks; their sessions end.
+      summary: Deregister a node, service or check and invalidate its sessions.
       x-permission: node:write
       parameters:
         - $ref: '#/components/parameters/dc'
@@ -923,7 +922,7 @@ paths:
               service: {value: {Node: w1, ServiceID: web}}
       responses:
         '200':
-          description: Always `true`, also when there was no such thing.
+          description: Always `true`, even if nothing matched.
           content:
             application/json:
               schema: {type: boolean}
@@ -941,7 +940,7 @@ paths:
     get:
       tags: [catalog]
       operationId: catalogServices
-      summary: The names of all services, with the tags of their instances.
+      summary: List service names and their tags.
       x-permission: service:read
       parameters:
         - $ref: '#/components/parameters/filter'
@@ -973,13 +972,13 @@ paths:
     get:
       tags: [catalog]
       operationId: catalogDependencies
-      summary: Which services need which, with circles marked.
+      summary: List service dependencies and mark cycles.
       x-permission: service:read
-      description: Instances name what they need in their `Meta`, as `depends-on`, with commas in between.
+      description: Instances declare comma-separated dependencies in the `Meta` key `depends-on`.
       parameters:
-        - {name: of, in: query, description: 'Only this service, what it needs, and what these need. Not with `on`.', schema: {type: string}, example: shop}
-        - {name: on, in: query, description: 'Only this service, who needs it, and who needs these. Not with `of`.', schema: {type: string}, example: db}
-        - {name: format, in: query, description: 'As a list, or as a picture for Graphviz or Mermaid.', schema: {type: string, enum: [json, dot, mermaid]}, example: dot}
+        - {name: of, in: query, description: Only this service and its transitive dependencies. Conflicts with `on`., schema: {type: string}, example: shop}
+        - {name: on, in: query, description: Only this service and its transitive dependents. Conflicts with `of`., schema: {type: string}, example: db}
+        - {name: format, in: query, description: 'Output as a list, or as a Graphviz or Mermaid graph.', schema: {type: string, enum: [json, dot, mermaid]}, example: dot}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
         - $ref: '#/components/parameters/stale'
@@ -990,7 +989,7 @@ paths:
         - $ref: '#/components/parameters/cached'
       responses:
         '200':
-          description: The services that need others or are needed, by name.
+          description: Services with dependencies or dependents, sorted by name.
           headers: *readHeaders
           content:
             application/json:
@@ -1016,10 +1015,10 @@ paths:
     get:
       tags: [catalog]
       operationId: catalogService
-      summary: The instances of a service, with their nodes.
+      summary: List a service's instances with their nodes.
       x-permission: service:read
       parameters:
-        - {name: tag, in: query, description: 'Only instances with this tag, in either case; repeated, with all of them.', schema: {type: string}, example: v1}
+        - {name: tag, in: query, description: 'Filter by tag (case-insensitive). If repeated, all must match.', schema: {type: string}, example: v1}
         - $ref: '#/components/parameters/near'
         - $ref: '#/components/parameters/filter'
         - $ref: '#/components/parameters/node_meta'
@@ -1059,10 +1058,10 @@ paths:
     get:
       tags: [catalog]
       operationId: catalogConnect
-      summary: Those by which the service can be reached in a service mesh.
+      summary: List a service's mesh-capable instances.
       x-permission: service:read
       parameters:
-        - {name: tag, in: query, description: 'Only instances with this tag, in either case; repeated, with all of them.', schema: {type: string}, example: v1}
+        - {name: tag, in: query, description: 'Filter by tag (case-insensitive). If repeated, all must match.', schema: {type: string}, example: v1}
         - $ref: '#/components/parameters/near'
         - $ref: '#/components/parameters/filter'
         - $ref: '#/components/parameters/node_meta'
@@ -1091,11 +1090,11 @@ paths:
 
   /v1/catalog/node/{node}:
     parameters:
-      - {name: node, in: path, required: true, description: The name of a node, or its ID., schema: {type: string}}
+      - {name: node, in: path, required: true, description: Node name or ID., schema: {type: string}}
     get:
       tags: [catalog]
       operationId: catalogNode
-      summary: A node with its services, by their ids.
+      summary: Read a node and its services, keyed by ID.
       x-permission: node:read
       parameters:
         - $ref: '#/components/parameters/filter'
@@ -1109,7 +1108,7 @@ paths:
         - $ref: '#/components/parameters/cached'
       responses:
         '200':
-          description: The node with its services; null when there is none.
+          description: The node and its services; null if not found.
           headers: *readHeaders
           content:
             application/json:
@@ -1131,11 +1130,11 @@ paths:
 
   /v1/catalog/node-services/{node}:
     parameters:
-      - {name: node, in: path, required: true, description: The name of a node, or its ID., schema: {type: string}}
+      - {name: node, in: path, required: true, description: Node name or ID., schema: {type: string}}
     get:
       tags: [catalog]
       operationId: catalogNodeServices
-      summary: A node with its services, in a list.
+      summary: Read a node and its services as a list.
       x-permission: node:read
       parameters:
         - $ref: '#/components/parameters/filter'
@@ -1149,7 +1148,7 @@ paths:
         - $ref: '#/components/parameters/cached'
       responses:
         '200':
-          description: The node with its services; both are null when there is none.
+          description: The node and its services; both null if not found.
           headers: *readHeaders
           content:
             application/json:
@@ -1176,11 +1175,11 @@ paths:
     get:
       tags: [health]
       operationId: healthService
-      summary: The instances of a service, with their nodes and the checks of both.
+      summary: List a service's instances with their nodes and health checks.
       x-permission: service:read
       parameters:
-        - {name: passing, in: query, description: Only instances all of whose checks pass., allowEmptyValue: true, schema: {type: string}, example: '1'}
-        - {name: tag, in: query, description: 'Only instances with this tag, in either case; repeated, with all of them.', schema: {type: string}, example: v1}
+        - {name: passing, in: query, description: Only instances whose service and node checks all pass., allowEmptyValue: true, schema: {type: string}, example: '1'}
+        - {name: tag, in: query, description: 'Filter by tag (case-insensitive). If repeated, all must match.', schema: {type: string}, example: v1}
         - $ref: '#/components/parameters/near'
         - $ref: '#/components/parameters/filter'
         - $ref: '#/components/parameters/node_meta'
@@ -1219,11 +1218,11 @@ paths:
     get:
       tags: [health]
       operationId: healthConnect
-      summary: The same of those by which it can be reached in a service mesh.
+      summary: List a service's mesh-capable instances with their health checks.
       x-permission: service:read
       parameters:
-        - {name: passing, in: query, description: Only instances all of whose checks pass., allowEmptyValue: true, schema: {type: string}, example: '1'}
-        - {name: tag, in: query, description: 'Only instances with this tag, in either case; repeated, with all of them.', schema: {type: string}, example: v1}
+        - {name: passing, in: query, description: Only instances whose service and node checks all pass., allowEmptyValue: true, schema: {type: string}, example: '1'}
+        - {name: tag, in: query, description: 'Filter by tag (case-insensitive). If repeated, all must match.', schema: {type: string}, example: v1}
         - $ref: '#/components/parameters/near'
         - $ref: '#/components/parameters/filter'
         - $ref: '#/components/parameters/node_meta'
@@ -1252,16 +1251,16 @@ paths:
 
   /v1/health/explain/{service}:
     parameters:
-      - {name: service, in: path, required: true, description: 'The name of a service; behind a slash, the `ID` of an instance.', schema: {type: string}}
+      - {name: service, in: path, required: true, description: 'Service name, optionally followed by a slash and an instance `ID`.', schema: {type: string}}
     get:
       tags: [health]
       operationId: healthExplain
-      summary: Why the instances of a service are returned to who asks so, or are not.
+      summary: Explain why a query includes or excludes each service instance.
       x-permission: service:read
-      description: Takes what `/v1/health/service` is asked with, and tells what that leaves out.
+      description: Takes the parameters of `/v1/health/service` and reports what they exclude.
       parameters:
-        - {name: passing, in: query, description: Only instances all of whose checks pass., allowEmptyValue: true, schema: {type: string}, example: '1'}
-        - {name: tag, in: query, description: 'Only instances with this tag, in either case; repeated, with all of them.', schema: {type: string}, example: v1}
+        - {name: passing, in: query, description: Only instances whose service and node checks all pass., allowEmptyValue: true, schema: {type: string}, example: '1'}
+        - {name: tag, in: query, description: 'Filter by tag (case-insensitive). If repeated, all must match.', schema: {type: string}, example: v1}
         - $ref: '#/components/parameters/filter'
         - $ref: '#/components/parameters/node_meta'
         - $ref: '#/components/parameters/dc'
@@ -1274,7 +1273,7 @@ paths:
         - $ref: '#/components/parameters/cached'
       responses:
         '200':
-          description: The instances by node, then those that were deregistered, as far as that is remembered.
+          description: Instances by node, then deregistered instances still in the history.
           headers: *readHeaders
           content:
             application/json:
@@ -1283,7 +1282,7 @@ paths:
                 required: [Service, HistoryBegins, Instances]
                 properties:
                   Service: {type: string}
-                  HistoryBegins: {type: string, description: 'When; empty: there is none, or its time is not known.'}
+                  HistoryBegins: {type: string, description: Start of the history; empty if there is none or the time is unknown.}
                   Instances: {type: array, items: {$ref: '#/components/schemas/Explanation'}}
               examples:
                 no tag:
@@ -1301,7 +1300,7 @@ paths:
     get:
       tags: [health]
       operationId: healthChecks
-      summary: The checks of a service's instances.
+      summary: List a service's health checks.
       x-permission: service:read
       parameters:
         - $ref: '#/components/parameters/near'
@@ -1338,7 +1337,7 @@ paths:
     get:
       tags: [health]
       operationId: healthNode
-      summary: The checks of a node and of its services.
+      summary: List the health checks of a node and its services.
       x-permission: node:read
       parameters:
         - $ref: '#/components/parameters/filter'
@@ -1373,7 +1372,7 @@ paths:
     get:
       tags: [health]
       operationId: healthState
-      summary: All checks that are passing, warning or critical, or any.
+      summary: List health checks by state.
       x-permission: node:read
       parameters:
         - $ref: '#/components/parameters/near'
@@ -1406,14 +1405,14 @@ paths:
     get:
       tags: [status]
       operationId: statusLeader
-      summary: The RPC address of the leader.
+      summary: Read the leader's RPC address.
       x-permission: anyone
       parameters: &plain
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
       responses:
         '200':
-          description: Empty when there is none.
+          description: The address; empty if there is no leader.
           content:
             application/json:
               schema: {type: string}
@@ -1426,7 +1425,7 @@ paths:
     get:
       tags: [status]
       operationId: statusPeers
-      summary: The RPC addresses of the servers.
+      summary: List the servers' RPC addresses.
       x-permission: anyone
       parameters: *plain
       responses:
@@ -1444,12 +1443,12 @@ paths:
     get:
       tags: [agent]
       operationId: agentSelf
-      summary: What the server that is asked says of itself.
+      summary: Read the agent's configuration and status.
       x-permission: agent:read
       parameters: *plain
       responses:
         '200':
-          description: Some of its configuration and where its log stands.
+          description: Selected configuration and the Raft log position.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/AgentSelf'}
@@ -1464,10 +1463,10 @@ paths:
     get:
       tags: [agent]
       operationId: agentMembers
-      summary: The members of the pool, as this one sees them.
+      summary: List the gossip members known to the agent.
       x-permission: node:read
       parameters:
-        - {name: wan, in: query, description: 'Not empty: the datacenter is added to the names.', schema: {type: string}, example: '1'}
+        - {name: wan, in: query, description: 'If non-empty, append the datacenter to names.', schema: {type: string}, example: '1'}
         - $ref: '#/components/parameters/filter'
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
@@ -1518,7 +1517,7 @@ paths:
                       DelegateCur: 4
                 filtered: {value: []}
         '500':
-          description: Not read, or the filter is none; the text says why.
+          description: Read failure or invalid filter; the body gives the reason.
           content:
             text/plain:
               schema: {type: string}
@@ -1534,10 +1533,10 @@ paths:
     get:
       tags: [agent]
       operationId: agentMetrics
-      summary: What this server measures.
+      summary: Read the agent's metrics.
       x-permission: agent:read
       parameters:
-        - {name: format, in: query, description: '`prometheus` for its text format.', schema: {type: string}, example: prometheus}
+        - {name: format, in: query, description: '`prometheus` selects the Prometheus text format.', schema: {type: string}, example: prometheus}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
       responses:
@@ -1783,12 +1782,12 @@ paths:
     get:
       tags: [agent]
       operationId: agentHost
-      summary: The machine that this server runs on.
+      summary: Read information about the agent's host.
       x-permission: operator:read
       parameters: *plain
       responses:
         '200':
-          description: What could be found out; the rest is null and in `Errors`.
+          description: Host information. Unavailable parts are null and listed in `Errors`.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Host'}
@@ -1824,12 +1823,12 @@ paths:
     get:
       tags: [agent]
       operationId: agentVersion
-      summary: What is running here.
+      summary: Read the agent's version.
       x-permission: agent:read
       parameters: *plain
       responses:
         '200':
-          description: Under Consul's names; `SHA`, `BuildDate` and `FIPS` are not told.
+          description: Uses Consul's field names; `SHA`, `BuildDate` and `FIPS` are not reported.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/AgentVersion'}
@@ -1843,13 +1842,13 @@ paths:
     put:
       tags: [agent]
       operationId: agentReload
-      summary: Read the configuration files anew, as SIGHUP does.
+      summary: Reload the configuration files, as SIGHUP does.
       x-permission: agent:write
       parameters: *plain
       responses:
-        '200': {description: What may change has changed. Without a body.}
+        '200': {description: Reloadable settings were applied. Empty body.}
         '500':
-          description: All stays as it was; the text says what is wrong with which file.
+          description: Nothing changed; the body names the file and the error.
           content: {text/plain: {schema: {type: string}}}
       x-tried:
         - {step: 740, name: reloaded, target: /v1/agent/reload, status: 200}
@@ -1858,26 +1857,26 @@ paths:
     get:
       tags: [agent]
       operationId: agentMonitor
-      summary: The log of this server from now on, line by line, until the client leaves.
+      summary: Stream the agent's log.
       x-permission: agent:read
       parameters:
-        - {name: loglevel, in: query, description: 'Of this level and above, whatever the log itself keeps; `info` without.', schema: {type: string, enum: [trace, debug, info, warn, error]}, example: debug}
-        - {name: logjson, in: query, description: An object a line., schema: {type: boolean}, example: true}
+        - {name: loglevel, in: query, description: 'Minimum level, independent of the agent''s log level. Defaults to `info`.', schema: {type: string, enum: [trace, debug, info, warn, error]}, example: debug}
+        - {name: logjson, in: query, description: One JSON object per line., schema: {type: boolean}, example: true}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
       responses:
         '200':
-          description: Lines, until the client goes. One of them says how many were lost to a client that read too slowly.
+          description: Log lines until the client disconnects. A slow client gets a count of dropped lines.
           content: {text/plain: {schema: {type: string}}}
         '400':
-          description: There is no such level.
+          description: Unknown log level.
           content:
             text/plain:
               schema: {type: string}
               examples:
                 no level: {value: 'Unknown log level: loud'}
         '429':
-          description: The log has 16 readers, the most it takes.
+          description: The limit of 16 log readers is reached.
           content: {text/plain: {schema: {type: string}}}
       x-tried:
         - {step: 744, name: lines, target: '/v1/agent/monitor?loglevel=debug', status: 200, content: text/plain}
@@ -1885,21 +1884,21 @@ paths:
 
   /v1/agent/join/{address}:
     parameters:
-      - {name: address, in: path, required: true, description: Where a member gossips; its port is 8301 unless given., schema: {type: string}}
+      - {name: address, in: path, required: true, description: A member's gossip address; the default port is 8301., schema: {type: string}}
     put:
       tags: [agent]
       operationId: agentJoin
-      summary: Exchange all that is known with the member at this address.
+      summary: Join a gossip pool through a member's address.
       x-permission: agent:write
       parameters:
-        - {name: wan, in: query, description: 'Not empty: refused, as there is one datacenter only.', schema: {type: string}, example: ''}
+        - {name: wan, in: query, description: Rejected if non-empty; only one datacenter is supported., schema: {type: string}, example: ''}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
       responses:
-        '200': {description: Both know the same members. Without a body.}
+        '200': {description: Member lists were synchronised. Empty body.}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500':
-          description: Not done; the text says why.
+          description: Failed; the body gives the reason.
           content:
             text/plain:
               schema: {type: string}
@@ -1913,11 +1912,11 @@ paths:
     put:
       tags: [agent]
       operationId: agentLeave
-      summary: Leave the cluster, and end the process.
+      summary: Gracefully leave the cluster and shut down the agent.
       x-permission: agent:write
       parameters: *plain
       responses:
-        '200': {description: 'The others know it, and the process ends. Without a body.'}
+        '200': {description: Members were notified and the agent is shutting down. Empty body.}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
         - {step: 1390, name: left, target: /v1/agent/leave, status: 200}
@@ -1928,16 +1927,16 @@ paths:
     put:
       tags: [agent]
       operationId: agentForceLeave
-      summary: Count a member that has failed as one that has left.
+      summary: Mark a failed member as left.
       x-permission: operator:write
       parameters:
-        - {name: prune, in: query, description: It is not shown among the members any more., allowEmptyValue: true, schema: {type: string}, example: ''}
+        - {name: prune, in: query, description: Also remove the member from the member list., allowEmptyValue: true, schema: {type: string}, example: ''}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
       responses:
-        '200': {description: 'It has left, unless it is alive. Without a body.'}
+        '200': {description: The member is marked as left unless it is alive. Empty body.}
         '500':
-          description: Not done; the text says why.
+          description: Failed; the body gives the reason.
           content:
             text/plain:
               schema: {type: string}
@@ -1951,12 +1950,12 @@ paths:
     get:
       tags: [coordinate]
       operationId: coordinateDatacenters
-      summary: Where the servers are in the network, by datacenter.
+      summary: List the servers' network coordinates by datacenter.
       x-permission: anyone
       parameters: *plain
       responses:
         '200':
-          description: Those that this node has asked so far, and itself.
+          description: Coordinates of this node and the members it has probed.
           content:
             application/json:
               schema: {type: array, items: {$ref: '#/components/schemas/DatacenterCoordinates'}}
@@ -1971,10 +1970,10 @@ paths:
     get:
       tags: [coordinate]
       operationId: coordinateNodes
-      summary: Where the members are in the network.
+      summary: List the nodes' network coordinates.
       x-permission: node:read
       parameters:
-        - {name: segment, in: query, description: Has no effect; there is one., schema: {type: string}, example: ''}
+        - {name: segment, in: query, description: Ignored; there is only one segment., schema: {type: string}, example: ''}
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/cached'
         - $ref: '#/components/parameters/max_stale'
@@ -1985,7 +1984,7 @@ paths:
         - $ref: '#/components/parameters/consistent'
       responses:
         '200':
-          description: Those that this node has asked so far, and itself.
+          description: Coordinates of this node and the members it has probed.
           content:
             application/json:
               schema: {type: array, items: {$ref: '#/components/schemas/NodeCoordinate'}}
@@ -2025,10 +2024,10 @@ paths:
     get:
       tags: [coordinate]
       operationId: coordinateNode
-      summary: Where a member is in the network.
+      summary: Read a node's network coordinate.
       x-permission: node:read
       parameters:
-        - {name: segment, in: query, description: Has no effect; there is one., schema: {type: string}, example: ''}
+        - {name: segment, in: query, description: Ignored; there is only one segment., schema: {type: string}, example: ''}
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/cached'
         - $ref: '#/components/parameters/max_stale'
@@ -2039,7 +2038,7 @@ paths:
         - $ref: '#/components/parameters/consistent'
       responses:
         '200':
-          description: Those that this node has asked so far, and itself.
+          description: Coordinates of this node and the members it has probed.
           content:
             application/json:
               schema: {type: array, items: {$ref: '#/components/schemas/NodeCoordinate'}}
@@ -2047,7 +2046,7 @@ paths:
                 n1:
                   value: [{Node: n1, Segment: '', Coord: {Vec: [0, 0, 0, 0, 0, 0, 0, 0], Error: 1.5, Adjustment: 0, Height: 0.00001}}]
         '400': {$ref: '#/components/responses/BadRequest'}
-        '404': {description: This node knows no such member., content: {text/plain: {schema: {type: string}, examples: {unknown: {value: ''}}}}}
+        '404': {description: Member not known to this node., content: {text/plain: {schema: {type: string}, examples: {unknown: {value: ''}}}}}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
         - {step: 1352, name: n1, target: /v1/coordinate/node/n1, status: 200}
@@ -2062,11 +2061,11 @@ paths:
     get:
       tags: [operator]
       operationId: keyringList
-      summary: The keys of gossip, and how many members have each.
+      summary: List gossip encryption keys and how many members have each.
       x-permission: keyring:read
       responses:
         '200':
-          description: One pool, that of this datacenter.
+          description: The keyring of this datacenter's pool.
           content:
             application/json:
               schema: {type: array, items: {$ref: '#/components/schemas/Keyring'}}
@@ -2085,7 +2084,7 @@ paths:
     post:
       tags: [operator]
       operationId: keyringInstall
-      summary: Give all members one more key.
+      summary: Install a gossip encryption key on all members.
       x-permission: keyring:write
       requestBody:
         required: true
@@ -2095,7 +2094,7 @@ paths:
             examples:
               new key: {value: {Key: bm5ubm5ubm5ubm5ubm5ubm5ubm5ubm5ubm5ubm5ubm4=}}
       responses:
-        '200': {description: All members have done it. Without a body.}
+        '200': {description: Applied on all members. Empty body.}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
@@ -2103,7 +2102,7 @@ paths:
     put:
       tags: [operator]
       operationId: keyringUse
-      summary: Have all members encrypt with a key that they have.
+      summary: Change the primary gossip encryption key on all members.
       x-permission: keyring:write
       requestBody:
         required: true
@@ -2113,7 +2112,7 @@ paths:
             examples:
               used key: {value: {Key: bm5ubm5ubm5ubm5ubm5ubm5ubm5ubm5ubm5ubm5ubm4=}}
       responses:
-        '200': {description: All members have done it. Without a body.}
+        '200': {description: Applied on all members. Empty body.}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
@@ -2121,7 +2120,7 @@ paths:
     delete:
       tags: [operator]
       operationId: keyringRemove
-      summary: Take a key away that nobody uses.
+      summary: Remove an unused gossip encryption key.
       x-permission: keyring:write
       requestBody:
         required: true
@@ -2131,7 +2130,7 @@ paths:
             examples:
               old key: {value: {Key: b29vb29vb29vb29vb29vb29vb29vb29vb29vb29vb28=}}
       responses:
-        '200': {description: All members have done it. Without a body.}
+        '200': {description: Applied on all members. Empty body.}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
@@ -2141,7 +2140,7 @@ paths:
     get:
       tags: [agent]
       operationId: agentServices
-      summary: The services of this agent, by their ids.
+      summary: List the agent's services, keyed by ID.
       x-permission: service:read
       parameters:
         - $ref: '#/components/parameters/filter'
@@ -2168,10 +2167,10 @@ paths:
     put:
       tags: [agent]
       operationId: agentServiceRegister
-      summary: Register a service that runs on this machine, with its checks.
+      summary: Register a local service and its checks.
       x-permission: service:write
       parameters:
-        - {name: replace-existing-checks, in: query, description: Checks that the service had and the request does not name go., allowEmptyValue: true, schema: {type: string}, example: ''}
+        - {name: replace-existing-checks, in: query, description: Remove the service's existing checks that the request omits., allowEmptyValue: true, schema: {type: string}, example: ''}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
       requestBody:
@@ -2183,7 +2182,7 @@ paths:
               required: [Name]
               properties:
                 Name: {type: string}
-                ID: {type: string, description: Without it the name.}
+                ID: {type: string, description: Defaults to the name.}
                 Tags: {$ref: '#/components/schemas/Names'}
                 Address: {type: string}
                 Port: {type: integer}
@@ -2198,9 +2197,9 @@ paths:
               web: {value: {Name: web, Port: 80, Tags: [v1], Check: {TTL: 30000000000}}}
               nameless: {value: {Name: ''}}
       responses:
-        '200': {description: Done. Without a body.}
+        '200': {description: Success. Empty body.}
         '400':
-          description: The definition makes no sense; the text says why.
+          description: Invalid definition; the body gives the reason.
           content:
             text/plain:
               schema: {type: string}
@@ -2219,10 +2218,10 @@ paths:
     put:
       tags: [agent]
       operationId: agentServiceDeregister
-      summary: Forget a service and its checks.
+      summary: Deregister a local service and its checks.
       x-permission: service:write
       responses:
-        '200': {description: Done. Without a body.}
+        '200': {description: Success. Empty body.}
         '404':
           description: This agent has no such service.
           content:
@@ -2243,13 +2242,13 @@ paths:
     put:
       tags: [agent]
       operationId: agentServiceMaintenance
-      summary: Take a service out of use while somebody works on it, or put it back.
+      summary: Enable or disable maintenance mode for a service.
       x-permission: service:write
       parameters:
-        - {name: enable, in: query, required: true, description: Whether it begins or ends., schema: {type: boolean}, example: 'true'}
-        - {name: reason, in: query, description: For people., schema: {type: string}, example: moving}
+        - {name: enable, in: query, required: true, description: Whether to enable maintenance mode., schema: {type: boolean}, example: 'true'}
+        - {name: reason, in: query, description: Human-readable reason., schema: {type: string}, example: moving}
       responses:
-        '200': {description: Done. Without a body.}
+        '200': {description: Success. Empty body.}
         '400':
           description: '`enable` is missing or neither true nor false.'
           content:
@@ -2278,14 +2277,14 @@ paths:
     get:
       tags: [agent]
       operationId: agentService
-      summary: A service of this agent.
+      summary: Read a local service.
       x-permission: service:read
       parameters:
-        - {name: hash, in: query, description: Wait until the service has another ContentHash., schema: {type: string}, example: none}
-        - {name: wait, in: query, description: 'With `hash`: at most this long; 5m without, 10m at most.', schema: {type: string}, example: 10ms}
+        - {name: hash, in: query, description: Block until the service's ContentHash differs from this value., schema: {type: string}, example: none}
+        - {name: wait, in: query, description: Maximum wait with `hash`. Defaults to 5m; capped at 10m., schema: {type: string}, example: 10ms}
       responses:
         '200':
-          description: 'The service, with a hash of what is shown.'
+          description: The service and its content hash.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/AgentService'}
@@ -2310,15 +2309,15 @@ paths:
     get:
       tags: [agent]
       operationId: agentServiceHealth
-      summary: Whether a service of this agent is well, as a status code.
+      summary: Report a local service's health by ID, as a status code.
       x-permission: service:read
       parameters:
-        - {name: format, in: query, description: '`text`: a word alone.', schema: {type: string}, example: text}
+        - {name: format, in: query, description: '`text` returns only the status.', schema: {type: string}, example: text}
       responses:
         '200': {description: All checks pass., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
         '404': {description: This agent has no such service., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
-        '429': {description: A check warns., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
-        '503': {description: 'A check is critical, or somebody works on it.', content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
+        '429': {description: A check is in the warning state., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
+        '503': {description: A check is critical or maintenance mode is enabled., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
         - {step: 1130, name: web, target: '/v1/agent/health/service/id/web', status: 200, content: application/json}
@@ -2332,15 +2331,15 @@ paths:
     get:
       tags: [agent]
       operationId: agentServiceHealthByName
-      summary: Whether all services of this agent with one name are well, as a status code.
+      summary: Report local services' aggregate health by name, as a status code.
       x-permission: service:read
       parameters:
-        - {name: format, in: query, description: '`text`: a word alone.', schema: {type: string}, example: text}
+        - {name: format, in: query, description: '`text` returns only the status.', schema: {type: string}, example: text}
       responses:
         '200': {description: All checks pass., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
         '404': {description: This agent has no such service., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
-        '429': {description: A check warns., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
-        '503': {description: 'A check is critical, or somebody works on it.', content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
+        '429': {description: A check is in the warning state., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
+        '503': {description: A check is critical or maintenance mode is enabled., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
         - {step: 1132, name: web, target: '/v1/agent/health/service/name/web?format=text', status: 200, content: text/plain}
@@ -2350,7 +2349,7 @@ paths:
     get:
       tags: [agent]
       operationId: agentChecks
-      summary: The checks of this agent, by their ids.
+      summary: List the agent's checks, keyed by ID.
       x-permission: node:read
       parameters:
         - $ref: '#/components/parameters/filter'
@@ -2375,7 +2374,7 @@ paths:
     put:
       tags: [agent]
       operationId: agentCheckRegister
-      summary: Register a check of this node, or of one of its services.
+      summary: Register a local node or service check.
       x-permission: service:write
       parameters:
         - $ref: '#/components/parameters/dc'
@@ -2389,9 +2388,9 @@ paths:
               disk: {value: {Name: disk, TTL: 60000000000, Status: passing}}
               nothing to do: {value: {Name: disk}}
       responses:
-        '200': {description: Done. Without a body.}
+        '200': {description: Success. Empty body.}
         '400':
-          description: The definition makes no sense; the text says why.
+          description: Invalid definition; the body gives the reason.
           content:
             text/plain:
               schema: {type: string}
@@ -2411,10 +2410,10 @@ paths:
     put:
       tags: [agent]
       operationId: agentCheckDeregister
-      summary: Forget a check.
+      summary: Deregister a local check.
       x-permission: service:write
       responses:
-        '200': {description: Done. Without a body.}
+        '200': {description: Success. Empty body.}
         '404':
           description: This agent has no such check.
           content:
@@ -2435,7 +2434,7 @@ paths:
     get:
       tags: [agent]
       operationId: agentCheckResults
-      summary: What was found out about a check the last ten times, the latest first.
+      summary: List a check's last ten results, newest first.
       x-permission: node:read
       responses:
         '200':
@@ -2470,12 +2469,12 @@ paths:
     put:
       tags: [agent]
       operationId: agentCheckWarn
-      summary: Say that something about it needs attention.
+      summary: Mark a TTL check as warning.
       x-permission: service:write
       parameters:
-        - {name: note, in: query, description: For people., schema: {type: string}, example: up}
+        - {name: note, in: query, description: Human-readable reason., schema: {type: string}, example: up}
       responses:
-        '200': {description: Done. Without a body.}
+        '200': {description: Success. Empty body.}
         '404':
           description: This agent has no such check.
           content:
@@ -2496,12 +2495,12 @@ paths:
     put:
       tags: [agent]
       operationId: agentCheckFail
-      summary: Say that it does not work.
+      summary: Mark a TTL check as critical.
       x-permission: service:write
       parameters:
-        - {name: note, in: query, description: For people., schema: {type: string}, example: up}
+        - {name: note, in: query, description: Human-readable reason., schema: {type: string}, example: up}
       responses:
-        '200': {description: Done. Without a body.}
+        '200': {description: Success. Empty body.}
         '404':
           description: This agent has no such check.
           content:
@@ -2522,12 +2521,12 @@ paths:
     put:
       tags: [agent]
       operationId: agentCheckPass
-      summary: Say that what a TTL check looks after is well.
+      summary: Mark a TTL check as passing.
       x-permission: service:write
       parameters:
-        - {name: note, in: query, description: For people., schema: {type: string}, example: up}
+        - {name: note, in: query, description: Human-readable reason., schema: {type: string}, example: up}
       responses:
-        '200': {description: Done. Without a body.}
+        '200': {description: Success. Empty body.}
         '404':
           description: This agent has no such check.
           content:
@@ -2548,7 +2547,7 @@ paths:
     put:
       tags: [agent]
       operationId: agentCheckUpdate
-      summary: Say how it is, in a body.
+      summary: Update a TTL check's status and output.
       x-permission: service:write
       requestBody:
         required: true
@@ -2560,7 +2559,7 @@ paths:
               unclear: {value: {Status: fine}}
               unknown: {value: {Status: passing}}
       responses:
-        '200': {description: Done. Without a body.}
+        '200': {description: Success. Empty body.}
         '400':
           description: '`Status` is not passing, warning or critical.'
           content:
@@ -2585,15 +2584,15 @@ paths:
     put:
       tags: [agent]
       operationId: agentMaintenance
-      summary: Take this node out of use while somebody works on it, or put it back.
+      summary: Enable or disable maintenance mode for the node.
       x-permission: node:write
       parameters:
-        - {name: enable, in: query, required: true, description: Whether it begins or ends., schema: {type: boolean}, example: 'true'}
-        - {name: reason, in: query, description: For people., schema: {type: string}, example: moving}
+        - {name: enable, in: query, required: true, description: Whether to enable maintenance mode., schema: {type: boolean}, example: 'true'}
+        - {name: reason, in: query, description: Human-readable reason., schema: {type: string}, example: moving}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
       responses:
-        '200': {description: Done. Without a body.}
+        '200': {description: Success. Empty body.}
         '400':
           description: '`enable` is missing or neither true nor false.'
           content:
@@ -2611,7 +2610,7 @@ paths:
     get:
       tags: [operator]
       operationId: raftConfiguration
-      summary: Who takes part in consensus.
+      summary: Read the Raft configuration.
       x-permission: operator:read
       parameters: &readOnce
         - $ref: '#/components/parameters/dc'
@@ -2620,7 +2619,7 @@ paths:
         - $ref: '#/components/parameters/consistent'
       responses:
         '200':
-          description: The servers, and where in the log this was decided.
+          description: The servers and the configuration's log index.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/RaftConfiguration'}
@@ -2642,24 +2641,24 @@ paths:
 
   /v1/operator/raft/transfer-leader:
     parameters:
-      - {name: id, in: query, description: The server that is to lead; without it the best one., schema: {$ref: '#/components/schemas/NodeUuid'}, example: 00000000-0000-0002-8000-6b6f6e73756c}
+      - {name: id, in: query, description: Target server. Defaults to the most up-to-date one., schema: {$ref: '#/components/schemas/NodeUuid'}, example: 00000000-0000-0002-8000-6b6f6e73756c}
       - $ref: '#/components/parameters/dc'
       - $ref: '#/components/parameters/pretty'
     post:
       tags: [operator]
       operationId: raftTransferLeader
-      summary: Let another server lead.
+      summary: Transfer Raft leadership to another server.
       x-permission: operator:write
       responses:
         '200':
-          description: It leads.
+          description: Leadership was transferred.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Success'}
               examples:
                 done: {value: {Success: true}}
         '500':
-          description: Not done; the text says why.
+          description: Failed; the body gives the reason.
           content:
             text/plain:
               schema: {type: string}
@@ -2671,11 +2670,11 @@ paths:
     put:
       tags: [operator]
       operationId: raftTransferLeaderPut
-      summary: As POST.
+      summary: Alias for the POST operation on the same path.
       x-permission: operator:write
       responses:
         '200':
-          description: It leads.
+          description: Leadership was transferred.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Success'}
@@ -2689,23 +2688,23 @@ paths:
     delete:
       tags: [operator]
       operationId: raftRemovePeer
-      summary: Take a server out of consensus.
+      summary: Remove a server from the Raft configuration.
       x-permission: operator:write
       parameters:
-        - {name: id, in: query, description: 'Which one; this, or `address`.', schema: {$ref: '#/components/schemas/NodeUuid'}}
-        - {name: address, in: query, description: Its RPC address., schema: {type: string}}
+        - {name: id, in: query, description: Server ID. Specify either this or `address`., schema: {$ref: '#/components/schemas/NodeUuid'}}
+        - {name: address, in: query, description: Server RPC address., schema: {type: string}}
         - $ref: '#/components/parameters/dc'
       responses:
-        '200': {description: It is out. Without a body.}
+        '200': {description: The server was removed. Empty body.}
         '400':
-          description: Neither or both were said.
+          description: Exactly one of `id` and `address` is required.
           content:
             text/plain:
               schema: {type: string}
               examples:
                 neither: {value: "Must specify either ?id with the server's ID or ?address with IP:port of peer to remove"}
         '500':
-          description: Not done; the text says why.
+          description: Failed; the body gives the reason.
           content:
             text/plain:
               schema: {type: string}
@@ -2721,12 +2720,12 @@ paths:
     get:
       tags: [operator]
       operationId: autopilotConfiguration
-      summary: By what it is decided which servers vote, and which are well.
+      summary: Read the Autopilot configuration.
       x-permission: operator:read
       parameters: *readOnce
       responses:
         '200':
-          description: The same for all servers, once somebody has changed it.
+          description: The configuration; identical on all servers once it has been updated.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/AutopilotConfiguration'}
@@ -2741,15 +2740,15 @@ paths:
     put:
       tags: [operator]
       operationId: autopilotConfigure
-      summary: Change that.
+      summary: Update the Autopilot configuration.
       x-permission: operator:write
       parameters:
-        - {name: cas, in: query, description: Only if ModifyIndex is this., schema: {$ref: '#/components/schemas/Unsigned'}, example: '0'}
+        - {name: cas, in: query, description: Expected ModifyIndex., schema: {$ref: '#/components/schemas/Unsigned'}, example: '0'}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
       requestBody:
         required: true
-        description: What is not named is as by default.
+        description: Omitted fields take their defaults.
         content:
           application/json:
             schema: {$ref: '#/components/schemas/AutopilotConfiguration'}
@@ -2759,7 +2758,7 @@ paths:
               nobody would be well: {value: {LastContactThreshold: 0s}}
       responses:
         '200':
-          description: Whether it was changed. False when ModifyIndex is another one.
+          description: '`true` if updated; `false` if ModifyIndex did not match.'
           content:
             application/json:
               schema: {type: boolean}
@@ -2767,7 +2766,7 @@ paths:
                 five keep their votes: {value: true}
                 too late: {value: false}
         '400':
-          description: It makes no sense.
+          description: Invalid request.
           content:
             text/plain:
               schema: {type: string}
@@ -2782,12 +2781,12 @@ paths:
     get:
       tags: [operator]
       operationId: autopilotHealth
-      summary: Whether the servers are well, as the leader sees them.
+      summary: Read server health as seen by the leader.
       x-permission: operator:read
       parameters: *plain
       responses:
         '200':
-          description: All are.
+          description: All servers are healthy.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/AutopilotHealth'}
@@ -2795,7 +2794,7 @@ paths:
                 healthy:
                   value: {"Healthy":true,"FailureTolerance":1,"Servers":[{"ID":"00000000-0000-0001-8000-6b6f6e73756c","Name":"n1","Address":"127.0.0.1:8300","SerfStatus":"alive","Version":"0.1.0","StableSince":"2017-08-08T02:55:10Z","Leader":true,"LastContact":"0s","LastTerm":3,"LastIndex":120,"Healthy":true,"Voter":true},{"ID":"00000000-0000-0002-8000-6b6f6e73756c","Name":"n2","Address":"127.0.0.2:8300","SerfStatus":"alive","Version":"0.1.0","StableSince":"2017-08-08T02:55:10Z","Leader":false,"LastContact":"1.5ms","LastTerm":3,"LastIndex":120,"Healthy":true,"Voter":true},{"ID":"00000000-0000-0003-8000-6b6f6e73756c","Name":"n3","Address":"127.0.0.3:8300","SerfStatus":"alive","Version":"0.1.0","StableSince":"2017-08-08T02:55:10Z","Leader":false,"LastContact":"1.5ms","LastTerm":3,"LastIndex":120,"Healthy":true,"Voter":true}]}
         '429':
-          description: Not all are; the same body.
+          description: At least one server is unhealthy; same body as 200.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/AutopilotHealth'}
@@ -2807,7 +2806,7 @@ paths:
     get:
       tags: [operator]
       operationId: autopilotState
-      summary: The same, by server id.
+      summary: Read the Autopilot state, with server health keyed by ID.
       x-permission: operator:read
       parameters: *plain
       responses:
@@ -2827,12 +2826,12 @@ paths:
     get:
       tags: [cluster]
       operationId: clusterStatus
-      summary: Where this server stands.
+      summary: Read this server's Raft status.
       x-permission: operator:read
       parameters: *plain
       responses:
         '200':
-          description: Without asking others.
+          description: Local status; no other server is contacted.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/ClusterStatus'}
@@ -2861,7 +2860,7 @@ paths:
     get:
       tags: [cluster]
       operationId: clusterLeader
-      summary: Who leads.
+      summary: Read the cluster's current leader.
       x-permission: operator:read
       parameters: *plain
       responses:
@@ -2882,12 +2881,12 @@ paths:
     get:
       tags: [cluster]
       operationId: clusterPeers
-      summary: The servers, and how far each has come.
+      summary: List servers and their replication progress.
       x-permission: operator:read
       parameters: *readOnce
       responses:
         '200':
-          description: As the leader knows it; with `stale`, as this server does.
+          description: The leader's view, or this server's with `stale`.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/ClusterPeers'}
@@ -2914,12 +2913,12 @@ paths:
     get:
       tags: [cluster]
       operationId: clusterStats
-      summary: What this server has counted.
+      summary: Read this server's statistics.
       x-permission: operator:read
       parameters: *plain
       responses:
         '200':
-          description: Numbers since the start of the process.
+          description: Counters since process start.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/ClusterStats'}
@@ -2960,7 +2959,7 @@ paths:
     post:
       tags: [cluster]
       operationId: clusterJoin
-      summary: Let this server join the cluster of another one.
+      summary: Join this server to an existing cluster.
       x-permission: operator:write
       requestBody:
         required: true
@@ -2976,14 +2975,14 @@ paths:
               nowhere: {value: {}}
       responses:
         '200':
-          description: It is a member.
+          description: The server is a member.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Success'}
               examples:
                 joined: {value: {Success: true}}
         '400':
-          description: The body is not what it must be.
+          description: Invalid request body.
           content:
             text/plain:
               schema: {type: string}
@@ -2997,7 +2996,7 @@ paths:
     put:
       tags: [cluster]
       operationId: clusterJoinPut
-      summary: As POST.
+      summary: Alias for the POST operation on the same path.
       x-permission: operator:write
       requestBody:
         required: true
@@ -3008,7 +3007,7 @@ paths:
               joined: {value: {address: 127.0.0.9}}
       responses:
         '200':
-          description: It is a member.
+          description: The server is a member.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Success'}
@@ -3022,17 +3021,17 @@ paths:
 
   /v1/cluster/leave/{server}:
     parameters:
-      - {name: server, in: path, required: true, description: 'Its id, name or address.', schema: {type: string}}
+      - {name: server, in: path, required: true, description: 'Server ID, name or address.', schema: {type: string}}
       - $ref: '#/components/parameters/dc'
       - $ref: '#/components/parameters/pretty'
     post:
       tags: [cluster]
       operationId: clusterLeave
-      summary: Remove a server from the cluster; it can come back only as a new one.
+      summary: Remove a server from the cluster and retire its ID.
       x-permission: operator:write
       responses:
         '200':
-          description: It is out.
+          description: The server was removed.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Success'}
@@ -3040,7 +3039,7 @@ paths:
                 gone: {value: {Success: true}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '404':
-          description: There is no such server.
+          description: Server not found.
           content:
             text/plain:
               schema: {type: string}
@@ -3054,11 +3053,11 @@ paths:
     put:
       tags: [cluster]
       operationId: clusterLeavePut
-      summary: As POST.
+      summary: Alias for the POST operation on the same path.
       x-permission: operator:write
       responses:
         '200':
-          description: It is out.
+          description: The server was removed.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Success'}
@@ -3076,11 +3075,11 @@ paths:
     post:
       tags: [cluster]
       operationId: clusterSnapshot
-      summary: Have this server write a snapshot of its own and shorten its log.
+      summary: Take a Raft snapshot on this server and compact its log.
       x-permission: operator:write
       responses:
         '200':
-          description: The last entry that it covers.
+          description: The last log entry in the snapshot.
           content:
             application/json:
               schema: {type: object, required: [Index], properties: {Index: {type: integer}}}
@@ -3093,11 +3092,11 @@ paths:
     put:
       tags: [cluster]
       operationId: clusterSnapshotPut
-      summary: As POST.
+      summary: Alias for the POST operation on the same path.
       x-permission: operator:write
       responses:
         '200':
-          description: The last entry that it covers.
+          description: The last log entry in the snapshot.
           content:
             application/json:
               schema: {type: object, required: [Index], properties: {Index: {type: integer}}}
@@ -3112,7 +3111,7 @@ paths:
     get:
       tags: [operator]
       operationId: operatorUsage
-      summary: How many nodes, services and instances there are.
+      summary: Count nodes, services and service instances.
       x-permission: operator:read
       parameters:
         - $ref: '#/components/parameters/dc'
@@ -3125,7 +3124,7 @@ paths:
         - $ref: '#/components/parameters/cached'
       responses:
         '200':
-          description: By datacenter.
+          description: Counts by datacenter.
           headers: *readHeaders
           content:
             application/json:
@@ -3144,7 +3143,7 @@ paths:
                         Services: {type: integer}
                         ServiceInstances: {type: integer}
                         ConnectServiceInstances: {type: object, additionalProperties: {type: integer}}
-                        BillableServiceInstances: {type: integer, description: Of services that are neither a proxy nor the servers' own.}
+                        BillableServiceInstances: {type: integer, description: Excludes proxies and the servers' own service.}
               examples:
                 usage:
                   value: {"Index":25,"KnownLeader":true,"Usage":{"dc1":{"Nodes":1,"Services":1,"ServiceInstances":1,"ConnectServiceInstances":{"api-gateway":0,"connect-native":0,"connect-proxy":0,"ingress-gateway":0,"mesh-gateway":0,"terminating-gateway":0},"BillableServiceInstances":1}}}
@@ -3157,7 +3156,7 @@ paths:
     get:
       tags: [catalog]
       operationId: discoveryPrometheus
-      summary: Instances of services as targets for Prometheus.
+      summary: List service instances as Prometheus targets.
       x-permission: service:read
       parameters:
         - $ref: '#/components/parameters/dc'
@@ -3168,14 +3167,14 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
-        - {name: service, in: query, description: Those of this service alone., schema: {type: string}, example: web}
-        - {name: passing, in: query, description: Only instances whose checks and those of their nodes all pass., allowEmptyValue: true, schema: {type: string}, example: ''}
-        - {name: tag, in: query, description: 'Only instances with this tag; repeated, with all of them.', schema: {type: string}, example: v1}
+        - {name: service, in: query, description: Filter by service name., schema: {type: string}, example: web}
+        - {name: passing, in: query, description: Only instances whose service and node checks all pass., allowEmptyValue: true, schema: {type: string}, example: ''}
+        - {name: tag, in: query, description: 'Filter by tag. If repeated, all must match.', schema: {type: string}, example: v1}
         - $ref: '#/components/parameters/filter'
         - $ref: '#/components/parameters/node_meta'
       responses:
         '200':
-          description: One target each, with the labels that Prometheus's discovery by Consul gives.
+          description: One target per instance, with the labels of Prometheus's Consul service discovery.
           headers: *readHeaders
           content:
             application/json:
@@ -3203,7 +3202,7 @@ paths:
     post:
       tags: [query]
       operationId: queryCreate
-      summary: Keep a question for a service under a name.
+      summary: Create a prepared query.
       x-permission: query:write
       requestBody:
         required: true
@@ -3215,7 +3214,7 @@ paths:
               nameless: {value: {Service: {Service: web}}}
       responses:
         '200':
-          description: Its id.
+          description: The new ID.
           content:
             application/json:
               schema: {type: object, required: [ID], properties: {ID: {type: string, format: uuid}}}
@@ -3227,7 +3226,7 @@ paths:
         '413': {description: The definition is longer than 64 KiB., content: {text/plain: {schema: {type: string}}}}
         '429': {$ref: '#/components/responses/Overloaded'}
         '500':
-          description: Not done; the text says why.
+          description: Failed; the body gives the reason.
           content:
             text/plain:
               schema: {type: string}
@@ -3239,12 +3238,12 @@ paths:
     get:
       tags: [query]
       operationId: queryList
-      summary: All prepared queries.
+      summary: List prepared queries.
       x-permission: query:read
       parameters: *read
       responses:
         '200':
-          description: By id.
+          description: The queries, sorted by ID.
           headers: *readHeaders
           content:
             application/json:
@@ -3260,7 +3259,7 @@ paths:
 
   /v1/query/{query}:
     parameters:
-      - {name: query, in: path, required: true, description: The id of a prepared query., schema: {type: string, format: uuid}}
+      - {name: query, in: path, required: true, description: Prepared query ID., schema: {type: string, format: uuid}}
       - $ref: '#/components/parameters/dc'
       - $ref: '#/components/parameters/pretty'
     put:
@@ -3276,7 +3275,7 @@ paths:
             examples:
               replaced: {value: {Name: db, Service: {Service: db, Tags: [primary]}}}
       responses:
-        '200': {description: Done.}
+        '200': {description: Success.}
         '400': {$ref: '#/components/responses/BadBody'}
         '413': {description: The definition is longer than 64 KiB., content: {text/plain: {schema: {type: string}}}}
         '429': {$ref: '#/components/responses/Overloaded'}
@@ -3286,7 +3285,7 @@ paths:
     get:
       tags: [query]
       operationId: queryInfo
-      summary: One prepared query, by its ID.
+      summary: Read a prepared query by ID.
       x-permission: query:read
       parameters: *read
       responses:
@@ -3302,7 +3301,7 @@ paths:
                     [{"ID":"5eefa427-4a17-4a62-8dd9-ab1e6c4550bd","Name":"db","Session":"","Token":"","Template":{"Type":"","Regexp":"","RemoveEmptyTags":false},"Service":{"Service":"db","SamenessGroup":"","Failover":{"NearestN":0,"Datacenters":null,"Targets":null},"OnlyPassing":false,"IgnoreCheckIDs":null,"Near":"","Tags":["primary"],"NodeMeta":null,"ServiceMeta":null,"Connect":false,"Peer":""},"DNS":{"TTL":""},"CreateIndex":30,"ModifyIndex":31}]
         '400': {$ref: '#/components/responses/BadRead'}
         '404':
-          description: There is no such query.
+          description: Query not found.
           content:
             text/plain:
               schema: {type: string}
@@ -3315,10 +3314,10 @@ paths:
     delete:
       tags: [query]
       operationId: queryDelete
-      summary: Remove a prepared query.
+      summary: Delete a prepared query.
       x-permission: query:write
       responses:
-        '200': {description: Done.}
+        '200': {description: Success.}
         '429': {$ref: '#/components/responses/Overloaded'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
@@ -3326,23 +3325,23 @@ paths:
 
   /v1/query/{query}/execute:
     parameters:
-      - {name: query, in: path, required: true, description: The id of a prepared query or any name., schema: {type: string}}
+      - {name: query, in: path, required: true, description: 'Prepared query ID, or a name to match.', schema: {type: string}}
       - $ref: '#/components/parameters/dc'
       - $ref: '#/components/parameters/pretty'
     get:
       tags: [query]
       operationId: queryExecute
-      summary: The instances that a prepared query finds, by its ID or a name.
+      summary: Execute a prepared query by ID or name.
       x-permission: service:read
       parameters:
         - $ref: '#/components/parameters/stale'
         - $ref: '#/components/parameters/consistent'
         - $ref: '#/components/parameters/near'
-        - {name: limit, in: query, description: Not more than this number of them., schema: {$ref: '#/components/schemas/Unsigned'}, example: '3'}
-        - {name: connect, in: query, description: '`true`: those by which the service can be reached in a service mesh.', schema: {type: string}, example: 'false'}
+        - {name: limit, in: query, description: Maximum number of instances., schema: {$ref: '#/components/schemas/Unsigned'}, example: '3'}
+        - {name: connect, in: query, description: '`true` returns mesh-capable instances.', schema: {type: string}, example: 'false'}
       responses:
         '200':
-          description: In random order, or the nearest first. What follows Failovers says nothing that the headers do not say.
+          description: Instances in random order or nearest first. Fields after Failovers repeat the headers.
           headers: *readHeaders
           content:
             application/json:
@@ -3368,20 +3367,20 @@ paths:
                   value:
                     {"Service":"db","Nodes":[],"DNS":{"TTL":""},"Datacenter":"dc1","PeerName":"","Failovers":0,"Index":0,"LastContact":0,"KnownLeader":true,"ConsistencyLevel":"leader","NotModified":false,"Backend":0,"ResultsFilteredByACLs":false}
         '400': {$ref: '#/components/responses/BadRead'}
-        '404': {description: No query answers for the name., content: {text/plain: {schema: {type: string}}}}
+        '404': {description: No query matches the name., content: {text/plain: {schema: {type: string}}}}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
         - {step: 1540, name: found, target: /v1/query/db/execute, status: 200}
 
   /v1/query/{query}/explain:
     parameters:
-      - {name: query, in: path, required: true, description: The id of a prepared query or any name., schema: {type: string}}
+      - {name: query, in: path, required: true, description: 'Prepared query ID, or a name to match.', schema: {type: string}}
       - $ref: '#/components/parameters/dc'
       - $ref: '#/components/parameters/pretty'
     get:
       tags: [query]
       operationId: queryExplain
-      summary: The prepared query that answers for a name, with its template filled in.
+      summary: Show the prepared query that matches a name, with its template rendered.
       x-permission: query:read
       parameters:
         - $ref: '#/components/parameters/stale'
@@ -3409,7 +3408,7 @@ paths:
                   value:
                     {"Query":{"ID":"5eefa427-4a17-4a62-8dd9-ab1e6c4550bd","Name":"db","Session":"","Token":"","Template":{"Type":"","Regexp":"","RemoveEmptyTags":false},"Service":{"Service":"db","SamenessGroup":"","Failover":{"NearestN":0,"Datacenters":null,"Targets":null},"OnlyPassing":false,"IgnoreCheckIDs":null,"Near":"","Tags":["primary"],"NodeMeta":null,"ServiceMeta":null,"Connect":false,"Peer":""},"DNS":{"TTL":""},"CreateIndex":30,"ModifyIndex":31},"Index":0,"LastContact":0,"KnownLeader":true,"ConsistencyLevel":"leader","NotModified":false,"Backend":0,"ResultsFilteredByACLs":false}
         '400': {$ref: '#/components/responses/BadRead'}
-        '404': {description: No query answers for the name., content: {text/plain: {schema: {type: string}}}}
+        '404': {description: No query matches the name., content: {text/plain: {schema: {type: string}}}}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
         - {step: 1550, name: explained, target: /v1/query/db/explain, status: 200}
@@ -3418,14 +3417,14 @@ paths:
     get:
       tags: [eureka]
       operationId: eurekaApps
-      summary: All services as applications.
+      summary: List all services as Eureka applications.
       x-permission: service:read
       parameters:
         - $ref: '#/components/parameters/stale'
         - $ref: '#/components/parameters/consistent'
       responses:
         '200': &applications
-          description: JSON when Accept says so.
+          description: XML, or JSON if requested in Accept.
           headers: *readHeaders
           content: {application/xml: {schema: {type: string}}}
         '400': {$ref: '#/components/responses/BadRead'}
@@ -3437,7 +3436,7 @@ paths:
     get:
       tags: [eureka]
       operationId: eurekaDelta
-      summary: Those of which something has changed lately.
+      summary: List recently changed Eureka applications.
       x-permission: service:read
       parameters:
         - $ref: '#/components/parameters/stale'
@@ -3451,11 +3450,11 @@ paths:
 
   /eureka/apps/{app}:
     parameters:
-      - {name: app, in: path, required: true, description: 'The name of a service; but for POST, with the id of an instance behind a slash.', schema: {type: string}}
+      - {name: app, in: path, required: true, description: 'Service name; except for POST, followed by a slash and an ID to address an instance.', schema: {type: string}}
     post:
       tags: [eureka]
       operationId: eurekaRegister
-      summary: Register an instance with the agent that is asked.
+      summary: Register a Eureka instance with the agent.
       x-permission: service:write
       requestBody:
         required: true
@@ -3466,7 +3465,7 @@ paths:
               registered: {value: {instance: {instanceId: 'h:a:1', ipAddr: 10.0.0.7, status: UP}}}
           application/xml: {schema: {type: string}}
       responses:
-        '204': {description: Done.}
+        '204': {description: Success.}
         '400': {$ref: '#/components/responses/BadBody'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
@@ -3474,21 +3473,21 @@ paths:
     put:
       tags: [eureka]
       operationId: eurekaRenew
-      summary: Have the lease of APP/ID begin anew.
+      summary: Renew the lease of the Eureka instance APP/ID.
       x-permission: service:write
       responses:
-        '200': {description: Done.}
-        '404': &noLease {description: The agent has no such lease., content: {text/plain: {schema: {type: string}, examples: {unknown: {value: ''}}}}}
+        '200': {description: Success.}
+        '404': &noLease {description: The agent has no such lease., content: {text/plain: {schema: {type: string}}}}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
         - {step: 1601, name: renewed, target: '/eureka/apps/A/h:a:1', status: 200}
     delete:
       tags: [eureka]
       operationId: eurekaCancel
-      summary: Deregister APP/ID.
+      summary: Deregister the Eureka instance APP/ID.
       x-permission: service:write
       responses:
-        '200': {description: Done.}
+        '200': {description: Success.}
         '404': *noLease
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
@@ -3496,7 +3495,7 @@ paths:
     get:
       tags: [eureka]
       operationId: eurekaApp
-      summary: One application, or an instance of it, APP/ID.
+      summary: Read a Eureka application, or its instance APP/ID.
       x-permission: service:read
       parameters:
         - $ref: '#/components/parameters/stale'
@@ -3504,7 +3503,7 @@ paths:
       responses:
         '200': *applications
         '400': {$ref: '#/components/responses/BadRead'}
-        '404': {description: There is none., content: {text/plain: {schema: {type: string}}}}
+        '404': {description: Application or instance not found., content: {text/plain: {schema: {type: string}}}}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
         - {step: 1612, name: one, target: /eureka/apps/SHOP, status: 200, content: application/xml}
@@ -3515,12 +3514,12 @@ paths:
     put:
       tags: [eureka]
       operationId: eurekaOverride
-      summary: Take APP/ID out of service, or put it back.
+      summary: Override the status of the Eureka instance APP/ID.
       x-permission: service:write
       parameters:
         - {name: value, in: query, required: true, description: '`UP`, `DOWN`, `STARTING`, `OUT_OF_SERVICE` or `UNKNOWN`.', schema: {type: string}, example: UP}
       responses:
-        '200': {description: Done.}
+        '200': {description: Success.}
         '400': {$ref: '#/components/responses/BadRequest'}
         '404': *noLease
         '500': {$ref: '#/components/responses/ServerError'}
@@ -3529,12 +3528,12 @@ paths:
     delete:
       tags: [eureka]
       operationId: eurekaEndOverride
-      summary: Put APP/ID back into service.
+      summary: Remove the status override of the Eureka instance APP/ID.
       x-permission: service:write
       parameters:
-        - {name: value, in: query, description: The status that the instance has afterwards., schema: {type: string}, example: UP}
+        - {name: value, in: query, description: The instance's new status., schema: {type: string}, example: UP}
       responses:
-        '200': {description: Done.}
+        '200': {description: Success.}
         '404': *noLease
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
@@ -3550,7 +3549,7 @@ paths:
       x-permission: service:write
       responses:
         '200': {description: Updated.}
-        '404': *noLease
+        '404': {description: The agent has no such lease., content: {text/plain: {schema: {type: string}, examples: {unknown: {value: ''}}}}}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
         - {step: 1720, name: unknown, target: '/eureka/apps/A/missing/metadata', status: 404}
@@ -3568,10 +3567,10 @@ paths:
         - $ref: '#/components/parameters/consistent'
       responses:
         '200': {description: The instance., content: {application/json: {schema: {type: object}}, application/xml: {schema: {type: string}}}}
-        '404': *noLease
+        '404': {description: Instance not found., content: {text/plain: {schema: {type: string}, examples: {unknown: {value: ''}}}}}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
-        - {step: 1613, name: one, target: '/eureka/instances/h:a:1', status: 200, content: application/xml}
+        - {step: 1613, name: one, target: '/eureka/instances/w2:shop', status: 200, content: application/xml}
         - {step: 1721, name: unknown, target: /eureka/instances/missing, status: 404}
 
   /eureka/vips/{vip}:
@@ -3605,28 +3604,28 @@ paths:
 
 components:
   headers:
-    X-Consul-Index: {description: Of the last change that concerns the question; at least 1., schema: {type: integer, minimum: 1}}
+    X-Consul-Index: {description: Index of the last change affecting the result; at least 1., schema: {type: integer, minimum: 1}}
     X-Consul-KnownLeader: {description: Whether the server knows a leader., schema: {type: boolean}}
-    X-Consul-LastContact: {description: Milliseconds since the server heard from it., schema: {type: integer}}
-    X-Consul-Effective-Consistency: {description: How it was read., schema: {type: string, enum: [leader, consistent, stale]}}
+    X-Consul-LastContact: {description: Milliseconds since the last contact with the leader., schema: {type: integer}}
+    X-Consul-Effective-Consistency: {description: The consistency mode used., schema: {type: string, enum: [leader, consistent, stale]}}
   parameters:
-    dc: {name: dc, in: query, description: 'The datacenter; any but the server''s own is 500 `No path to datacenter`.', schema: {type: string}, example: dc1}
+    dc: {name: dc, in: query, description: Datacenter. Any but the server's own returns 500 `No path to datacenter`., schema: {type: string}, example: dc1}
     pretty: {name: pretty, in: query, description: Indent the JSON by 4 spaces., allowEmptyValue: true, schema: {type: string}, example: ''}
-    filter: {name: filter, in: query, description: Only items that this expression keeps (docs/reference/api/filtering.md)., schema: {type: string}, example: ''}
-    node_meta: {name: node-meta, in: query, description: 'Only nodes with this KEY:VALUE in their metadata; repeated, with all of them.', schema: {type: string}, example: 'rack:r7'}
-    near: {name: near, in: query, description: 'The name of a node, or `_agent`: what is nearest to it comes first.', schema: {type: string}, example: _agent}
-    stale: {name: stale, in: query, description: From this server's state as it is. Not with `consistent`., allowEmptyValue: true, schema: {type: string}, example: ''}
-    consistent: {name: consistent, in: query, description: Once a quorum has confirmed the leader., allowEmptyValue: true, schema: {type: string}, example: ''}
-    max_stale: {name: max_stale, in: query, description: 'As `stale`, if this server has heard from the leader within this time.', schema: {type: string}, example: 5s}
-    index: {name: index, in: query, description: Wait until the answer has a higher X-Consul-Index than this., schema: {$ref: '#/components/schemas/Unsigned'}, example: '1'}
-    wait: {name: wait, in: query, description: 'With `index`: at most this long; 5m without, 10m at most.', schema: {type: string}, example: 10ms}
-    cached: {name: cached, in: query, description: 'From the memory of the agent that is asked, which keeps it fresh. A server answers as without it. Not with `consistent`.', allowEmptyValue: true, schema: {type: string}, example: ''}
-    service_id: {name: id, in: path, required: true, description: The id of a service of this agent., schema: {type: string}}
-    check_id: {name: id, in: path, required: true, description: The id of a check of this agent., schema: {type: string}}
-    session: {name: id, in: path, required: true, description: The id of a session., schema: {type: string, format: uuid}}
+    filter: {name: filter, in: query, description: Filter expression (docs/reference/api/filtering.md)., schema: {type: string}, example: ''}
+    node_meta: {name: node-meta, in: query, description: 'Filter by node metadata KEY:VALUE. If repeated, all must match.', schema: {type: string}, example: 'rack:r7'}
+    near: {name: near, in: query, description: Sort by round-trip time from this node or `_agent`., schema: {type: string}, example: _agent}
+    stale: {name: stale, in: query, description: Read this server's local state. Conflicts with `consistent`., allowEmptyValue: true, schema: {type: string}, example: ''}
+    consistent: {name: consistent, in: query, description: Confirm leadership with a quorum before reading., allowEmptyValue: true, schema: {type: string}, example: ''}
+    max_stale: {name: max_stale, in: query, description: Allow a stale read if the last leader contact was within this time., schema: {type: string}, example: 5s}
+    index: {name: index, in: query, description: Block until X-Consul-Index exceeds this value., schema: {$ref: '#/components/schemas/Unsigned'}, example: '1'}
+    wait: {name: wait, in: query, description: Maximum wait with `index`. Defaults to 5m; capped at 10m., schema: {type: string}, example: 10ms}
+    cached: {name: cached, in: query, description: Use the agent's automatically refreshed cache. Ignored by servers. Conflicts with `consistent`., allowEmptyValue: true, schema: {type: string}, example: ''}
+    service_id: {name: id, in: path, required: true, description: Local service ID., schema: {type: string}}
+    check_id: {name: id, in: path, required: true, description: Local check ID., schema: {type: string}}
+    session: {name: id, in: path, required: true, description: Session ID., schema: {type: string, format: uuid}}
   responses:
     BadRead:
-      description: Conflicting or unreadable parameters.
+      description: Conflicting or malformed parameters.
       content:
         text/plain:
           schema: {type: string}
@@ -3635,30 +3634,30 @@ components:
             index: {value: Invalid index}
             wait: {value: Invalid wait time}
     BadRequest:
-      description: The request makes no sense.
+      description: Invalid request.
       content: {text/plain: {schema: {type: string}}}
     BadBody:
-      description: The body is not what it must be.
+      description: Invalid request body.
       content: {text/plain: {schema: {type: string}}}
     Conflict:
-      description: It makes no sense in the state that the cluster is in.
+      description: The request conflicts with the cluster's state.
       content: {text/plain: {schema: {type: string}}}
     Overloaded:
-      description: More is under way than the cluster can take. Nothing was changed.
+      description: The cluster is overloaded. Nothing was changed.
       headers: {Retry-After: {description: Seconds., schema: {type: integer}}}
       content: {text/plain: {schema: {type: string}}}
     ServerError:
-      description: '`No cluster leader`, or a failure. A write whose outcome is unknown may still happen.'
+      description: '`No cluster leader` or another failure. A write with an unknown outcome may still commit.'
       content: {text/plain: {schema: {type: string}}}
   schemas:
     Unsigned: {type: integer, minimum: 0, maximum: 18446744073709551615}
     NodeId: {type: string, pattern: '^[0-9a-f]{16}$'}
     NodeUuid:
-      description: A node id as a UUID; where one is asked for, its sixteen digits alone will do.
+      description: Node ID as a UUID. Requests also accept the 16-digit short form.
       type: string
       pattern: '^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-8000-6b6f6e73756c$'
     Coordinate:
-      description: Where a member is, in seconds; two of them tell how long a round trip takes.
+      description: Network coordinate in seconds; the distance between two estimates the round-trip time.
       type: object
       required: [Vec, Error, Adjustment, Height]
       properties:
@@ -3689,18 +3688,18 @@ components:
         WAN: {type: boolean}
         Datacenter: {type: string}
         Segment: {type: string}
-        PrimaryKeys: {description: Those with which members encrypt., type: object, additionalProperties: {$ref: '#/components/schemas/Unsigned'}}
+        PrimaryKeys: {description: The keys used for encryption., type: object, additionalProperties: {$ref: '#/components/schemas/Unsigned'}}
         Keys: {type: object, additionalProperties: {$ref: '#/components/schemas/Unsigned'}}
         NumNodes: {$ref: '#/components/schemas/Unsigned'}
     Success: {type: object, required: [Success], properties: {Success: {type: boolean}}}
     Duration:
-      description: As "10s" or "1m30s", or nanoseconds.
+      description: A string such as "10s" or "1m30s", or nanoseconds.
       type: [string, integer]
     Names: {type: [array, 'null'], items: {type: string}}
     Texts: {type: [object, 'null'], additionalProperties: {type: string}}
     TxnOp:
       type: object
-      description: One of the five.
+      description: Exactly one of the five operation types.
       properties:
         KV:
           type: object
@@ -3745,7 +3744,7 @@ components:
           type: [array, 'null']
           items:
             type: object
-            description: One of the four; `Value` is there only for the verbs that get.
+            description: One of the four result types; only get verbs return `Value`.
             properties:
               KV: {$ref: '#/components/schemas/KvEntry'}
               Node: {$ref: '#/components/schemas/Node'}
@@ -3793,8 +3792,8 @@ components:
       type: object
       required: [Service]
       properties:
-        Name: {type: string, maxLength: 255, description: 'By which it is asked for, in either case. Without one, a Session is needed.'}
-        Session: {type: string, description: The query goes with it.}
+        Name: {type: string, maxLength: 255, description: Case-insensitive query name. Required unless Session is set.}
+        Session: {type: string, description: The query is deleted when this session is invalidated.}
         Token: {type: string}
         Template: {type: object, description: docs/reference/api/query.md}
         Service:
@@ -3816,13 +3815,13 @@ components:
       type: object
       properties:
         Name: {type: string}
-        Node: {type: string, description: That the session ends with; the server that is asked without it.}
-        TTL: {type: [string, integer], description: '10s to 24h, or nanoseconds; without it the session does not end by time.'}
+        Node: {type: string, description: The node the session is bound to. Defaults to the queried agent.}
+        TTL: {type: [string, integer], description: '10s to 24h, as a string or nanoseconds. Defaults to no expiry.'}
         LockDelay: {$ref: '#/components/schemas/Duration'}
         Behavior: {type: string, enum: [release, delete]}
         Checks:
           type: array
-          description: Consul's older name of NodeChecks; if either is there and empty, the session depends on no check of the two.
+          description: Consul's legacy name for NodeChecks. If either is present and empty, the session uses no check from either.
           items: {type: string}
         NodeChecks: {type: array, items: {type: string}}
         ServiceChecks:
@@ -3851,7 +3850,7 @@ components:
         Status: {type: string, enum: [passing, warning, critical]}
         Notes: {type: string}
         Output: {type: string}
-        ServiceID: {type: string, description: Of a service of the node. Without it the check is the node's.}
+        ServiceID: {type: string, description: ID of a service on the node. Omit for a node check.}
         Type: {type: string}
     AgentVersion:
       type: object
@@ -3875,7 +3874,7 @@ components:
             NodeID: {type: string}
             Server: {type: boolean}
             Revision: {type: string}
-            Version: {type: string, description: 'That of Consul whose API this is, and behind the plus that of Konsul.'}
+            Version: {type: string, description: 'The compatible Consul version, then a plus sign and the Konsul version.'}
             SessionTTLMin: {type: integer, description: Nanoseconds.}
         DebugConfig:
           type: object
@@ -3888,7 +3887,7 @@ components:
             SessionTTLMin: {type: integer}
             Telemetry:
               type: object
-              description: By this, collectors know whether there are metrics under Consul's names.
+              description: Lets collectors detect whether Consul-named metrics are available.
               properties:
                 MetricsPrefix: {type: string}
                 DisableHostname: {type: boolean}
@@ -4160,7 +4159,7 @@ components:
     AutopilotConfiguration:
       type: object
       properties:
-        CleanupDeadServers: {type: boolean, description: Servers that are gone lose their votes, and are removed in the end.}
+        CleanupDeadServers: {type: boolean, description: Demote and eventually remove failed servers.}
         LastContactThreshold: {type: string}
         MaxTrailingLogs: {type: integer}
         MinQuorum: {type: integer}
@@ -4174,7 +4173,7 @@ components:
       type: object
       properties:
         Node: {type: string}
-        CheckID: {type: string, description: In a request, the name without it.}
+        CheckID: {type: string, description: Defaults to the name in requests.}
         Name: {type: string}
         Status: {type: string, description: passing, warning or critical.}
         Notes: {type: string}
@@ -4192,12 +4191,12 @@ components:
     CheckDefinition:
       type: object
       properties:
-        ID: {type: string, description: Without it the name.}
+        ID: {type: string, description: Defaults to the name.}
         Name: {type: string}
         Notes: {type: string}
         ServiceID: {type: string}
-        Status: {type: string, description: 'How it begins: passing, warning or critical.'}
-        TTL: {type: integer, description: Or as "30s", as the other times.}
+        Status: {type: string, description: 'Initial status: passing, warning or critical.'}
+        TTL: {type: integer, description: Like other durations also accepts a string such as "30s".}
         HTTP: {type: string}
         Method: {type: string}
         Body: {type: string}
@@ -4209,17 +4208,17 @@ components:
         FailuresBeforeWarning: {type: integer}
         FailuresBeforeCritical: {type: integer}
         UDP: {type: string}
-        Args: {type: array, items: {type: string}, description: The program first.}
+        Args: {type: array, items: {type: string}, description: The program and its arguments.}
         AliasNode: {type: string}
         AliasService: {type: string}
         DisableRedirects: {type: boolean}
         OutputMaxSize: {type: integer}
-        GRPC: {type: string, description: An address, and behind a slash a service.}
+        GRPC: {type: string, description: An address with an optional /SERVICE suffix.}
         GRPCUseTLS: {type: boolean}
         TCPUseTLS: {type: boolean}
         H2PING: {type: string}
         TLSSkipVerify: {type: boolean}
-        TLSServerName: {type: string, description: That the certificate has to be for, if not the host.}
+        TLSServerName: {type: string, description: Name to verify the certificate against. Defaults to the host.}
         DockerContainerID: {type: string, description: The container in which Args run.}
     CheckResult:
       type: object
@@ -4231,9 +4230,9 @@ components:
       type: object
       properties:
         Service: {type: string}
-        Registered: {type: boolean, description: 'False: it is needed, and has no instance.'}
+        Registered: {type: boolean, description: 'False: a dependency without instances.'}
         DependsOn: {type: array, items: {type: string}}
-        Cycle: {type: string, description: The same for all services that need each other in a circle.}
+        Cycle: {type: string, description: Shared by all services in a dependency cycle.}
     Event:
       type: object
       properties:
@@ -4253,7 +4252,7 @@ components:
         Returned: {type: boolean}
         Why: {type: array, items: {type: string}}
         Checks: {type: array, items: {type: object, properties: {CheckID: {type: string}, Name: {type: string}, OfNode: {type: boolean}, Status: {type: string}, Since: {type: string}, Output: {type: string}}}}
-        History: {type: array, items: {type: object, properties: {Time: {type: string}, Index: {type: integer}, CheckID: {type: string}, Status: {type: string}, Output: {type: string}}}, description: What changed in the last hour, oldest first.}
+        History: {type: array, items: {type: object, properties: {Time: {type: string}, Index: {type: integer}, CheckID: {type: string}, Status: {type: string}, Output: {type: string}}}, description: Changes in the last hour (oldest first).}
     Instance:
       type: object
       properties:
@@ -4263,11 +4262,11 @@ components:
     KvEntry:
       type: object
       properties:
-        LockIndex: {type: integer, description: How often the lock was taken by a new holder.}
+        LockIndex: {type: integer, description: Number of acquisitions by a new lock holder.}
         Key: {type: string}
         Flags: {type: integer}
         Value: {type: [string, 'null'], contentEncoding: base64}
-        Session: {type: string, description: Who holds the lock. Missing when empty.}
+        Session: {type: string, description: The session holding the lock. Missing when empty.}
         CreateIndex: {type: integer}
         ModifyIndex: {type: integer}
     Node:

@@ -83,19 +83,18 @@ absl::StatusOr<int> RunCommand(const flags::Parsed& parsed) {
 
 Command BulkCommand() {
   std::vector<flags::Flag> all = {
-      {"keys", Kind::kString, "N", "How many. Default: 1000000."},
-      {"value-bytes", Kind::kString, "N", "Of each value. Default: 100."},
-      {"rounds", Kind::kString, "N", "Of everything. Default: 3."},
-      {"servers", Kind::kString, "N", "Default: 3."},
+      {"keys", Kind::kString, "N", "Number of keys. Default: 1000000."},
+      {"value-bytes", Kind::kString, "N", "Size of values. Default: 100."},
+      {"rounds", Kind::kString, "N", "Number of rounds. Default: 3."},
+      {"servers", Kind::kString, "N", "Number of servers. Default: 3."},
       FormatFlag(),
   };
   for (flags::Flag& flag : OwnServerFlags()) all.push_back(std::move(flag));
-  return {
-      "bulk",
-      "Lists, saves and restores many keys on servers of its own.\n\n"
-      "Each time with one client beside it that writes a small key again and again, whose longest\n"
-      "wait is told. Before each restore the keys are deleted, so that all have to be made.",
-      std::move(all), RunCommand};
+  return {"bulk",
+          "Measure listing, saving and restoring many keys on a temporary cluster.\n\n"
+          "Also reports the maximum latency of a concurrent client that writes a small key. Keys\n"
+          "are deleted before each restore, so all must be recreated.",
+          std::move(all), RunCommand};
 }
 
 }  // namespace konsul::bench

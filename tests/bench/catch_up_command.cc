@@ -84,18 +84,19 @@ absl::StatusOr<int> RunCommand(const flags::Parsed& parsed) {
 
 Command CatchUpCommand() {
   std::vector<flags::Flag> all = {
-      {"writes", Kind::kString, "N", "That the follower misses. Default: 1000000."},
-      {"clients", Kind::kString, "N", "That put without pause. Default: 64."},
-      {"keys", Kind::kString, "N", "Drawn uniformly. Default: 1000000."},
+      {"writes", Kind::kString, "N", "Writes the follower misses. Default: 1000000."},
+      {"clients", Kind::kString, "N", "Clients writing continuously. Default: 64."},
+      {"keys", Kind::kString, "N", "Number of keys, drawn uniformly. Default: 1000000."},
       {"value-bytes", Kind::kString, "N", "Size of values. Default: 256."},
-      {"seconds", Kind::kString, "N", "To measure before, and after. Default: 10."},
-      {"limit", Kind::kString, "PERCENT", "Exit code 1 when slowed by more. Default: 20."},
+      {"seconds", Kind::kString, "N", "Measurement time before and after. Default: 10."},
+      {"limit", Kind::kString, "PERCENT", "Exit with 1 if the slowdown exceeds this. Default: 20."},
       FormatFlag(),
   };
   for (flags::Flag& flag : OwnServerFlags()) all.push_back(std::move(flag));
   return {"catch-up",
-          "Stops a follower of its own three servers for a million writes and starts it again.\n\n"
-          "Throughput of the others before, meanwhile, while it catches up, and afterwards.",
+          "Measure a follower catching up on a million missed writes.\n\n"
+          "Starts three servers. Reports throughput before and during the outage, during catch-up\n"
+          "and afterwards.",
           std::move(all), RunCommand};
 }
 

@@ -28,13 +28,14 @@ bool WantsJson(const flags::Parsed& parsed) {
 }
 
 flags::Flag FormatFlag() {
-  return {"format", Kind::kString, "FORMAT", "pretty (the default), or json: one object."};
+  return {"format", Kind::kString, "FORMAT",
+          "Output format: pretty (default) or json (one object)."};
 }
 
 flags::Flag ServersFlag() {
   return {"http-addr", Kind::kList, "ADDR",
-          "A server; may be repeated or have commas. Clients are dealt out in turn. Default: "
-          "127.0.0.1:8500."};
+          "Server addresses, repeated or comma-separated. Clients are assigned round-robin. "
+          "Default: 127.0.0.1:8500."};
 }
 
 absl::StatusOr<std::vector<env::Endpoint>> Servers(const flags::Parsed& parsed) {
@@ -53,12 +54,12 @@ absl::StatusOr<std::vector<env::Endpoint>> Servers(const flags::Parsed& parsed) 
 
 std::vector<flags::Flag> OwnServerFlags() {
   return {{"konsul", Kind::kString, "FILE",
-           "The konsul program whose servers are measured. Default: the one beside konsul-bench."},
+           "konsul binary to benchmark. Default: the one next to konsul-bench."},
           {"agent-flag", Kind::kList, "FLAG",
-           "One more flag for each server, e.g. -agent-flag=-raft-multiplier=2. May be repeated."},
+           "Extra flag for each server, e.g. -agent-flag=-raft-multiplier=2. May be repeated."},
           {"logs", Kind::kString, "DIR",
-           "A directory for the servers' logs, n1.log and so on, which are appended to. Without it "
-           "they are removed in the end, with the data."}};
+           "Directory to append server logs to (n1.log, ...). Default: logs are deleted with the "
+           "data on exit."}};
 }
 
 absl::StatusOr<OwnCluster::Options> OwnServers(const flags::Parsed& parsed) {

@@ -166,28 +166,25 @@ absl::StatusOr<int> RunCommand(const flags::Parsed& parsed) {
 Command FailoverCommand() {
   std::vector<flags::Flag> all = {
       {"how", Kind::kString, "FAULT",
-       "kill (SIGKILL, the default), cut (nothing from or to it arrives any more, and nobody is "
-       "told; needs root or user namespaces, and iproute2), or stop (SIGSTOP)."},
-      {"rounds", Kind::kString, "N", "How often. Default: 100."},
-      {"seconds", Kind::kString, "N", "At most so long in all. Default: 1800."},
-      {"p99-limit", Kind::kString, "MS", "Exit code 1 when p99 is above. Default: none."},
-      {"clients", Kind::kString, "N", "At each of the two other servers. Default: 4."},
-      {"attempt", Kind::kString, "MS",
-       "A client gives an attempt up after so long and repeats it. Default: 30."},
-      {"pace", Kind::kString, "MS",
-       "A client's pause between two writes while all is well. Default: 10."},
-      {"verbose", Kind::kBool, "", "A line for each round on standard error."},
+       "Fault: kill (SIGKILL, default), cut (silently drop all packets; needs root or user "
+       "namespaces, and iproute2) or stop (SIGSTOP)."},
+      {"rounds", Kind::kString, "N", "Number of rounds. Default: 100."},
+      {"seconds", Kind::kString, "N", "Total time limit. Default: 1800."},
+      {"p99-limit", Kind::kString, "MS", "Exit with 1 if p99 exceeds this. Default: none."},
+      {"clients", Kind::kString, "N", "Clients per follower. Default: 4."},
+      {"attempt", Kind::kString, "MS", "Client timeout before a retry. Default: 30."},
+      {"pace", Kind::kString, "MS", "Client delay between successful writes. Default: 10."},
+      {"verbose", Kind::kBool, "", "Log each round to standard error."},
       FormatFlag(),
   };
   for (flags::Flag& flag : OwnServerFlags()) all.push_back(std::move(flag));
-  return {
-      "failover",
-      "Loses the leader of its own three servers again and again: time to the next write.\n\n"
-      "Starts three servers on this machine, with data below TMPDIR, and ends them again. Each\n"
-      "round takes the leader away while clients write through the two others, measures the\n"
-      "time from the fault to the first acknowledgement of a write that was sent after it,\n"
-      "and brings the server back. No client adds a wait of its own: see failover.h.",
-      std::move(all), RunCommand};
+  return {"failover",
+          "Measure the time from leader failure to the next write.\n\n"
+          "Runs three temporary local servers with data under TMPDIR. Each round fails the leader\n"
+          "while clients write through the followers, measures the time until a write sent after\n"
+          "the fault is acknowledged, and restores the server. Clients add no backoff; see\n"
+          "failover.h.",
+          std::move(all), RunCommand};
 }
 
 }  // namespace konsul::bench

@@ -245,28 +245,23 @@ absl::StatusOr<GreedyResult> ParseGreedyResult(absl::string_view text) {
 
 const std::vector<GreedyKind>& GreedyKinds() {
   static const std::vector<GreedyKind> kinds = {
-      {"lists", "16 lists of everything at once, every 5 s", Run<Lists>},
-      {"unread", "50 lists that nobody reads, anew every 20 s", Run<Unread>},
-      {"tiny", "100 small requests in one piece, 10 times a second", Run<Tiny>},
-      {"bodies",
-       "a value of 500 KiB, 2 bodies that are too large and 1 that never comes, each second",
-       Run<Bodies>},
-      {"parked", "100 blocking queries with bodies of 400 KiB, anew every 20 s",
-       Run<ParkedQueries>},
-      {"filters", "10 filters a second that take as long as they may, for 5 nodes each",
-       Run<Filters>},
-      {"silent", "900 silent connections, and 300 to the server port, anew every 30 s",
-       Run<Silent>},
+      {"lists", "16 concurrent full listings every 5 s", Run<Lists>},
+      {"unread", "50 unread listings every 20 s", Run<Unread>},
+      {"tiny", "100 small pipelined requests, 10 times a second", Run<Tiny>},
+      {"bodies", "a 500 KiB value, 2 oversized bodies and 1 stalled body per second", Run<Bodies>},
+      {"parked", "100 blocking queries with 400 KiB bodies every 20 s", Run<ParkedQueries>},
+      {"filters", "10 worst-case filters a second, on 5 nodes each", Run<Filters>},
+      {"silent", "900 idle connections, plus 300 to the server port, every 30 s", Run<Silent>},
       {"strangers",
        "garbage and servers without the join secret on the server port, 5 times a second",
        Run<Strangers>},
-      {"txns", "4 transactions of 128 dear operations a second", Run<Transactions>},
+      {"txns", "4 transactions of 128 expensive operations a second", Run<Transactions>},
       {"trees", "trees of 5,000 and then up to 320,000 keys, 6,000 a second, deleted at once",
        Run<Trees>},
       {"sessions", "1,000 sessions with locks in 2 s, left to expire, every 20 s", Run<Sessions>},
-      {"damaged", "2 uploads of damaged snapshots every 15 s", Run<Damaged>},
+      {"damaged", "2 corrupt snapshot uploads every 15 s", Run<Damaged>},
       {"snapshots", "6 downloads of snapshots at 128 KiB/s", Run<Snapshots>},
-      {"pages", "8 requests a second that a foreign web page makes", Run<Pages>},
+      {"pages", "8 cross-origin browser requests a second", Run<Pages>},
   };
   return kinds;
 }

@@ -46,17 +46,18 @@ absl::StatusOr<int> RunGreedyCommand(const flags::Parsed& parsed) {
 }  // namespace
 
 Command GreedyCommand() {
-  return {"greedy",
-          "One kind of greedy or hostile clients, against running servers, until a signal.\n\n"
-          "Prints how often it got which status, 0 being none. The kinds:" +
-              KindTable(),
-          {ServersFlag(),
-           {"kind", Kind::kString, "KIND", "What it does."},
-           {"from", Kind::kString, "ADDR", "This machine's address that it comes from."},
-           {"tree", Kind::kString, "PREFIX", "Where many keys are, to ask for. Default: all."},
-           {"precious", Kind::kString, "PREFIX",
-            "What foreign web pages try to delete. Default: ordinary/."}},
-          RunGreedyCommand};
+  return {
+      "greedy",
+      "Run one greedy or hostile workload against running servers until interrupted.\n\n"
+      "Prints counts by HTTP status (0: no response). Workloads:" +
+          KindTable(),
+      {ServersFlag(),
+       {"kind", Kind::kString, "KIND", "Workload to run."},
+       {"from", Kind::kString, "ADDR", "Local source address."},
+       {"tree", Kind::kString, "PREFIX", "Prefix of a large key tree to query. Default: all keys."},
+       {"precious", Kind::kString, "PREFIX",
+        "Prefix that cross-origin requests try to delete. Default: ordinary/."}},
+      RunGreedyCommand};
 }
 
 }  // namespace konsul::bench

@@ -68,17 +68,17 @@ absl::StatusOr<int> RunCommand(const flags::Parsed& parsed) {
 
 Command KvCommand() {
   return {"kv",
-          "Puts or gets against running servers: throughput and latency.",
+          "Measure KV throughput and latency on running servers.",
           {
               ServersFlag(),
               {"op", Kind::kString, "OP", "put (default), get (linearizable) or stale-get."},
-              {"clients", Kind::kString, "N", "How many at once. Default: 1."},
+              {"clients", Kind::kString, "N", "Concurrent clients. Default: 1."},
               {"seconds", Kind::kString, "N", "How long to measure. Default: 5."},
-              {"warmup", Kind::kString, "N", "Seconds before that, not measured. Default: 1."},
+              {"warmup", Kind::kString, "N", "Unmeasured warm-up in seconds. Default: 1."},
               {"value-bytes", Kind::kString, "N", "Size of values. Default: 256."},
-              {"keys", Kind::kString, "N", "How many keys, drawn uniformly. Default: 10000."},
+              {"keys", Kind::kString, "N", "Number of keys, drawn uniformly. Default: 10000."},
               FormatFlag(),
-              {"json", Kind::kBool, "", "The same as -format=json."},
+              {"json", Kind::kBool, "", "Alias for -format=json."},
           },
           RunCommand};
 }

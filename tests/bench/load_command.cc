@@ -68,22 +68,23 @@ absl::StatusOr<int> RunCommand(const flags::Parsed& parsed) {
 }  // namespace
 
 Command LoadCommand() {
-  return {"load",
-          "Writes against running servers that go on while servers come and go.\n\n"
-          "Runs for so many seconds or until SIGINT or SIGTERM, then reports. A request that was\n"
-          "sent and not answered with 200 has failed; a refused connection is no request, the\n"
-          "client goes to the next server. `konsul-bench verify` reads the history back.",
-          {
-              ServersFlag(),
-              {"clients", Kind::kString, "N", "How many at once. Default: 64."},
-              {"seconds", Kind::kString, "N", "At most so long. Default: 10."},
-              {"pace", Kind::kString, "MS", "A client's pause between two writes. Default: 0."},
-              {"value-bytes", Kind::kString, "N", "Size of values. Default: 256."},
-              {"prefix", Kind::kString, "KEY", "Below which all keys are. Default: bench/load."},
-              {"history", Kind::kString, "FILE", "Where to note what was acknowledged."},
-              FormatFlag(),
-          },
-          RunCommand};
+  return {
+      "load",
+      "Generate write load on running servers, tolerating restarts.\n\n"
+      "Runs for -seconds or until SIGINT or SIGTERM, then reports. A sent request fails unless\n"
+      "it returns 200. Refused connections do not count; the client tries the next server.\n"
+      "Check the history with `konsul-bench verify`.",
+      {
+          ServersFlag(),
+          {"clients", Kind::kString, "N", "Concurrent clients. Default: 64."},
+          {"seconds", Kind::kString, "N", "Time limit. Default: 10."},
+          {"pace", Kind::kString, "MS", "Client delay between writes. Default: 0."},
+          {"value-bytes", Kind::kString, "N", "Size of values. Default: 256."},
+          {"prefix", Kind::kString, "KEY", "Key prefix. Default: bench/load."},
+          {"history", Kind::kString, "FILE", "History file of acknowledged writes."},
+          FormatFlag(),
+      },
+      RunCommand};
 }
 
 }  // namespace konsul::bench

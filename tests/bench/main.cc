@@ -27,7 +27,7 @@ std::string Usage() {
     absl::StrAppend(&out, "  ", command.name, std::string(10 - command.name.size(), ' '),
                     FirstLine(command.help), "\n");
   }
-  absl::StrAppend(&out, "\n`konsul-bench COMMAND -h` tells how it measures, and its flags.\n");
+  absl::StrAppend(&out, "\nRun `konsul-bench COMMAND -h` for its method and flags.\n");
   return out;
 }
 

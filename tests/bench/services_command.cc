@@ -121,20 +121,20 @@ absl::StatusOr<int> RunCommand(const flags::Parsed& parsed) {
 
 Command ServicesCommand() {
   std::vector<flags::Flag> all = {
-      {"instances", Kind::kString, "N", "In the catalog, with a check each. Default: 100000."},
-      {"nodes", Kind::kString, "N", "That have them. Default: 5000."},
-      {"services", Kind::kString, "N", "That they are of. Default: 1000."},
-      {"waiting", Kind::kString, "N", "Blocking queries, dealt out to services. Default: 10000."},
+      {"instances", Kind::kString, "N", "Service instances, with one check each. Default: 100000."},
+      {"nodes", Kind::kString, "N", "Number of nodes. Default: 5000."},
+      {"services", Kind::kString, "N", "Number of services. Default: 1000."},
+      {"waiting", Kind::kString, "N", "Blocking queries, spread across services. Default: 10000."},
       {"changes", Kind::kString, "N", "Registrations, one a second. Default: 60."},
-      {"askers", Kind::kString, "N", "Clients that ask 20 times a second. Default: 10."},
+      {"askers", Kind::kString, "N", "Clients that query 20 times a second. Default: 10."},
       FormatFlag(),
   };
   for (flags::Flag& flag : OwnServerFlags()) all.push_back(std::move(flag));
   return {"services",
-          "A large catalog on servers of its own: registrations, and who waits for them.\n\n"
-          "How soon a registration reaches those who wait for its service, whether others are\n"
-          "answered, too (exit code 1), and how much of the servers' work an agent saves that\n"
-          "keeps what is asked often.",
+          "Measure registrations and blocking queries on a large catalog.\n\n"
+          "Starts a temporary cluster. Reports how soon a registration reaches its service's\n"
+          "watchers, whether unrelated watchers wake (exit code 1), and how much server load the\n"
+          "agent cache saves.",
           std::move(all), RunCommand};
 }
 

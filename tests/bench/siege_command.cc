@@ -99,26 +99,26 @@ absl::StatusOr<int> RunSiegeCommand(const flags::Parsed& parsed) {
 Command SiegeCommand() {
   std::vector<flags::Flag> all = {
       {"minutes", Kind::kString, "N",
-       "How long, without the start and up to 3 min of rest after greedy clients. In rounds of 10 "
-       "at most; a fraction, 0.5, will do. Default: 60."},
-      {"clients", Kind::kString, "N", "Ordinary ones. Default: 16."},
+       "Duration, excluding startup and up to 3 min of cooldown after greedy clients. Runs in "
+       "rounds of up to 10; fractions (0.5) are allowed. Default: 60."},
+      {"clients", Kind::kString, "N", "Number of ordinary clients. Default: 16."},
       {"pace", Kind::kString, "MS",
-       "An ordinary client's pause between a write that it reads back and the next. Default: 50."},
+       "Ordinary client delay between write-and-read cycles. Default: 50."},
       {"p99-factor", Kind::kString, "N",
-       "How many times as long ordinary requests may take beside the others; 0: any, where the "
-       "machine has more to do. Default: 2."},
+       "Allowed slowdown factor for ordinary requests; 0 for no limit, on busy machines. Default: "
+       "2."},
       {"kind", Kind::kList, "KIND",
-       "Only this kind of greedy clients; may be repeated. `konsul-bench greedy -h` lists them."},
+       "Run only this greedy workload; may be repeated. See `konsul-bench greedy -h`."},
       FormatFlag(),
   };
   for (flags::Flag& flag : OwnServerFlags()) all.push_back(std::move(flag));
-  return {"siege",
-          "Ordinary clients beside greedy ones, and killed servers: does anybody notice?\n\n"
-          "Measures its own three servers with ordinary clients alone, beside greedy and hostile\n"
-          "ones, while servers are killed, and all together. Exit code 1 when there was an\n"
-          "election that no kill explains, ordinary requests took more than twice as long or\n"
-          "failed without a kill, a write was lost, or memory and disk are not given back.",
-          std::move(all), RunSiegeCommand};
+  return {
+      "siege",
+      "Measure how greedy clients and server crashes affect ordinary clients.\n\n"
+      "Starts three servers and runs ordinary clients alone, with greedy and hostile clients,\n"
+      "with server kills, and with both. Exits with 1 on an election or failed request without\n"
+      "a kill, more than doubled latency, a lost write, or unreclaimed memory or disk space.",
+      std::move(all), RunSiegeCommand};
 }
 
 }  // namespace konsul::bench

@@ -153,26 +153,26 @@ absl::StatusOr<int> RunBurn(const flags::Parsed& parsed) {
 
 Command SteadyCommand() {
   std::vector<flags::Flag> all = {
-      {"seconds", Kind::kString, "N", "How long. Default: 600."},
-      {"load", Kind::kString, "PERCENT",
-       "Of each processor, burnt by processes beside the servers. Default: 90."},
-      {"clients", Kind::kString, "N", "Clients that write meanwhile. Default: 4."},
-      {"pace", Kind::kString, "MS", "A client's pause between two writes. Default: 50."},
+      {"seconds", Kind::kString, "N", "Duration. Default: 600."},
+      {"load", Kind::kString, "PERCENT", "Background load on each CPU. Default: 90."},
+      {"clients", Kind::kString, "N", "Concurrent writers. Default: 4."},
+      {"pace", Kind::kString, "MS", "Client delay between writes. Default: 50."},
       FormatFlag(),
   };
   for (flags::Flag& flag : OwnServerFlags()) all.push_back(std::move(flag));
-  return {"steady",
-          "Counts the elections of its own three servers on a busy machine; none is needed.\n\n"
-          "Exit code 1 when there was one. The processor load is ours, on top of what the servers\n"
-          "need; what was really used is in the report.",
-          std::move(all), RunSteady};
+  return {
+      "steady",
+      "Count spurious elections in a temporary three-server cluster under CPU load.\n\n"
+      "Exits with 1 on any election. The generated load is in addition to the servers' own; the\n"
+      "report shows actual CPU usage.",
+      std::move(all), RunSteady};
 }
 
 Command BurnCommand() {
   return {"burn",
-          "Keeps one processor busy for a part of the time.",
-          {{"percent", Kind::kString, "N", "Which part. Default: 90."},
-           {"seconds", Kind::kString, "N", "How long. Default: 10."}},
+          "Generate load on one CPU.",
+          {{"percent", Kind::kString, "N", "CPU utilisation. Default: 90."},
+           {"seconds", Kind::kString, "N", "Duration. Default: 10."}},
           RunBurn};
 }
 

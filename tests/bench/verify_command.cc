@@ -45,13 +45,12 @@ absl::StatusOr<int> RunCommand(const flags::Parsed& parsed) {
 
 Command VerifyCommand() {
   return {"verify",
-          "Reads back every key of a history that `konsul-bench load` wrote.\n\n"
-          "Exit code 1 when an acknowledged write is not there.",
+          "Verify every key in a `konsul-bench load` history.\n\n"
+          "Exits with 1 if an acknowledged write is missing.",
           {
               ServersFlag(),
-              {"history", Kind::kString, "FILE", "What was acknowledged."},
-              {"stale", Kind::kBool, "",
-               "Each server answers from its own tables, instead of asking the leader."},
+              {"history", Kind::kString, "FILE", "History file of acknowledged writes."},
+              {"stale", Kind::kBool, "", "Read each server's local state instead of the leader's."},
               FormatFlag(),
           },
           RunCommand};

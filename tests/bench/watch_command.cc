@@ -100,19 +100,18 @@ absl::StatusOr<int> RunCommand(const flags::Parsed& parsed) {
 
 Command WatchCommand() {
   std::vector<flags::Flag> all = {
-      {"parked", Kind::kString, "N", "Queries that wait for a key each. Default: 100000."},
+      {"parked", Kind::kString, "N", "Blocking queries, one per key. Default: 100000."},
       {"herd", Kind::kString, "N",
-       "Of these, how many wait for one key in the end. Default: 10000."},
-      {"writes", Kind::kString, "N", "That wake one query each. Default: 1000."},
+       "Queries that block on one shared key in the last phase. Default: 10000."},
+      {"writes", Kind::kString, "N", "Writes, each waking one query. Default: 1000."},
       FormatFlag(),
   };
   for (flags::Flag& flag : OwnServerFlags()) all.push_back(std::move(flag));
-  return {
-      "watch",
-      "Parks blocking queries on a server of its own, and wakes them.\n\n"
-      "Memory for each, how soon the one is answered whose key is written, and how soon all of\n"
-      "a herd that waits for the same key are. Needs a descriptor for each, on either side.",
-      std::move(all), RunCommand};
+  return {"watch",
+          "Measure blocking queries on a temporary server.\n\n"
+          "Reports memory per query and wake-up latency for one query and for a herd on the same\n"
+          "key. Needs one file descriptor per query in both client and server.",
+          std::move(all), RunCommand};
 }
 
 }  // namespace konsul::bench

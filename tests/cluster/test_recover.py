@@ -61,7 +61,7 @@ class Recover(ClusterTest):
         for args in ([], ["-data-dir=x", "-voter=n1"], ["-data-dir=x", "more"], ["-unknown"]):
             wrong = self.konsul("recover", *args)
             self.assertEqual(wrong.returncode, 2, wrong)
-        self.assertIn("lost FOR GOOD", self.konsul("recover", "-h").stdout)
+        self.assertIn("PERMANENTLY lost", self.konsul("recover", "-h").stdout)
 
         server = self.single()
         self.assertTrue(server.put("k", b"v"))
