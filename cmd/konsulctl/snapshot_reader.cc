@@ -35,6 +35,7 @@ absl::Status SnapshotReader::Begin() {
   KONSUL_RETURN_IF_ERROR(feed_->Begin());
   if (feed_->is_consul()) return ReadConsul();
   rows_.emplace(snapshot::Place{*feed_, scheduler_}, std::string(archive::kStateName), codec_);
+  rows_->SkipUnknownTables();
   return absl::OkStatus();
 }
 

@@ -47,6 +47,9 @@ class SnapshotFile {
   // The rows in order, each block verified before any row of it is given out. DataLoss with file
   // and offset. The source refers to this file.
   virtual std::unique_ptr<state::RowSource> Rows() = 0;
+  // From now on, meta().bytes and ReadAt are those of the portable form, which every released
+  // konsulctl can verify. It has to be read once, in order.
+  virtual absl::Status MakePortable() { return absl::OkStatus(); }
 };
 
 // A snapshot on its way in. What has arrived stays on disk when this is destroyed, so that the same

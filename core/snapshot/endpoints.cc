@@ -65,6 +65,11 @@ Answer Save(Call& call) {
       }));
   KONSUL_ASSIGN_OR_RETURN(auto transfer, Transfer::Begin(call.node));
   KONSUL_ASSIGN_OR_RETURN(auto file, call.node.cluster.OpenSnapshot(call.node.SnapshotDeadline()));
+  // Released versions of konsulctl send no User-Agent, and reject tables that they do not know. At
+  // level 0 the archive has to stay one that servers of the previous release restore.
+  if (!call.request.headers.Has("User-Agent") && call.node.cluster.Stats().level > 0) {
+    KONSUL_RETURN_IF_ERROR(file->MakePortable());
+  }
   call.meta->index = file->meta().point.last.index + offset;
   Response response;
   response.headers.Set("Content-Type", "application/x-gzip");
@@ -166,14 +171,14 @@ api::Endpoints MakeEndpoints() {
       {.method = "GET",
        .path = "/v1/snapshot",
        .name = "snapshotSave",
-       .about = "The state of the whole cluster as one archive.",
+       .about = "Save cluster state as a snapshot archive.",
        .needs = api::kManagement,
        .handler = &Save,
        .reads = api::Reads::kParameters},
       {.method = "PUT",
        .path = "/v1/snapshot",
        .name = "snapshotRestore",
-       .about = "Put the state of an archive in the place of the cluster's, all or nothing.",
+       .about = "Atomically restore cluster state from a Konsul or Consul snapshot archive.",
        .needs = api::kManagement,
        .handler = &RestoreState,
        .parameters = {"dry-run"},

@@ -8,6 +8,7 @@
 #include "core/base/check.h"
 #include "core/base/crc32c.h"
 #include "core/base/status.h"
+#include "storage/snapshot/portable.h"
 
 namespace konsul::snapshot {
 namespace {
@@ -116,6 +117,16 @@ absl::Status FileRows::Decompress() {
 }
 
 absl::StatusOr<bool> FileRows::Next(state::Row& row) {
+  while (true) {
+    KONSUL_ASSIGN_OR_RETURN(const bool more, NextStored(row));
+    if (!more) return false;
+    const bool is_guard =
+        row.table == state::Table::kLockDelays && row.key == kPortableGuard && row.value.empty();
+    if (!is_guard && row.table < state::Table::kCount) return true;
+  }
+}
+
+absl::StatusOr<bool> FileRows::NextStored(state::Row& row) {
   if (!opened_) {
     KONSUL_RETURN_IF_ERROR(reader_.Open());
     opened_ = true;
@@ -130,7 +141,18 @@ absl::StatusOr<bool> FileRows::Next(state::Row& row) {
     if (!more) return false;
     KONSUL_RETURN_IF_ERROR(Decompress());
   }
-  if (!TakeRow(rest_, row)) {
+  bool is_row = TakeRow(rest_, row);
+  if (is_row && row.table == state::Table::kStaged && row.key.size() == kWrapperKeyBytes &&
+      row.key[0] == kWrapperMark) {
+    absl::string_view wrapped = row.value;
+    is_row = TakeRow(wrapped, row) && wrapped.empty() && row.table > state::Table::kStaged;
+  }
+  if (is_row && row.table >= state::Table::kCount && !skips_unknown_) {
+    return reader_.Damaged(reader_.offset(),
+                           "the block before holds something that is no row of this version's "
+                           "tables; a newer Konsul may read it");
+  }
+  if (!is_row) {
     return reader_.Damaged(reader_.offset(), "the block before holds something that is no row");
   }
   if (!last_.key.empty() && !Ascending(last_, row)) {

@@ -74,12 +74,18 @@ class FileRows final : public state::RowSource {
   // Once Next has returned something.
   const server::SnapshotMeta& meta() const { return reader_.meta(); }
 
+  // For clients, which have to verify the backups of newer servers. Without it, such rows are
+  // DataLoss.
+  void SkipUnknownTables() { skips_unknown_ = true; }
+
  private:
+  absl::StatusOr<bool> NextStored(state::Row& row);
   absl::Status Decompress();
 
   FileReader reader_;
   Codec& codec_;
   bool opened_ = false;
+  bool skips_unknown_ = false;
   std::string raw_;
   absl::string_view rest_;  // of raw_ or of the reader's payload
   uint64_t rows_left_ = 0;

@@ -26,11 +26,15 @@ FileWriter::FileWriter(std::unique_ptr<env::File> file, const server::SnapshotMe
 }
 
 absl::Status FileWriter::Write(absl::string_view bytes) {
-  KONSUL_RETURN_IF_ERROR(file_->WriteAt(offset_, bytes));
+  if (file_ == nullptr) {
+    buffered_.append(bytes.data(), bytes.size());
+  } else {
+    KONSUL_RETURN_IF_ERROR(file_->WriteAt(offset_, bytes));
+  }
   totals_.file_crc = Crc32c(bytes, totals_.file_crc);
   offset_ += bytes.size();
   unsynced_ += bytes.size();
-  if (unsynced_ < kSyncStep) return absl::OkStatus();
+  if (file_ == nullptr || unsynced_ < kSyncStep) return absl::OkStatus();
   unsynced_ = 0;
   return file_->Sync();
 }
@@ -81,7 +85,7 @@ absl::Status FileWriter::Finish() {
   AppendBlock(header, totals, {header_crc_, offset_}, block_);
   error_ = Write(block_);
   KONSUL_RETURN_IF_ERROR(error_);
-  error_ = file_->Sync();
+  if (file_ != nullptr) error_ = file_->Sync();
   return error_;
 }
 

@@ -28,6 +28,8 @@ class FileWriter {
   // The rest and the end; durable when it returns OK.
   absl::Status Finish();
   uint64_t bytes() const { return offset_; }
+  // With a null `file`, the bytes gather here until the caller removes them.
+  std::string& buffered() { return buffered_; }
 
  private:
   absl::Status CloseBlock();
@@ -47,6 +49,7 @@ class FileWriter {
   std::string packed_, block_;  // kept for their memory
   state::Row last_;
   std::string last_key_;
+  std::string buffered_;
 };
 
 }  // namespace konsul::snapshot

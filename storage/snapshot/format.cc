@@ -131,7 +131,7 @@ bool TakeRow(absl::string_view& bytes, state::Row& row) {
   const auto table = static_cast<uint8_t>(bytes[0]);
   const size_t key = static_cast<uint8_t>(bytes[1]) | size_t{static_cast<uint8_t>(bytes[2])} << 8;
   const size_t value = GetFixed32(bytes.data() + 3);
-  if (table >= state::kTableCount || key == 0 || key > state::TableStore::kMaxKeySize ||
+  if (key == 0 || key > state::TableStore::kMaxKeySize ||
       key + value > bytes.size() - kRowHeaderBytes) {
     return false;
   }

@@ -4,11 +4,14 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 
+#include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "core/server/snapshot_store.h"
 #include "storage/snapshot/directory.h"
+#include "storage/snapshot/portable.h"
 
 namespace konsul::snapshot {
 
@@ -34,13 +37,15 @@ class HeldFile final : public server::SnapshotFile {
   const server::SnapshotMeta& meta() const override { return meta_; }
   absl::StatusOr<std::string> ReadAt(uint64_t offset, uint64_t size) override;
   std::unique_ptr<state::RowSource> Rows() override;
+  absl::Status MakePortable() override;
 
  private:
   Directory& directory_;
-  const server::SnapshotMeta meta_;
+  server::SnapshotMeta meta_;
   const std::string name_;
   const OnRelease on_release_;
   std::unique_ptr<env::File> file_;
+  std::optional<PortableBytes> portable_;
 };
 
 }  // namespace konsul::snapshot
