@@ -23,7 +23,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   KONSUL_CHECK(kept.ok() && *kept == check);
   record::JsonWriter json(false);
   record::WriteJson(*kept, json);
-  boost::json::error_code error;
+  boost::system::error_code error;
   const boost::json::value told = boost::json::parse(json.Take(), error);
   KONSUL_CHECK(!error && told.at("Output").is_string());
   return 0;

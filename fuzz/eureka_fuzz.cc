@@ -29,7 +29,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace konsul;
   const absl::string_view text(reinterpret_cast<const char*>(data), size);
   if (const auto read = eureka::FromXml(text); read.ok()) eureka::Use(*read);
-  boost::json::error_code error;
+  boost::system::error_code error;
   const boost::json::value value = boost::json::parse({text.data(), text.size()}, error);
   if (!error && value.is_object()) eureka::Use(value.get_object());
   return 0;

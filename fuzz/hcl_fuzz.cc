@@ -13,7 +13,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const auto read = hcl::Parse({reinterpret_cast<const char*>(data), size});
   if (!read.ok()) return 0;
   const std::string written = boost::json::serialize(*read);
-  boost::json::error_code error;
+  boost::system::error_code error;
   const boost::json::value again = boost::json::parse(written, error);
   KONSUL_CHECK(!error, written);
   if (const auto* service = read->if_contains("service")) {

@@ -10,7 +10,7 @@
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace konsul;
   const absl::string_view text(reinterpret_cast<const char*>(data), size);
-  boost::json::error_code error;
+  boost::system::error_code error;
   const boost::json::value value = boost::json::parse({text.data(), text.size()}, error);
   query::PreparedQuery query;
   if (error || !record::ReadJson(value, record::Others::kAllowed, query).ok()) return 0;

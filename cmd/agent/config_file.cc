@@ -91,7 +91,7 @@ absl::Status Flatten(const json::object& object, absl::string_view prefix, FileI
 // A number or bool only where its JSON is what was written: 007 and 1.10 are texts.
 json::value PlainScalar(const std::string& text) {
   if (text == "True" || text == "TRUE" || text == "False" || text == "FALSE") return text[0] == 'T';
-  json::error_code error;
+  boost::system::error_code error;
   const json::value value = json::parse(text, error);
   const bool same =
       !error && (value.is_bool() || value.is_number()) && json::serialize(value) == text;
@@ -125,7 +125,7 @@ absl::Status NotAnObject() {
 
 absl::StatusOr<FileItems> ParseJson(absl::string_view text) {
   json::stream_parser parser;
-  json::error_code error;
+  boost::system::error_code error;
   size_t taken = parser.write_some(text.data(), text.size(), error);
   // What follows the value may only be white space.
   if (!error && !absl::StripAsciiWhitespace(text.substr(taken)).empty()) {

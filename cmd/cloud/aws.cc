@@ -189,7 +189,7 @@ absl::StatusOr<Credentials> Aws::FindCredentials(const std::string& region, Inst
   }
   const absl::StatusOr<std::string> of_role = AskForRole(deadline);
   if (absl::IsCancelled(of_role.status())) return of_role.status();
-  boost::json::error_code error;
+  boost::system::error_code error;
   const boost::json::value answer = boost::json::parse(of_role.value_or(""), error);
   found = {Member(answer, "AccessKeyId"), Member(answer, "SecretAccessKey"),
            Member(answer, "Token")};
@@ -209,7 +209,7 @@ absl::StatusOr<std::string> Aws::FindRegion(Instant deadline) {
     KONSUL_ASSIGN_OR_RETURN(
         const http::Response response,
         Ask(task->ToString(), http::Request::Make("GET", task->target), deadline));
-    boost::json::error_code error;
+    boost::system::error_code error;
     // arn:aws:ecs:REGION:ACCOUNT:task/ID
     const std::vector<std::string> arn =
         absl::StrSplit(Member(boost::json::parse(response.body, error), "TaskARN"), ':');

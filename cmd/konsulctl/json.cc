@@ -20,14 +20,14 @@ absl::Status NotUnderstood() {
 }
 
 absl::StatusOr<json::array> ParseArray(absl::string_view text) {
-  json::error_code error;
+  boost::system::error_code error;
   json::value value = json::parse({text.data(), text.size()}, error);
   if (error || !value.is_array()) return NotUnderstood();
   return std::move(value.get_array());
 }
 
 absl::StatusOr<json::object> ParseObject(absl::string_view text) {
-  json::error_code error;
+  boost::system::error_code error;
   json::value value = json::parse({text.data(), text.size()}, error);
   if (error || !value.is_object()) return NotUnderstood();
   return std::move(value.get_object());
@@ -36,7 +36,7 @@ absl::StatusOr<json::object> ParseObject(absl::string_view text) {
 uint64_t Number(const json::object& object, absl::string_view key) {
   const json::value* value = Find(object, key);
   if (value == nullptr || !value->is_number()) return 0;
-  json::error_code ignored;
+  boost::system::error_code ignored;
   return value->to_number<uint64_t>(ignored);
 }
 

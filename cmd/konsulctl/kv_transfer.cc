@@ -48,7 +48,7 @@ absl::StatusOr<std::vector<Entry>> ReadEntries(absl::string_view text) {
   const auto malformed = [](absl::string_view why) {
     return absl::UnknownError(absl::StrCat("Error! The data to import is malformed: ", why));
   };
-  boost::json::error_code error;
+  boost::system::error_code error;
   const boost::json::value value = boost::json::parse({text.data(), text.size()}, error);
   if (error || !value.is_array()) return malformed("not a JSON list");
   std::vector<Entry> entries;

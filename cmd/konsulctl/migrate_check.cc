@@ -34,7 +34,7 @@ absl::StatusOr<std::unique_ptr<Api>> OtherCluster(const Api& api, const flags::P
       api.env(), server, Api::Options{.token = parsed.Get("from-token"), .datacenter = ""});
   // Where nobody knows the API, "not found" would mean that there is nothing to copy.
   KONSUL_ASSIGN_OR_RETURN(const http::Response reply, other->Send({.path = "/v1/status/leader"}));
-  boost::json::error_code error;
+  boost::system::error_code error;
   const boost::json::value leader = boost::json::parse(reply.body, error);
   if (reply.status == 200 && !error && leader.is_string()) {
     if (!leader.get_string().empty()) return other;
@@ -56,7 +56,7 @@ absl::StatusOr<std::optional<size_t>> CountAt(Api& other, const char* path,
                           other.Send({.path = path, .query = std::move(query)}));
   const bool filtered = reply.headers.Get("X-Consul-Results-Filtered-By-ACLs") == "true";
   if (reply.status == 403 || filtered) return std::nullopt;
-  boost::json::error_code error;
+  boost::system::error_code error;
   const boost::json::value value = boost::json::parse(reply.body, error);
   if (reply.status != 200 || error) return 0;
   if (const auto* list = value.if_array()) return list->size();

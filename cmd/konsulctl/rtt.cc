@@ -24,7 +24,7 @@ absl::StatusOr<gossip::Coordinate> CoordinateOf(Api& api, const std::string& nod
     return absl::NotFoundError(absl::StrCat("could not find a coordinate for node \"", node, "\""));
   }
   KONSUL_ASSIGN_OR_RETURN(const boost::json::array found, ParseArray(reply.body));
-  boost::json::error_code error;
+  boost::system::error_code error;
   const boost::json::value all = found;
   const auto* there = all.find_pointer("/0/Coord", error);
   const auto* vec = all.find_pointer("/0/Coord/Vec", error);

@@ -24,7 +24,7 @@ using flags::Kind;
 // JSON, or else HCL.
 absl::StatusOr<boost::json::object> ReadObject(absl::string_view text) {
   if (!absl::StartsWith(absl::StripLeadingAsciiWhitespace(text), "{")) return hcl::Parse(text);
-  boost::json::error_code error;
+  boost::system::error_code error;
   boost::json::value value = boost::json::parse({text.data(), text.size()}, error);
   if (!error) return std::move(value.as_object());
   return absl::InvalidArgumentError(absl::StrCat("not JSON: ", error.message()));

@@ -102,7 +102,7 @@ absl::StatusOr<std::string> PathOf(Api& api, const flags::Parsed& parsed) {
   std::string name = path.stem().string();
   for (const Part& part : kParts) {
     if (std::find(wanted.begin(), wanted.end(), part.name) == wanted.end()) continue;
-    boost::json::error_code error;
+    boost::system::error_code error;
     const auto* value = self.find_pointer(part.pointer, error);
     if (value == nullptr || !value->is_string()) return NotUnderstood();
     std::string text(value->get_string());

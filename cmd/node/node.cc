@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_cat.h"
 #include "cmd/node/common.h"
 #include "cmd/node/discovery.h"
@@ -17,14 +18,12 @@
 #include "core/agent/server_catalog.h"
 #include "core/api/node.h"
 #include "core/base/status.h"
-#include "core/catalog/registrar.h"
 #include "core/catalog/secondary_index.h"
-#include "core/cluster/autopilot.h"
 #include "core/cluster/membership.h"
 #include "core/features/endpoints.h"
+#include "core/features/features.h"
 #include "core/server/disk_reserve.h"
 #include "core/server/node_uuid.h"
-#include "core/session/expirer.h"
 #include "core/state/change_log.h"
 #include "core/state/watch_index.h"
 #include "net/api/routes.h"
@@ -101,6 +100,19 @@ bool HasLeft(const env::Env& env, server::Server& server, Storage& storage) {
   return storage.StoreLeft(true).ok();
 }
 
+// Suspends until this server's state has diverged and it has left the cluster for that reason.
+bool LeftToRebuild(api::Node& node, server::Server& server, const Storage& storage) {
+  while (server.WaitForDivergence().ok()) {
+    node.env.logger.Error("server",
+                          "rebuilding this replica: it leaves the cluster and joins again");
+    const absl::Status left = cluster::Leave(node, false, node.AdminDeadline());
+    if (left.ok()) return storage.identity().left;
+    node.env.logger.Warn("server", absl::StrCat("does not leave: ", left.message()));
+    if (!node.env.Sleep(kLeaveTimeout).ok()) break;
+  }
+  return false;
+}
+
 // Suspends until the node has to end: its failure, OK when it was asked to and is ready, Cancelled.
 // Sets `again` when it is to begin anew.
 absl::Status AwaitEnd(const env::Env& env, const Options& options, api::Node& node,
@@ -112,10 +124,15 @@ absl::Status AwaitEnd(const env::Env& env, const Options& options, api::Node& no
   fiber::Group watchers(env.scheduler);
   if (storage.identity().leaving) {
     watchers.Spawn("has-left", [&] {
-      again = HasLeft(env, server, storage);
+      if (HasLeft(env, server, storage)) again = true;
       if (again) ended.NotifyAll();
     });
   }
+  watchers.Spawn("diverged", [&] {
+    if (!LeftToRebuild(node, server, storage)) return;
+    again = true;
+    ended.NotifyAll();
+  });
   watchers.Spawn("failure", [&] {
     failure = server.WaitForFailure();
     ended.NotifyAll();
@@ -150,13 +167,6 @@ bool IsMember(server::Server& server) {
                      [&](const server::Peer& peer) { return peer.member.id == self; });
 }
 
-// A leader counts as known as long as this server hears from it.
-session::Expirer::LeaderState LeaderStateOf(const server::ServerStats& stats,
-                                            const raft::Options& raft) {
-  return {.is_leader = stats.role == raft::Role::kLeader,
-          .leader_known = stats.leader != NodeId() && stats.last_contact < raft.election_timeout};
-}
-
 // Introduces this server to those that were found. Those that have no cluster yet, either, may
 // begin one with it.
 void JoinOneOf(const env::Env& env, server::Server& server,
@@ -169,7 +179,9 @@ void JoinOneOf(const env::Env& env, server::Server& server,
 
 // As Run. Sets `again` when the server has left its cluster, and a new one is to begin in its
 // place.
-absl::Status RunOnce(const env::Env& env, const Options& options, bool& again) {
+// `peers` then receives the addresses of the servers that it knew.
+absl::Status RunOnce(const env::Env& env, const Options& options, bool& again,
+                     std::vector<std::string>& peers) {
   // Ports first: a second server on the same ports must not touch the data.
   KONSUL_ASSIGN_OR_RETURN(std::unique_ptr<env::Listener> rpc_listener,
                           Listen(env, options.server_address, "servers", "-bind and -server-port"));
@@ -229,13 +241,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, bool& again) {
   if (options.stop != nullptr) node.stop = [&] { options.stop->RequestPause(); };
   node.keep_leaving = [&](bool leaving) { return storage.StoreLeaving(leaving); };
   node.keep_left = [&] { return storage.StoreLeft(true); };
-  session::Expirer expirer(
-      {env.clock, env.scheduler, env.logger}, *server, storage.tables(), watches,
-      [&] { return LeaderStateOf(server->Stats(), options.raft); },
-      options.raft.clock_drift_max_ppm);
-  catalog::Registrar registrar(
-      {env.clock, env.scheduler, env.logger, *server, *server, storage.tables(), watches},
-      node.options.datacenter, options.version);
+  const api::TaskContext tasks{node, *server, watches, options.raft, options.reconnect_timeout};
   catalog::SecondaryIndex catalog_index(node, watches);
   node.catalog_index = &catalog_index;
   agent::ServerCatalog catalog(node);
@@ -244,11 +250,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, bool& again) {
                      catalog, MeansOf(env, options));
   KONSUL_RETURN_IF_ERROR(agent.Load(process.definitions()));
   node.agent = &agent;
-  if (pool != nullptr) registrar.Follow(*pool, options.reconnect_timeout);
-  cluster::Autopilot autopilot(node, options.reconnect_timeout,
-                               [&](const server::Pruning& pruning, Instant deadline) {
-                                 return server->Prune(pruning, deadline);
-                               });
+
   const net_api::Routes routes(node, features::AllEndpoints());
   const Descriptors descriptors = ShareOut(options.descriptors);
   Frontend frontend(node, options, routes.router(), descriptors.clients, routes.handler());
@@ -289,8 +291,10 @@ absl::Status RunOnce(const env::Env& env, const Options& options, bool& again) {
                            });
     fiber::Group fibers(env.scheduler);
     server->Start(transport, fibers);
-    fibers.Spawn("expirer", [&] { expirer.Run(); });
-    fibers.Spawn("registrar", [&] { registrar.Run(); });
+    features::All::ForEach([&](auto feature) {
+      for (const api::Task task : feature.kTasks)
+        fibers.Spawn(task.name, [&, task] { task.run(tasks); });
+    });
     fibers.Spawn("agent", [&] { agent.Run(); });
     fibers.Spawn("discovery", [&] {
       Discover(
@@ -298,7 +302,6 @@ absl::Status RunOnce(const env::Env& env, const Options& options, bool& again) {
           [&](const std::vector<env::Endpoint>& found) { JoinOneOf(env, *server, found); });
     });
     if (pool != nullptr) {
-      fibers.Spawn("autopilot", [&] { autopilot.Run(); });
       fibers.Spawn("gossip", [&] { pool->Run(*gossip_ports); });
       fibers.Spawn("gossip-servers", [&] {
         JoinServers(
@@ -314,6 +317,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, bool& again) {
     if (options.meter != nullptr) options.meter->Serves(&node);
     if (options.on_serving) options.on_serving();
     status = AwaitEnd(env, options, node, *server, storage, frontend, rpc_server, agents, again);
+    peers = server->PeerAddresses();
     // Nobody is to wait for one that does not come back.
     const bool is_out = storage.identity().left || !IsMember(*server);
     if (status.ok() && pool != nullptr && is_out) (void)pool->Leave();
@@ -333,11 +337,18 @@ absl::Status RunOnce(const env::Env& env, const Options& options, bool& again) {
 
 absl::Status Run(const env::Env& env, const Options& options) {
   bool again = false;
-  const absl::Status status = RunOnce(env, options, again);
+  std::vector<std::string> peers;
+  const absl::Status status = RunOnce(env, options, again, peers);
   if (!status.ok() || !again || env.scheduler.cancelled()) return status;
   env::Env anew = env;
   anew.random = env.random.Fork("anew");  // or it would give names that it has given before
-  return Run(anew, options);
+  const auto next = std::make_unique<Options>(options);
+  for (const std::string& peer : peers) {
+    const auto address = env::Endpoint::Parse(peer);
+    if (address.ok() && !absl::c_linear_search(next->retry_join, *address))
+      next->retry_join.push_back(*address);
+  }
+  return Run(anew, *next);
 }
 
 }  // namespace konsul::node

@@ -20,7 +20,7 @@ TEST(HttpCall, AcceptsTheUrlsThatGoAccepts) {
   for (const auto& [written, meant] : std::map<std::string, std::string>{
            {"http://:81", "http://localhost:81/"},
            {"HTTP://h:/a b/é", "http://h/a%20b/%C3%A9"},
-           {"http://h//a/../b?x=1|2&y=5%", "http://h//a/../b?x=1%7C2&y=5%25"},
+           {"http://h//a/../b?x=1|2&y=5%", "http://h//a/../b?x=1|2&y=5%"},
            {"http://h/api/%2F?a@b", "http://h/api/%2F?a@b"},
            {"http://[fe80::1%25eth0]:1/", "http://[fe80::1%eth0]:1/"},
            {"http://10.0.0.1.nip.test/", "http://10.0.0.1.nip.test/"},

@@ -58,7 +58,8 @@ std::string Escape(absl::string_view text) {
       legal = i + 2 < text.size() && absl::c_all_of(text.substr(i + 1, 2), absl::ascii_isxdigit);
     }
     // Boost 1.81 would end a host like 10.0.0.1.example at what looks like an address.
-    const bool has_authority = slashes != text.npos && slashes == text.find_first_of("/?");
+    const bool has_authority = slashes != text.npos && slashes == text.find_first_of("/?") &&
+                               (slashes == 0 || text[slashes - 1] == ':');
     if (has_authority && i == (last_at == text.npos ? slashes + 2 : last_at + 1) &&
         absl::ascii_isdigit(c))
       legal = false;

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/state/level.h"
 
@@ -18,6 +19,7 @@ absl::StatusOr<state::Outcome> ExecuteBytes(Node& node, std::string command) {
 }
 
 absl::Status RequireLevel(Node& node, uint64_t level) {
+  if (mutation::On(Mutation::kLevelUnchecked)) return absl::OkStatus();
   const auto reached = [&] { return state::LevelOf(*node.store.Read()) >= level; };
   const Instant deadline = node.WriteDeadline();
   while (!reached()) {

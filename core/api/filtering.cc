@@ -66,7 +66,7 @@ absl::StatusOr<RecordFilter> RecordFilter::Make(const http::Request& request,
 }
 
 bool RecordFilter::KeepsJson(absl::string_view json) const {
-  boost::json::error_code error;
+  boost::system::error_code error;
   const boost::json::value item = boost::json::parse({json.data(), json.size()}, error);
   KONSUL_CHECK(!error, "what the writer writes is JSON");
   return filter_->Keeps(item);

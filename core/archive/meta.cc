@@ -50,7 +50,7 @@ absl::Status Wrong(absl::string_view what) {
 
 absl::StatusOr<uint64_t> Number(const boost::json::object& object, absl::string_view key) {
   const boost::json::value* value = object.if_contains(View(key));
-  boost::json::error_code error;
+  boost::system::error_code error;
   const auto number = value == nullptr ? 0 : value->to_number<uint64_t>(error);
   if (value == nullptr || error) return Wrong(absl::StrCat("\"", key, "\" is not a number"));
   return number;
@@ -130,7 +130,7 @@ std::string EncodeMeta(const Meta& meta) {
 }
 
 absl::StatusOr<Meta> DecodeMeta(absl::string_view json) {
-  boost::json::error_code error;
+  boost::system::error_code error;
   const boost::json::value value = boost::json::parse(View(json), error);
   if (error || !value.is_object()) return Wrong("not a JSON object");
   const boost::json::object& object = value.get_object();

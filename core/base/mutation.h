@@ -73,6 +73,8 @@ enum class Mutation {
   kForwardsWriteAgain,
   kCacheServesTheDead,
   kAgentStaysAlone,
+  kLevelUnchecked,
+  kCoordinateKept,
   kDnsCutUntold,
   kDnsAbsenceLasts,
   kDnsOrderKept,

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 
+#include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/catalog/reader.h"
 #include "core/record/codec_impl.h"
@@ -52,6 +53,8 @@ state::OutcomeOr Apply(state::Effects& effects, const StoredCoordinate& update) 
   if (!update.Value()) return state::Outcome::Refused("invalid coordinate");
   KONSUL_ASSIGN_OR_RETURN(const auto node, FindNode(effects.read(), update.node));
   if (!node) return state::Outcome::No();
+  if (mutation::On(Mutation::kCoordinateKept) && CoordinateOf(effects.read(), nullptr, node->name))
+    return state::Outcome::Done();
   KONSUL_RETURN_IF_ERROR(effects.Put(StoredCoordinate::kTable, state::NodePrefix(node->name),
                                      record::Encode(StoredCoordinate{node->name, update.numbers})));
   KONSUL_RETURN_IF_ERROR(

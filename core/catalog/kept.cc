@@ -15,7 +15,7 @@ using boost::json::object;
 using boost::json::value;
 
 object Parse(absl::string_view text) {
-  boost::json::error_code error;
+  boost::system::error_code error;
   value parsed = boost::json::parse({text.data(), text.size()}, error);
   return error || !parsed.is_object() ? object() : std::move(parsed.get_object());
 }
@@ -49,7 +49,7 @@ void CopyJson(const value& item, record::JsonWriter& json) {
   } else if (item.is_null()) {
     json.Null();
   } else {
-    boost::json::error_code error;
+    boost::system::error_code error;
     const auto whole = item.to_number<uint64_t>(error);
     error ? json.Decimal(item.to_number<double>()) : json.Number(whole);
   }

@@ -70,6 +70,11 @@ void AddState(const ServerStats& stats, Collector& out) {
   out.Gauges("konsul_raft_state", "1 for the state that this server is in, 0 for the others.",
              std::move(states));
   out.Gauge("konsul_raft_term", "The current term.", static_cast<double>(stats.term.value));
+  out.Gauge("konsul_feature_level", "The committed feature level.",
+            static_cast<double>(stats.level));
+  out.Gauge("konsul_state_digest_mismatches",
+            "Voters whose state digest differed at the last comparison.",
+            static_cast<double>(stats.digest_mismatches));
   out.Counter("konsul_raft_leader_changes_total", "Changes of leader that this server has seen.",
               stats.leader_changes);
   out.Counter("konsul_raft_elections_total", "Elections that this server has stood in.",

@@ -161,7 +161,7 @@ Answer InItsForm(const Call& call, http::Response response) {
   const api::ListMemory::Writer alone(call.node.lists, kXmlWriter);
   state::Pace pace(kNodesPerTurn, [&] { return call.node.env.scheduler.YieldInBackground(); });
   json::stream_parser parser(json::make_shared_resource<json::monotonic_resource>());
-  json::error_code error;
+  boost::system::error_code error;
   size_t size = 0;
   auto step =
       response.stream == nullptr ? http::BodyStream::Step::kEnd : http::BodyStream::Step::kMore;

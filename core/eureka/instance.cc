@@ -88,7 +88,7 @@ json::object Said(const catalog::Instance& instance) {
   const std::string lease = LeaseOf(instance.service.id);
   for (const catalog::Check& check : instance.checks) {
     if (check.id != lease) continue;
-    json::error_code error;
+    boost::system::error_code error;
     json::value said = json::parse(check.notes, error);
     return error || !said.is_object() ? json::object() : std::move(said.get_object());
   }

@@ -6,10 +6,12 @@ namespace konsul::features {
 
 api::Endpoints AllEndpoints() {
   api::Endpoints all;
-  for (const auto make : kEndpoints) {
-    const api::Endpoints part = make();
-    all.insert(all.end(), part.begin(), part.end());
-  }
+  All::ForEach([&](auto feature) {
+    for (const auto make : feature.kEndpoints) {
+      const api::Endpoints part = make();
+      all.insert(all.end(), part.begin(), part.end());
+    }
+  });
   return all;
 }
 

@@ -14,17 +14,11 @@
 #include "core/base/check.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
-#include "core/catalog/rules.h"
-#include "core/event/event.h"
 #include "core/features/features.h"
-#include "core/kv/rules.h"
-#include "core/query/query.h"
-#include "core/session/rules.h"
 #include "core/snapshot/restoration.h"
 #include "core/state/command.h"
 #include "core/state/meta.h"
 #include "core/state/table_rows.h"
-#include "core/txn/txn.h"
 
 namespace konsul::features {
 namespace {
@@ -51,7 +45,8 @@ template <typename Command>
 state::OutcomeOr DecodeAndApply(Effects& effects, absl::string_view bytes) {
   // Below its level, a command has the outcome that older servers compute.
   if constexpr (requires { Command::kLevel; }) {
-    if (state::LevelOf(effects.read()) < Command::kLevel)
+    if (state::LevelOf(effects.read()) < Command::kLevel &&
+        !mutation::On(Mutation::kLevelUnchecked))
       return Outcome::Refused("unknown command");
   }
   Command command;
@@ -268,8 +263,10 @@ absl::StatusOr<std::vector<std::string>> TableMachine::ApplyIn(state::WriteTxn& 
   results.reserve(entries.size());
   Index last = applied_;
   uint64_t level = level_;
-  const std::array<state::Trigger, 3> triggers = {
-      {session::kTriggers[0], session::kTriggers[1], query::kEndsWithSession}};
+  std::vector<state::Trigger> triggers;
+  All::ForEach([&](auto feature) {
+    for (const state::Trigger* each : feature.kTriggers) triggers.push_back(*each);
+  });
   for (const Committed& entry : entries) {
     KONSUL_CHECK(entry.index == last + 1, "entry ", entry.index.value, " after ", last.value);
     last = entry.index;

@@ -34,7 +34,7 @@ std::optional<std::string> TextOf(const boost::json::value& value) {
 }  // namespace
 
 absl::StatusOr<boost::json::value> ParseJson(absl::string_view body) {
-  boost::json::error_code error;
+  boost::system::error_code error;
   boost::json::value value = boost::json::parse({body.data(), body.size()}, error);
   if (error) return Failed(absl::StrCat("the body is no JSON: ", error.message()));
   return value;
@@ -109,7 +109,7 @@ void JsonReader::Read(absl::string_view key, bool& out) {
 void JsonReader::Read(absl::string_view key, uint64_t& out) {
   const auto* value = Find(key);
   if (value == nullptr) return;
-  boost::json::error_code error;
+  boost::system::error_code error;
   const auto number = value->to_number<uint64_t>(error);
   if (uint64_t quoted = 0;
       value->is_string() && absl::SimpleAtoi(value->get_string().c_str(), &quoted)) {
@@ -122,7 +122,7 @@ void JsonReader::Read(absl::string_view key, uint64_t& out) {
 void JsonReader::Read(absl::string_view key, Duration& out) {
   const auto* value = Find(key);
   if (value == nullptr) return;
-  boost::json::error_code error;
+  boost::system::error_code error;
   std::optional<Duration> time;
   if (const auto* text = value->if_string()) {
     time = ParseDuration(View(*text));

@@ -67,7 +67,7 @@ TEST(JsonWriter, NestsAndIndents) {
 
 // Whatever the bytes, another parser can read the text.
 RC_GTEST_PROP(JsonWriter, IsAlwaysJson, (std::string bytes)) {
-  boost::json::error_code error;
+  boost::system::error_code error;
   const auto value = boost::json::parse(Text(bytes), error);
   RC_ASSERT(!error);
   RC_ASSERT(value.is_string());

@@ -74,6 +74,7 @@ void ServerImpl::Start(Transport& transport, fiber::Group& group) {
   });
   run("search", [this] { return RunSearch(); });
   run("level-update", [this] { return RunLevelUpdate(); });
+  run("digest-check", [this] { return RunDigestCheck(); });
 }
 
 absl::Status ServerImpl::WaitForFailure() {

@@ -83,6 +83,9 @@ class Server : public Consensus, public Operator, public TransportHandler {
   // answers nothing any more; the process should end with the text. Suspends until that happens, or
   // Cancelled.
   virtual absl::Status WaitForFailure() = 0;
+  // Suspends until a majority of the voters agrees on a state other than this server's, or
+  // Cancelled.
+  virtual absl::Status WaitForDivergence() = 0;
 
   // Before the server is stopped for good or for a restart: hands the leadership over, if it has
   // it, so that nobody has to wait for a time-out. Suspends; at most a second or two.

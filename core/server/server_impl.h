@@ -7,6 +7,7 @@
 //   server_bootstrap.cc  the way into a cluster
 //   server_operator.cc   what operators ask
 //   server_levels.cc     feature levels
+//   server_digests.cc    comparison of state digests
 #ifndef KONSUL_CORE_SERVER_SERVER_IMPL_H_
 #define KONSUL_CORE_SERVER_SERVER_IMPL_H_
 
@@ -21,6 +22,7 @@
 #include "core/server/applier.h"
 #include "core/server/bootstrap.h"
 #include "core/server/commit_timer.h"
+#include "core/server/digest_check.h"
 #include "core/server/disk_reserve.h"
 #include "core/server/known_peers.h"
 #include "core/server/log_writer.h"
@@ -45,6 +47,7 @@ class ServerImpl final : public Server {
 
   void Start(Transport& transport, fiber::Group& group) override;
   absl::Status WaitForFailure() override;
+  absl::Status WaitForDivergence() override;
   void PrepareToStop() override;
   raft::Status raft_status() const override { return driver_.raft().status(); }
   std::map<NodeId, env::Endpoint> GossipOfPeers() const override;
@@ -134,6 +137,10 @@ class ServerImpl final : public Server {
   // ignores it.
   bool IsOutdated(NodeId peer) const;
 
+  // server_digests.cc
+  absl::Status RunDigestCheck();
+  void CompareDigest(const raft::Member& voter, DigestCheck::Round& round);
+
   // kNever for Past().
   Duration Since(Instant past) const;
   Duration LastContact() const;
@@ -190,6 +197,8 @@ class ServerImpl final : public Server {
 
   absl::Status failure_;
   fiber::WaitList failed_;
+  DigestCheck digests_;
+  fiber::Condition compared_{env_.scheduler};
 };
 
 }  // namespace konsul::server

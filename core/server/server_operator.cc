@@ -174,6 +174,7 @@ ServerStats ServerImpl::Stats() const {
   stats.refused_messages = refused_messages_;
   stats.uncommitted_bytes = status.uncommitted_bytes;
   stats.level = storage_.state.level();
+  stats.digest_mismatches = digests_.mismatches();
   stats.follower_silence = driver_.follower_silence();
   stats.write_times = write_times_;
   stats.commit_time = commit_timer_.timing();

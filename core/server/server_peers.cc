@@ -41,7 +41,10 @@ Introduction ServerImpl::Introduce() const {
                       raft_status().durable_index,
                       options_.datacenter,
                       options_.gossip_port,
-                      options_.level_max};
+                      options_.level_max,
+                      storage_.state.applied(),
+                      storage_.state.digest(),
+                      digests_.IsVerified(env_.clock.Now())};
 }
 
 std::map<NodeId, env::Endpoint> ServerImpl::GossipOfPeers() const {

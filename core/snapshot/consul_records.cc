@@ -117,7 +117,7 @@ absl::Status ImportSession(const json::value& value, ImportedRows& rows) {
 absl::Status ImportQuery(const json::value& value, ImportedRows& rows) {
   query::PreparedQuery query;
   KONSUL_RETURN_IF_ERROR(record::ReadJson(value, kAllowed, query));
-  json::error_code missing;
+  boost::system::error_code missing;
   const json::value* targets = value.find_pointer("/Service/Failover/Targets", missing);
   if (targets != nullptr && targets->is_array()) {
     for (const json::value& each : targets->get_array()) {

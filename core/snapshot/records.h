@@ -8,19 +8,13 @@
 #include <cstdint>
 #include <tuple>
 
-#include "core/catalog/node.h"
-#include "core/catalog/service.h"
-#include "core/event/event.h"
-#include "core/kv/entry.h"
-#include "core/query/query.h"
-#include "core/session/session.h"
+#include "core/registry/registry.h"
 #include "core/state/table.h"
 
 namespace konsul::snapshot {
 
 // The records of all tables that have a noun (TableInfo), in any order.
-using Records = std::tuple<kv::EntryView, session::Session, catalog::Node, catalog::Check,
-                           catalog::Service, event::Event, query::PreparedQuery>;
+using Records = registry::Features::Records;
 
 // Calls `visit.operator()<Record>()` with the type of the table's rows. Returns `otherwise` for a
 // table without one.
@@ -39,6 +33,14 @@ static_assert(std::all_of(state::kTables.begin(), state::kTables.end(), [](const
   return info.noun.empty() ||
          VisitRecord(info.table, false, []<typename Record>() { return true; });
 }));
+
+// The feature level from which the table's records exist.
+constexpr uint64_t LevelOf(state::Table table) {
+  return VisitRecord(table, uint64_t{0}, []<typename Record>() -> uint64_t {
+    if constexpr (requires { Record::kLevel; }) return Record::kLevel;
+    return 0;
+  });
+}
 
 enum class Change : uint8_t { kAdded, kChanged, kRemoved };
 absl::string_view NameOf(Change change);  // "added"

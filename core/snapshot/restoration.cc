@@ -6,6 +6,7 @@
 #include "core/query/query.h"
 #include "core/snapshot/incoming.h"
 #include "core/state/keys.h"
+#include "core/state/level.h"
 #include "core/state/meta.h"
 #include "core/state/pace.h"
 #include "core/state/rows.h"
@@ -95,12 +96,12 @@ void Restoration::NoteDerived(const Row& row) {
   if constexpr (std::is_same_v<Row, catalog::Service>) {
     derived_[{Table::kServiceChanges, state::ServiceNameKey(row.name)}] = EncodeU64(index_);
   }
-  if constexpr (std::is_same_v<Row, query::PreparedQuery>) {
-    for (const query::DerivedRow& derived : query::RowsOf(row)) {
-      derived_[{derived.table, derived.key}] = derived.value;
-    }
-    if (!row.session.empty() && !sessions_.contains(row.session)) {
-      needed_.emplace(Table::kSessions, row.session);
+  if constexpr (requires(api::Restored restored) { OnRestore(row, restored); }) {
+    api::Restored restored;
+    OnRestore(row, restored);
+    for (const auto& [id, value] : restored.derived) derived_[id] = value;
+    for (const auto& [table, key] : restored.needed) {
+      if (table != Table::kSessions || !sessions_.contains(key)) needed_.emplace(table, key);
     }
   }
   if constexpr (std::is_same_v<Row, catalog::Check>) {
@@ -231,6 +232,7 @@ std::map<std::string, std::string> Restoration::MetaRows() const {
   rows.erase(std::string(state::kMetaApplied));
   rows.erase(std::string(state::kMetaDigest));
   for (const state::TableInfo& info : state::kTables) {
+    if (LevelOf(info.table) > state::LevelOf(present_)) continue;
     // Tables without a noun follow from others, and all of their rows are new.
     if (!info.noun.empty() && summary_.of(info.table).all() == 0 && seen_ == 0) continue;
     for (const absl::string_view name : {info.changed, info.removed}) {

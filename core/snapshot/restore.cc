@@ -4,10 +4,12 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "core/api/execute.h"
 #include "core/base/status.h"
 #include "core/snapshot/row_bytes.h"
 #include "core/snapshot/staging.h"
 #include "core/state/command.h"
+#include "core/state/level.h"
 #include "core/state/meta.h"
 #include "core/state/outcome.h"
 
@@ -43,6 +45,11 @@ class Restorer {
       if (row.table == state::Table::kMeta && row.key == state::kMetaIndexOffset) {
         offset = state::DecodeU64(row.value).value_or(0);
       }
+      // Older servers would drop the fields and tables that they do not know.
+      const bool is_level = row.table == state::Table::kMeta && row.key == state::kMetaLevel;
+      const uint64_t level =
+          is_level ? state::DecodeU64(row.value).value_or(0) : LevelOf(row.table);
+      if (level > 0) KONSUL_RETURN_IF_ERROR(api::RequireLevel(node_, level));
       if (!state::InfoOf(row.table).restored) continue;
       AppendRow(static_cast<uint8_t>(row.table), row.key, row.value, piece);
     }

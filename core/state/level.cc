@@ -6,11 +6,6 @@
 #include "core/state/meta.h"
 
 namespace konsul::state {
-namespace {
-
-constexpr absl::string_view kMetaLevel = "level";
-
-}
 
 uint64_t LevelOf(const ReadTxn& txn) { return ReadMetaU64(txn, kMetaLevel).value_or(0); }
 

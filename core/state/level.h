@@ -6,6 +6,7 @@
 
 #include <cstdint>
 
+#include "absl/strings/string_view.h"
 #include "core/record/field.h"
 #include "core/state/outcome.h"
 
@@ -20,6 +21,8 @@ class ReadTxn;
 inline constexpr uint64_t kLevelConsulParity = 1;
 // The highest that this version supports.
 inline constexpr uint64_t kLevelMax = kLevelConsulParity;
+
+inline constexpr absl::string_view kMetaLevel = "level";  // u64, in Table::kMeta
 
 // The committed level. May suspend, as any read of `txn`.
 uint64_t LevelOf(const ReadTxn& txn);

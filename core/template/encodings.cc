@@ -38,7 +38,7 @@ Value ToValue(const json::value& read) {
 Value ParseJson(Arguments& arguments) {
   const std::string& text = arguments.Text(0);
   if (text.empty()) return Value::Of(Value::Map());
-  json::error_code error;
+  boost::system::error_code error;
   const json::value value = json::parse(text, error);
   if (error) return arguments.Fail(absl::StrCat("this is not JSON: ", error.message()));
   return ToValue(value);

@@ -48,7 +48,7 @@ paths:
     get:
       tags: [kv]
       operationId: kvGet
-      summary: Read a key, or list entries or key names by prefix.
+      summary: 'Read a key, or list entries or key names by prefix.'
       x-permission: key:read
       parameters:
         - $ref: '#/components/parameters/stale'
@@ -119,7 +119,7 @@ paths:
     put:
       tags: [kv]
       operationId: kvPut
-      summary: Write a key, optionally with check-and-set or a lock.
+      summary: 'Write a key, optionally with check-and-set or a lock.'
       x-permission: key:write
       parameters:
         - {name: flags, in: query, description: Application-defined number., schema: {$ref: '#/components/schemas/Unsigned'}, example: '18446744073709551615'}
@@ -182,7 +182,7 @@ paths:
     delete:
       tags: [kv]
       operationId: kvDelete
-      summary: Delete a key, or all keys with a prefix.
+      summary: 'Delete a key, or all keys with a prefix.'
       x-permission: key:write
       parameters:
         - {name: recurse, in: query, description: Treat the key as a prefix., allowEmptyValue: true, schema: {type: string}, example: ''}
@@ -388,7 +388,7 @@ paths:
     get:
       tags: [snapshot]
       operationId: snapshotSave
-      summary: The state of the whole cluster as one archive.
+      summary: Save cluster state as a snapshot archive.
       x-permission: management
       parameters:
         - $ref: '#/components/parameters/stale'
@@ -406,7 +406,7 @@ paths:
     put:
       tags: [snapshot]
       operationId: snapshotRestore
-      summary: Put the state of an archive in the place of the cluster's, all or nothing.
+      summary: Atomically restore cluster state from a Konsul or Consul snapshot archive.
       x-permission: management
       parameters:
         - $ref: '#/components/parameters/pretty'
@@ -533,7 +533,7 @@ paths:
     put:
       tags: [session]
       operationId: sessionDestroy
-      summary: Destroy a session, releasing its locks or deleting their keys.
+      summary: 'Destroy a session, releasing its locks or deleting their keys.'
       x-permission: session:write
       responses:
         '200':
@@ -718,7 +718,7 @@ paths:
     get:
       tags: [event]
       operationId: eventList
-      summary: List the last 256 user events, oldest first.
+      summary: 'List the last 256 user events, oldest first.'
       x-permission: event:read
       parameters:
         - {name: name, in: query, description: Filter by event name., schema: {type: string}, example: deploy}
@@ -781,7 +781,7 @@ paths:
     get:
       tags: [catalog]
       operationId: catalogNodes
-      summary: List nodes, sorted by name.
+      summary: 'List nodes, sorted by name.'
       x-permission: node:read
       parameters:
         - $ref: '#/components/parameters/near'
@@ -834,7 +834,7 @@ paths:
     put:
       tags: [catalog]
       operationId: catalogRegister
-      summary: Register or update a node, service or checks in the catalog.
+      summary: 'Register or update a node, service or checks in the catalog.'
       x-permission: node:write
       parameters:
         - $ref: '#/components/parameters/dc'
@@ -900,7 +900,7 @@ paths:
     put:
       tags: [catalog]
       operationId: catalogDeregister
-      summary: Deregister a node, service or check and invalidate its sessions.
+      summary: 'Deregister a node, service or check and invalidate its sessions.'
       x-permission: node:write
       parameters:
         - $ref: '#/components/parameters/dc'
@@ -1094,7 +1094,7 @@ paths:
     get:
       tags: [catalog]
       operationId: catalogNode
-      summary: Read a node and its services, keyed by ID.
+      summary: 'Read a node and its services, keyed by ID.'
       x-permission: node:read
       parameters:
         - $ref: '#/components/parameters/filter'
@@ -1547,8 +1547,7 @@ paths:
               schema: {$ref: '#/components/schemas/Metrics'}
               examples:
                 json:
-                  value:
-                    {"Timestamp":"2017-08-08 02:55:10 +0000 UTC","Gauges":[{"Name":"konsul_raft_state","Value":0,"Labels":{"state":"follower"}},{"Name":"konsul_raft_state","Value":0,"Labels":{"state":"pre-candidate"}},{"Name":"konsul_raft_state","Value":0,"Labels":{"state":"candidate"}},{"Name":"konsul_raft_state","Value":1,"Labels":{"state":"leader"}},{"Name":"konsul_raft_term","Value":3,"Labels":{}},{"Name":"konsul_raft_leader_last_contact_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_members","Value":3,"Labels":{"voter":"true"}},{"Name":"konsul_raft_members","Value":0,"Labels":{"voter":"false"}},{"Name":"konsul_raft_replication_lag_entries","Value":0,"Labels":{"peer":"0000000000000002","node":"n2"}},{"Name":"konsul_raft_replication_lag_entries","Value":0,"Labels":{"peer":"0000000000000003","node":"n3"}},{"Name":"konsul_raft_peer_last_contact_seconds","Value":0.0015,"Labels":{"peer":"0000000000000002","node":"n2"}},{"Name":"konsul_raft_peer_last_contact_seconds","Value":0.0015,"Labels":{"peer":"0000000000000003","node":"n3"}},{"Name":"konsul_cluster_healthy","Value":1,"Labels":{}},{"Name":"konsul_cluster_failure_tolerance","Value":1,"Labels":{}},{"Name":"konsul_raft_last_index","Value":120,"Labels":{}},{"Name":"konsul_raft_commit_index","Value":119,"Labels":{}},{"Name":"konsul_raft_applied_index","Value":119,"Labels":{}},{"Name":"konsul_raft_durable_index","Value":120,"Labels":{}},{"Name":"konsul_raft_log_base_index","Value":0,"Labels":{}},{"Name":"konsul_raft_uncommitted_bytes","Value":0,"Labels":{}},{"Name":"konsul_raft_follower_silence_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_commit_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_apply_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_sync_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_snapshot_index","Value":0,"Labels":{}},{"Name":"konsul_raft_snapshot_size_bytes","Value":0,"Labels":{}},{"Name":"konsul_raft_snapshot_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_state_entries","Value":4,"Labels":{"kind":"keys"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"sessions"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"nodes"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"services"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"service-instances"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"checks"}},{"Name":"konsul_blocking_queries","Value":0,"Labels":{}},{"Name":"konsul_build_info","Value":1,"Labels":{"version":""}},{"Name":"konsul_fibers","Value":1,"Labels":{}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"alive","role":"client"}},{"Name":"konsul_gossip_members","Value":2,"Labels":{"status":"alive","role":"server"}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"failed","role":"client"}},{"Name":"konsul_gossip_members","Value":1,"Labels":{"status":"failed","role":"server"}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"left","role":"client"}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"left","role":"server"}},{"Name":"konsul_gossip_health_score","Value":0,"Labels":{}},{"Name":"konsul_connected_agents","Value":4,"Labels":{}},{"Name":"konsul_http_connections","Value":3,"Labels":{}},{"Name":"konsul_http_parked_connections","Value":2,"Labels":{}},{"Name":"konsul_http_request_bytes","Value":0,"Labels":{}},{"Name":"konsul_dns_names","Value":0,"Labels":{}},{"Name":"konsul_http_reply_bytes","Value":0,"Labels":{}},{"Name":"konsul_long_reads","Value":0,"Labels":{}}],"Points":[],"Counters":[{"Name":"konsul_raft_leader_changes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_elections_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_leaderships_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_log_entries_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_rejected_proposals_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_refused_messages_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_snapshot_sent_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_snapshot_installed_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_followers_gone_back_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_reads_total","Count":18,"Sum":18,"Min":1,"Max":1,"Mean":1,"Stddev":0,"Labels":{}},{"Name":"konsul_gossip_failed_probes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_gossip_refutations_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_accepted_connections_total","Count":5,"Sum":5,"Min":1,"Max":1,"Mean":1,"Stddev":0,"Labels":{}},{"Name":"konsul_http_refused_connections_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_requests_total","Count":7,"Sum":7,"Min":1,"Max":1,"Mean":1,"Stddev":0,"Labels":{}},{"Name":"konsul_http_malformed_requests_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_timed_out_requests_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_dns_questions_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_dns_dropped_questions_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_dns_shortened_answers_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_refused_replies_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}}],"Samples":[{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"deregistration"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"kv"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"registration"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"session"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"session-renewal"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"txn"}},{"Name":"konsul_raft_follower_silence_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_commit_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_apply_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_sync_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_snapshot_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_api_answer_time_seconds","Count":2,"Sum":0.003,"Mean":0.0015,"Labels":{"endpoint":"kvGet"}}]}
+                  value: {"Timestamp":"2017-08-08 02:55:10 +0000 UTC","Gauges":[{"Name":"konsul_raft_state","Value":0,"Labels":{"state":"follower"}},{"Name":"konsul_raft_state","Value":0,"Labels":{"state":"pre-candidate"}},{"Name":"konsul_raft_state","Value":0,"Labels":{"state":"candidate"}},{"Name":"konsul_raft_state","Value":1,"Labels":{"state":"leader"}},{"Name":"konsul_raft_term","Value":3,"Labels":{}},{"Name":"konsul_feature_level","Value":0,"Labels":{}},{"Name":"konsul_state_digest_mismatches","Value":0,"Labels":{}},{"Name":"konsul_raft_leader_last_contact_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_members","Value":3,"Labels":{"voter":"true"}},{"Name":"konsul_raft_members","Value":0,"Labels":{"voter":"false"}},{"Name":"konsul_raft_replication_lag_entries","Value":0,"Labels":{"peer":"0000000000000002","node":"n2"}},{"Name":"konsul_raft_replication_lag_entries","Value":0,"Labels":{"peer":"0000000000000003","node":"n3"}},{"Name":"konsul_raft_peer_last_contact_seconds","Value":0.0015,"Labels":{"peer":"0000000000000002","node":"n2"}},{"Name":"konsul_raft_peer_last_contact_seconds","Value":0.0015,"Labels":{"peer":"0000000000000003","node":"n3"}},{"Name":"konsul_cluster_healthy","Value":1,"Labels":{}},{"Name":"konsul_cluster_failure_tolerance","Value":1,"Labels":{}},{"Name":"konsul_raft_last_index","Value":120,"Labels":{}},{"Name":"konsul_raft_commit_index","Value":119,"Labels":{}},{"Name":"konsul_raft_applied_index","Value":119,"Labels":{}},{"Name":"konsul_raft_durable_index","Value":120,"Labels":{}},{"Name":"konsul_raft_log_base_index","Value":0,"Labels":{}},{"Name":"konsul_raft_uncommitted_bytes","Value":0,"Labels":{}},{"Name":"konsul_raft_follower_silence_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_commit_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_apply_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_sync_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_snapshot_index","Value":0,"Labels":{}},{"Name":"konsul_raft_snapshot_size_bytes","Value":0,"Labels":{}},{"Name":"konsul_raft_snapshot_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_state_entries","Value":4,"Labels":{"kind":"keys"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"sessions"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"nodes"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"services"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"service-instances"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"checks"}},{"Name":"konsul_blocking_queries","Value":0,"Labels":{}},{"Name":"konsul_build_info","Value":1,"Labels":{"version":""}},{"Name":"konsul_fibers","Value":1,"Labels":{}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"alive","role":"client"}},{"Name":"konsul_gossip_members","Value":2,"Labels":{"status":"alive","role":"server"}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"failed","role":"client"}},{"Name":"konsul_gossip_members","Value":1,"Labels":{"status":"failed","role":"server"}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"left","role":"client"}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"left","role":"server"}},{"Name":"konsul_gossip_health_score","Value":0,"Labels":{}},{"Name":"konsul_connected_agents","Value":4,"Labels":{}},{"Name":"konsul_http_connections","Value":3,"Labels":{}},{"Name":"konsul_http_parked_connections","Value":2,"Labels":{}},{"Name":"konsul_http_request_bytes","Value":0,"Labels":{}},{"Name":"konsul_dns_names","Value":0,"Labels":{}},{"Name":"konsul_http_reply_bytes","Value":0,"Labels":{}},{"Name":"konsul_long_reads","Value":0,"Labels":{}}],"Points":[],"Counters":[{"Name":"konsul_raft_leader_changes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_elections_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_leaderships_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_log_entries_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_rejected_proposals_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_refused_messages_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_snapshot_sent_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_snapshot_installed_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_followers_gone_back_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_reads_total","Count":18,"Sum":18,"Min":1,"Max":1,"Mean":1,"Stddev":0,"Labels":{}},{"Name":"konsul_gossip_failed_probes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_gossip_refutations_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_accepted_connections_total","Count":5,"Sum":5,"Min":1,"Max":1,"Mean":1,"Stddev":0,"Labels":{}},{"Name":"konsul_http_refused_connections_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_requests_total","Count":7,"Sum":7,"Min":1,"Max":1,"Mean":1,"Stddev":0,"Labels":{}},{"Name":"konsul_http_malformed_requests_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_timed_out_requests_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_dns_questions_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_dns_dropped_questions_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_dns_shortened_answers_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_refused_replies_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}}],"Samples":[{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"deregistration"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"kv"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"registration"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"session"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"session-renewal"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"txn"}},{"Name":"konsul_raft_follower_silence_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_commit_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_apply_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_sync_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_snapshot_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_api_answer_time_seconds","Count":2,"Sum":0.003,"Mean":0.0015,"Labels":{"endpoint":"kvGet"}}]}
             text/plain:
               schema: {type: string}
               examples:
@@ -1563,6 +1562,12 @@ paths:
                     # HELP konsul_raft_term The current term.
                     # TYPE konsul_raft_term gauge
                     konsul_raft_term 3
+                    # HELP konsul_feature_level The committed feature level.
+                    # TYPE konsul_feature_level gauge
+                    konsul_feature_level 0
+                    # HELP konsul_state_digest_mismatches Voters whose state digest differed at the last comparison.
+                    # TYPE konsul_state_digest_mismatches gauge
+                    konsul_state_digest_mismatches 0
                     # HELP konsul_raft_leader_changes_total Changes of leader that this server has seen.
                     # TYPE konsul_raft_leader_changes_total counter
                     konsul_raft_leader_changes_total 0
@@ -1842,7 +1847,7 @@ paths:
     put:
       tags: [agent]
       operationId: agentReload
-      summary: Reload the configuration files, as SIGHUP does.
+      summary: 'Reload the configuration files, as SIGHUP does.'
       x-permission: agent:write
       parameters: *plain
       responses:
@@ -2140,7 +2145,7 @@ paths:
     get:
       tags: [agent]
       operationId: agentServices
-      summary: List the agent's services, keyed by ID.
+      summary: 'List the agent''s services, keyed by ID.'
       x-permission: service:read
       parameters:
         - $ref: '#/components/parameters/filter'
@@ -2309,7 +2314,7 @@ paths:
     get:
       tags: [agent]
       operationId: agentServiceHealth
-      summary: Report a local service's health by ID, as a status code.
+      summary: 'Report a local service''s health by ID, as a status code.'
       x-permission: service:read
       parameters:
         - {name: format, in: query, description: '`text` returns only the status.', schema: {type: string}, example: text}
@@ -2331,7 +2336,7 @@ paths:
     get:
       tags: [agent]
       operationId: agentServiceHealthByName
-      summary: Report local services' aggregate health by name, as a status code.
+      summary: 'Report local services'' aggregate health by name, as a status code.'
       x-permission: service:read
       parameters:
         - {name: format, in: query, description: '`text` returns only the status.', schema: {type: string}, example: text}
@@ -2349,7 +2354,7 @@ paths:
     get:
       tags: [agent]
       operationId: agentChecks
-      summary: List the agent's checks, keyed by ID.
+      summary: 'List the agent''s checks, keyed by ID.'
       x-permission: node:read
       parameters:
         - $ref: '#/components/parameters/filter'
@@ -2434,7 +2439,7 @@ paths:
     get:
       tags: [agent]
       operationId: agentCheckResults
-      summary: List a check's last ten results, newest first.
+      summary: 'List a check''s last ten results, newest first.'
       x-permission: node:read
       responses:
         '200':
@@ -2806,7 +2811,7 @@ paths:
     get:
       tags: [operator]
       operationId: autopilotState
-      summary: Read the Autopilot state, with server health keyed by ID.
+      summary: 'Read the Autopilot state, with server health keyed by ID.'
       x-permission: operator:read
       parameters: *plain
       responses:
@@ -3111,7 +3116,7 @@ paths:
     get:
       tags: [operator]
       operationId: operatorUsage
-      summary: Count nodes, services and service instances.
+      summary: 'Count nodes, services and service instances.'
       x-permission: operator:read
       parameters:
         - $ref: '#/components/parameters/dc'
@@ -3380,7 +3385,7 @@ paths:
     get:
       tags: [query]
       operationId: queryExplain
-      summary: Show the prepared query that matches a name, with its template rendered.
+      summary: 'Show the prepared query that matches a name, with its template rendered.'
       x-permission: query:read
       parameters:
         - $ref: '#/components/parameters/stale'
@@ -3495,7 +3500,7 @@ paths:
     get:
       tags: [eureka]
       operationId: eurekaApp
-      summary: Read a Eureka application, or its instance APP/ID.
+      summary: 'Read a Eureka application, or its instance APP/ID.'
       x-permission: service:read
       parameters:
         - $ref: '#/components/parameters/stale'
@@ -4124,7 +4129,7 @@ components:
         Addr: {type: string}
         Port: {type: integer}
         Tags: {type: [object, 'null'], additionalProperties: {type: string}}
-        Status: {type: integer, description: 1 alive, 2 leaving, 3 left, 4 failed.}
+        Status: {type: integer, description: '1 alive, 2 leaving, 3 left, 4 failed.'}
         ProtocolMin: {type: integer}
         ProtocolMax: {type: integer}
         ProtocolCur: {type: integer}
@@ -4175,7 +4180,7 @@ components:
         Node: {type: string}
         CheckID: {type: string, description: Defaults to the name in requests.}
         Name: {type: string}
-        Status: {type: string, description: passing, warning or critical.}
+        Status: {type: string, description: 'passing, warning or critical.'}
         Notes: {type: string}
         Output: {type: string}
         ServiceID: {type: string}

@@ -88,7 +88,7 @@ std::string Compare(const TriedExample& tried, const http::Response& response,
   if (type != "application/json") {
     return response.body == tried.value.as_string() ? "ok" : "the body is another one";
   }
-  json::error_code error;
+  boost::system::error_code error;
   const json::value body = json::parse(response.body, error);
   if (error) return "the body is no JSON";
   return body == tried.value ? "ok" : "the body is another one";

@@ -12,8 +12,8 @@ TEST(LenientHead, AcceptsWhatGoAccepts) {
         "HTTP/2.0  200 OK\r\nContent-Length: 2\r\n\r\nok",
         "HTTP/1.1 200 OK\r\nA: b\r\n c\r\nContent-Length: 2\r\n\r\nok",
         "HTTP/1.1 200 OK\r\nA b : c\r\nContent-Length: 2\r\nContent-Length: 2\r\n\r\nok",
-        "HTTP/1.1 200 OK\r\nContent-Length: 9\r\nTransfer-Encoding: "
-        "chunked\r\n\r\n2\r\nok\r\n0\r\n\r\n"}) {
+        ("HTTP/1.1 200 OK\r\nContent-Length: 9\r\nTransfer-Encoding: "
+         "chunked\r\n\r\n2\r\nok\r\n0\r\n\r\n")}) {
     ResponseParser lenient({.lenient = true}), strict({.lenient = false});
     lenient.Append(text);
     ASSERT_EQ(lenient.Next(), Step::kMessage) << text;

@@ -1,5 +1,6 @@
 #include "sim/cluster/server_host.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -37,10 +38,6 @@ api::AgentProcess& TheMachine() {
   static Machine machine;
   return machine;
 }
-
-using Program = absl::Status (*)(const env::Env&, const node::Options&);
-// There is one version of the program yet.
-Program ProgramOf(uint32_t /*version*/) { return &node::Run; }
 
 }  // namespace
 
@@ -99,12 +96,13 @@ void ServerHost::Start() {
   serving_ = false;
   excused_ = disk_faults_ > 0;
   exit_.reset();
-  host_.Start([this, run = ProgramOf(version_)](env::Env env) {
+  options_.level_max = std::clamp<uint64_t>(version_, options_.level_max, state::kLevelMax);
+  host_.Start([this](env::Env env) {
     const mutants::Environment environment(env);
     sim::Programs programs(env.clock, env.scheduler);
     options_.programs = &programs;
     options_.programs_of_clients = true;
-    const absl::Status status = run(environment.env(), options_);
+    const absl::Status status = node::Run(environment.env(), options_);
     // Without room for a log a server cannot begin, and says so.
     if (!serving_ && absl::IsResourceExhausted(status)) excused_ = true;
     serving_ = false;

@@ -41,8 +41,7 @@ class ServerHost {
   // not run.
   void Start();
   void Stop(bool power_loss);
-  // Which program the next start runs. All versions are the same one so far (ProgramOf in the .cc):
-  // this is where an older or newer one comes in.
+  // From its next start on, the server supports at least this feature level.
   void SetVersion(uint32_t version) { version_ = version; }
   uint32_t version() const { return version_; }
 

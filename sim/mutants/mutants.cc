@@ -149,6 +149,8 @@ std::vector<Mutant> MakeAll() {
       InCode(M::kForwardsWriteAgain, "nginx before 1.9.13", {"forwarding"}),
       InCode(M::kCacheServesTheDead, "Consul #8980", {"forwarding"}),
       InCode(M::kAgentStaysAlone, "Konsul", {"forwarding"}),
+      InCode(M::kLevelUnchecked, "Konsul", {"levels"}),
+      InCode(M::kCoordinateKept, "Konsul", {"levels"}),
       InCode(M::kDnsCutUntold, "Konsul", {"dns"}),
       InCode(M::kDnsAbsenceLasts, "Konsul", {"dns"}),
       InCode(M::kDnsOrderKept, "Konsul", {"dns"}),

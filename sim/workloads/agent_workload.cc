@@ -156,7 +156,7 @@ class AgentWorkload final : public Workload {
                                          const std::string& target) {
     const auto reply = client.Do(http::Request::Make("GET", target), env.After(kTimeout));
     KONSUL_RETURN_IF_ERROR(Answered(target, client, reply));
-    boost::json::error_code error;
+    boost::system::error_code error;
     boost::json::value value = boost::json::parse(reply->body, error);
     if (error) return absl::InternalError(absl::StrCat(target, " is no JSON"));
     return value;
@@ -166,7 +166,7 @@ class AgentWorkload final : public Workload {
                            const std::string& checks) {
     Seen seen;
     KONSUL_ASSIGN_OR_RETURN(const auto all, Get(env, client, services));
-    boost::json::error_code error;
+    boost::system::error_code error;
     const boost::json::value* rows = all.find_pointer("/Services", error);
     KONSUL_ASSIGN_OR_RETURN(seen.services, Rows(rows == nullptr ? all : *rows, "ID", "Port"));
     KONSUL_ASSIGN_OR_RETURN(const auto states, Get(env, client, checks));

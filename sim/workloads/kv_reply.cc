@@ -21,7 +21,7 @@ absl::Status ReadItem(const boost::json::value& value, KvItem& out) {
   if (key == nullptr || !key->is_string()) return Bad("no Key");
   if (data == nullptr || !(data->is_string() || data->is_null())) return Bad("no Value");
   if (index == nullptr || !index->is_number()) return Bad("no ModifyIndex");
-  boost::json::error_code error;
+  boost::system::error_code error;
   out.modify_index = index->to_number<uint64_t>(error);
   if (error) return Bad("a ModifyIndex that is no whole number");
   out.key = key->as_string().c_str();
@@ -49,7 +49,7 @@ absl::Status ReadItem(const boost::json::value& value, KvItem& out) {
 }  // namespace
 
 absl::StatusOr<std::vector<KvItem>> ParseKvReply(absl::string_view body) {
-  boost::json::error_code error;
+  boost::system::error_code error;
   const boost::json::value document =
       boost::json::parse(boost::json::string_view(body.data(), body.size()), error);
   if (error || !document.is_array()) return Bad("no list of items");
@@ -64,7 +64,7 @@ absl::StatusOr<std::vector<KvItem>> ParseKvReply(absl::string_view body) {
 }
 
 absl::StatusOr<std::vector<KvItem>> ParseTxnReply(absl::string_view body) {
-  boost::json::error_code error;
+  boost::system::error_code error;
   const boost::json::value document =
       boost::json::parse(boost::json::string_view(body.data(), body.size()), error);
   const boost::json::object* object = error ? nullptr : document.if_object();
@@ -86,7 +86,7 @@ absl::StatusOr<std::vector<KvItem>> ParseTxnReply(absl::string_view body) {
 }
 
 absl::StatusOr<StreamData> ParseStreamData(absl::string_view data) {
-  boost::json::error_code error;
+  boost::system::error_code error;
   const boost::json::value document =
       boost::json::parse(boost::json::string_view(data.data(), data.size()), error);
   const boost::json::object* object = error ? nullptr : document.if_object();
@@ -141,7 +141,7 @@ std::string RowText(const KvItem& item) {
 }
 
 absl::StatusOr<std::string> ParseSessionId(absl::string_view body) {
-  boost::json::error_code error;
+  boost::system::error_code error;
   const boost::json::value document =
       boost::json::parse(boost::json::string_view(body.data(), body.size()), error);
   const boost::json::object* object = error ? nullptr : document.if_object();

@@ -57,7 +57,7 @@ absl::StatusOr<boost::json::value> Get(const env::Env& env, const env::Endpoint&
   http::Client client(env, server);
   const auto reply = client.Do(http::Request::Make("GET", target), env.After(kTimeout));
   KONSUL_RETURN_IF_ERROR(Answered(target, client, reply));
-  boost::json::error_code error;
+  boost::system::error_code error;
   boost::json::value value = boost::json::parse(reply->body, error);
   if (error) return absl::InternalError(absl::StrCat(target, " is no JSON"));
   return value;

@@ -48,7 +48,7 @@ std::string Id(NodeId id) { return ToHex(id.value); }
 }  // namespace
 
 absl::StatusOr<std::vector<MemberReply>> ParseConfigurationReply(absl::string_view body) {
-  boost::json::error_code error;
+  boost::system::error_code error;
   const boost::json::value document =
       boost::json::parse(boost::json::string_view(body.data(), body.size()), error);
   if (error || !document.is_object()) return Bad("no object");

@@ -211,7 +211,7 @@ class ProgramWorkload final : public Workload {
     const auto reply = client.Do(http::Request::Make("GET", target), env.After(kTimeout));
     KONSUL_RETURN_IF_ERROR(Answered(target, client, reply));
     ++answers_;
-    boost::json::error_code error;
+    boost::system::error_code error;
     const boost::json::value value = boost::json::parse(reply->body, error);
     if (error || !value.is_array()) return absl::InternalError("no list of instances");
     checkers::ServiceTruth::States seen;

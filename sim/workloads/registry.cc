@@ -17,12 +17,13 @@ WorkloadType Services();
 WorkloadType Agents();
 WorkloadType Members();
 WorkloadType Programs();
+WorkloadType Upgrades();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
   static const auto* const all = new std::vector<WorkloadType>{
-      KeyValue(),     Histories(),     Operators(), Watches(), Locks(),   Streams(), Restores(),
-      StaleReaders(), GreedyClients(), Services(),  Agents(),  Members(), Programs()};
+      KeyValue(),     Histories(),     Operators(), Watches(), Locks(),   Streams(),  Restores(),
+      StaleReaders(), GreedyClients(), Services(),  Agents(),  Members(), Programs(), Upgrades()};
   return *all;
 }
 

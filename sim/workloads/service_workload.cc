@@ -43,7 +43,7 @@ constexpr uint64_t kPauseMaxMs = 100;
 
 // The text or number there; empty when there is none.
 std::string TextAt(const boost::json::value& value, const char* pointer) {
-  boost::json::error_code error;
+  boost::system::error_code error;
   const boost::json::value* found = value.find_pointer(pointer, error);
   if (found == nullptr) return "";
   return found->is_string() ? found->as_string().c_str() : boost::json::serialize(*found);
@@ -51,7 +51,7 @@ std::string TextAt(const boost::json::value& value, const char* pointer) {
 
 // "QUESTION/NODE/ID" -> "ADDRESS:PORT", for health with the states of the node's check and its own.
 absl::StatusOr<WatchedValues> ReadInstances(const std::string& question, absl::string_view body) {
-  boost::json::error_code error;
+  boost::system::error_code error;
   const boost::json::value list = boost::json::parse({body.data(), body.size()}, error);
   if (error || !list.is_array()) return absl::InvalidArgumentError("no list of instances");
   WatchedValues values;

@@ -18,6 +18,7 @@ using Kind = record::Member::Kind;
 // As YAML, in quotes where it needs them.
 std::string Scalar(absl::string_view text) {
   const bool plain = !absl::StrContains(text, ": ") && !absl::StrContains(text, " #") &&
+                     text.find_first_of(",{}[]") == text.npos &&
                      text.find_first_of("`'\"{}[],&*#?|-<>=!%@:") != 0;
   return plain ? std::string(text)
                : absl::StrCat("'", absl::StrReplaceAll(text, {{"'", "''"}}), "'");

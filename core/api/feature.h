@@ -1,0 +1,72 @@
+// The descriptor by which a feature registers itself (docs/development/add-a-feature.md).
+// Descriptors are compile-time data; core/registry/registry.h lists them.
+#ifndef KONSUL_CORE_API_FEATURE_H_
+#define KONSUL_CORE_API_FEATURE_H_
+
+#include <array>
+#include <map>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "absl/strings/string_view.h"
+#include "core/api/endpoint.h"
+#include "core/state/effects.h"
+
+namespace konsul::raft {
+
+struct Options;
+}
+namespace konsul::server {
+
+class Server;
+}
+
+namespace konsul::api {
+
+// All of it outlives the task.
+struct TaskContext {
+  Node& node;
+  server::Server& server;
+  state::WatchIndex& watches;
+  const raft::Options& raft;
+  Duration reconnect_timeout;
+};
+
+// A leader task. It has a fiber on every server, so that it can follow the state before an
+// election, and writes only while its server leads. It logs its errors and returns when cancelled.
+struct Task {
+  absl::string_view name;
+  void (*run)(const TaskContext&);
+};
+
+// Filled by the optional restore hook `void OnRestore(const Record&, Restored&)` in a record's
+// namespace. The hook must not suspend.
+struct Restored {
+  using RowId = std::pair<state::Table, std::string>;
+  std::map<RowId, std::string> derived;  // index rows, in tables after the record's
+  // Sessions, or rows of later tables, without which the snapshot is rejected.
+  std::vector<RowId> needed;
+};
+
+// A feature derives from this and redeclares the members that it has.
+struct Feature {
+  using Commands = std::tuple<>;  // each with kCommand, Fields() and a function Apply
+  using Records = std::tuple<>;   // each with the kTable that stores it
+  static constexpr std::array<Endpoints (*)(), 0> kEndpoints = {};
+  static constexpr std::array<const state::Trigger*, 0> kTriggers = {};
+  static constexpr std::array<Task, 0> kTasks = {};
+};
+
+template <typename... Features>
+struct FeatureList {
+  template <typename... More>
+  using With = FeatureList<Features..., More...>;
+  using Commands = decltype(std::tuple_cat(typename Features::Commands()...));
+  using Records = decltype(std::tuple_cat(typename Features::Records()...));
+  static void ForEach(auto visit) { (visit(Features()), ...); }
+};
+
+}  // namespace konsul::api
+
+#endif  // KONSUL_CORE_API_FEATURE_H_

@@ -1,0 +1,34 @@
+// The descriptor of the catalog (core/api/feature.h).
+#ifndef KONSUL_CORE_CATALOG_FEATURE_H_
+#define KONSUL_CORE_CATALOG_FEATURE_H_
+
+#include "core/api/feature.h"
+#include "core/catalog/coordinates.h"
+#include "core/catalog/node.h"
+#include "core/catalog/rules.h"
+#include "core/catalog/service.h"
+
+namespace konsul::catalog {
+
+api::Endpoints MakeEndpoints();
+api::Endpoints ServiceEndpoints();
+api::Endpoints HealthEndpoints();
+api::Endpoints ExplainEndpoints();
+api::Endpoints DependencyEndpoints();
+api::Endpoints StreamEndpoints();
+api::Endpoints DiscoveryEndpoints();
+api::Endpoints UsageEndpoints();
+void RunRegistrar(const api::TaskContext& context);
+
+struct Feature : api::Feature {
+  using Commands = std::tuple<Register, Deregister, StoredCoordinate>;
+  using Records = std::tuple<Node, Check, Service>;
+  static constexpr std::array kEndpoints = {
+      &MakeEndpoints,       &ServiceEndpoints, &HealthEndpoints,    &ExplainEndpoints,
+      &DependencyEndpoints, &StreamEndpoints,  &DiscoveryEndpoints, &UsageEndpoints};
+  static constexpr std::array kTasks = {api::Task{"registrar", &RunRegistrar}};
+};
+
+}  // namespace konsul::catalog
+
+#endif  // KONSUL_CORE_CATALOG_FEATURE_H_

@@ -1,0 +1,29 @@
+// The descriptor of cluster operations (core/api/feature.h).
+#ifndef KONSUL_CORE_CLUSTER_FEATURE_H_
+#define KONSUL_CORE_CLUSTER_FEATURE_H_
+
+#include "core/api/feature.h"
+#include "core/server/autopilot.h"
+#include "core/state/level.h"
+
+namespace konsul::cluster {
+
+api::Endpoints AgentEndpoints();
+api::Endpoints AutopilotEndpoints();
+api::Endpoints ClusterEndpoints();
+api::Endpoints OperatorEndpoints();
+api::Endpoints PoolEndpoints();
+api::Endpoints CoordinateEndpoints();
+void RunAutopilot(const api::TaskContext& context);
+
+struct Feature : api::Feature {
+  using Commands = std::tuple<server::ConfigureAutopilot, state::RaiseLevel>;
+  static constexpr std::array kEndpoints = {&AgentEndpoints,   &AutopilotEndpoints,
+                                            &ClusterEndpoints, &OperatorEndpoints,
+                                            &PoolEndpoints,    &CoordinateEndpoints};
+  static constexpr std::array kTasks = {api::Task{"autopilot", &RunAutopilot}};
+};
+
+}  // namespace konsul::cluster
+
+#endif  // KONSUL_CORE_CLUSTER_FEATURE_H_

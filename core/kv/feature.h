@@ -1,0 +1,22 @@
+// The descriptor of the KV store (core/api/feature.h).
+#ifndef KONSUL_CORE_KV_FEATURE_H_
+#define KONSUL_CORE_KV_FEATURE_H_
+
+#include "core/api/feature.h"
+#include "core/kv/entry.h"
+#include "core/kv/rules.h"
+
+namespace konsul::kv {
+
+api::Endpoints MakeEndpoints();
+api::Endpoints StreamEndpoints();
+
+struct Feature : api::Feature {
+  using Commands = std::tuple<Put, Delete, Op>;
+  using Records = std::tuple<EntryView>;
+  static constexpr std::array kEndpoints = {&MakeEndpoints, &StreamEndpoints};
+};
+
+}  // namespace konsul::kv
+
+#endif  // KONSUL_CORE_KV_FEATURE_H_

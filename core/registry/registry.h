@@ -1,0 +1,19 @@
+// The list of features. Add a new one at the end: triggers run in this order on every replica.
+#ifndef KONSUL_CORE_REGISTRY_REGISTRY_H_
+#define KONSUL_CORE_REGISTRY_REGISTRY_H_
+
+#include "core/catalog/feature.h"
+#include "core/event/feature.h"
+#include "core/kv/feature.h"
+#include "core/query/feature.h"
+#include "core/session/feature.h"
+#include "core/txn/feature.h"
+
+namespace konsul::registry {
+
+using Features = api::FeatureList<kv::Feature, txn::Feature, session::Feature, event::Feature,
+                                  catalog::Feature, query::Feature>;
+
+}  // namespace konsul::registry
+
+#endif  // KONSUL_CORE_REGISTRY_REGISTRY_H_

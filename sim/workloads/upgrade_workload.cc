@@ -1,0 +1,110 @@
+// Servers begin at feature level 0, and faults with `restart.version` upgrade them. Clients store
+// coordinates, which need level 1: none is accepted before every server supports it, and all are
+// afterwards.
+#include "absl/algorithm/container.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "cmd/node/node.h"
+#include "core/base/status.h"
+#include "net/http/client.h"
+#include "sim/workloads/workload.h"
+
+namespace konsul::workloads {
+namespace {
+
+class UpgradeWorkload final : public Workload {
+ public:
+  UpgradeWorkload(Context& context, size_t clients)
+      : context_(context), host_(context.AddHost("upgrade-client")), clients_(clients) {}
+
+  void Configure(node::Options& options) override {
+    options.level_max = 0;
+    levels_.push_back(&options.level_max);
+  }
+
+  void Begin() override {
+    context_.Checks("feature-level");
+    context_.Checks("coordinates");
+    Context::StartClients(host_, "upgrade-client", clients_, [this](const env::Env& env, size_t) {
+      while (!context_.stop && env.Sleep(200ms).ok()) MoveNewNode(env).IgnoreError();
+    });
+  }
+
+  void Settle() override {
+    host_.Kill();
+    if (!IsUpgraded()) return;
+    context_.WhenAllIsWell("storing a coordinate after the upgrade", 60s,
+                           [this](const env::Env& env) -> absl::Status {
+                             while (!MoveNewNode(env).ok())
+                               KONSUL_RETURN_IF_ERROR(env.Sleep(200ms));
+                             return absl::OkStatus();
+                           });
+  }
+
+  void Summarize(Summary& out) const override { out.probes["coordinates-stored"] = stored_; }
+
+ private:
+  bool IsUpgraded() const {
+    const std::vector<Machine> machines = context_.provisioner->Machines();
+    for (size_t i = 0; i < machines.size(); ++i) {
+      if (machines[i].state != Machine::State::kSpare && *levels_[i] < state::kLevelConsulParity)
+        return false;
+    }
+    return true;
+  }
+
+  // The body of a 200 response, from the next server in turn.
+  absl::StatusOr<std::string> Send(const env::Env& env, const char* method,
+                                   const std::string& target, const std::string& body = "") {
+    http::Client client(env, context_.servers[++requests_ % context_.servers.size()]);
+    KONSUL_ASSIGN_OR_RETURN(const auto response,
+                            client.Do(http::Request::Make(method, target, body), env.After(2s)));
+    if (response.status != 200) return absl::UnavailableError(response.body);
+    return response.body;
+  }
+
+  // Each attempt has its own node, so a write that timed out cannot disturb a later one.
+  absl::Status MoveNewNode(const env::Env& env) {
+    const std::string node = absl::StrCat("placed-", requests_);
+    KONSUL_RETURN_IF_ERROR(Send(env, "PUT", "/v1/catalog/register",
+                                absl::StrFormat(R"({"Node":"%s","Address":"10.9.0.1"})", node))
+                               .status());
+    for (const int place : {1, 2}) {
+      const std::string update = absl::StrFormat(
+          R"({"Node":"%s","Coord":{"Vec":[%d,0,0,0,0,0,0,0],"Error":1}})", node, place);
+      KONSUL_RETURN_IF_ERROR(Send(env, "PUT", "/v1/coordinate/update", update).status());
+      if (++stored_ == 1 && !IsUpgraded()) {
+        context_.findings.Report("feature-level",
+                                 "a coordinate was stored while a server was at level 0");
+      }
+      KONSUL_ASSIGN_OR_RETURN(const std::string read,
+                              Send(env, "GET", "/v1/coordinate/node/" + node + "?consistent"));
+      if (!absl::StrContains(read, absl::StrCat(R"("Vec":[)", place))) {
+        context_.findings.Report("coordinates", absl::StrCat("stored ", update, ", read ", read));
+      }
+    }
+    return absl::OkStatus();
+  }
+
+  Context& context_;
+  sim::Host& host_;
+  const size_t clients_;
+  std::vector<const uint64_t*> levels_;  // that the servers support, by machine
+  uint64_t requests_ = 0;
+  uint64_t stored_ = 0;
+};
+
+}  // namespace
+
+WorkloadType Upgrades() {
+  return {.settings = {{"upgradeClients"}},
+          .invariants = {{"feature-level", true}, {"coordinates", true}},
+          .make = [](Context& context) -> std::unique_ptr<Workload> {
+            const uint64_t clients = context.experiment.Get("upgradeClients");
+            if (clients == 0) return nullptr;
+            return std::make_unique<UpgradeWorkload>(context, clients);
+          }};
+}
+
+}  // namespace konsul::workloads
