@@ -7,6 +7,7 @@ upgrade-from.sh builds one and runs this.
 import base64
 import json
 import os
+import subprocess
 import unittest
 
 from harness import BIN, ClusterTest, wait_until
@@ -73,6 +74,12 @@ class Upgrade(ClusterTest):
             cluster.wait_until_caught_up()
             self.assertNotIn("speaks protocol", server.log(),
                              "these versions cannot be members of one cluster")
+            if server is cluster[0]:
+                refused = self.use_level_1(server)
+                self.assertIn(b"these servers first: ", refused.body)
+                self.assertEqual(sorted(refused.body.split(b": ")[-1].split(b", ")), [b"n2", b"n3"])
+        wait_until("the feature level", lambda: self.use_level_1(cluster[0]).status == 200)
+        self.check(agent, session)  # still of the earlier version
         self.replace(agent)
         report = load.stop()
         self.assertEqual(report["failed"], 0, load.errors)
@@ -85,6 +92,49 @@ class Upgrade(ClusterTest):
         # What only this version has works once all are replaced.
         self.assertEqual(cluster[0].api.request(
             "PUT", "/v1/operator/autopilot/configuration", b'{"MinQuorum":3}').body, b"true")
+        self.assert_same_digest(cluster)
+
+    def test_a_held_level_allows_a_rollback(self):
+        cluster = self.cluster(3, start=False)
+        self.earlier(cluster.servers)
+        cluster.start()
+        session = self.fill(cluster)
+        has_agent = cluster[0].api.request(
+            "PUT", "/v1/agent/check/register", b'{"Name":"t","TTL":"1h","Status":"passing"}').status == 200
+        # The first versions have no level to go back to.
+        for program in (PRESENT, PREVIOUS if has_agent else PRESENT):
+            for server in cluster:
+                self.assertEqual(server.stop(), 0, server.log())
+                server.program = program
+                server.start(["-feature-level-max=0"] if program == PRESENT else [])
+            cluster.wait_for_leader()
+            self.assertEqual(cluster[0].api.request("GET", "/v1/snapshot").status, 200)
+            self.assertEqual(list(cluster[0].api.request("GET", "/v1/agent/checks").json()), ["t"] * has_agent)
+            for server in cluster:
+                self.check(server, session)
+
+    def use_level_1(self, server):
+        return server.api.request("PUT", "/v1/coordinate/update", json.dumps(
+            {"Node": "db", "Coord": {"Vec": [1] * 8, "Error": 1}}))
+
+    def test_the_earlier_konsulctl_saves_whole_backups(self):
+        def earlier_ctl(action, server):
+            return subprocess.run([PREVIOUS + "ctl", "snapshot", action, f"-http-addr={server.http_address()}",
+                                   f"{self.directory}/backup"], capture_output=True, text=True)
+
+        cluster = self.cluster(3)
+        session = self.fill(cluster)
+        self.assertEqual(self.use_level_1(cluster[0]).status, 200)
+        for i in range(4):
+            cluster[0].put(f"large/{i}", os.urandom(400_000))
+        self.assertEqual(earlier_ctl("save", cluster[0]).stderr, "")
+        cluster[0].api.request("PUT", "/v1/catalog/deregister", b'{"Node":"db"}')
+        self.assertEqual(earlier_ctl("restore", cluster[0]).stderr, "")
+        self.check(cluster[0], session)
+        # An earlier server refuses it, and does not restore only a part.
+        old, = self.earlier([self.single(start=False)])
+        self.start_single(old)
+        self.assertIn("with a newer Konsul", earlier_ctl("restore", old).stderr)
 
     def refuse_each_other(self, cluster):
         """The first versions had no agents, and another protocol: that is told, and does no harm."""
@@ -98,6 +148,8 @@ class Upgrade(ClusterTest):
         self.earlier(cluster.servers)
         cluster.start()
         session = self.fill(cluster)
+        # This one begins from a snapshot, and the others replay the whole log.
+        self.assertEqual(cluster[0].api.request("GET", "/v1/snapshot?stale").status, 200)
         for server in cluster:
             self.assertEqual(server.stop(), 0, server.log())
         for server in cluster:
@@ -107,6 +159,15 @@ class Upgrade(ClusterTest):
         cluster.wait_until_caught_up()
         for server in cluster:
             self.check(server, session)
+        self.assert_same_digest(cluster)
+
+    def assert_same_digest(self, cluster):
+        def state_of(server):
+            path = f"{self.directory}/digest.snap"
+            server.ctl("snapshot", "save", "-stale", path).check_returncode()
+            meta = json.loads(server.ctl("snapshot", "inspect", "-format=json", path).stdout)["Meta"]
+            return meta["Index"], meta["Digest"]
+        wait_until("one digest", lambda: len({state_of(server) for server in cluster}) == 1)
 
 
 if __name__ == "__main__":

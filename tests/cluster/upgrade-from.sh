@@ -14,10 +14,11 @@ here=$(cd "$(dirname "$0")" && pwd)
 commit=$(git -C "$here" rev-parse --verify "$1^{commit}")
 build=$(cd "${2:-$here/../../build/release}" && pwd)
 earlier=$build/earlier/$commit
-if [ ! -x "$earlier/build/release/bin/konsul" ]; then
+if [ ! -x "$earlier/build/release/bin/konsulctl" ]; then
   mkdir -p "$earlier"
   git -C "$here/../.." archive "$commit" | tar -x -C "$earlier"
-  (cd "$earlier" && cmake --preset release -DKONSUL_TESTS=OFF >/dev/null && ninja -C build/release konsul)
+  (cd "$earlier" && cmake --preset release -DKONSUL_TESTS=OFF >/dev/null &&
+    ninja -C build/release konsul konsulctl)
 fi
 KONSUL_BIN=$build/bin KONSUL_PREVIOUS=$earlier/build/release/bin/konsul \
   exec python3 "$here/test_upgrade.py"
