@@ -1,4 +1,7 @@
 cmake_minimum_required(VERSION 3.25)
+if(NOT CMAKE_CXX_COMPILER AND NOT DEFINED ENV{CXX})
+  find_program(CMAKE_CXX_COMPILER NAMES clang++-19 clang++ g++ REQUIRED)
+endif()
 project(konsul LANGUAGES CXX VERSION 0.1.0)
 
 set(CMAKE_CXX_STANDARD 20)
@@ -13,12 +16,30 @@ option(KONSUL_TESTS "Build the tests" ON)
 option(KONSUL_PCH "Precompile the headers that most files include; without, missing includes show" ON)
 option(KONSUL_FUZZ "Build the libFuzzer targets (needs clang)" OFF)
 option(KONSUL_MUTANTS "Compile the planted bugs of core/base/mutation.h in; never ship such a build" OFF)
+option(KONSUL_STATIC "Link every library but glibc statically" OFF)
 set(KONSUL_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, e.g. address,undefined")
 
 include(cmake/installed_headers.cmake)
-add_link_options(-fuse-ld=mold)
+find_program(KONSUL_MOLD mold)
+if(KONSUL_MOLD)
+  add_link_options(-fuse-ld=mold)
+endif()
+if(KONSUL_STATIC)
+  set(CMAKE_CXX_LINKER_LAUNCHER ${CMAKE_SOURCE_DIR}/cmake/link-static.sh)
+  set(CMAKE_SKIP_RPATH ON)
+endif()
+# Every release build is hardened, so the code that is tested is the code that ships.
+if(CMAKE_BUILD_TYPE STREQUAL Release AND NOT KONSUL_SANITIZE)
+  add_compile_options(-fPIE -fstack-protector-strong -fstack-clash-protection
+                      "SHELL:-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2")
+  add_link_options(-pie LINKER:-z,relro,-z,now,-z,noexecstack)
+endif()
+# The warnings of an untested compiler must not stop a user's build.
+if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(Clang 19|GNU 12)")
+  add_compile_options(-Werror)
+endif()
 
-add_compile_options(-Wall -Wextra -Wpedantic -Werror -Wno-missing-field-initializers
+add_compile_options(-Wall -Wextra -Wpedantic -Wno-missing-field-initializers
                     -Wnon-virtual-dtor -Woverloaded-virtual -fno-omit-frame-pointer
                     "-ffile-prefix-map=${CMAKE_SOURCE_DIR}/=")
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
@@ -66,6 +87,7 @@ if(KONSUL_TESTS)
   find_package(GTest REQUIRED)
   find_package(rapidcheck REQUIRED)
   include(GoogleTest)
+  include(cmake/script_tests.cmake)
 endif()
 
 if(KONSUL_PCH)
@@ -73,6 +95,11 @@ if(KONSUL_PCH)
   foreach(library Boost::container Boost::context Boost::json Boost::url)
     add_compile_definitions($<TARGET_PROPERTY:${library},INTERFACE_COMPILE_DEFINITIONS>)
   endforeach()
+  if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
+    # Most files include most of these (docs/performance.md). GCC does not name precompiled headers
+    # among a file's dependencies, so ccache would miss their changes.
+    set(own <core/api/endpoint.h> <core/base/check.h> <core/base/status.h> <core/record/json_reader.h>)
+  endif()
   konsul_precompiled(konsul_headers
     <algorithm> <array> <chrono> <cstdint> <cstring> <deque> <functional> <map> <memory> <optional> <set>
     <string> <tuple> <utility> <variant> <vector>
@@ -80,7 +107,7 @@ if(KONSUL_PCH)
     <absl/status/status.h> <absl/status/statusor.h> <absl/strings/match.h> <absl/strings/numbers.h>
     <absl/strings/str_cat.h> <absl/strings/str_format.h> <absl/strings/str_join.h>
     <absl/strings/str_split.h> <absl/strings/string_view.h> <absl/types/span.h>
-    <boost/context/fiber.hpp> <boost/json/value.hpp>)
+    <boost/context/fiber.hpp> <boost/json/value.hpp> ${own})
 endif()
 
 # konsul_precompile(<target>): files of the target start from what is precompiled.
@@ -142,7 +169,7 @@ endfunction()
 
 # What is tested is optimised; the tests themselves need not wait for the optimiser.
 function(konsul_test_options target)
-  target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O0>)
+  target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O0> -U_FORTIFY_SOURCE)
 endfunction()
 
 if(KONSUL_TESTS AND KONSUL_PCH)

@@ -1,38 +1,52 @@
 # The commands that people type. The build itself is CMake's (CMakePresets.json).
 .DEFAULT_GOAL := help
-.PHONY: help run test build asan format clean
+.PHONY: help run test test-full build programs dist install asan format clean
+PREFIX ?= /usr/local
 
 help:
-	@echo "make run      install what is missing, build, and run three servers on loopback until Ctrl-C"
-	@echo "make test     install what is missing, build, and run every test"
-	@echo "make build    build everything, optimised, into build/release"
-	@echo "make asan     build the unit tests with address and undefined-behaviour sanitizers, run them"
-	@echo "make format   clang-format on every source file"
-	@echo "make clean    remove build/ (data of 'make run' stays in run/)"
+	@echo "make run        install dependencies, build, and run a local cluster until Ctrl-C"
+	@echo "make test       install dependencies, build, lint, and run the quick tests"
+	@echo "make test-full  run all tests; PHASES='fuzz clients' selects some (tests/run-all.sh)"
+	@echo "make build      build everything, optimised, into build/release"
+	@echo "make dist       build a tarball, a deb, an SBOM and checksums into out/dist"
+	@echo "make install    install konsul and konsulctl below PREFIX ($(PREFIX))"
+	@echo "make asan       run the unit tests and a stress test under ASan and UBSan"
+	@echo "make format     run clang-format on every source file"
+	@echo "make clean      remove build/ (data of 'make run' stays in run/)"
 
 # A tree that is configured already is taken as it is; a fresh one is configured without the tests,
 # whose packages 'make run' does not install.
-run:
+programs:
 	@.ci/install-packages --run
 	@[ -f build/release/build.ninja ] || cmake --preset release -DKONSUL_TESTS=OFF >/dev/null
-	@echo "Building konsul, konsulctl and konsul-bench (the first time takes some minutes)"
-	@ninja --quiet -C build/release konsul konsulctl konsul-bench
+	@cmake/build.sh build/release konsul konsulctl
+
+run: programs
 	@exec cmd/dev-cluster.sh build/release/bin run
 
 test:
-	@.ci/install-packages --test
-	@exec tests/run-all.sh
+	@exec tests/run-all.sh quick
+
+test-full:
+	@exec tests/run-all.sh $(or $(PHASES),full)
 
 build:
 	@.ci/install-packages --test
 	@cmake --preset release -DKONSUL_TESTS=ON >/dev/null
-	@ninja -C build/release
+	@cmake/build.sh build/release
+
+dist:
+	@.ci/install-packages --dist
+	@cmake --preset dist >/dev/null
+	@cmake/build.sh build/dist konsul konsulctl
+	@python3 cmd/packages/dist.py build/dist out/dist
+
+# With shared libraries, which every distribution has.
+install: programs
+	@cmake --install build/release --component programs --strip --prefix "$(PREFIX)"
 
 asan:
-	@.ci/install-packages --test
-	@cmake --preset asan >/dev/null
-	@ninja -C build/asan
-	@ctest --test-dir build/asan -j2 --output-on-failure -E '^cluster\.'
+	@exec tests/run-all.sh asan
 
 format:
 	@git ls-files -z -- '*.h' '*.cc' | xargs -0 clang-format-19 -i

@@ -30,8 +30,7 @@ if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
 endif()
 
 # konsul_precompiled(<name> <header>...): a library of nothing but these headers, precompiled, for
-# target_precompile_headers(... REUSE_FROM <name>). Headers of packages only: those of the project
-# would have all of it built again at every change.
+# target_precompile_headers(... REUSE_FROM <name>). A change to one of them rebuilds every file.
 function(konsul_precompiled name)
   set(file ${CMAKE_CURRENT_BINARY_DIR}/${name}.cc)
   file(CONFIGURE OUTPUT ${file} CONTENT "")

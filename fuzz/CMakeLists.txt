@@ -1,5 +1,5 @@
-# libFuzzer targets, one per decoder of foreign or durable bytes. Built only with KONSUL_FUZZ (the
-# preset "fuzz"); fuzz/run.sh runs all that are built.
+# libFuzzer targets, one per decoder of foreign or durable bytes. They fuzz with KONSUL_FUZZ (the
+# preset "fuzz", run by fuzz/run.sh). In other builds each is a test that replays its corpus.
 #
 # konsul_fuzz_target(<name> SRCS ... DEPS <folder or library> ...)
 #
@@ -7,7 +7,7 @@
 # files of corpus/<name>: *.hex is text that build_corpus.cc describes and decodes, anything else is
 # taken as it is. corpus/<name>.dict, when there, is its dictionary.
 function(konsul_fuzz_target name)
-  if(NOT KONSUL_FUZZ)
+  if(NOT KONSUL_FUZZ AND NOT KONSUL_TESTS)
     return()
   endif()
   cmake_parse_arguments(ARG "" "" "SRCS;DEPS" ${ARGN})
@@ -15,7 +15,13 @@ function(konsul_fuzz_target name)
   add_executable(${name}_fuzz ${ARG_SRCS})
   konsul_precompile(${name}_fuzz)
   target_link_libraries(${name}_fuzz PRIVATE ${ARG_DEPS})
-  target_link_options(${name}_fuzz PRIVATE -fsanitize=fuzzer)
+  if(KONSUL_FUZZ)
+    target_link_options(${name}_fuzz PRIVATE -fsanitize=fuzzer)
+  else()
+    target_link_libraries(${name}_fuzz PRIVATE fuzz_replay)
+    add_test(NAME corpus.${name} COMMAND ${name}_fuzz corpus/${name})
+    set_tests_properties(corpus.${name} PROPERTIES LABELS corpora TIMEOUT 300)
+  endif()
 
   set(seeds ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name})
   set(built ${CMAKE_CURRENT_BINARY_DIR}/corpus/${name})
@@ -31,8 +37,9 @@ function(konsul_fuzz_target name)
   endif()
 endfunction()
 
-if(KONSUL_FUZZ)
+if(KONSUL_FUZZ OR KONSUL_TESTS)
   add_executable(fuzz_build_corpus build_corpus.cc)
+  add_library(fuzz_replay STATIC replay.cc)
 endif()
 
 konsul_fuzz_target(rpc_frame SRCS rpc_frame_fuzz.cc DEPS net/rpc)

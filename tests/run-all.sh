@@ -1,142 +1,217 @@
 #!/usr/bin/env bash
-# Builds and runs everything that there is to test, one phase after the other, and ends with one line:
-# "N passed, M failed". Exit code 1 when something failed. `make test` calls it.
+# Installs, builds and runs phases of tests (docs/development/testing.md). Stops at the first phase
+# that fails, with exit code 1. The last line is "N passed, M failed, K skipped".
 #
-#   tests/run-all.sh [PHASE...]     default: all of them, in this order
+#   tests/run-all.sh [quick | full | PHASE...]     default: full
 #
-#   unit          release build; ctest: unit, contract, property, cluster and layering tests
-#   determinism   the same seeds, optimised by clang and unoptimised by gcc: the same hashes
-#   mutants       planted bugs, each of which the simulator must find, or a unit test
-#   search        seeds of every scenario of the simulator, and what they did not see; every rare
-#                 path must be taken
-#   fuzz          every fuzz target for a while; planted bugs, which the one for schedules must find
-#
-# Logs of each phase are in build/test-logs. KONSUL_FUZZ_SECONDS (20), KONSUL_SEARCH_SEEDS (50 of each
-# scenario) and KONSUL_DETERMINISM_SEEDS (8) make it shorter or longer.
+# Logs are in build/test-logs. KONSUL_FUZZ_SECONDS (20), KONSUL_SEARCH_SEEDS (50 of each scenario) and
+# KONSUL_DETERMINISM_SEEDS (8) make the full run shorter or longer.
+# shellcheck disable=SC2317,SC2329  # phases are called by name
 set -u
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/.." || exit 1
+quick="lint unit seeds corpora smoke"
+full="$quick cluster timing conformance clients upgrades packages search determinism mutants fuzz asan tsan"
+PATH=$PWD/build/tools/bin:$PATH:/usr/sbin:/sbin
 jobs=$(nproc)
 logs=build/test-logs
-passed=0
-failed=0
-started=$SECONDS
+passed=0 failed=0 skipped=0
+declare -A built
 mkdir -p "$logs"
-# What failed and why: shown once more at the end, as people read that first.
-: >"$logs/failures.log"
 
-say() { printf '[%2d:%02d] %s\n' $(((SECONDS - started) / 60)) $(((SECONDS - started) % 60)) "$*"; }
+say() { printf '[%2d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*"; }
 
-# count NAME PASSED FAILED
-count() {
-  passed=$((passed + $2))
-  failed=$((failed + $3))
-  say "$1: $2 passed, $3 failed"
-  [ "$3" -eq 0 ] || echo "$1: $3 failed" >>"$logs/failures.log"
+finish() {
+  say "done"
+  echo "$passed passed, $failed failed, $skipped skipped"
+  exit $((failed > 0))
 }
 
-# step NAME COMMAND...: its output goes to the log; shown when it fails.
+# count NAME PASSED FAILED [SKIPPED]
+count() {
+  passed=$((passed + $2)) failed=$((failed + $3)) skipped=$((skipped + ${4:-0}))
+  say "$1: $2 passed, $3 failed, ${4:-0} skipped"
+}
+
+# must COMMAND...: a preparation, without which nothing can be tested.
+must() { "$@" || { count "$*" 0 1; finish; }; }
+
+# step NAME COMMAND...: its output goes to the log, and is shown when it fails.
 step() {
   local name=$1
   shift
   "$@" >"$logs/$name.log" 2>&1 && return
   tail -n 40 "$logs/$name.log"
-  tail -n 12 "$logs/$name.log" >>"$logs/failures.log"
-  say "$name failed; all of it is in $logs/$name.log"
+  say "$name failed; see $logs/$name.log"
   return 1
 }
 
-# build PRESET TARGETS...: none for all. What only runs the simulator is built without the tests.
+# build PRESET [TARGET...]
 build() {
   local preset=$1 tests=OFF
+  [ -z "${built[$*]:-}${built[$1]:-}" ] || return 0
+  built[$*]=1
   shift
-  case $preset in release | mutants) tests=ON ;; esac
+  case $preset in release | mutants | asan) tests=ON ;; esac
   say "building $preset ${*:-everything}"
-  step "configure-$preset" cmake --preset "$preset" -DKONSUL_TESTS=$tests &&
-    step "build-$preset" ninja -C "build/$preset" "$@"
+  must step "configure-$preset" cmake --preset "$preset" -DKONSUL_TESTS="$tests"
+  must cmake/build.sh "build/$preset" "$@"
+  # The servers' own syncs would wait behind what the build wrote.
+  sync
 }
 
 # counted NAME COMMAND...: a script whose last "N passed, M failed" counts; without one, it is a
 # single test.
 counted() {
-  local name=$1 line ok=1
+  local name=$1 ok=1 good bad
   shift
   step "$name" "$@" || ok=0
-  line=$(grep -oE '[0-9]+ passed, [0-9]+ failed' "$logs/$name.log" | tail -n 1)
-  if [ -z "$line" ]; then
-    count "$name" $ok $((1 - ok))
-    return
-  fi
-  set -- ${line//[^0-9]/ }
+  read -r good _ bad _ < <(grep -oE '[0-9]+ passed, [0-9]+ failed' "$logs/$name.log" | tail -n 1)
   # A script that failed in spite of its own count must not be taken for a success.
-  if [ $ok -eq 0 ] && [ "$2" -eq 0 ]; then set -- "$1" 1; fi
-  count "$name" "$1" "$2"
+  count "$name" "${good:-$ok}" $((${bad:-0} > 0 ? bad : 1 - ok))
 }
 
-unit() {
-  build release || { count "unit (build)" 0 1; return; }
-  sed -n 's/^-- \(.* is left out\)$/\1/p' "$logs/configure-release.log" |
-    while read -r line; do say "$line"; done
-  # What the build wrote goes to the disk first: the servers' own syncs would wait behind it, and seconds
-  # without a sync are a failure to them.
-  sync
-  say "running the tests"
-  local line total bad=0
-  ctest --test-dir build/release -j"$jobs" --output-on-failure >"$logs/ctest.log" 2>&1 ||
+# ctests NAME PRESET CTEST_ARGUMENT...: $within may name a command to run ctest with.
+ctests() {
+  local name=$1 preset=$2 log=$logs/$1.log bad=0
+  shift 2
+  if ! ${within:-} ctest --test-dir "build/$preset" -j"$jobs" --output-on-failure --no-tests=error "$@" >"$log" 2>&1; then
     # What failed and what it said, without the tests around it.
-    awk '/\*\*\*(Failed|Timeout|Exception|Not Run)/ {p = 1}
-         / Start +[0-9]+: / || /tests passed, / {p = 0}
-         p || /\((Failed|Timeout|SEGFAULT|Subprocess aborted|Not Run)\)$/' "$logs/ctest.log" |
-      cut -c1-300 | tail -n 100 | tee >(tail -n 20 >>"$logs/failures.log")
-  line=$(grep -E 'tests? failed out of' "$logs/ctest.log" | tail -n 1)
-  total=$(sed -nE 's/.*out of ([0-9]+).*/\1/p' <<<"$line")
-  bad=$(sed -nE 's/.* ([0-9]+) tests? failed.*/\1/p' <<<"$line")
-  [ "${total:-0}" -gt 0 ] || { tail -n 20 "$logs/ctest.log"; total=1 bad=1; }
-  count "unit and cluster tests" $((total - ${bad:-0})) "${bad:-0}"
+    awk '/ (Start|Test) +#?[0-9]+: / {p = /\*\*\*/ && !/Skipped/} /tests FAILED|No tests/ {p = 1} p' "$log" |
+      cut -c1-300 | tail -n 100
+    bad=$(sed -nE 's/.* ([1-9][0-9]*) tests? failed out of.*/\1/p' "$log")
+  fi
+  sed -nE 's/^\s*[0-9]+ - (.*) \(Skipped\).*/        skipped: \1/p' "$log"
+  count "$name" "$(grep -cE 'Test +#.* Passed ' "$log")" "${bad:-1}" "$(grep -cF '***Skipped' "$log")"
 }
 
-determinism() {
-  local preset
-  for preset in release gcc; do
-    build $preset konsul-sim || { count "determinism ($preset build)" 0 1; return; }
+# labelled LABEL [CTEST_ARGUMENT...]
+labelled() {
+  build release
+  ctests "$1" release -L "^$1\$" "${@:2}"
+}
+
+# Runs a command in a network namespace that has only loopback.
+isolated() {
+  local flags=-rn
+  [ "$(id -u)" -ne 0 ] || flags=-n
+  unshare "$flags" sh -c 'ip link set lo up && exec "$@"' - "$@"
+}
+
+phase_lint() {
+  must .ci/install-tools lint
+  labelled lint
+  counted linters python3 tests/lint/lint.py build/release
+}
+
+phase_unit() {
+  build release
+  RC_PARAMS=${RC_PARAMS:-seed=1} ctests unit release -LE .
+}
+
+phase_seeds() {
+  build release konsul-sim
+  counted seeds build/release/bin/konsul-sim search all --seeds 3 --bundle "$logs/seeds.bundle.yaml"
+}
+
+phase_corpora() { labelled corpora; }
+
+# These tests mostly wait.
+phase_smoke() { jobs=$((2 * jobs)) labelled smoke; }
+
+phase_cluster() {
+  must .ci/install-tools cluster
+  labelled cluster
+}
+
+phase_timing() {
+  build release
+  KONSUL_TIMING=1 jobs=1 ctests timing release -R '^cluster\.(cluster_api|leader_election|lock|membership|rolling_restart)$'
+}
+
+phase_conformance() {
+  must .ci/install-tools conformance
+  build release
+  CONSUL=$(command -v consul) within=isolated ctests conformance release -R '^conformance\.'
+}
+
+phase_clients() {
+  must .ci/install-tools clients
+  KONSUL_PROMETHEUS=$(command -v upstream-prometheus) labelled clients
+}
+
+phase_upgrades() {
+  build release
+  local release
+  for release in tests/cluster/released/*.tar.xz; do
+    release=$(basename "$release" .tar.xz)
+    counted "upgrade-$release" tests/cluster/upgrade-from.sh "$release"
   done
-  say "comparing hashes"
+}
+
+phase_packages() {
+  must .ci/install-tools packages
+  must make --no-print-directory dist
+  labelled packages
+}
+
+phase_search() {
+  build release konsul-sim
+  counted search build/release/bin/konsul-sim search all --seeds "${KONSUL_SEARCH_SEEDS:-50}" \
+    --coverage --cover --bundle "$logs/search.bundle.yaml"
+  grep -E '^(seeds|simulated|never|verdict|finding|repeat|[0-9]+ cells)' "$logs/search.log"
+}
+
+phase_determinism() {
+  build release konsul-sim
+  build gcc konsul-sim
   counted determinism tests/sim/determinism.sh "${KONSUL_DETERMINISM_SEEDS:-8}" \
     build/{release,gcc}/bin/konsul-sim
 }
 
-mutants() {
-  build mutants konsul-sim core_dns_test cmd_konsulctl_test || { count "mutants (build)" 0 1; return; }
-  say "looking for the planted bugs"
+phase_mutants() {
+  build mutants konsul-sim core_dns_test cmd_konsulctl_test
   counted mutants tests/sim/mutants.sh build/mutants/bin/konsul-sim
   counted nondeterminism tests/sim/nondeterminism.sh build/mutants/bin/konsul-sim
   counted planted tests/planted.sh build/mutants
 }
 
-search() {
-  build release konsul-sim || { count "search (build)" 0 1; return; }
-  local seeds=${KONSUL_SEARCH_SEEDS:-50}
-  say "searching $seeds seeds of each scenario"
-  counted search build/release/bin/konsul-sim search all --seeds "$seeds" --coverage --cover --bundle "$logs/search.bundle.yaml"
-  grep -E '^(seeds|simulated|never|verdict|finding|repeat|[0-9]+ cells)' "$logs/search.log"
-}
-
-fuzz() {
-  build fuzz fuzz/all || { count "fuzz (build)" 0 1; return; }
-  say "fuzzing"
+phase_fuzz() {
+  build fuzz fuzz/all
   counted fuzz fuzz/run.sh build/fuzz "${KONSUL_FUZZ_SECONDS:-20}"
-  say "looking for planted bugs with the fuzzer"
   counted fuzz-planted fuzz/planted.sh build/fuzz
 }
 
-for phase in "${@:-unit determinism mutants search fuzz}"; do
-  for one in $phase; do
-    case $one in
-      unit | determinism | mutants | search | fuzz) $one ;;
-      *) echo "There is no phase $one." >&2; exit 2 ;;
-    esac
-  done
+stress() {
+  build "$1" konsul konsulctl
+  KONSUL_BIN=$PWD/build/$1/bin counted "$1-stress" python3 tests/cluster/test_stress.py
+}
+
+# Property tests take random seeds here.
+phase_asan() {
+  build asan
+  stress asan
+  ctests asan asan -LE .
+}
+
+phase_tsan() { stress tsan; }
+
+phase_secrets() {
+  must .ci/install-tools secrets
+  counted secrets gitleaks detect --config tests/lint/gitleaks.toml --redact --verbose
+}
+
+phases=${*:-full}
+phases=${phases/full/$full}
+phases=${phases/quick/$quick}
+needs=--test
+for phase in $phases; do
+  declare -F "phase_$phase" >/dev/null || { echo "Unknown phase $phase. Phases: $full secrets" >&2; exit 2; }
+  [[ " $quick secrets search determinism mutants " == *" $phase "* ]] || needs=--full
 done
-[ $failed -eq 0 ] || { echo "What failed:" && cat "$logs/failures.log"; }
-say "done in $(((SECONDS - started) / 60)) min $(((SECONDS - started) % 60)) s"
-echo "$passed passed, $failed failed"
-[ $failed -eq 0 ]
+must .ci/install-packages $needs
+for phase in $phases; do
+  say "phase $phase"
+  "phase_$phase"
+  [ $failed -eq 0 ] || break
+done
+finish

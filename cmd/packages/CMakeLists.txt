@@ -1,8 +1,12 @@
-# What is installed where, and packages of it: `cpack -G DEB` or `cpack -G RPM` in the build directory
-# (docs/operations/install.md).
+# What is installed where (docs/operations/install.md). `make install` and the tarball hold the component
+# "programs"; the deb and the RPM hold "service", too.
+set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME programs)
 install(TARGETS konsul konsulctl RUNTIME DESTINATION bin)
-install(FILES konsul.service DESTINATION lib/systemd/system)
-install(FILES konsul.hcl DESTINATION /etc/konsul.d)
+install(FILES konsul.service DESTINATION lib/systemd/system COMPONENT service)
+install(FILES konsul.hcl DESTINATION /etc/konsul.d COMPONENT service)
+# Written by dist.py.
+install(FILES ${CMAKE_BINARY_DIR}/sbom.cdx.json ${CMAKE_BINARY_DIR}/third-party-licenses.txt
+        DESTINATION share/doc/konsul OPTIONAL)
 install(FILES dashboards/alerts.yaml dashboards/grafana.json DESTINATION share/konsul)
 install(FILES ${CMAKE_SOURCE_DIR}/LICENSE DESTINATION share/doc/konsul RENAME copyright)
 # The program describes itself.
@@ -30,7 +34,7 @@ set(CPACK_STRIP_FILES ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_PACKAGE_DEPENDS "passwd")
+set(CPACK_DEBIAN_PACKAGE_DEPENDS "ca-certificates, passwd")
 file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/conffiles "/etc/konsul.d/konsul.hcl\n")
 set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_SOURCE_DIR}/postinst
     ${CMAKE_CURRENT_SOURCE_DIR}/prerm ${CMAKE_CURRENT_SOURCE_DIR}/postrm

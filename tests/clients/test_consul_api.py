@@ -19,9 +19,7 @@ MISSING = {
     "service mesh": "Connect|ExposeChecks|Gateway|HealthIngress|Sidecar",
     "other datacenters": "Peering|MembersOpts|KeyringInstall",
     "IDs of nodes that others choose": "CatalogNodes$|LeaderTransfer|RemovePeer|AutopilotState",
-    "coordinates that others write": "CoordinateUpdate",
     "services with several ports": "MultiPort",
-    "checks in containers": "Docker",
     "hashes and names of Consul's own making": "AgentService$|AgentMetrics|ClientTxn$",
     "files that the module lacks": "TLSOptions",
 }

@@ -1,7 +1,7 @@
 """consul-template, unchanged, keeps a file as the catalog and the keys are; and `konsulctl template`
 writes the same bytes.
 
-Debian has none, so this test is registered only where the program is on PATH. It is a Go module:
+Debian has none, so this test runs only where the program is on PATH. It is a Go module:
 
     GOBIN=/tmp/bin go install github.com/hashicorp/consul-template@latest
     PATH=/tmp/bin:$PATH python3 tests/clients/test_consul_template.py
@@ -9,6 +9,7 @@ Debian has none, so this test is registered only where the program is on PATH. I
 
 import json
 import os
+import shutil
 import subprocess
 import unittest
 
@@ -36,6 +37,7 @@ SERVICES = [
     {"Name": "db", "Port": 5432}]
 
 
+@unittest.skipUnless(shutil.which("consul-template"), "consul-template is not on PATH")
 class ConsulTemplate(ClientTest):
     def test_its_file_follows(self):
         cluster = self.three()

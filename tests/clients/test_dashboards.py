@@ -53,6 +53,7 @@ ALARMING = {
     "KonsulWritesRefused": {'konsul_raft_rejected_proposals_total{job="k"}': "0+1x20"},
     "KonsulDiskFilling": {'konsul_disk_free_bytes{job="k"}': "5e8x20"},
     "KonsulConnectionsRefused": {'konsul_http_refused_connections_total{job="k"}': "0+1x20"},
+    "KonsulStateDiverged": {'konsul_state_digest_mismatches{job="k"}': "1x20"},
     "KonsulDiskWentBack": {'konsul_raft_followers_gone_back_total{job="k"}': "0 0 0 1x20"},
 }
 
@@ -111,6 +112,7 @@ class Dashboards(ClientTest):
 
     def test_each_alarm_goes_off(self):
         tests = os.path.join(self.directory, "tests.yaml")
+        all_down = {'konsul_raft_state{job="k",state="leader"}': "1 1 stale"}
         with open(tests, "w", encoding="utf-8") as file:
             json.dump({"rule_files": [os.path.abspath(ALERTS)], "evaluation_interval": "1m", "tests": [{
                 "interval": "1m",
@@ -118,7 +120,7 @@ class Dashboards(ClientTest):
                 "promql_expr_test": [{
                     "expr": 'count by (alertname) (ALERTS{alertstate="firing"})', "eval_time": "15m",
                     "exp_samples": [{"labels": f'{{alertname="{alarm}"}}', "value": 1}]}],
-            } for alarm, series in ALARMING.items()]}, file)
+            } for alarm, series in [*ALARMING.items(), ("KonsulNoLeader", all_down)]]}, file)
         done = subprocess.run(["promtool", "test", "rules", tests], capture_output=True, text=True)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         self.assertEqual(set(re.findall(r"alert: (\w+)", read(ALERTS))), set(ALARMING))

@@ -99,7 +99,7 @@ class Scrapers(ClientTest):
 
         wait_until("all to be scraped", lambda: scraped() == wanted)
 
-    @unittest.skipUnless("KONSUL_PROMETHEUS" in os.environ, "see above")
+    @unittest.skipUnless(os.environ.get("KONSUL_PROMETHEUS"), "see above")
     def test_prometheus(self):
         self.check_targets(by_consul(refresh_interval="1s"), os.environ["KONSUL_PROMETHEUS"],
                            "--config.file={settings}", "--web.listen-address={address}",

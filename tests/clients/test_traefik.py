@@ -1,6 +1,6 @@
 """Traefik, unchanged, sends requests where the catalog says that a service is well, as docs/guides/load-balancers.md has it.
 
-Debian has no Traefik, so this test is registered only where the program is on PATH. conda-forge has it:
+Debian has no Traefik, so this test runs only where the program is on PATH. conda-forge has it:
 
     micromamba create -p /tmp/traefik -c conda-forge traefik
     PATH=/tmp/traefik/bin:$PATH python3 tests/clients/test_traefik.py
@@ -8,6 +8,7 @@ Debian has no Traefik, so this test is registered only where the program is on P
 
 import json
 import os
+import shutil
 import subprocess
 import unittest
 
@@ -17,6 +18,7 @@ from harness import Api, quietly, wait_until
 TRAEFIK_PORT = 18080
 
 
+@unittest.skipUnless(shutil.which("traefik"), "traefik is not on PATH")
 class Traefik(ClientTest):
     def traefik(self, agent):
         """What asks it."""

@@ -32,7 +32,18 @@ RPC_PORT = 8300
 # Of whatever is sure to come: so late that a machine on which others build is no reason to give up.
 DEADLINE = 60.0
 
+# Wall-clock bounds hold only on an idle machine: `make test-full PHASES=timing` checks them.
+TIMING = bool(os.environ.get("KONSUL_TIMING"))
+
 _counter = itertools.count()
+
+
+def scratch_root():
+    """A memory file system with room, so that a busy disk delays no sync; else the default."""
+    if TIMING or "TMPDIR" in os.environ or not os.access("/dev/shm", os.W_OK):
+        return None
+    shm = os.statvfs("/dev/shm")
+    return "/dev/shm" if shm.f_bavail * shm.f_frsize > 3 << 30 and not shm.f_flag & os.ST_NOEXEC else None
 
 
 def fresh_subnet():
@@ -329,9 +340,13 @@ class Cluster:
 
 class ClusterTest(unittest.TestCase):
     def setUp(self):
-        self.directory = tempfile.mkdtemp(prefix="konsul-test-")
+        self.directory = tempfile.mkdtemp(prefix="konsul-test-", dir=scratch_root())
         self._servers = []
         self.addCleanup(self._clean_up)
+
+    def assert_faster(self, took, bound, why=None):
+        if TIMING:
+            self.assertLess(took, bound, why)
 
     def cluster(self, size, extra=(), start=True):
         cluster = Cluster(self.directory, size, extra)

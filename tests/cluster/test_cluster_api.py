@@ -155,7 +155,7 @@ class Missing(ApiTest):
                    (None, leader.rpc_address()))
         # The connections tell, so nobody waits for an election time-out of 8 s or more; only for the
         # half of it for which the leader's lease holds.
-        self.assertLess(time.monotonic() - begin, 8)
+        self.assert_faster(time.monotonic() - begin, 8)
 
 
 if __name__ == "__main__":

@@ -161,7 +161,7 @@ class LeaderElection(ClusterTest):
               f"{len(protected.holders)} holders, {protected.refused} refused by the fence, "
               f"longest gaps {', '.join(f'{gap * 1000:.0f}' for gap in gaps)} ms; "
               f"{max(handovers) * 1000:.0f} ms when a holder stopped")
-        self.assertLess(max(gaps), 12.0, "longer than a TTL and an election")
+        self.assert_faster(max(gaps), 12.0, "longer than a TTL and an election")
 
 
 if __name__ == "__main__":

@@ -99,7 +99,7 @@ class Lock(ClusterTest):
         result = self.ctl(other, "lock", "l", "echo $KONSUL_LOCK_INDEX; exit 7")
         self.assertEqual(result.returncode, 7, result)
         self.assertGreater(int(result.stdout), index)
-        self.assertLess(time.monotonic() - begin, 15, "no lock delay after it was given back")
+        self.assert_faster(time.monotonic() - begin, 15, "no lock delay after it was given back")
 
     def test_kv_goes_out_and_in_again(self):
         server, other = self.servers[0], self.servers[1]

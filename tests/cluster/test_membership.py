@@ -62,7 +62,7 @@ class Membership(ClusterTest):
         self.assert_ok(leader.ctl("cluster", "leave", cluster.ids()[leader.name]))
         cluster.wait_for_voters(rest)
         report = load.stop()
-        self.assertLess(report["longest_gap_ms"], 10000)
+        self.assert_faster(report["longest_gap_ms"], 10000)
         leader.stop()
         cluster.wait_until_caught_up(rest)
         self.assertGreater(load.verify(*rest), 0)

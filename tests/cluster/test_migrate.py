@@ -109,7 +109,7 @@ class Migrate(ClusterTest):
                              [("", "", "any"), ("", session, "mine"), ("near", "", "db")])
 
     def test_a_copy_reaches_a_cluster_that_begins_later(self):
-        """As docs/guides/from-consul.md moves all machines at once."""
+        """All machines move at once, by way of a temporary server."""
         self.migrate("copy")
         archive = os.path.join(self.directory, "all.tgz")
         later = self.single()
@@ -216,7 +216,7 @@ class MigrateServices(ClusterTest):
         self.assertIn("Registered service: web1\n", out)
         self.assertIn("Maintenance: old\n", out)
         self.assertIn(f"Error! {broken} is not as Consul writes it\n", errors)
-        self.assertIn('Error! box was refused: Invalid check: "DockerContainerID"', errors)
+        self.assertIn('Error! box was refused: Scripts are disabled on this agent', errors)
         services = self.get("services")
         self.assertEqual(services["old"]["Port"], 99)
         self.assertNotIn("box", services, "without its check it would count as well")

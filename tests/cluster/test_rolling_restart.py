@@ -10,7 +10,7 @@ the leadership over before.
 import os
 import unittest
 
-from harness import ClusterTest, DiskProbe, wait_until
+from harness import TIMING, ClusterTest, DiskProbe, wait_until
 from load import Load
 
 # A goal of the project on a machine of its own; tests run several at a time.
@@ -33,7 +33,7 @@ class RollingRestart(ClusterTest):
             with DiskProbe(self.directory) as disk:
                 report = self.restart_under_load(cluster, f"bench/load-{attempt}")
             gap = report["longest_gap_ms"]
-            if gap <= GAP_MS_MAX:
+            if not TIMING or gap <= GAP_MS_MAX:
                 return
             # No server answers while the machine's disk does not.
             self.assertGreater(disk.longest_ms, gap / 2, report)

@@ -161,6 +161,12 @@ class Streams(ClusterTest):
         server.kill()
         server.wait_exit()
         self.start_single(server)
+        # A crash replays the log, and its history with it.
+        resumed = Stream(server, last_event_id=first)
+        self.assertEqual(value_of(next(iter(resumed))[2]["Changes"][0]["Pair"]), "2")
+        resumed.close()
+        server.stop()
+        self.start_single(server)
         refused = Stream(server, last_event_id=first)
         self.assertEqual(refused.status, 410)
         self.assertIn(b"Start anew, without an index.", refused.reply.read())

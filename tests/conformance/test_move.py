@@ -7,6 +7,7 @@ PATH, and a network namespace of its own: `make test-full PHASES=conformance` pr
 import json
 import os
 import pathlib
+import shutil
 import subprocess
 import unittest
 
@@ -96,6 +97,7 @@ listen many
 """
 
 
+@unittest.skipUnless(shutil.which("consul"), "consul is not on PATH")
 class Move(ClusterTest):
     def file(self, name, text):
         path = pathlib.Path(self.directory, name)

@@ -31,7 +31,7 @@ def differences(consul, konsul, path=""):
 class Tables(ClusterTest):
     def compare(self, table):
         file = HERE / "recorded" / f"{table}.jsonl"
-        if "CONSUL" in os.environ:
+        if os.environ.get("CONSUL"):
             expected = getattr(Subject(self, os.environ["CONSUL"]), table)()
         else:
             expected = dict(json.loads(line) for line in file.read_text().splitlines())

@@ -1,16 +1,13 @@
 """The image of cmd/packages/container, made and run without a registry and without a daemon.
 
-    test_container.py BUILD
-
-Debian's image is made of Debian's packages (mmdebstrap), and in the place of the recipe's first stage,
-which compiles, stands the package of BUILD. All else is as the recipe says, made and run by buildah in a
-chroot. Skipped without these two, or when not root; it takes minutes and a gigabyte.
+Debian's image is made of Debian's packages (mmdebstrap). Both stages of the recipe are built and run by
+buildah in a chroot, with this machine's compiler cache. Skipped without these two, or when not root; it
+takes minutes and some gigabytes.
 """
 
 import json
 import os
 import pathlib
-import re
 import shutil
 import subprocess
 import sys
@@ -18,7 +15,6 @@ import tempfile
 import time
 import urllib.request
 
-BUILD = os.path.abspath(sys.argv[1])
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 RECIPE = ROOT / "cmd/packages/container/Containerfile"
 # The base image, where somebody has made one before.
@@ -57,17 +53,10 @@ def test(directory):
     buildah("add", container, base, "/")
     buildah("commit", "--rm", container, "docker.io/library/debian:12-slim")
 
-    context = f"{directory}/context"
-    for file in ("Containerfile", "entrypoint.sh"):
-        os.makedirs(f"{context}/cmd/packages/container", exist_ok=True)
-        shutil.copy(RECIPE.parent / file, f"{context}/cmd/packages/container")
-    run("cpack", "-G", "DEB", "--config", f"{BUILD}/CPackConfig.cmake", "-B", context)
-    compiled = "FROM scratch AS build\nCOPY konsul_*.deb /konsul/build/release/\n\n"
-    recipe = re.sub(r"(?s)^FROM debian:12 AS build.*?\n\n", compiled, RECIPE.read_text(), flags=re.M)
-    assert compiled in recipe
-    pathlib.Path(context, "Containerfile").write_text(recipe)
-    buildah("build", "--isolation", "chroot", "--pull-never", "-t", "konsul", context,
-            stderr=subprocess.STDOUT)
+    buildah("tag", "docker.io/library/debian:12-slim", "docker.io/library/debian:12")
+    cache = run("ccache", "--get-config", "cache_dir").strip()
+    buildah("build", "--isolation", "chroot", "--pull-never", "-v", f"{cache}:/root/.cache/ccache",
+            "-f", RECIPE, "-t", "konsul", ROOT)
 
     container = buildah("from", "--pull-never", "konsul")
     config = json.loads(buildah("inspect", container))["OCIv1"]["config"]
@@ -77,6 +66,7 @@ def test(directory):
              *config["Entrypoint"]]
     assert run(*words, "version").startswith("Konsul v")
     assert run(*words[:-1], "id", "-u") == "100\n", "Kubernetes is told this number"
+    run(*words[:-1], "test", "-s", "/etc/ssl/certs/ca-certificates.crt")
     # A server with data, not the development agent of the image's own words; twice, as after an update.
     for value in (None, b"hello"):
         with subprocess.Popen([*words, "agent", "-server", "-bootstrap-expect=1", f"-bind={HOST}",

@@ -13,7 +13,7 @@ if(KONSUL_TESTS AND TARGET konsul-sim)
   set_tests_properties(simulator_crash_images PROPERTIES TIMEOUT 300)
   add_test(NAME simulator_picture
            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/picture.sh $<TARGET_FILE:konsul-sim>)
-  set_tests_properties(simulator_picture PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 120)
+  set_tests_properties(simulator_picture PROPERTIES LABELS clients SKIP_RETURN_CODE 77 TIMEOUT 120)
 endif()
 if(KONSUL_MUTANTS AND TARGET konsul-sim)
   enable_testing()

@@ -4,13 +4,16 @@ groups:
   - name: konsul
     rules:
       - alert: KonsulNoLeader
-        expr: sum by (job) (konsul_raft_state{state="leader"}) < 1
+        # With all servers down there are no current series, so jobs are remembered for a day.
+        expr: >-
+          group by (job) (last_over_time(konsul_raft_state{state="leader"}[1d]))
+          unless sum by (job) (konsul_raft_state{state="leader"}) >= 1
         for: 10s
         labels: {severity: critical}
         annotations:
           summary: >-
             {{ $labels.job }} has no leader, so nothing can be written. Start servers until most of them run and reach
-            each other; if they cannot come back, see "When the quorum is lost".
+            each other; if they cannot come back, see "Outage recovery".
       - alert: KonsulNoServerToSpare
         expr: >-
           max by (job) (konsul_cluster_failure_tolerance) < 1
@@ -49,14 +52,14 @@ groups:
         annotations:
           summary: >-
             {{ $labels.instance }} refuses writes with 429: more is asked than the disks can take, or they are nearly
-            full. Find who writes so much in the log of requests; see "The disk is filling".
+            full. Find who writes so much in the log of requests; see "Low disk space".
       - alert: KonsulDiskFilling
         expr: konsul_disk_free_bytes < 1e9
         labels: {severity: critical}
         annotations:
           summary: >-
             {{ $labels.instance }} has {{ $value | humanize1024 }}B of disk left. Make room before writes are refused;
-            see "The disk is filling".
+            see "Low disk space".
       - alert: KonsulConnectionsRefused
         expr: rate(konsul_http_refused_connections_total[1m]) > 0
         for: 1m
@@ -70,5 +73,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: >-
-            A server of {{ $labels.job }} has lost writes that it had confirmed. See "A server came back from an old
-            copy" before another one fails.
+            A server of {{ $labels.job }} has lost writes that it had confirmed. See "Stale data directories"
+            in docs/operations/backup.md before another one fails.
+      - alert: KonsulStateDiverged
+        expr: max by (job) (max_over_time(konsul_state_digest_mismatches[1h])) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            Replicas of {{ $labels.job }} differed within the last hour. See "State digests" in
+            docs/operations/upgrade.md.

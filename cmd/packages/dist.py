@@ -1,0 +1,74 @@
+"""Packs a build of the preset "dist": a tarball, a deb, a CycloneDX SBOM and their checksums.
+
+    dist.py BUILD OUTPUT
+
+The SBOM and the license texts come from the Debian packages that own the linked archives.
+"""
+
+import hashlib
+import json
+import platform
+import shutil
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+from urllib.parse import quote
+
+# Libraries that are compiled in from their headers.
+HEADERS = ["boost/version.hpp", "flatbuffers/flatbuffers.h", "fmt/format.h", "spdlog/spdlog.h", "xxhash.h"]
+
+
+def run(*command: str | Path) -> str:
+    return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout
+
+
+def linked_packages(build: Path) -> list[str]:
+    files = [line for each in build.glob("bin/*.archives") for line in each.read_text().splitlines()]
+    owners = run("dpkg-query", "--search", *files, *(f"/usr/include/{name}" for name in HEADERS))
+    return sorted({line.split(": ")[0] for line in owners.splitlines()})
+
+
+def component(package: str) -> dict[str, str]:
+    fields = "${Package} ${Version} ${Architecture} ${source:Package}"
+    name, version, arch, source = run("dpkg-query", "--show", f"--showformat={fields}", package).split()
+    system = platform.freedesktop_os_release()
+    distro = f"{system['ID']}-{system.get('VERSION_ID', 'unstable')}"
+    purl = f"pkg:deb/{system['ID']}/{quote(name)}@{quote(version)}"
+    return {"type": "library", "name": name, "version": version,
+            "purl": f"{purl}?arch={arch}&distro={distro}&upstream={quote(source)}"}
+
+
+def describe(build: Path, version: str) -> None:
+    components = [component(package) for package in linked_packages(build)]
+    konsul = {"type": "application", "name": "konsul", "version": version,
+              "licenses": [{"license": {"id": "Apache-2.0"}}]}
+    (build / "sbom.cdx.json").write_text(json.dumps({
+        "bomFormat": "CycloneDX", "specVersion": "1.5", "version": 1,
+        "metadata": {"component": konsul}, "components": components}, indent=2) + "\n")
+    # Packages from one source have the same text.
+    texts = {Path("/usr/share/doc", each["name"], "copyright").read_bytes(): each["name"]
+             for each in components}
+    (build / "third-party-licenses.txt").write_bytes(
+        b"".join(f"\n==== {name} ====\n\n".encode() + text for text, name in texts.items()))
+
+
+def pack(build: Path, output: Path) -> None:
+    version = run(build / "bin/konsul", "version").split()[1].removeprefix("v")
+    name = f"konsul-{version}-linux-{platform.machine()}"
+    describe(build, version)
+    output.mkdir(parents=True, exist_ok=True)
+    tarball, sbom = output / f"{name}.tar.gz", output / f"{name}.cdx.json"
+    shutil.copy(build / "sbom.cdx.json", sbom)
+    with tempfile.TemporaryDirectory() as stage:
+        run("cmake", "--install", build, "--component", "programs", "--strip", "--prefix", f"{stage}/{name}")
+        run("tar", "--owner=0", "--group=0", "--sort=name", "-czf", tarball, "-C", stage, name)
+        run("cpack", "-G", "DEB", "--config", build / "CPackConfig.cmake", "-B", stage)
+        deb = Path(shutil.copy(next(Path(stage).glob("*.deb")), output))
+    (output / "SHA256SUMS").write_text("".join(
+        f"{hashlib.sha256(each.read_bytes()).hexdigest()}  {each.name}\n" for each in (tarball, deb, sbom)))
+    print(tarball, deb, sbom, output / "SHA256SUMS", sep="\n")
+
+
+if __name__ == "__main__":
+    pack(Path(sys.argv[1]).resolve(), Path(sys.argv[2]))

@@ -1,0 +1,4 @@
+# Comparisons with Consul. Without $CONSUL, the tables are compared with its recorded responses.
+if(KONSUL_TESTS AND TARGET konsul)
+  konsul_script_tests(conformance SMOKE tables)
+endif()
