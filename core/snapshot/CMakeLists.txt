@@ -1,2 +1,2 @@
-konsul_library(DEPS PkgConfig::MPACK)
+konsul_library(DEPS msgpuck)
 konsul_knows_source(consul_state_test.cc)

@@ -1,9 +1,12 @@
 #include "core/snapshot/consul_state.h"
 
+#include <boost/json/serialize.hpp>
 #include <fstream>
 #include <map>
 #include <sstream>
 
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_split.h"
 #include "core/record/codec.h"
 #include "core/snapshot/records.h"
 #include "gmock/gmock.h"
@@ -75,6 +78,19 @@ TEST(ConsulState, IsBounded) {
   EXPECT_THAT(error("\x02\xc1"), HasSubstr("malformed MessagePack"));
   EXPECT_THAT(error("\x02\x81\xa3Key\xda\x02\x58" + std::string(600, 'k')), HasSubstr("511 bytes"));
   EXPECT_THAT(Import(Saved(), 500).status.ToString(), HasSubstr("500 bytes of memory"));
+}
+
+TEST(MessagePack, ReadsEveryTypeInChunksOfAnySize) {
+  const std::string packed = absl::HexStringToBytes(
+      "9ac0c3cfffffffffffffffffd1ff00ca7fc00000a0c40161d5746162c701746181a16b90");
+  for (size_t size = 1; size <= packed.size(); ++size) {
+    MessagePackReader reader;
+    std::optional<boost::json::value> value;
+    for (absl::string_view chunk : absl::StrSplit(packed, absl::ByLength(size)))
+      value = reader.Read(chunk, false).value();
+    EXPECT_EQ(boost::json::serialize(value.value()),
+              R"([null,true,18446744073709551615,-256,null,"","a","tab","ta",{"k":[]}])");
+  }
 }
 
 }  // namespace

@@ -1,78 +1,86 @@
 #include "core/snapshot/message_pack.h"
 
-#include <cassert>
-#include <climits>
+#include <msgpuck.h>
+
+#include <algorithm>
 #include <cmath>
 #include <cstddef>
 
 #include "absl/strings/str_cat.h"
 
-// mpack.h makes `bool` a macro for unsigned.
-extern "C" {
-#include <mpack.h>
-}
-#undef bool
-
 namespace konsul::snapshot {
 namespace json = boost::json;
 
-MessagePackReader::MessagePackReader() : tokens_(std::make_unique<mpack_tokbuf_t>()) {
-  mpack_tokbuf_init(tokens_.get());
+MessagePackReader::Open MessagePackReader::Begin(const char*& at) {
+  const auto finite = [](double real) {
+    return std::isfinite(real) ? json::value(real) : json::value();
+  };
+  switch (mp_typeof(*at)) {
+    case MP_NIL:
+      mp_decode_nil(&at);
+      return {};
+    case MP_BOOL:
+      return {mp_decode_bool(&at)};
+    case MP_UINT:
+      return {mp_decode_uint(&at)};
+    case MP_INT:
+      return {mp_decode_int(&at)};
+    case MP_FLOAT:
+      return {finite(mp_decode_float(&at))};
+    case MP_DOUBLE:
+      return {finite(mp_decode_double(&at))};
+    case MP_ARRAY:
+      return {json::array(), mp_decode_array(&at)};
+    case MP_MAP:
+      return {json::object(), 2 * uint64_t{mp_decode_map(&at)}};
+    case MP_STR:
+      return {json::string(), mp_decode_strl(&at)};
+    case MP_BIN:
+      return {json::string(), mp_decode_binl(&at)};
+    case MP_EXT:
+      break;
+  }
+  // MsgPuck 1.0 does not decode extensions. A type byte precedes their data.
+  const uint8_t format = mp_load_u8(&at);
+  const uint64_t size = format == 0xc7   ? mp_load_u8(&at)
+                        : format == 0xc8 ? mp_load_u16(&at)
+                        : format == 0xc9 ? mp_load_u32(&at)
+                                         : 1u << (format - 0xd4);
+  return {json::string(), 1 + size};
 }
 
-MessagePackReader::~MessagePackReader() = default;
-
-MessagePackReader::Open MessagePackReader::Begin(const mpack_token_t& token) {
-  Open open;
-  switch (token.type) {
-    case MPACK_TOKEN_NIL:
-      break;
-    case MPACK_TOKEN_BOOLEAN:
-      open.value = mpack_unpack_boolean(token) != 0;
-      break;
-    case MPACK_TOKEN_UINT:
-      open.value = mpack_unpack_uint(token);
-      break;
-    case MPACK_TOKEN_SINT:
-      open.value = mpack_unpack_sint(token);
-      break;
-    case MPACK_TOKEN_FLOAT:
-      if (const double real = mpack_unpack_float_fast(token); std::isfinite(real))
-        open.value = real;
-      break;
-    case MPACK_TOKEN_ARRAY:
-      open.value.emplace_array();
-      open.left = token.length;
-      break;
-    case MPACK_TOKEN_MAP:
-      open.value.emplace_object();
-      open.left = 2 * uint64_t{token.length};
-      break;
-    default:
-      open.value.emplace_string();
-      open.left = token.length;
-  }
-  return open;
+bool MessagePackReader::ReadHeader(absl::string_view& bytes) {
+  // MsgPuck checks no bounds, so it reads a copy that is padded to the longest header.
+  constexpr size_t kHeaderMax = 9;
+  const size_t before = header_.size();
+  absl::StrAppend(&header_, bytes.substr(0, kHeaderMax - before));
+  std::string padded = header_;
+  padded.resize(kHeaderMax);
+  const char* end = padded.data();
+  Open open = Begin(end);
+  const auto size = static_cast<size_t>(end - padded.data());
+  bytes.remove_prefix(std::min(size, header_.size()) - before);
+  if (size > header_.size()) return false;
+  header_.clear();
+  open_.push_back(std::move(open));
+  return true;
 }
 
 absl::StatusOr<std::optional<json::value>> MessagePackReader::Read(absl::string_view& bytes,
                                                                    bool skip) {
   while (!bytes.empty()) {
-    const char* data = bytes.data();
-    size_t size = bytes.size();
-    mpack_token_t token;
-    const int result = mpack_read(tokens_.get(), &data, &size, &token);
-    if (result == MPACK_ERROR) return absl::InvalidArgumentError("malformed MessagePack");
-    bytes = {data, size};
-    if (result == MPACK_EOF) continue;
-    const bool is_chunk = token.type == MPACK_TOKEN_CHUNK;
-    if (!skip) bytes_ += is_chunk ? token.length : sizeof(json::value);
-    if (is_chunk) {
-      if (!skip) open_.back().value.get_string().append({token.data.chunk_ptr, token.length});
-      open_.back().left -= token.length;
-    } else {
-      open_.push_back(Begin(token));
+    size_t size = sizeof(json::value);
+    if (!open_.empty() && open_.back().value.is_string()) {
+      size = std::min<uint64_t>(bytes.size(), open_.back().left);
+      if (!skip) open_.back().value.get_string().append({bytes.data(), size});
+      open_.back().left -= size;
+      bytes.remove_prefix(size);
+    } else if (header_.empty() && bytes.front() == '\xc1') {
+      return absl::InvalidArgumentError("malformed MessagePack");
+    } else if (!ReadHeader(bytes)) {
+      break;
     }
+    if (!skip) bytes_ += size;
     if (bytes_ > kValueBytesMax || open_.size() > kDepthMax) {
       return absl::InvalidArgumentError(
           absl::StrCat("it has more than ", kValueBytesMax, " bytes or ", kDepthMax, " levels"));

@@ -1,19 +1,15 @@
-// Reads MessagePack values from a stream of chunks, with libmpack. Never suspends.
+// Reads MessagePack values from a stream of chunks, with MsgPuck. Never suspends.
 #ifndef KONSUL_CORE_SNAPSHOT_MESSAGE_PACK_H_
 #define KONSUL_CORE_SNAPSHOT_MESSAGE_PACK_H_
 
 #include <boost/json/value.hpp>
 #include <cstdint>
-#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
-
-struct mpack_tokbuf_s;
-struct mpack_token_s;
 
 namespace konsul::snapshot {
 
@@ -22,9 +18,6 @@ class MessagePackReader {
  public:
   static constexpr size_t kDepthMax = 24;
   static constexpr size_t kValueBytesMax = 32 << 20;  // in memory
-
-  MessagePackReader();
-  ~MessagePackReader();
 
   // Consumes `bytes` up to the end of a value and returns it; nothing when more bytes are needed.
   // With `skip`, which stays the same within a value, it is null, and may have any size.
@@ -38,9 +31,12 @@ class MessagePackReader {
     uint64_t left = 0;  // bytes, elements, or keys and values
     std::string key;
   };
-  static Open Begin(const mpack_token_s& token);
+  // Decodes a scalar, or the header of a longer value, and advances `at`.
+  static Open Begin(const char*& at);
+  // Consumes a header and opens its value. False: the header is incomplete.
+  bool ReadHeader(absl::string_view& bytes);
 
-  const std::unique_ptr<mpack_tokbuf_s> tokens_;
+  std::string header_;  // the part of one that has arrived
   std::vector<Open> open_;
   size_t bytes_ = 0;
 };
