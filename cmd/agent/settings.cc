@@ -83,7 +83,7 @@ std::vector<Setting> MakeSettings() {
           "File with the cluster's shared secret, required of peers on the server port. Default: "
           "none; any peer that reaches the port may join."},
          "join_secret_file", JoinSecretFile()),
-      Of({"data-dir", Kind::kString, "DIR", "Data directory, one per server. Created if missing."},
+      Of({"data-dir", Kind::kString, "DIR", "Data directory, one per agent. Created if missing."},
          "data_dir", Text(&Config::data_dir)),
       Of({"config-file", Kind::kList, "FILE",
           "HCL (.hcl), JSON (.json) or YAML (.yaml, .yml) config file with Consul's key names. May "

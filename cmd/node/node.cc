@@ -100,9 +100,22 @@ bool HasLeft(const env::Env& env, server::Server& server, Storage& storage) {
   return storage.StoreLeft(true).ok();
 }
 
+// What one run of the server passes on to the next in the same process.
+struct Succession {
+  bool again = false;    // it has left its cluster, and a new server is to begin in its place
+  bool rebuilt = false;  // it or a predecessor had diverged
+  std::vector<std::string> peers;  // addresses of the servers that it knew
+};
+
 // Suspends until this server's state has diverged and it has left the cluster for that reason.
-bool LeftToRebuild(api::Node& node, server::Server& server, const Storage& storage) {
+bool LeftToRebuild(api::Node& node, server::Server& server, const Storage& storage, bool rebuilt) {
   while (server.WaitForDivergence().ok()) {
+    if (rebuilt) {
+      node.env.logger.Error("server",
+                            "this replica differs again after a rebuild and is left as it is; the "
+                            "majority may be wrong: compare the servers' snapshots");
+      break;
+    }
     node.env.logger.Error("server",
                           "rebuilding this replica: it leaves the cluster and joins again");
     const absl::Status left = cluster::Leave(node, false, node.AdminDeadline());
@@ -114,10 +127,10 @@ bool LeftToRebuild(api::Node& node, server::Server& server, const Storage& stora
 }
 
 // Suspends until the node has to end: its failure, OK when it was asked to and is ready, Cancelled.
-// Sets `again` when it is to begin anew.
 absl::Status AwaitEnd(const env::Env& env, const Options& options, api::Node& node,
                       server::Server& server, Storage& storage, Frontend& frontend,
-                      rpc::RpcServer& rpc_server, http2::Server& agents, bool& again) {
+                      rpc::RpcServer& rpc_server, http2::Server& agents, Succession& next) {
+  bool& again = next.again;
   absl::Status failure;
   bool stopped = false;
   fiber::Condition ended(env.scheduler);
@@ -129,8 +142,8 @@ absl::Status AwaitEnd(const env::Env& env, const Options& options, api::Node& no
     });
   }
   watchers.Spawn("diverged", [&] {
-    if (!LeftToRebuild(node, server, storage)) return;
-    again = true;
+    if (!LeftToRebuild(node, server, storage, next.rebuilt)) return;
+    again = next.rebuilt = true;
     ended.NotifyAll();
   });
   watchers.Spawn("failure", [&] {
@@ -177,11 +190,8 @@ void JoinOneOf(const env::Env& env, server::Server& server,
   }
 }
 
-// As Run. Sets `again` when the server has left its cluster, and a new one is to begin in its
-// place.
-// `peers` then receives the addresses of the servers that it knew.
-absl::Status RunOnce(const env::Env& env, const Options& options, bool& again,
-                     std::vector<std::string>& peers) {
+// As Run, for one identity of the server.
+absl::Status RunOnce(const env::Env& env, const Options& options, Succession& next) {
   // Ports first: a second server on the same ports must not touch the data.
   KONSUL_ASSIGN_OR_RETURN(std::unique_ptr<env::Listener> rpc_listener,
                           Listen(env, options.server_address, "servers", "-bind and -server-port"));
@@ -295,6 +305,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, bool& again,
       for (const api::Task task : feature.kTasks)
         fibers.Spawn(task.name, [&, task] { task.run(tasks); });
     });
+    if (options.level_max > 0) fibers.Spawn("mark-level", [&] { storage.MarkLevel(env); });
     fibers.Spawn("agent", [&] { agent.Run(); });
     fibers.Spawn("discovery", [&] {
       Discover(
@@ -316,8 +327,8 @@ absl::Status RunOnce(const env::Env& env, const Options& options, bool& again,
                     {{"http", HttpPlaces(options)}, {"rpc", server_options.address.ToString()}});
     if (options.meter != nullptr) options.meter->Serves(&node);
     if (options.on_serving) options.on_serving();
-    status = AwaitEnd(env, options, node, *server, storage, frontend, rpc_server, agents, again);
-    peers = server->PeerAddresses();
+    status = AwaitEnd(env, options, node, *server, storage, frontend, rpc_server, agents, next);
+    next.peers = server->PeerAddresses();
     // Nobody is to wait for one that does not come back.
     const bool is_out = storage.identity().left || !IsMember(*server);
     if (status.ok() && pool != nullptr && is_out) (void)pool->Leave();
@@ -336,19 +347,18 @@ absl::Status RunOnce(const env::Env& env, const Options& options, bool& again,
 }  // namespace
 
 absl::Status Run(const env::Env& env, const Options& options) {
-  bool again = false;
-  std::vector<std::string> peers;
-  const absl::Status status = RunOnce(env, options, again, peers);
-  if (!status.ok() || !again || env.scheduler.cancelled()) return status;
-  env::Env anew = env;
-  anew.random = env.random.Fork("anew");  // or it would give names that it has given before
-  const auto next = std::make_unique<Options>(options);
-  for (const std::string& peer : peers) {
-    const auto address = env::Endpoint::Parse(peer);
-    if (address.ok() && !absl::c_linear_search(next->retry_join, *address))
-      next->retry_join.push_back(*address);
+  env::Env own = env;
+  const auto current = std::make_unique<Options>(options);
+  for (Succession next;; next.again = false) {
+    const absl::Status status = RunOnce(own, next.peers.empty() ? options : *current, next);
+    if (!status.ok() || !next.again || env.scheduler.cancelled()) return status;
+    own.random = own.random.Fork("anew");  // or it would give names that it has given before
+    for (const std::string& peer : next.peers) {
+      const auto address = env::Endpoint::Parse(peer);
+      if (address.ok() && !absl::c_linear_search(current->retry_join, *address))
+        current->retry_join.push_back(*address);
+    }
   }
-  return Run(anew, *next);
 }
 
 }  // namespace konsul::node

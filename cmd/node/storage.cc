@@ -248,6 +248,17 @@ absl::Status Storage::StoreLeaving(bool leaving) {
   return StoreIdentity();
 }
 
+void Storage::MarkLevel(const env::Env& env) {
+  if (identity_.has_level) return;
+  while (machine_->level() == 0) {
+    if (!env.Sleep(100ms).ok()) return;
+  }
+  identity_.has_level = true;
+  while (!StoreIdentity().ok() && env.Sleep(1s).ok()) {
+    env.logger.Warn("server", "cannot update the node file; retrying");
+  }
+}
+
 absl::Status Storage::StoreIdentity() {
   // Two fibers may be here at the same time; each writes what is known once it has the lock.
   KONSUL_RETURN_IF_ERROR(identity_lock_.Lock());

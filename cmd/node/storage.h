@@ -58,6 +58,9 @@ class Storage {
   // does not know what came of it.
   absl::Status StoreLeft(bool left);
   absl::Status StoreLeaving(bool leaving);
+  // Suspends until the state has a feature level and Identity::has_level is stored, or until
+  // cancelled.
+  void MarkLevel(const env::Env& env);
 
   raft::LogStorage& log() { return *log_; }
   server::SnapshotStore& snapshots() { return *snapshots_; }

@@ -30,7 +30,8 @@ absl::Status RequireLevel(Node& node, uint64_t level) {
     if (!behind.empty()) {
       return absl::FailedPreconditionError(absl::StrCat(
           "This request needs feature level ", level,
-          ". Upgrade, start or remove these servers first: ", absl::StrJoin(behind, ", ")));
+          ". Upgrade, start, remove, or raise feature_level_max on these servers first: ",
+          absl::StrJoin(behind, ", ")));
     }
     if (node.env.clock.Now() >= deadline) {
       return absl::UnavailableError(

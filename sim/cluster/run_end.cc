@@ -36,7 +36,8 @@ checkers::ResourceLimits LimitsOf(const chaos::Experiment& experiment, const Tun
         "gossip",         "gossip-accept", "gossip-packets", "gossip-peers", "gossip-servers",
         "http-server",    "log-writer",    "main",           "membership",   "raft",
         "registrar",      "rpc-server",    "rpc-by-gossip",  "search",       "snapshot-taker",
-        "wal-compaction", "wal-segments",  "digest-check",   "diverged",     "level-update"}) {
+        "wal-compaction", "wal-segments",  "digest-check",   "diverged",     "level-update",
+        "mark-level"}) {
     limits.fibers[one] = 1;
   }
   for (const char* each : {"peer", "rpc-in", "rpc-in-writer", "rpc-out-ping", "rpc-out-writer"}) {

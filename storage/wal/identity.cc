@@ -20,6 +20,7 @@ constexpr absl::string_view kFileName = "node";
 constexpr absl::string_view kTemporaryName = "node.tmp";
 constexpr absl::string_view kMagic = "KNSLNODE";
 constexpr uint32_t kIdentityVersion = 2;
+constexpr uint32_t kVersionWithLevel = 3;
 constexpr uint64_t kHasLog = 1;
 constexpr uint64_t kLeft = 2;
 constexpr uint64_t kLeaving = 4;
@@ -28,7 +29,7 @@ constexpr size_t kNameBytesMax = 1024;
 
 std::string Encode(const Identity& identity) {
   std::string out(kMagic);
-  PutFixed32(out, kIdentityVersion);
+  PutFixed32(out, identity.has_level ? kVersionWithLevel : kIdentityVersion);
   PutFixed32(out, static_cast<uint32_t>(identity.name.size()));
   PutFixed64(out, identity.id.value);
   PutFixed64(out, identity.cluster.value);
@@ -48,9 +49,10 @@ absl::StatusOr<Identity> Decode(absl::string_view bytes) {
   const absl::string_view covered = bytes.substr(0, bytes.size() - sizeof(uint32_t));
   if (GetFixed32(covered.data() + covered.size()) != Crc32c(covered)) return damaged;
   const uint32_t version = GetFixed32(bytes.data() + 8);
-  if (version != kIdentityVersion) {
-    return absl::FailedPreconditionError(absl::StrCat(
-        "written in format version ", version, ", this program reads version ", kIdentityVersion));
+  if (version != kIdentityVersion && version != kVersionWithLevel) {
+    return absl::FailedPreconditionError(absl::StrCat("written in format version ", version,
+                                                      ", this program reads version ",
+                                                      kIdentityVersion, " or ", kVersionWithLevel));
   }
   const uint64_t flags = GetFixed64(bytes.data() + 32);
   Identity identity{NodeId(GetFixed64(bytes.data() + 16)),
@@ -58,7 +60,8 @@ absl::StatusOr<Identity> Decode(absl::string_view bytes) {
                     ClusterId(GetFixed64(bytes.data() + 24)),
                     (flags & kHasLog) != 0,
                     (flags & kLeft) != 0,
-                    (flags & kLeaving) != 0};
+                    (flags & kLeaving) != 0,
+                    version == kVersionWithLevel};
   if (flags > (kHasLog | kLeft | kLeaving) ||
       GetFixed32(bytes.data() + 12) != identity.name.size() || identity.id == NodeId()) {
     return damaged;

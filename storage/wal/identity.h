@@ -26,6 +26,9 @@ struct Identity {
   bool left = false;
   // It has asked to be removed, and does not know yet what came of that.
   bool leaving = false;
+  // The state has a feature level above 0. Releases without levels would replay the log wrongly, so
+  // the file gets a version that they refuse.
+  bool has_level = false;
   friend bool operator==(const Identity&, const Identity&) = default;
 };
 

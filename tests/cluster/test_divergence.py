@@ -64,6 +64,13 @@ class Divergence(ClusterTest):
                          [victim.name])
         wait_until("no mismatch", lambda: not any(s.api.metrics()[MISMATCHES] for s in cluster))
 
+        # Rebuilding again and again would keep the cluster short of a voter.
+        rebuilt = cluster.ids()
+        self.corrupt(victim)
+        victim.put(KEY, GOOD)
+        wait_until("the refusal", lambda: "differs again after a rebuild" in victim.log())
+        self.assertEqual(cluster.ids(), rebuilt)
+
 
 if __name__ == "__main__":
     unittest.main(verbosity=2)

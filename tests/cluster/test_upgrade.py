@@ -7,6 +7,7 @@ upgrade-from.sh builds one and runs this.
 import base64
 import json
 import os
+import pathlib
 import subprocess
 import unittest
 
@@ -112,6 +113,15 @@ class Upgrade(ClusterTest):
             self.assertEqual(list(cluster[0].api.request("GET", "/v1/agent/checks").json()), ["t"] * has_agent)
             for server in cluster:
                 self.check(server, session)
+
+    def test_the_earlier_version_refuses_data_of_a_higher_level(self):
+        server = self.single()
+        node_file = pathlib.Path(server.directory, "data/node")
+        wait_until("the node file's version", lambda: node_file.read_bytes()[8] == 3)
+        server.kill()
+        server.wait_exit()
+        done = subprocess.run([PREVIOUS, "agent", *server.args], capture_output=True, text=True, timeout=30)
+        self.assertIn("written in format version 3", done.stderr)
 
     def use_level_1(self, server):
         return server.api.request("PUT", "/v1/coordinate/update", json.dumps(
