@@ -2,8 +2,10 @@
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
+#include <cmath>
 #include <utility>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_cat.h"
 #include "core/record/json_impl.h"
 #include "core/record/text.h"
@@ -26,6 +28,12 @@ bool IsEmpty(const value& item) {
   if (const auto* members = item.if_object()) return members->empty();
   if (const auto* yes = item.if_bool()) return !*yes;
   return item.is_null() || item.to_number<double>() == 0;
+}
+
+bool IsFinite(const value& item) {
+  if (item.is_array()) return absl::c_all_of(item.get_array(), IsFinite);
+  if (!item.is_object()) return !item.is_double() || std::isfinite(item.get_double());
+  return absl::c_all_of(item.get_object(), [](const auto& each) { return IsFinite(each.value()); });
 }
 
 }  // namespace
@@ -62,7 +70,7 @@ absl::Status Kept::ReadFrom(const value& written) {
   for (const auto& [name, member] : written.as_object()) {
     if (IsEmpty(member)) continue;
     members[name] = member;
-    if (Parse(boost::json::serialize(object{{name, member}})).empty()) {
+    if (!IsFinite(member) || Parse(boost::json::serialize(object{{name, member}})).empty()) {
       return absl::InvalidArgumentError(absl::StrCat(record::kDecodeFailed, "\"", std::string(name),
                                                      "\" has a number that is too large"));
     }
