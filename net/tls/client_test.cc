@@ -6,12 +6,15 @@
 #include <unistd.h>
 
 #include <filesystem>
+#include <fstream>
+#include <iterator>
 #include <string>
 
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "net/tls/authority.h"
 #include "tests/support/net/http/memory_stream.h"
 
 namespace konsul::tls {
@@ -168,6 +171,72 @@ TEST_F(TlsTest, WhoSpeaksNoTlsIsTold) {
   EXPECT_THAT(
       std::string(Client::Make(world.clock, world.scheduler, Call, "/nowhere").status().message()),
       HasSubstr("\"/nowhere\" has no certificates in PEM that can be read: "));
+}
+
+class TlsFilesTest : public TlsTest {
+ protected:
+  TlsFilesTest() {
+    std::filesystem::create_directories(directory + "/cas");
+    std::filesystem::copy_file(file_, directory + "/cas/any-name");
+  }
+  ~TlsFilesTest() override { std::filesystem::remove_all(directory); }
+
+  std::string Write(const std::string& name, const std::string& text) const {
+    std::ofstream(directory + name) << text;
+    return directory + name;
+  }
+  absl::StatusOr<std::unique_ptr<Client>> Make(const Client::Files& files) {
+    return Client::Make(world.clock, world.scheduler, Call, files);
+  }
+  // The error of one round trip; empty on success.
+  std::string Echo(const std::unique_ptr<env::Network>& network) {
+    absl::Status status;
+    world.OnFiber([&] {
+      const auto stream = network->Dial(at, world.env.After(5s));
+      status = stream.status();
+      if (status.ok()) status = (*stream)->Write("x", world.env.After(5s));
+      char byte = 0;
+      if (status.ok()) status = (*stream)->Read({&byte, 1}, world.env.After(5s)).status();
+      EXPECT_EQ(byte == 'x', status.ok());
+    });
+    return std::string(status.message());
+  }
+
+  const std::string directory = file_.string() + ".d";
+  const Client::Peer peer = {.name = "web.example"};
+  const KeyPair ca = CreateAuthority({"CA", world.clock.WallNow(), 1h}).value();
+};
+
+TEST_F(TlsFilesTest, PresentsAClientCertificateAfterReload) {
+  const KeyPair leaf = CreateLeaf(ca, {"cli", {}, {}, world.clock.WallNow(), 1h}).value();
+  ASSERT_EQ(SSL_CTX_load_verify_file(context_.get(), Write("/ca", ca.certificate).c_str()), 1);
+  SSL_CTX_set_verify(context_.get(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
+  X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context_.get()), X509_V_FLAG_NO_CHECK_TIME);
+  Client::Files files = {.ca_path = directory + "/cas", .system_roots = false};
+  const auto client = Make(files).value();
+  const auto network = client->Over(world.network, peer);
+  EXPECT_NE(Echo(network), "");
+  files.cert_file = Write("/cert", leaf.certificate);
+  EXPECT_THAT(Make(files).status().ToString(), HasSubstr("must be given together"));
+  files.key_file = Write("/key", ca.key);
+  EXPECT_THAT(Make(files).status().ToString(), HasSubstr("/key\" is not the unencrypted PEM key"));
+  Write("/key", leaf.key);
+  world.OnFiber([&] { EXPECT_TRUE(client->Reload(files).ok()); });
+  EXPECT_EQ(Echo(network), "");
+  EXPECT_THAT(Make({.ca_path = "/nowhere"}).status().ToString(), HasSubstr("\"/nowhere\""));
+}
+
+TEST_F(TlsFilesTest, OverWithTrustsOnlyTheGivenText) {
+  std::ifstream in(file_);
+  const std::string pem(std::istreambuf_iterator<char>(in), {});
+  const auto client = Make({.ca_file = file_}).value();
+  const auto with = [&](const std::string& text) {
+    return Echo(client->OverWith(world.network, peer, text));
+  };
+  EXPECT_EQ(with(ca.certificate + pem), "");
+  EXPECT_THAT(with(ca.certificate), HasSubstr("not trusted"));
+  EXPECT_THAT(with(""), HasSubstr("not readable PEM"));
+  EXPECT_THAT(with(pem + pem.substr(0, 100)), HasSubstr("not readable PEM"));
 }
 
 }  // namespace
