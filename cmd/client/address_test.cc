@@ -19,6 +19,14 @@ TEST(HttpAddress, IsTakenInEveryFormPeopleWrite) {
   }
 }
 
+TEST(HttpAddress, HttpsKeepsTheHostNameForTheCertificate) {
+  const HttpAddress address = ResolveAgentAddress("https://localhost/").value();
+  EXPECT_TRUE(address.https);
+  EXPECT_EQ(address.host, "localhost");
+  EXPECT_EQ(address.endpoint.ToString(), "127.0.0.1:443");
+  EXPECT_FALSE(ResolveAgentAddress("localhost:8501")->https);
+}
+
 TEST(HttpAddress, MistakesNameTheText) {
   EXPECT_THAT(std::string(ResolveHttpAddress("https://x").status().message()),
               testing::HasSubstr("TLS"));

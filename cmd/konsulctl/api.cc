@@ -4,14 +4,48 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "cmd/client/address.h"
 #include "cmd/konsulctl/json.h"
 #include "core/base/status.h"
 
 namespace konsul::ctl {
 
 namespace json = boost::json;
+
+namespace {
+
+env::Env WithNetwork(const env::Env& env, env::Network* network) {
+  if (network == nullptr) return env;
+  return {env.clock, *network, env.disk, env.random, env.secrets, env.scheduler, env.logger};
+}
+
+}  // namespace
+
+Api::Api(const env::Env& env, const env::Endpoint& server, Options options)
+    : env_(env),
+      options_(std::move(options)),
+      client_(WithNetwork(env, options_.tls_network.get()), server,
+              {.host = options_.host_header}) {}
+
+absl::StatusOr<std::unique_ptr<Api>> Api::Open(const env::Env& env, absl::string_view address,
+                                               Options options) {
+  KONSUL_ASSIGN_OR_RETURN(const client::HttpAddress agent, client::ResolveAgentAddress(address));
+  options.address = std::string(address);
+  options.tls_network = nullptr;
+  options.host_header.clear();
+  if (!agent.host.empty() && (agent.https || options.tls.enabled)) {
+    auto network = client::MakeTlsNetwork(env, options.tls, agent.host);
+    if (!network.ok()) {
+      return absl::FailedPreconditionError(absl::StrCat("Error! ", network.status().message()));
+    }
+    options.tls_network = *std::move(network);
+    options.host_header = env::Endpoint{agent.host, agent.endpoint.port}.ToString();
+  }
+  return std::make_unique<Api>(env, agent.endpoint, std::move(options));
+}
 
 http::Request Api::RequestOf(Question question) const {
   http::Request request;
@@ -22,13 +56,20 @@ http::Request Api::RequestOf(Question question) const {
   if (!options_.datacenter.empty()) request.query.push_back({"dc", options_.datacenter});
   request.headers.Add("User-Agent", "konsulctl");
   if (!options_.token.empty()) request.headers.Add("X-Consul-Token", options_.token);
+  if (const std::string& auth = options_.basic_auth; !auth.empty()) {
+    request.headers.Add(
+        "Authorization",
+        "Basic " + absl::Base64Escape(absl::StrContains(auth, ':') ? auth : auth + ":"));
+  }
   return request;
 }
 
 absl::Status Api::Explain(const absl::Status& error, const http::Request& request) const {
   if (error.ok() || absl::IsCancelled(error)) return error;
   std::string text = absl::StrCat("Error! ", error.message());
-  if (!client_.maybe_sent()) {
+  if (options_.tls_network != nullptr && absl::StrContains(text, "certificate")) {
+    absl::StrAppend(&text, "\nCheck -ca-file, -tls-server-name, -client-cert and -client-key.");
+  } else if (!client_.maybe_sent()) {
     absl::StrAppend(&text,
                     "\nIs a server running there? Another one is named with -http-addr "
                     "or KONSUL_HTTP_ADDR.");
@@ -79,8 +120,10 @@ absl::StatusOr<http::Response> Api::Call(absl::string_view method, absl::string_
 }
 
 absl::Status UnexpectedReply(const http::Response& reply) {
-  return absl::UnknownError(absl::StrCat("Error! Unexpected response code: ", reply.status, " (",
-                                         absl::StripAsciiWhitespace(reply.body), ")"));
+  return absl::Status(
+      reply.status == 403 ? absl::StatusCode::kPermissionDenied : absl::StatusCode::kUnknown,
+      absl::StrCat("Error! Unexpected response code: ", reply.status, " (",
+                   absl::StripAsciiWhitespace(reply.body), ")"));
 }
 
 uint64_t IndexOf(const http::Response& reply) {

@@ -10,6 +10,7 @@
 
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
+#include "cmd/client/tls_network.h"
 #include "core/env/env.h"
 #include "net/http/client.h"
 
@@ -31,7 +32,13 @@ class Api {
  public:
   struct Options {
     std::string token;
-    std::string datacenter;  // the server's own when empty
+    std::string datacenter;   // the server's own when empty
+    std::string basic_auth;   // "USER[:PASSWORD]", for a proxy in front of the agent
+    client::TlsSettings tls;  // read by Open
+    // Set by Open.
+    std::string address;                        // as written
+    std::shared_ptr<env::Network> tls_network;  // shared by copies; null without TLS
+    std::string host_header;                    // empty without TLS
   };
   // What to ask for.
   struct Question {
@@ -43,8 +50,11 @@ class Api {
   };
 
   Api(const env::Env& env, const env::Endpoint& server) : Api(env, server, Options()) {}
-  Api(const env::Env& env, const env::Endpoint& server, Options options)
-      : env_(env), options_(std::move(options)), client_(env, server) {}
+  Api(const env::Env& env, const env::Endpoint& server, Options options);
+  // For an address as people write it. Uses TLS for https:// and with `options.tls.enabled`, but
+  // never on a unix socket. Blocks to resolve the name and read the TLS files; does not connect.
+  static absl::StatusOr<std::unique_ptr<Api>> Open(const env::Env& env, absl::string_view address,
+                                                   Options options);
 
   static constexpr Duration kTimeout = 60s;
 
@@ -69,6 +79,10 @@ class Api {
 
   const Options& options() const { return options_; }
   const env::Endpoint& server() const { return client_.server(); }
+  // As given to Open, or else the endpoint.
+  std::string address() const {
+    return options_.address.empty() ? server().ToString() : options_.address;
+  }
   const env::Env& env() const { return env_; }
 
  private:
@@ -80,7 +94,7 @@ class Api {
   http::Client client_;
 };
 
-// The error that says what a server answered.
+// The error that says what a server answered; PermissionDenied for status 403.
 absl::Status UnexpectedReply(const http::Response& reply);
 // X-Consul-Index of a reply; 0 when there is none.
 uint64_t IndexOf(const http::Response& reply);

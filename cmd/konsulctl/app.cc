@@ -8,7 +8,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/types/span.h"
-#include "cmd/client/address.h"
 #include "cmd/client/client_world.h"
 #include "cmd/flags/nearest.h"
 #include "cmd/konsulctl/commands.h"
@@ -29,14 +28,17 @@ int UsageError(const Command& command, absl::string_view message) {
 
 absl::StatusOr<Outcome> AskServer(const Command& command, const flags::Parsed& parsed,
                                   const Variables& variables) {
-  KONSUL_ASSIGN_OR_RETURN(const std::string address, ServerAddress(parsed, variables));
-  KONSUL_ASSIGN_OR_RETURN(const env::Endpoint server, client::ResolveHttpAddress(address));
   KONSUL_ASSIGN_OR_RETURN(const Api::Options options, ApiOptions(parsed, variables));
   absl::StatusOr<Outcome> outcome;
   HostCommand* const* host_command = std::get_if<HostCommand*>(&command.run);
   client::ClientWorld world(host_command != nullptr);
   world.Run([&](const env::Env& env) {
-    Api api(env, server, options);
+    const auto opened = Api::Open(env, ServerAddress(parsed, variables), options);
+    if (!opened.ok()) {
+      outcome = opened.status();
+      return;
+    }
+    Api& api = **opened;
     outcome = host_command != nullptr ? (*host_command)(api, world.host(), parsed)
                                       : std::get<ServerCommand*>(command.run)(api, parsed);
   });
@@ -71,13 +73,12 @@ int RunCommand(const Command& command, const Words& args, const Variables& varia
 }
 
 // Consul's commands for what Konsul does not have.
-constexpr absl::string_view kNotThereYet[] = {"acl",       "config",  "connect", "exec",
-                                              "intention", "login",   "logout",  "namespace",
-                                              "partition", "peering", "tls",     "troubleshoot"};
+constexpr absl::string_view kNotThereYet[] = {"config",    "connect",   "exec",    "intention",
+                                              "namespace", "partition", "peering", "troubleshoot"};
 constexpr absl::string_view kOfKonsul[] = {"agent", "recover", "validate"};
 // They end or lose something: no other word may become the advice to do that.
-constexpr absl::string_view kNeverAdvised[] = {"delete", "deregister",  "destroy", "force-leave",
-                                               "leave",  "remove-peer", "restore"};
+constexpr absl::string_view kNeverAdvised[] = {"delete", "deregister", "destroy",     "force-leave",
+                                               "leave",  "logout",     "remove-peer", "restore"};
 
 bool IsIn(absl::Span<const absl::string_view> words, absl::string_view word) {
   return std::find(words.begin(), words.end(), word) != words.end();

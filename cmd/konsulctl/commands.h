@@ -64,72 +64,20 @@ Command AutopilotSetConfig();
 Command MigrateCheck();
 Command MigrateCopy();
 Command MigrateServices();
+std::vector<Command> AclSetupCommands();
+std::vector<Command> AclObjectCommands();
+std::vector<Command> AclTemplatedCommands();
+Command AclExplain();
+Command AclSuggest();
+std::vector<Command> LoginCommands();
+std::vector<Command> TlsCommands();
+Command AuditVerify();
 Command VersionCommand();
 Command CompletionCommand();
 Command ManCommand();
 
 // In the order in which people are shown them; the commands of a group are neighbours.
-inline std::vector<Command> Commands() {
-  return {KvGet(),
-          KvPut(),
-          KvDelete(),
-          KvList(),
-          KvExport(),
-          KvImport(),
-          SessionCreate(),
-          SessionRenew(),
-          SessionDestroy(),
-          SessionInfo(),
-          SessionNode(),
-          SessionList(),
-          TxnCommand(),
-          EventFire(),
-          EventList(),
-          CatalogDatacenters(),
-          CatalogNodes(),
-          CatalogServices(),
-          ServicesRegister(),
-          ServicesDeregister(),
-          MaintCommand(),
-          ExplainService(),
-          Dependencies(),
-          WatchCommand(),
-          LockCommand(),
-          TemplateCommand(),
-          SnapshotSave(),
-          SnapshotRestore(),
-          SnapshotInspect(),
-          SnapshotDiff(),
-          MembersCommand(),
-          JoinCommand(),
-          LeaveCommand(),
-          ReloadCommand(),
-          ForceLeaveCommand(),
-          KeyringCommand(),
-          KeygenCommand(),
-          RttCommand(),
-          MonitorCommand(),
-          DebugCommand(),
-          StatusCommand(),
-          InfoCommand(),
-          ClusterStatus(),
-          ClusterPeers(),
-          ClusterJoin(),
-          ClusterLeave(),
-          ClusterSnapshot(),
-          RaftListPeers(),
-          RaftTransferLeader(),
-          RaftRemovePeer(),
-          AutopilotState(),
-          AutopilotGetConfig(),
-          AutopilotSetConfig(),
-          MigrateCheck(),
-          MigrateCopy(),
-          MigrateServices(),
-          VersionCommand(),
-          CompletionCommand(),
-          ManCommand()};
-}
+std::vector<Command> Commands();
 
 }  // namespace konsul::ctl
 

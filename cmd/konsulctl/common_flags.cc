@@ -15,10 +15,59 @@ namespace konsul::ctl {
 
 using flags::Kind;
 
+namespace {
+
+struct TlsFlag {
+  const char* name;
+  const char* variable;
+  std::string client::TlsSettings::* member;
+  const char* placeholder;
+  const char* help;
+};
+constexpr TlsFlag kTlsFlags[] = {
+    {"ca-file", "CACERT", &client::TlsSettings::ca_file, "FILE",
+     "CA certificates to trust for TLS"},
+    {"ca-path", "CAPATH", &client::TlsSettings::ca_path, "DIR", "Directory of CA certificates"},
+    {"client-cert", "CLIENT_CERT", &client::TlsSettings::cert_file, "FILE", "Client certificate"},
+    {"client-key", "CLIENT_KEY", &client::TlsSettings::key_file, "FILE", "Client certificate key"},
+    {"tls-server-name", "TLS_SERVER_NAME", &client::TlsSettings::server_name, "NAME",
+     "Name expected in the agent's certificate"}};
+
+absl::StatusOr<bool> BoolVariable(const Variables& variables, const std::string& name,
+                                  bool fallback) {
+  const std::optional<std::string> text = Variable(variables, name);
+  const std::optional<bool> value = text ? flags::ParseBool(*text) : fallback;
+  if (value) return *value;
+  return absl::InvalidArgumentError(
+      absl::StrCat("KONSUL_", name, " and CONSUL_", name, " must be true or false"));
+}
+
+}  // namespace
+
+std::vector<flags::Flag> TlsFlags(const std::string& prefix) {
+  std::vector<flags::Flag> all;
+  for (const TlsFlag& flag : kTlsFlags) {
+    const std::string more =
+        prefix.empty()
+            ? absl::StrCat(". Default: KONSUL_", flag.variable, " or CONSUL_", flag.variable, ".")
+            : absl::StrCat(", for -", absl::StripSuffix(prefix, "-"), ".");
+    all.push_back({prefix + flag.name, Kind::kString, flag.placeholder, flag.help + more});
+  }
+  return all;
+}
+
+void ApplyTlsFlags(const flags::Parsed& parsed, const std::string& prefix,
+                   client::TlsSettings& settings) {
+  for (const TlsFlag& flag : kTlsFlags) {
+    settings.*flag.member = parsed.Get(prefix + flag.name, settings.*flag.member);
+  }
+}
+
 std::vector<flags::Flag> GlobalFlags() {
-  return {
+  std::vector<flags::Flag> all = {
       {"http-addr", Kind::kString, "ADDR",
-       "Agent HTTP address. Default: KONSUL_HTTP_ADDR or CONSUL_HTTP_ADDR, else 127.0.0.1:8500."},
+       "Agent HTTP address; https://HOST:PORT for TLS. Default: KONSUL_HTTP_ADDR or "
+       "CONSUL_HTTP_ADDR, else 127.0.0.1:8500."},
       {"token", Kind::kString, "TOKEN",
        "Token sent with every request. Default: KONSUL_HTTP_TOKEN or CONSUL_HTTP_TOKEN."},
       {"token-file", Kind::kString, "FILE",
@@ -29,6 +78,8 @@ std::vector<flags::Flag> GlobalFlags() {
        "FORMAT",
        "Output format: pretty (default) or json.",
        {"pretty", "json"}}};
+  for (flags::Flag& flag : TlsFlags("")) all.push_back(std::move(flag));
+  return all;
 }
 
 std::vector<flags::Flag> WithReadFlags(std::vector<flags::Flag> own) {
@@ -42,6 +93,10 @@ std::vector<flags::Flag> WithReadFlags(std::vector<flags::Flag> own) {
 flags::Flag ShellFlag() {
   return {"shell", Kind::kBool, "",
           "Run COMMAND through $SHELL or /bin/sh (default); -shell=false executes it directly."};
+}
+
+std::vector<std::string> ValuesOf(const flags::Parsed& parsed, const std::string& flag) {
+  return parsed.Has(flag) ? parsed.values.at(flag) : std::vector<std::string>();
 }
 
 bool WantsJson(const flags::Parsed& parsed) { return parsed.Get("format") == "json"; }
@@ -86,12 +141,7 @@ std::optional<std::string> Variable(const Variables& variables, const std::strin
   return std::nullopt;
 }
 
-absl::StatusOr<std::string> ServerAddress(const flags::Parsed& parsed, const Variables& variables) {
-  const std::optional<std::string> tls = Variable(variables, "HTTP_SSL");
-  if (tls && flags::ParseBool(*tls).value_or(true)) {
-    return absl::InvalidArgumentError(
-        "CONSUL_HTTP_SSL or KONSUL_HTTP_SSL asks for TLS, which is not spoken yet: unset it");
-  }
+std::string ServerAddress(const flags::Parsed& parsed, const Variables& variables) {
   if (parsed.Has("http-addr")) return parsed.Get("http-addr");
   return Variable(variables, "HTTP_ADDR").value_or("127.0.0.1:8500");
 }
@@ -107,6 +157,13 @@ absl::StatusOr<Api::Options> ApiOptions(const flags::Parsed& parsed, const Varia
     KONSUL_ASSIGN_OR_RETURN(const std::string content, ReadFile(file));
     options.token = std::string(absl::StripAsciiWhitespace(content));
   }
+  options.basic_auth = Variable(variables, "HTTP_AUTH").value_or("");
+  KONSUL_ASSIGN_OR_RETURN(options.tls.enabled, BoolVariable(variables, "HTTP_SSL", false));
+  KONSUL_ASSIGN_OR_RETURN(options.tls.verify, BoolVariable(variables, "HTTP_SSL_VERIFY", true));
+  for (const TlsFlag& flag : kTlsFlags) {
+    options.tls.*flag.member = Variable(variables, flag.variable).value_or("");
+  }
+  ApplyTlsFlags(parsed, "", options.tls);
   return options;
 }
 

@@ -20,6 +20,8 @@ std::vector<flags::Flag> WithReadFlags(std::vector<flags::Flag> own);
 // -shell of the commands that run one.
 flags::Flag ShellFlag();
 
+// Every value of a repeatable flag, in order.
+std::vector<std::string> ValuesOf(const flags::Parsed& parsed, const std::string& flag);
 // True with -format=json.
 bool WantsJson(const flags::Parsed& parsed);
 // `query` with the mode of -stale or -consistent. InvalidArgument for both at once.
@@ -35,16 +37,21 @@ std::string KeyOf(const flags::Parsed& parsed);
 std::vector<std::string> ProgramOf(const flags::Parsed& parsed,
                                    const std::vector<std::string>& words);
 
+// The flags for TLS files and the server name, with `prefix` before each name.
+std::vector<flags::Flag> TlsFlags(const std::string& prefix);
+// Overrides `settings` with those flags.
+void ApplyTlsFlags(const flags::Parsed& parsed, const std::string& prefix,
+                   client::TlsSettings& settings);
+
 // The environment: a variable's value by its name.
 using Variables = std::function<std::optional<std::string>(const std::string& name)>;
 // The value of KONSUL_NAME, or else of CONSUL_NAME; empty ones do not count.
 std::optional<std::string> Variable(const Variables& variables, const std::string& name);
 
-// Which server to ask, as people write it, from -http-addr and the environment. InvalidArgument
-// where the environment wants TLS, which is not spoken.
-absl::StatusOr<std::string> ServerAddress(const flags::Parsed& parsed, const Variables& variables);
-// The token and datacenter, from flags, the environment, and the files that these name. Reads
-// files.
+// Which server to ask, as people write it, from -http-addr and the environment.
+std::string ServerAddress(const flags::Parsed& parsed, const Variables& variables);
+// The credentials, datacenter and TLS settings from flags and the environment. Reads the token
+// file. InvalidArgument for a malformed variable.
 absl::StatusOr<Api::Options> ApiOptions(const flags::Parsed& parsed, const Variables& variables);
 
 }  // namespace konsul::ctl

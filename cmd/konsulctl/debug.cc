@@ -21,6 +21,7 @@
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/output_file.h"
+#include "cmd/konsulctl/redact.h"
 #include "cmd/konsulctl/until_signal.h"
 #include "core/archive/tar.h"
 #include "core/base/status.h"
@@ -150,6 +151,7 @@ class Bundle {
                                        {"Interval", absl::StrCat(settings_.interval / 1s, "s")},
                                        {"Missing", missing_}};
     files_["index.json"] = boost::json::serialize(index);
+    for (auto& [name, text] : files_) text = Redact(std::move(text), api_.options().token);
     return settings_.archive ? WriteArchive(now) : WriteDirectory();
   }
 

@@ -112,15 +112,21 @@ TEST(Environment, KonsulsNamesGoBeforeConsulsAndFlagsBeforeBoth) {
     return it == set.end() ? std::nullopt : std::optional<std::string>(it->second);
   };
   flags::Parsed parsed;
-  EXPECT_EQ(*ServerAddress(parsed, variables), "c:1");
+  EXPECT_EQ(ServerAddress(parsed, variables), "c:1");
   EXPECT_EQ(ApiOptions(parsed, variables)->token, "ct");
   set["KONSUL_HTTP_ADDR"] = "k:1";
-  EXPECT_EQ(*ServerAddress(parsed, variables), "k:1");
+  EXPECT_EQ(ServerAddress(parsed, variables), "k:1");
   parsed.values = {{"http-addr", {"f:1"}}, {"token", {"ft"}}};
-  EXPECT_EQ(*ServerAddress(parsed, variables), "f:1");
+  EXPECT_EQ(ServerAddress(parsed, variables), "f:1");
   EXPECT_EQ(ApiOptions(parsed, variables)->token, "ft");
-  set["CONSUL_HTTP_SSL"] = "true";
-  EXPECT_TRUE(absl::IsInvalidArgument(ServerAddress(parsed, variables).status()));
+  set.insert({{"CONSUL_HTTP_SSL", "true"}, {"CONSUL_CACERT", "c"}, {"KONSUL_CLIENT_KEY", "k"}});
+  parsed.values["ca-file"] = {"f"};
+  const client::TlsSettings tls = ApiOptions(parsed, variables)->tls;
+  EXPECT_TRUE(tls.enabled && tls.verify);
+  EXPECT_EQ(tls.ca_file, "f");
+  EXPECT_EQ(tls.key_file, "k");
+  set["CONSUL_HTTP_SSL_VERIFY"] = "maybe";
+  EXPECT_TRUE(absl::IsInvalidArgument(ApiOptions(parsed, variables).status()));
 }
 
 TEST(Environment, ATokenMayBeInAFile) {

@@ -19,6 +19,7 @@
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/json.h"
+#include "cmd/konsulctl/migrate_acl.h"
 #include "cmd/konsulctl/progress.h"
 #include "core/base/status.h"
 
@@ -259,7 +260,12 @@ absl::StatusOr<size_t> CopyQueries(Api& other, Api& api, Refused& refused) {
     if (!each.is_object()) return NotUnderstood();
     boost::json::object& query = each.get_object();
     if (!Text(query, "Session").empty()) continue;
-    for (const char* key : {"ID", "Token", "CreateIndex", "ModifyIndex"}) query.erase(key);
+    if (Text(query, "Token") == kHiddenSecret) {
+      refused[absl::StrCat("prepared query ", Text(query, "Name"))] =
+          "its token is hidden; -from-token needs acl:write";
+      continue;
+    }
+    for (const char* key : {"ID", "CreateIndex", "ModifyIndex"}) query.erase(key);
     const auto known = ids.find(NameOf(query).value_or(""));
     const bool is_new = known == ids.end();
     KONSUL_ASSIGN_OR_RETURN(
@@ -295,6 +301,8 @@ absl::StatusOr<Outcome> RunCopy(Api& api, const flags::Parsed& parsed) {
     if (!follow) {
       KONSUL_ASSIGN_OR_RETURN(const size_t nodes, CopyNodes(*other, api, copied.refused));
       std::string out = absl::StrCat(line, "Nodes without an agent: ", nodes, " registered\n");
+      KONSUL_ASSIGN_OR_RETURN(const std::string acls, CopyAcls(*other, api, copied.refused));
+      out += acls;
       KONSUL_ASSIGN_OR_RETURN(const size_t queries, CopyQueries(*other, api, copied.refused));
       if (queries > 0) absl::StrAppend(&out, "Prepared queries: ", queries, " written\n");
       if (there.locked > 0) {
@@ -317,15 +325,13 @@ Command MigrateCopy() {
   return {
       "migrate copy",
       "",
-      "Copy keys, nodes and prepared queries from another cluster.\n\n"
+      "Copy keys, nodes, ACLs and prepared queries from another cluster.\n\n"
       "Writes only differences, then verifies the copy; rerunning is safe. Copies only nodes\n"
       "without an agent, since agents register themselves. Clients must recreate their sessions\n"
-      "and locks.",
-      {FromFlag(),
-       FromTokenFlag(),
-       {"prefix", Kind::kString, "PREFIX", "Copy only keys with this prefix."},
-       {"delete", Kind::kBool, "", "Delete keys that are absent from the source."},
-       {"follow", Kind::kBool, "", "Keep replicating key changes until Ctrl-C."}},
+      "and locks. Tokens keep their IDs and secrets; both -token and -from-token need acl:write.",
+      WithFromFlags({{"prefix", Kind::kString, "PREFIX", "Copy only keys with this prefix."},
+                     {"delete", Kind::kBool, "", "Delete keys that are absent from the source."},
+                     {"follow", Kind::kBool, "", "Keep replicating key changes until Ctrl-C."}}),
       0,
       0,
       RunCopy};

@@ -3,6 +3,7 @@
 #define KONSUL_CMD_KONSULCTL_MIGRATE_H_
 
 #include <memory>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "cmd/flags/flags.h"
@@ -10,8 +11,8 @@
 
 namespace konsul::ctl {
 
-flags::Flag FromFlag();
-flags::Flag FromTokenFlag();
+// `own` after the flags that name the source cluster.
+std::vector<flags::Flag> WithFromFlags(const std::vector<flags::Flag>& own);
 // The agent that these flags name, which has a leader. Errors are for people.
 absl::StatusOr<std::unique_ptr<Api>> OtherCluster(const Api& api, const flags::Parsed& parsed);
 

@@ -7,11 +7,13 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
-#include "cmd/client/address.h"
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/common_flags.h"
+#include "cmd/konsulctl/input.h"
 #include "cmd/konsulctl/migrate.h"
+#include "cmd/konsulctl/migrate_acl.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
 
@@ -19,19 +21,28 @@ namespace konsul::ctl {
 
 using flags::Kind;
 
-flags::Flag FromFlag() {
-  return {"from", Kind::kString, "ADDR", "HTTP address of an agent in the source cluster."};
-}
-flags::Flag FromTokenFlag() {
-  return {"from-token", Kind::kString, "TOKEN", "Token for the source cluster."};
+std::vector<flags::Flag> WithFromFlags(const std::vector<flags::Flag>& own) {
+  std::vector<flags::Flag> all = {
+      {"from", Kind::kString, "ADDR", "HTTP or HTTPS address of an agent in the source cluster."},
+      {"from-token", Kind::kString, "TOKEN", "Token for the source cluster."},
+      {"from-token-file", Kind::kString, "FILE", "File containing the source cluster's token."}};
+  for (flags::Flag& flag : TlsFlags("from-")) all.push_back(std::move(flag));
+  all.insert(all.end(), own.begin(), own.end());
+  return all;
 }
 
 absl::StatusOr<std::unique_ptr<Api>> OtherCluster(const Api& api, const flags::Parsed& parsed) {
   if (!parsed.Has("from")) return absl::InvalidArgumentError("which cluster? -from=ADDR");
-  KONSUL_ASSIGN_OR_RETURN(const env::Endpoint server,
-                          client::ResolveHttpAddress(parsed.Get("from")));
-  auto other = std::make_unique<Api>(
-      api.env(), server, Api::Options{.token = parsed.Get("from-token"), .datacenter = ""});
+  // Inherits nothing from `api`: each cluster sees only its own credentials.
+  Api::Options options = {.token = parsed.Get("from-token")};
+  if (options.token.empty() && parsed.Has("from-token-file")) {
+    KONSUL_ASSIGN_OR_RETURN(options.token, ReadFile(parsed.Get("from-token-file")));
+    absl::StripAsciiWhitespace(&options.token);
+  }
+  ApplyTlsFlags(parsed, "from-", options.tls);
+  KONSUL_ASSIGN_OR_RETURN(std::unique_ptr<Api> other,
+                          Api::Open(api.env(), parsed.Get("from"), std::move(options)));
+  const env::Endpoint& server = other->server();
   // Where nobody knows the API, "not found" would mean that there is nothing to copy.
   KONSUL_ASSIGN_OR_RETURN(const http::Response reply, other->Send({.path = "/v1/status/leader"}));
   boost::system::error_code error;
@@ -77,9 +88,12 @@ constexpr Item kItems[] = {
     {"sessions", "/v1/session/list", "made anew", "by the programs that hold them"},
     {"nodes", kAgents, "made anew", "by their agents"},
     {"services", "/v1/catalog/services", "made anew", "by the agents that run them"},
-    {"prepared queries", "/v1/query", "copied", "with new IDs and without their tokens"},
-    {"ACL policies", "/v1/acl/policies", "missing", "there is no access control yet"},
-    {"ACL tokens", "/v1/acl/tokens", "missing", "there is no access control yet"},
+    {"prepared queries", "/v1/query", "copied", "with their tokens and new IDs"},
+    {"ACL policies", "/v1/acl/policies", "copied", "with their IDs"},
+    {"ACL roles", "/v1/acl/roles", "copied", "with their IDs"},
+    {"ACL auth methods", "/v1/acl/auth-methods", "copied", "with their configurations"},
+    {"ACL binding rules", "/v1/acl/binding-rules", "copied", "with their IDs"},
+    {"ACL tokens", "/v1/acl/tokens", "copied", "with their IDs and secrets"},
     {"intentions", "/v1/connect/intentions", "missing", "there is no service mesh yet"},
     {"service-defaults", "/v1/config/service-defaults", "missing", "there is no service mesh yet"},
     {"proxy-defaults", "/v1/config/proxy-defaults", "missing", "there is no service mesh yet"},
@@ -89,7 +103,14 @@ absl::StatusOr<Outcome> RunCheck(Api& api, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const std::unique_ptr<Api> other, OtherCluster(api, parsed));
   std::vector<std::vector<std::string>> rows = {{"What", "How many", "Here", ""}};
   bool all = true, told = true;
-  for (const Item& item : kItems) {
+  // The check is also useful before the destination exists.
+  const absl::StatusOr<bool> acls_here = AclsEnabled(api);
+  KONSUL_ASSIGN_OR_RETURN(const bool acls_there, AclsEnabled(*other));
+  for (Item item : kItems) {
+    if (std::string(item.name).starts_with("ACL") && !acls_here.value_or(true)) {
+      item.fate = "missing";
+      item.text = "ACLs are disabled here; enable them before the copy";
+    }
     std::vector<http::QueryParameter> query;
     if (item.path == absl::string_view("/v1/kv/")) query.push_back({"keys", ""});
     if (item.path == absl::string_view(kAgents)) query.push_back({"filter", kOfAgents});
@@ -111,6 +132,12 @@ absl::StatusOr<Outcome> RunCheck(Api& api, const flags::Parsed& parsed) {
     rows.push_back({"datacenters", absl::StrCat(*datacenters), "missing", "one cluster for each"});
   }
   Outcome outcome = Outcome::Ok(Table(rows));
+  if (acls_there && !acls_here.ok()) {
+    absl::StrAppend(&outcome.out, "Note: the copy needs ACLs enabled at ", api.address(),
+                    ", which could not be queried.\n");
+  } else if (!acls_there && acls_here.value_or(false)) {
+    outcome.out += "Note: ACLs are enabled here but not in the source; clients may need tokens.\n";
+  }
   if (!all) outcome.error = "Some of it is missing here.";
   if (!told) {
     absl::StrAppend(
@@ -128,7 +155,7 @@ Command MigrateCheck() {
           "Check another cluster for features that Konsul lacks.\n\n"
           "Queries any agent with Consul's API, read-only, and fails if anything is unsupported.\n"
           "Check configuration files with `konsul validate DIR`.",
-          {FromFlag(), FromTokenFlag()},
+          WithFromFlags({}),
           0,
           0,
           RunCheck};

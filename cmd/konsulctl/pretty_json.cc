@@ -7,10 +7,10 @@ namespace {
 
 namespace json = boost::json;
 
-void Append(const json::value& value, size_t depth, std::string& out) {
-  const std::string indent((depth + 1) * 4, ' ');
+void Append(const json::value& value, size_t width, size_t depth, std::string& out) {
+  const std::string indent((depth + 1) * width, ' ');
   const auto end = [&](char bracket) {
-    absl::StrAppend(&out, "\n", std::string(depth * 4, ' '), std::string(1, bracket));
+    absl::StrAppend(&out, "\n", std::string(depth * width, ' '), std::string(1, bracket));
   };
   bool first = true;
   const auto next = [&] {
@@ -22,14 +22,14 @@ void Append(const json::value& value, size_t depth, std::string& out) {
     for (const json::key_value_pair& pair : *object) {
       next();
       absl::StrAppend(&out, json::serialize(pair.key()), ": ");
-      Append(pair.value(), depth + 1, out);
+      Append(pair.value(), width, depth + 1, out);
     }
     end('}');
   } else if (const json::array* array = value.if_array(); array != nullptr && !array->empty()) {
     out += '[';
     for (const json::value& element : *array) {
       next();
-      Append(element, depth + 1, out);
+      Append(element, width, depth + 1, out);
     }
     end(']');
   } else {
@@ -39,9 +39,9 @@ void Append(const json::value& value, size_t depth, std::string& out) {
 
 }  // namespace
 
-std::string PrettyJson(const json::value& value) {
+std::string PrettyJson(const json::value& value, size_t width) {
   std::string out;
-  Append(value, 0, out);
+  Append(value, width, 0, out);
   out += '\n';
   return out;
 }

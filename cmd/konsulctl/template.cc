@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "cmd/client/address.h"
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/template_run.h"
@@ -22,7 +21,8 @@ constexpr int kAttemptsOnce = 6;
 
 absl::StatusOr<std::unique_ptr<TemplateRun>> Load(Api& api, client::Host& host,
                                                   const flags::Parsed& parsed) {
-  KONSUL_ASSIGN_OR_RETURN(TemplateSettings settings, TemplateSettings::Of(parsed));
+  KONSUL_ASSIGN_OR_RETURN(TemplateSettings settings,
+                          TemplateSettings::Of(parsed, api.options().tls));
   TemplateAnswers::Options options;
   KONSUL_ASSIGN_OR_RETURN(options.mode, WithMode(parsed, {}));
   if (settings.once) options.attempts = kAttemptsOnce;
@@ -30,14 +30,16 @@ absl::StatusOr<std::unique_ptr<TemplateRun>> Load(Api& api, client::Host& host,
     options.mode.push_back({"max_stale", absl::StrCat(ToMillis(settings.max_stale), "ms")});
   }
   for (const std::string& warning : settings.warnings) host.PrintError("Warning: " + warning);
-  env::Endpoint server = api.server();
-  if (!settings.address.empty() && !parsed.Has("http-addr")) {
-    KONSUL_ASSIGN_OR_RETURN(server, client::ResolveHttpAddress(settings.address));
-  }
   Api::Options access = api.options();
   if (!settings.token.empty() && !parsed.Has("token")) access.token = settings.token;
-  auto run = std::make_unique<TemplateRun>(Api(api.env(), server, access), host,
-                                           std::move(settings), std::move(options));
+  if (!settings.basic_auth.empty()) access.basic_auth = settings.basic_auth;
+  access.tls = settings.tls;
+  ApplyTlsFlags(parsed, "", access.tls);
+  const bool from_file = !settings.address.empty() && !parsed.Has("http-addr");
+  KONSUL_ASSIGN_OR_RETURN(
+      const std::unique_ptr<Api> agent,
+      Api::Open(api.env(), from_file ? settings.address : api.address(), access));
+  auto run = std::make_unique<TemplateRun>(*agent, host, std::move(settings), std::move(options));
   KONSUL_RETURN_IF_ERROR(run->Parse());
   return run;
 }

@@ -235,6 +235,38 @@ absl::Status ReadWait(const Block& block, const std::string& file, TemplateSetti
   return absl::OkStatus();
 }
 
+// consul { ssl { ... } }. As in consul-template, naming a file or server enables TLS.
+absl::Status ReadSsl(const Block& ssl, client::TlsSettings& tls) {
+  KONSUL_RETURN_IF_ERROR(
+      ssl.Knows({"enabled", "verify", "ca_cert", "ca_path", "cert", "key", "server_name"}));
+  for (const auto& [name, value] : {std::pair{"ca_cert", &tls.ca_file},
+                                    {"ca_path", &tls.ca_path},
+                                    {"cert", &tls.cert_file},
+                                    {"key", &tls.key_file},
+                                    {"server_name", &tls.server_name}}) {
+    KONSUL_ASSIGN_OR_RETURN(const auto text, ssl.Text(name));
+    if (!text || text->empty()) continue;
+    *value = *text;
+    tls.enabled = true;
+  }
+  // One file may hold both the certificate and its key.
+  if (tls.key_file.empty()) tls.key_file = tls.cert_file;
+  KONSUL_RETURN_IF_ERROR(ssl.Read("verify", tls.verify));
+  return ssl.Read("enabled", tls.enabled);
+}
+
+// consul { auth { ... } }.
+absl::Status ReadAuth(const Block& auth, std::string& basic_auth) {
+  KONSUL_RETURN_IF_ERROR(auth.Knows({"enabled", "username", "password"}));
+  KONSUL_ASSIGN_OR_RETURN(const auto user, auth.Text("username"));
+  KONSUL_ASSIGN_OR_RETURN(const auto password, auth.Text("password"));
+  const std::string both = absl::StrCat(user.value_or(""), ":", password.value_or(""));
+  bool enabled = both != ":";
+  KONSUL_RETURN_IF_ERROR(auth.Read("enabled", enabled));
+  if (enabled) basic_auth = both;
+  return absl::OkStatus();
+}
+
 absl::Status ReadConfig(const std::string& file, const flags::Parsed& parsed,
                         TemplateSettings& settings) {
   KONSUL_ASSIGN_OR_RETURN(const std::string content, ReadFile(file));
@@ -268,7 +300,18 @@ absl::Status ReadConfig(const std::string& file, const flags::Parsed& parsed,
     return all.Error("consul has to be a block");
   for (const json::object* each : all.Blocks("consul")) {
     const Block consul(file, "consul: ", *each);
-    KONSUL_RETURN_IF_ERROR(consul.Knows({"address", "token", "retry", "transport"}));
+    KONSUL_RETURN_IF_ERROR(consul.Knows({"address", "token", "ssl", "auth", "retry", "transport"}));
+    for (const char* name : {"ssl", "auth"}) {
+      if (consul.Has(name) && consul.Blocks(name).empty()) {
+        return consul.Error(absl::StrCat(name, " has to be a block"));
+      }
+    }
+    for (const json::object* ssl : consul.Blocks("ssl")) {
+      KONSUL_RETURN_IF_ERROR(ReadSsl(Block(file, "consul: ssl: ", *ssl), settings.tls));
+    }
+    for (const json::object* auth : consul.Blocks("auth")) {
+      KONSUL_RETURN_IF_ERROR(ReadAuth(Block(file, "consul: auth: ", *auth), settings.basic_auth));
+    }
     warn(consul, {"retry", "transport"});
     KONSUL_ASSIGN_OR_RETURN(const auto address, consul.Text("address"));
     KONSUL_ASSIGN_OR_RETURN(const auto token, consul.Text("token"));
@@ -298,8 +341,9 @@ std::set<std::string> FilesOf(const std::string& path) {
 
 }  // namespace
 
-absl::StatusOr<TemplateSettings> TemplateSettings::Of(const flags::Parsed& parsed) {
-  TemplateSettings settings;
+absl::StatusOr<TemplateSettings> TemplateSettings::Of(const flags::Parsed& parsed,
+                                                      const client::TlsSettings& tls) {
+  TemplateSettings settings = {.tls = tls};
   const auto all = [&](const char* flag) {
     const auto found = parsed.values.find(flag);
     return found == parsed.values.end() ? std::vector<std::string>() : found->second;

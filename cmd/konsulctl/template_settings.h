@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "cmd/client/tls_network.h"
 #include "cmd/flags/flags.h"
 #include "core/template/scanner.h"
 
@@ -38,12 +39,15 @@ struct TemplateSettings {
   bool dry = false;
   // From files; flags take precedence.
   std::string address, token;
+  std::string basic_auth;   // "USER:PASSWORD"
+  client::TlsSettings tls;  // those passed to Of, overridden by `ssl` blocks
   Duration max_stale{};
   std::vector<std::string> warnings;  // about settings without effect
 
   // Reads the files that the flags name. InvalidArgument for flags; errors that begin with "Error!"
   // for files.
-  static absl::StatusOr<TemplateSettings> Of(const flags::Parsed& parsed);
+  static absl::StatusOr<TemplateSettings> Of(const flags::Parsed& parsed,
+                                             const client::TlsSettings& tls);
 };
 
 }  // namespace konsul::ctl

@@ -44,16 +44,18 @@ constexpr std::pair<const char*, const char*> kTopics[] = {
     {"Services", "catalog services maint explain dependencies"},
     {"Members", "members join leave force-leave reload monitor debug keyring keygen rtt"},
     {"Servers", "status info cluster operator snapshot migrate"},
+    {"Security", "acl login logout tls audit"},
     {"This program", "version completion man"}};
 
 // A line for each.
 std::string Overview() {
+  const std::vector<Command> commands = Commands();
   std::string out;
   for (const auto& [heading, words] : kTopics) {
     absl::StrAppend(&out, heading, "\n");
     const Words first = absl::StrSplit(words, ' ');
     for (const std::string& word : first) {
-      for (const Command& command : Commands()) {
+      for (const Command& command : commands) {
         if (WordsOf(command).front() != word) continue;
         constexpr size_t kColumn = 31;
         const size_t blanks = kColumn - std::min(command.words.size(), kColumn - 1);
@@ -107,7 +109,14 @@ std::vector<std::pair<std::string, std::string>> EnvironmentVariables() {
   return {{"HTTP_ADDR", "The server's HTTP address, as -http-addr."},
           {"HTTP_TOKEN", "The token, as -token."},
           {"HTTP_TOKEN_FILE", "The file that holds the token, as -token-file."},
-          {"HTTP_SSL", "Must not be true: TLS is not supported yet."}};
+          {"HTTP_AUTH", "USER[:PASSWORD] for HTTP basic authentication."},
+          {"HTTP_SSL", "If true, use TLS even without https:// in the address."},
+          {"HTTP_SSL_VERIFY", "If false, accept any server certificate. Insecure."},
+          {"CACERT", "CA certificates to trust, as -ca-file."},
+          {"CAPATH", "A directory of CA certificates, as -ca-path."},
+          {"CLIENT_CERT", "The client certificate, as -client-cert."},
+          {"CLIENT_KEY", "The key of the client certificate, as -client-key."},
+          {"TLS_SERVER_NAME", "The name in the agent's certificate, as -tls-server-name."}};
 }
 
 absl::string_view ExitCodes() {

@@ -27,6 +27,8 @@ constexpr Duration kWait = 5min;
 constexpr Duration kReplyTimeout = 1min;
 constexpr Duration kRetryMin = 1s;
 constexpr Duration kRetryMax = 30s;
+// A revoked token never recovers, but an agent may deny requests briefly while it has no servers.
+constexpr int kDenialsMax = 5;
 
 class Watcher {
  public:
@@ -37,8 +39,11 @@ class Watcher {
   // Suspends.
   absl::Status Follow() {
     Duration retry = kRetryMin;
+    int denials = 0;  // consecutive
     while (true) {
       const absl::StatusOr<http::Response> reply = Poll();
+      denials = absl::IsPermissionDenied(reply.status()) ? denials + 1 : 0;
+      if (denials == kDenialsMax) return reply.status();
       if (reply.ok()) {
         retry = kRetryMin;
         KONSUL_ASSIGN_OR_RETURN(const bool done, Report(*reply));
@@ -134,7 +139,8 @@ Command WatchCommand() {
       "COMMAND gets the current state as JSON on standard input and the index in KONSUL_INDEX\n"
       "and CONSUL_INDEX. It runs at startup and after changes, never concurrently; changes\n"
       "during a run are coalesced. The watch exits with 1 if COMMAND fails, or with 0 on SIGINT\n"
-      "or SIGTERM, which is forwarded to COMMAND. Lost connections are reported and retried.\n\n"
+      "or SIGTERM, which is forwarded to COMMAND. Lost connections are reported and retried.\n"
+      "Five consecutive 403 responses, as after the token is revoked, end the watch with 1.\n\n"
       "Without COMMAND, prints the state once, or one line per change with -follow. A missing\n"
       "key is null. Flags precede COMMAND:\n\n"
       "  konsulctl watch -type=keyprefix -prefix=config/ 'jq length'\n"

@@ -148,6 +148,22 @@ TEST_F(WatchTest, TroubleAtTheBeginningIsAnErrorAndLaterIsWaitedOut) {
   Stop();
 }
 
+TEST_F(WatchTest, BriefDenialsAreRetriedAndARevokedTokenEndsTheWatch) {
+  StartWatch({"-type=key", "-key=k", "-follow"});
+  const std::string allowed = body;
+  Change("ACL not found", 403);
+  world.RunFor(5s);
+  Change(allowed);
+  world.RunFor(60s);
+  EXPECT_FALSE(outcome);
+  Change("ACL not found", 403);
+  world.RunFor(14s);
+  EXPECT_FALSE(outcome);
+  world.RunFor(2s);
+  ASSERT_TRUE(outcome);
+  EXPECT_THAT(outcome->error, HasSubstr("403 (ACL not found)"));
+}
+
 TEST_F(WatchTest, AnIndexThatGoesBackBeginsAnew) {
   StartWatch({"-type=nodes", "-follow"});
   index = 3;

@@ -1,0 +1,75 @@
+#include "cmd/konsulctl/commands.h"
+
+namespace konsul::ctl {
+
+std::vector<Command> Commands() {
+  std::vector<Command> all = {KvGet(),
+                              KvPut(),
+                              KvDelete(),
+                              KvList(),
+                              KvExport(),
+                              KvImport(),
+                              SessionCreate(),
+                              SessionRenew(),
+                              SessionDestroy(),
+                              SessionInfo(),
+                              SessionNode(),
+                              SessionList(),
+                              TxnCommand(),
+                              EventFire(),
+                              EventList(),
+                              CatalogDatacenters(),
+                              CatalogNodes(),
+                              CatalogServices(),
+                              ServicesRegister(),
+                              ServicesDeregister(),
+                              MaintCommand(),
+                              ExplainService(),
+                              Dependencies(),
+                              WatchCommand(),
+                              LockCommand(),
+                              TemplateCommand(),
+                              SnapshotSave(),
+                              SnapshotRestore(),
+                              SnapshotInspect(),
+                              SnapshotDiff(),
+                              MembersCommand(),
+                              JoinCommand(),
+                              LeaveCommand(),
+                              ReloadCommand(),
+                              ForceLeaveCommand(),
+                              KeyringCommand(),
+                              KeygenCommand(),
+                              RttCommand(),
+                              MonitorCommand(),
+                              DebugCommand(),
+                              StatusCommand(),
+                              InfoCommand(),
+                              ClusterStatus(),
+                              ClusterPeers(),
+                              ClusterJoin(),
+                              ClusterLeave(),
+                              ClusterSnapshot(),
+                              RaftListPeers(),
+                              RaftTransferLeader(),
+                              RaftRemovePeer(),
+                              AutopilotState(),
+                              AutopilotGetConfig(),
+                              AutopilotSetConfig(),
+                              MigrateCheck(),
+                              MigrateCopy(),
+                              MigrateServices()};
+  const auto add = [&](const std::vector<Command>& more) {
+    all.insert(all.end(), more.begin(), more.end());
+  };
+  add(AclSetupCommands());
+  add(AclObjectCommands());
+  add(AclTemplatedCommands());
+  add({AclExplain(), AclSuggest()});
+  add(LoginCommands());
+  add(TlsCommands());
+  add({AuditVerify(), VersionCommand(), CompletionCommand(), ManCommand()});
+  return all;
+}
+
+}  // namespace konsul::ctl
