@@ -8,6 +8,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "absl/time/time.h"
 #include "cmd/flags/nearest.h"
@@ -119,8 +120,8 @@ std::optional<uint64_t> ParseNumber(absl::string_view text, uint64_t low, uint64
 
 std::optional<Duration> ParseDuration(absl::string_view text) {
   absl::Duration duration;
-  if (!absl::ParseDuration(text, &duration) || duration < absl::ZeroDuration() ||
-      duration > absl::Hours(24 * 365 * 100)) {
+  if (!absl::ParseDuration(absl::StrReplaceAll(text, {{"µs", "us"}, {"μs", "us"}}), &duration) ||
+      duration < absl::ZeroDuration() || duration > absl::Hours(24 * 365 * 100)) {
     return std::nullopt;
   }
   return absl::ToChronoNanoseconds(duration);

@@ -69,6 +69,7 @@ TEST(Flags, ACommandKeepsItsOwnFlags) {
 TEST(Flags, DurationsAreWrittenAsGoWritesThem) {
   EXPECT_EQ(ParseDuration("1m30s"), 90s);
   EXPECT_EQ(ParseDuration("500ms"), 500ms);
+  EXPECT_EQ(ParseDuration("1ms5µs"), 1005us);
   EXPECT_EQ(ParseDuration("0"), 0s);
   for (const char* bad : {"", "10", "-1s", "soon", "1 s", "9999999h", "inf"}) {
     EXPECT_FALSE(ParseDuration(bad)) << bad;

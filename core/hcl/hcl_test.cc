@@ -1,5 +1,7 @@
 #include "core/hcl/hcl.h"
 
+#include <gmock/gmock.h>
+
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <string>
@@ -104,6 +106,12 @@ TEST(Hcl, DepthIsBounded) {
   std::string labels = "a";
   for (size_t i = 0; i < kDepthMax; ++i) labels += " b";
   EXPECT_THAT(WhyNot(labels + "{}"), HasSubstr("nested more than 16 deep"));
+}
+
+TEST(Hcl, ACommentDoesNotHideAFileWithCrLineEnds) {
+  EXPECT_THAT(Parse("# comment\rserver = true\r").status().message(),
+              ::testing::HasSubstr("end in CR"));
+  EXPECT_TRUE(Parse("server = true # comment\r").ok());
 }
 
 TEST(Hcl, TheDeepestIsStillJson) {

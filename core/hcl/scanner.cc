@@ -62,6 +62,12 @@ absl::Status Scanner::SkipSpace() {
     if (absl::ascii_isspace(text_[at_])) {
       ++at_;
     } else if (text_[at_] == '#' || absl::StartsWith(rest(), "//")) {
+      if (text_.find('\n') == text_.npos &&
+          absl::StrContains(absl::StripAsciiWhitespace(rest()), '\r')) {
+        return ErrorAt(rest(),
+                       "the lines end in CR, so this comment would hide the rest: save the file "
+                       "with LF or CRLF line ends");
+      }
       at_ = std::min(text_.find('\n', at_), text_.size());
     } else if (absl::StartsWith(rest(), "/*")) {
       const size_t end = text_.find("*/", at_ + 2);

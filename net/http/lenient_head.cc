@@ -25,7 +25,8 @@ std::string NormalizeResponseHead(absl::string_view head) {
       const bool chunked = absl::EndsWithIgnoreCase(absl::StripAsciiWhitespace(line), "chunked");
       if (chunked && status[0] != "HTTP/1.0") framing = "Transfer-Encoding: chunked\r\n";
     } else if (absl::EqualsIgnoreCase(name, "Content-Length")) {
-      if (framing.empty()) framing = absl::StrCat(line, "\r\n");
+      const bool has_value = !absl::StripAsciiWhitespace(line.substr(name.size() + 1)).empty();
+      if (framing.empty() && has_value) framing = absl::StrCat(line, "\r\n");
     } else if (!absl::EndsWithIgnoreCase(name, "Connection")) {
       absl::StrAppend(&out, line, "\r\n");
     }

@@ -10,6 +10,7 @@ TEST(LenientHead, AcceptsWhatGoAccepts) {
   for (const char* text :
        {"HTTP/1.1 200 OK\nContent-Length: 2\n\nok", "HTTP/1.1 200\r\nContent-Length: 2\r\n\r\nok",
         "HTTP/2.0  200 OK\r\nContent-Length: 2\r\n\r\nok",
+        "HTTP/1.1 200 OK\r\nContent-Length:\r\nContent-Length: 2\r\n\r\nok",
         "HTTP/1.1 200 OK\r\nA: b\r\n c\r\nContent-Length: 2\r\n\r\nok",
         "HTTP/1.1 200 OK\r\nA b : c\r\nContent-Length: 2\r\nContent-Length: 2\r\n\r\nok",
         ("HTTP/1.1 200 OK\r\nContent-Length: 9\r\nTransfer-Encoding: "

@@ -61,7 +61,7 @@ class Lookup final : public EventSink {
   }
 
   absl::StatusOr<std::vector<std::string>> Run(const std::string& host, const std::string& servers,
-                                               Instant deadline) {
+                                               Instant deadline, bool hosts_file_only = false) {
     // Forms such as 127.1, which the C library accepts and c-ares does not.
     if (in_addr raw{}; inet_aton(host.c_str(), &raw) != 0) {
       std::array<char, INET_ADDRSTRLEN> text{};
@@ -72,7 +72,11 @@ class Lookup final : public EventSink {
     options.sock_state_cb_data = this;
     options.timeout =
         1000;  // ms, doubled in each round: a second server is tried within a check's timeout
-    int error = ares_init_options(&channel_, &options, ARES_OPT_SOCK_STATE_CB | ARES_OPT_TIMEOUTMS);
+    char from_file[] = "f";
+    options.lookups = from_file;
+    int error = ares_init_options(
+        &channel_, &options,
+        ARES_OPT_SOCK_STATE_CB | ARES_OPT_TIMEOUTMS | (hosts_file_only ? ARES_OPT_LOOKUPS : 0));
     if (error == ARES_SUCCESS && !servers.empty()) {
       error = ares_set_servers_ports_csv(channel_, servers.c_str());
     }
@@ -150,6 +154,8 @@ class Lookup final : public EventSink {
 
 absl::StatusOr<std::vector<std::string>> RealNames::Find(const std::string& host,
                                                          Instant deadline) {
+  // As in Go, "::" stands for this machine in both families.
+  if (host == "::") return std::vector<std::string>{host, "0.0.0.0"};
   if (ToSocketAddress({host, 0}).ok()) return std::vector{host};
   // RFC 6761, 6.3.
   if (absl::EqualsIgnoreCase(absl::StripSuffix(host, "."), "localhost")) {
@@ -161,6 +167,11 @@ absl::StatusOr<std::vector<std::string>> RealNames::Find(const std::string& host
   }
   ++open_;
   const absl::Cleanup done = [this] { --open_; };
+  // c-ares does not find a name with a final dot in the hosts file.
+  if (host.ends_with('.')) {
+    auto listed = Lookup(reactor_).Run(host.substr(0, host.size() - 1), servers_, deadline, true);
+    if (listed.ok()) return listed;
+  }
   return Lookup(reactor_).Run(host, servers_, deadline);
 }
 

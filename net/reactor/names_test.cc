@@ -49,6 +49,8 @@ TEST(NamesTest, AreFoundOrNamed) {
     const auto find = [&](const char* host) { return names.Find(host, Instant::Never()); };
     EXPECT_THAT(find("127.0.0.1").value(), ElementsAre("127.0.0.1"));
     EXPECT_THAT(find("::1").value(), ElementsAre("::1"));
+    EXPECT_THAT(find("::").value(), ElementsAre("::", "0.0.0.0"));
+    EXPECT_THAT(find("two.test.").value(), ElementsAre("127.0.0.8", "127.0.0.9"));
     EXPECT_THAT(find("localhost").value(), ElementsAre("127.0.0.1", "::1"));
     EXPECT_THAT(find("two.test").value(), ElementsAre("127.0.0.8", "127.0.0.9"));
     const absl::Status missing = find("no such host").status();
