@@ -5,7 +5,7 @@
 set -euo pipefail
 
 compiler=$1
-read -ra private <<<"$(pkg-config --static --libs-only-l re2 libssl)"
+read -ra private <<<"$(pkg-config --static --libs-only-l re2 cjose jansson libssl)"
 command=() archives=() previous=
 for word in "$@" "${private[@]}"; do
   [ "$previous" != -o ] || output=$word

@@ -25,6 +25,11 @@ std::string ForAddressInUse(absl::string_view message, const Config& config) {
     port = config.serf_lan_port;
     flag = "-serf-lan-port";
   }
+  if (absl::StrContains(message, "-https-port")) {
+    http = true;
+    port = config.https_port;
+    flag = "-https-port";
+  }
   if (absl::StrContains(message, "-dns-port")) {
     http = true;  // it is where clients are
     port = config.dns_port;

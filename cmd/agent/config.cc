@@ -17,6 +17,8 @@
 #include "cmd/agent/config_file.h"
 #include "cmd/agent/consul_keys.h"
 #include "cmd/agent/definitions.h"
+#include "cmd/agent/secure.h"
+#include "cmd/agent/security_settings.h"
 #include "cmd/agent/settings.h"
 #include "cmd/flags/nearest.h"
 #include "core/base/status.h"
@@ -41,6 +43,7 @@ struct Sources {
   // Keys that mean nothing here, with their places, by what is missing without them.
   std::map<std::string, std::vector<std::string>> without_effect;
   std::vector<std::string> unknown;  // a sentence for each
+  std::string audit_sink;
 };
 
 // To a list that a file has begun, or in the place of what was there.
@@ -93,6 +96,14 @@ std::string Unknown(const std::string& key) {
 absl::Status Take(const std::string& source, FileItems items,
                   const std::function<size_t(const std::string& key)>& line_of, Sources& sources) {
   for (auto& [key, values] : items) {
+    // Consul's audit.sink.NAME.path is audit.path here.
+    if (const size_t dot = key.rfind('.');
+        key.starts_with("audit.sink.") && dot > sizeof("audit.sink")) {
+      if (!sources.audit_sink.empty() && sources.audit_sink != key.substr(0, dot))
+        return absl::InvalidArgumentError(absl::StrCat(source, ": audit has one sink at most"));
+      sources.audit_sink = key.substr(0, dot);
+      key.replace(0, dot, "audit");
+    }
     if (IsDefinition(key)) {
       for (size_t i = 0; i < values.size(); ++i) {
         const std::string place = values.size() > 1 ? absl::StrCat(key, "[", i, "]") : key;
@@ -222,6 +233,7 @@ absl::Status Check(const Config& config) {
 
 // Fills in what follows from the rest.
 absl::Status Complete(bool has_bind, Config& config) {
+  KONSUL_RETURN_IF_ERROR(ReadSecure(config));
   if (config.dev) {
     config.server = true;
     if (config.bootstrap_expect == 0) config.bootstrap_expect = 1;
@@ -235,6 +247,7 @@ absl::Status Complete(bool has_bind, Config& config) {
   }
   // Whoever has to do with other machines has to be reached by them.
   if (!has_bind && !is_alone) config.bind_addr = "0.0.0.0";
+  KONSUL_RETURN_IF_ERROR(CheckSecurity(config));
   KONSUL_RETURN_IF_ERROR(Check(config));
   KONSUL_RETURN_IF_ERROR(CheckDefinitions(config));
   if (config.server && config.bootstrap_expect == 0 && config.retry_join.empty() &&
@@ -267,7 +280,20 @@ std::vector<env::Endpoint> Config::HttpAddresses() const {
   std::vector<env::Endpoint> all;
   if (http_port < 0) return all;
   for (const std::string& host : client_addrs) {
-    all.push_back({host, static_cast<uint16_t>(host.starts_with('/') ? 0 : http_port)});
+    // With -secure, tokens cross the network only over HTTPS.
+    const bool stays =
+        !secure || host.starts_with('/') || host.starts_with("127.") || host == "::1";
+    all.push_back(
+        {stays ? host : "127.0.0.1", static_cast<uint16_t>(host.starts_with('/') ? 0 : http_port)});
+  }
+  return WithoutOverlap(all);
+}
+
+std::vector<env::Endpoint> Config::HttpsAddresses() const {
+  std::vector<env::Endpoint> all;
+  if (https_port <= 0) return all;
+  for (const std::string& host : https_addrs.empty() ? client_addrs : https_addrs) {
+    if (!host.starts_with('/')) all.push_back({host, static_cast<uint16_t>(https_port)});
   }
   return WithoutOverlap(all);
 }
@@ -332,6 +358,7 @@ absl::StatusOr<Config> LoadConfig(const flags::Parsed& flags, const Environment&
          one.values.back().starts_with("unix:"))) {
       config.dns_addrs = config.client_addrs;
     }
+    if (Settings()[i].key == "addresses.http") config.https_addrs = config.client_addrs;
     const absl::Status applied = Settings()[i].apply(one.values, config);
     if (!applied.ok()) wrong.push_back(absl::StrCat(one.origin, ": ", applied.message()));
   }

@@ -85,6 +85,12 @@ struct Config {
   bool enable_local_script_checks = false;  // for those of configuration files
   std::vector<std::string> dns_addrs;       // empty: client_addrs
   dns::Options dns;
+  int32_t https_port = 0;                // 0: not given; -1: none
+  std::vector<std::string> https_addrs;  // empty: client_addrs
+  record::Texts security;                // by current key (security_settings.h)
+  bool secure = false;
+  std::string join_token;       // or the name of its file
+  std::string join_acl_secret;  // the ACL token in it
   net_api::Policy http_policy;
   uint32_t http_max_header_bytes = 0;  // 0: the default
   Duration session_ttl_min{};          // likewise
@@ -101,6 +107,7 @@ struct Config {
   bool leaves_on_interrupt() const { return !skip_leave_on_interrupt.value_or(server); }
   env::Endpoint ServerAddress() const { return {bind_addr, server_port}; }
   std::vector<env::Endpoint> HttpAddresses() const;
+  std::vector<env::Endpoint> HttpsAddresses() const;
   std::vector<env::Endpoint> DnsAddresses() const;
 };
 

@@ -20,9 +20,6 @@ struct Keys {
   absl::string_view missing;
 };
 
-constexpr absl::string_view kNoAcl =
-    "there is no access control yet: whoever reaches the HTTP API may read and change everything";
-constexpr absl::string_view kNoTls = "there is no TLS yet: what is sent can be read on its way";
 constexpr absl::string_view kNoMesh = "there is no service mesh yet";
 constexpr absl::string_view kNoWan = "datacenters cannot be joined yet";
 constexpr absl::string_view kNoUi = "there is no web interface yet";
@@ -32,36 +29,23 @@ constexpr absl::string_view kEnterprise = "only Consul Enterprise has this";
 constexpr absl::string_view kFixed = "this is not adjustable";
 
 constexpr Keys kKeys[] = {
-    {"acl", "enabled", "false", kNoAcl},
-    {"acl",
-     "default_policy down_policy enable_key_list_policy enable_token_persistence "
-     "enable_token_replication msp_disable_bootstrap policy_ttl role_ttl token_ttl tokens.*",
-     "*", ""},
-    {"",
-     "acl_agent_master_token acl_agent_token acl_datacenter acl_default_policy acl_down_policy "
-     "acl_enable_key_list_policy acl_enforce_version_8 acl_master_token acl_replication_token "
-     "acl_token acl_ttl "
-     "enable_acl_replication",
-     "", kNoAcl},
-    {"addresses", "https", "", kNoTls},
+    {"acl", "enable_token_replication msp_disable_bootstrap disabled_ttl", "*", ""},
+    {"acl", "tokens.managed_service_provider.*", "", kEnterprise},
+    {"", "acl_enforce_version_8", "true", "all rule types are always enforced"},
+    {"", "enable_acl_replication", "false", kNoWan},
     {"addresses", "grpc grpc_tls", "", kNoMesh},
     {"",
      "advertise_addr_ipv4 advertise_addr_ipv6 advertise_addr_wan_ipv4 advertise_addr_wan_ipv6 "
      "tagged_addresses",
      "", "-advertise names the one address that others are told"},
     {"", "advertise_reconnect_timeout", "", "all failed members go after `reconnect_timeout`"},
-    {"auto_config", "*", "false", kNoTls},
-    {"auto_encrypt", "*", "false", kNoTls},
+    {"auto_config", "*", "*", ""},
     {"autopilot", "disable_upgrade_migration", "*", ""},
     {"autopilot", "redundancy_zone_tag upgrade_version_tag", "", kEnterprise},
     {"", "auto_reload_config", "false", "SIGHUP or /v1/agent/reload has the files read again"},
     {"cache", "entry_fetch_max_burst entry_fetch_rate", "", kFixed},
-    {"", "ca_file ca_path cert_file key_file tls_cipher_suites tls_min_version", "", kNoTls},
-    {"",
-     "verify_incoming verify_incoming_https verify_incoming_rpc verify_outgoing "
-     "verify_server_hostname tls_prefer_server_cipher_suites",
-     "false", kNoTls},
-    {"", "server_name", "", kNoTls},
+    {"", "tls_prefer_server_cipher_suites", "*", ""},
+    {"", "server_name", "", "servers are verified as server.DATACENTER.DOMAIN"},
     {"", "check_update_interval", "", "a changed output is told once a minute"},
     {"cloud", "*", "", "there is no such cloud service"},
     {"config_entries", "*", "", kNoMesh},
@@ -77,7 +61,7 @@ constexpr Keys kKeys[] = {
     {"", "disable_http_unprintable_char_filter", "false", "such requests are refused"},
     {"", "disable_keyring_file", "false", "keys of gossip are kept in the data directory"},
     {"", "discovery_max_stale", "", "`?stale` and `?max_stale` do this for each request"},
-    {"", "enable_agent_tls_for_checks", "false", "checks have no certificate of their own"},
+
     {"", "enable_central_service_config", "*", ""},
     {"", "enable_debug", "false", "there is nothing to be profiled by"},
     {"", "enable_syslog syslog_facility", "false", "log lines go to the standard error"},
@@ -95,7 +79,7 @@ constexpr Keys kKeys[] = {
     {"http_config", "use_cache", "*", ""},
     {"", "license_path", "*", ""},
     {"", "log_sublevels.*", "", "`log_level` is that of all lines"},
-    {"limits", "https_handshake_timeout rpc_handshake_timeout", "", kNoTls},
+    {"limits", "rpc_handshake_timeout", "", kFixed},
     {"limits", "request_limits.*", "disabled -1", "who asks for too much waits behind others"},
     {"limits",
      "kv_max_value_size rpc_client_timeout rpc_max_burst rpc_max_conns_per_client rpc_rate "
@@ -104,13 +88,13 @@ constexpr Keys kKeys[] = {
     {"locality", "region zone", "", "`?near` goes by measured times"},
     {"peering", "*", "false", kNoWan},
     {"performance", "leave_drain_time rpc_hold_timeout", "", kFixed},
-    {"ports", "https", "-1", kNoTls},
+
     {"ports", "serf_wan", "-1", kNoWan},
     {"ports",
      "expose_max_port expose_min_port grpc grpc_tls proxy_max_port proxy_min_port "
      "sidecar_max_port sidecar_min_port",
      "-1", kNoMesh},
-    {"", "primary_datacenter", "", kNoWan},
+
     {"", "primary_gateways primary_gateways_interval", "", kNoWan},
     {"", "protocol raft_protocol", "*", ""},
     {"", "raft_snapshot_interval", "", "`raft_snapshot_threshold` alone decides"},
@@ -143,13 +127,13 @@ constexpr Keys kKeys[] = {
      "circonus_check_search_tag circonus_check_tags circonus_submission_interval "
      "circonus_submission_url dogstatsd_addr dogstatsd_tags statsd_address statsite_address",
      "", kNoPush},
-    {"tls", "defaults.* internal_rpc.* https.* grpc.*", "false", kNoTls},
+    {"tls", "grpc.*", "false", kNoMesh},
     {"", "ui", "false", kNoUi},
     {"", "ui_content_path ui_dir", "", kNoUi},
     {"ui_config", "*", "false", kNoUi},
     {"xds", "*", "", kNoMesh},
     {"", "snapshot_agent.*", "", kEnterprise},
-    {"audit", "*", "false", kEnterprise},
+    {"audit", "rpc_enabled", "*", ""},
     {"reporting", "*", "*", ""},
     {"", "non_voting_server partition read_replica segment segments segments.*", "false",
      kEnterprise},
@@ -207,7 +191,7 @@ const std::vector<ConsulFlag>& ConsulFlags() {
         {Kind::kString,
          "default-query-time "
          "grpc-port:ports.grpc grpc-tls-port:ports.grpc_tls "
-         "https-port:ports.https max-query-time protocol raft-protocol retry-interval "
+         "max-query-time protocol raft-protocol retry-interval "
          "retry-interval-wan retry-max retry-max-wan segment serf-lan-bind:serf_lan "
          "serf-wan-bind:serf_wan serf-wan-port:ports.serf_wan ui-content-path ui-dir"},
         {Kind::kList,

@@ -9,6 +9,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
+#include "cmd/agent/security_settings.h"
 #include "core/env/unix_socket.h"
 #include "core/record/text.h"
 
@@ -36,7 +37,8 @@ std::string DebugConfig(const Config& config) {
   for (const auto& [name, seconds] : dns.service_ttl)
     service_ttl[name] = FormatDuration(seconds * 1s);
   return json::serialize(json::object{
-      {"ACLsEnabled", false},
+      {"ACLDefaultPolicy", AclOptionsOf(config).default_deny ? "deny" : "allow"},
+      {"ACLsEnabled", AclOptionsOf(config).enabled},
       {"AutopilotCleanupDeadServers", config.cleanup_dead_servers},
       {"AutopilotLastContactThreshold", FormatDuration(config.last_contact_threshold)},
       {"AutopilotMaxTrailingLogs", config.max_trailing_logs},
@@ -74,7 +76,8 @@ std::string DebugConfig(const Config& config) {
       {"HTTPMaxConnsPerClient", config.http_max_conns_per_client},
       {"HTTPPort", config.http_port},
       {"HTTPResponseHeaders", json::value_from(config.http_policy.response_headers)},
-      {"HTTPSPort", -1},
+      {"HTTPSAddrs", Addresses(config.HttpsAddresses(), {"tcp://"})},
+      {"HTTPSPort", config.https_port == 0 ? -1 : config.https_port},
       {"LeaveOnTerm", config.leaves_on_terminate()},
       {"LogLevel", absl::AsciiStrToUpper(LogLevelName(config.log_level))},
       {"NodeMeta", json::value_from(config.node_meta)},

@@ -59,14 +59,15 @@ LogFile::~LogFile() {
   if (fd_ >= 0) close(fd_);
 }
 
-void LogFile::Write(absl::string_view line) {
+bool LogFile::Write(absl::string_view line) {
   {
     const std::lock_guard lock(mutex_);
-    if (waiting_bytes_ + line.size() > kWaitingMax) return;
+    if (waiting_bytes_ + line.size() > options_.waiting_max) return false;
     waiting_bytes_ += line.size();
     waiting_.push_back({clock_.WallNow(), std::string(line)});
   }
   changed_.notify_one();
+  return true;
 }
 
 void LogFile::Run() {
@@ -79,36 +80,37 @@ void LogFile::Run() {
       lines.swap(waiting_);
       waiting_bytes_ = 0;
     }
-    for (const Line& line : lines) WriteNow(line);
+    for (const Line& line : lines) failed_ += !WriteNow(line);
     lines.clear();
   }
 }
 
 absl::Status LogFile::Begin(WallTime now) {
-  fd_ = open(options_.path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0640);
+  fd_ = open(options_.path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, options_.mode);
   struct stat info;
   if (fd_ < 0 || fstat(fd_, &info) != 0) {
-    return absl::ErrnoToStatus(
-        errno, absl::StrCat("the log file ", options_.path, " cannot be written (-log-file)"));
+    return absl::ErrnoToStatus(errno, absl::StrCat("the log file ", options_.path,
+                                                   " cannot be written (", options_.setting, ")"));
   }
   bytes_ = static_cast<uint64_t>(info.st_size);
   begun_ = bytes_ == 0 ? now : MadeAt(fd_, now);
   return absl::OkStatus();
 }
 
-void LogFile::WriteNow(const Line& line) {
+bool LogFile::WriteNow(const Line& line) {
   const bool is_large = options_.rotate_bytes > 0 && bytes_ >= options_.rotate_bytes;
   const bool is_old = line.time.ns - begun_.ns >= options_.rotate_after.count();
   if (fd_ >= 0 && bytes_ > 0 && (is_large || is_old)) Rotate(line.time);
-  if (fd_ < 0 && !Begin(line.time).ok()) return;
+  if (fd_ < 0 && !Begin(line.time).ok()) return false;
   absl::string_view text = line.text;
   while (!text.empty()) {
     const ssize_t put = write(fd_, text.data(), text.size());
     if (put < 0 && errno == EINTR) continue;
-    if (put <= 0) return;
+    if (put <= 0) return false;
     bytes_ += static_cast<uint64_t>(put);
     text.remove_prefix(static_cast<size_t>(put));
   }
+  return true;
 }
 
 void LogFile::Rotate(WallTime now) {

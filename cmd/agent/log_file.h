@@ -2,6 +2,7 @@
 #ifndef KONSUL_CMD_AGENT_LOG_FILE_H_
 #define KONSUL_CMD_AGENT_LOG_FILE_H_
 
+#include <atomic>
 #include <condition_variable>
 #include <cstdint>
 #include <memory>
@@ -24,15 +25,16 @@ struct LogFileOptions {
   uint64_t rotate_bytes = 0;  // 0: any size
   Duration rotate_after = 24h;
   int32_t files_max = 0;  // older ones that are kept; 0: all of them, -1: none
+  uint32_t mode = 0640;
+  size_t waiting_max =
+      1 << 20;  // bytes that wait for the disk: it may stand still, and the node must not
+  std::string setting = "-log-file";  // for errors
 };
 
 // An older one of "agent.log" is called "agent-1703361600123456789.log", by the nanoseconds of the
 // clock when it ended.
 class LogFile {
  public:
-  // Lines that wait for the disk. It may stand still, and the node must not.
-  static constexpr size_t kWaitingMax = 1 << 20;
-
   // Goes on with a file that is there. Errors name it. `clock` outlives this.
   static absl::StatusOr<std::unique_ptr<LogFile>> Open(const env::Clock& clock,
                                                        LogFileOptions options);
@@ -41,7 +43,9 @@ class LogFile {
   LogFile& operator=(const LogFile&) = delete;
 
   // Never waits. What the disk does not take is lost; standard error has it, too.
-  void Write(absl::string_view line);
+  // False: too much is waiting.
+  bool Write(absl::string_view line);
+  uint64_t failed() const { return failed_; }  // lines that the disk refused
 
  private:
   struct Line {
@@ -53,7 +57,7 @@ class LogFile {
       : clock_(clock), options_(std::move(options)) {}
   absl::Status Begin(WallTime now);
   void Run();
-  void WriteNow(const Line& line);
+  bool WriteNow(const Line& line);
   void Rotate(WallTime now);
 
   const env::Clock& clock_;
@@ -64,6 +68,7 @@ class LogFile {
   uint64_t bytes_ = 0;
   WallTime begun_;
 
+  std::atomic<uint64_t> failed_ = 0;
   std::mutex mutex_;
   std::condition_variable changed_;
   std::vector<Line> waiting_;

@@ -8,6 +8,7 @@
 #include "cmd/agent/access.h"
 #include "cmd/agent/dns_settings.h"
 #include "cmd/agent/http_settings.h"
+#include "cmd/agent/security_settings.h"
 
 namespace konsul::agent {
 namespace {
@@ -107,7 +108,8 @@ std::vector<Setting> MakeSettings() {
          "pid_file", Text(&Config::pid_file)),
       Live(&Config::ca_file,
            {"ca-file", Kind::kString, "FILE",
-            "CA certificates (PEM) that health checks trust in addition to the system's."},
+            "CA certificates (PEM) for RPC and HTTPS. Health checks trust them in addition to the "
+            "system's."},
            "tls.defaults.ca_file", CaFile()),
       Of({"http-port", Kind::kString, "PORT", "HTTP API port; -1 disables. Default: 8500."},
          "ports.http", Port(&Config::http_port)),
@@ -237,6 +239,7 @@ const std::vector<Setting>& Settings() {
     std::vector<Setting> all = MakeSettings();
     for (Setting& each : DnsSettings()) all.push_back(std::move(each));
     for (Setting& each : HttpSettings()) all.push_back(std::move(each));
+    for (Setting& each : SecuritySettings()) all.push_back(std::move(each));
     return all;
   }();
   return settings;

@@ -1,4 +1,4 @@
-add_executable(konsul main.cc agent.cc process.cc recover.cc service_manager.cc)
+add_executable(konsul main.cc agent.cc process.cc recover.cc security.cc service_manager.cc)
 konsul_precompile(konsul)
 target_link_libraries(konsul PRIVATE cmd_agent cmd_node net_reactor net_tls)
 target_compile_definitions(konsul PRIVATE KONSUL_VERSION="${PROJECT_VERSION}")

@@ -22,6 +22,7 @@
 #include "cmd/agent/tables_seal.h"
 #include "cmd/cloud/aws.h"
 #include "cmd/flags/read_file.h"
+#include "cmd/konsul/security.h"
 #include "cmd/konsul/service_manager.h"
 #include "cmd/node/agent.h"
 #include "cmd/node/node.h"
@@ -56,6 +57,7 @@ raft::Options RaftOptions(const Config& config) {
 
 node::Options NodeOptions(const Config& config, const env::Env& env) {
   node::Options options;
+  AddSecurityOptions(config, options);
   options.name = config.node_name;
   options.node_id = config.node_id;
   options.watches = config.watches;
@@ -225,17 +227,16 @@ absl::Status Start(const Config& config, const ConfigLoader& reload, reactor::Re
   const auto run_aside = [&](const std::function<void()>& work) {
     world.io_pool().Run([&] { return work(), true; });
   };
-  const absl::StatusOr<std::unique_ptr<tls::Client>> tls =
-      tls::Client::Make(env.clock, world.scheduler(), run_aside, config.ca_file);
-  if (!tls.ok()) return Annotate(tls.status(), "-ca-file");
-  options.tls = tls->get();
+  KONSUL_ASSIGN_OR_RETURN(const std::unique_ptr<Security> security,
+                          Security::Open(env, config, run_aside));
+  security->Attach(config, options);
   const auto read = [&](const std::string& path) {
     return world.io_pool().Run([&]() -> std::optional<std::string> {
       const absl::StatusOr<std::string> text = flags::ReadFile(path);
       return text.ok() ? std::optional(*text) : std::nullopt;
     });
   };
-  cloud::Aws aws(env, **tls, {.variable = Variable, .file = read});
+  cloud::Aws aws(env, security->client(), {.variable = Variable, .file = read});
   options.find_servers = ServersToJoin(config, aws, names);
   reactor::RealPrograms programs(world.reactor(), world.io_pool());
   if (config.enable_script_checks || config.enable_local_script_checks) {
@@ -244,9 +245,7 @@ absl::Status Start(const Config& config, const ConfigLoader& reload, reactor::Re
   }
   Process process(world.io_pool(), logger, config, reload,
                   config.data_dir.empty() ? "/" : env.disk.root());
-  process.prepare = [&](const Config& next) {
-    return Annotate((*tls)->Reload(next.ca_file), "-ca-file");
-  };
+  process.prepare = [&](const Config& next) { return security->Reload(next); };
   options.reloaded = [&] { return NodeOptions(process.config(), env); };
   options.watch_programs = &programs;
   absl::Status result;

@@ -11,12 +11,15 @@
 #include <utility>
 #include <vector>
 
+#include "absl/time/clock.h"
 #include "cmd/agent/config.h"
+#include "cmd/agent/secure.h"
 #include "cmd/flags/flags.h"
 #include "cmd/flags/nearest.h"
 #include "cmd/flags/variables.h"
 #include "cmd/konsul/agent.h"
 #include "cmd/konsul/recover.h"
+#include "cmd/konsul/security.h"
 #include "net/tls/client.h"
 
 namespace konsul {
@@ -101,7 +104,12 @@ int Agent(const std::vector<std::string>& args) {
   // Whoever starts an agent and changes its files may ask at once for a reload. That waits until
   // the agent can hear it, and does not end the process.
   HoldBack({SIGHUP});
-  const auto load = [&] { return agent::LoadConfig(*parsed, Environment, MachineName()); };
+  const auto load = [&]() -> absl::StatusOr<agent::Config> {
+    KONSUL_ASSIGN_OR_RETURN(agent::Config config,
+                            agent::LoadConfig(*parsed, Environment, MachineName()));
+    KONSUL_RETURN_IF_ERROR(agent::PrepareSecure(config, {absl::GetCurrentTimeNanos()}));
+    return config;
+  };
   absl::StatusOr<agent::Config> config = load();
   if (!config.ok()) return UsageError(config.status().message());
   std::vector<std::string> variables = agent::AgentVariables();
@@ -144,7 +152,8 @@ int Validate(const std::vector<std::string>& args) {
   absl::StatusOr<agent::Config> config =
       agent::LoadConfig(files, Environment, MachineName(), &incomplete);
   if (const absl::Status tls =
-          config.ok() ? tls::Client::CheckFile(config->ca_file) : config.status();
+          config.ok() ? agent::CheckSecurityFiles(*config, {absl::GetCurrentTimeNanos()})
+                      : config.status();
       !tls.ok())
     config = tls;
   if (!config.ok()) {

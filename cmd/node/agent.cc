@@ -1,6 +1,7 @@
 #include "cmd/node/agent.h"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <memory>
 #include <utility>
@@ -10,6 +11,7 @@
 #include "cmd/node/dns.h"
 #include "cmd/node/frontend.h"
 #include "cmd/node/pool.h"
+#include "cmd/node/security.h"
 #include "core/agent/agent.h"
 #include "core/agent/remote_catalog.h"
 #include "core/api/node.h"
@@ -37,8 +39,7 @@ forward::ServerLink::Options LinkOptionsOf(const Options& options, NodeId id,
                                            uint16_t gossip_port) {
   forward::ServerLink::Options out;
   out.agent = {id, options.name, options.datacenter, gossip_port};
-  out.rpc = rpc::Options{}.ScaledBy(options.timeout_factor);
-  out.rpc.join_secret = options.join_secret;
+  out.rpc = RpcOptionsOf(options, false);
   out.limits.silence *= options.timeout_factor;
   return out;
 }
@@ -108,15 +109,20 @@ absl::Status RunAgent(const env::Env& env, const Options& options) {
     return link.Ask(request, body_max, deadline);
   };
   forward::Cache cache(env, ask,
-                       [&](const http::Request& request) { return forwarder.Handle(request); });
-  agent::RemoteCatalog catalog(options.name, ask, [&] { return link.restored(); });
-  agent::Agent agent(env, SelfOf(env, options, UuidOf(options, identity.id), pool.get()), catalog,
-                     MeansOf(env, options));
+                       [&](const http::Request& request) { return forwarder.Handle(request); },
+                       {.serves_unwatched = !options.acl.denies_when_down()});
+  acl::Runtime security(node, RuntimeOptionsOf(env, options),
+                        options.acl.enabled ? acl::MakeAgentResolver(node, ask) : nullptr);
+  KONSUL_RETURN_IF_ERROR(security.ConfigureTokens(options.tokens));
+  agent::RemoteCatalog catalog(options.name, ask, [&] { return link.restored(); }, &node.tokens);
+  agent::Agent agent(env,
+                     SelfOf(env, options, UuidOf(options, identity.id), pool.get(), node.tokens),
+                     catalog, MeansOf(env, options));
   KONSUL_RETURN_IF_ERROR(agent.Load(process.definitions()));
   node.agent = &agent;
 
   const net_api::Routes routes(node, features::AllEndpoints());
-  const auto ask_servers = [&](const http::Request& request) {
+  const http::Handler ask_servers = [&](const http::Request& request) {
     const api::Endpoint* endpoint = routes.router().Find(request);
     const bool cached = endpoint != nullptr && endpoint->reads == api::Reads::kBlocking &&
                         request.HasQuery("cached");
@@ -128,8 +134,8 @@ absl::Status RunAgent(const env::Env& env, const Options& options) {
     const absl::Status status = net_api::CheckBrowser(request, node.options.hosts);
     if (!status.ok()) return http::Response::Text(403, status.message());
     // Servers would take it for the agent's own word.
-    if (agent::CatalogService::IsFor(request)) return routes.Handle(request);
-    return ask_servers(request);
+    if (IsInternal(request)) return routes.Handle(request);
+    return WithToken(node.tokens.fallback, request, ask_servers);
   };
   node.asks = [&] {
     const auto connection = link.current();
@@ -146,6 +152,12 @@ absl::Status RunAgent(const env::Env& env, const Options& options) {
         [&](std::vector<env::Endpoint> found) { discovered = std::move(found); });
   });
   fibers.Spawn("agent", [&] { agent.Run(); });
+  if (options.enrollment)
+    fibers.Spawn("enrollment", [&] {
+      acl::KeepEnrolled(node, *options.enrollment,
+                        std::bind_front(&forward::ServerLink::AskAnonymously, &link),
+                        [&] { return link.current() != nullptr; });
+    });
   if (pool != nullptr) {
     fibers.Spawn("gossip", [&] { pool->Run(*gossip_ports); });
     fibers.Spawn("gossip-servers", [&] {

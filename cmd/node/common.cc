@@ -29,10 +29,10 @@ absl::StatusOr<std::unique_ptr<env::Listener>> Listen(const env::Env& env,
 }
 
 std::string HttpPlaces(const Options& options) {
-  if (options.http.empty()) return "off";
-  return absl::StrJoin(options.http, ",", [](std::string* out, const env::Endpoint& each) {
-    absl::StrAppend(out, each.ToString());
-  });
+  std::vector<std::string> places;
+  for (const env::Endpoint& each : options.http) places.push_back(each.ToString());
+  for (const env::Endpoint& each : options.https) places.push_back("https://" + each.ToString());
+  return places.empty() ? "off" : absl::StrJoin(places, ",");
 }
 
 env::Endpoint Advertised(const Options& options, const env::Endpoint& local) {
@@ -41,6 +41,8 @@ env::Endpoint Advertised(const Options& options, const env::Endpoint& local) {
 
 api::Options ApiOptionsOf(const Options& options) {
   api::Options out;
+  out.name = options.name;
+  out.acl = options.acl;
   out.autopilot = options.autopilot;
   // Between nodes it stays as it was written: older versions compare it letter by letter.
   out.datacenter = absl::AsciiStrToLower(options.datacenter);
@@ -77,7 +79,7 @@ std::string UuidOf(const Options& options, NodeId id) {
 }
 
 agent::Self SelfOf(const env::Env& env, const Options& options, const std::string& uuid,
-                   const gossip::Pool* pool) {
+                   const gossip::Pool* pool, const api::AgentTokens& tokens) {
   const auto name_is_taken = [pool, &clock = env.clock, patience = env.After(kPoolPatience)] {
     if (pool == nullptr) return false;
     const gossip::Gossip& gossip = pool->gossip();
@@ -102,7 +104,8 @@ agent::Self SelfOf(const env::Env& env, const Options& options, const std::strin
           .wan = options.advertised_wan,
           .name_is_taken = name_is_taken,
           .id_taken_by = id_taken_by,
-          .output_max = options.check_output_max};
+          .output_max = options.check_output_max,
+          .tokens = &tokens};
 }
 
 agent::Means MeansOf(const env::Env& env, const Options& options) {

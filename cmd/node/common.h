@@ -38,10 +38,10 @@ api::Options ApiOptionsOf(const Options& options);
 api::HttpLoad LoadOf(const http::Server& server);
 // The ID that others know a client agent by: a UUID.
 std::string UuidOf(const Options& options, NodeId id);
-// What the catalog is to know of this node. `pool` and the clock outlive the agent; null: there is
-// no pool.
+// What the catalog is to know of this node. `pool`, `tokens` and the clock outlive the agent; null:
+// there is no pool.
 agent::Self SelfOf(const env::Env& env, const Options& options, const std::string& uuid,
-                   const gossip::Pool* pool);
+                   const gossip::Pool* pool, const api::AgentTokens& tokens);
 // With which the agent's checks look at services.
 agent::Means MeansOf(const env::Env& env, const Options& options);
 

@@ -43,6 +43,7 @@ Dns::Dns(const env::Env& env, const Options& options, const DnsPorts& ports, htt
     : env_(env),
       datacenter_(absl::AsciiStrToLower(options.datacenter)),
       ask_(std::move(ask)),
+      serves_outdated_(!options.acl.denies_when_down()),
       options_(options.dns),
       zone_(MakeZone()),
       server_(env, zone_),
@@ -58,6 +59,7 @@ Dns::Dns(const env::Env& env, const Options& options, const DnsPorts& ports, htt
 std::shared_ptr<dns::Zone> Dns::MakeZone() const {
   dns::Options options = options_;
   options.datacenter = datacenter_;
+  options.directory.serves_outdated = serves_outdated_;
   if (mutation::On(Mutation::kDnsAbsenceLasts)) options.soa.min_ttl = options.soa.retry;
   return std::make_shared<dns::Zone>(env_, options, ask_);
 }
@@ -65,6 +67,10 @@ std::shared_ptr<dns::Zone> Dns::MakeZone() const {
 void Dns::Use(const dns::Options& options) {
   if (options == options_) return;  // what the zone remembers is worth something
   options_ = options;
+  Flush();
+}
+
+void Dns::Flush() {
   zone_ = MakeZone();
   server_.Use(zone_);
 }

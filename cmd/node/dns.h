@@ -37,6 +37,8 @@ class Dns {
   // What was set anew: counts for all questions that come from now on. Suspends.
   void Use(const dns::Options& options);
 
+  // Drops all cached names. Suspends.
+  void Flush();
   api::DnsLoad load() const;
 
  private:
@@ -45,6 +47,7 @@ class Dns {
   const env::Env env_;
   const std::string datacenter_;
   const http::Handler ask_;
+  const bool serves_outdated_;
   dns::Options options_;
   std::shared_ptr<dns::Zone> zone_;
   dns::Server server_;

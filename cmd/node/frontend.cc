@@ -1,6 +1,7 @@
 #include "cmd/node/frontend.h"
 
 #include "cmd/node/common.h"
+#include "cmd/node/security.h"
 #include "core/agent/agent.h"
 #include "core/base/check.h"
 #include "core/base/status.h"
@@ -33,6 +34,11 @@ absl::StatusOr<ClientPorts> ClientPorts::Listen(const env::Env& env, const Optio
     KONSUL_ASSIGN_OR_RETURN(ports.http.emplace_back(),
                             node::Listen(env, address, "HTTP", "-client and -http-port"));
   }
+  for (const env::Endpoint& address : options.https) {
+    KONSUL_ASSIGN_OR_RETURN(auto listener,
+                            node::Listen(env, address, "HTTPS", "-client and -https-port"));
+    ports.http.push_back(WithTls(*options.node_tls, std::move(listener)));
+  }
   KONSUL_ASSIGN_OR_RETURN(ports.dns, ListenForDns(env, options));
   return ports;
 }
@@ -51,6 +57,12 @@ Frontend::Frontend(api::Node& node, const Options& options, const net_api::Route
   node.http_load = [this] { return load(); };
   node.dns_load = [this] { return dns_ ? dns_->load() : api::DnsLoad(); };
   node.reload = [this] { return Reload(); };
+  node.audit = options.audit;
+  if (options.security_load) node.security_load = options.security_load;
+  node.acl->tokens_changed = [this] {
+    node_.agent->TellAgain();
+    if (dns_) dns_->Flush();
+  };
 }
 
 api::HttpLoad Frontend::load() const { return LoadOf(http_); }
@@ -63,7 +75,9 @@ void Frontend::Start(ClientPorts ports, std::function<void(const Options&)> on_r
     });
   }
   dns_ports_ = std::move(ports.dns);
-  dns_.emplace(node_.env, options_, dns_ports_, api_);
+  dns_.emplace(node_.env, options_, dns_ports_, [this](const http::Request& request) {
+    return WithToken(node_.tokens.dns, request, api_);
+  });
   Watch(options_.watches);
   if (options_.reload == nullptr) return;
   fibers_.Spawn("reload", [this] {
@@ -96,6 +110,7 @@ absl::Status Frontend::Reload() {
   if (on_reload_) on_reload_(now);
   if (dns_) dns_->Use(now.dns);
   Watch(now.watches);
+  status.Update(node_.acl->ConfigureTokens(now.tokens));
   return status;
 }
 

@@ -12,6 +12,7 @@
 #include "cmd/node/dns.h"
 #include "cmd/node/frontend.h"
 #include "cmd/node/pool.h"
+#include "cmd/node/security.h"
 #include "cmd/node/storage.h"
 #include "core/agent/agent.h"
 #include "core/agent/remote_catalog.h"
@@ -190,6 +191,13 @@ void JoinOneOf(const env::Env& env, server::Server& server,
   }
 }
 
+// What only client agents can ask.
+api::Endpoints InternalEndpoints() {
+  api::Endpoints all = agent::CatalogServiceEndpoints();
+  all.insert(all.end(), {acl::ResolveEndpoint(), acl::EnrollEndpoint()});
+  return all;
+}
+
 // As Run, for one identity of the server.
 absl::Status RunOnce(const env::Env& env, const Options& options, Succession& next) {
   // Ports first: a second server on the same ports must not touch the data.
@@ -255,9 +263,12 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
   catalog::SecondaryIndex catalog_index(node, watches);
   node.catalog_index = &catalog_index;
   agent::ServerCatalog catalog(node);
-  agent::CatalogService catalog_service(env.clock, catalog);
-  agent::Agent agent(env, SelfOf(env, options, server::NodeUuid(storage.identity().id), pool.get()),
-                     catalog, MeansOf(env, options));
+  acl::Runtime security(node, RuntimeOptionsOf(env, options),
+                        options.acl.enabled ? acl::MakeServerResolver(node, watches) : nullptr);
+  KONSUL_RETURN_IF_ERROR(security.ConfigureTokens(options.tokens));
+  agent::Agent agent(
+      env, SelfOf(env, options, server::NodeUuid(storage.identity().id), pool.get(), node.tokens),
+      catalog, MeansOf(env, options));
   KONSUL_RETURN_IF_ERROR(agent.Load(process.definitions()));
   node.agent = &agent;
 
@@ -270,8 +281,15 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
   agent_options.request_bytes_max = options.request_bytes_max;
   agent_options.limits.silence *= options.timeout_factor;
   const http::Handler for_clients = frontend.Logged();
+  const net_api::Router internal(node, InternalEndpoints());
+  http2::Server newcomers(env, agent_options, [&](const http::Request& request) {
+    if (request.path == acl::kEnrollPath) return internal.Handle(request);
+    return http::Response::Text(403,
+                                "Permission denied: this agent has no certificate; set "
+                                "auto_encrypt.tls, or cert_file and key_file");
+  });
   http2::Server agents(env, agent_options, [&](const http::Request& request) {
-    if (agent::CatalogService::IsFor(request)) return catalog_service.Handle(request);
+    if (IsInternal(request)) return internal.Handle(request);
     http::Response response = for_clients(request);
     if (request.path == forward::kLookPath) {
       response.headers.Set(forward::kRestoredHeader, catalog.restored());
@@ -290,8 +308,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
     // The fibers use everything above, so they end first. Links are in a group of their own because
     // the server's fibers send through them until they end.
     fiber::Group links(env.scheduler);
-    rpc::Options rpc_options = rpc::Options{}.ScaledBy(options.timeout_factor);
-    rpc_options.join_secret = options.join_secret;
+    const rpc::Options rpc_options = RpcOptionsOf(options, true);
     rpc::RpcTransport transport(env, *server, links, rpc_options);
     rpc::RpcServer rpc_server(
         env, *server, [&](NodeId peer) { transport.PeerIsUp(peer); }, rpc_options);
@@ -299,8 +316,13 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
                            [&](const server::Introduction& agent, env::Stream& stream) {
                              return agents.Serve(stream, agent.gossip_port == 0 ? "" : agent.name);
                            });
+    if (options.signs_agents)
+      rpc_server.ServeEnrollment([&](const server::Introduction&, env::Stream& stream) {
+        return newcomers.Serve(stream);
+      });
     fiber::Group fibers(env.scheduler);
     server->Start(transport, fibers);
+    security.Start(fibers);
     features::All::ForEach([&](auto feature) {
       for (const api::Task task : feature.kTasks)
         fibers.Spawn(task.name, [&, task] { task.run(tasks); });
@@ -322,7 +344,10 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
     }
     fibers.Spawn("rpc-server", [&] { (void)rpc_server.Serve(*rpc_listener); });
     fibers.Spawn("rpc-by-gossip", [&] { (void)rpc_server.Serve(servers_by_gossip); });
-    frontend.Start(std::move(ports), [&](const Options& now) { server->Configure(now.snapshots); });
+    frontend.Start(std::move(ports), [&](const Options& now) {
+      server->Configure(now.snapshots);
+      rpc_server.Recheck();
+    });
     env.logger.Info("server", "serving",
                     {{"http", HttpPlaces(options)}, {"rpc", server_options.address.ToString()}});
     if (options.meter != nullptr) options.meter->Serves(&node);
@@ -335,6 +360,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
     // Handlers first: they wait for the server's fibers.
     frontend.Close();
     agents.Stop(Instant::Past());
+    newcomers.Stop(Instant::Past());
     fibers.Cancel();
     fibers.Join();
     links.Cancel();

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,6 +14,7 @@
 #include "absl/status/statusor.h"
 #include "cmd/node/meter.h"
 #include "cmd/node/signal.h"
+#include "core/acl/enrollment.h"
 #include "core/api/agent_process.h"
 #include "core/api/streams.h"
 #include "core/dns/options.h"
@@ -109,6 +111,17 @@ struct Options {
   size_t check_output_max = 4 << 10;        // 0 with discard_check_output
   std::vector<std::string> watches;         // each as watch::Plan::Read takes it
   env::Programs* watch_programs = nullptr;  // for their handlers
+  api::AclOptions acl;
+  api::AgentTokens tokens;
+  std::function<absl::StatusOr<std::vector<konsul::acl::PolicyFile>>()>
+      policy_files;                                  // acl::Runtime::Options
+  std::function<void(std::string)> audit;            // api::Node
+  std::function<api::SecurityLoad()> security_load;  // likewise
+  env::NodeTls* node_tls = nullptr;  // null: no TLS for RPC or HTTPS; needed by the next three
+  std::vector<env::Endpoint> https;
+  bool signs_agents = false;                               // auto_encrypt.allow_tls
+  std::optional<konsul::acl::Enrollment> enrollment;       // auto_encrypt.tls
+  Duration certificate_lifetime = std::chrono::hours(72);  // of those that it signs
   net_api::Policy http_policy;
   size_t http_header_bytes_max = 0;       // 0: the default
   uint64_t level_max = state::kLevelMax;  // feature_level_max

@@ -228,6 +228,7 @@ absl::StatusOr<Agent::Wanted> Agent::Sort(const Definitions& definitions) const 
       const Registration before = state_.RegistrationOf(key);
       if (before.service.id.empty() || before.configured) return NoSuchService(each);
       wanted[key].service = before.service;
+      wanted[key].token = before.token;
     }
     std::vector<CheckDefinition>& checks = wanted[key].checks;
     Drop(checks, each.id);

@@ -2,6 +2,7 @@
 #ifndef KONSUL_CORE_AGENT_CATALOG_H_
 #define KONSUL_CORE_AGENT_CATALOG_H_
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -28,16 +29,22 @@ struct NodeRows {
 };
 
 // Outlives the agent; its fibers only. All calls suspend. Errors: FailedPrecondition or OutOfRange
-// when the catalog refuses what it is told; others when nobody answers, and then a write may still
-// be done later.
+// when the catalog refuses what it is told; a denial (api::IsDenial); others when nobody answers,
+// and then a write may still be done later.
 class Catalog {
  public:
+  // The ACL token of a call. Nothing: the agent acts on its own behalf.
+  using Token = std::optional<std::string>;
+
   virtual ~Catalog() = default;
 
   // With everything that was acknowledged before the call.
-  virtual absl::StatusOr<NodeRows> Read(const std::string& node, Instant deadline) = 0;
-  virtual absl::Status Write(const catalog::Register& command, Instant deadline) = 0;
-  virtual absl::Status Write(const catalog::Deregister& command, Instant deadline) = 0;
+  virtual absl::StatusOr<NodeRows> Read(const std::string& node, const Token& token,
+                                        Instant deadline) = 0;
+  virtual absl::Status Write(const catalog::Register& command, const Token& token,
+                             Instant deadline) = 0;
+  virtual absl::Status Write(const catalog::Deregister& command, const Token& token,
+                             Instant deadline) = 0;
   // Another text after each restore of a snapshot, as far as it is known here. Does not suspend.
   virtual std::string restored() const = 0;
 };

@@ -6,6 +6,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "core/agent/access.h"
 #include "core/agent/agent.h"
 #include "core/agent/answers.h"
 #include "core/agent/requests.h"
@@ -22,8 +23,9 @@ namespace {
 using api::Answer;
 using api::Call;
 
-absl::Status CheckKnown(const Call& call) {
-  if (call.node.agent->state().FindCheck(call.rest) != nullptr) return absl::OkStatus();
+absl::Status CheckKnown(const Call& call, api::Access access = api::Access::kWrite) {
+  if (const LocalCheck* check = call.node.agent->state().FindCheck(call.rest))
+    return RequireOwner(call, check->row.service_id, access);
   return absl::NotFoundError(
       absl::StrCat("Unknown check ID \"", absl::Utf8SafeCEscape(call.rest),
                    "\". Ensure that the check ID is passed, not the check name."));
@@ -31,6 +33,7 @@ absl::Status CheckKnown(const Call& call) {
 
 Answer Register(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(CheckDefinition check, ReadCheck(call.request.body));
+  KONSUL_RETURN_IF_ERROR(Admit(call, check));
   KONSUL_RETURN_IF_ERROR(call.node.agent->RegisterCheck(std::move(check)));
   call.node.agent->AwaitCatalog();
   return http::Response();
@@ -74,12 +77,17 @@ Answer List(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const auto filter, api::RecordFilter::Make<catalog::Check>(call.request));
   // Copied, for they may change while others run.
   std::vector<catalog::Check> checks;
-  for (const auto& [id, check] : call.node.agent->state().checks()) checks.push_back(check.row);
+  for (const auto& [id, check] : call.node.agent->state().checks()) {
+    const catalog::Service* service = call.node.agent->state().FindService(check.row.service_id);
+    if (service == nullptr ? call.caller.Sees(api::Resource::kNode, check.row.node)
+                           : call.caller.Sees(api::Resource::kService, service->name))
+      checks.push_back(check.row);
+  }
   return MapReply(call, filter, checks);
 }
 
 Answer Results(Call& call) {
-  KONSUL_RETURN_IF_ERROR(CheckKnown(call));
+  KONSUL_RETURN_IF_ERROR(CheckKnown(call, api::Access::kRead));
   return api::RecordReply(call.request, ResultsOf(*call.node.agent->state().FindCheck(call.rest)));
 }
 
@@ -134,7 +142,7 @@ api::Endpoints CheckEndpoints() {
        .path = "/v1/agent/checks",
        .name = "agentChecks",
        .about = "List the agent's checks, keyed by ID.",
-       .needs = api::kNodeRead,
+       .needs = api::kNodeRead.Rows(api::Resource::kService),
        .handler = &List,
        .parameters = {"filter"},
        .records = {{"Check", &record::Describe<catalog::Check>}}},

@@ -316,6 +316,7 @@ absl::StatusOr<Registration> ReadService(absl::string_view body, absl::string_vi
   reader.Known(kServiceMembers);
   service.name.clear();  // the catalog calls it "Service"
   reader.Read("Name", service.name);
+  if (of_file) reader.Read("Token", registration.token);
   const bool weighted = reader.IsThere("Weights");
   if (const auto* weights = reader.Object("Weights"); weights != nullptr && of_file) {
     if (!JsonReader(*weights).IsThere("Passing")) service.weights.passing = 1;
@@ -364,6 +365,8 @@ absl::StatusOr<CheckDefinition> ReadCheck(absl::string_view body, bool of_file) 
   KONSUL_ASSIGN_OR_RETURN(CheckDefinition check, ReadDefinition(value, ""));
   if (!check.status.empty() && !catalog::IsStatus(check.status)) return Invalid("Bad check status");
   if (check.id.empty()) check.id = check.name;
+  if (of_file) reader.Read("Token", check.token);
+  KONSUL_RETURN_IF_ERROR(reader.status());
   return check;
 }
 

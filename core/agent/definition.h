@@ -65,6 +65,7 @@ struct CheckDefinition {
   uint64_t success_before_passing = 0;
   uint64_t failures_before_warning = 0, failures_before_critical = 0;
   bool configured = false;  // by a file of the agent's configuration, not by a client
+  std::string token;        // for anti-entropy; empty: that of its service
 
   static constexpr auto Fields() {
     using Def = CheckDefinition;
@@ -97,7 +98,7 @@ struct CheckDefinition {
             .About("Name to verify the certificate against. Defaults to the host."),
         Field("DockerContainerID", &Def::container, 31).About("The container in which Args run."),
         Unused{"Shell"}, Unused{"CheckID"}, Unused{"ScriptArgs"}, Unused{"Token"},
-        Unused{"Namespace"}, Unused{"Partition"});
+        record::Hidden(&Def::token, 32), Unused{"Namespace"}, Unused{"Partition"});
   }
   friend bool operator==(const CheckDefinition&, const CheckDefinition&) = default;
 
@@ -116,13 +117,15 @@ struct Registration {
   // Grows with each registration: of two that have one check, it belongs to the later one.
   uint64_t sequence = 0;
   bool configured = false;  // the service, by a file of the agent's configuration
+  std::string token = {};   // for anti-entropy; empty: the agent's default
 
   static constexpr absl::string_view kNoun = "registration";
   static constexpr auto Fields() {
     return record::List(record::Embedded("", &Registration::service, 0),
                         record::Field("", &Registration::checks, 1),
                         record::Field("", &Registration::sequence, 2),
-                        record::Field("", &Registration::configured, 3));
+                        record::Field("", &Registration::configured, 3),
+                        record::Field("", &Registration::token, 4));
   }
   friend bool operator==(const Registration&, const Registration&) = default;
 };

@@ -48,10 +48,28 @@ Registration LocalState::RegistrationOf(absl::string_view service_id) const {
   Registration registration;
   if (const catalog::Service* service = FindService(service_id)) registration.service = *service;
   registration.configured = configured_.count(KeyOf(service_id)) > 0;
+  if (const auto it = tokens_.find(KeyOf(service_id)); it != tokens_.end())
+    registration.token = it->second;
   for (const LocalCheck* check : ChecksOf(service_id)) {
     registration.checks.push_back(check->definition);
   }
   return registration;
+}
+
+std::string LocalState::TokenOr(const std::string& token, bool configured) const {
+  if (!token.empty() || self_.tokens == nullptr) return token;
+  return configured ? self_.tokens->Or(self_.tokens->registration) : self_.tokens->fallback;
+}
+
+std::string LocalState::TokenOf(const catalog::Service& service) const {
+  const std::string key = KeyOf(service.id);
+  return TokenOr(tokens_.at(key), configured_.contains(key));
+}
+
+std::string LocalState::TokenOf(const CheckDefinition& check) const {
+  const catalog::Service* service = FindService(check.service_id);
+  if (check.token.empty() && service != nullptr) return TokenOf(*service);
+  return TokenOr(check.token, check.configured);
 }
 
 void LocalState::Put(const Registration& registration, bool loaded) {
@@ -69,7 +87,10 @@ void LocalState::Put(const Registration& registration, bool loaded) {
     const std::string key = KeyOf(service.id);
     const auto before = services_.find(key);
     // When only its checks change, the catalog's tags may be somebody else's (EnableTagOverride).
-    if (before == services_.end() || before->second != service) NoteService(key);
+    if (before == services_.end() || before->second != service ||
+        tokens_[key] != registration.token)
+      NoteService(key);
+    tokens_[key] = registration.token;
     services_[key] = service;
     if (registration.configured) {
       configured_.insert(key);
@@ -145,6 +166,7 @@ void LocalState::RemoveService(absl::string_view id) {
     if (!noted) changes.checks.erase(check);
   }
   configured_.erase(KeyOf(id));
+  tokens_.erase(KeyOf(id));
   if (services_.erase(KeyOf(id)) > 0) NoteService(id);
 }
 

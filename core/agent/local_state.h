@@ -16,6 +16,7 @@
 
 #include "absl/strings/string_view.h"
 #include "core/agent/definition.h"
+#include "core/api/caller.h"
 #include "core/base/time.h"
 #include "core/catalog/node.h"
 #include "core/catalog/service.h"
@@ -57,7 +58,8 @@ struct Self {
   std::function<bool()> name_is_taken = nullptr;
   // The name of another node of the pool that has this ID, if one has. Likewise.
   std::function<std::string()> id_taken_by = nullptr;
-  size_t output_max = catalog::kOutputMax;  // bytes that are kept of any check's output
+  size_t output_max = catalog::kOutputMax;   // bytes that are kept of any check's output
+  const api::AgentTokens* tokens = nullptr;  // outlives the agent; null: there are none
 };
 
 // Whether the catalog need not be told of a change from one to the other: it says itself which
@@ -91,6 +93,10 @@ class LocalState {
   // As it was registered last; empty when nothing is there.
   Registration RegistrationOf(absl::string_view service_id) const;
 
+  // The token with which the catalog is told of a service or check.
+  std::string TokenOf(const catalog::Service& service) const;
+  std::string TokenOf(const CheckDefinition& check) const;
+
   // In the place of what belonged to the same service, or to the node. Checks that were there go on
   // as they are; `loaded` says that others may be known to the catalog from an earlier process.
   void Put(const Registration& registration, bool loaded);
@@ -123,6 +129,7 @@ class LocalState {
   std::function<void(const std::string&)> check_changed = [](const std::string&) {};
 
  private:
+  std::string TokenOr(const std::string& token, bool configured) const;
   void PutCheck(const CheckDefinition& definition, const catalog::Service& service, bool loaded);
   void RemoveCheck(const std::string& id);
   // It is no longer among the checks of its service.
@@ -136,7 +143,8 @@ class LocalState {
   std::map<std::string, LocalCheck> checks_;
   // The ids of the checks of each service by its key; of the node itself by "".
   std::map<std::string, std::set<std::string>> checks_of_;
-  std::set<std::string> configured_;  // keys of services
+  std::set<std::string> configured_;           // keys of services
+  std::map<std::string, std::string> tokens_;  // likewise
   uint64_t last_version_ = 0;
   uint64_t change_count_ = 0;
 };

@@ -66,7 +66,8 @@ absl::Status Probe::Permits(const CheckDefinition& check) const {
           "configuration file, or start the agent with -enable-script-checks");
     }
   }
-  if (check.Kind() == CheckKind::kHttp) {
+  // Consul starts with such a check in its files, and `validate` accepts it.
+  if (check.Kind() == CheckKind::kHttp && !check.configured) {
     KONSUL_ASSIGN_OR_RETURN(const Url url, Url::Parse(check.http));
     const absl::string_view path = absl::string_view(url.target).substr(0, url.target.find('?'));
     const absl::StatusOr<std::string> decoded = http::DecodePath(path);
@@ -234,7 +235,8 @@ absl::StatusOr<Finding> Probe::LookByAlias(const CheckDefinition& check, Instant
       for (const LocalCheck* each : state_.ChecksOf(service)) rows.checks.push_back(each->row);
     }
   } else {
-    absl::StatusOr<NodeRows> read = catalog_.Read(check.alias_node, deadline);
+    absl::StatusOr<NodeRows> read =
+        catalog_.Read(check.alias_node, state_.TokenOf(check), deadline);
     if (!read.ok()) return Failed(read.status());
     rows = *std::move(read);
     is_there = !rows.nodes.empty() && is_there;

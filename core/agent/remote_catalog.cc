@@ -19,13 +19,15 @@ constexpr size_t kRowsBytesMax = 64 << 20;
 constexpr char kStatusHeader[] = "Konsul-Status";
 
 http::Response ErrorReply(const absl::Status& status) {
-  http::Response response = http::Response::Text(500, status.message());
+  http::Response response =
+      http::Response::Text(api::IsDenial(status) ? 403 : 500, status.message());
   response.headers.Set(kStatusHeader, absl::StrCat(status.raw_code()));
   return response;
 }
 
 absl::Status StatusOf(const http::Response& response) {
   if (response.status < 400) return absl::OkStatus();
+  if (response.status == 403) return absl::PermissionDeniedError(response.body);
   int code = 0;
   // A server of an older version knows nothing of this.
   if (!absl::SimpleAtoi(response.headers.Get(kStatusHeader).value_or(""), &code) || code == 0) {
@@ -36,12 +38,20 @@ absl::Status StatusOf(const http::Response& response) {
 
 }  // namespace
 
-absl::StatusOr<NodeRows> RemoteCatalog::Read(const std::string& node, Instant deadline) {
+http::Request RemoteCatalog::WithToken(http::Request request, const Token& token) const {
+  const std::string secret = token.value_or(tokens_ == nullptr ? "" : tokens_->Or(tokens_->agent));
+  if (!secret.empty()) request.headers.Set("X-Consul-Token", secret);
+  return request;
+}
+
+absl::StatusOr<NodeRows> RemoteCatalog::Read(const std::string& node, const Token& token,
+                                             Instant deadline) {
   const bool own = node == node_;
   const std::string target = http::BuildTarget(
       kCatalogPath, {{"node", node}, {"digest", absl::StrCat(own ? digest_ : 0)}});
-  KONSUL_ASSIGN_OR_RETURN(const http::Response answer,
-                          ask_(http::Request::Make("GET", target), kRowsBytesMax, deadline));
+  KONSUL_ASSIGN_OR_RETURN(
+      const http::Response answer,
+      ask_(WithToken(http::Request::Make("GET", target), token), kRowsBytesMax, deadline));
   KONSUL_RETURN_IF_ERROR(StatusOf(answer));
   if (answer.status == 304) return rows_;
   KONSUL_ASSIGN_OR_RETURN(NodeRows rows, record::Decode<NodeRows>(answer.body));
@@ -52,18 +62,21 @@ absl::StatusOr<NodeRows> RemoteCatalog::Read(const std::string& node, Instant de
   return rows;
 }
 
-absl::Status RemoteCatalog::Send(std::string command, Instant deadline) {
-  const http::Request request = http::Request::Make("PUT", kCatalogPath, std::move(command));
+absl::Status RemoteCatalog::Send(std::string command, const Token& token, Instant deadline) {
+  const http::Request request =
+      WithToken(http::Request::Make("PUT", kCatalogPath, std::move(command)), token);
   KONSUL_ASSIGN_OR_RETURN(const http::Response answer, ask_(request, 64 << 10, deadline));
   return StatusOf(answer);
 }
 
-absl::Status RemoteCatalog::Write(const catalog::Register& command, Instant deadline) {
-  return Send(state::EncodeCommand(command), deadline);
+absl::Status RemoteCatalog::Write(const catalog::Register& command, const Token& token,
+                                  Instant deadline) {
+  return Send(state::EncodeCommand(command), token, deadline);
 }
 
-absl::Status RemoteCatalog::Write(const catalog::Deregister& command, Instant deadline) {
-  return Send(state::EncodeCommand(command), deadline);
+absl::Status RemoteCatalog::Write(const catalog::Deregister& command, const Token& token,
+                                  Instant deadline) {
+  return Send(state::EncodeCommand(command), token, deadline);
 }
 
 http::Response CatalogService::Handle(const http::Request& request) {
@@ -76,9 +89,9 @@ http::Response CatalogService::Handle(const http::Request& request) {
 }
 
 absl::StatusOr<http::Response> CatalogService::Read(const http::Request& request) {
-  KONSUL_ASSIGN_OR_RETURN(
-      const NodeRows rows,
-      catalog_.Read(std::string(request.Query("node").value_or("")), clock_.Now() + kTimeout));
+  KONSUL_ASSIGN_OR_RETURN(const NodeRows rows,
+                          catalog_.Read(std::string(request.Query("node").value_or("")),
+                                        std::nullopt, clock_.Now() + kTimeout));
   http::Response response;
   response.body = record::Encode(rows);
   if (absl::StrCat(HashContent(response.body)) == request.Query("digest")) {
@@ -95,7 +108,7 @@ absl::Status CatalogService::Write(absl::string_view command) {
     if (dereg.check.empty() && dereg.service.empty()) {
       return absl::FailedPreconditionError("an agent does not remove its own node");
     }
-    return catalog_.Write(dereg, deadline);
+    return catalog_.Write(dereg, std::nullopt, deadline);
   }
   catalog::Register reg;
   const bool is_one = state::DecodeCommand(command, reg);
@@ -112,7 +125,7 @@ absl::Status CatalogService::Write(absl::string_view command) {
     check.node = reg.node.name;
     KONSUL_RETURN_IF_ERROR(Complete(check));
   }
-  return catalog_.Write(reg, deadline);
+  return catalog_.Write(reg, std::nullopt, deadline);
 }
 
 }  // namespace konsul::agent

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "core/agent/catalog.h"
+#include "core/api/caller.h"
 #include "core/env/clock.h"
 #include "core/http/message.h"
 
@@ -28,20 +29,30 @@ class RemoteCatalog final : public Catalog {
                                                            size_t body_max, Instant deadline)>;
   // `node`: the agent's own, whose rows it is asked for again and again. `restored`: what servers
   // have said of restores; it does not suspend.
-  RemoteCatalog(std::string node, Ask ask, std::function<std::string()> restored)
-      : node_(std::move(node)), ask_(std::move(ask)), restored_(std::move(restored)) {}
+  RemoteCatalog(std::string node, Ask ask, std::function<std::string()> restored,
+                const api::AgentTokens* tokens = nullptr)
+      : node_(std::move(node)),
+        ask_(std::move(ask)),
+        restored_(std::move(restored)),
+        tokens_(tokens) {}
 
-  absl::StatusOr<NodeRows> Read(const std::string& node, Instant deadline) override;
-  absl::Status Write(const catalog::Register& command, Instant deadline) override;
-  absl::Status Write(const catalog::Deregister& command, Instant deadline) override;
+  absl::StatusOr<NodeRows> Read(const std::string& node, const Token& token,
+                                Instant deadline) override;
+  absl::Status Write(const catalog::Register& command, const Token& token,
+                     Instant deadline) override;
+  absl::Status Write(const catalog::Deregister& command, const Token& token,
+                     Instant deadline) override;
   std::string restored() const override { return restored_(); }
 
  private:
-  absl::Status Send(std::string command, Instant deadline);
+  absl::Status Send(std::string command, const Token& token, Instant deadline);
+
+  http::Request WithToken(http::Request request, const Token& token) const;
 
   const std::string node_;
   const Ask ask_;
   const std::function<std::string()> restored_;
+  const api::AgentTokens* const tokens_;
   uint64_t digest_ = 0;  // of its rows, as they were read last; 0: they were not
   NodeRows rows_;
 };

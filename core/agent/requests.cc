@@ -6,6 +6,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "core/agent/access.h"
 #include "core/agent/agent.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
@@ -52,6 +53,7 @@ absl::StatusOr<bool> ReadEnable(const http::Request& request) {
 
 api::Answer SetMaintenance(api::Call& call, bool enable, CheckDefinition check) {
   Agent& agent = *call.node.agent;
+  KONSUL_RETURN_IF_ERROR(Admit(call, check));
   if (enable) {
     check.notes = std::string(call.request.Query("reason").value_or(""));
     if (check.notes.empty()) check.notes = "Somebody works on it, and has not said why.";

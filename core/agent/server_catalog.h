@@ -6,6 +6,7 @@
 #include <string>
 
 #include "core/agent/catalog.h"
+#include "core/api/endpoint.h"
 #include "core/api/node.h"
 
 namespace konsul::agent {
@@ -13,18 +14,30 @@ namespace konsul::agent {
 class ServerCatalog final : public Catalog {
  public:
   // It outlives it.
-  explicit ServerCatalog(api::Node& node) : node_(node) {}
+  // With `caller`, every call has its rights. Otherwise the server's own agent needs no token for
+  // its own behalf.
+  explicit ServerCatalog(api::Node& node, const api::Caller* caller = nullptr)
+      : node_(node), caller_(caller) {}
 
-  absl::StatusOr<NodeRows> Read(const std::string& node, Instant deadline) override;
-  absl::Status Write(const catalog::Register& command, Instant deadline) override;
-  absl::Status Write(const catalog::Deregister& command, Instant deadline) override;
+  absl::StatusOr<NodeRows> Read(const std::string& node, const Token& token,
+                                Instant deadline) override;
+  absl::Status Write(const catalog::Register& command, const Token& token,
+                     Instant deadline) override;
+  absl::Status Write(const catalog::Deregister& command, const Token& token,
+                     Instant deadline) override;
   std::string restored() const override;
 
  private:
-  absl::Status Execute(std::string command, Instant deadline);
+  template <typename Command>
+  absl::Status Execute(Command command, const Token& token, Instant deadline);
+  absl::StatusOr<const api::Caller*> CallerOf(const Token& token, api::Caller& resolved) const;
 
   api::Node& node_;
+  const api::Caller* const caller_;
 };
+
+// Serves a RemoteCatalog, with the rights of its token. Not a part of the HTTP API.
+api::Endpoints CatalogServiceEndpoints();
 
 }  // namespace konsul::agent
 

@@ -11,6 +11,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "core/agent/access.h"
 #include "core/agent/agent.h"
 #include "core/agent/answers.h"
 #include "core/agent/requests.h"
@@ -41,6 +42,7 @@ Answer Register(Call& call) {
   Agent& agent = *call.node.agent;
   KONSUL_ASSIGN_OR_RETURN(Registration registration,
                           ReadService(call.request.body, agent.state().node()));
+  KONSUL_RETURN_IF_ERROR(Admit(call, registration));
   const auto replace = call.request.Query("replace-existing-checks");
   const bool replaces = replace && (replace->empty() || *replace == "true");
   KONSUL_RETURN_IF_ERROR(agent.RegisterService(std::move(registration), replaces));
@@ -50,7 +52,10 @@ Answer Register(Call& call) {
 
 Answer Deregister(Call& call) {
   Agent& agent = *call.node.agent;
-  if (agent.state().FindService(call.rest) == nullptr) return UnknownService(call.rest);
+  const catalog::Service* service = agent.state().FindService(call.rest);
+  if (service == nullptr) return UnknownService(call.rest);
+  KONSUL_RETURN_IF_ERROR(
+      call.caller.Require(api::Resource::kService, service->name, api::Access::kWrite));
   KONSUL_RETURN_IF_ERROR(agent.DeregisterService(std::string(call.rest)));
   agent.AwaitCatalog();
   return Response();
@@ -72,6 +77,7 @@ Answer List(Call& call) {
   // Copied, for they may change while others run.
   std::vector<AgentService> services;
   for (const auto& [key, service] : call.node.agent->state().services()) {
+    if (!call.caller.Sees(api::Resource::kService, service.name)) continue;
     services.push_back(ShownOf(service, call.node.options.datacenter));
   }
   return MapReply(call, filter, services);
@@ -85,6 +91,8 @@ Answer Show(Call& call) {
   if (service == nullptr) {
     return absl::NotFoundError(absl::StrCat("unknown service ID: ", call.rest));
   }
+  KONSUL_RETURN_IF_ERROR(
+      call.caller.Require(api::Resource::kService, service->name, api::Access::kRead));
   AgentService shown = ShownOf(*service, call.node.options.datacenter);
   JsonWriter json(false);
   record::WriteJson(shown, json);
@@ -141,6 +149,8 @@ Answer HealthById(Call& call) {
                          json.EndObject();
                        });
   }
+  KONSUL_RETURN_IF_ERROR(
+      call.caller.Require(api::Resource::kService, service->name, api::Access::kRead));
   const ServiceHealth health = HealthOf(state, *service, call.node.options.datacenter);
   return HealthReply(HttpStatusOf(health.status), health.status, call,
                      [&](JsonWriter& json) { record::WriteJson(health, json); });
@@ -194,7 +204,7 @@ api::Endpoints ServiceEndpoints() {
        .path = "/v1/agent/services",
        .name = "agentServices",
        .about = "List the agent's services, keyed by ID.",
-       .needs = api::kServiceRead,
+       .needs = api::kServiceRead.Rows(),
        .handler = &List,
        .parameters = {"filter"},
        .records = {service}},
@@ -218,7 +228,7 @@ api::Endpoints ServiceEndpoints() {
        .path = "/v1/agent/health/service/name/{service}",
        .name = "agentServiceHealthByName",
        .about = "Report local services' aggregate health by name, as a status code.",
-       .needs = api::kServiceRead,
+       .needs = api::kServiceRead.OnPath(),
        .handler = &HealthByName,
        .parameters = {"format"},
        .records = {health}},

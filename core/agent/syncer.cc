@@ -48,7 +48,20 @@ absl::Status Syncer::CheckName() const {
 }
 
 absl::Status Syncer::Compare() {
-  KONSUL_ASSIGN_OR_RETURN(const NodeRows there, catalog_.Read(state_.node(), Deadline()));
+  std::erase_if(tokens_, [&](const auto& each) {
+    const std::string id = each.first.substr(1);
+    return each.first[0] == 'c' && state_.FindCheck(id) == nullptr &&
+           !state_.changes.checks.contains(id);
+  });
+  const absl::StatusOr<NodeRows> read = catalog_.Read(state_.node(), std::nullopt, Deadline());
+  if (api::IsDenial(read.status())) {
+    if (!compared_) return absl::UnavailableError("the agent's tokens have just changed");
+    WarnOfDenial("comparison; set acl.tokens.agent", read.status());
+    NoteAll();
+    return absl::OkStatus();
+  }
+  KONSUL_RETURN_IF_ERROR(read.status());
+  const NodeRows& there = *read;
   if (there.nodes.empty()) {
     const Self& self = state_.self();
     const std::string other = self.id_taken_by ? self.id_taken_by() : "";
@@ -116,6 +129,26 @@ absl::Status Syncer::Compare() {
   return absl::OkStatus();
 }
 
+void Syncer::NoteAll() {
+  for (const auto& [key, service] : state_.services()) state_.NoteService(key);
+  for (const auto& [id, check] : state_.checks()) state_.NoteCheck(id);
+}
+
+void Syncer::WarnOfDenial(absl::string_view what, const absl::Status& status) {
+  if (env_.clock.Now() < warn_at_) return;
+  warn_at_ = env_.After(kRetryMax / 2);
+  env_.logger.Warn("agent", absl::StrCat("ACLs block the anti-entropy ", what),
+                   {{"error", status.message()}});
+}
+
+absl::Status Syncer::Remove(const catalog::Deregister& command, const std::string& key) {
+  absl::Status status = catalog_.Write(command, std::nullopt, Deadline());
+  if (api::IsDenial(status) && tokens_.contains(key))
+    status = catalog_.Write(command, tokens_[key], Deadline());
+  if (status.ok() || api::IsDenial(status)) tokens_.erase(key);
+  return Written(status, "deregistration", key.substr(1));
+}
+
 absl::Status Syncer::TellNode(const catalog::Node& there) {
   catalog::Node node = there;
   node.meta = state_.self().meta;
@@ -125,11 +158,17 @@ absl::Status Syncer::TellNode(const catalog::Node& there) {
   node.tagged_addresses = catalog::AddressesOf(node.address, state_.self().wan);
   if (state::SameRow(node, there)) return absl::OkStatus();
   const catalog::Register command{.node = std::move(node)};
-  return Written(catalog_.Write(command, Deadline()), "node's metadata", state_.node());
+  return Written(catalog_.Write(command, std::nullopt, Deadline()), "node's metadata",
+                 state_.node());
 }
 
 absl::Status Syncer::Written(const absl::Status& status, absl::string_view what,
                              absl::string_view id) {
+  if (api::IsDenial(status)) {
+    denied_ = true;
+    WarnOfDenial(absl::StrCat("update of ", what, " ", id), status);
+    return absl::OkStatus();
+  }
   if (!absl::IsFailedPrecondition(status) && !absl::IsOutOfRange(status)) return status;
   env_.logger.Error("agent", absl::StrCat("the catalog refuses a ", what),
                     {{"id", id}, {"error", status.message()}});
@@ -140,7 +179,7 @@ absl::Status Syncer::TellService(const std::string& key) {
   const catalog::Service* service = state_.FindService(key);
   if (service == nullptr) {
     const catalog::Deregister command{.node = state_.node(), .service = key};
-    return Written(catalog_.Write(command, Deadline()), "deregistration", key);
+    return Remove(command, "s" + key);
   }
   catalog::Register command{
       .node = {.name = state_.node()}, .skip_node = true, .services = {*service}};
@@ -151,18 +190,20 @@ absl::Status Syncer::TellService(const std::string& key) {
     command.checks.push_back(check->row);
     state_.changes.checks.erase(check->row.id);
   }
-  return Written(catalog_.Write(command, Deadline()), "service", key);
+  const std::string token = tokens_["s" + key] = state_.TokenOf(*service);
+  return Written(catalog_.Write(command, token, Deadline()), "service", key);
 }
 
 absl::Status Syncer::TellCheck(const std::string& id) {
   const LocalCheck* check = state_.FindCheck(id);
   if (check == nullptr) {
     const catalog::Deregister command{.node = state_.node(), .check = id};
-    return Written(catalog_.Write(command, Deadline()), "deregistration", id);
+    return Remove(command, "c" + id);
   }
   const catalog::Register command{
       .node = {.name = state_.node()}, .skip_node = true, .checks = {check->row}};
-  return Written(catalog_.Write(command, Deadline()), "check", id);
+  const std::string token = tokens_["c" + id] = state_.TokenOf(check->definition);
+  return Written(catalog_.Write(command, token, Deadline()), "check", id);
 }
 
 absl::Status Syncer::Tell() {
@@ -217,6 +258,8 @@ void Syncer::KeepTelling() {
     // Before anything is told, since a restart would take all that is found for what is so now.
     if (status.ok() && told_presence_ == 0) RememberPresence();
     if (status.ok()) status = Tell();
+    // The token may be about to be created, or the node to be registered.
+    if (std::exchange(denied_, false)) compare_at = std::min(compare_at, env_.After(kRetryMax));
     // Without it, the next restart has all checks looked at anew.
     if (status.ok()) RememberPresence();
     if (absl::IsCancelled(status)) return;

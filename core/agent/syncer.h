@@ -16,6 +16,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -66,6 +67,8 @@ class Syncer {
   absl::Status CheckName() const;
   // Notes in the state what the catalog has otherwise.
   absl::Status Compare();
+  // Without the right to read the catalog, everything is sent.
+  void NoteAll();
   // Tells it what is noted.
   absl::Status Tell();
   // Gives its node the metadata of this agent's configuration, beside what servers say of it.
@@ -74,6 +77,9 @@ class Syncer {
   absl::Status TellCheck(const std::string& id);
   // What the catalog refuses is tried again with the next comparison only.
   absl::Status Written(const absl::Status& status, absl::string_view what, absl::string_view id);
+  // With the agent's token, and if that is denied with the one that registered it.
+  absl::Status Remove(const catalog::Deregister& command, const std::string& key);
+  void WarnOfDenial(absl::string_view what, const absl::Status& status);
   Instant Deadline() const { return env_.After(kTimeout); }
 
   env::Env env_;
@@ -85,6 +91,10 @@ class Syncer {
   // lost or found. As the last comparison saw it; and when the catalog was last told of everything.
   uint64_t presence_ = 0, told_presence_ = 0;
   std::string restored_;  // Catalog::restored() before the last comparison
+  // The tokens of what was registered, by "s" and a service's key or "c" and a check's id.
+  std::map<std::string, std::string> tokens_;
+  bool denied_ = false;                // a write, since the last comparison
+  Instant warn_at_ = Instant::Past();  // of denials
   bool runs_ = false;
   bool compared_ = false;     // since the last failure; before, nobody knows what the catalog has
   uint64_t tried_count_ = 0;  // changes that were tried, by LocalState::change_count

@@ -1,8 +1,11 @@
 #include "core/api/endpoint.h"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 
+#include "core/api/audit.h"
+#include "core/api/guard.h"
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
@@ -30,6 +33,9 @@ Answer AnswerOrWait(const Endpoint& endpoint, Call& call, const ReadParameters& 
   Answer answer = endpoint.handler(call);
   parked->wakes = parked->query.TakeContinuation();
   if (parked->wakes == nullptr) return answer;
+  if (const auto& identity = call.caller.identity) {
+    parked->deadline = std::min(parked->query.deadline(), identity->Watch(*parked->wakes));
+  }
   http::Response waits;
   waits.parked = std::move(parked);
   return waits;
@@ -65,7 +71,7 @@ Endpoints Own(Endpoints endpoints) {
 namespace {
 
 http::Response MakeAnswer(const Endpoint& endpoint, Call& call) {
-  Answer answer = Run(endpoint, call);
+  Answer answer = Guarded(endpoint, call, [&] { return Run(endpoint, call); });
   if (!answer.ok()) {
     http::Response error = ErrorReply(answer.status());
     if (absl::IsFailedPrecondition(answer.status())) error.status = endpoint.conflict_status;
@@ -102,6 +108,13 @@ http::Response AnswerTo(const Endpoint& endpoint, Node& node, const http::Reques
     answers.path = endpoint.path;
     answers.times.Add(begin, node.env.clock.Now());
     if (call.meta) ++node.reads;
+    if (node.access != nullptr) {
+      response.headers.Set("X-Consul-Default-ACL-Policy",
+                           node.options.acl.default_deny ? "deny" : "allow");
+    }
+    if (node.audit != nullptr &&
+        (endpoint.method != "GET" || endpoint.needs.scope != Permission::Scope::kPublic))
+      node.audit(AuditEntry(endpoint, call, response.status));
   }
   return response;
 }
@@ -111,9 +124,17 @@ std::string AskedNode(const Call& call) {
 }
 
 absl::StatusOr<std::unique_ptr<FrozenTables>> Freeze(Call& call, Query query) {
-  return Freeze(call.node, call.read, call.meta.emplace(), query);
+  const auto with_rights = [&](const state::ReadTxn& txn,
+                               state::WatchSet& watches) -> absl::StatusOr<Index> {
+    KONSUL_ASSIGN_OR_RETURN(call.data_index, query(txn, watches));
+    const auto& identity = call.caller.identity;
+    return identity == nullptr ? call.data_index : std::max(call.data_index, identity->changed);
+  };
+  return Freeze(call.node, call.read, call.meta.emplace(), with_rights);
 }
 
-absl::Status Read(Call& call, Query query) { return Freeze(call, query).status(); }
+absl::Status Read(Call& call, Query query) {
+  return Freeze(call.node, call.read, call.meta.emplace(), query).status();
+}
 
 }  // namespace konsul::api

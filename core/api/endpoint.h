@@ -1,7 +1,7 @@
 // Endpoints: what a client can ask of a node, each said once.
 //
 // From an Endpoint come its route, the answers to OPTIONS and to methods that it does not have, its
-// name in the access log, its path in docs/reference/openapi.yaml, and what access control will ask
+// name in the access log, its path in docs/reference/openapi.yaml, and what access control asks
 // for.
 #ifndef KONSUL_CORE_API_ENDPOINT_H_
 #define KONSUL_CORE_API_ENDPOINT_H_
@@ -16,36 +16,13 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "core/api/blocking.h"
+#include "core/api/caller.h"
 #include "core/api/node.h"
+#include "core/api/permission.h"
 #include "core/http/message.h"
 #include "core/record/json.h"
 
 namespace konsul::api {
-
-// What a caller must be allowed: a kind of thing, and what is done with it. As in the rules of
-// Consul's access control (https://developer.hashicorp.com/consul/docs/security/acl/acl-rules).
-class Permission {
- public:
-  constexpr explicit Permission(absl::string_view text) : text_(text) {}
-  constexpr absl::string_view text() const { return text_; }
-
- private:
-  absl::string_view text_;
-};
-inline constexpr Permission kAnyone("anyone");
-inline constexpr Permission kKeyRead("key:read"), kKeyWrite("key:write");
-inline constexpr Permission kSessionRead("session:read"), kSessionWrite("session:write");
-inline constexpr Permission kNodeRead("node:read"), kNodeWrite("node:write");
-inline constexpr Permission kServiceRead("service:read"), kServiceWrite("service:write");
-inline constexpr Permission kQueryRead("query:read"), kQueryWrite("query:write");
-inline constexpr Permission kEventRead("event:read"), kEventWrite("event:write");
-inline constexpr Permission kAgentRead("agent:read"), kAgentWrite("agent:write");
-inline constexpr Permission kOperatorRead("operator:read"), kOperatorWrite("operator:write");
-inline constexpr Permission kKeyringRead("keyring:read"), kKeyringWrite("keyring:write");
-// All there is, as a snapshot brings it.
-inline constexpr Permission kManagement("management");
-// It depends on the operations in the body.
-inline constexpr Permission kPerOperation("per-operation");
 
 // Which of ?stale, ?consistent, ?max_stale, ?index and ?wait there are.
 enum class Reads {
@@ -63,6 +40,8 @@ struct Call {
   ReadOptions read = {};   // as Endpoint::reads says
   // Where the answer stands, told in its headers; nothing: it is no read.
   std::optional<ReadMeta> meta = std::nullopt;
+  Index data_index = {};  // meta->index without Identity::changed
+  Caller caller = {};
 };
 
 // The node whose agent the client has asked: this one, unless an agent that is no server has handed
@@ -112,7 +91,7 @@ http::Response AnswerTo(const Endpoint& endpoint, Node& node, const http::Reques
                         absl::string_view rest);
 
 // Suspends until this node's tables may answer `call`, then runs `query`, as Freeze of blocking.h
-// does.
+// does. A change of the caller's rights moves the index, since it can change a filtered list.
 absl::StatusOr<std::unique_ptr<FrozenTables>> Freeze(Call& call, Query query);
 // For whoever needs nothing more of the tables. Lists: list.h.
 absl::Status Read(Call& call, Query query);

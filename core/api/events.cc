@@ -14,6 +14,8 @@ namespace {
 // For browsers, which come back by themselves; with the proxies' own buffers out of the way.
 constexpr char kPreamble[] = "retry: 1000\n\n";
 
+}  // namespace
+
 // Only an event with an id changes where a client goes on; with an empty one it begins anew.
 void AppendEvent(const Event& event, std::string& out) {
   if (event.name.empty()) {
@@ -28,6 +30,8 @@ void AppendEvent(const Event& event, std::string& out) {
   }
   absl::StrAppend(&out, "data: ", event.data, "\n\n");
 }
+
+namespace {
 
 class EventStream : public http::BodyStream {
  public:

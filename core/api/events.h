@@ -23,6 +23,8 @@ struct Event {
   bool last = false;  // the stream ends, and the client is to begin anew
 };
 
+void AppendEvent(const Event& event, std::string& out);
+
 // Made by a handler; used by one fiber at a time.
 class EventSource {
  public:

@@ -7,6 +7,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "core/api/endpoint.h"
 #include "core/api/node.h"
 #include "core/base/status.h"
 #include "core/state/command.h"
@@ -21,12 +22,21 @@ absl::StatusOr<state::Outcome> ExecuteBytes(Node& node, std::string command);
 // it. FailedPrecondition names the servers to upgrade.
 absl::Status RequireLevel(Node& node, uint64_t level);
 
+// For a command that needs no authorization, or has had it.
 template <typename Command>
-absl::StatusOr<state::Outcome> Execute(Node& node, const Command& command) {
+absl::StatusOr<state::Outcome> ExecuteAsServer(Node& node, const Command& command) {
   if constexpr (requires { Command::kLevel; }) {
     KONSUL_RETURN_IF_ERROR(RequireLevel(node, Command::kLevel));
   }
   return ExecuteBytes(node, state::EncodeCommand(command));
+}
+
+// Needs `absl::Status Authorize(const Caller&, Node&, const Command&)` in the command's namespace,
+// which may suspend.
+template <typename Command>
+absl::StatusOr<state::Outcome> Execute(const Call& call, const Command& command) {
+  if (call.caller.is_checked()) KONSUL_RETURN_IF_ERROR(Authorize(call.caller, call.node, command));
+  return ExecuteAsServer(call.node, command);
 }
 
 }  // namespace konsul::api

@@ -17,6 +17,8 @@ namespace konsul::api {
 namespace {
 
 constexpr size_t kPieceBytes = 64 << 10;
+// The first byte of a cached list.
+constexpr char kWhole = 'w', kFiltered = 'f';
 
 class ListBody final : public http::BodyStream {
  public:
@@ -24,6 +26,7 @@ class ListBody final : public http::BodyStream {
       : node_(call.node),
         tables_(std::move(tables)),
         rows_(std::move(rows)),
+        identity_(call.caller.filter() == nullptr ? nullptr : call.caller.identity),
         from_(rows_.prefix),
         json_(call.request.HasQuery("pretty")),
         memory_(node_.replies) {
@@ -54,12 +57,29 @@ class ListBody final : public http::BodyStream {
     memory_.Add(first.size());
     ahead_.push_back(std::move(first));
     begun_ = node_.env.clock.Now();
+    KONSUL_RETURN_IF_ERROR(tables_->Resume());
     KONSUL_RETURN_IF_ERROR(tables_->BecomeLong());
+    // The header that says whether rows are hidden precedes the body.
+    if (identity_ != nullptr && !ranked_) {
+      tables_->Scan(rows_.table, from_, [&](absl::string_view key, absl::string_view value) {
+        return !filtered_ && absl::StartsWith(key, rows_.prefix) && Shows(key, value).ok();
+      });
+      KONSUL_RETURN_IF_ERROR(tables_->status());
+    }
     tables_->Pause();
     return absl::OkStatus();
   }
 
+  bool filtered() const { return filtered_; }
+
  private:
+  absl::StatusOr<bool> Shows(absl::string_view key, absl::string_view value) {
+    if (identity_ == nullptr) return true;
+    KONSUL_ASSIGN_OR_RETURN(const bool visible, rows_.visible(identity_->authorizer, key, value));
+    filtered_ |= !visible;
+    return visible;
+  }
+
   // Appends the next piece.
   absl::Status Write(std::string& out) {
     KONSUL_RETURN_IF_ERROR(rows_.rank == nullptr && !rows_.keys ? WriteByKey() : WriteByRank());
@@ -88,6 +108,9 @@ class ListBody final : public http::BodyStream {
     absl::Status status;
     ranked_.emplace();
     const auto add = [&](absl::string_view key, absl::string_view value) {
+      const absl::StatusOr<bool> shown = Shows(key, value);
+      status = shown.status();
+      if (!shown.value_or(false)) return status.ok();
       const absl::StatusOr<double> rank =
           rows_.rank == nullptr ? 0.0 : rows_.rank(*tables_, key, value);
       status = rank.status();
@@ -120,7 +143,8 @@ class ListBody final : public http::BodyStream {
         next = std::string(key);
         return false;
       }
-      status = rows_.write(*tables_, key, value, json_);
+      const absl::StatusOr<bool> shown = Shows(key, value);
+      status = shown.value_or(false) ? rows_.write(*tables_, key, value, json_) : shown.status();
       return status.ok();
     });
     KONSUL_RETURN_IF_ERROR(tables_->status());
@@ -146,6 +170,8 @@ class ListBody final : public http::BodyStream {
   Node& node_;
   std::unique_ptr<FrozenTables> tables_;  // null: all is written
   const Rows rows_;
+  const std::shared_ptr<const Identity> identity_;  // null: every row is visible
+  bool filtered_ = false;
   std::string from_;  // the key where the next piece begins
   std::optional<std::vector<std::pair<double, std::string>>> ranked_;  // keys, if rows are sorted
   size_t next_ = 0;                                                    // of these
@@ -159,11 +185,14 @@ class ListBody final : public http::BodyStream {
 std::string NameFor(const Call& call) {
   std::vector<http::QueryParameter> query = call.request.query;
   std::erase_if(query, [](const http::QueryParameter& each) {
-    constexpr absl::string_view kOthers[] = {"index",     "wait",       "stale",
-                                             "max_stale", "consistent", "cached"};
+    constexpr absl::string_view kOthers[] = {"index",      "wait",   "stale", "max_stale",
+                                             "consistent", "cached", "token"};
     return absl::c_linear_search(kOthers, each.key);
   });
-  return absl::StrCat(call.meta->index.value, " ", http::BuildTarget(call.request.path, query));
+  const Caller& caller = call.caller;
+  return absl::StrCat(call.data_index.value, " ", caller.name_space, " ",
+                      caller.filter() == nullptr ? "" : caller.identity->fingerprint, " ",
+                      http::BuildTarget(call.request.path, query));
 }
 
 // As a whole when it is not longer than `whole_max`, and otherwise as a stream.
@@ -175,15 +204,25 @@ Answer Written(const Call& call, std::unique_ptr<FrozenTables> tables, Rows rows
   do {
     KONSUL_ASSIGN_OR_RETURN(step, body->Next(response.body));
   } while (step != http::BodyStream::Step::kEnd && response.body.size() < whole_max);
-  if (step == http::BodyStream::Step::kEnd) return response;
-  KONSUL_RETURN_IF_ERROR(body->BeginStream(std::exchange(response.body, {})));
-  response.stream = body;
+  if (step != http::BodyStream::Step::kEnd) {
+    KONSUL_RETURN_IF_ERROR(body->BeginStream(std::exchange(response.body, {})));
+    response.stream = body;
+  }
+  call.caller.filtered |= body->filtered();
   return response;
 }
 
 }  // namespace
 
+Rows::Visible VisibleByKey(Resource resource) {
+  return [=](const policy::Authorizer& rights, absl::string_view key, absl::string_view) {
+    return rights.Reads(resource, key.substr(0, key.find('\0')));
+  };
+}
+
 Answer ListReply(const Call& call, std::unique_ptr<FrozenTables> tables, Rows rows) {
+  if (call.caller.identity != nullptr && rows.visible == nullptr)
+    return absl::InternalError("this list has no ACL filter");
   if (!rows.lasting || rows.rank != nullptr) {
     return Written(call, std::move(tables), std::move(rows), 0);
   }
@@ -194,12 +233,17 @@ Answer ListReply(const Call& call, std::unique_ptr<FrozenTables> tables, Rows ro
     KONSUL_RETURN_IF_ERROR(memory.AwaitWriter(name));
   }
   const std::optional<std::string>* const known = memory.Find(name);
-  if (known != nullptr && *known) return http::Response::Json(200, **known);
+  if (known != nullptr && *known) {
+    call.caller.filtered |= (*known)->front() == kFiltered;
+    return http::Response::Json(200, (*known)->substr(1));
+  }
   if (known != nullptr) return Written(call, std::move(tables), std::move(rows), 0);
   ListMemory::Writer writer(memory, name);
   Answer answer = Written(call, std::move(tables), std::move(rows), ListMemory::kListBytesMax);
   if (answer.ok()) {
-    writer.Keep(answer->stream == nullptr ? std::optional(answer->body) : std::nullopt);
+    writer.Keep(answer->stream == nullptr
+                    ? std::optional((call.caller.filtered ? kFiltered : kWhole) + answer->body)
+                    : std::nullopt);
   }
   return answer;
 }

@@ -33,12 +33,17 @@ struct Rows {
   // What is asked of a row for its place; what is less comes first.
   using Rank = std::function<absl::StatusOr<double>(
       const FrozenTables& tables, absl::string_view key, absl::string_view value)>;
+  // Whether a caller with these rights may read a row.
+  using Visible = std::function<absl::StatusOr<bool>(
+      const policy::Authorizer& rights, absl::string_view key, absl::string_view value)>;
   // Keys of sorted lists are held in memory.
   static constexpr size_t kRankedMax = 65'536;
 
   state::Table table = state::Table::kCount;
   std::string prefix;
   Write write;
+  // Runs before `rank` and `write`. A list without it is an error when ACLs are enabled.
+  Visible visible = nullptr;
   // What is around them; null: an array.
   std::function<void(record::JsonWriter& json)> begin = nullptr, end = nullptr;
   Rank rank = nullptr;  // null: all in the order of their keys
@@ -55,10 +60,28 @@ struct Rows {
 // written into memory, if there is room for it.
 Answer ListReply(const Call& call, std::unique_ptr<FrozenTables> tables, Rows rows);
 
+// For rows that are readable with the resource that their `member` names.
+template <typename Record>
+Rows::Visible VisibleBy(Resource resource, std::string Record::* member) {
+  return [=](const policy::Authorizer& rights, absl::string_view,
+             absl::string_view value) -> absl::StatusOr<bool> {
+    KONSUL_ASSIGN_OR_RETURN(const Record record, record::Decode<Record>(value));
+    return rights.Reads(resource, record.*member);
+  };
+}
+// Likewise, named by their key up to its first zero byte.
+Rows::Visible VisibleByKey(Resource resource);
+// For rows that `write` filters, or that the endpoint's permission covers.
+inline absl::StatusOr<bool> AlwaysVisible(const policy::Authorizer&, absl::string_view,
+                                          absl::string_view) {
+  return true;
+}
+
 // All records of a table, or those that `shown` is true of. To say that takes as long as reading
 // each byte `work` times.
 template <typename Record>
-Rows AllRows(std::function<bool(const Record&)> shown = nullptr, size_t work = 0) {
+Rows AllRows(Rows::Visible visible, std::function<bool(const Record&)> shown = nullptr,
+             size_t work = 0) {
   const auto write = [shown = std::move(shown), work](const FrozenTables& tables, absl::string_view,
                                                       absl::string_view value,
                                                       record::JsonWriter& json) -> absl::Status {
@@ -67,18 +90,20 @@ Rows AllRows(std::function<bool(const Record&)> shown = nullptr, size_t work = 0
     if (shown == nullptr || shown(record)) record::WriteJson(record, json);
     return absl::OkStatus();
   };
-  return {Record::kTable, "", write};
+  return {Record::kTable, "", write, std::move(visible)};
 }
 
 // The same as an answer, for tables that know their last change (state::TableInfo::changed).
 template <typename Record>
-Answer ListAll(Call& call, std::function<bool(const Record&)> shown = nullptr, size_t work = 0) {
+Answer ListAll(Call& call, Rows::Visible visible,
+               std::function<bool(const Record&)> shown = nullptr, size_t work = 0) {
   const auto query = [](const state::ReadTxn& txn, state::WatchSet& watches) {
     watches.Prefix(Record::kTable, "");
     return state::LastChange(txn, Record::kTable);
   };
   KONSUL_ASSIGN_OR_RETURN(std::unique_ptr<FrozenTables> tables, Freeze(call, query));
-  return ListReply(call, std::move(tables), AllRows<Record>(std::move(shown), work));
+  return ListReply(call, std::move(tables),
+                   AllRows<Record>(std::move(visible), std::move(shown), work));
 }
 
 }  // namespace konsul::api

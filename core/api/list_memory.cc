@@ -7,10 +7,7 @@
 namespace konsul::api {
 
 const std::optional<std::string>* ListMemory::Find(absl::string_view name) {
-  const auto found = by_name_.find(name);
-  if (found == by_name_.end()) return nullptr;
-  items_.splice(items_.begin(), items_, found->second);
-  return &found->second->list;
+  return lists_.Find(name);
 }
 
 absl::Status ListMemory::AwaitWriter(absl::string_view name) {
@@ -23,15 +20,10 @@ absl::Status ListMemory::AwaitWriter(absl::string_view name) {
 }
 
 void ListMemory::Keep(const std::string& name, std::optional<std::string> list) {
-  KONSUL_CHECK(by_name_.count(name) == 0, name, " was written twice");
-  items_.push_front({name, std::move(list)});
-  by_name_[name] = items_.begin();
-  bytes_ += items_.front().bytes();
-  while (bytes_ > kBytesMax) {
-    bytes_ -= items_.back().bytes();
-    by_name_.erase(items_.back().name);
-    items_.pop_back();
-  }
+  constexpr size_t kOverhead = 160;
+  KONSUL_CHECK(lists_.Find(name) == nullptr, name, " was written twice");
+  const size_t bytes = kOverhead + name.size() + (list ? list->size() : 0);
+  lists_.Put(name, std::move(list), bytes);
 }
 
 ListMemory::Writer::Writer(ListMemory& memory, std::string name)

@@ -4,7 +4,6 @@
 #define KONSUL_CORE_API_LIST_MEMORY_H_
 
 #include <cstddef>
-#include <list>
 #include <map>
 #include <optional>
 #include <string>
@@ -12,6 +11,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
+#include "core/base/lru.h"
 #include "core/fiber/scheduler.h"
 
 namespace konsul::api {
@@ -52,18 +52,11 @@ class ListMemory {
   };
 
  private:
-  struct Item {
-    std::string name;
-    std::optional<std::string> list;
-    size_t bytes() const { return sizeof(Item) + 2 * name.size() + (list ? list->size() : 0); }
-  };
   void Keep(const std::string& name, std::optional<std::string> list);
 
   fiber::Scheduler& scheduler_;
   std::map<std::string, fiber::WaitList, std::less<>> writers_;  // by list: who waits for them
-  std::list<Item> items_;                                        // the last one that was used first
-  std::map<std::string, std::list<Item>::iterator, std::less<>> by_name_;
-  size_t bytes_ = 0;
+  Lru<std::optional<std::string>> lists_{kBytesMax};
 };
 
 }  // namespace konsul::api

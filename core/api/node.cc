@@ -6,8 +6,8 @@ namespace konsul::api {
 
 std::string IdSource::NewUuid() {
   constexpr uint64_t kVersion = 4;
-  const uint64_t high = (random_.Next() & ~0xf000ULL) | kVersion << 12;
-  const uint64_t low = (random_.Next() & ~(3ULL << 62)) | 2ULL << 62;
+  const uint64_t high = (secrets_.Next() & ~0xf000ULL) | kVersion << 12;
+  const uint64_t low = (secrets_.Next() & ~(3ULL << 62)) | 2ULL << 62;
   return FormatUuid(high, low);
 }
 

@@ -9,8 +9,10 @@
 #include <string>
 #include <vector>
 
+#include "core/api/acl_options.h"
 #include "core/api/agent_process.h"
 #include "core/api/blocking.h"
+#include "core/api/caller.h"
 #include "core/api/list_memory.h"
 #include "core/api/long_reads.h"
 #include "core/api/row_memory.h"
@@ -27,6 +29,9 @@
 #include "core/state/table_store.h"
 #include "core/state/watch_index.h"
 
+namespace konsul::acl {
+class Runtime;
+}
 namespace konsul::agent {
 class Agent;
 }
@@ -64,18 +69,21 @@ struct Options {
   std::string debug_config = "{}";
   record::Texts runtime = {};
   bool gossip_encrypted = false;
+  std::string name;  // of the node
+  AclOptions acl = {};
 };
 
 // Makes names that nobody else has made.
 class IdSource {
  public:
-  explicit IdSource(const env::Random& random) : random_(random.Fork("ids")) {}
-  // A random UUID (RFC 9562, section 5.4).
+  explicit IdSource(const env::Env& env) : random_(env.random.Fork("ids")), secrets_(env.secrets) {}
+  // A random UUID (RFC 9562, section 5.4) that cannot be guessed.
   std::string NewUuid();
   uint64_t NewRandom() { return random_.Next(); }
 
  private:
   env::Random random_;
+  env::Secrets& secrets_;
 };
 
 // What the HTTP server of this node has to do (docs/reference/metrics.md).
@@ -91,6 +99,12 @@ struct HttpLoad {
 struct DnsLoad {
   uint64_t questions = 0, dropped = 0, shortened = 0;
   size_t names = 0;  // that are remembered
+};
+
+// The same of its TLS and its audit log.
+struct SecurityLoad {
+  WallTime certificate_expires;  // the earliest; 0: there is no certificate
+  uint64_t handshakes_failed = 0, audit_dropped = 0;
 };
 
 // Owned by the composition root; outlives every request. Fibers of the node's scheduler only.
@@ -116,7 +130,7 @@ struct Node {
         replies(options.reply_bytes_max),
         long_reads(env, options.long_reads, replies),
         lists(env.scheduler),
-        ids(env.random) {}
+        ids(env) {}
   Node(const Node&) = delete;
   Node& operator=(const Node&) = delete;
 
@@ -143,6 +157,7 @@ struct Node {
   size_t snapshot_transfers = 0;  // under way to and from clients (core/snapshot/transfer.h)
   std::function<HttpLoad()> http_load = [] { return HttpLoad(); };
   std::function<DnsLoad()> dns_load = [] { return DnsLoad(); };
+  std::function<SecurityLoad()> security_load = [] { return SecurityLoad(); };
   // Of an agent that is no server: the name of the one that it asks; empty: there is none.
   std::function<std::string()> asks = [] { return std::string(); };
   // Reads the configuration anew and has it followed; may suspend. The error is fit for a client.
@@ -150,6 +165,12 @@ struct Node {
   // What is registered with this node itself (core/agent). The composition root sets it before the
   // first request.
   agent::Agent* agent = nullptr;
+  // Null: ACLs are disabled. Otherwise `access` is a part of `acl`.
+  AccessControl* access = nullptr;
+  acl::Runtime* acl = nullptr;
+  AgentTokens tokens;
+  // Takes an entry of the audit log without suspending. Null: there is none.
+  std::function<void(std::string)> audit;
   // Null: all rows are looked at.
   catalog::SecondaryIndex* catalog_index = nullptr;
   gossip::Pool* pool = nullptr;        // null: this node does not gossip

@@ -4,12 +4,16 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "core/api/caller.h"
 
 namespace konsul::api {
 namespace {
 
 int HttpStatus(const absl::Status& status) {
+  if (IsDenial(status)) return 403;
   switch (status.code()) {
+    case absl::StatusCode::kUnauthenticated:
+      return 401;
     case absl::StatusCode::kInvalidArgument:
       return 400;
     case absl::StatusCode::kNotFound:

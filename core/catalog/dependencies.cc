@@ -38,7 +38,8 @@ void ForEachArrow(const std::vector<Dependent>& services,
 
 }  // namespace
 
-absl::StatusOr<Dependencies> Dependencies::Read(const state::ReadTxn& tables) {
+absl::StatusOr<Dependencies> Dependencies::Read(const state::ReadTxn& tables,
+                                                const api::Caller& caller) {
   struct Named {
     std::string name;
     std::set<std::string> needs;  // in lower case, as the keys
@@ -53,6 +54,9 @@ absl::StatusOr<Dependencies> Dependencies::Read(const state::ReadTxn& tables) {
   const auto add = [&](const catalog::Service& instance) {
     const auto needs = instance.meta.find(kDependsOn);
     if (needs == instance.meta.end()) return true;
+    if (!caller.Sees(api::Resource::kService, instance.name) ||
+        !caller.Sees(api::Resource::kNode, instance.node))
+      return true;
     for (const absl::string_view each : absl::StrSplit(needs->second, ',')) {
       const absl::string_view need = absl::StripAsciiWhitespace(each);
       if (need.empty()) continue;
@@ -73,7 +77,8 @@ absl::StatusOr<Dependencies> Dependencies::Read(const state::ReadTxn& tables) {
     const size_t place = out.places_.at(key);
     Service& service = out.services_[place];
     service.name = named.name;
-    service.registered = key.size() <= state::TableStore::kMaxKeySize &&
+    service.registered = caller.Sees(api::Resource::kService, key) &&
+                         key.size() <= state::TableStore::kMaxKeySize &&
                          tables.Get(Table::kServiceChanges, key).has_value();
     for (const std::string& need : named.needs) {
       service.needs.push_back(out.places_.at(need));

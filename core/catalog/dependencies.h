@@ -10,6 +10,7 @@
 
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
+#include "core/api/caller.h"
 #include "core/record/field.h"
 #include "core/state/table_store.h"
 
@@ -44,8 +45,10 @@ class Dependencies {
   // They are ordered in one turn, and nobody could read a picture of more.
   static constexpr size_t kMost = 10'000;
 
-  // Looks at every instance. OutOfRange when there are more than kMost dependencies.
-  static absl::StatusOr<Dependencies> Read(const state::ReadTxn& tables);
+  // Looks at every instance that the caller may read. OutOfRange when there are more than kMost
+  // dependencies.
+  static absl::StatusOr<Dependencies> Read(const state::ReadTxn& tables,
+                                           const api::Caller& caller = {});
 
   std::vector<Dependent> All() const;
   // The service with all that it needs, and that these need. Nothing when it is not among All().

@@ -26,7 +26,7 @@ api::Answer ListDependencies(api::Call& call) {
     return WatchTables(txn, watches, {state::Table::kServices});
   };
   KONSUL_ASSIGN_OR_RETURN(const auto tables, api::Freeze(call, query));
-  const absl::StatusOr<Dependencies> all = Dependencies::Read(*tables);
+  const absl::StatusOr<Dependencies> all = Dependencies::Read(*tables, call.caller);
   KONSUL_RETURN_IF_ERROR(tables->status());
   KONSUL_RETURN_IF_ERROR(all.status());
   const std::vector<Dependent> services = of ? all->Of(*of) : on ? all->On(*on) : all->All();
@@ -42,7 +42,7 @@ api::Endpoints DependencyEndpoints() {
            .path = "/v1/catalog/dependencies",
            .name = "catalogDependencies",
            .about = "List service dependencies and mark cycles.",
-           .needs = api::kServiceRead,
+           .needs = api::kServiceRead.Rows(api::Resource::kNode),
            .handler = &ListDependencies,
            .reads = api::Reads::kBlocking,
            .parameters = {"of", "on", "format"},

@@ -11,6 +11,7 @@
 #include "core/api/filtering.h"
 #include "core/api/list.h"
 #include "core/base/status.h"
+#include "core/catalog/access.h"
 #include "core/catalog/instances.h"
 #include "core/env/network.h"
 
@@ -68,6 +69,7 @@ Answer Targets(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const Wanted wanted, Wanted::Read(call.request));
   KONSUL_ASSIGN_OR_RETURN(const auto filter, api::RecordFilter::Make<Instance>(call.request));
   const std::string name(call.request.Query("service").value_or(""));
+  NoteInstanceRead(call.caller, name);
   const auto write = [=](const api::FrozenTables& tables, Node node, Service service,
                          record::JsonWriter& json) -> absl::Status {
     KONSUL_ASSIGN_OR_RETURN(const auto instance,

@@ -11,6 +11,7 @@
 #include "core/api/reply.h"
 #include "core/base/status.h"
 #include "core/base/uuid.h"
+#include "core/catalog/access.h"
 #include "core/catalog/instances.h"
 #include "core/catalog/near.h"
 #include "core/catalog/node.h"
@@ -102,7 +103,7 @@ Answer RegisterNode(Call& call) {
     KONSUL_RETURN_IF_ERROR(Complete(check));
   }
   reg.asked = Duration(call.node.env.clock.WallNow().ns);
-  KONSUL_RETURN_IF_ERROR(api::Execute(call.node, reg).status());
+  KONSUL_RETURN_IF_ERROR(api::Execute(call, reg).status());
   return api::BoolReply(call.request, true);
 }
 
@@ -119,7 +120,7 @@ Answer DeregisterNode(Call& call) {
   KONSUL_RETURN_IF_ERROR(CheckDatacenter(call.node, datacenter));
   if (dereg.node.empty()) return absl::FailedPreconditionError("Must provide node");
   dereg.asked = Duration(call.node.env.clock.WallNow().ns);
-  KONSUL_RETURN_IF_ERROR(api::Execute(call.node, dereg).status());
+  KONSUL_RETURN_IF_ERROR(api::Execute(call, dereg).status());
   return api::BoolReply(call.request, true);
 }
 
@@ -130,7 +131,8 @@ Answer ListNodes(Call& call) {
   const auto query = [](const state::ReadTxn& txn, state::WatchSet& watches) {
     return WatchTables(txn, watches, {Node::kTable});
   };
-  api::Rows rows = api::AllRows<Node>(shown, filter.work());
+  api::Rows rows =
+      api::AllRows<Node>(api::VisibleByKey(api::Resource::kNode), shown, filter.work());
   KONSUL_ASSIGN_OR_RETURN(auto tables, FreezeAndFind(call, By::kNodeAddress,
                                                      filter.Equal("Address"), rows.keys, query));
   return api::ListReply(call, std::move(tables), NearestFirst(call, std::move(rows)));
@@ -164,7 +166,7 @@ api::Endpoints MakeEndpoints() {
        .path = "/v1/catalog/nodes",
        .name = "catalogNodes",
        .about = "List nodes, sorted by name.",
-       .needs = api::kNodeRead,
+       .needs = api::kNodeRead.Rows(),
        .handler = &ListNodes,
        .reads = api::Reads::kBlocking,
        .parameters = {"near", "filter", "node-meta"},

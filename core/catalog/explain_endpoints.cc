@@ -12,6 +12,7 @@
 #include "core/api/filtering.h"
 #include "core/api/list.h"
 #include "core/base/status.h"
+#include "core/catalog/access.h"
 #include "core/catalog/answers.h"
 #include "core/catalog/history.h"
 #include "core/catalog/instances.h"
@@ -97,14 +98,16 @@ std::string Format(Duration time) {
 class History {
  public:
   static absl::StatusOr<History> Read(const state::ReadTxn& tables, absl::string_view service,
-                                      WallTime now) {
+                                      WallTime now, const api::Caller& caller) {
     History history;
     KONSUL_RETURN_IF_ERROR(state::ScanRows<HealthChange>(tables, "", [&](HealthChange change) {
       const bool timed = change.time > Duration::zero();
       if (timed && change.time < Duration(now.ns) - kShownHistory) history.old_ = change.index;
       if (history.begins_.empty()) history.begins_ = Format(change.time);
       const bool of_node = change.service_id.empty();
-      if (of_node || absl::EqualsIgnoreCase(change.service, service)) {
+      if ((of_node || absl::EqualsIgnoreCase(change.service, service)) &&
+          caller.Allows(api::Resource::kNode, change.node, api::Access::kRead) &&
+          caller.Allows(api::Resource::kService, service, api::Access::kRead)) {
         history.changes_[state::ServiceKey(change.node, change.service_id)].push_back(
             std::move(change));
       }
@@ -262,7 +265,9 @@ absl::Status Split(const Call& call, Question& question) {
   while (end != rest.npos && end > 0) {
     const std::string key = ServiceNameKey(rest.substr(0, end));
     const bool can_be = key.size() <= state::TableStore::kMaxKeySize;
-    if (can_be && tables.Get(Table::kServiceChanges, key)) break;
+    if (can_be && call.caller.Allows(api::Resource::kService, key, api::Access::kRead) &&
+        tables.Get(Table::kServiceChanges, key))
+      break;
     end = rest.rfind('/', end - 1);
   }
   if (end == rest.npos || end == 0) end = std::min(rest.find('/'), rest.size());
@@ -278,12 +283,13 @@ api::Answer ExplainService(Call& call) {
   const auto question = std::make_shared<Question>(
       Question{.wanted = std::move(wanted), .filter = std::move(filter)});
   KONSUL_RETURN_IF_ERROR(Split(call, *question));
+  NoteInstanceRead(call.caller, question->service);
   const auto query = [&](const state::ReadTxn& txn, state::WatchSet& watches) {
     return WatchHealth(txn, watches, question->service);
   };
   KONSUL_ASSIGN_OR_RETURN(auto tables, api::Freeze(call, query));
   absl::StatusOr<History> history =
-      History::Read(*tables, question->service, call.node.env.clock.WallNow());
+      History::Read(*tables, question->service, call.node.env.clock.WallNow(), call.caller);
   KONSUL_RETURN_IF_ERROR(tables->status());
   KONSUL_ASSIGN_OR_RETURN(question->history, std::move(history));
   const auto write = [question](const api::FrozenTables& frozen, const Node& node,

@@ -8,6 +8,7 @@
 #include "core/api/filtering.h"
 #include "core/api/list.h"
 #include "core/base/status.h"
+#include "core/catalog/access.h"
 #include "core/catalog/instances.h"
 #include "core/catalog/near.h"
 #include "core/catalog/node.h"
@@ -97,9 +98,11 @@ Answer ListChecksOf(Call& call, const std::string& prefix, const std::string& st
     return WatchTables(txn, watches, read, prefix);
   };
   KONSUL_ASSIGN_OR_RETURN(auto tables, api::Freeze(call, query));
-  return api::ListReply(
-      call, std::move(tables),
-      NearestFirst(call, {.table = Table::kChecks, .prefix = prefix, .write = write}));
+  return api::ListReply(call, std::move(tables),
+                        NearestFirst(call, {.table = Table::kChecks,
+                                            .prefix = prefix,
+                                            .write = write,
+                                            .visible = &IsCheckRowVisible}));
 }
 
 Answer ChecksOfNode(Call& call) {
@@ -122,7 +125,7 @@ api::Endpoints HealthEndpoints() {
        .path = "/v1/health/service/{service}",
        .name = "healthService",
        .about = "List a service's instances with their nodes and health checks.",
-       .needs = api::kServiceRead,
+       .needs = api::kServiceRead.RowsOnPath(api::Resource::kNode),
        .handler = &HealthOfService,
        .reads = api::Reads::kBlocking,
        .parameters = {"passing", "tag", "near", "filter", "node-meta"},
@@ -131,7 +134,7 @@ api::Endpoints HealthEndpoints() {
        .path = "/v1/health/connect/{service}",
        .name = "healthConnect",
        .about = "List a service's mesh-capable instances with their health checks.",
-       .needs = api::kServiceRead,
+       .needs = api::kServiceRead.RowsOnPath(api::Resource::kNode),
        .handler = &HealthOfConnected,
        .reads = api::Reads::kBlocking,
        .parameters = {"passing", "tag", "near", "filter", "node-meta"},
@@ -140,7 +143,7 @@ api::Endpoints HealthEndpoints() {
        .path = "/v1/health/checks/{service}",
        .name = "healthChecks",
        .about = "List a service's health checks.",
-       .needs = api::kServiceRead,
+       .needs = api::kServiceRead.RowsOnPath(api::Resource::kNode),
        .handler = &ChecksOfService,
        .reads = api::Reads::kBlocking,
        .parameters = {"near", "filter", "node-meta"},
@@ -149,7 +152,7 @@ api::Endpoints HealthEndpoints() {
        .path = "/v1/health/node/{node}",
        .name = "healthNode",
        .about = "List the health checks of a node and its services.",
-       .needs = api::kNodeRead,
+       .needs = api::kNodeRead.RowsOnPath(api::Resource::kService),
        .handler = &ChecksOfNode,
        .reads = api::Reads::kBlocking,
        .parameters = {"filter"},
@@ -158,7 +161,7 @@ api::Endpoints HealthEndpoints() {
        .path = "/v1/health/state/{state}",
        .name = "healthState",
        .about = "List health checks by state.",
-       .needs = api::kNodeRead,
+       .needs = api::kNodeRead.Rows(api::Resource::kService),
        .handler = &ChecksInState,
        .reads = api::Reads::kBlocking,
        .parameters = {"near", "filter", "node-meta"},

@@ -8,6 +8,7 @@
 #include "core/api/filtering.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
+#include "core/catalog/access.h"
 #include "core/catalog/reader.h"
 #include "core/state/keys.h"
 #include "core/state/meta.h"
@@ -160,7 +161,8 @@ api::Rows InstancesOf(absl::string_view name, WriteInstance write) {
                                     state::FindRow<Service>(tables, key.substr(prefix.size())));
             if (!service) return absl::DataLossError("an instance is missing");
             return WithNode(tables, *std::move(service), write, json);
-          }};
+          },
+          .visible = &IsNameRowVisible};
 }
 
 api::Rows InstancesByName(WriteInstance write) {
@@ -172,7 +174,8 @@ api::Rows InstancesByName(WriteInstance write) {
             KONSUL_ASSIGN_OR_RETURN(auto service, state::FindRow<Service>(tables, row));
             if (!service) return absl::DataLossError("an instance is missing");
             return WithNode(tables, *std::move(service), write, json);
-          }};
+          },
+          .visible = &IsNameRowVisible};
 }
 
 api::Rows AllInstances(WriteInstance write) {
@@ -182,7 +185,8 @@ api::Rows AllInstances(WriteInstance write) {
                                               record::JsonWriter& json) -> absl::Status {
             KONSUL_ASSIGN_OR_RETURN(Service service, record::Decode<Service>(value));
             return WithNode(tables, std::move(service), write, json);
-          }};
+          },
+          .visible = &IsServiceRowVisible};
 }
 
 std::string ConnectedName(const Service& service) {
@@ -200,6 +204,7 @@ api::Rows ConnectedTo(absl::string_view name, std::optional<std::vector<std::str
             if (ConnectedName(service) != name) return absl::OkStatus();
             return WithNode(tables, std::move(service), write, json);
           },
+          .visible = &IsServiceRowVisible,
           .keys = std::move(keys)};
 }
 

@@ -16,6 +16,7 @@
 #include "core/api/reply.h"
 #include "core/base/status.h"
 #include "core/base/uuid.h"
+#include "core/catalog/access.h"
 #include "core/catalog/answers.h"
 #include "core/catalog/instances.h"
 #include "core/catalog/near.h"
@@ -79,6 +80,7 @@ Answer ListServices(Call& call) {
   if (keys) names.emplace();
   for (const auto& [name, its_keys] : keys_of) names->push_back(name);
   api::RowMemory& memory = call.node.services;
+  const auto identity = call.caller.identity;
   const auto write = [=, &memory](const api::FrozenTables& tables, absl::string_view name,
                                   absl::string_view index,
                                   record::JsonWriter& json) -> absl::Status {
@@ -98,6 +100,9 @@ Answer ListServices(Call& call) {
     const auto add_wanted = [&](const api::FrozenTables&, const Node& node, const Service& service,
                                 record::JsonWriter&) -> absl::Status {
       if (!HasMeta(node, meta)) return absl::OkStatus();
+      // A filter must not reveal the data of hidden nodes.
+      if (identity != nullptr && !identity->authorizer.Reads(api::Resource::kNode, node.name))
+        return absl::OkStatus();
       KONSUL_ASSIGN_OR_RETURN(const bool kept, filter.Keeps(tables, Join(node, service)));
       if (kept) add(service);
       return absl::OkStatus();
@@ -131,6 +136,7 @@ Answer ListServices(Call& call) {
   return api::ListReply(call, std::move(tables),
                         {.table = Table::kServiceChanges,
                          .write = write,
+                         .visible = api::VisibleByKey(api::Resource::kService),
                          .begin = [](record::JsonWriter& json) { json.BeginObject(); },
                          .end = [](record::JsonWriter& json) { json.EndObject(); },
                          .keys = std::move(names)});
@@ -199,7 +205,7 @@ Answer ServicesOfNode(Call& call, bool by_id) {
     record::WriteJson(service, json);
     return absl::OkStatus();
   };
-  if (!node) {
+  if (!node || !call.caller.Sees(api::Resource::kNode, node->name)) {
     return api::JsonReply(call.request, [&](record::JsonWriter& json) {
       if (by_id) return json.Null();
       json.BeginObject();
@@ -225,6 +231,7 @@ Answer ServicesOfNode(Call& call, bool by_id) {
                         {.table = Table::kServices,
                          .prefix = state::NodePrefix(node->name),
                          .write = write,
+                         .visible = &IsServiceRowVisible,
                          .begin = begin,
                          .end = end});
 }
@@ -239,7 +246,7 @@ api::Endpoints ServiceEndpoints() {
        .path = "/v1/catalog/services",
        .name = "catalogServices",
        .about = "List service names and their tags.",
-       .needs = api::kServiceRead,
+       .needs = api::kServiceRead.Rows(),
        .handler = &ListServices,
        .reads = api::Reads::kBlocking,
        .parameters = {"filter", "node-meta"}},
@@ -247,7 +254,7 @@ api::Endpoints ServiceEndpoints() {
        .path = "/v1/catalog/service/{service}",
        .name = "catalogService",
        .about = "List a service's instances with their nodes.",
-       .needs = api::kServiceRead,
+       .needs = api::kServiceRead.RowsOnPath(api::Resource::kNode),
        .handler = &ListService,
        .reads = api::Reads::kBlocking,
        .parameters = {"tag", "near", "filter", "node-meta"},
@@ -256,7 +263,7 @@ api::Endpoints ServiceEndpoints() {
        .path = "/v1/catalog/connect/{service}",
        .name = "catalogConnect",
        .about = "List a service's mesh-capable instances.",
-       .needs = api::kServiceRead,
+       .needs = api::kServiceRead.RowsOnPath(api::Resource::kNode),
        .handler = &ListConnected,
        .reads = api::Reads::kBlocking,
        .parameters = {"tag", "near", "filter", "node-meta"},
@@ -265,7 +272,7 @@ api::Endpoints ServiceEndpoints() {
        .path = "/v1/catalog/node/{node}",
        .name = "catalogNode",
        .about = "Read a node and its services, keyed by ID.",
-       .needs = api::kNodeRead,
+       .needs = api::kNodeRead.RowsOnPath(api::Resource::kService),
        .handler = &NodeServicesById,
        .reads = api::Reads::kBlocking,
        .parameters = {"filter"},
@@ -274,7 +281,7 @@ api::Endpoints ServiceEndpoints() {
        .path = "/v1/catalog/node-services/{node}",
        .name = "catalogNodeServices",
        .about = "Read a node and its services as a list.",
-       .needs = api::kNodeRead,
+       .needs = api::kNodeRead.RowsOnPath(api::Resource::kService),
        .handler = &NodeServicesInList,
        .reads = api::Reads::kBlocking,
        .parameters = {"filter"},

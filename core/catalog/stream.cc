@@ -7,6 +7,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_replace.h"
 #include "core/base/status.h"
+#include "core/catalog/access.h"
 #include "core/catalog/reader.h"
 #include "core/record/json.h"
 #include "core/state/keys.h"
@@ -70,6 +71,10 @@ void ServiceStream::Follow(Index after) {
                                                   after);
 }
 
+bool ServiceStream::Shows(absl::string_view key) const {
+  return request_.identity == nullptr || *IsNameRowVisible(request_.identity->authorizer, key, "");
+}
+
 void ServiceStream::LeaveTables() {
   tables_.reset();
   if (!std::exchange(counted_, false)) return;
@@ -106,7 +111,7 @@ absl::Status ServiceStream::Gather() {
     const Found found = reader_->NextCoalesced(shared_.options.piece_bytes, batch);
     if (found == Found::kNothing) return absl::OkStatus();
     for (const state::ChangeReader::Change& change : batch.changes) {
-      changed_.insert(change.change->key);
+      if (Shows(change.change->key)) changed_.insert(change.change->key);
     }
     if (found == Found::kChanges) index_ = batch.index;
     if (found == Found::kTooLate || changed_.size() > kChangedMax) {
@@ -180,7 +185,7 @@ absl::StatusOr<std::optional<api::Event>> ServiceStream::Tell() {
 
 absl::Status ServiceStream::WriteInstance(const std::string& key, record::JsonWriter& json) const {
   std::optional<Instance> instance;
-  if (tables_->Get(Table::kServiceNames, key)) {
+  if (Shows(key) && tables_->Get(Table::kServiceNames, key)) {
     const std::string row = key.substr(key.find('\0') + 1);
     KONSUL_ASSIGN_OR_RETURN(const auto service, state::FindRow<Service>(*tables_, row));
     if (!service) return absl::DataLossError("an instance is missing");

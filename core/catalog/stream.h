@@ -32,6 +32,7 @@ class ServiceStream final : public api::EventSource {
     Wanted wanted;                   // what is none of these is told as gone
     std::optional<Index> after;      // everything up to there is known
     server::Consistency consistency = server::Consistency::kDefault;
+    std::shared_ptr<const api::Identity> identity = nullptr;  // null: every instance is visible
   };
   // Instances that one event names. When more have changed, all there is comes instead.
   static constexpr size_t kChangedMax = 1024;
@@ -58,6 +59,7 @@ class ServiceStream final : public api::EventSource {
   std::optional<std::string> KeyFrom(const std::string& from) const;
   absl::Status WriteInstance(const std::string& key, record::JsonWriter& json) const;
   void LeaveTables();
+  bool Shows(absl::string_view key) const;
   // What there is to say when nothing has happened: it is time, or not.
   std::optional<api::Event> Quiet();
 

@@ -5,6 +5,7 @@
 #include "core/api/endpoint.h"
 #include "core/api/events.h"
 #include "core/base/status.h"
+#include "core/catalog/access.h"
 #include "core/catalog/stream.h"
 
 namespace konsul::catalog {
@@ -18,7 +19,12 @@ api::Answer Open(api::Call& call) {
   for (const absl::string_view name : call.request.QueryAll("service")) {
     if (name.empty()) return absl::InvalidArgumentError("Missing service name");
     wanted.names.emplace_back(name);
+    NoteInstanceRead(call.caller, name);
   }
+  if (wanted.names.empty()) NoteInstanceRead(call.caller, "");
+  wanted.identity = call.caller.identity;
+  // What the client knows was filtered by other rights.
+  if (wanted.identity != nullptr && wanted.after < wanted.identity->changed) wanted.after.reset();
   KONSUL_ASSIGN_OR_RETURN(std::unique_ptr<ServiceStream> stream,
                           ServiceStream::Open(call.node, std::move(wanted)));
   return api::EventReply(std::move(stream));

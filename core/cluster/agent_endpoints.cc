@@ -54,6 +54,9 @@ void WriteTexts(const record::Texts& texts, JsonWriter& json) {
 Answer ListMembers(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const auto filter, api::RecordFilter::Make<AgentMember>(call.request));
   KONSUL_ASSIGN_OR_RETURN(auto members, AgentMembers(call.node));
+  std::erase_if(members, [&](const AgentMember& member) {
+    return !call.caller.Sees(api::Resource::kNode, member.name);
+  });
   // The pool of all datacenters has servers only, called after theirs.
   if (!call.request.Query("wan").value_or("").empty()) {
     std::erase_if(members, [](AgentMember& member) { return member.tags["role"] != "consul"; });
@@ -113,7 +116,7 @@ void WriteStats(const api::Node& node, const server::ServerStats& stats,
   json.EndObject();
   json.Key("consul");
   json.BeginObject();
-  Text("acl", "disabled", json);
+  Text("acl", node.access == nullptr ? "disabled" : "enabled", json);
   if (!node.options.server) Text("asks", node.asks(), json);
   Text("bootstrap", "false", json);
   Text("known_datacenters", "1", json);
@@ -302,7 +305,7 @@ api::Endpoints AgentEndpoints() {
        .path = "/v1/agent/members",
        .name = "agentMembers",
        .about = "List the gossip members known to the agent.",
-       .needs = api::kNodeRead,
+       .needs = api::kNodeRead.Rows(),
        .handler = &ListMembers,
        .parameters = {"wan", "filter"},
        .records = {{"AgentMember", &record::Describe<AgentMember>}}},
@@ -316,7 +319,7 @@ api::Endpoints AgentEndpoints() {
        .path = "/v1/agent/version",
        .name = "agentVersion",
        .about = "Read the agent's version.",
-       .needs = api::kAgentRead,
+       .needs = api::kAnyone,
        .handler = &Version},
       {.method = "PUT",
        .path = "/v1/agent/reload",

@@ -135,7 +135,7 @@ Answer SetConfiguration(Call& call) {
   KONSUL_RETURN_IF_ERROR(record::ReadJson(value, record::Others::kRefused, wanted.config));
   KONSUL_RETURN_IF_ERROR(wanted.config.Validate());
   KONSUL_ASSIGN_OR_RETURN(wanted.cas, api::ParseNumber(call.request, "cas"));
-  KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, api::Execute(call.node, wanted));
+  KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, api::ExecuteAsServer(call.node, wanted));
   return api::BoolReply(call.request, outcome.success);
 }
 

@@ -84,6 +84,7 @@ Answer List(Call& call, absl::string_view name) {
   http::Response response = api::JsonReply(call.request, [&](JsonWriter& json) {
     json.BeginArray();
     for (const std::string& node : nodes) {
+      if (!call.caller.Sees(api::Resource::kNode, node)) continue;
       const auto coordinate = catalog::CoordinateOf(*tables, call.node.pool, node);
       if (coordinate) Write(node, *coordinate, json);
       found = found || coordinate;
@@ -122,8 +123,9 @@ Answer Update(Call& call) {
     if (name == "adjustment") coordinate.adjustment = number(value);
     if (name == "error") coordinate.error = number(value);
   }
+  KONSUL_RETURN_IF_ERROR(call.caller.Require(api::Resource::kNode, node, api::Access::kWrite));
   KONSUL_RETURN_IF_ERROR(
-      api::Execute(call.node, catalog::StoredCoordinate::Of(node, coordinate)).status());
+      api::ExecuteAsServer(call.node, catalog::StoredCoordinate::Of(node, coordinate)).status());
   return http::Response();
 }
 
@@ -163,7 +165,7 @@ api::Endpoints CoordinateEndpoints() {
        .path = "/v1/coordinate/nodes",
        .name = "coordinateNodes",
        .about = "List the nodes' network coordinates.",
-       .needs = api::kNodeRead,
+       .needs = api::kNodeRead.Rows(),
        .handler = &ListNodes,
        .reads = api::Reads::kBlocking,
        .parameters = {"segment"}},
@@ -171,7 +173,7 @@ api::Endpoints CoordinateEndpoints() {
        .path = "/v1/coordinate/node/{node}",
        .name = "coordinateNode",
        .about = "Read a node's network coordinate.",
-       .needs = api::kNodeRead,
+       .needs = api::kNodeRead.OnPath(),
        .handler = &ShowNode,
        .reads = api::Reads::kBlocking,
        .parameters = {"segment"}},

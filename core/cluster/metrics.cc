@@ -262,6 +262,27 @@ void AddGossip(const gossip::Gossip& gossip, Collector& out) {
               gossip.counters().refutations);
 }
 
+void AddSecurity(const api::Node& node, Collector& out) {
+  if (node.access != nullptr) {
+    const api::AccessControl::Stats& stats = node.access->stats;
+    out.Counter("konsul_acl_token_cache_hits_total", "Tokens resolved from the cache.", stats.hits);
+    out.Counter("konsul_acl_token_cache_misses_total",
+                "Tokens resolved from the tables or by a server.", stats.misses);
+    out.Counter("konsul_acl_denied_total", "Requests that ACLs denied.", stats.denied);
+  }
+  const api::SecurityLoad load = node.security_load();
+  if (load.certificate_expires != WallTime()) {
+    out.Gauge("konsul_tls_certificate_expiry_seconds",
+              "Time until the first of this node's certificates expires.",
+              ToSeconds(Duration(load.certificate_expires.ns - node.env.clock.WallNow().ns)));
+    out.Counter("konsul_tls_failed_handshakes_total", "TLS handshakes that failed.",
+                load.handshakes_failed);
+  }
+  if (node.audit != nullptr)
+    out.Counter("konsul_audit_lost_entries_total", "Audit entries that could not be written.",
+                load.audit_dropped);
+}
+
 void AddHttp(const api::HttpLoad& http, bool server, Collector& out) {
   if (server) {
     out.Gauge("konsul_connected_agents", "Agents that are no servers, and ask this one.",
@@ -360,6 +381,7 @@ absl::StatusOr<std::vector<Metric>> Metrics(api::Node& node) {
   if (node.pool != nullptr) AddGossip(node.pool->gossip(), out);
   AddHttp(node.http_load(), node.options.server, out);
   AddDns(node.dns_load(), out);
+  AddSecurity(node, out);
   AddAnswers(node, out);
   return out.Take();
 }

@@ -147,7 +147,7 @@ absl::StatusOr<std::shared_ptr<const Places>> Directory::Find(Kind kind, absl::s
   if (status.ok() && lookup->found->ok()) return *lookup->found;
   // What was true a while ago is better than nothing.
   const auto old = entries_.find(key);
-  if (old != entries_.end() && options_.allow_stale &&
+  if (old != entries_.end() && options_.allow_stale && options_.serves_outdated &&
       env_.clock.Now() - old->second->confirmed <= options_.stale_max) {
     return old->second->places;
   }
@@ -233,7 +233,7 @@ absl::StatusOr<std::shared_ptr<Places>> Directory::Read(Kind kind, http::Respons
     KONSUL_ASSIGN_OR_RETURN(step, answer.stream->Next(answer.body));
     KONSUL_RETURN_IF_ERROR(env_.scheduler.Yield());
   }
-  if (answer.status == 404) return places;
+  if (answer.status == 404 || answer.status == 403) return places;
   if (answer.status != 200) return absl::UnavailableError(reader.rest());
   KONSUL_RETURN_IF_ERROR(ReadRest(kind, reader.rest(), *places));
   return places;

@@ -20,6 +20,8 @@ struct DirectoryOptions {
   bool allow_stale = true;    // any server may answer from what it has
   // How old that may be: beyond, the leader is asked.
   Duration stale_max = std::chrono::hours(87'600);
+  // False: what can no longer be looked up is not served, as the token may have been revoked.
+  bool serves_outdated = true;
   size_t names_max = 16'384;
   size_t bytes_max = 64 << 20;  // about, of all that is kept
   // Of these, for one name. Of more instances than have room there some are chosen by chance.

@@ -52,6 +52,10 @@ class Stream {
   // Wakes `continuation` as soon as Read would not suspend: bytes are there, or the end, or an
   // error; at once when that is so already. Nobody may be in Read. Never suspends.
   virtual void WakeWhenReadable(fiber::Continuation& continuation) = 0;
+  // Sends what the transport takes at once, and drops the rest: for a last message before closing.
+  // Never suspends.
+  virtual void WriteLast(absl::string_view /*data*/) {}
+
   // No more writes from here; the peer reads an orderly end after the bytes sent. Never suspends.
   virtual void CloseWrite() = 0;
   // Ends both directions and wakes the fibers in Read and Write with Unavailable. Unread or unsent

@@ -24,6 +24,8 @@ class Tls {
   // is read and written is encrypted on the way. Unavailable says what is wrong with its
   // certificate.
   virtual std::unique_ptr<Network> Over(Network& network, Peer peer) = 0;
+  // The same, trusting only the certificates in `ca_pem`.
+  virtual std::unique_ptr<Network> OverWith(Network& network, Peer peer, std::string ca_pem) = 0;
 };
 
 }  // namespace konsul::env

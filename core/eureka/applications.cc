@@ -14,7 +14,8 @@ namespace konsul::eureka {
 
 namespace json = boost::json;
 
-absl::StatusOr<Recent> Recent::Read(const state::ReadTxn& txn, WallTime now) {
+absl::StatusOr<Recent> Recent::Read(const state::ReadTxn& txn, WallTime now,
+                                    const api::Caller& caller) {
   KONSUL_ASSIGN_OR_RETURN(const auto changes, catalog::FindRecent(txn, Duration(now.ns) - kRecent));
   Recent recent{.since = Index(changes.before)};
   size_t gone = 0;
@@ -24,6 +25,9 @@ absl::StatusOr<Recent> Recent::Read(const state::ReadTxn& txn, WallTime now) {
     status = change.status();
     if (!status.ok()) return false;
     if (!change->check.empty() || change->status != catalog::kDeregistered) return true;
+    if (!caller.Sees(api::Resource::kService, change->service) ||
+        !caller.Sees(api::Resource::kNode, change->node))
+      return true;
     auto& ids = recent.gone[absl::AsciiStrToUpper(change->service)];
     if (change->lease.empty()) ids[absl::StrCat(change->node, ":", change->service_id)] = *change;
     // Below feature level 1 nobody knows any more whether a client of Eureka had registered it.

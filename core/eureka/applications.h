@@ -17,6 +17,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "core/api/caller.h"
 #include "core/base/ids.h"
 #include "core/base/time.h"
 #include "core/catalog/answers.h"
@@ -33,7 +34,8 @@ inline constexpr size_t kGoneMax = 128;
 
 // What is new.
 struct Recent {
-  static absl::StatusOr<Recent> Read(const state::ReadTxn& txn, WallTime now);
+  static absl::StatusOr<Recent> Read(const state::ReadTxn& txn, WallTime now,
+                                     const api::Caller& caller = {});
 
   Index since;  // what has not changed after it is old
   // By application, the ids of instances that it had.

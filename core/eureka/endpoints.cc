@@ -14,12 +14,14 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
+#include "core/agent/access.h"
 #include "core/agent/agent.h"
 #include "core/agent/requests.h"
 #include "core/api/endpoint.h"
 #include "core/api/list.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
+#include "core/catalog/access.h"
 #include "core/catalog/instances.h"
 #include "core/eureka/applications.h"
 #include "core/eureka/instance.h"
@@ -68,6 +70,7 @@ Answer Register(Call& call) {
   if (const auto* check = agent.state().FindCheck(OverrideOf(id))) {
     registration.checks.push_back(check->definition);
   }
+  KONSUL_RETURN_IF_ERROR(agent::Admit(call, registration));
   KONSUL_RETURN_IF_ERROR(agent.RegisterService(std::move(registration), true));
   KONSUL_RETURN_IF_ERROR(agent.Hear(LeaseOf(id), catalog::kPassing, ""));
   agent.AwaitCatalog();
@@ -81,7 +84,10 @@ absl::StatusOr<const catalog::Service*> Find(const Call& call) {
   const auto [app, id] = Split(call.rest);
   const agent::LocalState& state = call.node.agent->state();
   const catalog::Service* service = state.FindService(ServiceIdOf(app, id));
-  if (service != nullptr && state.FindCheck(LeaseOf(service->id)) != nullptr) return service;
+  if (service != nullptr && state.FindCheck(LeaseOf(service->id)) != nullptr) {
+    KONSUL_RETURN_IF_ERROR(agent::RequireOwner(call, service->id, api::Access::kWrite));
+    return service;
+  }
   // Its client registers it anew then. Without a body: Netflix's client would take that for an
   // instance, fail to read it, and never come back (spring-cloud-netflix #1033).
   return absl::NotFoundError("");
@@ -149,6 +155,7 @@ Answer UpdateMetadata(Call& call) {
                           ReadInstance(WithMetadata(instance, more), service->name));
   registration.service.node = service->node;
   registration.checks.resize(1);  // the lease; the status stays
+  KONSUL_RETURN_IF_ERROR(agent::Admit(call, registration));
   KONSUL_RETURN_IF_ERROR(agent.RegisterService(std::move(registration), false));
   agent.AwaitCatalog();
   return http::Response();
@@ -199,10 +206,11 @@ bool HasVip(const catalog::Instance& instance, const char* field, const std::str
 // All applications, or what is new of them. With `vip_field`, only the instances that have the
 // path's virtual address there.
 Answer List(Call& call, bool delta, const char* vip_field = nullptr) {
+  catalog::NoteInstanceRead(call.caller, "");
   KONSUL_ASSIGN_OR_RETURN(auto tables, api::Freeze(call, WatchAll));
   std::optional<Recent> recent;
   if (delta) {
-    absl::StatusOr<Recent> read = Recent::Read(*tables, call.node.env.clock.WallNow());
+    absl::StatusOr<Recent> read = Recent::Read(*tables, call.node.env.clock.WallNow(), call.caller);
     KONSUL_RETURN_IF_ERROR(tables->status());
     KONSUL_ASSIGN_OR_RETURN(recent, std::move(read));
   }
@@ -233,6 +241,7 @@ Answer ListSecureVip(Call& call) { return List(call, false, "secureVipAddress");
 // An application, or one of its instances; without `app`, the first instance of any with that id.
 Answer ShowOne(Call& call, absl::string_view app, absl::string_view id) {
   const std::string name = absl::AsciiStrToLower(app);
+  catalog::NoteInstanceRead(call.caller, name);
   const auto query = [&](const state::ReadTxn& txn, state::WatchSet& watches) {
     return app.empty() ? WatchAll(txn, watches) : catalog::WatchHealth(txn, watches, name);
   };
@@ -252,6 +261,8 @@ Answer ShowOne(Call& call, absl::string_view app, absl::string_view id) {
   bool found = false;
   absl::Status status;
   tables->ScanPrefix(rows.table, rows.prefix, [&](absl::string_view key, absl::string_view value) {
+    const policy::Authorizer* rights = call.caller.filter();
+    if (rights != nullptr && !*catalog::IsNameRowVisible(*rights, key, value)) return true;
     record::JsonWriter unused(false);
     if (!id.empty()) status = rows.write(*tables, key, value, unused);
     found = id.empty() || (*shown)["instanceId"] == json::string_view(id.data(), id.size());

@@ -58,7 +58,7 @@ Answer Fire(Call& call) {
     }
     KONSUL_RETURN_IF_ERROR(tables->status());
   }
-  KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, api::Execute(call.node, event));
+  KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, api::ExecuteAsServer(call.node, event));
   event.id = EventId(random, outcome.index);
   return api::RecordReply(call.request, event);
 }
@@ -74,7 +74,9 @@ Answer ListEvents(Call& call) {
   const auto named = [name, node](const Event& event) {
     return (name.empty() || event.name == name) && IsFor(event, node);
   };
-  return api::ListReply(call, std::move(tables), api::AllRows<Event>(named));
+  return api::ListReply(
+      call, std::move(tables),
+      api::AllRows<Event>(api::VisibleBy(api::Resource::kEvent, &Event::name), named));
 }
 
 }  // namespace
@@ -86,7 +88,7 @@ api::Endpoints MakeEndpoints() {
        .path = "/v1/event/fire/{name}",
        .name = "eventFire",
        .about = "Fire a user event.",
-       .needs = api::kEventWrite,
+       .needs = api::kEventWrite.OnPath(),
        .handler = &Fire,
        .parameters = {"node", "service", "tag"},
        .records = {schema}},
@@ -94,7 +96,7 @@ api::Endpoints MakeEndpoints() {
        .path = "/v1/event/list",
        .name = "eventList",
        .about = "List the last 256 user events, oldest first.",
-       .needs = api::kEventRead,
+       .needs = api::kEventRead.Rows(),
        .handler = &ListEvents,
        .reads = api::Reads::kBlocking,
        .parameters = {"name"},

@@ -130,6 +130,7 @@ struct Request {
   env::Endpoint peer;            // who asks; unused in a client
   // The node whose agent hands on what it was asked; empty: none does. Unused in a client.
   std::string agent;
+  bool forwarded = false;  // by a client agent, which may have no name
   // What the handler left when it was given this request before; null the first time.
   std::shared_ptr<Parked> parked;
 

@@ -11,6 +11,7 @@
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
+#include "core/kv/access.h"
 #include "core/kv/reader.h"
 #include "core/kv/rules.h"
 #include "core/state/keys.h"
@@ -49,13 +50,25 @@ struct Below {
   bool any = false;
 };
 absl::StatusOr<Below> LookBelow(Call& call) {
+  const api::Caller& caller = call.caller;
+  KONSUL_RETURN_IF_ERROR(AuthorizeList(caller, call.node, call.rest));
   Below below;
+  const auto found = [&](absl::string_view key, const EntryView&) {
+    if (caller.filter() == nullptr || (below.any && caller.filtered) ||
+        caller.Sees(api::Resource::kKey, key))
+      below.any = true;
+  };
   const auto query = [&](const ReadTxn& txn, WatchSet& watches) {
     watches.Prefix(kTable, call.rest);
-    return List(txn, call.rest, [&](absl::string_view, const EntryView&) { below.any = true; });
+    return List(txn, call.rest, found);
   };
   KONSUL_ASSIGN_OR_RETURN(below.tables, api::Freeze(call, query));
   return below;
+}
+
+absl::StatusOr<bool> IsVisible(const policy::Authorizer& rights, absl::string_view key,
+                               absl::string_view) {
+  return rights.Reads(api::Resource::kKey, key);
 }
 
 Answer GetKeys(Call& call) {
@@ -71,7 +84,7 @@ Answer GetKeys(Call& call) {
     if (const auto stem = stems.Next(key)) json.String(*stem);
     return absl::OkStatus();
   };
-  return api::ListReply(call, std::move(below.tables), {kTable, prefix, write});
+  return api::ListReply(call, std::move(below.tables), {kTable, prefix, write, &IsVisible});
 }
 
 Answer GetTree(Call& call) {
@@ -84,12 +97,14 @@ Answer GetTree(Call& call) {
     record::WriteJson(entry, json);
     return absl::OkStatus();
   };
-  return api::ListReply(call, std::move(below.tables), {kTable, std::string(call.rest), write});
+  return api::ListReply(call, std::move(below.tables),
+                        {kTable, std::string(call.rest), write, &IsVisible});
 }
 
 Answer GetOne(Call& call) {
   const absl::string_view key = call.rest;
   if (key.empty()) return absl::InvalidArgumentError("Missing key name");
+  KONSUL_RETURN_IF_ERROR(call.caller.Require(api::Resource::kKey, key, api::Access::kRead));
   std::optional<Entry> entry;
   const auto query = [&](const ReadTxn& txn, WatchSet& watches) -> absl::StatusOr<Index> {
     watches.Key(kTable, key);
@@ -118,7 +133,7 @@ absl::Status CheckValueSize(const api::Node& node, absl::string_view value) {
 // Whether its condition held.
 template <typename Command>
 Answer Change(const Call& call, const Command& command) {
-  KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, api::Execute(call.node, command));
+  KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, api::Execute(call, command));
   return api::BoolReply(call.request, outcome.success);
 }
 

@@ -65,6 +65,11 @@ void Stream::BeginAt(Index index) {
                                                   request_.prefixes, index);
 }
 
+bool Stream::Shows(absl::string_view key) const {
+  return request_.identity == nullptr ||
+         request_.identity->authorizer.Reads(api::Resource::kKey, key);
+}
+
 void Stream::EndState() {
   tables_.reset();
   if (!std::exchange(counted_, false)) return;
@@ -125,7 +130,7 @@ absl::Status Stream::ReadPiece(StreamEvent& event) {
   const auto take = [&](absl::string_view key, const EntryView& entry) {
     if (bytes > 0 && bytes >= shared_.options.piece_bytes) return false;
     bytes += api::LongReads::kRowBytes + key.size() + entry.value.size();
-    event.changes.push_back({Own(key, entry), false});
+    if (Shows(key)) event.changes.push_back({Own(key, entry), false});
     return true;
   };
   while (prefix_ < request_.prefixes.size()) {
@@ -147,14 +152,22 @@ absl::StatusOr<Found> Stream::NextChanges(StreamEvent& event) {
     return request_.coalesce ? reader_->NextCoalesced(most, batch) : reader_->Next(most, batch);
   };
   Found found = next();
-  while (found == Found::kLookOn) {
+  // An event without visible changes would still tell when hidden keys change.
+  const auto hidden = [&] {
+    return found == Found::kChanges && request_.identity != nullptr && !partial_ &&
+           std::none_of(batch.changes.begin(), batch.changes.end(),
+                        [&](const auto& each) { return Shows(each.change->key); });
+  };
+  while (found == Found::kLookOn || hidden()) {
+    batch = {};
     KONSUL_RETURN_IF_ERROR(shared_.env.scheduler.YieldInBackground());
     found = next();
   }
   if (found != Found::kChanges) return found;
   event.index = batch.index;
-  event.more = batch.more;
+  event.more = partial_ = batch.more;
   for (const auto& [index, change] : batch.changes) {
+    if (!Shows(change->key)) continue;
     if (change->row) {
       KONSUL_ASSIGN_OR_RETURN(const EntryView entry, record::Decode<EntryView>(*change->row));
       event.changes.push_back({Own(change->key, entry), false});

@@ -30,6 +30,7 @@ struct StreamRequest {
   std::optional<Index> after;  // everything up to there is known; nothing: begin with the state
   bool coalesce = false;
   server::Consistency consistency = server::Consistency::kDefault;  // of the state
+  std::shared_ptr<const api::Identity> identity = nullptr;          // null: every key is visible
 };
 
 struct StreamEvent {
@@ -85,6 +86,7 @@ class Stream {
   StreamEvent TooLate() const;
   void BeginAt(Index index);
   void EndState();
+  bool Shows(absl::string_view key) const;
 
   api::Streams& shared_;
   state::TableStore& store_;
@@ -97,6 +99,7 @@ class Stream {
   std::unique_ptr<state::ReadTxn> tables_;
   bool counted_ = false;  // in Streams::states_
   bool state_over_;
+  bool partial_ = false;  // the last event said that more of its index follows
   size_t prefix_ = 0;
   std::string from_;
 };

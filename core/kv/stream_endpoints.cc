@@ -8,6 +8,7 @@
 #include "core/api/endpoint.h"
 #include "core/api/events.h"
 #include "core/base/status.h"
+#include "core/kv/access.h"
 #include "core/kv/stream.h"
 #include "core/record/json.h"
 
@@ -108,6 +109,15 @@ api::Answer Open(api::Call& call) {
     wanted.prefixes.emplace_back(prefix);
   }
   wanted.coalesce = request.HasQuery("coalesce");
+  for (const std::string& prefix : state::DistinctPrefixes(wanted.prefixes)) {
+    KONSUL_RETURN_IF_ERROR(AuthorizeList(call.caller, call.node, prefix));
+  }
+  wanted.identity = call.caller.identity;
+  if (wanted.identity != nullptr && wanted.after && *wanted.after < wanted.identity->changed) {
+    return Response::Text(
+        410,
+        "The token's permissions have changed since that index. Start again without an index.");
+  }
   absl::StatusOr<std::unique_ptr<Stream>> stream = Stream::Open(call.node, std::move(wanted));
   if (absl::IsFailedPrecondition(stream.status())) {
     return Response::Text(410, stream.status().message());

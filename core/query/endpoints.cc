@@ -13,10 +13,12 @@
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
+#include "core/catalog/access.h"
 #include "core/catalog/instances.h"
 #include "core/catalog/near.h"
 #include "core/catalog/secondary_index.h"
 #include "core/env/random.h"
+#include "core/query/access.h"
 #include "core/query/execute.h"
 #include "core/query/reader.h"
 #include "core/record/json_reader.h"
@@ -73,7 +75,7 @@ Answer Create(Call& call) {
   }
   KONSUL_RETURN_IF_ERROR(query.Validate());
   query.id = call.node.ids.NewUuid();
-  KONSUL_RETURN_IF_ERROR(api::Execute(call.node, Store{query, true}).status());
+  KONSUL_RETURN_IF_ERROR(api::Execute(call, Store{query, true}).status());
   return api::JsonReply(call.request, [&](record::JsonWriter& json) {
     json.BeginObject();
     json.Add("ID", query.id);
@@ -92,17 +94,24 @@ Answer Update(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(PreparedQuery query, ReadQuery(call));
   KONSUL_RETURN_IF_ERROR(query.Validate());
   query.id = std::string(call.rest);
-  KONSUL_RETURN_IF_ERROR(api::Execute(call.node, Store{std::move(query)}).status());
+  KONSUL_RETURN_IF_ERROR(api::Execute(call, Store{std::move(query)}).status());
   return http::Response();
 }
 
 Answer Delete(Call& call) {
   KONSUL_RETURN_IF_ERROR(NeedId(call));
-  KONSUL_RETURN_IF_ERROR(api::Execute(call.node, Remove{std::string(call.rest)}).status());
+  KONSUL_RETURN_IF_ERROR(api::Execute(call, Remove{std::string(call.rest)}).status());
   return http::Response();
 }
 
-void Write(const PreparedQuery& query, record::JsonWriter& json) { record::WriteJson(query, json); }
+bool Manages(const api::Caller& caller) {
+  return caller.Allows(api::Resource::kAcl, "", api::Access::kWrite);
+}
+
+void Write(PreparedQuery query, bool with_token, record::JsonWriter& json) {
+  if (!with_token && !query.token.empty()) query.token = std::string(kHidden);
+  record::WriteJson(query, json);
+}
 
 Answer List(Call& call) {
   const auto find = [](const state::ReadTxn& txn, state::WatchSet& watches) {
@@ -110,13 +119,18 @@ Answer List(Call& call) {
     return state::LastChange(txn, Table::kQueries);
   };
   KONSUL_ASSIGN_OR_RETURN(auto tables, api::Freeze(call, find));
-  const auto write = [](const api::FrozenTables&, absl::string_view, absl::string_view value,
-                        record::JsonWriter& json) -> absl::Status {
+  const auto write = [manages = Manages(call.caller), identity = call.caller.identity](
+                         const api::FrozenTables&, absl::string_view, absl::string_view value,
+                         record::JsonWriter& json) -> absl::Status {
     KONSUL_ASSIGN_OR_RETURN(PreparedQuery query, record::Decode<PreparedQuery>(value));
-    Write(std::move(query), json);
+    // The ID of a query without a name is all that protects it.
+    if (manages ||
+        (IsNamed(query) && identity->authorizer.Reads(api::Resource::kQuery, query.name)))
+      Write(std::move(query), manages, json);
     return absl::OkStatus();
   };
-  return api::ListReply(call, std::move(tables), {.table = Table::kQueries, .write = write});
+  return api::ListReply(call, std::move(tables),
+                        {.table = Table::kQueries, .write = write, .visible = &api::AlwaysVisible});
 }
 
 Answer One(Call& call) {
@@ -131,9 +145,10 @@ Answer One(Call& call) {
   };
   KONSUL_RETURN_IF_ERROR(api::Read(call, find));
   if (!query) return absl::NotFoundError("Query not found");
+  KONSUL_RETURN_IF_ERROR(RequireOn(call.caller, *query, api::Access::kRead));
   return api::JsonReply(call.request, [&](record::JsonWriter& json) {
     json.BeginArray();
-    Write(*std::move(query), json);
+    Write(*std::move(query), Manages(call.caller), json);
     json.EndArray();
   });
 }
@@ -168,10 +183,11 @@ absl::StatusOr<Resolved> ResolveCall(Call& call) {
 
 Answer Explain(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(Resolved resolved, ResolveCall(call));
+  KONSUL_RETURN_IF_ERROR(RequireOn(call.caller, resolved.query, api::Access::kRead));
   return api::JsonReply(call.request, [&](record::JsonWriter& json) {
     json.BeginObject();
     json.Key("Query");
-    Write(std::move(resolved.query), json);
+    Write(std::move(resolved.query), Manages(call.caller), json);
     WriteMeta(*call.meta, json);
     json.EndObject();
   });
@@ -233,7 +249,15 @@ Answer Execute(Call& call) {
   };
   const absl::string_view near = call.request.Query("near").value_or("");
   rows = catalog::NearestFirst(call, near.empty() ? service.near : near, std::move(rows));
-  return api::ListReply(call, std::move(resolved.tables), std::move(rows));
+  if (query.token.empty() || call.node.access == nullptr) {
+    catalog::NoteInstanceRead(call.caller, service.service);
+    return api::ListReply(call, std::move(resolved.tables), std::move(rows));
+  }
+  Call as_query = call;
+  KONSUL_ASSIGN_OR_RETURN(
+      as_query.caller.identity,
+      call.node.access->Resolve(query.token, api::AccessControl::Freshness::kCached));
+  return api::ListReply(as_query, std::move(resolved.tables), std::move(rows));
 }
 
 }  // namespace
@@ -252,7 +276,7 @@ api::Endpoints MakeEndpoints() {
        .path = "/v1/query",
        .name = "queryList",
        .about = "List prepared queries.",
-       .needs = api::kQueryRead,
+       .needs = api::kQueryRead.Rows(),
        .handler = &List,
        .reads = api::Reads::kBlocking,
        .records = {schema}},

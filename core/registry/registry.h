@@ -2,6 +2,7 @@
 #ifndef KONSUL_CORE_REGISTRY_REGISTRY_H_
 #define KONSUL_CORE_REGISTRY_REGISTRY_H_
 
+#include "core/acl/feature.h"
 #include "core/catalog/feature.h"
 #include "core/event/feature.h"
 #include "core/kv/feature.h"
@@ -12,7 +13,7 @@
 namespace konsul::registry {
 
 using Features = api::FeatureList<kv::Feature, txn::Feature, session::Feature, event::Feature,
-                                  catalog::Feature, query::Feature>;
+                                  catalog::Feature, query::Feature, acl::Feature>;
 
 }  // namespace konsul::registry
 

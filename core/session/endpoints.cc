@@ -17,6 +17,7 @@
 #include "core/fiber/continuation.h"
 #include "core/record/json_reader.h"
 #include "core/record/text.h"
+#include "core/session/access.h"
 #include "core/session/reader.h"
 #include "core/state/keys.h"
 
@@ -166,11 +167,12 @@ Answer CreateSession(Call& call) {
   KONSUL_RETURN_IF_ERROR(CheckNumber(session));
   KONSUL_RETURN_IF_ERROR(CheckTtl(session.ttl, call.node.options.session_ttl_min));
   session.lock_delay = std::clamp(session.lock_delay, Duration::zero(), kLockDelayMax);
-  if (absl::EqualsIgnoreCase(session.node, asked)) {
+  if (absl::EqualsIgnoreCase(session.node, asked) &&
+      call.caller.Allows(api::Resource::kSession, asked, api::Access::kWrite)) {
     KONSUL_RETURN_IF_ERROR(AwaitNode(call.node, session));
   }
   session.id = call.node.ids.NewUuid();
-  KONSUL_RETURN_IF_ERROR(api::Execute(call.node, Create{session}).status());
+  KONSUL_RETURN_IF_ERROR(api::Execute(call, Create{session}).status());
   return api::JsonReply(call.request, [&](record::JsonWriter& json) {
     json.BeginObject();
     json.Add("ID", session.id);
@@ -184,7 +186,7 @@ absl::Status NeedId(const Call& call) {
 
 Answer DestroySession(Call& call) {
   KONSUL_RETURN_IF_ERROR(NeedId(call));
-  KONSUL_RETURN_IF_ERROR(api::Execute(call.node, Destroy{std::string(call.rest)}).status());
+  KONSUL_RETURN_IF_ERROR(api::Execute(call, Destroy{std::string(call.rest)}).status());
   return api::BoolReply(call.request, true);
 }
 
@@ -201,7 +203,7 @@ absl::StatusOr<std::vector<Session>> ReadOne(Call& call) {
 Answer RenewSession(Call& call) {
   KONSUL_RETURN_IF_ERROR(NeedId(call));
   KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome,
-                          api::Execute(call.node, Renew{std::string(call.rest)}));
+                          api::Execute(call, Renew{std::string(call.rest)}));
   std::vector<Session> found;
   if (outcome.success) {
     // It may have ended since; but it was renewed, and the client is told what it was.
@@ -217,7 +219,12 @@ Answer RenewSession(Call& call) {
 
 Answer SessionInfo(Call& call) {
   KONSUL_RETURN_IF_ERROR(NeedId(call));
-  KONSUL_ASSIGN_OR_RETURN(const std::vector<Session> found, ReadOne(call));
+  KONSUL_ASSIGN_OR_RETURN(std::vector<Session> found, ReadOne(call));
+  if (!found.empty() &&
+      !call.caller.Require(api::Resource::kSession, found[0].node, api::Access::kRead).ok()) {
+    call.caller.filtered = true;
+    found.clear();
+  }
   return api::RecordReply(call.request, found);
 }
 
@@ -235,10 +242,14 @@ Answer SessionsOfNode(Call& call) {
     if (session) record::WriteJson(*session, json);
     return absl::OkStatus();
   };
-  return api::ListReply(call, std::move(tables), {state::Table::kNodeSessions, prefix, write});
+  return api::ListReply(
+      call, std::move(tables),
+      {state::Table::kNodeSessions, prefix, write, api::VisibleByKey(api::Resource::kSession)});
 }
 
-Answer ListSessions(Call& call) { return api::ListAll<Session>(call); }
+Answer ListSessions(Call& call) {
+  return api::ListAll<Session>(call, api::VisibleBy(api::Resource::kSession, &Session::node));
+}
 
 }  // namespace
 
@@ -277,7 +288,7 @@ api::Endpoints MakeEndpoints() {
        .path = "/v1/session/node/{node}",
        .name = "sessionNode",
        .about = "List a node's sessions.",
-       .needs = api::kSessionRead,
+       .needs = api::kSessionRead.RowsOnPath(),
        .handler = &SessionsOfNode,
        .reads = api::Reads::kBlocking,
        .records = {schema}},
@@ -285,7 +296,7 @@ api::Endpoints MakeEndpoints() {
        .path = "/v1/session/list",
        .name = "sessionList",
        .about = "List all sessions.",
-       .needs = api::kSessionRead,
+       .needs = api::kSessionRead.Rows(),
        .handler = &ListSessions,
        .reads = api::Reads::kBlocking,
        .records = {schema}},

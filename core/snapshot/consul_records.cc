@@ -4,6 +4,9 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "absl/time/time.h"
+#include "core/acl/import.h"
+#include "core/api/caller.h"
 #include "core/base/status.h"
 #include "core/catalog/alive.h"
 #include "core/record/codec.h"
@@ -128,36 +131,85 @@ absl::Status ImportQuery(const json::value& value, ImportedRows& rows) {
   return Add(query, rows);
 }
 
+// Go's binary form of a time, or MessagePack's timestamp extension behind its type byte.
+absl::StatusOr<std::string> TimeText(absl::string_view bytes) {
+  const auto number = [&](size_t at, size_t size) {
+    uint64_t value = 0;
+    for (const char c : bytes.substr(at, size)) value = value << 8 | static_cast<uint8_t>(c);
+    return value;
+  };
+  constexpr uint64_t kSecondsBeforeEpoch = 62'135'596'800;
+  uint64_t seconds = 0, nanoseconds = 0;
+  if (bytes.size() == 15 || bytes.size() == 16) {
+    seconds = number(1, 8) - kSecondsBeforeEpoch;
+    nanoseconds = number(9, 4);
+  } else if (bytes.size() == 5) {
+    seconds = number(1, 4);
+  } else if (bytes.size() == 9) {
+    seconds = number(1, 8) & ((1ULL << 34) - 1);
+    nanoseconds = number(1, 8) >> 34;
+  } else if (bytes.size() == 13) {
+    seconds = number(5, 8);
+    nanoseconds = number(1, 4);
+  } else {
+    return absl::InvalidArgumentError("a time of an ACL token has an unknown form");
+  }
+  const absl::Time time =
+      absl::FromUnixSeconds(static_cast<int64_t>(seconds)) + absl::Nanoseconds(nanoseconds);
+  return absl::FormatTime("%E4Y-%m-%dT%H:%M:%E*SZ", time, absl::UTCTimeZone());
+}
+
+template <typename Object>
+absl::Status ImportAcl(const json::value& value, ImportedRows& rows) {
+  json::value fields = value;
+  for (const char* name : {"CreateTime", "ExpirationTime"}) {
+    json::value* time = fields.is_object() ? fields.get_object().if_contains(name) : nullptr;
+    if (time == nullptr || !time->is_string()) continue;
+    KONSUL_ASSIGN_OR_RETURN(*time,
+                            TimeText({time->get_string().data(), time->get_string().size()}));
+  }
+  KONSUL_ASSIGN_OR_RETURN(const std::optional<Object> object, acl::Imported<Object>(fields));
+  if (!object) return absl::OkStatus();
+  rows.push_back({Object::kTable, object->Key(), record::Encode(*object)});
+  // A cluster with tokens must not be open to another bootstrap.
+  if (std::is_same_v<Object, acl::Token> && object->Key() != api::kAnonymousAccessor) {
+    const acl::Bootstrap done;
+    rows.push_back({done.kTable, done.Key(), record::Encode(done)});
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 ConsulType ConsulTypeOf(uint8_t type) {
-  static const auto& types = *new std::map<int, ConsulType>{{0, {"Register", ImportRegistration}},
-                                                            {2, {"KVS", ImportKey}},
-                                                            {3, {"Session", ImportSession}},
-                                                            {4, {"ACL"}},
-                                                            {5, {"Tombstone"}},
-                                                            {6, {"CoordinateBatchUpdate"}},
-                                                            {7, {"PreparedQuery", ImportQuery}},
-                                                            {9, {"Autopilot"}},
-                                                            {11, {"ACLBootstrap"}},
-                                                            {12, {"Intention"}},
-                                                            {13, {"ConnectCA"}},
-                                                            {14, {"ConnectCAProviderState"}},
-                                                            {15, {"ConnectCAConfig"}},
-                                                            {16, {"Index"}},
-                                                            {17, {"ACLToken"}},
-                                                            {19, {"ACLPolicy"}},
-                                                            {22, {"ConfigEntry"}},
-                                                            {23, {"ACLRole"}},
-                                                            {25, {"ACLBindingRule"}},
-                                                            {27, {"ACLAuthMethod"}},
-                                                            {29, {"ChunkingState"}},
-                                                            {30, {"FederationState"}},
-                                                            {31, {"SystemMetadata"}},
-                                                            {32, {"ServiceVirtualIP"}},
-                                                            {33, {"FreeVirtualIP"}},
-                                                            {34, {"KindServiceName"}},
-                                                            {35, {"Peering"}}};
+  static const auto& types =
+      *new std::map<int, ConsulType>{{0, {"Register", ImportRegistration}},
+                                     {2, {"KVS", ImportKey}},
+                                     {3, {"Session", ImportSession}},
+                                     {4, {"ACL"}},
+                                     {5, {"Tombstone"}},
+                                     {6, {"CoordinateBatchUpdate"}},
+                                     {7, {"PreparedQuery", ImportQuery}},
+                                     {9, {"Autopilot"}},
+                                     {11, {"ACLBootstrap"}},
+                                     {12, {"Intention"}},
+                                     {13, {"ConnectCA"}},
+                                     {14, {"ConnectCAProviderState"}},
+                                     {15, {"ConnectCAConfig"}},
+                                     {16, {"Index"}},
+                                     {17, {"ACLToken", ImportAcl<acl::Token>}},
+                                     {19, {"ACLPolicy", ImportAcl<acl::Policy>}},
+                                     {22, {"ConfigEntry"}},
+                                     {23, {"ACLRole", ImportAcl<acl::Role>}},
+                                     {25, {"ACLBindingRule", ImportAcl<acl::BindingRule>}},
+                                     {27, {"ACLAuthMethod", ImportAcl<acl::AuthMethod>}},
+                                     {29, {"ChunkingState"}},
+                                     {30, {"FederationState"}},
+                                     {31, {"SystemMetadata"}},
+                                     {32, {"ServiceVirtualIP"}},
+                                     {33, {"FreeVirtualIP"}},
+                                     {34, {"KindServiceName"}},
+                                     {35, {"Peering"}}};
   // The highest bit says that a reader may ignore the type.
   const auto found = types.find(type & 0x7f);
   return found == types.end() ? ConsulType{absl::StrCat("Unknown(", type, ")")} : found->second;

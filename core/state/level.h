@@ -19,8 +19,10 @@ class ReadTxn;
 // Stored coordinates, event recipients, the check status "unknown", configured server IDs, and the
 // addresses of deregistered instances.
 inline constexpr uint64_t kLevelConsulParity = 1;
+// ACL objects and the CA of auto_encrypt.
+inline constexpr uint64_t kLevelSecurity = 2;
 // The highest that this version supports.
-inline constexpr uint64_t kLevelMax = kLevelConsulParity;
+inline constexpr uint64_t kLevelMax = kLevelSecurity;
 
 inline constexpr absl::string_view kMetaLevel = "level";  // u64, in Table::kMeta
 

@@ -33,11 +33,19 @@ enum class Table : uint8_t {
   kServiceChanges = 16,
   // Name of a service -> index of the last change to a check of these, if there was one.
   kServiceHealth = 17,
-  kHistory = 18,         // number of a change -> catalog::HealthChange
-  kQueries = 19,         // id -> query::PreparedQuery
-  kQueryNames = 20,      // name -> id of the prepared query, and whether it is a template
-  kSessionQueries = 21,  // id of a session, id of a prepared query that goes with it -> nothing
-  kCoordinates = 22,     // node, zero byte -> catalog::StoredCoordinate
+  kHistory = 18,          // number of a change -> catalog::HealthChange
+  kQueries = 19,          // id -> query::PreparedQuery
+  kQueryNames = 20,       // name -> id of the prepared query, and whether it is a template
+  kSessionQueries = 21,   // id of a session, id of a prepared query that goes with it -> nothing
+  kCoordinates = 22,      // node, zero byte -> catalog::StoredCoordinate
+  kAclPolicies = 23,      // id -> acl::Policy
+  kAclRoles = 24,         // id -> acl::Role
+  kAclMethods = 25,       // name -> acl::AuthMethod
+  kAclBindingRules = 26,  // id -> acl::BindingRule
+  kAclTokens = 27,        // accessor id -> acl::Token
+  kAclBootstrap = 28,     // "bootstrap" -> acl::Bootstrap
+  kAclIndex = 29,         // secret, name, expiry or auth method -> key in one of the tables above
+  kAuthority = 30,        // "auto_encrypt" -> acl::Authority
   kCount,
 };
 inline constexpr int kTableCount = static_cast<int>(Table::kCount);
@@ -114,6 +122,41 @@ inline constexpr std::array<TableInfo, kTableCount> kTables = {{
     {.table = Table::kQueryNames, .type = "PreparedQueryName"},
     {.table = Table::kSessionQueries, .type = "SessionQuery"},
     {.table = Table::kCoordinates, .type = "Coordinate", .owner = Table::kNodes},
+    {.table = Table::kAclPolicies,
+     .type = "ACLPolicy",
+     .noun = "ACL policy",
+     .nouns = "Policies",
+     .restored = true,
+     .changed = "acl.policies",
+     .removed = "acl.policies.gone"},
+    {.table = Table::kAclRoles,
+     .type = "ACLRole",
+     .noun = "ACL role",
+     .nouns = "Roles",
+     .restored = true,
+     .changed = "acl.roles",
+     .removed = "acl.roles.gone"},
+    {.table = Table::kAclMethods,
+     .type = "ACLAuthMethod",
+     .noun = "auth method",
+     .nouns = "AuthMethods",
+     .restored = true,
+     .changed = "acl.methods"},
+    {.table = Table::kAclBindingRules,
+     .type = "ACLBindingRule",
+     .noun = "binding rule",
+     .nouns = "BindingRules",
+     .restored = true,
+     .changed = "acl.bindings"},
+    {.table = Table::kAclTokens,
+     .type = "ACLToken",
+     .noun = "ACL token",
+     .nouns = "Tokens",
+     .restored = true,
+     .changed = "acl.tokens"},
+    {.table = Table::kAclBootstrap, .type = "ACLBootstrap", .restored = true},
+    {.table = Table::kAclIndex, .type = "ACLIndex"},
+    {.table = Table::kAuthority, .type = "Authority"},
 }};
 
 constexpr const TableInfo& InfoOf(Table table) { return kTables[static_cast<size_t>(table)]; }

@@ -13,6 +13,7 @@
 #include "core/base/status.h"
 #include "core/http/reply_memory.h"
 #include "core/record/json.h"
+#include "core/txn/access.h"
 #include "core/txn/body.h"
 #include "core/txn/txn.h"
 
@@ -76,14 +77,16 @@ absl::StatusOr<size_t> CheckResults(api::Node& node, const Txn& txn) {
 }
 
 // One that only reads does not enter the log.
-absl::StatusOr<Outcome> RunTxn(Call& call, const Txn& txn) {
+absl::StatusOr<Outcome> RunTxn(Call& call, Txn& txn) {
   KONSUL_RETURN_IF_ERROR(CheckSizes(call.node, txn));
+  KONSUL_ASSIGN_OR_RETURN(std::vector<state::TxnError> denied, Authorize(call, txn));
+  if (!denied.empty()) return Outcome{.success = false, .txn_errors = std::move(denied)};
   if (!IsReadOnly(txn)) {
     KONSUL_ASSIGN_OR_RETURN(const size_t bytes, CheckResults(call.node, txn));
     KONSUL_RETURN_IF_ERROR(call.node.replies.Check(bytes));
     // Once it is done its client must be told, so there has to be room.
     const http::ReplyMemory::Part results(call.node.replies, bytes);
-    return api::Execute(call.node, txn);
+    return api::ExecuteAsServer(call.node, txn);
   }
   Outcome outcome;
   const auto query = [&](const state::ReadTxn& tables, state::WatchSet&) -> absl::StatusOr<Index> {
@@ -145,6 +148,7 @@ Answer PutTxn(Call& call) {
   Outcome outcome{.success = false};
   if (body.errors.empty()) {
     KONSUL_ASSIGN_OR_RETURN(outcome, RunTxn(call, body.txn));
+    KONSUL_RETURN_IF_ERROR(FilterResults(call, outcome));
   } else {
     outcome.txn_errors = std::move(body.errors);
   }

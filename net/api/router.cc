@@ -85,8 +85,7 @@ http::Response Router::Handle(const http::Request& request) const {
   const Match match = FindPath(request.path);
   if (match.endpoints == nullptr) {
     if (request.path == "/") return http::Response::Text(200, "Consul Agent");
-    if (absl::StartsWith(request.path, "/v1/acl/") ||
-        absl::StartsWith(request.path, "/v1/agent/token/")) {
+    if (node_.access == nullptr && absl::StartsWith(request.path, "/v1/acl/")) {
       return http::Response::Text(401, "ACL support disabled");
     }
     const auto with_slash = routes_.find(absl::StrCat(request.path, "/"));

@@ -287,6 +287,10 @@ bool Cache::Fail(Entry& entry, absl::StatusOr<http::Response> answer) {
     entry.too_large = true;
     Resize(entry, 0);
     entry.changed.WakeAll();
+  } else if (entry.answer &&
+             (!options_.serves_unwatched || (answer.ok() && answer->status == 403))) {
+    entry.answer.reset();
+    return false;
   } else if (entry.answer) {
     if (mutation::On(Mutation::kCacheServesTheDead)) return env_.Sleep(options_.idle).ok();
     // Until its connection ended, the server watched; one that answers with an error may have seen

@@ -42,6 +42,8 @@ class Cache {
     // chance.
     Duration pause_min = 20ms;
     Duration pause_max = 1s;
+    // False: an entry that no server watches is dropped, as its token may have been revoked.
+    bool serves_unwatched = true;
   };
   // Asks a server, for which it waits if there is none (ServerLink::Ask). OutOfRange for an answer
   // above `body_max`.

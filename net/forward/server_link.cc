@@ -109,6 +109,27 @@ absl::StatusOr<http::Response> ServerLink::Ask(const http::Request& request, siz
   return connection->client.Do(request, body_max, deadline);
 }
 
+absl::StatusOr<http::Response> ServerLink::AskAnonymously(const http::Request& request,
+                                                          size_t body_max, Instant deadline) {
+  rpc::Options anonymous = options_.rpc;
+  anonymous.certificate = rpc::Options::Certificate::kWithheld;
+  absl::StatusOr<http::Response> response = absl::UnavailableError("this agent knows no server");
+  for (const env::Endpoint& server : Shuffled()) {
+    absl::StatusOr<rpc::Tunnel> tunnel = rpc::OpenTunnel(env_, server, options_.agent, anonymous);
+    if (!tunnel.ok()) {
+      response = Annotate(tunnel.status(), absl::StrCat("server ", server.ToString()));
+      continue;
+    }
+    Connection connection(env_, *std::move(tunnel), options_.limits);
+    fiber::Group reader(env_.scheduler);
+    reader.Spawn("enrollment", [&] { connection.client.Run().IgnoreError(); });
+    response = connection.client.Do(request, body_max, deadline);
+    connection.client.Close();
+    if (response.ok() || env_.clock.Now() >= deadline) break;
+  }
+  return response;
+}
+
 absl::Status ServerLink::Unreachable() const {
   return absl::UnavailableError(
       absl::StrCat("No server of the cluster can be reached: ", failure_.message()));
@@ -174,8 +195,7 @@ bool ServerLink::IsOfCluster(const Connection& connection) const {
 
 absl::StatusOr<std::shared_ptr<ServerLink::Connection>> ServerLink::Dial(
     const env::Endpoint& server) {
-  absl::StatusOr<rpc::Tunnel> tunnel =
-      rpc::OpenTunnel(env_, server, options_.agent, options_.rpc, random_);
+  absl::StatusOr<rpc::Tunnel> tunnel = rpc::OpenTunnel(env_, server, options_.agent, options_.rpc);
   if (!tunnel.ok()) {
     return Annotate(tunnel.status(), absl::StrCat("no connection to server ", server.ToString()));
   }

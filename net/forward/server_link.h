@@ -84,6 +84,10 @@ class ServerLink {
   // Unavailable when there was none in time.
   absl::StatusOr<http::Response> Ask(const http::Request& request, size_t body_max,
                                      Instant deadline);
+  // The same on a connection of its own that shows no certificate, to the first server that
+  // responds: for asking for one.
+  absl::StatusOr<http::Response> AskAnonymously(const http::Request& request, size_t body_max,
+                                                Instant deadline);
   // Another text after each restore of a snapshot, as a server has said last.
   const std::string& restored() const { return restored_; }
   // Woken when there is a connection.

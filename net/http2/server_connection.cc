@@ -49,6 +49,7 @@ void ServerConnection::OnHead(const std::shared_ptr<Exchange>& exchange) {
   }
   work->request.peer = peer_;
   work->request.agent = agent_;
+  work->request.forwarded = true;
   if (server_.options_.uploads && server_.options_.uploads(work->request)) {
     work->request.upload = work.get();
     Begin(work);

@@ -130,6 +130,10 @@ absl::Status TcpStream::Write(absl::string_view data, Instant deadline) {
   }
 }
 
+void TcpStream::WriteLast(absl::string_view data) {
+  if (!socket_.closed()) send(socket_.fd(), data.data(), data.size(), MSG_NOSIGNAL);
+}
+
 void TcpStream::WakeWhenReadable(fiber::Continuation& continuation) {
   // The socket counts as readable until a read finds it empty, which may not have happened yet.
   while (!socket_.closed() && socket_.maybe_readable() && broken_.ok()) {

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/types/span.h"
 #include "core/base/status.h"
+#include "core/env/begun_stream.h"
 
 namespace konsul::rpc {
 namespace {
@@ -31,6 +32,29 @@ Connection::Connection(const env::Env& env, std::unique_ptr<env::Stream> stream)
       read_buffer_(std::make_unique_for_overwrite<char[]>(kReadBytes)),
       writer_wakes_(env.scheduler) {
   parser_.SetPayloadMax(kIntroductionPayloadMax);
+}
+
+absl::Status Connection::Secure(std::unique_ptr<env::SecureStream> stream, Instant deadline) {
+  secure_ = stream.get();
+  stream_ = std::move(stream);
+  return secure_->Handshake(deadline);
+}
+
+absl::Status Connection::AcceptTls(env::NodeTls& tls, Instant deadline) {
+  std::string first(1, '\0');
+  KONSUL_ASSIGN_OR_RETURN(const size_t size, stream_->Read(absl::MakeSpan(first), deadline));
+  if (size == 0) return absl::UnavailableError("the peer closed the connection");
+  if (first[0] != env::kTlsFirstByte) {
+    parser_.Feed(first);
+    return absl::OkStatus();
+  }
+  return Secure(tls.Accept(env::NodeTls::Port::kRpc,
+                           std::make_unique<env::BegunStream>(first, std::move(stream_))),
+                deadline);
+}
+
+absl::Status Connection::ConnectTls(env::NodeTls& tls, bool with_certificate, Instant deadline) {
+  return Secure(tls.Connect(std::move(stream_), with_certificate), deadline);
 }
 
 absl::Status Connection::NoteStatus(absl::Status status) {

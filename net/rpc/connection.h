@@ -9,6 +9,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "core/env/env.h"
+#include "core/env/node_tls.h"
 #include "core/fiber/scheduler.h"
 #include "net/rpc/codec.h"
 #include "net/rpc/frame.h"
@@ -26,6 +27,14 @@ class Connection {
 
   // Takes introductions only, see SetPeerKnown.
   Connection(const env::Env& env, std::unique_ptr<env::Stream> stream);
+
+  // Before anything else; both suspend, with the errors of SecureStream::Handshake. AcceptTls
+  // leaves
+  // the connection as it is if the peer does not begin with TLS.
+  absl::Status AcceptTls(env::NodeTls& tls, Instant deadline);
+  absl::Status ConnectTls(env::NodeTls& tls, bool with_certificate, Instant deadline);
+  // Null without TLS.
+  const env::SecureStream* secure() const { return secure_; }
 
   // The peer is known from now on and may send messages of any size.
   void SetPeerKnown() { parser_.SetPayloadMax(kFramePayloadMax); }
@@ -63,10 +72,12 @@ class Connection {
  private:
   // Notes whether `status`, which the stream returned, says that the peer closed; returns it.
   absl::Status NoteStatus(absl::Status status);
+  absl::Status Secure(std::unique_ptr<env::SecureStream> stream, Instant deadline);
   absl::Status Write(absl::string_view bytes);
 
   const env::Env env_;
   std::unique_ptr<env::Stream> stream_;
+  env::SecureStream* secure_ = nullptr;  // the same
   FrameParser parser_;
   std::unique_ptr<char[]> read_buffer_;
   std::string queued_;   // frames not handed to the stream yet

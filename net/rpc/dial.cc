@@ -5,6 +5,7 @@
 
 #include "core/base/status.h"
 #include "net/rpc/handshake.h"
+#include "net/rpc/security.h"
 
 namespace konsul::rpc {
 
@@ -18,19 +19,17 @@ Options Options::ScaledBy(uint32_t factor) const {
 }
 
 Dialer::Dialer(const env::Env& env, server::TransportHandler& handler, const Options& options)
-    : env_(env), random_(env.random.Fork("rpc-dialer")), handler_(handler), options_(options) {}
+    : env_(env), handler_(handler), options_(options) {}
 
 absl::StatusOr<Dialer::Introduced> Dialer::Introduce(const env::Endpoint& address, Purpose purpose,
                                                      NodeId id, Instant deadline) {
-  KONSUL_ASSIGN_OR_RETURN(
-      std::unique_ptr<env::Stream> stream,
-      env_.network.Dial(address, std::min(deadline, env_.After(options_.dial))));
-  auto connection = std::make_unique<Connection>(env_, std::move(stream));
+  KONSUL_ASSIGN_OR_RETURN(std::unique_ptr<Connection> connection,
+                          DialServer(env_, address, options_, deadline));
   KONSUL_ASSIGN_OR_RETURN(
       server::Introduction peer,
       IntroduceTo(
           *connection, [this] { return handler_.Introduce(); }, purpose, id, options_.join_secret,
-          random_, std::min(deadline, env_.After(options_.introduction))));
+          env_.secrets, std::min(deadline, env_.After(options_.introduction))));
   return Introduced{std::move(connection), std::move(peer)};
 }
 

@@ -30,6 +30,13 @@ struct Options {
   // Servers with different ones do not talk to each other; empty: there is none.
   std::string join_secret;
 
+  env::NodeTls* tls = nullptr;  // outlives all connections; null: plaintext
+  std::string server_name;      // in the certificates of servers
+  bool is_server = true;
+  // Whether a dial shows this node's own.
+  enum class Certificate { kIfAny, kRequired, kWithheld };
+  Certificate certificate = Certificate::kIfAny;
+
   // For slow networks: waits `factor` times as long for the other side. The pauses stay.
   Options ScaledBy(uint32_t factor) const;
 };
@@ -55,7 +62,7 @@ class Dialer {
 
  private:
   const env::Env env_;
-  env::Random random_;
+
   server::TransportHandler& handler_;
   const Options options_;
 };

@@ -18,9 +18,7 @@ struct Nonces {
   std::string listening;
 };
 
-// Never the same again; it need not be hard to guess, as whoever could use that could as well pass
-// on a real one.
-std::string NewNonce(env::Random& random) {
+std::string NewNonce(env::Secrets& random) {
   std::string nonce;
   while (nonce.size() < kNonceBytes) {
     const uint64_t word = random.Next();
@@ -108,7 +106,7 @@ absl::StatusOr<T> ReceiveOne(Connection& connection, Instant deadline) {
 
 absl::StatusOr<Hello> Await(Connection& connection, Self introduce,
                             absl::FunctionRef<absl::Status(const Hello&)> welcome,
-                            const std::string& secret, env::Random& random, Instant deadline) {
+                            const std::string& secret, env::Secrets& random, Instant deadline) {
   KONSUL_ASSIGN_OR_RETURN(const Challenge theirs, ReceiveOne<Challenge>(connection, deadline));
   const Nonces nonces{theirs.nonce, NewNonce(random)};
   KONSUL_RETURN_IF_ERROR(connection.SendNow({.body = Challenge{nonces.listening}}, deadline));
@@ -127,7 +125,7 @@ absl::StatusOr<Hello> Await(Connection& connection, Self introduce,
 
 absl::StatusOr<server::Introduction> IntroduceTo(Connection& connection, Self introduce,
                                                  Purpose purpose, NodeId to,
-                                                 const std::string& secret, env::Random& random,
+                                                 const std::string& secret, env::Secrets& random,
                                                  Instant deadline) {
   Nonces nonces{NewNonce(random), ""};
   KONSUL_RETURN_IF_ERROR(connection.SendNow({.body = Challenge{nonces.dialling}}, deadline));
@@ -149,7 +147,7 @@ absl::StatusOr<server::Introduction> IntroduceTo(Connection& connection, Self in
 
 absl::StatusOr<Hello> AwaitIntroduction(Connection& connection, Self self,
                                         absl::FunctionRef<absl::Status(const Hello&)> welcome,
-                                        const std::string& secret, env::Random& random,
+                                        const std::string& secret, env::Secrets& random,
                                         Instant deadline) {
   absl::StatusOr<Hello> hello = Await(connection, self, welcome, secret, random, deadline);
   if (hello.ok()) {

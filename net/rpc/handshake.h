@@ -12,7 +12,7 @@
 // connection is for, and all that the speaker says of itself. So the secret never travels, what was
 // overheard proves nothing later, and whoever passes on the messages of two others gets no
 // connection to a third one out of it. Against somebody who sits on the way between the two it does
-// not help: what follows is neither encrypted nor signed.
+// not help: that takes TLS (security.h).
 #ifndef KONSUL_NET_RPC_HANDSHAKE_H_
 #define KONSUL_NET_RPC_HANDSHAKE_H_
 
@@ -21,7 +21,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "core/base/ids.h"
-#include "core/env/random.h"
+#include "core/env/secrets.h"
 #include "core/server/transport.h"
 #include "net/rpc/codec.h"
 #include "net/rpc/connection.h"
@@ -33,7 +33,7 @@ namespace konsul::rpc {
 // another server than the one that was meant is there; Unavailable, DeadlineExceeded and
 // InvalidArgument as of Connection::Receive.
 
-// `random` gives the nonces: one stream for all connections.
+// `random` gives the nonces.
 
 // What this side says of itself, asked for when it is about to be said.
 using Self = absl::FunctionRef<server::Introduction()>;
@@ -42,12 +42,12 @@ using Self = absl::FunctionRef<server::Introduction()>;
 // peer refused comes with its address.
 absl::StatusOr<server::Introduction> IntroduceTo(Connection& connection, Self self, Purpose purpose,
                                                  NodeId to, const std::string& secret,
-                                                 env::Random& random, Instant deadline);
+                                                 env::Secrets& random, Instant deadline);
 
 // On the side that listens. `welcome` decides who may stay; a peer that is refused is told why.
 absl::StatusOr<Hello> AwaitIntroduction(Connection& connection, Self self,
                                         absl::FunctionRef<absl::Status(const Hello&)> welcome,
-                                        const std::string& secret, env::Random& random,
+                                        const std::string& secret, env::Secrets& random,
                                         Instant deadline);
 
 }  // namespace konsul::rpc

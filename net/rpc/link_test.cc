@@ -166,7 +166,6 @@ TEST_F(LinkTest, ASilentConnectionIsGivenUpAndDialledAnew) {
   Stop(2);
   auto listener = *world_.network.Listen(AddressOf(2));
   FakeHandler impostor(world_.scheduler, 2);
-  env::Random random(2);
   std::vector<std::unique_ptr<Connection>> held;
   fiber::Group silent(world_.scheduler);
   silent.Spawn("silent", [&] {
@@ -176,7 +175,7 @@ TEST_F(LinkTest, ASilentConnectionIsGivenUpAndDialledAnew) {
       held.push_back(std::make_unique<Connection>(world_.env, *std::move(stream)));
       (void)AwaitIntroduction(
           *held.back(), [&] { return impostor.Introduce(); },
-          [](const Hello&) { return absl::OkStatus(); }, "", random, Instant::Never());
+          [](const Hello&) { return absl::OkStatus(); }, "", world_.env.secrets, Instant::Never());
     }
   });
   At(1).transport.Learn(NodeId(2), AddressOf(2));

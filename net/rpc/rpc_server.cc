@@ -7,11 +7,13 @@
 #include "core/base/status.h"
 #include "net/rpc/handshake.h"
 #include "net/rpc/inbound.h"
+#include "net/rpc/security.h"
 
 namespace konsul::rpc {
 namespace {
 
 constexpr Duration kAcceptPause = 100ms;  // when the process is out of descriptors
+constexpr Duration kEnrollmentTime = 15s;
 // Log lines about connections, so that no stranger fills the disk with them.
 constexpr Duration kLinesPeriod = 10s;
 constexpr size_t kLinesMax = 10;  // in this time
@@ -29,7 +31,7 @@ RpcServer::RpcServer(const env::Env& env, server::TransportHandler& handler,
       handler_(handler),
       on_link_(std::move(on_link)),
       options_(options),
-      random_(env.random.Fork("rpc-server")),
+
       places_(handler) {}
 
 absl::Status RpcServer::Serve(env::Listener& listener) {
@@ -53,12 +55,20 @@ void RpcServer::ServeConnection(std::unique_ptr<env::Stream> stream) {
   if (places_.Add(connection)) {
     LogConnection("too many connections of one host, or of strangers: the oldest make room");
   }
-  const absl::StatusOr<Hello> hello = AwaitIntroduction(
-      connection, [this] { return handler_.Introduce(); },
-      [&](const Hello& peer) { return Welcome(peer, connection); }, options_.join_secret, random_,
-      env_.After(options_.introduction));
+  const bool has_tls = options_.tls != nullptr && options_.tls->rpc().has_certificate;
+  const absl::Status secured =
+      has_tls ? connection.AcceptTls(*options_.tls, env_.After(options_.introduction))
+              : absl::OkStatus();
+  const absl::StatusOr<Hello> hello =
+      !secured.ok() ? secured
+                    : AwaitIntroduction(
+                          connection, [this] { return handler_.Introduce(); },
+                          [&](const Hello& peer) { return Welcome(peer, connection); },
+                          options_.join_secret, env_.secrets, env_.After(options_.introduction));
   absl::Status status = hello.status();
   const bool accepted = hello.ok();
+  const auto admitted =
+      admitted_.emplace(admitted_.end(), &connection, accepted ? hello->purpose : Purpose::kAgent);
   if (accepted && hello->purpose == Purpose::kAgent) {
     status = ServeAgent(hello->introduction, connection);
   } else if (accepted) {
@@ -79,6 +89,7 @@ void RpcServer::ServeConnection(std::unique_ptr<env::Stream> stream) {
         break;
     }
   }
+  admitted_.erase(admitted);
   places_.Remove(connection);
   connection.Close();
   if (IsWorthLogging(status)) {
@@ -93,7 +104,10 @@ void RpcServer::ServeAgents(size_t most, Speak speak) {
 }
 
 absl::Status RpcServer::Welcome(const Hello& hello, const Connection& connection) {
-  if (hello.purpose != Purpose::kAgent) return handler_.OnIntroduction(hello.introduction);
+  const bool as_server = hello.purpose != Purpose::kAgent;
+  if (as_server || !IsNewcomer(connection))
+    KONSUL_RETURN_IF_ERROR(CheckInbound(options_, connection, as_server));
+  if (as_server) return handler_.OnIntroduction(hello.introduction);
   if (refuses_agents_) {
     return absl::FailedPreconditionError("this server is stopping; try another one");
   }
@@ -108,7 +122,25 @@ absl::Status RpcServer::Welcome(const Hello& hello, const Connection& connection
   return agents_.Check(connection.peer().host);
 }
 
+bool RpcServer::IsNewcomer(const Connection& connection) const {
+  return speak_to_newcomer_ && connection.secure() != nullptr &&
+         !CheckInbound(options_, connection, false).ok();
+}
+
+void RpcServer::Recheck() {
+  for (const auto& [connection, purpose] : admitted_) {
+    if (!CheckInbound(options_, *connection, purpose != Purpose::kAgent).ok()) connection->Close();
+  }
+}
+
 absl::Status RpcServer::ServeAgent(const server::Introduction& agent, Connection& connection) {
+  if (IsNewcomer(connection)) {
+    fiber::Group timer(env_.scheduler);
+    timer.Spawn("enrollment", [&] {
+      if (env_.Sleep(kEnrollmentTime).ok()) connection.Close();
+    });
+    return speak_to_newcomer_(agent, connection.TakeOver());
+  }
   places_.Remove(connection);
   agents_.Add(connection);
   const absl::Status status = speak_to_agent_(agent, connection.TakeOver());

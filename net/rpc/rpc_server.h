@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <functional>
+#include <list>
 #include <map>
 #include <memory>
 
@@ -34,6 +35,10 @@ class RpcServer {
   // why. Before Serve; without this, agents are refused.
   using Speak = std::function<absl::Status(const server::Introduction& agent, env::Stream& stream)>;
   void ServeAgents(size_t most, Speak speak);
+  // Lets agents without a certificate connect briefly, to ask for one.
+  void ServeEnrollment(Speak speak) { speak_to_newcomer_ = std::move(speak); }
+  // After a reload: closes the connections that the TLS settings no longer admit.
+  void Recheck();
   // For a server that stops: no more agents connect, and they are told why.
   void RefuseAgents() { refuses_agents_ = true; }
 
@@ -44,6 +49,7 @@ class RpcServer {
   void ServeConnection(std::unique_ptr<env::Stream> stream);
   absl::Status Welcome(const Hello& hello, const Connection& connection);
   absl::Status ServeAgent(const server::Introduction& agent, Connection& connection);
+  bool IsNewcomer(const Connection& connection) const;
   void LogConnection(absl::string_view line);
   // After which a connection is given up.
   Duration IdleTimeout(Purpose purpose) const;
@@ -53,10 +59,11 @@ class RpcServer {
   server::TransportHandler& handler_;
   const std::function<void(NodeId)> on_link_;
   const Options options_;
-  env::Random random_;  // for nonces
+
   Places places_;
   Agents agents_;
-  Speak speak_to_agent_;
+  Speak speak_to_agent_, speak_to_newcomer_;
+  std::list<std::pair<Connection*, Purpose>> admitted_;
   bool refuses_agents_ = false;
   Instant lines_begun_ = Instant::Past();
   size_t lines_ = 0;                     // to the log since then

@@ -4,15 +4,14 @@
 
 #include "core/base/status.h"
 #include "net/rpc/handshake.h"
+#include "net/rpc/security.h"
 
 namespace konsul::rpc {
 
 absl::StatusOr<Tunnel> OpenTunnel(const env::Env& env, const env::Endpoint& server,
-                                  const AgentIdentity& agent, const Options& options,
-                                  env::Random& random) {
-  KONSUL_ASSIGN_OR_RETURN(std::unique_ptr<env::Stream> stream,
-                          env.network.Dial(server, env.After(options.dial)));
-  auto connection = std::make_unique<Connection>(env, std::move(stream));
+                                  const AgentIdentity& agent, const Options& options) {
+  KONSUL_ASSIGN_OR_RETURN(std::unique_ptr<Connection> connection,
+                          DialServer(env, server, options, Instant::Never()));
   const auto self = [&] {
     server::Introduction introduction;
     introduction.id = agent.id;
@@ -23,7 +22,7 @@ absl::StatusOr<Tunnel> OpenTunnel(const env::Env& env, const env::Endpoint& serv
   };
   KONSUL_ASSIGN_OR_RETURN(
       server::Introduction peer,
-      IntroduceTo(*connection, self, Purpose::kAgent, NodeId(), options.join_secret, random,
+      IntroduceTo(*connection, self, Purpose::kAgent, NodeId(), options.join_secret, env.secrets,
                   env.After(options.introduction)));
   return Tunnel{std::move(connection), std::move(peer)};
 }

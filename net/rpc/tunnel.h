@@ -29,10 +29,9 @@ struct Tunnel {
 };
 
 // Suspends for `options.dial` and `options.introduction` at most. Unavailable, DeadlineExceeded, or
-// the text with which the server refused. `random` gives nonces: one stream for all tunnels.
+// the text with which the server refused.
 absl::StatusOr<Tunnel> OpenTunnel(const env::Env& env, const env::Endpoint& server,
-                                  const AgentIdentity& agent, const Options& options,
-                                  env::Random& random);
+                                  const AgentIdentity& agent, const Options& options);
 
 }  // namespace konsul::rpc
 

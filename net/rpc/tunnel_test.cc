@@ -46,7 +46,7 @@ class TunnelTest : public ::testing::Test {
   std::string Open() {
     std::string said;
     world.OnFiber([&] {
-      auto tunnel = OpenTunnel(world.env, AddressOf(1), agent, options, random);
+      auto tunnel = OpenTunnel(world.env, AddressOf(1), agent, options);
       if (!tunnel.ok()) {
         said = tunnel.status().ToString();
         return;
@@ -64,7 +64,6 @@ class TunnelTest : public ::testing::Test {
   http::MemoryWorld world;
   Options options;
   AgentIdentity agent{NodeId(77), "web-1", "dc1"};
-  env::Random random{7};
   FakeHandler handler{world.scheduler, 1};
   std::unique_ptr<RpcServer> server;
   std::unique_ptr<env::Listener> listener;

@@ -51,7 +51,8 @@ class Client final : public env::Tls {
   std::unique_ptr<env::Network> Over(env::Network& network, Peer peer) override;
   // As Over, but trusts only the certificates in `ca_pem` and presents no client certificate. If
   // `ca_pem` is unreadable, every Dial fails with InvalidArgument. Never suspends.
-  std::unique_ptr<env::Network> OverWith(env::Network& network, Peer peer, std::string ca_pem);
+  std::unique_ptr<env::Network> OverWith(env::Network& network, Peer peer,
+                                         std::string ca_pem) override;
 
   // For Over's network.
   absl::StatusOr<std::unique_ptr<env::Stream>> Connect(std::unique_ptr<env::Stream> stream,

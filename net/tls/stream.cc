@@ -30,7 +30,8 @@ std::string LastError() {
 }
 
 Stream::Stream(fiber::Scheduler& scheduler, std::unique_ptr<env::Stream> below, Session session)
-    : below_(std::move(below)),
+    : scheduler_(scheduler),
+      below_(std::move(below)),
       session_(std::move(session)),
       in_(BIO_new(BIO_s_mem())),
       out_(BIO_new(BIO_s_mem())),
@@ -39,11 +40,22 @@ Stream::Stream(fiber::Scheduler& scheduler, std::unique_ptr<env::Stream> below, 
   SSL_set_bio(session_.get(), in_, out_);
 }
 
-absl::Status Stream::Handshake(Instant deadline) {
+absl::Status Stream::Handshake(Instant deadline, Pace* pace) {
   while (true) {
+    if (pace != nullptr && BIO_ctrl_pending(in_) > 0) {
+      const Instant begun = pace->clock.Now();
+      KONSUL_RETURN_IF_ERROR(pace->turn.Lock());
+      const fiber::MutexLock lock(pace->turn);
+      KONSUL_RETURN_IF_ERROR(scheduler_.YieldInBackground());
+      deadline = deadline + (pace->clock.Now() - begun);
+    }
     ERR_clear_error();
     const int result = SSL_do_handshake(session_.get());
+    may_notify_ = result == 1;
     if (result == 1) return Flush(deadline);
+    if (ERR_GET_REASON(ERR_peek_error()) == SSL_R_HTTP_REQUEST)
+      below_->WriteLast(
+          "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n");
     KONSUL_ASSIGN_OR_RETURN(const bool goes_on, Continue(result, deadline));
     if (!goes_on) return absl::UnavailableError("the peer closed the connection");
   }
@@ -69,9 +81,12 @@ absl::StatusOr<bool> Stream::Continue(int result, Instant deadline) {
   std::string what = error == SSL_ERROR_WANT_READ ? "" : LastError();
   // Also a failure, of which the peer is told.
   const absl::Status flushed = Flush(deadline);
-  if (!what.empty()) return absl::UnavailableError(what);
+  if (!what.empty()) {
+    may_notify_ = false;
+    return absl::UnavailableError(what);
+  }
   KONSUL_RETURN_IF_ERROR(flushed);
-  char bytes[4096];
+  char bytes[kPieceBytes];
   KONSUL_ASSIGN_OR_RETURN(const size_t size, below_->Read(absl::MakeSpan(bytes), deadline));
   KONSUL_CHECK(BIO_write(in_, bytes, static_cast<int>(size)) == static_cast<int>(size));
   return size > 0;
@@ -84,7 +99,18 @@ absl::Status Stream::Flush(Instant deadline) {
   std::string bytes(BIO_ctrl_pending(out_), '\0');
   if (bytes.empty()) return absl::OkStatus();
   BIO_read(out_, bytes.data(), static_cast<int>(bytes.size()));
-  return below_->Write(bytes, deadline);
+  const absl::Status status = below_->Write(bytes, deadline);
+  if (!status.ok()) may_notify_ = false;
+  return status;
+}
+
+void Stream::Notify() {
+  if (!std::exchange(may_notify_, false) || writing_.held() || BIO_ctrl_pending(out_) > 0) return;
+  SSL_shutdown(session_.get());
+  ERR_clear_error();
+  char alert[256];
+  const int size = BIO_read(out_, alert, sizeof(alert));
+  if (size > 0) below_->WriteLast({alert, static_cast<size_t>(size)});
 }
 
 absl::Status Stream::Write(absl::string_view data, Instant deadline) {

@@ -9,6 +9,7 @@
 #include <memory>
 #include <string>
 
+#include "core/env/clock.h"
 #include "core/env/network.h"
 #include "core/fiber/mutex.h"
 
@@ -24,22 +25,36 @@ using Session = std::unique_ptr<SSL, Free<SSL_free>>;
 // Why the last call of the library has failed, which it forgets then.
 std::string LastError();
 
-// The peer is told of the end of bytes by the stream below alone, without TLS's own farewell, which
-// would have to wait for room.
+struct Pace {
+  const env::Clock& clock;
+  fiber::Mutex turn;
+};
+
+// Closing sends close_notify if the transport takes it at once.
 class Stream final : public env::Stream {
  public:
   // `session` knows which side it is on, and whom it trusts.
   Stream(fiber::Scheduler& scheduler, std::unique_ptr<env::Stream> below, Session session);
+  ~Stream() override { Notify(); }
 
   // Once, before anything else. Suspends. Unavailable when the two do not come to terms.
-  absl::Status Handshake(Instant deadline);
+  // Handshakes that share `pace` do one costly step per iteration of the event loop; the time that
+  // they wait for it extends the deadline.
+  absl::Status Handshake(Instant deadline, Pace* pace = nullptr);
+  bool has_received() const { return BIO_number_written(in_) > 0; }
 
   absl::StatusOr<size_t> Read(absl::Span<char> buffer, Instant deadline) override;
   absl::Status Write(absl::string_view data, Instant deadline) override;
   // May wake it for a part of a record, for which Read still suspends.
   void WakeWhenReadable(fiber::Continuation& continuation) override;
-  void CloseWrite() override { below_->CloseWrite(); }
-  void Close() override { below_->Close(); }
+  void CloseWrite() override {
+    Notify();
+    below_->CloseWrite();
+  }
+  void Close() override {
+    Notify();
+    below_->Close();
+  }
   const env::Endpoint& local() const override { return below_->local(); }
   const env::Endpoint& peer() const override { return below_->peer(); }
 
@@ -48,12 +63,15 @@ class Stream final : public env::Stream {
   // it. False when the peer says nothing any more.
   absl::StatusOr<bool> Continue(int result, Instant deadline);
   absl::Status Flush(Instant deadline);
+  void Notify();
 
+  fiber::Scheduler& scheduler_;
   const std::unique_ptr<env::Stream> below_;
   const Session session_;
   BIO* const in_;  // records from the peer; the session's
   BIO* const out_;
-  fiber::Mutex writing_;  // held while `below_` is written to: readers answer the protocol, too
+  bool may_notify_ = false;  // the handshake is done, and no record was cut short
+  fiber::Mutex writing_;     // held while `below_` is written to: readers answer the protocol, too
 };
 
 }  // namespace konsul::tls

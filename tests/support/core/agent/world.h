@@ -33,7 +33,7 @@ class FakeCatalog final : public Catalog {
  public:
   explicit FakeCatalog(fiber::Scheduler& scheduler) : scheduler_(scheduler) {}
 
-  absl::StatusOr<NodeRows> Read(const std::string&, Instant) override {
+  absl::StatusOr<NodeRows> Read(const std::string&, const Token&, Instant) override {
     if (absl::Status status = scheduler_.Yield(); !status.ok()) return status;
     if (!failure.ok()) return failure;
     NodeRows rows{.nodes = {node}};
@@ -41,14 +41,14 @@ class FakeCatalog final : public Catalog {
     for (const auto& [id, check] : checks) rows.checks.push_back(check);
     return rows;
   }
-  absl::Status Write(const catalog::Register& command, Instant) override {
+  absl::Status Write(const catalog::Register& command, const Token&, Instant) override {
     if (absl::Status status = Begin(); !status.ok()) return status;
     if (!command.skip_node) node = command.node;
     for (const catalog::Service& service : command.services) services[service.id] = service;
     for (const catalog::Check& check : command.checks) checks[check.id] = check;
     return absl::OkStatus();
   }
-  absl::Status Write(const catalog::Deregister& command, Instant) override {
+  absl::Status Write(const catalog::Deregister& command, const Token&, Instant) override {
     if (absl::Status status = Begin(); !status.ok()) return status;
     checks.erase(command.check);
     if (services.erase(command.service) == 0) return absl::OkStatus();
@@ -91,6 +91,9 @@ class FakeCatalog final : public Catalog {
 // Writes down whom connections are made with: "web.example/h2", with "/any" when anybody will do.
 class FakeTls final : public env::Tls {
  public:
+  std::unique_ptr<env::Network> OverWith(env::Network& network, Peer peer, std::string) override {
+    return Over(network, std::move(peer));
+  }
   explicit FakeTls(fiber::Scheduler& scheduler) : scheduler_(scheduler) {}
   std::unique_ptr<env::Network> Over(env::Network&, Peer peer) override {
     peers.push_back(absl::StrCat(peer.name, "/", peer.protocol, peer.anybody ? "/any" : ""));

@@ -1,0 +1,81 @@
+#include "cmd/konsul/security.h"
+
+#include "cmd/agent/policy_dir.h"
+#include "cmd/agent/secure.h"
+#include "cmd/agent/security_settings.h"
+#include "core/base/status.h"
+
+namespace konsul::agent {
+namespace {
+
+absl::StatusOr<tls::Loaded> Load(const Config& config, WallTime now) {
+  const std::string policies = SecurityValue(config, "acl.policy_dir");
+  if (config.server && !policies.empty()) KONSUL_RETURN_IF_ERROR(CheckPolicyDir(policies));
+  return tls::Loaded::From(TlsSettingsOf(config), now);
+}
+
+}  // namespace
+
+absl::Status CheckSecurityFiles(const Config& config, WallTime now) {
+  KONSUL_RETURN_IF_ERROR(tls::Client::CheckFile(config.ca_file));
+  // -secure creates its files at the start.
+  return config.secure ? absl::OkStatus() : Load(config, now).status();
+}
+
+void AddSecurityOptions(const Config& config, node::Options& options) {
+  options.acl = AclOptionsOf(config);
+  options.tokens = AgentTokensOf(config);
+  options.https = config.HttpsAddresses();
+  options.enrollment = EnrollmentOf(config);
+  options.signs_agents = SecurityValue(config, "auto_encrypt.allow_tls") == "true";
+}
+
+absl::StatusOr<std::unique_ptr<Security>> Security::Open(const env::Env& env, const Config& config,
+                                                         const tls::RunAside& run_aside) {
+  std::unique_ptr<Security> security(new Security(env, run_aside));
+  auto client = tls::Client::Make(env.clock, env.scheduler, run_aside, CheckFilesOf(config));
+  if (!client.ok()) return Annotate(client.status(), "-ca-file");
+  security->client_ = *std::move(client);
+  KONSUL_ASSIGN_OR_RETURN(tls::Loaded loaded, Load(config, env.clock.WallNow()));
+  KONSUL_RETURN_IF_ERROR(security->node_.Use(std::move(loaded)));
+  if (const std::optional<AuditOptions> audit = AuditOptionsOf(config)) {
+    KONSUL_ASSIGN_OR_RETURN(security->audit_, AuditLog::Open(env.clock, *audit));
+  }
+  if (config.secure && config.server) {
+    const std::string directory = SecureDir(config);
+    env.logger.Info("agent", "TLS, gossip encryption and default-deny ACLs are on",
+                    {{"management_token_file", directory + "/management.token"},
+                     {"server_join_token_file", directory + "/server-join.token"},
+                     {"agent_join_token_file", directory + "/agent-join.token"},
+                     {"ca_file", directory + "/ca.pem"}});
+  }
+  return security;
+}
+
+void Security::Attach(const Config& config, node::Options& options) {
+  options.tls = client_.get();
+  options.node_tls = &node_;
+  if (audit_ != nullptr)
+    options.audit = [this](std::string entry) { audit_->Write(std::move(entry)); };
+  options.security_load = [this] {
+    return api::SecurityLoad{node_.expiry(), node_.failed_handshakes(),
+                             audit_ == nullptr ? 0 : audit_->lost()};
+  };
+  const std::string policies = SecurityValue(config, "acl.policy_dir");
+  if (policies.empty()) return;
+  options.policy_files = [this, policies] {
+    absl::StatusOr<std::vector<acl::PolicyFile>> files;
+    run_aside_([&] { files = ReadPolicyDir(policies); });
+    return files;
+  };
+}
+
+absl::Status Security::Reload(const Config& next) {
+  absl::StatusOr<tls::Loaded> loaded;
+  run_aside_([&, now = clock_.WallNow()] { loaded = Load(next, now); });
+  KONSUL_RETURN_IF_ERROR(loaded.status());
+  KONSUL_RETURN_IF_ERROR(Annotate(client_->Reload(CheckFilesOf(next)), "-ca-file"));
+  return node_.Use(*std::move(loaded));
+}
+
+}  // namespace konsul::agent

@@ -1,0 +1,92 @@
+#include "cmd/node/security.h"
+
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
+#include "cmd/node/fetch.h"
+#include "core/agent/url.h"
+#include "core/base/status.h"
+
+namespace konsul::node {
+namespace {
+
+constexpr Duration kFetchTimeout = 10s;
+constexpr size_t kFetchBytesMax = 1 << 20;
+
+class TlsListener final : public env::Listener {
+ public:
+  TlsListener(env::NodeTls& tls, std::unique_ptr<env::Listener> below)
+      : tls_(tls), below_(std::move(below)) {}
+
+  absl::StatusOr<std::unique_ptr<env::Stream>> Accept(Instant deadline) override {
+    KONSUL_ASSIGN_OR_RETURN(std::unique_ptr<env::Stream> stream, below_->Accept(deadline));
+    return tls_.Accept(env::NodeTls::Port::kHttps, std::move(stream));
+  }
+  void Close() override { below_->Close(); }
+  const env::Endpoint& local() const override { return below_->local(); }
+
+ private:
+  env::NodeTls& tls_;
+  const std::unique_ptr<env::Listener> below_;
+};
+
+// Redirects are not followed: the request may carry credentials.
+acl::Fetch FetchFromProvider(const env::Env& env, env::Tls* tls) {
+  return [env, tls](const std::string& text, const std::string& ca_pem,
+                    http::Request request) -> absl::StatusOr<http::Response> {
+    KONSUL_ASSIGN_OR_RETURN(const agent::Url url, agent::Url::Parse(text));
+    std::unique_ptr<env::Network> secure;
+    if (url.is_secure) {
+      if (tls == nullptr) return absl::UnimplementedError("this node has no TLS client");
+      const env::Tls::Peer peer{.name = url.endpoint.host, .protocol = "http/1.1"};
+      secure =
+          ca_pem.empty() ? tls->Over(env.network, peer) : tls->OverWith(env.network, peer, ca_pem);
+    }
+    request.target = url.target;
+    request.headers.Set("Host", url.host);
+    return FetchWith(env)(secure == nullptr ? env.network : *secure, url.endpoint, request,
+                          kFetchBytesMax, env.After(kFetchTimeout));
+  };
+}
+
+std::string DomainOf(const Options& options) {
+  return absl::AsciiStrToLower(absl::StripSuffix(options.dns.domain, "."));
+}
+
+}  // namespace
+
+rpc::Options RpcOptionsOf(const Options& options, bool is_server) {
+  rpc::Options out = rpc::Options{}.ScaledBy(options.timeout_factor);
+  out.join_secret = options.join_secret;
+  out.tls = options.node_tls;
+  out.is_server = is_server;
+  out.server_name =
+      absl::StrCat("server.", absl::AsciiStrToLower(options.datacenter), ".", DomainOf(options));
+  if (options.enrollment) out.certificate = rpc::Options::Certificate::kRequired;
+  return out;
+}
+
+acl::Runtime::Options RuntimeOptionsOf(const env::Env& env, const Options& options) {
+  return {.fetch = FetchFromProvider(env, options.tls),
+          .policy_files = options.policy_files,
+          .tls = options.node_tls,
+          .signs_agents = options.signs_agents,
+          .certificate_lifetime = options.certificate_lifetime,
+          .domain = DomainOf(options)};
+}
+
+std::unique_ptr<env::Listener> WithTls(env::NodeTls& tls, std::unique_ptr<env::Listener> listener) {
+  return std::make_unique<TlsListener>(tls, std::move(listener));
+}
+
+http::Response WithToken(const std::string& token, const http::Request& request,
+                         const http::Handler& next) {
+  if (token.empty() || !api::TokenOf(request).empty()) return next(request);
+  http::Request copy = request;
+  copy.headers.Set("X-Consul-Token", token);
+  return next(copy);
+}
+
+}  // namespace konsul::node

@@ -1,0 +1,1 @@
+konsul_library(DEPS PkgConfig::CJOSE OpenSSL::Crypto absl::time)

@@ -1,0 +1,112 @@
+// A client agent asks a server for a token's rules and keeps them for the token TTL. This covers
+// only its own endpoints: servers authorize whatever it forwards.
+#include <algorithm>
+#include <utility>
+
+#include "absl/algorithm/container.h"
+#include "absl/strings/ascii.h"
+#include "core/acl/resolver.h"
+#include "core/base/mutation.h"
+#include "core/base/status.h"
+#include "core/record/codec.h"
+
+namespace konsul::acl {
+namespace {
+
+using DownPolicy = api::AclOptions::DownPolicy;
+
+constexpr size_t kGrantsBytesMax = 64 << 20;
+constexpr Duration kFirstTimeout = 5s;  // for a token that is not cached
+constexpr Duration kRetry = 5s;         // after no server has answered
+
+class AgentResolver final : public Resolver {
+ public:
+  AgentResolver(api::Node& node, Ask ask) : Resolver(node), ask_(std::move(ask)) {}
+
+ private:
+  struct Entry final : api::Identity {
+    explicit Entry(const AgentResolver& resolver_in) : resolver(resolver_in) {}
+
+    bool expired() const { return resolver.node_.env.clock.WallNow().ns >= expires; }
+    bool IsCurrent() const override {
+      return !expired() && (resolver.node_.env.clock.Now() < until ||
+                            mutation::On(Mutation::kTokenCachedForever));
+    }
+    Instant Watch(fiber::Continuation&) const override {
+      return std::min(until, resolver.InstantOf(expires));
+    }
+
+    const AgentResolver& resolver;
+    int64_t expires = INT64_MAX;
+    Instant until;
+  };
+
+  Resolved Find(absl::string_view secret, Freshness freshness) override {
+    const api::AclOptions& options = node_.options.acl;
+    const auto* cached = cache_.Find(secret);
+    if (cached != nullptr && (*cached)->IsCurrent() && freshness == Freshness::kCached) {
+      ++stats.hits;
+      return *cached;
+    }
+    ++stats.misses;
+    const Instant asked = node_.env.clock.Now();
+    absl::StatusOr<Grants> grants =
+        Fetch(secret, asked + (cached == nullptr ? kFirstTimeout : kRefreshTimeout));
+    if (absl::IsCancelled(grants.status())) return grants.status();
+    if (!grants.ok() && !api::IsDenial(grants.status())) {
+      return freshness == Freshness::kCached ? WhileDown(secret) : grants.status();
+    }
+    cache_.Erase(secret);
+    KONSUL_RETURN_IF_ERROR(grants.status());
+    grants->default_deny |= options.default_deny;
+    const auto entry = std::make_shared<Entry>(*this);
+    KONSUL_RETURN_IF_ERROR(compiler.Compile(*grants, *entry));
+    entry->expires = grants->expires;
+    entry->until = asked + options.token_ttl;
+    if (entry->expired()) return TokenNotFound();
+    cache_.Put(secret, entry);
+    return entry;
+  }
+
+  absl::StatusOr<Grants> Fetch(absl::string_view secret, Instant deadline) const {
+    if (!absl::c_all_of(secret, absl::ascii_isprint)) return TokenNotFound();
+    http::Request request = http::Request::Make("PUT", kResolvePath);
+    if (!secret.empty()) request.headers.Set("X-Consul-Token", secret);
+    KONSUL_ASSIGN_OR_RETURN(const http::Response response,
+                            ask_(request, kGrantsBytesMax, deadline));
+    if (response.status == 200) return record::Decode<Grants>(response.body);
+    if (response.status == 403) return absl::PermissionDeniedError(response.body);
+    // This server has ACLs disabled, or predates them: the default policy is all there is.
+    if (response.status == 401 || response.status == 404) {
+      return Grants{.accessor = std::string(api::kAnonymousAccessor), .default_deny = false};
+    }
+    return absl::UnavailableError(response.body);
+  }
+
+  Resolved WhileDown(absl::string_view secret) {
+    const DownPolicy policy = node_.options.acl.down_policy;
+    if (const auto* cached = cache_.Find(secret)) {
+      Entry& entry = **cached;
+      if (entry.expired()) return TokenNotFound();
+      if (policy != DownPolicy::kDeny) entry.until = std::max(entry.until, node_.env.After(kRetry));
+      if (entry.IsCurrent()) return *cached;
+    }
+    if (policy != DownPolicy::kAllow) return Unverifiable();
+    const auto anybody = std::make_shared<Entry>(*this);
+    KONSUL_RETURN_IF_ERROR(
+        compiler.Compile({.accessor = "down-policy", .default_deny = false}, *anybody));
+    anybody->until = node_.env.After(kRetry);
+    return anybody;
+  }
+
+  const Ask ask_;
+  Lru<std::shared_ptr<Entry>> cache_{kCachedTokensMax};
+};
+
+}  // namespace
+
+std::unique_ptr<Resolver> MakeAgentResolver(api::Node& node, Ask ask) {
+  return std::make_unique<AgentResolver>(node, std::move(ask));
+}
+
+}  // namespace konsul::acl

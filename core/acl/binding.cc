@@ -1,0 +1,121 @@
+#include "core/acl/binding.h"
+
+#include "absl/algorithm/container.h"
+#include "absl/strings/ascii.h"
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
+#include "core/acl/builtin.h"
+#include "core/acl/commands.h"
+#include "core/filter/filter.h"
+
+namespace konsul::acl {
+namespace {
+
+absl::Status Invalid(absl::string_view what) {
+  return absl::FailedPreconditionError(absl::StrCat("invalid Binding Rule: ", what));
+}
+
+filter::Type TypeOf(const boost::json::value& claims) {
+  if (claims.is_array()) return filter::Type::List(filter::Type::Text());
+  if (!claims.is_object()) return filter::Type::Text();
+  std::vector<filter::Type::Member> members;
+  for (const auto& [name, value] : claims.get_object())
+    members.emplace_back(std::string(name), TypeOf(value));
+  return filter::Type::Object(std::move(members));
+}
+
+absl::StatusOr<bool> Selects(const std::string& selector, const Claims& claims) {
+  if (selector.empty()) return true;
+  const filter::Type type = TypeOf(claims);
+  const absl::StatusOr<filter::Filter> filter = filter::Filter::Make(selector, type);
+  if (!filter.ok())
+    return Invalid(absl::StrCat("Selector is invalid: ", filter.status().message()));
+  return filter->Keeps(claims);
+}
+
+// Replaces each ${a.b} by that claim in lower case.
+absl::StatusOr<std::string> Interpolate(absl::string_view text, const Claims& claims) {
+  std::string out;
+  for (size_t begin = text.find("${"); begin != text.npos; begin = text.find("${")) {
+    const size_t end = text.find('}', begin);
+    if (end == text.npos) return Invalid("a ${ has no closing }");
+    const absl::string_view name =
+        absl::StripAsciiWhitespace(text.substr(begin + 2, end - begin - 2));
+    const size_t dot = std::min(name.find('.'), name.size());
+    const boost::json::value* group = claims.if_contains(std::string(name.substr(0, dot)));
+    const boost::json::value* claim =
+        group == nullptr || dot == name.size()
+            ? nullptr
+            : group->as_object().if_contains(std::string(name.substr(dot + 1)));
+    if (claim == nullptr || !claim->is_string())
+      return Invalid(absl::StrCat("unknown variable \"", absl::Utf8SafeCEscape(name), "\""));
+    absl::StrAppend(&out, text.substr(0, begin),
+                    absl::AsciiStrToLower(std::string(claim->get_string())));
+    text.remove_prefix(end + 1);
+  }
+  return absl::StrCat(out, text);
+}
+
+// What the rule grants, with links by name only.
+absl::StatusOr<Token> Granted(const BindingRule& rule, const Claims& claims,
+                              const std::string& datacenter) {
+  KONSUL_ASSIGN_OR_RETURN(const std::string name, Interpolate(rule.bind_name, claims));
+  KONSUL_ASSIGN_OR_RETURN(const std::string variable,
+                          Interpolate(rule.bind_variables.name, claims));
+  Token token;
+  if (rule.bind_type == "service") {
+    token.services = {{name}};
+  } else if (rule.bind_type == "node") {
+    token.nodes = {{name, datacenter}};
+  } else if (rule.bind_type == "templated-policy") {
+    token.templates = {{name, {variable}}};
+  } else if (rule.bind_type == "role" || rule.bind_type == "policy") {
+    (rule.bind_type == "role" ? token.roles : token.policies) = {{"", name}};
+  } else {
+    return Invalid("BindType is one of service, node, role, policy and templated-policy");
+  }
+  for (const TemplatedPolicy& each : TemplatesOf(token)) {
+    if (const absl::Status valid = Render(each).status(); !valid.ok())
+      return Invalid(valid.message());
+  }
+  return token;
+}
+
+template <typename Item>
+void AddNew(const std::vector<Item>& more, std::vector<Item>& items) {
+  for (const Item& item : more) {
+    if (!absl::c_linear_search(items, item)) items.push_back(item);
+  }
+}
+
+template <typename Record>
+absl::Status AddLinks(const state::ReadTxn& txn, const std::vector<Link>& named,
+                      std::vector<Link>& links) {
+  for (const Link& link : named) {
+    KONSUL_ASSIGN_OR_RETURN(const auto row, FindByName<Record>(txn, link.name));
+    if (row) AddNew({Link{row->id}}, links);
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+absl::Status ValidateBinding(const BindingRule& rule, const Claims& sample) {
+  KONSUL_RETURN_IF_ERROR(Selects(rule.selector, sample).status());
+  return Granted(rule, sample, "").status();
+}
+
+absl::Status Bind(const state::ReadTxn& txn, const BindingRule& rule, const Claims& claims,
+                  const std::string& datacenter, Token& token) {
+  // A selector stops being valid when its claim mapping is removed; it then selects nothing.
+  if (!Selects(rule.selector, claims).value_or(false)) return absl::OkStatus();
+  KONSUL_ASSIGN_OR_RETURN(const Token granted, Granted(rule, claims, datacenter));
+  AddNew(granted.services, token.services);
+  AddNew(granted.nodes, token.nodes);
+  AddNew(granted.templates, token.templates);
+  KONSUL_RETURN_IF_ERROR(AddLinks<Role>(txn, granted.roles, token.roles));
+  return AddLinks<Policy>(txn, granted.policies, token.policies);
+}
+
+}  // namespace konsul::acl

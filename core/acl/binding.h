@@ -1,0 +1,21 @@
+// Binding rules: from the claims of a login to the links of its token. Suspends only as `txn` does.
+#ifndef KONSUL_CORE_ACL_BINDING_H_
+#define KONSUL_CORE_ACL_BINDING_H_
+
+#include "core/acl/provider.h"
+#include "core/acl/records.h"
+#include "core/state/table_store.h"
+
+namespace konsul::acl {
+
+// FailedPrecondition for a selector or name that cannot work with claims of this shape.
+absl::Status ValidateBinding(const BindingRule& rule, const Claims& sample);
+
+// Adds what the rule grants, if it selects these claims. A role or policy that does not exist is
+// skipped. FailedPrecondition when the claims yield an invalid name.
+absl::Status Bind(const state::ReadTxn& txn, const BindingRule& rule, const Claims& claims,
+                  const std::string& datacenter, Token& token);
+
+}  // namespace konsul::acl
+
+#endif  // KONSUL_CORE_ACL_BINDING_H_

@@ -1,0 +1,166 @@
+#include "core/acl/commands.h"
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "core/state/meta.h"
+
+namespace konsul::acl {
+namespace {
+
+using Mode = Store::Mode;
+using state::Effects;
+using state::Outcome;
+using state::Table;
+
+template <typename Record>
+std::string Taken(const Record& row) {
+  if constexpr (std::is_same_v<Record, Token>) {
+    return "Invalid Token: AccessorID or SecretID is already in use";
+  } else if constexpr (requires { row.name; }) {
+    const char* noun = std::is_same_v<Record, Policy> ? "Policy"
+                       : std::is_same_v<Record, Role> ? "Role"
+                                                      : "Auth Method";
+    return absl::StrCat("Invalid ", noun, ": A ", noun, " with Name \"", row.name,
+                        "\" already exists");
+  } else {
+    return absl::StrCat("The ", Record::kNoun, " already exists");
+  }
+}
+
+// Why the row cannot be stored; empty when it can.
+template <typename Record>
+std::string Objection(const state::ReadTxn& txn, Mode mode, const Record& row) {
+  if constexpr (requires { row.Validate(); }) {
+    if (const absl::Status valid = row.Validate(); !valid.ok()) return std::string(valid.message());
+  }
+  const std::string key = row.Key();
+  const bool exists = txn.Get(Record::kTable, key).has_value();
+  if (exists && (mode == Mode::kCreate || mode == Mode::kIfMissing)) return Taken(row);
+  if (!exists && mode == Mode::kUpdate)
+    return absl::StrCat("Cannot find ", Record::kNoun, " \"", key, "\"");
+  for (const std::string& index_key : IndexKeysOf(row)) {
+    if (txn.Get(Table::kAclIndex, index_key).value_or(key) != key) return Taken(row);
+  }
+  if constexpr (requires { row.auth_method; }) {
+    if (!row.auth_method.empty() &&
+        !txn.Get(Table::kAclMethods, absl::AsciiStrToLower(row.auth_method))) {
+      return absl::StrCat("cannot find auth method with name \"", row.auth_method, "\"");
+    }
+  }
+  return "";
+}
+
+template <typename Record>
+absl::Status Put(Effects& effects, const Record& row) {
+  KONSUL_ASSIGN_OR_RETURN(const auto before, state::FindRow<Record>(effects.read(), row.Key()));
+  const std::vector<std::string> old_keys =
+      before ? IndexKeysOf(*before) : std::vector<std::string>();
+  if (const std::vector<std::string> keys = IndexKeysOf(row); keys != old_keys) {
+    for (const std::string& key : old_keys)
+      KONSUL_RETURN_IF_ERROR(effects.Delete(Table::kAclIndex, key));
+    for (const std::string& key : keys)
+      KONSUL_RETURN_IF_ERROR(effects.Put(Table::kAclIndex, key, row.Key()));
+  }
+  return state::StoreRow(effects, row, before);
+}
+
+template <typename Record>
+absl::Status Delete(Effects& effects, const std::string& key, uint64_t index = 0);
+
+template <typename Record>
+absl::Status DeleteOfMethod(Effects& effects, const std::string& method) {
+  std::vector<std::string> keys;
+  effects.read().ScanPrefix(Table::kAclIndex, MethodPrefix(Record::kTable, method),
+                            [&](absl::string_view, absl::string_view key) {
+                              keys.emplace_back(key);
+                              return true;
+                            });
+  for (const std::string& key : keys) KONSUL_RETURN_IF_ERROR(Delete<Record>(effects, key));
+  return absl::OkStatus();
+}
+
+template <typename Record>
+absl::Status Delete(Effects& effects, const std::string& key, uint64_t index) {
+  KONSUL_ASSIGN_OR_RETURN(const auto row, state::FindRow<Record>(effects.read(), key));
+  if (!row || (index != 0 && row->modify_index > index)) return absl::OkStatus();
+  if constexpr (std::is_same_v<Record, AuthMethod>) {
+    KONSUL_RETURN_IF_ERROR(DeleteOfMethod<BindingRule>(effects, key));
+    KONSUL_RETURN_IF_ERROR(DeleteOfMethod<Token>(effects, key));
+  }
+  for (const std::string& each : IndexKeysOf(*row))
+    KONSUL_RETURN_IF_ERROR(effects.Delete(Table::kAclIndex, each));
+  return effects.Delete(Record::kTable, key);
+}
+
+template <typename... Records>
+auto DeleterOf(Table table) {
+  absl::Status (*deleter)(Effects&, const std::string&, uint64_t) = nullptr;
+  ((deleter = Records::kTable == table ? &Delete<Records> : deleter), ...);
+  return deleter;
+}
+
+}  // namespace
+
+// Hashed, so that the time of a lookup says nothing about stored secrets.
+std::string SecretKey(absl::string_view secret) { return absl::StrCat("s", Sha256Of(secret)); }
+
+std::string NameKey(Table table, absl::string_view name) {
+  return absl::StrCat(table == Table::kAclPolicies ? "p" : "r", absl::AsciiStrToLower(name));
+}
+
+std::string MethodPrefix(Table table, absl::string_view method) {
+  return absl::StrCat(table == Table::kAclTokens ? "t" : "b", absl::AsciiStrToLower(method), "/");
+}
+
+std::string ExpiryKey(WallTime time, absl::string_view accessor) {
+  return absl::StrCat(kExpiryPrefix, state::EncodeU64(static_cast<uint64_t>(time.ns)), accessor);
+}
+
+std::vector<std::string> IndexKeysOf(const Row& any) {
+  std::vector<std::string> keys;
+  std::visit(
+      [&]<typename Record>(const Record& row) {
+        if constexpr (std::is_same_v<Record, Policy> || std::is_same_v<Record, Role>) {
+          keys.push_back(NameKey(Record::kTable, row.name));
+        }
+        if constexpr (requires { row.auth_method; }) {
+          if (!row.auth_method.empty())
+            keys.push_back(MethodPrefix(Record::kTable, row.auth_method) + row.id);
+        }
+        if constexpr (std::is_same_v<Record, Token>) {
+          keys.push_back(SecretKey(row.secret));
+          if (!row.expires.empty()) keys.push_back(ExpiryKey(row.Expiry(), row.id));
+        }
+      },
+      any);
+  return keys;
+}
+
+state::OutcomeOr Apply(Effects& effects, const Store& store) {
+  std::vector<const Row*> accepted;
+  for (const Row& row : store.rows) {
+    std::string objection = std::visit(
+        [&](const auto& each) { return Objection(effects.read(), store.mode, each); }, row);
+    if (objection.empty()) {
+      accepted.push_back(&row);
+    } else if (store.mode != Mode::kIfMissing) {
+      return Outcome::Refused(std::move(objection));
+    }
+  }
+  for (const Row* row : accepted) {
+    KONSUL_RETURN_IF_ERROR(std::visit([&](const auto& each) { return Put(effects, each); }, *row));
+  }
+  return Outcome::Done();
+}
+
+state::OutcomeOr Apply(Effects& effects, const Remove& remove) {
+  const auto deleter =
+      DeleterOf<Policy, Role, Token, AuthMethod, BindingRule, Bootstrap>(remove.table);
+  if (deleter == nullptr) return Outcome::Refused("not a table of ACL objects");
+  for (const std::string& key : remove.keys)
+    KONSUL_RETURN_IF_ERROR(deleter(effects, key, remove.index));
+  return Outcome::Done();
+}
+
+}  // namespace konsul::acl

@@ -1,0 +1,96 @@
+// The commands that change ACL objects, and lookups through their index table
+// (docs/internals/formats/kv.md). Lookups suspend only as their `txn` does; errors are DataLoss.
+#ifndef KONSUL_CORE_ACL_COMMANDS_H_
+#define KONSUL_CORE_ACL_COMMANDS_H_
+
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "core/acl/records.h"
+#include "core/api/feature.h"
+#include "core/state/effects.h"
+#include "core/state/outcome.h"
+#include "core/state/rows.h"
+
+namespace konsul::acl {
+
+// Append only: the position is stored.
+using Row = std::variant<Policy, Role, Token, AuthMethod, BindingRule, Bootstrap, Authority>;
+
+struct Store {
+  enum class Mode : uint8_t {
+    kCreate,
+    kUpdate,
+    kReplace,    // creates or updates
+    kIfMissing,  // skips the rows whose key, name or secret is taken
+  };
+
+  Mode mode = Mode::kCreate;
+  // Stored together or not at all. They must not depend on or conflict with each other.
+  std::vector<Row> rows = {};
+
+  static constexpr uint8_t kCommand = 18;
+  static constexpr uint64_t kLevel = state::kLevelSecurity;
+  static constexpr auto Fields() {
+    return record::List(record::Hidden(&Store::mode, 0), record::Hidden(&Store::rows, 1));
+  }
+  bool IsValid() const { return mode <= Mode::kIfMissing; }
+  friend bool operator==(const Store&, const Store&) = default;
+};
+
+// An auth method takes its binding rules and tokens with it. Missing rows are no error.
+struct Remove {
+  state::Table table = state::Table::kAclTokens;
+  std::vector<std::string> keys = {};
+  uint64_t index = 0;  // not 0: only rows that have not changed after it
+
+  static constexpr uint8_t kCommand = 19;
+  static constexpr uint64_t kLevel = state::kLevelSecurity;
+  static constexpr auto Fields() {
+    return record::List(record::Hidden(&Remove::table, 0), record::Hidden(&Remove::keys, 1),
+                        record::Hidden(&Remove::index, 2));
+  }
+  friend bool operator==(const Remove&, const Remove&) = default;
+};
+
+state::OutcomeOr Apply(state::Effects& effects, const Store& store);
+state::OutcomeOr Apply(state::Effects& effects, const Remove& remove);
+
+// Keys of kAclIndex. The value is the key of the row that it points to.
+std::string SecretKey(absl::string_view secret);
+std::string NameKey(state::Table table, absl::string_view name);
+// Followed by the keys of the auth method's tokens or binding rules.
+std::string MethodPrefix(state::Table table, absl::string_view method);
+// Followed by the time, in order.
+inline constexpr absl::string_view kExpiryPrefix = "e";
+std::string ExpiryKey(WallTime time, absl::string_view accessor);
+
+template <typename Record>
+absl::StatusOr<std::optional<Record>> FindByIndex(const state::ReadTxn& txn,
+                                                  const std::string& index_key) {
+  if (index_key.size() > state::TableStore::kMaxKeySize) return std::nullopt;
+  const std::string key(txn.Get(state::Table::kAclIndex, index_key).value_or(""));
+  return state::FindRow<Record>(txn, key);
+}
+
+template <typename Record>
+absl::StatusOr<std::optional<Record>> FindByName(const state::ReadTxn& txn,
+                                                 absl::string_view name) {
+  return FindByIndex<Record>(txn, NameKey(Record::kTable, name));
+}
+
+// The keys of a Policy, Role, Token or BindingRule in kAclIndex; none for other records.
+std::vector<std::string> IndexKeysOf(const Row& row);
+
+template <typename Record>
+  requires std::is_base_of_v<Object, Record>
+void OnRestore(const Record& row, api::Restored& restored) {
+  for (std::string& key : IndexKeysOf(row))
+    restored.derived[{state::Table::kAclIndex, std::move(key)}] = row.Key();
+}
+
+}  // namespace konsul::acl
+
+#endif  // KONSUL_CORE_ACL_COMMANDS_H_

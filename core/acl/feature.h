@@ -1,0 +1,25 @@
+// The descriptor of ACLs (core/api/feature.h). Background work is in runtime.h.
+#ifndef KONSUL_CORE_ACL_FEATURE_H_
+#define KONSUL_CORE_ACL_FEATURE_H_
+
+#include "core/acl/commands.h"
+#include "core/api/feature.h"
+
+namespace konsul::acl {
+
+api::Endpoints ObjectEndpoints();
+api::Endpoints TokenEndpoints();
+api::Endpoints LoginEndpoints();
+api::Endpoints ExplainEndpoints();
+api::Endpoints AgentTokenEndpoints();
+
+struct Feature : api::Feature {
+  using Commands = std::tuple<Store, Remove>;
+  using Records = std::tuple<Policy, Role, AuthMethod, BindingRule, Token, Bootstrap, Authority>;
+  static constexpr std::array kEndpoints = {&ObjectEndpoints, &TokenEndpoints, &LoginEndpoints,
+                                            &ExplainEndpoints, &AgentTokenEndpoints};
+};
+
+}  // namespace konsul::acl
+
+#endif  // KONSUL_CORE_ACL_FEATURE_H_

@@ -1,0 +1,102 @@
+// /v1/acl/login and /v1/acl/logout.
+#include <boost/json/serialize.hpp>
+#include <boost/json/value_from.hpp>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_cat.h"
+#include "core/acl/binding.h"
+#include "core/acl/builtin.h"
+#include "core/acl/endpoints.h"
+#include "core/acl/grants.h"
+#include "core/api/execute.h"
+#include "core/api/reply.h"
+#include "core/record/json_reader.h"
+#include "core/record/text.h"
+
+namespace konsul::acl {
+namespace {
+
+using api::Answer;
+using api::Call;
+
+absl::Status BindAll(api::Node& node, const Claims& claims, Token& token) {
+  // Parsing a selector takes about as long as reading this many bytes.
+  constexpr size_t kRuleWork = 4096;
+  const api::FrozenTables tables(node.long_reads, node.store);
+  absl::Status status;
+  tables.ScanPrefix(state::Table::kAclIndex, MethodPrefix(BindingRule::kTable, token.auth_method),
+                    [&](absl::string_view, absl::string_view id) {
+                      const auto rule = state::FindRow<BindingRule>(tables, id);
+                      status = rule.ok() && *rule
+                                   ? Bind(tables, **rule, claims, node.options.datacenter, token)
+                                   : rule.status();
+                      return status.ok() && tables.Work(kRuleWork).ok();
+                    });
+  return tables.status().ok() ? status : tables.status();
+}
+
+Answer Login(Call& call) {
+  api::Node& node = call.node;
+  KONSUL_ASSIGN_OR_RETURN(const boost::json::value body, ReadBody(call));
+  std::string name, bearer_token;
+  record::Texts meta;
+  record::JsonReader reader(body);
+  reader.Read("AuthMethod", name);
+  reader.Read("BearerToken", bearer_token);
+  reader.Read("Meta", meta);
+  KONSUL_RETURN_IF_ERROR(reader.status());
+  KONSUL_RETURN_IF_ERROR(
+      node.consensus.ReadBarrier(server::Consistency::kDefault, node.ReadDeadline()).status());
+  KONSUL_ASSIGN_OR_RETURN(const auto method, state::FindRow<AuthMethod>(
+                                                 *node.store.Read(), absl::AsciiStrToLower(name)));
+  if (!method) return TokenNotFound();
+  // Signatures are costly, and anybody may ask.
+  KONSUL_RETURN_IF_ERROR(node.env.scheduler.YieldInBackground());
+  KONSUL_ASSIGN_OR_RETURN(const auto provider, MakeProvider(*method));
+  KONSUL_ASSIGN_OR_RETURN(
+      const Claims claims,
+      provider->Verify(node, std::string(absl::StripAsciiWhitespace(bearer_token))));
+
+  const WallTime now = node.env.clock.WallNow();
+  const std::string accessor = node.ids.NewUuid();
+  Token token = NewToken(accessor, node.ids.NewUuid(), "token created via login", now);
+  if (!meta.empty())
+    absl::StrAppend(&token.description, ": ",
+                    boost::json::serialize(boost::json::value_from(meta)));
+  token.auth_method = method->name;
+  token.local = method->locality != "global";
+  if (const auto ttl = record::ParseDuration(method->token_ttl))
+    token.expires = FormatTime({(Instant{now.ns} + *ttl).ns});
+  KONSUL_RETURN_IF_ERROR(BindAll(node, claims, token));
+  if (TemplatesOf(token).empty() && token.roles.empty() && token.policies.empty()) {
+    return LoginDenied("no binding rule of the auth method grants anything to this login");
+  }
+  // The audit log names the new token.
+  const auto identity = std::make_shared<FixedIdentity>();
+  identity->accessor = accessor;
+  call.caller.identity = identity;
+  return StoreAndReply(call, Store::Mode::kCreate, std::move(token));
+}
+
+Answer Logout(Call& call) {
+  KONSUL_ASSIGN_OR_RETURN(const Token token,
+                          FindBySecret(call.node, *call.node.store.Read(), call.caller.secret));
+  if (token.auth_method.empty()) return LoginDenied("the token was not created by a login");
+  KONSUL_RETURN_IF_ERROR(
+      api::ExecuteAsServer(call.node, Remove{Token::kTable, {token.id}}).status());
+  return api::BoolReply(call.request, true);
+}
+
+}  // namespace
+
+api::Endpoints LoginEndpoints() {
+  return {
+      {"POST", "/v1/acl/login", "aclLogin",
+       "Exchange an auth method's bearer token for an ACL token.", api::kAnyone, &IfEnabled<Login>},
+      {"POST", "/v1/acl/logout", "aclLogout", "Revoke the request's token, which a login created.",
+       api::kAnyToken, &IfEnabled<Logout>},
+  };
+}
+
+}  // namespace konsul::acl

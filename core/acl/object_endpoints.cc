@@ -1,0 +1,378 @@
+// Create, read, update, delete, list and import, the same for each kind of ACL object.
+#include "absl/algorithm/container.h"
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "core/acl/builtin.h"
+#include "core/acl/endpoints.h"
+#include "core/acl/grants.h"
+#include "core/acl/import.h"
+#include "core/api/execute.h"
+#include "core/api/list.h"
+#include "core/api/reply.h"
+#include "core/record/json_reader.h"
+
+namespace konsul::acl {
+namespace {
+
+using api::Answer;
+using api::Call;
+using Mode = Store::Mode;
+
+constexpr size_t kBodyBytesMax = 512 << 10;
+constexpr absl::string_view kHidden = "<hidden>";
+
+template <typename Record>
+constexpr bool kIsToken = std::is_same_v<Record, Token>;
+
+template <typename Record>
+constexpr uint64_t kRowsMax = kIsToken<Record>                     ? 1'000'000
+                              : std::is_same_v<Record, AuthMethod> ? 1'000
+                                                                   : 100'000;
+
+bool Manages(const Call& call) {
+  return call.caller.Allows(api::Resource::kAcl, "", api::Access::kWrite);
+}
+
+// An expired token is gone, even before the leader has deleted it.
+template <typename Record>
+bool IsLive(const Record& object, WallTime now) {
+  if constexpr (kIsToken<Record>) return object.Expiry() > now;
+  return true;
+}
+
+template <typename Record>
+absl::StatusOr<std::optional<Record>> FindLive(const Call& call, const state::ReadTxn& txn) {
+  KONSUL_ASSIGN_OR_RETURN(auto object,
+                          state::FindRow<Record>(txn, absl::AsciiStrToLower(call.rest)));
+  if (object && !IsLive(*object, call.node.env.clock.WallNow())) object.reset();
+  return object;
+}
+
+template <typename Record>
+absl::Status Present(const state::ReadTxn& txn, bool with_secret, Record& object) {
+  if constexpr (kIsToken<Record>) {
+    if (!with_secret) object.secret = std::string(kHidden);
+  }
+  if constexpr (std::is_base_of_v<Grantor, Record>) return NameLinks(txn, object);
+  return absl::OkStatus();
+}
+
+template <typename Record>
+std::string& IdOf(Record& object) {
+  if constexpr (std::is_same_v<Record, AuthMethod>) {
+    return object.name;
+  } else {
+    return object.id;
+  }
+}
+
+template <typename Record>
+absl::Status NeedsId(const Call& call) {
+  if (!call.rest.empty()) return absl::OkStatus();
+  return absl::InvalidArgumentError(absl::StrCat("Missing ", Record::kNoun, " ID"));
+}
+
+// Without an ID in the path it creates.
+template <typename Record>
+Answer Write(Call& call) {
+  KONSUL_ASSIGN_OR_RETURN(const boost::json::value body, ReadBody(call));
+  KONSUL_ASSIGN_OR_RETURN(Record object, ReadObject<Record>(body));
+  std::string& id = IdOf(object);
+  const bool creates = call.rest.empty();
+  constexpr bool kNamed = std::is_same_v<Record, AuthMethod>;
+  if (!creates && !id.empty() && !absl::EqualsIgnoreCase(id, call.rest)) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("The ", Record::kNoun, " ID in URL and payload do not match"));
+  }
+  if (creates && !id.empty() && !kNamed && !kIsToken<Record>) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("Cannot specify the ID when creating a new ", Record::kNoun));
+  }
+  if (id.empty() && !creates)
+    id = kNamed ? std::string(call.rest) : absl::AsciiStrToLower(call.rest);
+  if (id.empty() && !kNamed) id = call.node.ids.NewUuid();
+  {
+    const api::FrozenTables tables(call.node.long_reads, call.node.store);
+    KONSUL_ASSIGN_OR_RETURN(auto before, FindLive<Record>(call, tables));
+    if (kNamed && creates) {
+      KONSUL_ASSIGN_OR_RETURN(before, state::FindRow<Record>(tables, object.Key()));
+    }
+    const absl::Status prepared = creates || before || kNamed
+                                      ? Prepare(call, tables, object, before)
+                                      : absl::FailedPreconditionError(absl::StrCat(
+                                            "Cannot find ", Record::kNoun, " \"", id, "\""));
+    KONSUL_RETURN_IF_ERROR(tables.status());
+    KONSUL_RETURN_IF_ERROR(prepared);
+  }
+  // Auth methods are created or replaced by name, as in Consul.
+  return StoreAndReply(call,
+                       kNamed    ? Mode::kReplace
+                       : creates ? Mode::kCreate
+                                 : Mode::kUpdate,
+                       std::move(object));
+}
+
+template <typename Record, bool kByName = false>
+Answer Read(Call& call) {
+  KONSUL_RETURN_IF_ERROR(NeedsId<Record>(call));
+  std::optional<Record> object;
+  const auto query = [&](const state::ReadTxn& txn,
+                         state::WatchSet& watches) -> absl::StatusOr<Index> {
+    watches.Prefix(Record::kTable, kByName ? "" : absl::AsciiStrToLower(call.rest));
+    KONSUL_ASSIGN_OR_RETURN(
+        object, kByName ? FindByName<Record>(txn, call.rest) : FindLive<Record>(call, txn));
+    if (!object) return state::LastChange(txn, Record::kTable);
+    KONSUL_RETURN_IF_ERROR(Present(txn, Manages(call), *object));
+    return Index(object->modify_index);
+  };
+  KONSUL_ASSIGN_OR_RETURN(const auto tables, api::Freeze(call, query));
+  if (!object) {
+    // Clients match on both forms.
+    if (kIsToken<Record> || (std::is_same_v<Record, Policy> && !kByName))
+      return http::Response::Text(403, api::kAclNotFound);
+    return http::Response::Text(404, "");
+  }
+  if constexpr (kIsToken<Record>) {
+    if (call.request.Query("expanded").value_or("false") != "false")
+      return ExpandedReply(call, *tables, *object);
+  }
+  return api::RecordReply(call.request, *object);
+}
+
+template <typename Record>
+Answer Delete(Call& call) {
+  KONSUL_RETURN_IF_ERROR(NeedsId<Record>(call));
+  const std::string key = absl::AsciiStrToLower(call.rest);
+  if (absl::StartsWith(key, kReservedIdPrefix)) {
+    return absl::FailedPreconditionError(
+        absl::StrCat("Delete operation not permitted on the builtin ", Record::kNoun));
+  }
+  if (kIsToken<Record> && key == call.caller.identity->accessor) {
+    return absl::FailedPreconditionError(
+        "Deletion of the request's authorization token is not permitted");
+  }
+  if constexpr (std::is_same_v<Record, Policy>) {
+    KONSUL_ASSIGN_OR_RETURN(const auto policy,
+                            state::FindRow<Policy>(*call.node.store.Read(), key));
+    if (policy) KONSUL_RETURN_IF_ERROR(RefuseIfFromFile(call, *policy));
+  }
+  KONSUL_RETURN_IF_ERROR(api::ExecuteAsServer(call.node, Remove{Record::kTable, {key}}).status());
+  return api::BoolReply(call.request, true);
+}
+
+// What a list's parameters select.
+struct Selection {
+  explicit Selection(const http::Request& request)
+      : policy(request.Query("policy").value_or("")),
+        role(request.Query("role").value_or("")),
+        method(request.Query("authmethod").value_or("")),
+        service(request.Query("servicename").value_or("")) {}
+
+  template <typename Record>
+  bool Has(const Record& object) const {
+    bool kept = true;
+    if constexpr (std::is_base_of_v<Grantor, Record>) {
+      kept = (policy.empty() || absl::c_linear_search(object.policies, Link{policy})) &&
+             (service.empty() || absl::c_any_of(object.services, [&](const auto& each) {
+                return each.name == service;
+              }));
+    }
+    if constexpr (kIsToken<Record>)
+      kept = kept && (role.empty() || absl::c_linear_search(object.roles, Link{role}));
+    if constexpr (requires { object.auth_method; }) {
+      kept = kept && (method.empty() || absl::EqualsIgnoreCase(object.auth_method, method));
+    }
+    return kept;
+  }
+
+  std::string policy, role, method, service;
+};
+
+template <typename Record>
+Answer List(Call& call) {
+  const auto query = [](const state::ReadTxn& txn, state::WatchSet& watches) {
+    watches.Prefix(Record::kTable, "");
+    return state::LastChange(txn, Record::kTable);
+  };
+  KONSUL_ASSIGN_OR_RETURN(auto tables, api::Freeze(call, query));
+  const auto write = [selection = Selection(call.request), manages = Manages(call),
+                      now = call.node.env.clock.WallNow()](
+                         const api::FrozenTables& txn, absl::string_view, absl::string_view value,
+                         record::JsonWriter& json) -> absl::Status {
+    KONSUL_ASSIGN_OR_RETURN(Record object, record::Decode<Record>(value));
+    if (!IsLive(object, now) || !selection.Has(object)) return absl::OkStatus();
+    if constexpr (std::is_same_v<Record, Policy>) object.rules.clear();
+    if constexpr (std::is_same_v<Record, AuthMethod>) object.config.clear();
+    KONSUL_RETURN_IF_ERROR(Present(txn, manages, object));
+    record::WriteJson(object, json);
+    return absl::OkStatus();
+  };
+  return api::ListReply(call, std::move(tables), {Record::kTable, "", write, &api::AlwaysVisible});
+}
+
+template <typename Record>
+Answer ImportOne(Call& call) {
+  KONSUL_ASSIGN_OR_RETURN(const boost::json::value body, ReadBody(call));
+  KONSUL_ASSIGN_OR_RETURN(std::optional<Record> object, Imported<Record>(body));
+  if (!object || !IsLive(*object, call.node.env.clock.WallNow()))
+    return api::BoolReply(call.request, true);
+  return StoreAndReply(call, Mode::kReplace, *std::move(object));
+}
+
+Answer Import(Call& call) {
+  if (call.rest == "policy") return ImportOne<Policy>(call);
+  if (call.rest == "role") return ImportOne<Role>(call);
+  if (call.rest == "auth-method") return ImportOne<AuthMethod>(call);
+  if (call.rest == "binding-rule") return ImportOne<BindingRule>(call);
+  if (call.rest == "token") return ImportOne<Token>(call);
+  return absl::NotFoundError("The kinds are policy, role, auth-method, binding-rule and token");
+}
+
+// Endpoints point to their texts, so these are literals.
+struct Routes {
+  absl::string_view name, create, one, list;
+  std::array<absl::string_view, 5> about;  // of create, read, update, delete and list
+  std::vector<absl::string_view> list_parameters = {};
+};
+
+template <typename Record>
+void Add(const Routes& routes, api::Endpoints& all) {
+  const api::Schema schema = {routes.name, &record::Describe<Record>};
+  const auto name = [&](const char* verb) {
+    return absl::StrCat("a", routes.name.substr(1), verb);
+  };
+  constexpr auto kNothing = api::Reads::kNothing, kBlocking = api::Reads::kBlocking;
+  std::vector<absl::string_view> read_parameters;
+  if (kIsToken<Record>) read_parameters = {"expanded"};
+  all.insert(all.end(), {{"PUT",
+                          routes.create,
+                          name("Create"),
+                          routes.about[0],
+                          api::kAclWrite,
+                          &IfEnabled<Write<Record>>,
+                          kNothing,
+                          {},
+                          {schema}},
+                         {"GET",
+                          routes.one,
+                          name("Read"),
+                          routes.about[1],
+                          api::kAclRead,
+                          &IfEnabled<Read<Record>>,
+                          kBlocking,
+                          read_parameters,
+                          {schema}},
+                         {"PUT",
+                          routes.one,
+                          name("Update"),
+                          routes.about[2],
+                          api::kAclWrite,
+                          &IfEnabled<Write<Record>>,
+                          kNothing,
+                          {},
+                          {schema}},
+                         {"DELETE", routes.one, name("Delete"), routes.about[3], api::kAclWrite,
+                          &IfEnabled<Delete<Record>>},
+                         {"GET",
+                          routes.list,
+                          name("List"),
+                          routes.about[4],
+                          api::kAclRead,
+                          &IfEnabled<List<Record>>,
+                          kBlocking,
+                          routes.list_parameters,
+                          {schema}}});
+}
+
+}  // namespace
+
+absl::StatusOr<boost::json::value> ReadBody(const Call& call) {
+  const std::string& body = call.request.body;
+  if (body.size() > kBodyBytesMax) {
+    return absl::OutOfRangeError(absl::StrCat(
+        "Request body(", body.size(), " bytes) too large, max size: ", kBodyBytesMax, " bytes."));
+  }
+  KONSUL_ASSIGN_OR_RETURN(boost::json::value value,
+                          record::ParseJson(body.empty() ? "null" : body));
+  if (value.is_null()) value.emplace_object();
+  return value;
+}
+
+template <typename Record>
+Answer StoreAndReply(Call& call, Mode mode, Record object, std::vector<Row> with) {
+  KONSUL_RETURN_IF_ERROR(object.Validate());
+  if constexpr (requires { object.hash; }) SetHash(object);
+  KONSUL_ASSIGN_OR_RETURN(const auto before,
+                          state::FindRow<Record>(*call.node.store.Read(), object.Key()));
+  if (!before && call.node.store.CountRows(Record::kTable) >= kRowsMax<Record>) {
+    return absl::FailedPreconditionError(absl::StrCat("The limit of ", kRowsMax<Record>,
+                                                      " objects of kind ", Record::kNoun,
+                                                      " is reached: delete some"));
+  }
+  with.emplace_back(object);
+  KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome,
+                          api::ExecuteAsServer(call.node, Store{mode, std::move(with)}));
+  object.modify_index =
+      before && state::SameRow(object, *before) ? before->modify_index : outcome.index.value;
+  object.create_index = before ? before->create_index : outcome.index.value;
+  KONSUL_RETURN_IF_ERROR(Present(*call.node.store.Read(), true, object));
+  return api::RecordReply(call.request, object);
+}
+template Answer StoreAndReply(Call&, Mode, Token, std::vector<Row>);
+
+api::Endpoints ObjectEndpoints() {
+  api::Endpoints all;
+  Add<Policy>({"AclPolicy",
+               "/v1/acl/policy",
+               "/v1/acl/policy/{id}",
+               "/v1/acl/policies",
+               {"Create an ACL policy.", "Read an ACL policy by ID.", "Replace an ACL policy.",
+                "Delete an ACL policy.", "List ACL policies without their rules."}},
+              all);
+  Add<Role>({"AclRole",
+             "/v1/acl/role",
+             "/v1/acl/role/{id}",
+             "/v1/acl/roles",
+             {"Create an ACL role.", "Read an ACL role by ID.", "Replace an ACL role.",
+              "Delete an ACL role.", "List ACL roles."},
+             {"policy"}},
+            all);
+  Add<Token>({"AclToken",
+              "/v1/acl/token",
+              "/v1/acl/token/{id}",
+              "/v1/acl/tokens",
+              {"Create an ACL token.", "Read an ACL token by accessor ID.",
+               "Replace an ACL token's description and links.", "Revoke an ACL token.",
+               "List ACL tokens."},
+              {"policy", "role", "authmethod", "servicename"}},
+             all);
+  Add<AuthMethod>({"AclAuthMethod",
+                   "/v1/acl/auth-method",
+                   "/v1/acl/auth-method/{name}",
+                   "/v1/acl/auth-methods",
+                   {"Create an auth method.", "Read an auth method.", "Replace an auth method.",
+                    "Delete an auth method with its binding rules and tokens.",
+                    "List auth methods without their configuration."}},
+                  all);
+  Add<BindingRule>({"AclBindingRule",
+                    "/v1/acl/binding-rule",
+                    "/v1/acl/binding-rule/{id}",
+                    "/v1/acl/binding-rules",
+                    {"Create a binding rule.", "Read a binding rule.", "Replace a binding rule.",
+                     "Delete a binding rule.", "List binding rules."},
+                    {"authmethod"}},
+                   all);
+  all.insert(
+      all.end(),
+      {{"GET", "/v1/acl/policy/name/{name}", "aclPolicyReadByName", "Read an ACL policy by name.",
+        api::kAclRead, &IfEnabled<Read<Policy, true>>, api::Reads::kBlocking},
+       {"GET", "/v1/acl/role/name/{name}", "aclRoleReadByName", "Read an ACL role by name.",
+        api::kAclRead, &IfEnabled<Read<Role, true>>, api::Reads::kBlocking},
+       {"PUT", "/v1/acl/import/{kind}", "aclImport",
+        "Store an ACL object of another cluster with its IDs and secret.", api::kAclWrite,
+        &IfEnabled<Import>}});
+  return all;
+}
+
+}  // namespace konsul::acl

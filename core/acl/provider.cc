@@ -1,0 +1,51 @@
+#include "core/acl/provider.h"
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
+#include "core/acl/runtime.h"
+#include "core/record/json_reader.h"
+
+namespace konsul::acl {
+
+absl::StatusOr<std::unique_ptr<Provider>> MakeProvider(const AuthMethod& method) {
+  const boost::json::value config =
+      record::ParseJson(method.config).value_or(boost::json::object());
+  absl::StatusOr<std::unique_ptr<Provider>> provider =
+      absl::InvalidArgumentError("Type should be one of: jwt, kubernetes");
+  if (method.type == "jwt") provider = MakeJwtProvider(method, config);
+  if (method.type == "kubernetes") provider = MakeKubernetesProvider(config);
+  if (provider.ok()) return provider;
+  return absl::FailedPreconditionError(
+      absl::StrCat("Invalid Auth Method: ",
+                   absl::StripPrefix(provider.status().message(), record::kDecodeFailed)));
+}
+
+absl::Status LoginDenied(absl::string_view why) {
+  return absl::PermissionDeniedError(absl::StrCat("Permission denied: ", why));
+}
+
+absl::StatusOr<boost::json::value> FetchJson(api::Node& node, const std::string& url,
+                                             const std::string& ca_pem, http::Request request) {
+  const auto failed = [&](absl::string_view why) {
+    return absl::UnavailableError(
+        absl::StrCat("the auth method cannot use ", absl::Utf8SafeCEscape(url), ": ", why));
+  };
+  if (!node.acl->options.fetch) return failed("this node makes no HTTP requests");
+  request.headers.Set("Accept", "application/json");
+  const absl::StatusOr<http::Response> response =
+      node.acl->options.fetch(url, ca_pem, std::move(request));
+  if (absl::IsCancelled(response.status())) return response.status();
+  if (!response.ok()) return failed(response.status().message());
+  if (response->status / 100 != 2) return failed(absl::StrCat("status ", response->status));
+  absl::StatusOr<boost::json::value> value = record::ParseJson(response->body);
+  return value.ok() ? value : failed("the response is not JSON");
+}
+
+std::string TextAt(const boost::json::value& value, const char* pointer) {
+  boost::system::error_code missing;
+  const boost::json::value* found = value.find_pointer(pointer, missing);
+  return found != nullptr && found->is_string() ? std::string(found->get_string()) : "";
+}
+
+}  // namespace konsul::acl

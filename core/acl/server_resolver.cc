@@ -1,0 +1,179 @@
+// A server resolves tokens from its own tables, and watches the rows behind each cached identity.
+// It confirms with the leader about once a second that the tables are current.
+#include <algorithm>
+#include <utility>
+
+#include "core/acl/builtin.h"
+#include "core/acl/commands.h"
+#include "core/acl/resolver.h"
+#include "core/api/execute.h"
+#include "core/base/mutation.h"
+#include "core/state/meta.h"
+
+namespace konsul::acl {
+namespace {
+
+class ServerResolver final : public Resolver {
+ public:
+  ServerResolver(api::Node& node, state::WatchIndex& watches)
+      : Resolver(node), watches_(watches), went_down_(node.env.scheduler) {}
+
+  void Run() override {
+    const Duration interval = std::min<Duration>(1s, node_.options.acl.token_ttl / 4);
+    for (bool was_down = true;;) {
+      failing_ = !Confirm(node_.env.After(kRefreshTimeout)).ok();
+      const bool down = Refuses();
+      if (down && !was_down) went_down_.WakeAll();
+      was_down = down;
+      if (!node_.env.Sleep(failing_ ? interval / 4 : interval).ok()) return;
+    }
+  }
+
+ private:
+  struct Entry final : api::Identity {
+    explicit Entry(ServerResolver& resolver_in)
+        : resolver(resolver_in), outdated(resolver.node_.env.scheduler) {}
+
+    bool IsCurrent() const override {
+      return !outdated.woken() && !resolver.Refuses() &&
+             (expires == INT64_MAX || resolver.node_.env.clock.WallNow().ns < expires);
+    }
+    Instant Watch(fiber::Continuation& continuation) const override {
+      // This entry's own watches keep the index's wait lists alive.
+      std::vector<state::WatchIndex::Watch> unused;
+      resolver.watches_.Add(rows, continuation, unused);
+      continuation.WaitIn(resolver.went_down_);
+      if (!IsCurrent()) continuation.Wake();
+      return resolver.InstantOf(expires);
+    }
+
+    ServerResolver& resolver;
+    int64_t expires = 0;
+    state::WatchSet rows{true};
+    std::vector<state::WatchIndex::Watch> watches;
+    fiber::Continuation outdated;
+  };
+
+  bool IsDown() const { return node_.env.clock.Now() >= confirmed_ + node_.options.acl.token_ttl; }
+  bool Refuses() const {
+    return node_.options.acl.denies_when_down() && IsDown() &&
+           !mutation::On(Mutation::kCutOffServerTrusts);
+  }
+
+  absl::Status Confirm(Instant deadline) {
+    const Instant begun = node_.env.clock.Now();
+    KONSUL_RETURN_IF_ERROR(
+        node_.consensus.ReadBarrier(server::Consistency::kDefault, deadline).status());
+    confirmed_ = std::max(confirmed_, begun);
+    if (!initialized_ || !initialized_->IsCurrent()) Initialize();
+    return absl::OkStatus();
+  }
+
+  // Creates the built-in and configured objects that are missing: once after each start, and after
+  // a restore, which replaces all tables.
+  void Initialize() {
+    if (state::LevelOf(*node_.store.Read()) < state::kLevelSecurity &&
+        !node_.cluster.ServersBelow(state::kLevelSecurity).empty()) {
+      return;
+    }
+    const Initialized now{watches_, watches_.replaced()};
+    const Store store = Missing();
+    if (store.rows.empty() || api::ExecuteAsServer(node_, store).ok()) initialized_.emplace(now);
+  }
+
+  Store Missing() const {
+    const api::AclOptions& options = node_.options.acl;
+    const std::unique_ptr<state::ReadTxn> txn = node_.store.Read();
+    const WallTime now = node_.env.clock.WallNow();
+    Store store{.mode = Store::Mode::kIfMissing};
+    for (Policy& policy : BuiltinPolicies()) {
+      if (!txn->Get(Policy::kTable, policy.id)) store.rows.emplace_back(std::move(policy));
+    }
+    const auto add = [&](Token token) {
+      SetHash(token);
+      if (!txn->Get(state::Table::kAclIndex, SecretKey(token.secret)))
+        store.rows.emplace_back(std::move(token));
+    };
+    add(NewToken(api::kAnonymousAccessor, kAnonymousSecret, "Anonymous Token", now));
+    const bool bootstrapped = txn->Get(Bootstrap::kTable, Bootstrap().Key()).has_value();
+    if (options.initial_management.empty() || (bootstrapped && !options.join_secret.empty()))
+      return store;
+    Token management =
+        NewToken(node_.ids.NewUuid(), options.initial_management, "Initial Management Token", now);
+    management.policies = {{std::string(kManagementPolicy)}};
+    add(std::move(management));
+    if (!options.join_secret.empty())
+      add(NewToken(kJoinAccessor, options.join_secret, "Join token for client agents", now));
+    if (!bootstrapped) store.rows.emplace_back(Bootstrap());
+    return store;
+  }
+
+  Resolved Find(absl::string_view secret, Freshness freshness) override {
+    if (freshness == Freshness::kLatest) {
+      KONSUL_RETURN_IF_ERROR(Confirm(node_.ReadDeadline()));
+      return FindLocally(secret);
+    }
+    if (Refuses() || (IsDown() && !failing_))
+      Confirm(node_.env.After(kRefreshTimeout)).IgnoreError();
+    if (Refuses()) return Unverifiable();
+    if (freshness == Freshness::kRefreshed) {
+      // Only the leader knows that a token does not exist, so that is worth waiting for.
+      if (failing_ && FindLocally(secret).ok()) return absl::UnavailableError("No cluster leader");
+      KONSUL_RETURN_IF_ERROR(Confirm(node_.env.After(kRefreshTimeout)));
+    }
+    return FindLocally(secret);
+  }
+
+  Resolved FindLocally(absl::string_view secret) {
+    if (const auto* known = cache_.Find(secret); known != nullptr && (*known)->IsCurrent()) {
+      ++stats.hits;
+      return *known;
+    }
+    ++stats.misses;
+    cache_.Erase(secret);
+    const std::unique_ptr<state::ReadTxn> txn = node_.store.Read();
+    KONSUL_ASSIGN_OR_RETURN(const Token token, FindBySecret(node_, *txn, secret));
+    const auto entry = std::make_shared<Entry>(*this);
+    KONSUL_ASSIGN_OR_RETURN(const Grants grants, GrantsOf(node_, *txn, token, entry->rows));
+    KONSUL_RETURN_IF_ERROR(compiler.Compile(grants, *entry));
+    entry->expires = grants.expires;
+    watches_.Add(entry->rows, entry->outdated, entry->watches);
+    cache_.Put(secret, entry);
+    return entry;
+  }
+
+  struct Initialized {
+    bool IsCurrent() const { return watches.replaced() == replaced; }
+    const state::WatchIndex& watches;
+    uint64_t replaced;
+  };
+
+  state::WatchIndex& watches_;
+  fiber::WaitList went_down_;
+  Instant confirmed_ = Instant::Past();  // the tables have every change acknowledged before
+  bool failing_ = false;                 // the last background confirmation
+  std::optional<Initialized> initialized_;
+  Lru<std::shared_ptr<const Entry>> cache_{kCachedTokensMax};
+};
+
+api::Answer SendGrants(api::Call& call) {
+  if (call.node.access == nullptr) return absl::UnauthenticatedError("ACL support disabled");
+  const std::unique_ptr<state::ReadTxn> txn = call.node.store.Read();
+  KONSUL_ASSIGN_OR_RETURN(const Token token, FindBySecret(call.node, *txn, call.caller.secret));
+  state::WatchSet unwatched(false);
+  KONSUL_ASSIGN_OR_RETURN(const Grants grants, GrantsOf(call.node, *txn, token, unwatched));
+  return http::Response{.body = record::Encode(grants)};
+}
+
+}  // namespace
+
+std::unique_ptr<Resolver> MakeServerResolver(api::Node& node, state::WatchIndex& watches) {
+  return std::make_unique<ServerResolver>(node, watches);
+}
+
+// PUT, so that the token is resolved from the latest state.
+api::Endpoint ResolveEndpoint() {
+  return {"PUT", kResolvePath, "tokenResolve", "", api::kAnyToken, &SendGrants};
+}
+
+}  // namespace konsul::acl

@@ -1,0 +1,220 @@
+#include "net/tls/node.h"
+
+#include <openssl/x509v3.h>
+
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "core/base/check.h"
+#include "core/base/status.h"
+#include "net/tls/authority.h"
+#include "net/tls/certificate.h"
+
+namespace konsul::tls {
+namespace {
+
+constexpr Duration kLogPause = 5s;
+
+absl::StatusOr<Material> LoadPort(const PortSettings& settings, bool serves, bool auto_encrypt,
+                                  WallTime now) {
+  KONSUL_ASSIGN_OR_RETURN(Material material, ReadMaterial(settings));
+  KONSUL_ASSIGN_OR_RETURN(const Context context, MakeContext(settings, material));
+  const X509* certificate = SSL_CTX_get0_certificate(context.get());
+  if (certificate != nullptr && ExpiryOf(*certificate) < now) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        "cert_file \"", settings.cert_file,
+        "\": ", WhyRefused(*certificate, X509_V_ERR_CERT_HAS_EXPIRED, ""), "; renew it"));
+  }
+  if (serves && certificate == nullptr && !auto_encrypt)
+    return absl::InvalidArgumentError("cert_file and key_file are required");
+  if (serves && settings.verify_incoming && material.authorities.empty()) {
+    return absl::InvalidArgumentError("verify_incoming requires ca_file or ca_path");
+  }
+  return material;
+}
+
+}  // namespace
+
+absl::StatusOr<Loaded> Loaded::From(const NodeSettings& settings, WallTime now) {
+  const bool verifies =
+      settings.verify_outgoing || settings.verify_server_hostname || settings.auto_encrypt;
+  absl::StatusOr<Material> rpc =
+      LoadPort(settings.rpc, settings.serves_rpc && (verifies || settings.rpc.verify_incoming),
+               settings.auto_encrypt, now);
+  if (rpc.ok() && verifies && rpc->authorities.empty()) {
+    rpc = absl::InvalidArgumentError(
+        "verify_outgoing, verify_server_hostname and auto_encrypt require ca_file or ca_path");
+  }
+  if (!rpc.ok()) return Annotate(rpc.status(), "TLS for RPC");
+  absl::StatusOr<Material> https = settings.serves_https
+                                       ? LoadPort(settings.https, true, settings.auto_encrypt, now)
+                                       : Material();
+  if (!https.ok()) return Annotate(https.status(), "TLS for HTTPS");
+  return Loaded{settings, *std::move(rpc), *std::move(https)};
+}
+
+class Node::Secured final : public env::SecureStream {
+ public:
+  struct Role {
+    Pace* pace = nullptr;  // null: this side dials
+    bool verifies = true;  // false: an invalid certificate counts as none
+    bool is_https = false;
+  };
+
+  Secured(Node& node, SSL_CTX& context, std::unique_ptr<env::Stream> below, Role role)
+      : node_(node),
+        role_(role),
+        session_(SSL_new(&context)),
+        stream_(node.scheduler_, std::move(below), Session(session_)) {
+    SSL_set_app_data(session_, this);
+    role.pace == nullptr ? SSL_set_connect_state(session_) : SSL_set_accept_state(session_);
+    const int mode = !role.is_https  ? SSL_VERIFY_PEER
+                     : role.verifies ? SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT
+                                     : SSL_VERIFY_NONE;
+    SSL_set_verify(session_, mode, &Verify);
+    X509_VERIFY_PARAM_set_time(SSL_get0_param(session_), node.clock_.WallNow().ns / 1'000'000'000);
+    // As in Go, an intermediate in the CA file is a trust anchor.
+    X509_VERIFY_PARAM_set_flags(SSL_get0_param(session_), X509_V_FLAG_PARTIAL_CHAIN);
+  }
+
+  SSL* session() const { return session_; }
+
+  absl::Status Handshake(Instant deadline) override {
+    if (shaken_) return *shaken_;
+    if (role_.is_https)
+      deadline = std::min(deadline, node_.clock_.Now() + node_.loaded_.settings.handshake_timeout);
+    absl::Status status = stream_.Handshake(deadline, role_.pace);
+    if (const X509* peer = SSL_get0_peer_certificate(session_);
+        status.ok() && peer != nullptr && rejected_.empty()) {
+      names_ = DnsNamesOf(*peer);
+    }
+    if (!status.ok() && !rejected_.empty() && role_.verifies)
+      status = absl::PermissionDeniedError(rejected_);
+    if (absl::IsDeadlineExceeded(status))
+      status = absl::UnavailableError("the TLS handshake timed out");
+    if (!status.ok() && !absl::IsCancelled(status))
+      node_.NoteFailure(role_.is_https && stream_.has_received(), peer(), status);
+    return shaken_.emplace(status);
+  }
+  const std::optional<std::vector<std::string>>& peer_names() const override { return names_; }
+
+  absl::StatusOr<size_t> Read(absl::Span<char> buffer, Instant deadline) override {
+    KONSUL_RETURN_IF_ERROR(Handshake(deadline));
+    return stream_.Read(buffer, deadline);
+  }
+  absl::Status Write(absl::string_view data, Instant deadline) override {
+    KONSUL_RETURN_IF_ERROR(Handshake(deadline));
+    return stream_.Write(data, deadline);
+  }
+  void WakeWhenReadable(fiber::Continuation& continuation) override {
+    stream_.WakeWhenReadable(continuation);
+  }
+  void CloseWrite() override { stream_.CloseWrite(); }
+  void Close() override { stream_.Close(); }
+  const env::Endpoint& local() const override { return stream_.local(); }
+  const env::Endpoint& peer() const override { return stream_.peer(); }
+
+ private:
+  static int Verify(int good, X509_STORE_CTX* store) {
+    if (good == 1) return 1;
+    const auto* session =
+        static_cast<SSL*>(X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx()));
+    auto& self = *static_cast<Secured*>(SSL_get_app_data(session));
+    const X509* certificate = X509_STORE_CTX_get_current_cert(store);
+    const int error = X509_STORE_CTX_get_error(store);
+    self.rejected_ = certificate == nullptr
+                         ? X509_verify_cert_error_string(error)
+                         : absl::StrCat("rejected ", Describe(*certificate), ": ",
+                                        WhyRefused(*certificate, error, ""));
+    return self.role_.verifies ? 0 : 1;
+  }
+
+  Node& node_;
+  const Role role_;
+  SSL* const session_;  // owned by `stream_`
+  tls::Stream stream_;
+  std::optional<absl::Status> shaken_;
+  std::string rejected_;
+  std::optional<std::vector<std::string>> names_;
+};
+
+absl::Status Node::Build(Loaded loaded, env::KeyPair issued, std::string agent_authority) {
+  const NodeSettings& settings = loaded.settings;
+  const auto complete = [&](Material material) {
+    if (material.certificate.empty())
+      material = {material.authorities, issued.certificate, issued.key};
+    return material;
+  };
+  Material rpc = complete(loaded.rpc);
+  KONSUL_ASSIGN_OR_RETURN(Context rpc_out, MakeContext(settings.rpc, rpc));
+  rpc.authorities += agent_authority;
+  KONSUL_ASSIGN_OR_RETURN(Context rpc_in, MakeContext(settings.rpc, rpc));
+  KONSUL_ASSIGN_OR_RETURN(https_, MakeContext(settings.https, complete(loaded.https)));
+  rpc_in_ = std::move(rpc_in);
+  rpc_out_ = std::move(rpc_out);
+  const X509* own = SSL_CTX_get0_certificate(rpc_out_.get());
+  policy_ = {.has_ca = !loaded.rpc.authorities.empty(),
+             .has_certificate = own != nullptr,
+             .verify_incoming = settings.rpc.verify_incoming,
+             .verify_outgoing = settings.verify_outgoing || settings.verify_server_hostname ||
+                                settings.auto_encrypt,
+             .verify_server_hostname = settings.verify_server_hostname,
+             .own_names = own == nullptr ? std::vector<std::string>() : DnsNamesOf(*own)};
+  expiry_ = own == nullptr ? WallTime() : ExpiryOf(*own);
+  if (const X509* other = SSL_CTX_get0_certificate(https_.get())) {
+    expiry_ = own == nullptr ? ExpiryOf(*other) : std::min(expiry_, ExpiryOf(*other));
+  }
+  loaded_ = std::move(loaded);
+  issued_ = std::move(issued);
+  agent_authority_ = std::move(agent_authority);
+  return absl::OkStatus();
+}
+
+void Node::NoteFailure(bool logs, const env::Endpoint& peer, const absl::Status& status) {
+  ++failed_;
+  if (!logs || clock_.Now() < log_at_) return;
+  log_at_ = clock_.Now() + kLogPause;
+  logger_.Warn("tls", "an HTTPS handshake failed",
+               {{"peer", peer.ToString()}, {"error", status.message()}});
+}
+
+std::unique_ptr<env::SecureStream> Node::Accept(Port port, std::unique_ptr<env::Stream> stream) {
+  if (port == Port::kRpc) {
+    return std::make_unique<Secured>(*this, *rpc_in_, std::move(stream),
+                                     Secured::Role{&rpc_pace_, policy_.verify_incoming});
+  }
+  return std::make_unique<Secured>(
+      *this, *https_, std::move(stream),
+      Secured::Role{&https_pace_, loaded_.settings.https.verify_incoming, true});
+}
+
+std::unique_ptr<env::SecureStream> Node::Connect(std::unique_ptr<env::Stream> stream,
+                                                 bool with_certificate) {
+  auto secured = std::make_unique<Secured>(*this, *rpc_out_, std::move(stream), Secured::Role());
+  if (!with_certificate) SSL_certs_clear(secured->session());
+  return secured;
+}
+
+absl::StatusOr<env::KeyPair> Node::CreateAuthority(const std::string& name, Duration lifetime) {
+  KONSUL_ASSIGN_OR_RETURN(KeyPair pair,
+                          tls::CreateAuthority({name, clock_.WallNow(), lifetime, {}}));
+  return env::KeyPair{std::move(pair.certificate), std::move(pair.key)};
+}
+
+absl::StatusOr<env::KeyPair> Node::CreateRequest() {
+  KONSUL_ASSIGN_OR_RETURN(SigningRequest made, CreateSigningRequest());
+  return env::KeyPair{std::move(made.request), std::move(made.key)};
+}
+
+absl::StatusOr<std::string> Node::Sign(const env::KeyPair& authority, const std::string& request,
+                                       const env::Subject& subject) {
+  return SignRequest(
+      {authority.certificate, authority.key}, request,
+      {subject.name, subject.dns_names, subject.ip_addresses, clock_.WallNow(), subject.lifetime});
+}
+
+absl::Status Node::TrustForAgents(const std::string& certificate) {
+  return certificate == agent_authority_ ? absl::OkStatus() : Build(loaded_, issued_, certificate);
+}
+
+}  // namespace konsul::tls

@@ -1,0 +1,85 @@
+// env::NodeTls with OpenSSL.
+#ifndef KONSUL_NET_TLS_NODE_H_
+#define KONSUL_NET_TLS_NODE_H_
+
+#include <memory>
+#include <string>
+
+#include "core/base/log.h"
+#include "core/env/clock.h"
+#include "core/env/node_tls.h"
+#include "net/tls/context.h"
+
+namespace konsul::tls {
+
+struct NodeSettings {
+  PortSettings rpc = {}, https = {};
+  bool verify_outgoing = false, verify_server_hostname = false;
+  bool serves_rpc = false, serves_https = false;
+  bool auto_encrypt = false;  // the certificate comes from the servers
+  Duration handshake_timeout = 5s;
+};
+
+// Settings with the contents of their files.
+struct Loaded {
+  // Blocks. InvalidArgument for whatever could not be honoured: an unusable or expired
+  // certificate, or verification without a CA.
+  static absl::StatusOr<Loaded> From(const NodeSettings& settings, WallTime now);
+
+  NodeSettings settings;
+  Material rpc, https;
+};
+
+// The references outlive it, and it outlives its streams.
+class Node final : public env::NodeTls {
+ public:
+  Node(const env::Clock& clock, fiber::Scheduler& scheduler, Logger& logger)
+      : clock_(clock),
+        scheduler_(scheduler),
+        logger_(logger),
+        rpc_pace_{clock, fiber::Mutex(scheduler)},
+        https_pace_{clock, fiber::Mutex(scheduler)} {}
+
+  // Before the first connection, and at each reload. Never suspends; an error changes nothing.
+  absl::Status Use(Loaded loaded) { return Build(std::move(loaded), issued_, agent_authority_); }
+
+  WallTime expiry() const { return expiry_; }  // of the first of its certificates; 0: it has none
+  uint64_t failed_handshakes() const { return failed_; }
+
+  const RpcPolicy& rpc() const override { return policy_; }
+  std::unique_ptr<env::SecureStream> Accept(Port port,
+                                            std::unique_ptr<env::Stream> stream) override;
+  std::unique_ptr<env::SecureStream> Connect(std::unique_ptr<env::Stream> stream,
+                                             bool with_certificate) override;
+  absl::StatusOr<env::KeyPair> CreateAuthority(const std::string& name, Duration lifetime) override;
+  absl::StatusOr<env::KeyPair> CreateRequest() override;
+  absl::StatusOr<std::string> Sign(const env::KeyPair& authority, const std::string& request,
+                                   const env::Subject& subject) override;
+  absl::Status TrustForAgents(const std::string& certificate) override;
+  absl::Status UseCertificate(const env::KeyPair& pair) override {
+    return Build(loaded_, pair, agent_authority_);
+  }
+
+ private:
+  class Secured;
+
+  absl::Status Build(Loaded loaded, env::KeyPair issued, std::string agent_authority);
+  void NoteFailure(bool logs, const env::Endpoint& peer, const absl::Status& status);
+
+  const env::Clock& clock_;
+  fiber::Scheduler& scheduler_;
+  Logger& logger_;
+  Loaded loaded_;
+  env::KeyPair issued_;  // by auto_encrypt
+  std::string agent_authority_;
+  Context rpc_in_, rpc_out_, https_;
+  RpcPolicy policy_;
+  WallTime expiry_;
+  Pace rpc_pace_, https_pace_;
+  uint64_t failed_ = 0;
+  Instant log_at_ = Instant::Past();
+};
+
+}  // namespace konsul::tls
+
+#endif  // KONSUL_NET_TLS_NODE_H_
