@@ -151,6 +151,12 @@ std::vector<Mutant> MakeAll() {
       InCode(M::kAgentStaysAlone, "Konsul", {"forwarding"}),
       InCode(M::kLevelUnchecked, "Konsul", {"levels"}),
       InCode(M::kCoordinateKept, "Konsul", {"levels"}),
+      InCode(M::kStreamOutlivesToken, "Konsul", {"secure"}),
+      InCode(M::kDenialNotRechecked, "Konsul", {"secure"}),
+      InCode(M::kTokenCachedForever, "Konsul", {"secure"}),
+      InCode(M::kCutOffServerTrusts, "Konsul", {"secure"}),
+      InCode(M::kCertificateNotRenewed, "Konsul", {"secure"}),
+
       InCode(M::kDnsCutUntold, "Konsul", {"dns"}),
       InCode(M::kDnsAbsenceLasts, "Konsul", {"dns"}),
       InCode(M::kDnsOrderKept, "Konsul", {"dns"}),

@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "net/http/client.h"
 #include "sim/workloads/kv_reply.h"
@@ -239,6 +240,8 @@ class Client {
 
   bool Unexpected(const http::Response& reply) {
     context_.history.Return(id_, Outcome::kUnknown, context_.Now());
+    // With down_policy deny, a node without a leader refuses every token.
+    if (reply.status == 403 && absl::StrContains(reply.body, "acl.down_policy")) return false;
     context_.findings.Report(
         "unexpected-reply",
         absl::StrCat("[", Describe(context_.history.operations()[id_]),

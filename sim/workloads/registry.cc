@@ -18,12 +18,15 @@ WorkloadType Agents();
 WorkloadType Members();
 WorkloadType Programs();
 WorkloadType Upgrades();
+WorkloadType Tokens();
+WorkloadType Certificates();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
   static const auto* const all = new std::vector<WorkloadType>{
-      KeyValue(),     Histories(),     Operators(), Watches(), Locks(),   Streams(),  Restores(),
-      StaleReaders(), GreedyClients(), Services(),  Agents(),  Members(), Programs(), Upgrades()};
+      KeyValue(), Histories(),    Operators(),     Watches(),     Locks(),  Streams(),
+      Restores(), StaleReaders(), GreedyClients(), Services(),    Agents(), Members(),
+      Programs(), Upgrades(),     Tokens(),        Certificates()};
   return *all;
 }
 

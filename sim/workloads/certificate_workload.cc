@@ -1,0 +1,129 @@
+// TLS on every RPC connection, with certificates that last only seconds. Servers get new ones from
+// an operator who is sometimes late; agents renew theirs by auto_encrypt. In the end every agent
+// must be able to connect again.
+#include <list>
+#include <memory>
+
+#include "cmd/node/node.h"
+#include "core/base/status.h"
+#include "net/http/client.h"
+#include "sim/tls.h"
+#include "sim/workloads/context.h"
+#include "sim/workloads/workload.h"
+
+namespace konsul::workloads {
+namespace {
+
+constexpr char kAuthority[] = "operator's CA";
+constexpr Duration kLifetime = 12s, kRotation = 5s;
+constexpr Duration kReconnect = 60s;
+
+class CertificateWorkload final : public Workload {
+ public:
+  explicit CertificateWorkload(Context& context)
+      : context_(context), host_(context.AddHost("certifier")) {}
+
+  void Configure(node::Options& options) override {
+    options.node_tls = &servers_.emplace_back(
+        ClockOf(options), kAuthority,
+        env::NodeTls::RpcPolicy{
+            .verify_incoming = true, .verify_outgoing = true, .verify_server_hostname = true});
+    options.signs_agents = true;
+    options.certificate_lifetime = kLifetime;
+    Renew(servers_.back());
+  }
+
+  void ConfigureAgent(node::Options& options) override {
+    options.node_tls = &agents_.emplace_back(
+        ClockOf(options), kAuthority,
+        env::NodeTls::RpcPolicy{.verify_outgoing = true, .verify_server_hostname = true});
+    options.enrollment.emplace();
+  }
+
+  void Begin() override {
+    host_.Start([this](env::Env env) {
+      while (env.Sleep(kRotation).ok()) {
+        for (sim::Tls& server : servers_) {
+          if (!is_late_ || env.random.Chance(2, 3)) Renew(server);
+        }
+      }
+    });
+  }
+  void BeginFaults() override { is_late_ = true; }
+  void Healed(bool) override { is_late_ = false; }
+
+  // An established connection outlasts its certificate, so each agent's is put to a test.
+  void Settle() override {
+    context_.Checks("certificate-renewal");
+    for (sim::Tls& agent : agents_) {
+      context_.WhenAllIsWell(
+          "an agent's certificate", kReconnect + 5s, [&](const env::Env& env) -> absl::Status {
+            absl::Status status;
+            for (const Instant end = env.After(kReconnect); env.clock.Now() < end;) {
+              status = Connect(env, agent);
+              if (status.ok()) return status;
+              KONSUL_RETURN_IF_ERROR(env.Sleep(1s));
+            }
+            context_.findings.Report(
+                "certificate-renewal",
+                absl::StrCat("an agent has no valid certificate: ", status.message()));
+            return absl::OkStatus();
+          });
+      if (context_.failed()) return;
+    }
+  }
+
+  void Summarize(Summary& out) const override {
+    out.probes["certificates-rotated"] = rotated_;
+    for (const sim::Tls& server : servers_)
+      out.probes["certificates-rejected"] += server.rejected();
+  }
+
+ private:
+  const env::Clock& ClockOf(const node::Options& options) const {
+    for (const sim::HostId id : context_.world.host_ids()) {
+      sim::Host& host = context_.world.host(id);
+      if (host.name() == options.name) return host.clock();
+    }
+    KONSUL_CHECK(false, "no host is named ", options.name);
+  }
+
+  void Renew(sim::Tls& server) {
+    const WallTime expiry{sim::SimClock::kWallEpochNs + (context_.Now() + kLifetime).count()};
+    server.UseCertificate({sim::Tls::Issue(kAuthority, {"server.dc1.consul"}, expiry)})
+        .IgnoreError();
+    ++rotated_;
+  }
+
+  // A handshake between the agent and a server, over a connection of the auditor's own.
+  absl::Status Connect(const env::Env& env, sim::Tls& agent) {
+    KONSUL_ASSIGN_OR_RETURN(const auto listener, env.network.Listen({context_.auditor->ip(), 0}));
+    KONSUL_ASSIGN_OR_RETURN(auto dialled, env.network.Dial(listener->local(), env.After(1s)));
+    KONSUL_ASSIGN_OR_RETURN(auto accepted, listener->Accept(env.After(1s)));
+    const auto client = agent.Connect(std::move(dialled), true);
+    const auto server = servers_.front().Accept(env::NodeTls::Port::kRpc, std::move(accepted));
+    fiber::Group dials(env.scheduler);
+    dials.Spawn("dial", [&] { client->Handshake(env.After(1s)).IgnoreError(); });
+    KONSUL_RETURN_IF_ERROR(server->Handshake(env.After(1s)));
+    return server->peer_names() ? absl::OkStatus() : absl::NotFoundError("it has none");
+  }
+
+  Context& context_;
+  sim::Host& host_;
+  std::list<sim::Tls> servers_, agents_;
+  bool is_late_ = false;
+  uint64_t rotated_ = 0;
+};
+
+}  // namespace
+
+WorkloadType Certificates() {
+  return {.settings = {{"certificates", chaos::Setting::Kind::kFlag}},
+          .invariants = {{"certificate-renewal", true}},
+          .make = [](Context& context) -> std::unique_ptr<Workload> {
+            if (context.experiment.Get("certificates") == 0) return nullptr;
+            return std::make_unique<CertificateWorkload>(context);
+          }};
+}
+
+}  // namespace konsul::workloads
