@@ -73,19 +73,19 @@ void AddTarget(const Place& place, const std::string& address, const Naming& nam
   const std::optional<std::string> data = AddressData(address);
   const std::optional<Name> target = TargetOf(place, address, data, naming);
   if (!target) return;
-  Record ns(Type::kNs, naming.ttl, target->wire());
+  Record ns(Type::kNs, naming.ns_ttl, target->wire());
   Record srv(
       Type::kSrv, naming.ttl,
       absl::StrCat(Bytes16(kPriority), Bytes16(place.weight), Bytes16(place.port), target->wire()),
       kTargetAt);
   if (data) {
     const Record known = AddressRecord(*data, naming.ttl);
-    ns.AddMore(known);
+    ns.AddMore(AddressRecord(*data, naming.ns_ttl));
     // The last one there is that of the instance before.
     srv.AddMore(mutation::On(Mutation::kDnsAddressOfAnother) && !all.empty() ? all.back() : known);
     const bool is_node = address == place.node_address;
     if (const auto other = AddressData(place.node_other); is_node && other) {
-      ns.AddMore(AddressRecord(*other, naming.ttl));
+      ns.AddMore(AddressRecord(*other, naming.ns_ttl));
       srv.AddMore(AddressRecord(*other, naming.ttl));
     }
     if (is_node && naming.node_meta) {

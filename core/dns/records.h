@@ -28,6 +28,7 @@ struct Naming {
   std::string datacenter;
   uint32_t ttl = 0;
   bool node_meta = true;  // with the names of nodes goes what they say of themselves
+  uint32_t ns_ttl = 0;    // of NS records and their glue
 };
 
 // "NODE.node.DATACENTER.DOMAIN"; nothing when that cannot be a name.

@@ -314,7 +314,7 @@ absl::StatusOr<Rcode> Zone::Reverse(Question& question) {
 }
 
 Naming Zone::NamingOf(const Name& domain, uint32_t ttl) const {
-  return {domain, options_.datacenter, ttl, options_.node_meta_txt};
+  return {domain, options_.datacenter, ttl, options_.node_meta_txt, options_.node_ttl};
 }
 
 const Chosen& Zone::RecordsOf(const Places& places, absl::string_view tag,

@@ -75,6 +75,13 @@ TEST_F(ZoneTest, SaysThatThereIsMoreWhenAskedTo) {
   EXPECT_FALSE(absl::StrContains(Show(Answer("A web.service.consul", Transport::kTcp)), "tc"));
 }
 
+TEST_F(ZoneTest, NameServersAndTheirGlueHaveTheNodeTtl) {
+  Start(1, {.node_ttl = 9, .service_ttl = {{"*", 5}}});
+  EXPECT_EQ(Show(Answer("NS consul")),
+            "9 NS n0.node.dc1.consul.\nadditional: n0.node.dc1.consul. 9 A 10.0.0.0\n");
+  EXPECT_EQ(Show(Answer("A consul.service.consul")), "5 A 10.0.0.0\n");
+}
+
 TEST_F(ZoneTest, SendsAsManyInstancesByTcpAsThereIsRoomFor) {
   Start(5000);
   for (const char* question : {"A web.service.consul", "SRV web.service.consul"}) {
