@@ -232,6 +232,14 @@ TEST(TemplateTest, WhatIsWrongIsSaidWithItsPlace) {
           "error: line 1, column 33: replaceAll: the result is too long"}});
 }
 
+TEST(TemplateTest, TrimsUnicodeWhiteSpace) {
+  Check({{R"({{ trimSpace "\u00a0\t a\u00a0b\u2003\u3000\n" }})", "a\u00a0b"},
+         {R"({{ trimSpace "\u0085\u2028" }}{{ trimSpace "" }})", ""},
+         {R"({{ trimSpace "\u200bà" }}{{ trimSpace " \xa0" }})", "\u200bà\xa0"},
+         {R"({{ "\u00a0a,b\u00a0" | split "," | join "|" }})", "a|b"},
+         {R"({{ splitToMap "," "=" "\u00a0a=1\u00a0" }})", "map[a:1]"}});
+}
+
 TEST(TemplateTest, OtherDelimiters) {
   const auto parsed = Template::Parse("{{ a }} [[ 1 -]] b", {}, {"[[", "]]"});
   ASSERT_TRUE(parsed.ok()) << parsed.status();

@@ -23,6 +23,25 @@ absl::string_view LastRune(absl::string_view text) {
   return text.substr(at);
 }
 
+// Unicode's White_Space property, as in Go's unicode.IsSpace.
+bool IsSpace(Rune rune) {
+  const uint32_t c = rune.value;
+  return rune.valid && (c == ' ' || (c >= '\t' && c <= '\r') || c == 0x85 || c == 0xa0 ||
+                        c == 0x1680 || (c >= 0x2000 && c <= 0x200a) || c == 0x2028 || c == 0x2029 ||
+                        c == 0x202f || c == 0x205f || c == 0x3000);
+}
+
+absl::string_view TrimSpace(absl::string_view text) {
+  while (!text.empty() && IsSpace(FirstRune(text))) text.remove_prefix(FirstRune(text).size);
+  size_t end = 0;
+  for (size_t at = 0; at < text.size();) {
+    const Rune rune = FirstRune(text.substr(at));
+    at += rune.size;
+    if (!IsSpace(rune)) end = at;
+  }
+  return text.substr(0, end);
+}
+
 Value Trim(Arguments& arguments) {
   const std::string& set = arguments.Text(0);
   absl::string_view text = arguments.Text(1);
@@ -74,7 +93,7 @@ Value Indent(Arguments& arguments) {
 }
 
 Value Split(Arguments& arguments) {
-  const absl::string_view text = absl::StripAsciiWhitespace(arguments.Text(1));
+  const absl::string_view text = TrimSpace(arguments.Text(1));
   Value::List parts;
   if (text.empty() || arguments.Text(0).empty()) {
     for (absl::string_view rest = text; !rest.empty(); rest.remove_prefix(FirstRune(rest).size)) {
@@ -90,7 +109,7 @@ Value Split(Arguments& arguments) {
 
 // "a=1,b=2" with "," and "=".
 Value SplitToMap(Arguments& arguments) {
-  const absl::string_view text = absl::StripAsciiWhitespace(arguments.Text(2));
+  const absl::string_view text = TrimSpace(arguments.Text(2));
   const std::string& between = arguments.Text(1);
   Value::Map map;
   for (const absl::string_view part : absl::StrSplit(text, arguments.Text(0))) {
@@ -129,8 +148,7 @@ Value ReplaceAll(Arguments& arguments) {
 
 void AddTexts(Functions& functions) {
   functions["trim"] = {2, 2, Trim};
-  functions["trimSpace"] = {
-      1, 1, [](Arguments& a) { return Value(absl::StripAsciiWhitespace(a.Text(0))); }};
+  functions["trimSpace"] = {1, 1, [](Arguments& a) { return Value(TrimSpace(a.Text(0))); }};
   functions["trimPrefix"] = {
       2, 2, [](Arguments& a) { return Value(absl::StripPrefix(a.Text(1), a.Text(0))); }};
   functions["trimSuffix"] = {
