@@ -2760,7 +2760,7 @@ paths:
             examples:
               five keep their votes: {value: {MinQuorum: 5}}
               too late: {value: {MinQuorum: 3}}
-              nobody would be well: {value: {LastContactThreshold: 0s}}
+              zero threshold: {value: {LastContactThreshold: 0s}}
       responses:
         '200':
           description: '`true` if updated; `false` if ModifyIndex did not match.'
@@ -2776,11 +2776,11 @@ paths:
             text/plain:
               schema: {type: string}
               examples:
-                nobody would be well: {value: 'LastContactThreshold must be more than 0s, such as 200ms'}
+                zero threshold: {value: 'LastContactThreshold must be more than 0s, such as 200ms'}
       x-tried:
         - {step: 1405, name: five keep their votes, target: /v1/operator/autopilot/configuration, status: 200}
         - {step: 1406, name: too late, target: '/v1/operator/autopilot/configuration?cas=0', status: 200}
-        - {step: 1407, name: nobody would be well, target: /v1/operator/autopilot/configuration, status: 400}
+        - {step: 1407, name: zero threshold, target: /v1/operator/autopilot/configuration, status: 400}
 
   /v1/operator/autopilot/health:
     get:
