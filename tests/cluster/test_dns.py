@@ -220,7 +220,8 @@ stub-zone:
             file.write(f"nameserver {server.host}\n")
 
         def look_up(name):  # with a resolv.conf that nobody else sees
-            script = 'mount --bind "$1" /etc/resolv.conf && getent ahostsv4 "$2"'
+            # Not ahostsv4, which finds nothing where loopback is the only interface.
+            script = 'mount --bind "$1" /etc/resolv.conf && getent ahosts "$2"'
             done = subprocess.run(["unshare", "-m", "sh", "-c", script, "sh", resolv, name],
                                   capture_output=True, text=True)
             return done.returncode, done.stdout.split()[:1]
