@@ -15,10 +15,12 @@ info:
     `OPTIONS`, and 405 with `Allow` for unsupported methods. Every response carries
     `Konsul-Version` and `X-Request-Id` (echoed from the request if present). JSON keys in bodies
     are case-insensitive. Durations are strings (`"10s"`) or nanoseconds. Responses of 1,400 bytes
-    or more are gzip-compressed if the client accepts it. See docs/reference/api/ for details.
+    or more are gzip-compressed if the client accepts it. With ACLs, an operation returns 403 or a
+    filtered result unless the token has its `x-permission`. See docs/reference/api/ for details.
   license: {name: Apache License 2.0, identifier: Apache-2.0}
 servers:
   - {url: 'http://127.0.0.1:8500', description: The local agent.}
+security: [{token: []}, {bearer: []}, {}]
 tags:
   - {name: kv, description: Key/value store; docs/reference/api/kv.md.}
   - {name: txn, description: Atomic transactions; docs/reference/api/txn.md.}
@@ -33,6 +35,7 @@ tags:
   - {name: status, description: Raft leader and peers; docs/reference/api/status.md.}
   - {name: agent, description: 'Local agent; docs/reference/api/agent.md, docs/reference/metrics.md.'}
   - {name: operator, description: Consul-compatible operator API; docs/reference/api/operator.md.}
+  - {name: acl, description: Access control; docs/reference/api/acl.md.}
   - {name: cluster, description: Konsul-specific cluster management; docs/reference/api/cluster.md.}
 
 paths:
@@ -90,7 +93,7 @@ paths:
                     [app/]
                 locked:
                   value:
-                    - {LockIndex: 1, Key: app/leader, Flags: 0, Value: bjE=, Session: 3a376be5-7dc3-4a01-ac5e-12c449e3e0e5,
+                    - {LockIndex: 1, Key: app/leader, Flags: 0, Value: bjE=, Session: 912fba0b-dc0d-41ee-9fcf-9a39c997f0ad,
                       CreateIndex: 9, ModifyIndex: 9}
                 again:
                   value:
@@ -177,8 +180,8 @@ paths:
         - {step: 123, name: no number, target: '/v1/kv/app/greeting?flags=many', status: 400}
         - {step: 124, name: conflict, target: '/v1/kv/app/greeting?cas=0&acquire=s', status: 400}
         - {step: 125, name: no session, target: '/v1/kv/app/leader?acquire=00000000-0000-0000-0000-000000000000', status: 500}
-        - {step: 240, name: locked, target: '/v1/kv/app/leader?acquire=3a376be5-7dc3-4a01-ac5e-12c449e3e0e5', status: 200}
-        - {step: 242, name: released, target: '/v1/kv/app/leader?release=3a376be5-7dc3-4a01-ac5e-12c449e3e0e5', status: 200}
+        - {step: 240, name: locked, target: '/v1/kv/app/leader?acquire=912fba0b-dc0d-41ee-9fcf-9a39c997f0ad', status: 200}
+        - {step: 242, name: released, target: '/v1/kv/app/leader?release=912fba0b-dc0d-41ee-9fcf-9a39c997f0ad', status: 200}
     delete:
       tags: [kv]
       operationId: kvDelete
@@ -427,7 +430,7 @@ paths:
               examples:
                 would-change:
                   value:
-                    {"SnapshotIndex":19,"Keys":{"Added":0,"Changed":0,"Removed":1,"Unchanged":0},"Sessions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Nodes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Checks":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Services":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Queries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"LocksLost":0,"Changes":[{"Change":"removed","Kind":"key","Key":"since"}]}
+                    {"SnapshotIndex":19,"Keys":{"Added":0,"Changed":0,"Removed":1,"Unchanged":0},"Sessions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Nodes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Checks":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Services":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Queries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Policies":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Roles":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AuthMethods":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"BindingRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Tokens":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"LocksLost":0,"Changes":[{"Change":"removed","Kind":"key","Key":"since"}]}
         '400':
           description: The body is not an archive.
           content:
@@ -469,7 +472,7 @@ paths:
               examples:
                 created:
                   value:
-                    {ID: 3a376be5-7dc3-4a01-ac5e-12c449e3e0e5}
+                    {ID: 912fba0b-dc0d-41ee-9fcf-9a39c997f0ad}
         '400': {$ref: '#/components/responses/BadBody'}
         '429': {$ref: '#/components/responses/Overloaded'}
         '500':
@@ -502,7 +505,7 @@ paths:
               examples:
                 renewed:
                   value:
-                    - ID: 3a376be5-7dc3-4a01-ac5e-12c449e3e0e5
+                    - ID: 912fba0b-dc0d-41ee-9fcf-9a39c997f0ad
                       Name: web
                       Node: n1
                       LockDelay: 5000000000
@@ -519,11 +522,11 @@ paths:
             text/plain:
               schema: {type: string}
               examples:
-                gone: {value: "Session id '3a376be5-7dc3-4a01-ac5e-12c449e3e0e5' not found"}
+                gone: {value: "Session id '912fba0b-dc0d-41ee-9fcf-9a39c997f0ad' not found"}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
-        - {step: 220, name: renewed, target: /v1/session/renew/3a376be5-7dc3-4a01-ac5e-12c449e3e0e5, status: 200}
-        - {step: 260, name: gone, target: /v1/session/renew/3a376be5-7dc3-4a01-ac5e-12c449e3e0e5, status: 404}
+        - {step: 220, name: renewed, target: /v1/session/renew/912fba0b-dc0d-41ee-9fcf-9a39c997f0ad, status: 200}
+        - {step: 260, name: gone, target: /v1/session/renew/912fba0b-dc0d-41ee-9fcf-9a39c997f0ad, status: 404}
 
   /v1/session/destroy/{id}:
     parameters:
@@ -552,7 +555,7 @@ paths:
                 no id: {value: Missing session}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
-        - {step: 250, name: destroyed, target: /v1/session/destroy/3a376be5-7dc3-4a01-ac5e-12c449e3e0e5, status: 200}
+        - {step: 250, name: destroyed, target: /v1/session/destroy/912fba0b-dc0d-41ee-9fcf-9a39c997f0ad, status: 200}
         - {step: 251, name: no id, target: /v1/session/destroy/, status: 400}
 
   /v1/session/info/{id}:
@@ -582,7 +585,7 @@ paths:
               examples:
                 shown:
                   value:
-                    - ID: 3a376be5-7dc3-4a01-ac5e-12c449e3e0e5
+                    - ID: 912fba0b-dc0d-41ee-9fcf-9a39c997f0ad
                       Name: web
                       Node: n1
                       LockDelay: 5000000000
@@ -596,8 +599,8 @@ paths:
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
-        - {step: 210, name: shown, target: /v1/session/info/3a376be5-7dc3-4a01-ac5e-12c449e3e0e5, status: 200, headers: {X-Consul-Index: '7'}}
-        - {step: 261, name: none, target: /v1/session/info/3a376be5-7dc3-4a01-ac5e-12c449e3e0e5, status: 200}
+        - {step: 210, name: shown, target: /v1/session/info/912fba0b-dc0d-41ee-9fcf-9a39c997f0ad, status: 200, headers: {X-Consul-Index: '7'}}
+        - {step: 261, name: none, target: /v1/session/info/912fba0b-dc0d-41ee-9fcf-9a39c997f0ad, status: 200}
 
   /v1/session/node/{node}:
     parameters:
@@ -620,7 +623,7 @@ paths:
               examples:
                 of n1:
                   value:
-                    - ID: 3a376be5-7dc3-4a01-ac5e-12c449e3e0e5
+                    - ID: 912fba0b-dc0d-41ee-9fcf-9a39c997f0ad
                       Name: web
                       Node: n1
                       LockDelay: 5000000000
@@ -660,7 +663,7 @@ paths:
               examples:
                 all:
                   value:
-                    - ID: 3a376be5-7dc3-4a01-ac5e-12c449e3e0e5
+                    - ID: 912fba0b-dc0d-41ee-9fcf-9a39c997f0ad
                       Name: web
                       Node: n1
                       LockDelay: 5000000000
@@ -704,7 +707,7 @@ paths:
               examples:
                 fired:
                   value:
-                    {ID: f9d3c141-c4ef-1d28-f9d3-c141c4ef1d27, Name: deploy, Payload: aGk=, NodeFilter: '', ServiceFilter: web,
+                    {ID: 3a376be5-7dc3-aa0e-3a37-6be57dc3aa01, Name: deploy, Payload: aGk=, NodeFilter: '', ServiceFilter: web,
                       TagFilter: '', Version: 1, LTime: 0}
         '400': {$ref: '#/components/responses/BadRequest'}
         '413':
@@ -740,7 +743,7 @@ paths:
               examples:
                 deploys:
                   value:
-                    - {ID: f9d3c141-c4ef-1d28-f9d3-c141c4ef1d27, Name: deploy, Payload: aGk=, NodeFilter: '', ServiceFilter: web,
+                    - {ID: 3a376be5-7dc3-aa0e-3a37-6be57dc3aa01, Name: deploy, Payload: aGk=, NodeFilter: '', ServiceFilter: web,
                       TagFilter: '', Version: 1, LTime: 1}
                 others: {value: []}
         '400': {$ref: '#/components/responses/BadRead'}
@@ -1829,7 +1832,7 @@ paths:
       tags: [agent]
       operationId: agentVersion
       summary: Read the agent's version.
-      x-permission: agent:read
+      x-permission: anyone
       parameters: *plain
       responses:
         '200':
@@ -3226,7 +3229,7 @@ paths:
               examples:
                 created:
                   value:
-                    {"ID":"5eefa427-4a17-4a62-8dd9-ab1e6c4550bd"}
+                    {"ID":"3af91076-1661-4d91-b40a-3c51d9fddd93"}
         '400': {$ref: '#/components/responses/BadBody'}
         '413': {description: The definition is longer than 64 KiB., content: {text/plain: {schema: {type: string}}}}
         '429': {$ref: '#/components/responses/Overloaded'}
@@ -3256,7 +3259,7 @@ paths:
               examples:
                 list:
                   value:
-                    [{"ID":"5eefa427-4a17-4a62-8dd9-ab1e6c4550bd","Name":"web","Session":"","Token":"","Template":{"Type":"","Regexp":"","RemoveEmptyTags":false},"Service":{"Service":"web","SamenessGroup":"","Failover":{"NearestN":0,"Datacenters":null,"Targets":null},"OnlyPassing":true,"IgnoreCheckIDs":null,"Near":"","Tags":null,"NodeMeta":null,"ServiceMeta":null,"Connect":false,"Peer":""},"DNS":{"TTL":"10s"},"CreateIndex":30,"ModifyIndex":30}]
+                    [{"ID":"3af91076-1661-4d91-b40a-3c51d9fddd93","Name":"web","Session":"","Token":"","Template":{"Type":"","Regexp":"","RemoveEmptyTags":false},"Service":{"Service":"web","SamenessGroup":"","Failover":{"NearestN":0,"Datacenters":null,"Targets":null},"OnlyPassing":true,"IgnoreCheckIDs":null,"Near":"","Tags":null,"NodeMeta":null,"ServiceMeta":null,"Connect":false,"Peer":""},"DNS":{"TTL":"10s"},"CreateIndex":30,"ModifyIndex":30}]
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
@@ -3286,7 +3289,7 @@ paths:
         '429': {$ref: '#/components/responses/Overloaded'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
-        - {step: 1520, name: replaced, target: /v1/query/5eefa427-4a17-4a62-8dd9-ab1e6c4550bd, status: 200}
+        - {step: 1520, name: replaced, target: /v1/query/3af91076-1661-4d91-b40a-3c51d9fddd93, status: 200}
     get:
       tags: [query]
       operationId: queryInfo
@@ -3303,7 +3306,7 @@ paths:
               examples:
                 shown:
                   value:
-                    [{"ID":"5eefa427-4a17-4a62-8dd9-ab1e6c4550bd","Name":"db","Session":"","Token":"","Template":{"Type":"","Regexp":"","RemoveEmptyTags":false},"Service":{"Service":"db","SamenessGroup":"","Failover":{"NearestN":0,"Datacenters":null,"Targets":null},"OnlyPassing":false,"IgnoreCheckIDs":null,"Near":"","Tags":["primary"],"NodeMeta":null,"ServiceMeta":null,"Connect":false,"Peer":""},"DNS":{"TTL":""},"CreateIndex":30,"ModifyIndex":31}]
+                    [{"ID":"3af91076-1661-4d91-b40a-3c51d9fddd93","Name":"db","Session":"","Token":"","Template":{"Type":"","Regexp":"","RemoveEmptyTags":false},"Service":{"Service":"db","SamenessGroup":"","Failover":{"NearestN":0,"Datacenters":null,"Targets":null},"OnlyPassing":false,"IgnoreCheckIDs":null,"Near":"","Tags":["primary"],"NodeMeta":null,"ServiceMeta":null,"Connect":false,"Peer":""},"DNS":{"TTL":""},"CreateIndex":30,"ModifyIndex":31}]
         '400': {$ref: '#/components/responses/BadRead'}
         '404':
           description: Query not found.
@@ -3314,8 +3317,8 @@ paths:
                 gone: {value: Query not found}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
-        - {step: 1530, name: shown, target: /v1/query/5eefa427-4a17-4a62-8dd9-ab1e6c4550bd, status: 200}
-        - {step: 1590, name: gone, target: /v1/query/5eefa427-4a17-4a62-8dd9-ab1e6c4550bd, status: 404}
+        - {step: 1530, name: shown, target: /v1/query/3af91076-1661-4d91-b40a-3c51d9fddd93, status: 200}
+        - {step: 1590, name: gone, target: /v1/query/3af91076-1661-4d91-b40a-3c51d9fddd93, status: 404}
     delete:
       tags: [query]
       operationId: queryDelete
@@ -3326,7 +3329,7 @@ paths:
         '429': {$ref: '#/components/responses/Overloaded'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
-        - {step: 1580, name: deleted, target: /v1/query/5eefa427-4a17-4a62-8dd9-ab1e6c4550bd, status: 200}
+        - {step: 1580, name: deleted, target: /v1/query/3af91076-1661-4d91-b40a-3c51d9fddd93, status: 200}
 
   /v1/query/{query}/execute:
     parameters:
@@ -3411,7 +3414,7 @@ paths:
               examples:
                 explained:
                   value:
-                    {"Query":{"ID":"5eefa427-4a17-4a62-8dd9-ab1e6c4550bd","Name":"db","Session":"","Token":"","Template":{"Type":"","Regexp":"","RemoveEmptyTags":false},"Service":{"Service":"db","SamenessGroup":"","Failover":{"NearestN":0,"Datacenters":null,"Targets":null},"OnlyPassing":false,"IgnoreCheckIDs":null,"Near":"","Tags":["primary"],"NodeMeta":null,"ServiceMeta":null,"Connect":false,"Peer":""},"DNS":{"TTL":""},"CreateIndex":30,"ModifyIndex":31},"Index":0,"LastContact":0,"KnownLeader":true,"ConsistencyLevel":"leader","NotModified":false,"Backend":0,"ResultsFilteredByACLs":false}
+                    {"Query":{"ID":"3af91076-1661-4d91-b40a-3c51d9fddd93","Name":"db","Session":"","Token":"","Template":{"Type":"","Regexp":"","RemoveEmptyTags":false},"Service":{"Service":"db","SamenessGroup":"","Failover":{"NearestN":0,"Datacenters":null,"Targets":null},"OnlyPassing":false,"IgnoreCheckIDs":null,"Near":"","Tags":["primary"],"NodeMeta":null,"ServiceMeta":null,"Connect":false,"Peer":""},"DNS":{"TTL":""},"CreateIndex":30,"ModifyIndex":31},"Index":0,"LastContact":0,"KnownLeader":true,"ConsistencyLevel":"leader","NotModified":false,"Backend":0,"ResultsFilteredByACLs":false}
         '400': {$ref: '#/components/responses/BadRead'}
         '404': {description: No query matches the name., content: {text/plain: {schema: {type: string}}}}
         '500': {$ref: '#/components/responses/ServerError'}
@@ -3607,7 +3610,393 @@ paths:
       x-tried:
         - {step: 1723, name: all, target: /eureka/svips/web, status: 200, content: application/xml}
 
+  /v1/acl/bootstrap:
+    put:
+      tags: [acl]
+      operationId: aclBootstrap
+      summary: Create the first management token.
+      x-permission: anyone
+      requestBody: {content: {application/json: {schema: {type: object, properties: {BootstrapSecret: {type: string, format: uuid}}}}}}
+      responses: &isAclToken {'200': {description: The object., content: {application/json: {schema: {$ref: '#/components/schemas/AclToken'}}}}, default: &aclError {$ref: '#/components/responses/AclError'}}
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/policy:
+    put:
+      tags: [acl]
+      operationId: aclPolicyCreate
+      summary: Create an ACL policy.
+      x-permission: acl:write
+      requestBody: &newAclPolicy {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/AclPolicy'}}}}
+      responses: &isAclPolicy {'200': {description: The object., content: {application/json: {schema: {$ref: '#/components/schemas/AclPolicy'}}}}, default: *aclError}
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/policy/{id}:
+    parameters: &aclPath_id [{name: id, in: path, required: true, description: The object's ID; for a token its accessor ID., schema: {type: string}}]
+    get:
+      tags: [acl]
+      operationId: aclPolicyRead
+      summary: Read an ACL policy by ID.
+      x-permission: acl:read
+      parameters: *read
+      responses: *isAclPolicy
+      x-untried: tests/cluster/test_acl.py
+    put:
+      tags: [acl]
+      operationId: aclPolicyUpdate
+      summary: Replace an ACL policy.
+      x-permission: acl:write
+      requestBody: *newAclPolicy
+      responses: *isAclPolicy
+      x-untried: tests/cluster/test_acl.py
+    delete:
+      tags: [acl]
+      operationId: aclPolicyDelete
+      summary: Delete an ACL policy.
+      x-permission: acl:write
+      responses: &aclTrue {'200': {description: Always true., content: {application/json: {schema: {type: boolean}}}}, default: *aclError}
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/policy/name/{name}:
+    parameters: &aclPath_name [{name: name, in: path, required: true, description: The object's name., schema: {type: string}}]
+    get:
+      tags: [acl]
+      operationId: aclPolicyReadByName
+      summary: Read an ACL policy by name.
+      x-permission: acl:read
+      parameters: *read
+      responses: *isAclPolicy
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/policies:
+    get:
+      tags: [acl]
+      operationId: aclPolicyList
+      summary: List ACL policies without their rules.
+      x-permission: acl:read
+      parameters: *read
+      responses: {'200': {description: The objects., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/AclPolicy'}}}}}, default: *aclError}
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/role:
+    put:
+      tags: [acl]
+      operationId: aclRoleCreate
+      summary: Create an ACL role.
+      x-permission: acl:write
+      requestBody: &newAclRole {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/AclRole'}}}}
+      responses: &isAclRole {'200': {description: The object., content: {application/json: {schema: {$ref: '#/components/schemas/AclRole'}}}}, default: *aclError}
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/role/{id}:
+    parameters: *aclPath_id
+    get:
+      tags: [acl]
+      operationId: aclRoleRead
+      summary: Read an ACL role by ID.
+      x-permission: acl:read
+      parameters: *read
+      responses: *isAclRole
+      x-untried: tests/cluster/test_acl.py
+    put:
+      tags: [acl]
+      operationId: aclRoleUpdate
+      summary: Replace an ACL role.
+      x-permission: acl:write
+      requestBody: *newAclRole
+      responses: *isAclRole
+      x-untried: tests/cluster/test_acl.py
+    delete:
+      tags: [acl]
+      operationId: aclRoleDelete
+      summary: Delete an ACL role.
+      x-permission: acl:write
+      responses: *aclTrue
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/role/name/{name}:
+    parameters: *aclPath_name
+    get:
+      tags: [acl]
+      operationId: aclRoleReadByName
+      summary: Read an ACL role by name.
+      x-permission: acl:read
+      parameters: *read
+      responses: *isAclRole
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/roles:
+    get:
+      tags: [acl]
+      operationId: aclRoleList
+      summary: List ACL roles.
+      x-permission: acl:read
+      parameters: [&acl_stale {$ref: '#/components/parameters/stale'}, &acl_consistent {$ref: '#/components/parameters/consistent'}, &acl_max_stale {$ref: '#/components/parameters/max_stale'}, &acl_index {$ref: '#/components/parameters/index'}, &acl_wait {$ref: '#/components/parameters/wait'}, &acl_cached {$ref: '#/components/parameters/cached'}, &acl_policy {name: policy, in: query, description: Only objects linked to this policy ID., schema: {type: string}}]
+      responses: {'200': {description: The objects., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/AclRole'}}}}}, default: *aclError}
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/token:
+    put:
+      tags: [acl]
+      operationId: aclTokenCreate
+      summary: Create an ACL token.
+      x-permission: acl:write
+      requestBody: &newAclToken {required: true, content: {application/json: {schema: {allOf: [{$ref: '#/components/schemas/AclToken'}, {type: object, properties: {ExpirationTTL: {$ref: '#/components/schemas/Duration'}}}]}}}}
+      responses: *isAclToken
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/token/{id}:
+    parameters: *aclPath_id
+    get:
+      tags: [acl]
+      operationId: aclTokenRead
+      summary: Read an ACL token by accessor ID.
+      x-permission: acl:read
+      parameters: [*acl_stale, *acl_consistent, *acl_max_stale, *acl_index, *acl_wait, *acl_cached, &acl_expanded {name: expanded, in: query, description: Add the token's policies and roles., allowEmptyValue: true, schema: {type: string}}]
+      responses: *isAclToken
+      x-untried: tests/cluster/test_acl.py
+    put:
+      tags: [acl]
+      operationId: aclTokenUpdate
+      summary: Replace an ACL token's description and links.
+      x-permission: acl:write
+      requestBody: *newAclToken
+      responses: *isAclToken
+      x-untried: tests/cluster/test_acl.py
+    delete:
+      tags: [acl]
+      operationId: aclTokenDelete
+      summary: Revoke an ACL token.
+      x-permission: acl:write
+      responses: *aclTrue
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/token/self:
+    get:
+      tags: [acl]
+      operationId: aclTokenSelf
+      summary: Read the request's own ACL token.
+      x-permission: any token
+      parameters: [*acl_stale, *acl_consistent, *acl_max_stale, *acl_index, *acl_wait, *acl_cached, *acl_expanded]
+      responses: *isAclToken
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/token/{id}/clone:
+    parameters: *aclPath_id
+    put:
+      tags: [acl]
+      operationId: aclTokenClone
+      summary: Create an ACL token with the links of another.
+      x-permission: acl:write
+      requestBody: {content: {application/json: {schema: {type: object, properties: {Description: {type: string}}}}}}
+      responses: *isAclToken
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/tokens:
+    get:
+      tags: [acl]
+      operationId: aclTokenList
+      summary: List ACL tokens.
+      x-permission: acl:read
+      parameters: [*acl_stale, *acl_consistent, *acl_max_stale, *acl_index, *acl_wait, *acl_cached, *acl_policy, &acl_role {name: role, in: query, description: Only tokens linked to this role ID., schema: {type: string}}, &acl_authmethod {name: authmethod, in: query, description: Only objects of this auth method., schema: {type: string}}, &acl_servicename {name: servicename, in: query, description: Only tokens with this service identity., schema: {type: string}}]
+      responses: {'200': {description: The objects., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/AclToken'}}}}}, default: *aclError}
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/auth-method:
+    put:
+      tags: [acl]
+      operationId: aclAuthMethodCreate
+      summary: Create an auth method.
+      x-permission: acl:write
+      requestBody: &newAclAuthMethod {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/AclAuthMethod'}}}}
+      responses: &isAclAuthMethod {'200': {description: The object., content: {application/json: {schema: {$ref: '#/components/schemas/AclAuthMethod'}}}}, default: *aclError}
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/auth-method/{name}:
+    parameters: *aclPath_name
+    get:
+      tags: [acl]
+      operationId: aclAuthMethodRead
+      summary: Read an auth method.
+      x-permission: acl:read
+      parameters: *read
+      responses: *isAclAuthMethod
+      x-untried: tests/cluster/test_acl.py
+    put:
+      tags: [acl]
+      operationId: aclAuthMethodUpdate
+      summary: Replace an auth method.
+      x-permission: acl:write
+      requestBody: *newAclAuthMethod
+      responses: *isAclAuthMethod
+      x-untried: tests/cluster/test_acl.py
+    delete:
+      tags: [acl]
+      operationId: aclAuthMethodDelete
+      summary: Delete an auth method with its binding rules and tokens.
+      x-permission: acl:write
+      responses: *aclTrue
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/auth-methods:
+    get:
+      tags: [acl]
+      operationId: aclAuthMethodList
+      summary: List auth methods without their configuration.
+      x-permission: acl:read
+      parameters: *read
+      responses: {'200': {description: The objects., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/AclAuthMethod'}}}}}, default: *aclError}
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/binding-rule:
+    put:
+      tags: [acl]
+      operationId: aclBindingRuleCreate
+      summary: Create a binding rule.
+      x-permission: acl:write
+      requestBody: &newAclBindingRule {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/AclBindingRule'}}}}
+      responses: &isAclBindingRule {'200': {description: The object., content: {application/json: {schema: {$ref: '#/components/schemas/AclBindingRule'}}}}, default: *aclError}
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/binding-rule/{id}:
+    parameters: *aclPath_id
+    get:
+      tags: [acl]
+      operationId: aclBindingRuleRead
+      summary: Read a binding rule.
+      x-permission: acl:read
+      parameters: *read
+      responses: *isAclBindingRule
+      x-untried: tests/cluster/test_acl.py
+    put:
+      tags: [acl]
+      operationId: aclBindingRuleUpdate
+      summary: Replace a binding rule.
+      x-permission: acl:write
+      requestBody: *newAclBindingRule
+      responses: *isAclBindingRule
+      x-untried: tests/cluster/test_acl.py
+    delete:
+      tags: [acl]
+      operationId: aclBindingRuleDelete
+      summary: Delete a binding rule.
+      x-permission: acl:write
+      responses: *aclTrue
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/binding-rules:
+    get:
+      tags: [acl]
+      operationId: aclBindingRuleList
+      summary: List binding rules.
+      x-permission: acl:read
+      parameters: [*acl_stale, *acl_consistent, *acl_max_stale, *acl_index, *acl_wait, *acl_cached, *acl_authmethod]
+      responses: {'200': {description: The objects., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/AclBindingRule'}}}}}, default: *aclError}
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/import/{kind}:
+    parameters: &aclPath_kind204 [{name: kind, in: path, required: true, description: The kind of object or token., schema: {type: string, enum: [policy, role, auth-method, binding-rule, token]}}]
+    put:
+      tags: [acl]
+      operationId: aclImport
+      summary: Store an ACL object of another cluster with its IDs and secret.
+      x-permission: acl:write
+      requestBody: {required: true, content: {application/json: {schema: {type: object, description: The object as its read endpoint returned it.}}}}
+      responses: {'200': {description: 'The stored object, or true if it was ignored.', content: {application/json: {schema: {type: [object, boolean]}}}}, default: *aclError}
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/login:
+    post:
+      tags: [acl]
+      operationId: aclLogin
+      summary: Exchange an auth method's bearer token for an ACL token.
+      x-permission: anyone
+      requestBody: {required: true, content: {application/json: {schema: {type: object, properties: {AuthMethod: {type: string}, BearerToken: {type: string}, Meta: {$ref: '#/components/schemas/Texts'}}}}}}
+      responses: *isAclToken
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/logout:
+    post:
+      tags: [acl]
+      operationId: aclLogout
+      summary: 'Revoke the request''s token, which a login created.'
+      x-permission: any token
+      responses: *aclTrue
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/replication:
+    get:
+      tags: [acl]
+      operationId: aclReplication
+      summary: Read the status of ACL replication.
+      x-permission: anyone
+      responses: {'200': {description: Replication is always disabled., content: {application/json: {schema: {type: object, properties: {Enabled: {type: boolean}, Running: {type: boolean}}}}}}, default: *aclError}
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/templated-policies:
+    get:
+      tags: [acl]
+      operationId: aclTemplateList
+      summary: List the policy templates.
+      x-permission: acl:read
+      responses: {'200': {description: The templates by name., content: {application/json: {schema: {type: object, additionalProperties: {$ref: '#/components/schemas/AclTemplate'}}}}}, default: *aclError}
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/templated-policy/name/{name}:
+    parameters: *aclPath_name
+    get:
+      tags: [acl]
+      operationId: aclTemplateRead
+      summary: Read a policy template.
+      x-permission: acl:read
+      responses: {'200': {description: The template., content: {application/json: {schema: {$ref: '#/components/schemas/AclTemplate'}}}}, default: *aclError}
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/templated-policy/preview/{name}:
+    parameters: *aclPath_name
+    post:
+      tags: [acl]
+      operationId: aclTemplatePreview
+      summary: Render a policy template.
+      x-permission: acl:read
+      requestBody: {content: {application/json: {schema: {type: object, properties: {Name: {type: string}}}}}}
+      responses: *isAclPolicy
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/explain:
+    post:
+      tags: [acl]
+      operationId: aclExplain
+      summary: Test a permission and name the rule that decides it.
+      x-permission: any token
+      requestBody: {required: true, content: {application/json: {schema: {allOf: [{$ref: '#/components/schemas/AclPermission'}, {type: object, properties: {AccessorID: {type: string}, Rules: {type: string}}}]}}}}
+      responses: {'200': {description: The decision and its rule., content: {application/json: {schema: {type: object, properties: {Allow: {type: boolean}, AccessorID: {type: string}, Source: {type: string}, Rule: {type: string}, Reason: {type: string}}}}}}, default: *aclError}
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/internal/acl/authorize:
+    post:
+      tags: [acl]
+      operationId: aclAuthorize
+      summary: Test several permissions of the request's token.
+      x-permission: any token
+      requestBody: {required: true, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/AclPermission'}}}}}
+      responses: {'200': {description: One decision per permission., content: {application/json: {schema: {type: array, items: {allOf: [{$ref: '#/components/schemas/AclPermission'}, {type: object, properties: {Allow: {type: boolean}}}]}}}}}, default: *aclError}
+      x-untried: tests/cluster/test_acl.py
+
+  /v1/agent/token/{kind}:
+    parameters: &aclPath_kind266 [{name: kind, in: path, required: true, description: The kind of object or token., schema: {type: string, enum: [default, agent, agent_recovery, replication, config_file_service_registration, dns, acl_token, acl_agent_token, agent_master, acl_agent_master_token, acl_replication_token]}}]
+    put:
+      tags: [agent]
+      operationId: agentToken
+      summary: Set one of the agent's own ACL tokens.
+      x-permission: agent:write
+      requestBody: {required: true, content: {application/json: {schema: {type: object, properties: {Token: {type: string}}}}}}
+      responses: {'200': {description: The token is set. Empty body.}, default: *aclError}
+      x-untried: tests/cluster/test_acl.py
+
 components:
+  securitySchemes:
+    token: {type: apiKey, in: header, name: X-Consul-Token, description: The secret ID of an ACL token.}
+    bearer: {type: http, scheme: bearer, description: The same secret as a bearer token.}
   headers:
     X-Consul-Index: {description: Index of the last change affecting the result; at least 1., schema: {type: integer, minimum: 1}}
     X-Consul-KnownLeader: {description: Whether the server knows a leader., schema: {type: boolean}}
@@ -3643,6 +4032,9 @@ components:
       content: {text/plain: {schema: {type: string}}}
     BadBody:
       description: Invalid request body.
+      content: {text/plain: {schema: {type: string}}}
+    AclError:
+      description: 401 with ACLs disabled; 403 for a denial or a missing token or policy; 404 for other missing objects; 400 or 500 for invalid input.
       content: {text/plain: {schema: {type: string}}}
     Conflict:
       description: The request conflicts with the cluster's state.
@@ -3702,6 +4094,8 @@ components:
       type: [string, integer]
     Names: {type: [array, 'null'], items: {type: string}}
     Texts: {type: [object, 'null'], additionalProperties: {type: string}}
+    AclPermission: {type: object, required: [Resource, Access], properties: {Resource: {type: string}, Segment: {type: string}, Access: {type: string, enum: [read, list, write, write-prefix]}}}
+    AclTemplate: {type: object, properties: {TemplateName: {type: string}, Schema: {type: string}, Template: {type: string}, Description: {type: string}}}
     TxnOp:
       type: object
       description: Exactly one of the five operation types.
@@ -3782,6 +4176,11 @@ components:
         Checks: {$ref: '#/components/schemas/SnapshotCounts'}
         Services: {$ref: '#/components/schemas/SnapshotCounts'}
         Queries: {$ref: '#/components/schemas/SnapshotCounts'}
+        Policies: {$ref: '#/components/schemas/SnapshotCounts'}
+        Roles: {$ref: '#/components/schemas/SnapshotCounts'}
+        AuthMethods: {$ref: '#/components/schemas/SnapshotCounts'}
+        BindingRules: {$ref: '#/components/schemas/SnapshotCounts'}
+        Tokens: {$ref: '#/components/schemas/SnapshotCounts'}
         LocksLost: {type: integer}
         Changes:
           type: array
@@ -3791,7 +4190,7 @@ components:
             required: [Change, Kind, Key]
             properties:
               Change: {type: string, enum: [added, changed, removed]}
-              Kind: {type: string, enum: [key, session, node, check]}
+              Kind: {type: string, description: 'Such as key, session, node or ACL token.'}
               Key: {type: string}
     PreparedQueryRequest:
       type: object
@@ -4122,6 +4521,72 @@ components:
         SyncTime: {$ref: '#/components/schemas/Timing'}
         SnapshotTime: {$ref: '#/components/schemas/Timing'}
     # Records, written by net/api/openapi_test.cc.
+    AclAuthMethod:
+      type: object
+      properties:
+        Name: {type: string}
+        Type: {type: string}
+        DisplayName: {type: string, description: Missing when empty.}
+        Description: {type: string}
+        MaxTokenTTL: {type: string, description: Missing when empty.}
+        TokenLocality: {type: string, description: Missing when empty.}
+        Config: {type: object, additionalProperties: {}, description: Missing when empty.}
+        CreateIndex: {type: integer}
+        ModifyIndex: {type: integer}
+    AclBindingRule:
+      type: object
+      properties:
+        ID: {type: string}
+        Description: {type: string}
+        AuthMethod: {type: string}
+        Selector: {type: string}
+        BindType: {type: string}
+        BindName: {type: string}
+        BindVars: {type: object, properties: {Name: {type: string}}, description: Missing when empty.}
+        CreateIndex: {type: integer}
+        ModifyIndex: {type: integer}
+    AclPolicy:
+      type: object
+      properties:
+        ID: {type: string}
+        Name: {type: string}
+        Description: {type: string}
+        Rules: {type: string, description: Missing when empty.}
+        Datacenters: {type: [array, 'null'], items: {type: string}}
+        Hash: {type: [string, 'null'], contentEncoding: base64}
+        CreateIndex: {type: integer}
+        ModifyIndex: {type: integer}
+    AclRole:
+      type: object
+      properties:
+        ID: {type: string}
+        Name: {type: string}
+        Description: {type: string}
+        Policies: {type: array, items: {type: object, properties: {ID: {type: string}, Name: {type: string}}}, description: Missing when empty.}
+        ServiceIdentities: {type: array, items: {type: object, properties: {ServiceName: {type: string}, Datacenters: {type: array, items: {type: string}}}}, description: Missing when empty.}
+        NodeIdentities: {type: array, items: {type: object, properties: {NodeName: {type: string}, Datacenter: {type: string}}}, description: Missing when empty.}
+        TemplatedPolicies: {type: array, items: {type: object, properties: {TemplateName: {type: string}, TemplateVariables: {type: object, properties: {Name: {type: string}}}, Datacenters: {type: array, items: {type: string}}}}, description: Missing when empty.}
+        Hash: {type: [string, 'null'], contentEncoding: base64}
+        CreateIndex: {type: integer}
+        ModifyIndex: {type: integer}
+    AclToken:
+      type: object
+      properties:
+        AccessorID: {type: string}
+        SecretID: {type: string}
+        Description: {type: string}
+        Roles: {type: array, items: {type: object, properties: {ID: {type: string}, Name: {type: string}}}, description: Missing when empty.}
+        Local: {type: boolean}
+        AuthMethod: {type: string, description: Missing when empty.}
+        ExpirationTime: {type: string, description: Missing when empty.}
+        CreateTime: {type: string}
+        Policies: {type: array, items: {type: object, properties: {ID: {type: string}, Name: {type: string}}}, description: Missing when empty.}
+        ServiceIdentities: {type: array, items: {type: object, properties: {ServiceName: {type: string}, Datacenters: {type: array, items: {type: string}}}}, description: Missing when empty.}
+        NodeIdentities: {type: array, items: {type: object, properties: {NodeName: {type: string}, Datacenter: {type: string}}}, description: Missing when empty.}
+        TemplatedPolicies: {type: array, items: {type: object, properties: {TemplateName: {type: string}, TemplateVariables: {type: object, properties: {Name: {type: string}}}, Datacenters: {type: array, items: {type: string}}}}, description: Missing when empty.}
+        Hash: {type: [string, 'null'], contentEncoding: base64}
+        CreateIndex: {type: integer}
+        ModifyIndex: {type: integer}
     AgentMember:
       type: object
       properties:
