@@ -12,3 +12,8 @@ bootstrap_expect = 1
 # "{{ GetPrivateIP }}". As it is, nobody but this machine does.
 # bind_addr = "{{ GetPrivateIP }}"
 # retry_join = ["db1.example", "10.0.0.3"]
+
+# TLS, gossip encryption and default-deny ACLs for a new cluster: `secure` on the first server. Other
+# nodes set a join token from its /var/lib/konsul/secure instead of server and bootstrap_expect.
+# secure     = true
+# join_token = "/etc/konsul.d/agent-join.token"
