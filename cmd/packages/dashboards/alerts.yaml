@@ -82,3 +82,22 @@ groups:
           summary: >-
             Replicas of {{ $labels.job }} differed within the last hour. See "State digests" in
             docs/operations/upgrade.md.
+      - alert: KonsulCertificateExpiring
+        # auto_encrypt renews with at least 18 h left. Its certificates are recognized by never having more than 72 h.
+        expr: >-
+          konsul_tls_certificate_expiry_seconds < 12 * 3600
+          or (konsul_tls_certificate_expiry_seconds < 14 * 86400
+          and max_over_time(konsul_tls_certificate_expiry_seconds[14d]) > 73 * 3600)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            A certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}. Replace it and reload, or
+            check the log for auto_encrypt errors; see "Rotation" in docs/operations/tls.md.
+      - alert: KonsulAuditEntriesLost
+        expr: increase(konsul_audit_lost_entries_total[1h]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            {{ $labels.instance }} dropped audit entries within the last hour. Check the free space and speed of the disk
+            that holds `audit.path`.
