@@ -1,0 +1,380 @@
+"""A request for each endpoint, and the data and tokens it is tried with. Works on Consul too.
+
+All data exists twice: under "app", which the prefix token may write, and under "hush", which it
+may not see. A row with $x is sent for both.
+"""
+
+import base64
+import contextlib
+import dataclasses
+import json
+import pathlib
+import re
+import string
+
+from acl_support import MANAGEMENT_POLICY, ROOT, Client, kubernetes_method, next_event, rules
+from harness import Reply, wait_until
+
+OPENAPI = pathlib.Path(__file__).parents[2] / "docs/reference/openapi.yaml"
+GOSSIP_KEY, SPARE_KEY, NEW_KEY = (base64.b64encode(bytes([n]) * 32).decode() for n in (1, 2, 3))
+TOKENS = ("management", "read-only", "prefix", "none", "unknown", "expired")
+NAMED = ("key", "service", "node", "session", "event", "query")
+
+
+def operations():
+    """{operationId: (method, path, x-permission)}. By pattern, because PyYAML is no dependency."""
+    found, path = {}, ""
+    paths = OPENAPI.read_text().partition("\npaths:\n")[2].partition("\ncomponents:")[0]
+    for block in re.split(r"\n(?=  ['\"]?/|    (?:get|put|post|delete|patch|head):)", paths):
+        head = block.strip().partition(":")[0].strip("'\"")
+        if head.startswith("/"):
+            path = head
+        elif head in ("get", "put", "post", "delete", "patch", "head"):
+            name, permission = (re.search(rf"^      {key}: (.*)", block, re.M)[1].strip("'\"")
+                                for key in ("operationId", "x-permission"))
+            found[name] = (head.upper(), path, permission)
+    return found
+
+
+@dataclasses.dataclass
+class Row:
+    operation: str
+    request: str  # METHOD TARGET [BODY]
+    shows: str = ""  # in the response if and only if the token is allowed
+    allowed: int = 200
+    denied: int = 403
+    needs: str = ""  # where this request needs something other than x-permission
+    reveals: str = ""  # a hidden name that the response has for every token, as in Consul
+    consul: bool = True  # Consul 1.7.3 has it
+
+    def variants(self):
+        return ("app", "hush") if re.search(r"\$(x|session|query)", self.request + self.shows) else ("",)
+
+
+def filtered(operation, request, shows, **more):
+    return Row(operation, request, shows, **{"denied": 200, **more})
+
+
+def extension(*rows):
+    return [dataclasses.replace(row, consul=False) for row in rows]
+
+
+def acl_object(name, kind, plural, create, update):
+    return [
+        Row(f"acl{name}List", f"GET /v1/acl/{plural}", "hush-acl"),
+        Row(f"acl{name}Read", f"GET /v1/acl/{kind}/$acl{name}", "hush-acl"),
+        Row(f"acl{name}Create", f"PUT /v1/acl/{kind} {create}"),
+        Row(f"acl{name}Update", f"PUT /v1/acl/{kind}/$acl{name} {update}"),
+        Row(f"acl{name}Delete", f"DELETE /v1/acl/{kind}/$acl{name}"),
+    ]
+
+
+INSTANCE = ('{"instance":{"instanceId":"$x-id","app":"$x-java","hostName":"$x-host","ipAddr":"127.0.0.9",'
+            '"status":"UP","vipAddress":"$x-vip","secureVipAddress":"$x-vip",'
+            '"leaseInfo":{"durationInSecs":3600}}}')
+BINDING = '{"AuthMethod":"method","BindType":"service","BindName":"other"}'
+QUESTION = '{"Resource":"key","Segment":"k","Access":"read"}'
+NO_ID = "99999999-9999-4999-8999-999999999999"
+
+# Reads run first. Allowed writes run last and in this order, so each may use what an earlier one left.
+ROWS = [
+    Row("kvGet", "GET /v1/kv/$x/$x-key?raw", "$x-value"),
+    filtered("kvGet", "GET /v1/kv/$x/?recurse", "$x-key", denied=404),
+    filtered("kvGet", "GET /v1/kv/$x?keys&separator=/", '"$x/"', denied=404),
+    Row("kvPut", "PUT /v1/kv/$x/new v"),
+    Row("kvPut", "PUT /v1/kv/$x/lock?acquire=$session v"),
+    Row("kvDelete", "DELETE /v1/kv/$x/new"),
+    Row("txn", 'PUT /v1/txn [{"KV":{"Verb":"set","Key":"$x/txn"}}]', denied=409, needs="key:write"),
+    Row("txn", 'PUT /v1/txn [{"Node":{"Verb":"set","Node":{"Node":"$x-txn","Address":"127.0.0.9"}}}]',
+        denied=409, needs="node:write"),
+    Row("txn", 'PUT /v1/txn [{"Service":{"Verb":"set","Node":"$x-txn","Service":{"ID":"$x-txn",'
+        '"Service":"$x-txn"}}}]', denied=409, needs="service:write"),
+    Row("txn", 'PUT /v1/txn [{"Check":{"Verb":"set","Check":{"Node":"$x-txn","CheckID":"c","Name":"c"}}}]',
+        denied=409, needs="node:write"),
+    filtered("txn", 'PUT /v1/txn [{"KV":{"Verb":"get-tree","Key":"$x/"}}]', "$x-key", needs="key:read"),
+    Row("kvDelete", "DELETE /v1/kv/$x/?recurse"),
+
+    filtered("sessionInfo", "GET /v1/session/info/$session", "$x-session"),
+    filtered("sessionNode", "GET /v1/session/node/$x-node", "$x-session"),
+    filtered("sessionList", "GET /v1/session/list", "$x-session"),
+    Row("sessionCreate", 'PUT /v1/session/create {"Node":"$x-node","Checks":[]}'),
+    Row("sessionRenew", "PUT /v1/session/renew/$session", reveals="$x-node"),
+    Row("sessionDestroy", "PUT /v1/session/destroy/$session", reveals="$x-node"),
+    filtered("eventList", "GET /v1/event/list", "$x-event"),
+    Row("eventFire", "PUT /v1/event/fire/$x-new"),
+
+    filtered("queryList", "GET /v1/query", "$x-query"),
+    Row("queryInfo", "GET /v1/query/$query", "$x-svc", reveals="$x-query"),
+    Row("queryExplain", "GET /v1/query/$x-query/explain", "$x-svc"),
+    filtered("queryExecute", "GET /v1/query/$x-query/execute", "$x-meta", reveals="$x-svc"),
+    Row("queryCreate", 'POST /v1/query {"Name":"$x-new","Service":{"Service":"$x-svc"}}'),
+    Row("queryUpdate", 'PUT /v1/query/$query {"Name":"$x-query","Service":{"Service":"$x-local"}}'),
+    Row("queryDelete", "DELETE /v1/query/$query", reveals="$x-query"),
+
+    Row("catalogDatacenters", "GET /v1/catalog/datacenters", "dc1"),
+    filtered("catalogNodes", "GET /v1/catalog/nodes", "$x-node"),
+    # A service's tags need no node:read, unless the request selects nodes.
+    filtered("catalogServices", "GET /v1/catalog/services", "$x-svc", reveals="hush-tag"),
+    filtered("catalogServices", "GET /v1/catalog/services?node-meta=m:$x-meta", "$x-tag"),
+    filtered("catalogService", "GET /v1/catalog/service/$x-svc", "$x-meta"),
+    filtered("catalogConnect", "GET /v1/catalog/connect/$x-svc", "$x-meta"),
+    filtered("catalogNode", "GET /v1/catalog/node/$x-node", "$x-meta"),
+    filtered("catalogNodeServices", "GET /v1/catalog/node-services/$x-node", "$x-meta"),
+    filtered("healthService", "GET /v1/health/service/$x-svc", "$x-meta"),
+    filtered("healthConnect", "GET /v1/health/connect/$x-svc", "$x-meta"),
+    filtered("healthChecks", "GET /v1/health/checks/$x-svc", "$x-output"),
+    filtered("healthNode", "GET /v1/health/node/$x-node", "$x-output"),
+    filtered("healthState", "GET /v1/health/state/passing", "$x-output"),
+    Row("coordinateDatacenters", "GET /v1/coordinate/datacenters"),
+    filtered("coordinateNodes", "GET /v1/coordinate/nodes", "$x-node"),
+    Row("coordinateNode", "GET /v1/coordinate/node/$x-node", "Vec"),
+    Row("coordinateUpdate", 'PUT /v1/coordinate/update {"Node":"$x-node","Coord":{"Vec":[2,0,0,0,0,0,0,0]}}'),
+    Row("catalogRegister", 'PUT /v1/catalog/register {"Node":"$x-new","Address":"127.0.0.9"}'),
+    Row("catalogRegister", 'PUT /v1/catalog/register {"Node":"hush-node","SkipNodeUpdate":true,'
+        '"Service":{"Service":"$x-new"}}'),
+    Row("catalogDeregister", 'PUT /v1/catalog/deregister {"Node":"hush-node","ServiceID":"$x-new"}'),
+    Row("catalogDeregister", 'PUT /v1/catalog/deregister {"Node":"$x-node"}'),
+
+    filtered("agentServices", "GET /v1/agent/services", "$x-local"),
+    filtered("agentChecks", "GET /v1/agent/checks", "$x-notes"),
+    Row("agentService", "GET /v1/agent/service/$x-local", "$x-meta"),
+    Row("agentServiceHealth", "GET /v1/agent/health/service/id/$x-local", "$x-meta"),
+    Row("agentServiceHealthByName", "GET /v1/agent/health/service/name/$x-local", "$x-meta"),
+    Row("agentServiceRegister", 'PUT /v1/agent/service/register {"Name":"$x-new"}'),
+    Row("agentCheckRegister", 'PUT /v1/agent/check/register {"Name":"$x-c","ServiceID":"$x-local",'
+        '"TTL":"1h"}'),
+    Row("agentCheckRegister", 'PUT /v1/agent/check/register {"Name":"of-node","TTL":"1h"}'),
+    Row("agentCheckWarn", "PUT /v1/agent/check/warn/service:$x-local"),
+    Row("agentCheckFail", "PUT /v1/agent/check/fail/service:$x-local"),
+    Row("agentCheckPass", "PUT /v1/agent/check/pass/service:$x-local?note=n"),
+    Row("agentCheckUpdate", 'PUT /v1/agent/check/update/service:$x-local {"Status":"critical"}'),
+    Row("agentCheckDeregister", "PUT /v1/agent/check/deregister/service:$x-local"),
+    Row("agentServiceMaintenance", "PUT /v1/agent/service/maintenance/$x-local?enable=true"),
+    Row("agentServiceDeregister", "PUT /v1/agent/service/deregister/$x-local"),
+    Row("agentMaintenance", "PUT /v1/agent/maintenance?enable=true"),
+
+    Row("statusLeader", "GET /v1/status/leader", ":8300"),
+    Row("statusPeers", "GET /v1/status/peers", ":8300"),
+    Row("agentSelf", "GET /v1/agent/self", "NodeID"),
+    filtered("agentMembers", "GET /v1/agent/members", "$node"),
+    Row("agentMetrics", "GET /v1/agent/metrics", "Gauges"),
+    Row("agentHost", "GET /v1/agent/host", "Memory"),
+    Row("agentMonitor", "GET /v1/agent/monitor"),
+    Row("agentReload", "PUT /v1/agent/reload"),
+    Row("agentJoin", "PUT /v1/agent/join/$host"),
+    Row("agentForceLeave", "PUT /v1/agent/force-leave/nobody", allowed=500),
+    Row("agentToken", 'PUT /v1/agent/token/replication {"Token":"other"}'),
+    Row("keyringList", "GET /v1/operator/keyring", GOSSIP_KEY),
+    Row("keyringInstall", 'POST /v1/operator/keyring {"Key":"$newKey"}'),
+    Row("keyringRemove", 'DELETE /v1/operator/keyring {"Key":"$spareKey"}'),
+    Row("keyringUse", 'PUT /v1/operator/keyring {"Key":"$gossipKey"}'),
+    Row("raftConfiguration", "GET /v1/operator/raft/configuration", "Voter"),
+    Row("raftRemovePeer", f"DELETE /v1/operator/raft/peer?id={NO_ID}", allowed=500),
+    Row("autopilotConfiguration", "GET /v1/operator/autopilot/configuration", "MaxTrailingLogs"),
+    Row("autopilotHealth", "GET /v1/operator/autopilot/health", "FailureTolerance"),
+    Row("autopilotConfigure", 'PUT /v1/operator/autopilot/configuration {"MaxTrailingLogs":7,'
+        '"LastContactThreshold":"1s","ServerStabilizationTime":"1s"}'),
+    Row("snapshotSave", "GET /v1/snapshot"),
+    Row("snapshotRestore", "PUT /v1/snapshot no archive", allowed=400),
+
+    Row("aclBootstrap", "PUT /v1/acl/bootstrap", allowed=403),
+    Row("aclLogin", 'POST /v1/acl/login {"AuthMethod":"missing","BearerToken":"x"}', allowed=403),
+    Row("aclLogout", "POST /v1/acl/logout", allowed=403),
+    Row("aclReplication", "GET /v1/acl/replication"),
+    Row("aclTokenSelf", "GET /v1/acl/token/self", "AccessorID"),
+    Row("aclTokenClone", "PUT /v1/acl/token/$aclToken/clone {}"),
+    Row("aclRoleReadByName", "GET /v1/acl/role/name/role", "hush-acl"),
+    *acl_object("Token", "token", "tokens", "{}", '{"Description":"d"}'),
+    *acl_object("Role", "role", "roles", '{"Name":"new"}', '{"Name":"renamed"}'),
+    *acl_object("Policy", "policy", "policies", '{"Name":"new"}', '{"Name":"renamed"}'),
+    *acl_object("BindingRule", "binding-rule", "binding-rules", BINDING, BINDING),
+    *acl_object("AuthMethod", "auth-method", "auth-methods", "$newMethod", "$method"),
+    Row("aclAuthorize", f"POST /v1/internal/acl/authorize [{QUESTION}]", "Allow"),
+
+    *extension(
+        Row("aclPolicyReadByName", "GET /v1/acl/policy/name/policy", "hush-acl"),
+        Row("aclTokenRead", "GET /v1/acl/token/$aclToken?expanded=true", "ExpandedPolicies"),
+        Row("aclTokenSelf", "GET /v1/acl/token/self?expanded=true", "ExpandedPolicies", needs="acl:read"),
+        Row("aclImport", f'PUT /v1/acl/import/policy {{"ID":"{NO_ID}","Name":"imported"}}'),
+        Row("aclExplain", f"POST /v1/acl/explain {QUESTION}", "Reason"),
+        Row("aclExplain", f'POST /v1/acl/explain {QUESTION[:-1]},"AccessorID":"$aclToken"}}', "Reason",
+            needs="acl:read"),
+        Row("aclTemplateList", "GET /v1/acl/templated-policies", "builtin/dns"),
+        Row("aclTemplateRead", "GET /v1/acl/templated-policy/name/builtin/dns", "Template"),
+        Row("aclTemplatePreview", 'POST /v1/acl/templated-policy/preview/builtin/node {"Name":"n"}', "Rules"),
+        filtered("stream", "GET /v1/stream", "$x-key"),
+        filtered("stream", "GET /v1/stream?prefix=$x/", "$x-key"),
+        filtered("streamServices", "GET /v1/stream/services", "$x-meta"),
+        filtered("streamServices", "GET /v1/stream/services?service=$x-svc", "$x-meta"),
+        filtered("catalogDependencies", "GET /v1/catalog/dependencies", "$x-db"),
+        filtered("healthExplain", "GET /v1/health/explain/$x-svc", "$x-node"),
+        filtered("discoveryPrometheus", "GET /v1/discovery/prometheus", "$x-meta"),
+        Row("agentCheckResults", "GET /v1/agent/check/results/service:$x-local"),
+        Row("agentVersion", "GET /v1/agent/version"),
+        Row("autopilotState", "GET /v1/operator/autopilot/state", "Voters"),
+        Row("operatorUsage", "GET /v1/operator/usage", "Usage"),
+        Row("raftTransferLeader", "POST /v1/operator/raft/transfer-leader", allowed=500),
+        Row("raftTransferLeaderPut", "PUT /v1/operator/raft/transfer-leader", allowed=500),
+        Row("clusterStatus", "GET /v1/cluster/status"),
+        Row("clusterLeader", "GET /v1/cluster/leader"),
+        Row("clusterPeers", "GET /v1/cluster/peers"),
+        Row("clusterStats", "GET /v1/cluster/stats"),
+        Row("clusterJoin", "POST /v1/cluster/join not JSON", allowed=400),
+        Row("clusterJoinPut", "PUT /v1/cluster/join not JSON", allowed=400),
+        Row("clusterLeave", "POST /v1/cluster/leave/nobody", allowed=404),
+        Row("clusterLeavePut", "PUT /v1/cluster/leave/nobody", allowed=404),
+        Row("clusterSnapshot", "POST /v1/cluster/snapshot"),
+        Row("clusterSnapshotPut", "PUT /v1/cluster/snapshot"),
+        filtered("eurekaApps", "GET /eureka/apps", "$x-meta"),
+        filtered("eurekaApps", "GET /eureka/v2/apps", "$x-meta"),
+        filtered("eurekaDelta", "GET /eureka/apps/delta", "$x-meta"),
+        filtered("eurekaApp", "GET /eureka/apps/$x-svc", "$x-meta", denied=404),
+        filtered("eurekaInstance", "GET /eureka/instances/$x-node:$x-svc", "$x-meta", denied=404),
+        filtered("eurekaVip", "GET /eureka/vips/$x-svc", "$x-meta"),
+        filtered("eurekaSecureVip", "GET /eureka/svips/$x-svc", "$x-meta"),
+        Row("eurekaRegister", f"POST /eureka/apps/$x-java {INSTANCE}", allowed=204),
+        Row("eurekaRenew", "PUT /eureka/apps/$x-java/$x-id"),
+        Row("eurekaMetadata", "PUT /eureka/apps/$x-java/$x-id/metadata?a=b"),
+        Row("eurekaOverride", "PUT /eureka/apps/$x-java/$x-id/status?value=DOWN"),
+        Row("eurekaEndOverride", "DELETE /eureka/apps/$x-java/$x-id/status"),
+        Row("eurekaCancel", "DELETE /eureka/apps/$x-java/$x-id"),
+    ),
+    Row("agentLeave", "PUT /v1/agent/leave"),
+]
+
+
+@dataclasses.dataclass
+class Case:
+    row: Row
+    variant: str
+    permission: str
+
+    def __str__(self):
+        return self.row.request.replace("$x", self.variant) + (f" ({self.variant})" if self.variant else "")
+
+    def writes(self):
+        return self.permission.endswith(":write") or self.row.operation == "snapshotRestore"
+
+    def allowed(self):
+        """The tokens that have the permission, strongest first."""
+        if self.permission in ("anyone", "any token"):
+            return TOKENS if self.permission == "anyone" else TOKENS[:4]
+        resource, _, access = self.permission.partition(":")
+        return ("management", *["read-only"] * (access == "read"),
+                *["prefix"] * (resource in NAMED and self.variant == "app"))
+
+
+def cases():
+    table = operations()
+    return [Case(row, variant, row.needs or table[row.operation][2])
+            for row in ROWS for variant in row.variants()]
+
+
+class Fixture:
+    """Fills a default-deny cluster through `node`, whose agent token must be the management token."""
+
+    def __init__(self, node, is_consul=False):
+        self.node, self.root = node, Client(node, ROOT)
+        root = self.root
+        expiring = root.put("/v1/acl/token", {
+            "Policies": [{"ID": MANAGEMENT_POLICY}], "ExpirationTTL": "1m" if is_consul else "500ms"})
+        Client(node, expiring["SecretID"]).request("GET", "/v1/agent/self")  # cached while it is valid
+        reader = rules(**{f"{kind}_prefix": {"": "read"} for kind in (*NAMED, "agent")},
+                       acl="read", operator="read", keyring="read")
+        writer = rules(**{f"{kind}_prefix": {"app": "write"} for kind in NAMED})
+        self.secrets = {
+            "management": ROOT, "read-only": root.token(reader)["SecretID"],
+            "prefix": root.token(writer)["SecretID"], "none": "", "unknown": NO_ID,
+            "expired": expiring["SecretID"]}
+        self.names = {"node": node.name, "host": node.host,
+                      "gossipKey": GOSSIP_KEY, "spareKey": SPARE_KEY, "newKey": NEW_KEY}
+        self.ids = {"": {}}
+        self._add_acl_objects()
+        self._add_catalog()
+        for x in ("app", "hush"):
+            self._add_data(x, is_consul)
+        root.call("POST", "/v1/operator/keyring", {"Key": SPARE_KEY})
+        for target, text in (("/v1/coordinate/nodes", "hush-node"), ("/v1/event/list", "hush-event"),
+                             ("/v1/health/checks/app-local", "passing"),
+                             ("/v1/health/checks/hush-local", "passing"),
+                             (f"/v1/health/node/{node.name}", "serfHealth"),
+                             ("/v1/operator/autopilot/health", "Servers")):
+            wait_until(f"{text} in {target}",
+                       lambda target=target, text=text: text in json.dumps(root.get(target)))
+        expired = Client(node, expiring["SecretID"])
+        wait_until("the token to expire", lambda: expired.status("GET", "/v1/agent/self") == 403, 120)
+
+    def _add_acl_objects(self):
+        def add(kind, **fields):
+            return self.root.put(f"/v1/acl/{kind}", {"Description": "hush-acl", **fields})
+        method = kubernetes_method("method", self.node)
+        policy = add("policy", Name="policy", Rules=rules(key={"hush-rule": "read"}))
+        token = add("token", Policies=[{"ID": policy["ID"]}])
+        self.other_secret = token["SecretID"]
+        self.names |= {
+            "aclPolicy": policy["ID"], "aclToken": token["AccessorID"],
+            "aclRole": add("role", Name="role")["ID"], "aclAuthMethod": add("auth-method", **method)["Name"],
+            "aclBindingRule": add("binding-rule", **json.loads(BINDING))["ID"],
+            "method": json.dumps(method), "newMethod": json.dumps({**method, "Name": "new"})}
+
+    def _add_catalog(self):
+        """Each service on each node; an instance is visible only if both are."""
+        for node, address in (("app", "127.0.0.7"), ("hush", "127.0.0.8")):
+            for service in ("app", "hush"):
+                x = "app" if node == service == "app" else "hush"
+                self.root.put("/v1/catalog/register", {
+                    "Node": f"{node}-node", "Address": address, "NodeMeta": {"m": f"{node}-meta"},
+                    "Service": {"Service": f"{service}-svc", "ID": f"{service}-svc", "Port": 80,
+                                "Tags": [f"{x}-tag"], "Meta": {"m": f"{x}-meta", "depends-on": f"{x}-db"},
+                                "Connect": {"Native": True}},
+                    "Check": {"Name": f"{service}-check", "ServiceID": f"{service}-svc",
+                              "Status": "passing", "Output": f"{x}-output"}})
+
+    def _add_data(self, x, is_consul):
+        root = self.root
+        root.put(f"/v1/kv/{x}/{x}-key", f"{x}-value")
+        root.put(f"/v1/event/fire/{x}-event", f"{x}-value")
+        root.put("/v1/coordinate/update", {"Node": f"{x}-node", "Coord": {"Vec": [1] + [0] * 7}})
+        root.put("/v1/agent/service/register", {
+            "Name": f"{x}-local", "Meta": {"m": f"{x}-meta"},
+            "Check": {"TTL": "1h", "Status": "passing", "Notes": f"{x}-notes"}})
+        if not is_consul:
+            root.call("POST", f"/eureka/apps/{x}-java", INSTANCE.replace("$x", x))
+        root.call("POST", "/v1/query", {
+            "Name": f"{x}-with-token", "Token": self.other_secret, "Service": {"Service": f"{x}-svc"}})
+        self.ids[x] = {
+            "session": root.put("/v1/session/create", {
+                "Name": f"{x}-session", "Node": f"{x}-node", "Checks": [], "TTL": "1h"})["ID"],
+            "query": root.call("POST", "/v1/query", {
+                "Name": f"{x}-query", "Service": {"Service": f"{x}-svc"}})["ID"]}
+
+    def expand(self, text, variant):
+        return string.Template(text).substitute(self.names, x=variant, **self.ids[variant])
+
+    def send(self, case, token, parameter="", **headers):
+        """Of a stream, the body is the first event."""
+        client = Client(self.node, self.secrets[token])
+        method, target, *body = self.expand(case.row.request, case.variant).split(" ", 2)
+        if parameter:
+            target += ("&" if "?" in target else "?") + parameter
+        if not target.startswith(("/v1/stream", "/v1/agent/monitor")):
+            return client.request(method, target, *body, **headers)
+        with contextlib.closing(client.send(target)) as connection:
+            response = connection.getresponse()
+            if response.status != 200:
+                return Reply(response.status, response.headers, response.read())
+            return Reply(200, response.headers, next_event(response).encode() if "stream" in target else b"")
+
+    def leaks(self, case, token, reply):
+        """The hidden data in a response that the request did not contain."""
+        text = reply.body.decode(errors="replace") + str(reply.headers)
+        hidden = [] if token == "management" else [
+            secret for secret in (*self.secrets.values(), self.other_secret)
+            if secret and secret != self.secrets[token]]
+        if token not in ("management", "read-only"):
+            for x in ("hush",) if token == "prefix" else ("hush", "app"):
+                hidden += [*re.findall(rf"\b{x}-[a-z]+", text.lower()), *self.ids[x].values(),
+                           base64.b64encode(f"{x}-value".encode()).decode()]
+            hidden += [GOSSIP_KEY]
+        known = self.expand(case.row.request, case.variant)
+        return sorted({each for each in hidden if each.lower() in text.lower() and each not in known})
