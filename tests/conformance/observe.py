@@ -8,6 +8,8 @@ import shlex
 import subprocess
 import time
 
+from acl_matrix import GOSSIP_KEY, TOKENS, Fixture, cases
+from acl_support import ROOT, Client, kubernetes_method
 from harness import Server, fresh_subnet, wait_until
 from targets import Targets
 
@@ -19,6 +21,10 @@ CONFIG = {
     "disable_update_check": True, "performance": {"raft_multiplier": 3},
     "dns_config": {"service_ttl": {"*": "5s", "own": "30s"}},
     "http_config": {"block_endpoints": ["/v1/agent/host"], "response_headers": {"X-A": "b"}},
+}
+SECURED = {
+    **CONFIG, "datacenter": "dc1", "http_config": {}, "encrypt": GOSSIP_KEY,
+    "acl": {"enabled": True, "default_policy": "deny", "tokens": {"master": ROOT, "agent": ROOT}},
 }
 # They differ from run to run, or between any two versions.
 VOLATILE = {"CreateIndex", "ModifyIndex", "Index", "ContentHash", "LTime", "LastContact"}
@@ -35,7 +41,7 @@ def run(*command, cwd=None):
 
 
 class Subject:
-    """One program under test. Each public method returns {row: observation}."""
+    """One program under test. Each method named after a table returns {row: observation}."""
 
     def __init__(self, test, program):
         self.test, self.program = test, program
@@ -50,13 +56,16 @@ class Subject:
         path.write_text(text)
         return str(path)
 
-    def _start(self, **variables):
+    def start(self, config=CONFIG, **variables):
         self.test.adopt(self.server).start(
             [f"-bind={self.host}", f"-client={self.host}", f"-data-dir={self.server.data}",
-             "-config-file=" + self._file("agent.json", json.dumps(CONFIG))],
+             "-config-file=" + self._file("agent.json", json.dumps(config))],
             env={**os.environ, **variables})
+        client = Client(self.server, ROOT if "acl" in config else "")
         wait_until("the server to be registered under its node_id", lambda: (
-            NODE_ID.encode() in self.server.api.request("GET", "/v1/health/service/consul").body))
+            NODE_ID.encode() in client.request("GET", "/v1/health/service/consul").body))
+        if "acl" in config:
+            wait_until("Consul to leave its legacy ACL mode", lambda: client.get("/v1/acl/policies"))
 
     def _value(self, text):
         text = re.sub(rf"(?!{NODE_ID})\b\w{{8}}(-\w{{4}}){{3}}-\w{{12}}", "UUID", text)
@@ -105,12 +114,65 @@ class Subject:
         return self._http(*row.split(" ", 2))
 
     def requests(self):
-        self._start()
+        self.start()
         return {row: self._send(row) for row in rows("requests.txt")}
+
+    def _acl_result(self, reply):
+        """Without hashes, times, the order of random IDs, and the details that follow a denial."""
+        text = reply.body.decode()
+        if reply.status == 403:
+            return {"status": 403, "body": re.search("Permission denied|ACL not found|$", text)[0]}
+        if reply.status != 200:
+            return {"status": reply.status}
+        text = re.sub(r'"(Hash|CreateTime|ExpirationTime|CACert)":"[^"]+"', r'"\1":"set"', text)
+        body = self._value(text)
+        if isinstance(body, list) and all(isinstance(each, dict) for each in body):
+            body.sort(key=lambda each: (each.get("Name", ""), each.get("Description", "")))
+        if isinstance(body, dict) and body.get("Policies"):
+            body["Policies"].sort(key=lambda link: link["Name"])
+        return {"status": 200, "body": body}
+
+    def acl(self):
+        self.start(SECURED)
+        names = {"KUBERNETES": json.dumps(kubernetes_method("", self.server)["Config"])}
+        secrets, seen = {None: ROOT, "nobody": ""}, {}
+        for row in rows("acl.txt"):
+            caller, request = re.fullmatch(r"(?:as (\S+) )?(.*)", row).groups()
+            request = re.sub(r"{([\w-]+)}", lambda name: names.get(name[1], name[0]), request)
+            reply = Client(self.server, secrets[caller]).request(*request.split(" ", 2))
+            if request.startswith("PUT /v1/acl/") and reply.status == 200:
+                stored = reply.json()
+                name = stored.get("Name") or stored.get("Description")
+                names.setdefault(name, stored.get("AccessorID") or stored.get("ID"))
+                secrets.setdefault(name or "", stored.get("SecretID"))
+            seen[row] = self._acl_result(reply)
+        return seen
+
+    def matrix(self):
+        """The status for each token, and the data that the response shows or leaks."""
+        self.start(SECURED)
+        fixture, seen = Fixture(self.server, self.is_consul), {}
+
+        def observe(case, token):
+            reply = fixture.send(case, token)
+            shown = fixture.expand(case.row.shows, case.variant)
+            words = [str(reply.status), *["shown"] * bool(shown and shown.encode() in reply.body)]
+            # Consul 1.7.3 names no resource in a denial; current versions do.
+            leaks = fixture.leaks(case, token, reply) if reply.status != 403 else []
+            seen.setdefault(str(case), {})[token] = " ".join(words + leaks)
+        table = [case for case in cases() if case.row.consul]
+        for case in table:
+            for token in TOKENS:
+                if not case.writes() or token not in case.allowed():
+                    observe(case, token)
+        for case in table:
+            if case.writes():
+                observe(case, case.allowed()[-1])
+        return seen
 
     def checks(self):
         port = str(Targets(self.test).server_port)
-        self._start(DOCKER_HOST=f"tcp://127.0.0.1:{port}")
+        self.start(DOCKER_HOST=f"tcp://127.0.0.1:{port}")
         table = rows("checks.txt")
         for number, row in enumerate(table):
             self._http("PUT", "/v1/agent/check/register",

@@ -9,6 +9,7 @@ import os
 import tomllib
 import unittest
 
+from acl_matrix import cases
 from harness import BIN, ClusterTest
 from observe import HERE, Subject, rows
 
@@ -49,6 +50,12 @@ class Tables(ClusterTest):
     def test_requests(self):
         self.compare("requests")
 
+    def test_acl(self):
+        self.compare("acl")
+
+    def test_matrix(self):
+        self.compare("matrix")
+
     def test_checks(self):
         self.compare("checks")
 
@@ -56,8 +63,8 @@ class Tables(ClusterTest):
         self.compare("configs")
 
     def test_no_request_hides_another(self):
-        table = rows("requests.txt")
-        self.assertEqual(len(table), len(set(table)))
+        for table in (rows("requests.txt"), rows("acl.txt"), [str(case) for case in cases()]):
+            self.assertEqual(len(table), len(set(table)))
 
 
 if __name__ == "__main__":
