@@ -11,11 +11,10 @@ from clients import PACKAGES, ClientTest
 from harness import BIN
 
 MODULE = "github.com/hashicorp/consul/api@v1.34.5"
-TESTS = ("Agent|Catalog|Client|Coordinate|Event|Headers|Health|KV|Lock|Operator|Options|PreparedQuery|Semaphore|"
-         "Session|Snapshot|Status|Txn|Unix")
+TESTS = ("ACL|Agent|AuthMethod|Catalog|Client|Coordinate|Event|Headers|Health|KV|Lock|Operator|Options|"
+         "PreparedQuery|Semaphore|Session|Snapshot|Status|Token|Txn|Unix")
 # Of what Konsul has not, or has in another way (docs/reference/compatibility.md).
 MISSING = {
-    "access control": "ACL|Token|Snapshot_Options",
     "service mesh": "Connect|ExposeChecks|Gateway|HealthIngress|Sidecar",
     "other datacenters": "Peering|MembersOpts|KeyringInstall",
     "IDs of nodes that others choose": "CatalogNodes$|LeaderTransfer|RemovePeer|AutopilotState",
@@ -50,7 +49,7 @@ class ConsulApi(ClientTest):
             cwd=source, env={**env, "PATH": f"{path}:{os.environ['PATH']}", "TMPDIR": self.directory})
         failed = re.findall(r"^--- FAIL: (\w+)", output, re.M)
         self.assertEqual((code, failed), (0, []), output[-4000:])
-        self.assertGreater(len(re.findall(r"^--- PASS", output, re.M)), 120)
+        self.assertGreater(len(re.findall(r"^--- PASS", output, re.M)), 140)
 
 
 if __name__ == "__main__":
