@@ -1,0 +1,311 @@
+#!/usr/bin/env python3
+"""Measures the cost of TLS and ACLs on three servers of its own, with default Raft timeouts.
+
+  throughput  KV throughput in plaintext and with TLS and a prefix token, in alternating runs
+  tokens      latency with an uncached token, and the token cache's hit rate
+  handshakes  elections during simultaneous HTTPS handshakes with the leader
+
+Needs wrk. Programs come from $KONSUL_BIN or build/release/bin; data goes to $TMPDIR.
+"""
+
+import argparse
+import concurrent.futures
+import contextlib
+import json
+import os
+import pathlib
+import random
+import re
+import resource
+import selectors
+import shutil
+import socket
+import ssl
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "cluster"))
+
+from harness import DEADLINE, HTTP_PORT, Cluster, Server, wait_until  # noqa: E402
+from secured import DENY, HTTPS_PORT, MANAGEMENT, VERIFY, Authority, Client, configure, context  # noqa: E402
+
+HITS, MISSES = "konsul_acl_token_cache_hits_total", "konsul_acl_token_cache_misses_total"
+KEYS, VALUE_BYTES, POLICIES = 1000, 100, 1000
+SECRET = "00000000-0000-4000-8000-%012d"
+
+KV_SCRIPT = """
+local requests, n = {}, 0
+function init()
+  for i = 1, %(keys)d do
+    requests[i] = wrk.format("%(method)s", "/v1/kv/bench/" .. i .. "%(query)s", {%(header)s}, %(body)s)
+  end
+end
+function request()
+  n = n %% #requests + 1
+  return requests[n]
+end
+"""
+# The token of rank r is drawn with a probability close to 1/r (Zipf).
+ZIPF_SCRIPT = """
+function request()
+  local rank = math.floor((%(tokens)d + 1) ^ math.random())
+  return wrk.format("GET", "%(target)s", {["X-Consul-Token"] = string.format("%(secret)s", rank)})
+end
+"""
+
+
+def cpu_seconds(*nodes):
+    rows = [pathlib.Path(f"/proc/{node.process.pid}/stat").read_text().split() for node in nodes]
+    return sum(int(row[13]) + int(row[14]) for row in rows) / os.sysconf("SC_CLK_TCK")
+
+
+class Site:
+    """Three running servers, and a client agent that is not started."""
+
+    def __init__(self, stack, secure):
+        self.directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="konsul-bench-"))
+        self.cluster = Cluster(self.directory, 3, ["-http-max-conns-per-client=0"])
+        host, home = f"{self.cluster.subnet}.100", f"{self.directory}/agent"
+        self.agent = Server("agent", host, home, [
+            "-node=agent", f"-bind={host}", f"-client={host}", f"-data-dir={home}/data",
+            f"-retry-join={self.cluster[0].host}"])
+        stack.callback(self.stop)
+        self.tls = None
+        for server in self.cluster:
+            server.args.remove(Cluster.PATIENCE)
+        if secure:
+            authority = Authority(self.directory)
+            self.tls = context(authority.file)
+            for node in (*self.cluster, self.agent):
+                pair = authority.issue("server" if node.is_server else "client", node.host)
+                configure(node, ports={"https": HTTPS_PORT}, acl=DENY,
+                          tls={"defaults": authority.files(pair), "internal_rpc": VERIFY})
+        self.cluster.start()
+        with self.client(self.leader()) as admin:
+            wait_until("a write", lambda: admin.put("bench/1", b"x" * VALUE_BYTES))
+
+    def stop(self):
+        for node in (*self.cluster, self.agent):
+            if node.alive():
+                node.kill()
+
+    def leader(self):
+        return self.cluster.wait_for_leader()
+
+    def client(self, node):
+        return contextlib.closing(Client(node.host, self.tls, MANAGEMENT if self.tls else None))
+
+    def metrics(self, node):
+        with self.client(node) as admin:
+            return admin.metrics()
+
+    def elections(self):
+        return int(sum(self.metrics(server)["konsul_raft_elections_total"] for server in self.cluster))
+
+    def wrk(self, node, script, clients, seconds):
+        """Requests per second. A failed request ends the benchmark."""
+        file = pathlib.Path(self.directory, "wrk.lua")
+        file.write_text(script)
+        url = f"https://{node.host}:{HTTPS_PORT}" if self.tls else f"http://{node.host}:{HTTP_PORT}"
+        output = subprocess.run(["wrk", "-t1", f"-c{clients}", f"-d{seconds}s", "--timeout=10s", f"-s{file}",
+                                 url], check=True, capture_output=True, text=True).stdout
+        if "Non-2xx" in output or "Socket errors" in output:
+            sys.exit(f"requests failed:\n{output}")
+        return float(re.search(r"Requests/sec:\s+(\S+)", output).group(1))
+
+
+def throughput(stack, options):
+    sites = {"plaintext": Site(stack, secure=False), "secure": Site(stack, secure=True)}
+    with sites["secure"].client(sites["secure"].leader()) as admin:
+        token = admin.create_token("bench", 'key_prefix "bench/" { policy = "write" }')["SecretID"]
+    for site in sites.values():
+        with site.client(site.leader()) as admin:
+            for key in range(KEYS):
+                admin.put(f"bench/{key + 1}", b"x" * VALUE_BYTES)
+    report = {"clients": options.clients, "keys": KEYS, "value_bytes": VALUE_BYTES}
+    for name, method, query, body in (("put", "PUT", "", f'string.rep("x", {VALUE_BYTES})'),
+                                      ("consistent_get", "GET", "?consistent", "nil")):
+        rates, costs = {kind: [] for kind in sites}, {kind: [] for kind in sites}
+        for _ in range(options.runs):
+            for kind, site in sites.items():
+                script = KV_SCRIPT % {"keys": KEYS, "method": method, "query": query, "body": body,
+                                      "header": f'["X-Consul-Token"] = "{token}"' if site.tls else ""}
+                before = cpu_seconds(*site.cluster)
+                rate = site.wrk(site.leader(), script, options.clients, options.seconds)
+                rates[kind].append(round(rate))
+                costs[kind].append((cpu_seconds(*site.cluster) - before) * 1e6 / (rate * options.seconds))
+        medians = {kind: statistics.median(each) for kind, each in rates.items()}
+        report[name] = {"runs_per_s": rates, "median_per_s": medians,
+                        "ratio": round(medians["secure"] / medians["plaintext"], 3),
+                        "servers_cpu_us_per_request": {kind: round(statistics.median(each), 1)
+                                                       for kind, each in costs.items()}}
+    return report
+
+
+def create_tokens(site, count, workers=32):
+    """Each token has a shared policy and its own pair of team policies."""
+    leader = site.leader()
+    with site.client(leader) as admin:
+        admin.call("PUT", "/v1/acl/policy", {"Name": "all", "Rules": 'key "bench/1" { policy = "read" }'})
+        for n in range(POLICIES):
+            admin.call("PUT", "/v1/acl/policy", {"Name": f"team{n}", "Rules": "".join(
+                f'key_prefix "team{n}/{part}/" {{ policy = "write" }}\n'
+                f'service "team{n}-{part}" {{ policy = "write" }}\n' for part in range(5))})
+
+    def create(first):
+        with site.client(leader) as admin:
+            for n in range(first + 1, count + 1, workers):
+                names = {"all", f"team{n % POLICIES}", f"team{(n + 1 + n // POLICIES) % POLICIES}"}
+                admin.call("PUT", "/v1/acl/token", {
+                    "SecretID": SECRET % n, "Policies": [{"Name": name} for name in sorted(names)]})
+
+    with concurrent.futures.ThreadPoolExecutor(workers) as pool:
+        list(pool.map(create, range(workers)))
+
+
+def latency(site, node, target, numbers):
+    """Whole requests over one HTTPS connection: the first with each token, and the second."""
+    took = {"uncached_ms": [], "cached_ms": []}
+    before = site.metrics(node)
+    with site.client(node) as client:
+        client.request("GET", target)
+        for number in numbers:
+            client.token = SECRET % number
+            for times in took.values():
+                begin = time.perf_counter()
+                reply = client.request("GET", target)
+                times.append((time.perf_counter() - begin) * 1000)
+                if reply.status != 200:
+                    sys.exit(f"{target}: {reply.status} {reply.body}")
+    misses = site.metrics(node)[MISSES] - before[MISSES]
+    report = {"target": target, "samples": len(numbers), "misses": misses}
+    for name, times in took.items():
+        cuts = statistics.quantiles(times, n=1000, method="inclusive")
+        report[name] = {f"p{p:g}": round(cuts[round(p * 10) - 1], 3) for p in (50, 90, 99, 99.9)}
+    return report
+
+
+def hit_rate(site, node, target, options):
+    """Two consecutive windows, the first with a cold cache."""
+    script = ZIPF_SCRIPT % {"tokens": options.tokens, "target": target, "secret": SECRET}
+    report = {"target": target, "pattern": f"Zipf (1/rank), {options.window} s per window"}
+    for seed, window in enumerate(("cold", "warm")):
+        before = site.metrics(node)
+        site.wrk(node, f"math.randomseed({seed})\n{script}", options.clients, options.window)
+        after = site.metrics(node)
+        hits, misses = (after[name] - before[name] for name in (HITS, MISSES))
+        report[window] = {"hits": hits, "misses": misses, "rate": round(hits / (hits + misses), 4)}
+    return report
+
+
+def tokens(stack, options):
+    site = Site(stack, secure=True)
+    create_tokens(site, options.tokens)
+    leader = site.leader()
+    follower = next(server for server in site.cluster if server is not leader)
+    numbers = random.Random(1).sample(range(1, options.tokens + 1), min(10_000, options.tokens))
+    report = {"tokens": options.tokens,
+              "server_latency": latency(site, leader, "/v1/kv/bench/1", numbers[::2]),
+              "server_cache": hit_rate(site, follower, "/v1/kv/bench/1", options)}
+    # A client agent resolves tokens only for its own endpoints. Each start empties its cache.
+    for name, measure, argument in (("agent_latency", latency, numbers[1::2]),
+                                    ("agent_cache", hit_rate, options)):
+        wait_until("the agent to connect", site.agent.start().api.leader)
+        report[name] = measure(site, site.agent, "/v1/agent/services", argument)
+        site.agent.kill()
+    return report
+
+
+class Handshake:
+    """A client whose ClientHello is computed in advance, so that all can be sent at once."""
+
+    def __init__(self, tls, host):
+        self.incoming, self.outgoing = ssl.MemoryBIO(), ssl.MemoryBIO()
+        self.session = tls.wrap_bio(self.incoming, self.outgoing, server_hostname=host)
+        self.socket = socket.socket()
+        self.socket.settimeout(DEADLINE)
+        self.requested = False
+        with contextlib.suppress(ssl.SSLWantReadError):
+            self.session.do_handshake()
+
+    def flush(self):
+        self.socket.sendall(self.outgoing.read())
+
+    def advance(self):
+        """True once the server has responded to a request, which proves its side of the handshake."""
+        if not (data := self.socket.recv(65536)):
+            raise ConnectionError("closed by the server")
+        self.incoming.write(data)
+        try:
+            if not self.requested:
+                self.session.do_handshake()
+                self.session.write(b"GET /v1/status/leader HTTP/1.1\r\nHost: konsul\r\n\r\n")
+                self.requested = True
+            if b" 200 " not in (response := self.session.read(4096)):
+                raise ConnectionError(response)
+        except ssl.SSLWantReadError:
+            self.flush()
+            return False
+        return True
+
+
+def storm(site, count):
+    leader = site.leader()
+    clients = [Handshake(site.tls, leader.host) for _ in range(count)]
+    elections, cpu, own_cpu, completed = site.elections(), cpu_seconds(leader), time.process_time(), 0
+    with selectors.DefaultSelector() as selector, contextlib.ExitStack() as sockets:
+        for client in clients:
+            sockets.enter_context(client.socket).connect((leader.host, HTTPS_PORT))
+            selector.register(client.socket, selectors.EVENT_READ, client)
+        begin = time.monotonic()
+        for client in clients:
+            with contextlib.suppress(OSError):
+                client.flush()
+        sent = time.monotonic() - begin
+        while selector.get_map() and time.monotonic() < begin + DEADLINE:
+            for key, _ in selector.select(1):
+                with contextlib.suppress(OSError):
+                    if not key.data.advance():
+                        continue
+                    completed += 1
+                selector.unregister(key.fileobj)
+        took, before_closing = time.monotonic() - begin, site.elections() - elections
+    time.sleep(2)  # Closing the connections is part of the load.
+    return {"completed": completed, "failed": count - completed, "hellos_sent_in_s": round(sent, 3),
+            "seconds": round(took, 2), "leader_cpu_s": round(cpu_seconds(leader) - cpu, 2),
+            "client_cpu_s": round(time.process_time() - own_cpu, 2),
+            "elections_before_closing": before_closing, "elections": site.elections() - elections}
+
+
+def handshakes(stack, options):
+    hard = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    if hard < 2 * options.handshakes + 2000:
+        sys.exit(f"needs {2 * options.handshakes + 2000} file descriptors: raise ulimit -Hn")
+    resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
+    site = Site(stack, secure=True)
+    runs = [storm(site, options.handshakes) for _ in range(options.runs)]
+    return {"handshakes": options.handshakes, "runs": runs, "elections": sum(r["elections"] for r in runs)}
+
+
+def main():
+    commands = {command.__name__: command for command in (throughput, tokens, handshakes)}
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser.add_argument("command", choices=commands)
+    for name, default, text in (("clients", 64, "connections of wrk"), ("runs", 5, "repetitions"),
+                                ("seconds", 10, "length of a throughput run"),
+                                ("tokens", 100_000, "tokens to create"),
+                                ("window", 30, "seconds over which a hit rate is taken"),
+                                ("handshakes", 5000, "simultaneous handshakes")):
+        parser.add_argument(f"--{name}", type=int, default=default, help=f"{text} (default {default})")
+    options = parser.parse_args()
+    if options.command != "handshakes" and not shutil.which("wrk"):
+        sys.exit("wrk is not on PATH: apt-get install wrk")
+    with contextlib.ExitStack() as stack:
+        print(json.dumps(commands[options.command](stack, options), indent=2))
+
+
+if __name__ == "__main__":
+    main()
