@@ -11,6 +11,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "cmd/agent/config_file.h"
 #include "cmd/agent/settings.h"
@@ -121,7 +122,8 @@ std::vector<std::string> Documented() {
   return keys;
 }
 
-bool IsUsed(const std::string& key) {
+bool IsUsed(const std::string& written) {
+  const std::string key = absl::StrReplaceAll(written, {{"audit.sink.a.", "audit."}});
   const std::vector<Setting>& settings = Settings();
   return IsDefinition(key) || std::any_of(settings.begin(), settings.end(),
                                           [&](const Setting& each) { return each.key == key; });

@@ -44,15 +44,13 @@ constexpr Deployment kDeployments[] = {
     {"chart: access control", "json", R"({"acl": {"enabled": true, "default_policy": "deny",
   "down_policy": "extend-cache", "enable_token_persistence": true,
   "tokens": {"agent": "x", "replication": "y"}}})",
-     "acl.enabled"},
+     ""},
     {"chart: TLS", "json", R"({"tls": {
   "internal_rpc": {"verify_incoming": true, "verify_server_hostname": true},
   "grpc": {"verify_incoming": false},
   "defaults": {"verify_outgoing": true, "ca_file": "DIR/ca.pem", "cert_file": "/tls/c",
                "key_file": "/tls/k"}}, "auto_encrypt": {"allow_tls": true}})",
-     "auto_encrypt.allow_tls tls.defaults.cert_file tls.defaults.key_file "
-     "tls.defaults.verify_outgoing tls.internal_rpc.verify_incoming "
-     "tls.internal_rpc.verify_server_hostname"},
+     ""},
     {"chart: certificates that are missing", "json",
      R"({"tls": {"defaults": {"ca_file": "DIR/none.pem"}}})", "", "none.pem\" cannot be read"},
     {"chart: metrics", "json", R"({"telemetry": {"prometheus_retention_time": "1m",
@@ -76,7 +74,7 @@ constexpr Deployment kDeployments[] = {
   "raft_protocol": 3, "retry_interval": "30s", "retry_interval_wan": "30s",
   "retry_join": ["10.1.42.220", "10.1.42.230"], "retry_max": 0, "retry_max_wan": 0, "server": true,
   "translate_wan_addrs": false, "ui_config": {"enabled": true}})",
-     "addresses.grpc addresses.https "
+     "addresses.grpc "
      "performance.leave_drain_time performance.rpc_hold_timeout ports.serf_wan "
      "retry_interval retry_interval_wan retry_max_wan ui_config.enabled"},
     {"role: agent", "json", R"({"bind_addr": "0.0.0.0", "client_addr": "127.0.0.1",
@@ -88,8 +86,7 @@ constexpr Deployment kDeployments[] = {
   "acl_down_policy": "extend-cache", "acl_master_token": "x", "ui": true, "ca_file": "/a",
   "cert_file": "/b", "key_file": "/c", "verify_incoming": true, "verify_outgoing": true,
   "verify_server_hostname": false, "server": true, "start_join": ["10.0.0.1"]})",
-     "acl_datacenter acl_default_policy acl_down_policy acl_master_token ca_file cert_file "
-     "key_file ui verify_incoming verify_outgoing"},
+     "ui"},
     {"module: Amazon", "json", R"({"advertise_addr": "10.0.1.5", "bind_addr": "10.0.1.5",
   "bootstrap_expect": 3, "client_addr": "0.0.0.0", "datacenter": "us-east-1", "node_name": "i-0a1b",
   "retry_join": ["provider=aws region=us-east-1 tag_key=consul-cluster tag_value=consul"],
@@ -138,6 +135,7 @@ tls {
   }
   internal_rpc { verify_server_hostname = true }
 }
+server = true
 auto_encrypt { allow_tls = true }
 retry_join = ["10.0.0.1"]
 acl {
@@ -146,9 +144,7 @@ acl {
   enable_token_persistence = true
 }
 performance { raft_multiplier = 1 })",
-     "acl.enabled auto_encrypt.allow_tls tls.defaults.cert_file tls.defaults.key_file "
-     "tls.defaults.verify_incoming tls.defaults.verify_outgoing "
-     "tls.internal_rpc.verify_server_hostname"},
+     ""},
     {"guide: servers", "hcl", R"(
 server           = true
 bootstrap_expect = 3
@@ -218,7 +214,7 @@ reconnect_timeout_wan = "72h"
 primary_gateways = ["10.1.0.9:8443"]
 connect { enabled = true enable_mesh_gateway_wan_federation = true })",
      "connect.enable_mesh_gateway_wan_federation connect.enabled "
-     "primary_datacenter primary_gateways reconnect_timeout_wan retry_join_wan serf_wan "
+     "primary_gateways reconnect_timeout_wan retry_join_wan serf_wan "
      "translate_wan_addrs"},
     {"peered clusters", "hcl", "peering { enabled = true }\nports { grpc_tls = 8503 }",
      "peering.enabled ports.grpc_tls"},
@@ -267,23 +263,21 @@ ports { https = -1 dns = -1 })",
      ""},
     {"all but servers closed", "hcl",
      "ports { http = -1 https = -1 dns = -1 grpc = -1 grpc_tls = -1 }", ""},
-    {"agents that ask for their configuration", "hcl", R"(auto_config {
+    {"agents that ask for their configuration", "hcl", R"(data_dir = "/consul/data"
+auto_config {
   enabled = true
   intro_token_file = "/consul/token"
   server_addresses = ["10.0.0.1"]
   authorization { static { claim_assertions = ["a"] bound_issuer = "b" } }
 })",
-     "auto_config.authorization.static.bound_issuer "
-     "auto_config.authorization.static.claim_assertions auto_config.enabled "
-     "auto_config.intro_token_file auto_config.server_addresses"},
+     "", "auto_config is not supported"},
     {"enterprise", "hcl", R"(license_path = "/etc/consul.d/license.hclic"
 partition = "default"
 read_replica = false
 reporting { license { enabled = false } }
 audit { enabled = true sink "file" { type = "file" format = "json" path = "/a" rotate_bytes = 1 } }
 snapshot_agent { snapshot { interval = "1h" } })",
-     "audit.enabled audit.sink.file.format audit.sink.file.path audit.sink.file.rotate_bytes "
-     "audit.sink.file.type partition snapshot_agent.snapshot.interval"},
+     "partition snapshot_agent.snapshot.interval"},
     {"suites of clients", "json",
      R"({"node_name": "node1", "node_id": "8f246b77-f3e1-ff88-5b48-8ec93abf3e05",
   "performance": {"raft_multiplier": 1}, "bootstrap": true, "server": true, "data_dir": "/tmp/a",
@@ -294,7 +288,7 @@ snapshot_agent { snapshot { interval = "1h" } })",
   "ca_config": {"cluster_id": "11111111-2222-3333-4444-555555555555"}}, "peering": {"enabled": true},
   "enable_debug": true, "skip_leave_on_interrupt": true, "raft_protocol": 3})",
      "connect.ca_config.cluster_id connect.enabled enable_debug peering.enabled "
-     "ports.grpc ports.grpc_tls ports.https ports.proxy_max_port ports.proxy_min_port "
+     "ports.grpc ports.grpc_tls ports.proxy_max_port ports.proxy_min_port "
      "ports.serf_wan"},
     {"an empty file", "json", "", ""},
     {"values of a chart in YAML", "yaml", R"(

@@ -55,6 +55,8 @@ class CertificateWorkload final : public Workload {
   // An established connection outlasts its certificate, so each agent's is put to a test.
   void Settle() override {
     context_.Checks("certificate-renewal");
+    context_.world.RunUntilTrue([&] { return context_.failed(); },
+                                kLifetime);  // all have expired once
     for (sim::Tls& agent : agents_) {
       context_.WhenAllIsWell(
           "an agent's certificate", kReconnect + 5s, [&](const env::Env& env) -> absl::Status {

@@ -16,7 +16,8 @@ constexpr size_t kActive = 4;  // the newest subjects, which still change
 constexpr Duration kTokenLifetime = 3s;
 constexpr Duration kClockErrorMax = 8s;  // between two wall clocks of the scenario
 constexpr char kPolicy[] =
-    R"({"ID":"$0","Name":"$1","Rules":"key \"guarded/$1\" { policy = \"$2\" } service \"$1\" { policy = \"$2\" }"})";
+    R"({"ID":"$0","Name":"$1","Rules":"key \"guarded/$1\" { policy = \"$2\" } )"
+    R"(service \"$1\" { policy = \"$2\" }"})";
 
 class Admin {
  public:

@@ -53,6 +53,8 @@ ALARMING = {
     "KonsulWritesRefused": {'konsul_raft_rejected_proposals_total{job="k"}': "0+1x20"},
     "KonsulDiskFilling": {'konsul_disk_free_bytes{job="k"}': "5e8x20"},
     "KonsulConnectionsRefused": {'konsul_http_refused_connections_total{job="k"}': "0+1x20"},
+    "KonsulCertificateExpiring": {'konsul_tls_certificate_expiry_seconds{job="k"}': "1e6x20"},
+    "KonsulAuditEntriesLost": {'konsul_audit_lost_entries_total{job="k"}': "0 0 0 1x20"},
     "KonsulStateDiverged": {'konsul_state_digest_mismatches{job="k"}': "1x20"},
     "KonsulDiskWentBack": {'konsul_raft_followers_gone_back_total{job="k"}': "0 0 0 1x20"},
 }
@@ -102,7 +104,9 @@ class Dashboards(ClientTest):
             self.assertTrue(self.query(prometheus, expression), f"{expression} yields nothing")
 
         known = prometheus.request("GET", "/api/v1/label/__name__/values").json()["data"]
-        self.assertEqual(set(re.findall(r"\bkonsul_\w+", read(ALERTS))) - set(known), set())
+        self.assertEqual(set(re.findall(r"\bkonsul_\w+", read(ALERTS))) - set(known),
+                         # Only nodes with TLS and an audit log have these.
+                         {"konsul_tls_certificate_expiry_seconds", "konsul_audit_lost_entries_total"})
         rules = prometheus.request("GET", "/api/v1/rules").json()["data"]["groups"][0]["rules"]
         self.assertEqual({rule["name"]: rule["health"] for rule in rules}, dict.fromkeys(ALARMING, "ok"))
         for server in list(cluster)[1:]:

@@ -1,6 +1,7 @@
 """Settings that take effect in a running agent, and the configuration examples of the manual."""
 
 import json
+import os
 import pathlib
 import re
 import subprocess
@@ -21,13 +22,23 @@ class Configuration(ClusterTest):
     def test_examples_of_the_manual_are_valid(self):
         examples = [(page.name, *found) for page in ROOT.glob("docs/**/*.md") for found in
                     re.findall(r"^```(hcl|json|yaml) ?(\w*)\n(.*?)^```", page.read_text(), re.M | re.S)]
-        self.assertLessEqual({"agent", "template"}, {kind for _, _, kind, _ in examples})
+        self.assertLessEqual({"agent", "template", "tls", "policy"}, {kind for _, _, kind, _ in examples})
+        for command in (["ca", "create"], ["cert", "create", "-server"]):
+            subprocess.run([f"{BIN}/konsulctl", "tls", *command], cwd=self.directory, check=True,
+                           capture_output=True)
         for page, suffix, kind, text in examples:
             with self.subTest(page=page, text=text):
                 self.assertTrue(kind or suffix != "hcl", "fence it as `hcl agent` or `hcl template`")
-                if kind == "agent":
+                if kind in ("agent", "tls"):
                     local = self.write("local.hcl", 'bind_addr = "127.0.0.1"')
-                    done = self.konsul("validate", self.write(f"example.{suffix}", text), local)
+                    done = self.konsul("validate", self.write(f"example.{suffix}", text), local,
+                                       cwd=self.directory)
+                elif kind == "policy":
+                    os.makedirs(f"{self.directory}/{suffix}", exist_ok=True)
+                    self.write(f"{suffix}/example.{suffix}", text)
+                    done = self.konsul("validate", self.write("policies.json", {
+                        "server": True, "bind_addr": "127.0.0.1", "data_dir": self.directory,
+                        "acl": {"enabled": True, "policy_dir": f"{self.directory}/{suffix}"}}))
                 elif kind == "template":
                     file = self.write("example.hcl", re.sub(r"\bsource( *=)", r"contents\1", text))
                     done = self.konsul("template", "-once", "-dry", f"-config={file}")

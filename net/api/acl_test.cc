@@ -1,0 +1,184 @@
+// Access control where a real cluster cannot show it: at exact times, without a leader, and on the
+// paths that only client agents reach. tests/cluster/test_acl*.py cover the public API.
+#include <boost/json.hpp>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "core/acl/resolver.h"
+#include "core/acl/runtime.h"
+#include "core/agent/remote_catalog.h"
+#include "core/agent/server_catalog.h"
+#include "core/catalog/node.h"
+#include "core/state/command.h"
+#include "core/state/level.h"
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+#include "tests/support/net/api/routes.h"
+
+namespace konsul::net_api {
+namespace {
+
+using ::testing::HasSubstr;
+using ::testing::Not;
+using ::testing::StartsWith;
+using DownPolicy = api::AclOptions::DownPolicy;
+
+class AclTest : public RoutesTest {
+ protected:
+  AclTest() {
+    node_.options.acl = {.enabled = true, .default_deny = true, .initial_management = "root"};
+    const std::string raise = state::EncodeCommand(state::RaiseLevel{state::kLevelSecurity});
+    EXPECT_TRUE(consensus_.machine().Apply({{consensus_.applied() + 1, raise}}).ok());
+    As("root");
+  }
+
+  void As(const std::string& secret) { request_headers_.Set("X-Consul-Token", secret); }
+
+  // The secret of a new token whose only policy is named p0, p1, ...
+  std::string NewToken(const std::string& rules, const std::string& ttl = "0s") {
+    As("root");
+    const std::string name = absl::StrCat("p", policies_++);
+    const http::Response policy =
+        Ask("PUT /v1/acl/policy", serialize(boost::json::object{{"Name", name}, {"Rules", rules}}));
+    EXPECT_EQ(policy.status, 200) << policy.body;
+    policy_id_ = boost::json::parse(policy.body).at("ID").as_string().c_str();
+    const http::Response token =
+        Ask("PUT /v1/acl/token", absl::StrCat(R"({"Policies": [{"Name": ")", name,
+                                              R"("}], "ExpirationTTL": ")", ttl, "\"}"));
+    return boost::json::parse(token.body).at("SecretID").as_string().c_str();
+  }
+
+  // As a client agent would ask. Only on a fiber.
+  http::Response Internal(http::Request request) {
+    request.forwarded = true;
+    EXPECT_TRUE(
+        http::ParseTarget(request.method, request.target, request.path, request.query).ok());
+    return internal_.Handle(request);
+  }
+
+  void OnFiber(absl::AnyInvocable<void()> body) {
+    group_.Spawn("test", std::move(body));
+    scheduler_.Run(clock_.Now());
+  }
+
+  static api::Endpoints InternalEndpoints() {
+    api::Endpoints all = agent::CatalogServiceEndpoints();
+    all.push_back(acl::ResolveEndpoint());
+    return all;
+  }
+
+  acl::Runtime runtime_{node_, {}, acl::MakeServerResolver(node_, watches_)};
+  const Router internal_{node_, InternalEndpoints()};
+  int policies_ = 0;
+  std::string policy_id_;
+};
+
+TEST_F(AclTest, ATokenEndsAtItsExpirationTimeEvenWhenCached) {
+  As(NewToken(R"(key "a" { policy = "write" })", "10s"));
+  EXPECT_EQ(Brief("PUT /v1/kv/a", "1"), "200 true");
+  clock_.wall.ns += Duration(10s).count() - 1;
+  EXPECT_EQ(Brief("GET /v1/kv/a?raw"), "200 1");
+  ++clock_.wall.ns;
+  EXPECT_THAT(Brief("GET /v1/kv/a?raw&stale"), StartsWith("403 ACL not found"));
+}
+
+TEST_F(AclTest, TheDownPolicyDecidesOnceTheTtlHasPassedWithoutALeader) {
+  As(NewToken(R"(key "a" { policy = "write" })"));
+  EXPECT_EQ(Brief("PUT /v1/kv/a", "1"), "200 true");
+  consensus_.failure = absl::UnavailableError("No cluster leader");
+  node_.options.acl.down_policy = DownPolicy::kDeny;
+  clock_.now = clock_.now + 29s;
+  EXPECT_EQ(Brief("GET /v1/kv/a?raw&stale"), "200 1");
+  clock_.now = clock_.now + 1s;
+  EXPECT_THAT(Brief("GET /v1/kv/a?raw&stale"), HasSubstr("acl.down_policy"));
+  node_.options.acl.down_policy = DownPolicy::kExtendCache;
+  EXPECT_EQ(Brief("GET /v1/kv/a?raw&stale"), "200 1");
+  EXPECT_EQ(Ask("GET /v1/kv/b?stale").status, 403);
+}
+
+TEST_F(AclTest, AnAgentKeepsRightsForTheTtlAndThenFollowsTheDownPolicy) {
+  const std::string secret = NewToken(R"(key "a" { policy = "read" })");
+  bool reachable = true;
+  const auto resolver = acl::MakeAgentResolver(
+      node_, [&](const http::Request& request, size_t, Instant) -> absl::StatusOr<http::Response> {
+        if (!reachable) return absl::UnavailableError("no server");
+        return Internal(request);
+      });
+  const auto reads = [&](const std::string& token) {
+    bool allowed = false;
+    OnFiber([&] {
+      const auto identity = resolver->Resolve(token, api::AccessControl::Freshness::kCached);
+      allowed = identity.ok() && (*identity)->authorizer.Reads(api::Resource::kKey, "a");
+    });
+    return allowed;
+  };
+  EXPECT_TRUE(reads(secret));
+  EXPECT_FALSE(reads(""));
+  EXPECT_FALSE(reads("unknown"));
+
+  reachable = false;
+  clock_.now = clock_.now + 30s;
+  node_.options.acl.down_policy = DownPolicy::kDeny;
+  EXPECT_FALSE(reads(secret));
+  node_.options.acl.down_policy = DownPolicy::kAllow;
+  EXPECT_TRUE(reads("unknown"));
+  node_.options.acl.down_policy = DownPolicy::kExtendCache;
+  EXPECT_TRUE(reads(secret));
+  EXPECT_FALSE(reads("unknown"));
+
+  reachable = true;
+  EXPECT_EQ(Brief("DELETE /v1/acl/policy/" + policy_id_), "200 true");
+  clock_.now = clock_.now + 30s;
+  EXPECT_FALSE(reads(secret));
+}
+
+TEST_F(AclTest, TheCatalogPathOfAgentsNeedsTheSameRightsAsTheApi) {
+  const std::string own = NewToken(R"(node "c1" { policy = "write" })");
+  EXPECT_EQ(Brief("PUT /v1/catalog/register",
+                  R"({"Node": "c2", "Address": "10.0.0.2", "Service": {"Service": "payroll"}})"),
+            "200 true");
+  const auto ask = [&](const std::string& token, http::Request request) {
+    if (!token.empty()) request.headers.Set("X-Consul-Token", token);
+    http::Response response;
+    OnFiber([&] { response = Internal(request); });
+    return absl::StrCat(response.status, " ", response.body);
+  };
+  const auto put = [](const auto& command) {
+    return http::Request::Make("PUT", agent::kCatalogPath, state::EncodeCommand(command));
+  };
+  const auto get = http::Request::Make("GET", absl::StrCat(agent::kCatalogPath, "?node=c2"));
+  EXPECT_THAT(ask("root", get), HasSubstr("payroll"));
+  EXPECT_THAT(ask(own, get), Not(HasSubstr("payroll")));
+
+  catalog::Register node;
+  node.node.name = "c1";
+  node.node.id = "00000000-0000-4000-8000-000000000001";
+  node.node.address = "10.0.0.1";
+  EXPECT_THAT(ask("", put(node)), StartsWith("403"));
+  EXPECT_EQ(ask(own, put(node)), "200 ");
+  node.node.name = "c2";
+  EXPECT_THAT(ask(own, put(node)), StartsWith("403"));
+  EXPECT_THAT(ask(own, put(catalog::Deregister{.node = "c2", .service = "payroll"})),
+              StartsWith("403"));
+}
+
+TEST_F(AclTest, AuditEntriesHoldNoSecretsOrValues) {
+  std::string log;
+  node_.audit = [&](std::string entry) { log += entry; };
+  const std::string secret = NewToken(R"(key "a" { policy = "write" })");
+  request_headers_ = {};
+  EXPECT_EQ(Brief("PUT /v1/kv/a?flags=31337&token=" + secret, "hunter2"), "200 true");
+  EXPECT_EQ(Ask("PUT /v1/kv/b?token=" + secret).status, 403);
+  As("root");
+  EXPECT_EQ(Ask("GET /v1/acl/token/" + secret).status, 403);
+  EXPECT_EQ(Ask("DELETE /v1/acl/token/" + secret).status, 400);
+  EXPECT_THAT(log, HasSubstr(R"("result":"denied")"));
+  EXPECT_THAT(log, HasSubstr(R"("name":"a")"));
+  EXPECT_THAT(log, Not(testing::AnyOf(HasSubstr(secret), HasSubstr("hunter2"), HasSubstr("31337"),
+                                      HasSubstr("root"))));
+}
+
+}  // namespace
+}  // namespace konsul::net_api
