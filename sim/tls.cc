@@ -8,6 +8,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "core/base/status.h"
+#include "core/env/client_names.h"
 
 namespace konsul::sim {
 namespace {
@@ -75,6 +76,7 @@ class Tls::Secured final : public env::SecureStream {
                          (certificate.issuer == tls_.authority_ ||
                           (side_ == Side::kRpc && certificate.issuer == tls_.agent_authority_));
     if (trusted && tls_.clock_.WallNow() <= certificate.expiry) names_ = certificate.names;
+    if (names_ && certificate.issuer != tls_.authority_) env::KeepClientNames(*names_);
     if (names_ || !verifies) return absl::OkStatus();
     ++tls_.rejected_;
     return absl::PermissionDeniedError(

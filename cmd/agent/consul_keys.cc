@@ -30,7 +30,7 @@ constexpr absl::string_view kFixed = "this is not adjustable";
 
 constexpr Keys kKeys[] = {
     {"acl", "enable_token_replication msp_disable_bootstrap disabled_ttl", "*", ""},
-    {"acl", "tokens.managed_service_provider.*", "", kEnterprise},
+    {"acl", "tokens.managed_service_provider tokens.managed_service_provider.*", "", kEnterprise},
     {"", "acl_enforce_version_8", "true", "all rule types are always enforced"},
     {"", "enable_acl_replication", "false", kNoWan},
     {"addresses", "grpc grpc_tls", "", kNoMesh},

@@ -187,7 +187,10 @@ std::vector<Setting> SecuritySettings() {
         "Join a -secure cluster: the file with its server or agent join token, or the token "
         "itself. Needed at the first start only."},
        "join_token",
-       Text(&Config::join_token).apply},
+       Text(&Config::join_token).apply,
+       [](const Config& config) -> std::string {
+         return config.join_token.empty() ? "" : "(hidden)";
+       }},
   };
   for (const Row& row : Rows()) {
     const Names keys = absl::StrSplit(row.keys, ' ');
@@ -249,6 +252,12 @@ absl::Status CheckSecurity(Config& config) {
     config.warnings.emplace_back(
         "ACLs do not protect the server port: without verify_incoming, any peer that may join can "
         "act as a server");
+  }
+  // Consul's test SDK always sets this port. Without any certificate it can only stay closed.
+  if (config.https_port > 0 && !tls.auto_encrypt && !tls.https.verify_incoming &&
+      (tls.https.cert_file + tls.https.key_file + tls.rpc.cert_file).empty()) {
+    config.https_port = -1;
+    config.warnings.emplace_back("ports.https stays closed: set cert_file and key_file");
   }
   for (const char* section : {"internal_rpc", "https"}) {
     const std::string version = TlsValue(config, section, "tls_min_version");

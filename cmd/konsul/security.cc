@@ -36,6 +36,7 @@ absl::StatusOr<std::unique_ptr<Security>> Security::Open(const env::Env& env, co
   auto client = tls::Client::Make(env.clock, env.scheduler, run_aside, CheckFilesOf(config));
   if (!client.ok()) return Annotate(client.status(), "-ca-file");
   security->client_ = *std::move(client);
+  security->https_port_ = config.https_port;
   KONSUL_ASSIGN_OR_RETURN(tls::Loaded loaded, Load(config, env.clock.WallNow()));
   KONSUL_RETURN_IF_ERROR(security->node_.Use(std::move(loaded)));
   if (const std::optional<AuditOptions> audit = AuditOptionsOf(config)) {
@@ -70,7 +71,8 @@ void Security::Attach(const Config& config, node::Options& options) {
   };
 }
 
-absl::Status Security::Reload(const Config& next) {
+absl::Status Security::Reload(Config next) {
+  next.https_port = https_port_;
   absl::StatusOr<tls::Loaded> loaded;
   run_aside_([&, now = clock_.WallNow()] { loaded = Load(next, now); });
   KONSUL_RETURN_IF_ERROR(loaded.status());

@@ -27,7 +27,7 @@ class Security {
 
   void Attach(const Config& config, node::Options& options);
   // Suspends. After an error the node's certificates are unchanged.
-  absl::Status Reload(const Config& next);
+  absl::Status Reload(Config next);
 
   tls::Client& client() { return *client_; }
 
@@ -38,6 +38,7 @@ class Security {
         node_(env.clock, env.scheduler, env.logger) {}
 
   const env::Clock& clock_;
+  int32_t https_port_ = 0;  // as at the start
   const tls::RunAside run_aside_;
   tls::Node node_;
   std::unique_ptr<tls::Client> client_;

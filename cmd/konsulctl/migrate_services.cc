@@ -25,12 +25,14 @@ struct Check {
   // As the API takes it. A check without one is what Consul remembers maintenance by.
   boost::json::object definition;
   std::string reason;  // of maintenance
+  std::string token;
 };
 
 // By their IDs.
 struct Kept {
   std::map<std::string, boost::json::object> services;
   std::map<std::string, Check> checks;
+  std::map<std::string, std::string> service_tokens;
   std::vector<std::string> problems;  // files that are not understood
 };
 
@@ -67,6 +69,7 @@ bool AddService(const boost::json::object& file, Kept& kept) {
   if (name.empty()) return false;
   boost::json::object& definition = kept.services[id.empty() ? name : id];
   definition = {{"Name", name}};
+  kept.service_tokens[id.empty() ? name : id] = Text(file, "Token");
   for (const char* key : {"Kind", "ID", "Tags", "Address", "TaggedAddresses", "Meta", "Port",
                           "SocketPath", "Weights", "EnableTagOverride", "Locality", "Connect"}) {
     const auto* value = service.if_contains(key);
@@ -87,6 +90,7 @@ bool AddCheck(const boost::json::object& file, Kept& kept) {
   Check& check = kept.checks[id];
   check.service_id = Text(*row, "ServiceID");
   check.reason = Text(*row, "Notes");
+  check.token = Text(file, "Token");
   const auto* type = ObjectIn(file, "ChkType");
   if (type == nullptr) return true;
   check.definition = *type;
@@ -144,9 +148,9 @@ class Registrar {
     for (const auto& [id, check] : kept_.checks) {
       if (kept_.services.contains(check.service_id)) continue;  // went with its service
       if (!check.definition.empty()) {
-        KONSUL_RETURN_IF_ERROR(
-            Put("/v1/agent/check/register", {}, check.definition, "Registered check: ", id)
-                .status());
+        KONSUL_RETURN_IF_ERROR(Put("/v1/agent/check/register", As(check.token), check.definition,
+                                   "Registered check: ", id)
+                                   .status());
       } else if (!check.service_id.empty()) {
         KONSUL_RETURN_IF_ERROR(Maintain(check.service_id, check));
       }
@@ -160,6 +164,12 @@ class Registrar {
   }
 
  private:
+  // The agent keeps the token of a registration, so it must be the owner's and not the operator's.
+  static std::vector<http::QueryParameter> As(const std::string& token) {
+    if (token.empty()) return {};
+    return {{"token", token}};
+  }
+
   // The IDs in an answer.
   absl::StatusOr<std::set<std::string>> Known(const char* path) {
     KONSUL_ASSIGN_OR_RETURN(const http::Response reply, api_.Call("GET", path));
@@ -182,8 +192,9 @@ class Registrar {
       }
     }
     if (!checks.empty()) service["Checks"] = std::move(checks);
-    KONSUL_ASSIGN_OR_RETURN(const bool done, Put("/v1/agent/service/register", {}, service,
-                                                 "Registered service: ", id));
+    KONSUL_ASSIGN_OR_RETURN(const bool done,
+                            Put("/v1/agent/service/register", As(kept_.service_tokens[id]), service,
+                                "Registered service: ", id));
     return done && maintenance != nullptr ? Maintain(id, *maintenance) : absl::OkStatus();
   }
 

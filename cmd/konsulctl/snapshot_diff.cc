@@ -54,6 +54,8 @@ std::string Text(const Snapshots& both, const RowDiff& diff, uint64_t lines) {
   for (const state::TableInfo& info : state::kTables) {
     if (info.noun.empty()) continue;
     const ChangeCounts& counts = diff.of(info.table);
+    const bool unchanged = counts.added + counts.removed + counts.changed == 0;
+    if (unchanged && info.table >= state::Table::kAclPolicies) continue;
     rows.push_back({std::string(info.nouns), absl::StrCat(counts.added),
                     absl::StrCat(counts.removed), absl::StrCat(counts.changed)});
   }

@@ -145,7 +145,12 @@ absl::Status RunAgent(const env::Env& env, const Options& options) {
   Frontend frontend(node, options, routes.router(), ClientDescriptors(options.descriptors), handle);
 
   fiber::Group fibers(env.scheduler);
-  fibers.Spawn("server link", [&] { link.Run(); });
+  fibers.Spawn("server link", [&] {
+    while (options.enrollment && !options.node_tls->rpc().has_certificate) {
+      if (!env.Sleep(50ms).ok()) return;
+    }
+    link.Run();
+  });
   fibers.Spawn("discovery", [&] {
     Discover(
         env, options.find_servers, [&] { return link.current() == nullptr; },

@@ -3,6 +3,7 @@
 #include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "core/acl/builtin.h"
@@ -71,6 +72,9 @@ absl::StatusOr<Token> Granted(const BindingRule& rule, const Claims& claims,
   } else if (rule.bind_type == "templated-policy") {
     token.templates = {{name, {variable}}};
   } else if (rule.bind_type == "role" || rule.bind_type == "policy") {
+    const auto good = [](char c) { return absl::ascii_isalnum(c) || absl::StrContains("-_/", c); };
+    if (!absl::c_all_of(name, good))
+      return Invalid("BindName has characters that no role or policy name has");
     (rule.bind_type == "role" ? token.roles : token.policies) = {{"", name}};
   } else {
     return Invalid("BindType is one of service, node, role, policy and templated-policy");

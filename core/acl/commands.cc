@@ -42,6 +42,12 @@ std::string Objection(const state::ReadTxn& txn, Mode mode, const Record& row) {
   for (const std::string& index_key : IndexKeysOf(row)) {
     if (txn.Get(Table::kAclIndex, index_key).value_or(key) != key) return Taken(row);
   }
+  if constexpr (std::is_same_v<Record, Token>) {
+    // Accessor IDs are public.
+    const std::string as_id = absl::AsciiStrToLower(row.secret.substr(0, 64));
+    if (!exists && (txn.Get(Record::kTable, as_id) || txn.Get(Table::kAclIndex, SecretKey(key))))
+      return Taken(row);
+  }
   if constexpr (requires { row.auth_method; }) {
     if (!row.auth_method.empty() &&
         !txn.Get(Table::kAclMethods, absl::AsciiStrToLower(row.auth_method))) {

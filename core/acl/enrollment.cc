@@ -143,6 +143,10 @@ absl::StatusOr<Duration> Renew(api::Node& node, const Enrollment& enrollment, co
   if (response.status == 403 && can_join && !joins) {
     KONSUL_ASSIGN_OR_RETURN(response, send(enrollment.join_secret));
   }
+  if (response.status == 403) {
+    absl::StrAppend(&response.body, can_join ? "; the join token is revoked or of another cluster"
+                                             : "; acl.tokens.agent needs node:write");
+  }
   if (response.status != 200) return absl::UnavailableError(response.body);
   KONSUL_ASSIGN_OR_RETURN(const boost::json::value result, record::ParseJson(response.body));
   std::string token;

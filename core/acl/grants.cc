@@ -72,6 +72,11 @@ absl::StatusOr<Token> FindBySecret(const api::Node& node, const state::ReadTxn& 
     return token ? *std::move(token) : NewToken(api::kAnonymousAccessor, kAnonymousSecret, "", {});
   }
   KONSUL_ASSIGN_OR_RETURN(auto token, FindByIndex<Token>(txn, SecretKey(secret)));
+  if (!token && !txn.Get(Bootstrap::kTable, Bootstrap().Key())) {
+    return absl::PermissionDeniedError(absl::StrCat(
+        "ACL system must be bootstrapped before making any requests that require authorization: ",
+        api::kAclNotFound));
+  }
   if (!token || token->Expiry() <= node.env.clock.WallNow()) return TokenNotFound();
   return *std::move(token);
 }

@@ -152,6 +152,11 @@ Answer Delete(Call& call) {
     return absl::FailedPreconditionError(
         "Deletion of the request's authorization token is not permitted");
   }
+  // Success would suggest that the token is revoked.
+  if (kIsToken<Record> &&
+      call.node.store.Read()->Get(state::Table::kAclIndex, SecretKey(call.rest))) {
+    return absl::InvalidArgumentError("this is a token's secret: delete it by its accessor ID");
+  }
   if constexpr (std::is_same_v<Record, Policy>) {
     KONSUL_ASSIGN_OR_RETURN(const auto policy,
                             state::FindRow<Policy>(*call.node.store.Read(), key));
@@ -191,6 +196,12 @@ struct Selection {
 
 template <typename Record>
 Answer List(Call& call) {
+  if (const Selection by(call.request);
+      kIsToken<Record> &&
+      !by.policy.empty() + !by.role.empty() + !by.method.empty() + !by.service.empty() > 1) {
+    return absl::FailedPreconditionError(
+        "can only filter by one of policy, role, serviceName, or methodName at a time");
+  }
   const auto query = [](const state::ReadTxn& txn, state::WatchSet& watches) {
     watches.Prefix(Record::kTable, "");
     return state::LastChange(txn, Record::kTable);

@@ -141,6 +141,10 @@ absl::Status Prepare(const api::Call& call, const state::ReadTxn& txn, Token& to
   if (!ttl_text.empty()) reader.Read("ExpirationTTL", ttl);
   reader.Read("Rules", rules);
   KONSUL_RETURN_IF_ERROR(reader.status());
+  if (token.local &&
+      absl::c_any_of(token.services, [](const auto& each) { return !each.datacenters.empty(); })) {
+    return Refused("Service identity cannot specify a list of datacenters on a local token");
+  }
   if (!rules.empty())
     return Refused("Rules cannot be specified for this token: put them in a policy");
   KONSUL_RETURN_IF_ERROR(PrepareGrantor(txn, token));

@@ -108,9 +108,28 @@ class ServerResolver final : public Resolver {
     return store;
   }
 
+  // A configured token is created just after the first election; 403 would make callers give up.
+  absl::Status AwaitConfigured(absl::string_view secret) {
+    const api::AclOptions& options = node_.options.acl;
+    if (initialized_ || secret.empty() ||
+        (secret != options.initial_management && secret != options.join_secret))
+      return absl::OkStatus();
+    const Instant end = node_.env.After(kRefreshTimeout);
+    while (!initialized_ && !FindLocally(secret).ok()) {
+      if (node_.env.clock.Now() >= end) {
+        return absl::UnavailableError(
+            "ACLs are not initialized yet: this needs a leader, and all servers upgraded");
+      }
+      KONSUL_RETURN_IF_ERROR(node_.env.Sleep(20ms));
+      Confirm(end).IgnoreError();
+    }
+    return absl::OkStatus();
+  }
+
   Resolved Find(absl::string_view secret, Freshness freshness) override {
     if (freshness == Freshness::kLatest) {
       KONSUL_RETURN_IF_ERROR(Confirm(node_.ReadDeadline()));
+      KONSUL_RETURN_IF_ERROR(AwaitConfigured(secret));
       return FindLocally(secret);
     }
     if (Refuses() || (IsDown() && !failing_))
@@ -120,6 +139,7 @@ class ServerResolver final : public Resolver {
       // Only the leader knows that a token does not exist, so that is worth waiting for.
       if (failing_ && FindLocally(secret).ok()) return absl::UnavailableError("No cluster leader");
       KONSUL_RETURN_IF_ERROR(Confirm(node_.env.After(kRefreshTimeout)));
+      KONSUL_RETURN_IF_ERROR(AwaitConfigured(secret));
     }
     return FindLocally(secret);
   }

@@ -61,6 +61,7 @@ Answer RunBootstrap(Call& call) {
 }
 
 Answer ReadSelf(Call& call) {
+  if (call.caller.secret.empty()) return TokenNotFound();
   Token token;
   const auto query = [&](const state::ReadTxn& txn, state::WatchSet&) -> absl::StatusOr<Index> {
     KONSUL_ASSIGN_OR_RETURN(token, FindBySecret(call.node, txn, call.caller.secret));

@@ -63,7 +63,6 @@ class CatalogService {
   // Both outlive it.
   CatalogService(const env::Clock& clock, Catalog& catalog) : clock_(clock), catalog_(catalog) {}
 
-  static bool IsFor(const http::Request& request) { return request.path == kCatalogPath; }
   // Suspends until the catalog has answered.
   http::Response Handle(const http::Request& request);
 

@@ -1,5 +1,6 @@
 #include "core/agent/server_catalog.h"
 
+#include <type_traits>
 #include <utility>
 
 #include "core/agent/remote_catalog.h"
@@ -63,6 +64,14 @@ template <typename Command>
 absl::Status ServerCatalog::Execute(Command command, const Token& token, Instant deadline) {
   api::Caller resolved;
   KONSUL_ASSIGN_OR_RETURN(const api::Caller* caller, CallerOf(token, resolved));
+  if constexpr (std::is_same_v<Command, catalog::Register>) {
+    // An agent that may not read its node cannot know this, and would create it without an address.
+    if (command.skip_node && caller->identity != nullptr) {
+      KONSUL_ASSIGN_OR_RETURN(const auto node,
+                              catalog::FindNode(*node_.store.Read(), command.node.name));
+      if (!node) return absl::UnavailableError("this node is not in the catalog yet");
+    }
+  }
   if (caller->is_checked()) KONSUL_RETURN_IF_ERROR(Authorize(*caller, node_, command));
   command.asked = Duration(node_.env.clock.WallNow().ns);
   KONSUL_ASSIGN_OR_RETURN(const std::string bytes,

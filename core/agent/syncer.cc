@@ -142,9 +142,11 @@ void Syncer::WarnOfDenial(absl::string_view what, const absl::Status& status) {
 }
 
 absl::Status Syncer::Remove(const catalog::Deregister& command, const std::string& key) {
-  absl::Status status = catalog_.Write(command, std::nullopt, Deadline());
-  if (api::IsDenial(status) && tokens_.contains(key))
-    status = catalog_.Write(command, tokens_[key], Deadline());
+  // The registration's token may have been revoked; the agent's own can then remove it.
+  const Catalog::Token own =
+      tokens_.contains(key) && !tokens_[key].empty() ? Catalog::Token(tokens_[key]) : std::nullopt;
+  absl::Status status = catalog_.Write(command, own, Deadline());
+  if (api::IsDenial(status) && own) status = catalog_.Write(command, std::nullopt, Deadline());
   if (status.ok() || api::IsDenial(status)) tokens_.erase(key);
   return Written(status, "deregistration", key.substr(1));
 }
@@ -239,7 +241,7 @@ void Syncer::RememberPresence() {
 
 void Syncer::KeepTelling() {
   Instant compare_at = env_.clock.Now();
-  Duration retry = kRetryMin;
+  Duration retry = kRetryMin, denied_retry = kRetryMin;
   Instant late = Instant::Past();  // until then, a command that has failed may still be done
   while (true) {
     const uint64_t count = state_.change_count();
@@ -259,7 +261,10 @@ void Syncer::KeepTelling() {
     if (status.ok() && told_presence_ == 0) RememberPresence();
     if (status.ok()) status = Tell();
     // The token may be about to be created, or the node to be registered.
-    if (std::exchange(denied_, false)) compare_at = std::min(compare_at, env_.After(kRetryMax));
+    if (std::exchange(denied_, false) && env_.After(denied_retry) < compare_at) {
+      compare_at = env_.After(denied_retry);
+      denied_retry = std::min(2 * denied_retry, kRetryMax);
+    }
     // Without it, the next restart has all checks looked at anew.
     if (status.ok()) RememberPresence();
     if (absl::IsCancelled(status)) return;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_replace.h"
 #include "absl/time/time.h"
 #include "core/record/json_writer.h"
@@ -27,7 +28,8 @@ std::string AuditEntry(const Endpoint& endpoint, const Call& call, int status) {
   json.Add("agent", request.agent);
   json.Add("accessor", caller.identity == nullptr ? "" : caller.identity->accessor);
   json.Add("method", endpoint.method);
-  json.Add("path", shown(request.path));
+  const bool may_be_secret = status != 200 && absl::StartsWith(endpoint.path, "/v1/acl/token/{");
+  json.Add("path", may_be_secret ? std::string(endpoint.path) : shown(request.path));
   json.Key("parameters");
   json.BeginArray();
   for (size_t i = 0; i < std::min(request.query.size(), kParametersMax); ++i) {

@@ -31,8 +31,8 @@ absl::Status Denial(const Identity& identity, Resource resource, absl::string_vi
 }  // namespace
 
 bool IsDenial(const absl::Status& status) {
-  return absl::IsPermissionDenied(status) &&
-         (absl::StartsWith(status.message(), kDenied) || status.message() == kAclNotFound);
+  return absl::IsPermissionDenied(status) && (absl::StartsWith(status.message(), kDenied) ||
+                                              absl::EndsWith(status.message(), kAclNotFound));
 }
 
 std::string TokenOf(const http::Request& request) {

@@ -34,7 +34,8 @@ class GuardedStream final : public http::BodyStream {
     inner_->answer_now = answer_now;
     KONSUL_ASSIGN_OR_RETURN(const Step step, inner_->Next(out));
     // Afterwards, because the inner stream may have suspended and read newer data.
-    if (!identity_->IsCurrent() && !mutation::On(Mutation::kStreamOutlivesToken)) {
+    const bool checks = !mutation::On(Mutation::kStreamOutlivesToken);
+    if (checks && !identity_->IsCurrent()) {
       Resolved now = access_.Resolve(secret_, Freshness::kCached);
       if (!now.ok() || (*now)->fingerprint != identity_->fingerprint) {
         out.resize(before);
@@ -46,7 +47,7 @@ class GuardedStream final : public http::BodyStream {
     }
     if (step == Step::kWaits) {
       wakes = std::move(inner_->wakes);
-      deadline = std::min(inner_->deadline, identity_->Watch(*wakes));
+      deadline = checks ? std::min(inner_->deadline, identity_->Watch(*wakes)) : inner_->deadline;
     }
     return step;
   }

@@ -86,13 +86,18 @@ class Writes {
 
   // Who may remove a node may remove its parts.
   absl::Status Remove(const Deregister& command) const {
-    if (caller_.identity != nullptr &&
-        caller_.Allows(Resource::kNode, command.node, Access::kWrite)) {
-      return OfNode(command.node);
+    std::string id = command.service;
+    if (id.empty()) {
+      KONSUL_ASSIGN_OR_RETURN(const auto check, FindCheck(tables_, command.node, command.check));
+      if (check) id = check->service_id;
     }
-    if (!command.service.empty()) return OfOwner(command.node, command.service);
-    KONSUL_ASSIGN_OR_RETURN(const auto check, FindCheck(tables_, command.node, command.check));
-    return OfOwner(command.node, check ? check->service_id : "");
+    KONSUL_ASSIGN_OR_RETURN(const auto service, FindService(tables_, command.node, id));
+    // The audit log names the narrower permission if the caller has both.
+    const bool by_node =
+        !service || (!caller_.Allows(Resource::kService, service->name, Access::kWrite) &&
+                     caller_.Allows(Resource::kNode, command.node, Access::kWrite));
+    return by_node ? OfNode(command.node)
+                   : caller_.Require(Resource::kService, service->name, Access::kWrite);
   }
 
  private:

@@ -5,7 +5,9 @@
 #include <vector>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
 
 namespace konsul::http {
 namespace {
@@ -19,6 +21,14 @@ constexpr size_t kErrorMax = 256;
 bool IsSane(absl::string_view id) {
   return !id.empty() && id.size() <= kIdMax &&
          std::all_of(id.begin(), id.end(), absl::ascii_isgraph);
+}
+
+// The ID in a failed /v1/acl/KIND/ID request may be a token's secret: legacy clients send one
+// there.
+absl::string_view PossibleSecret(absl::string_view path, int status) {
+  if (status == 200 || !absl::ConsumePrefix(&path, "/v1/acl/")) return {};
+  const size_t slash = path.find('/');
+  return slash == path.npos ? absl::string_view() : path.substr(slash + 1);
 }
 
 }  // namespace
@@ -87,9 +97,12 @@ void AccessLog::Log(const Request& request, const Response& response, absl::stri
     level = LogLevel::kDebug;
     if (!env_.logger.Enabled(level)) return;
   }
+  const absl::string_view secret = PossibleSecret(request.path, response.status);
+  const std::string path = absl::StrCat(absl::StripSuffix(request.path, secret).substr(0, kPathMax),
+                                        secret.empty() ? "" : "<hidden>");
   std::vector<LogField> fields = {{"method", request.method},
                                   // Without the query: it may hold a token.
-                                  {"path", absl::string_view(request.path).substr(0, kPathMax)}};
+                                  {"path", path}};
   if (!response.endpoint.empty()) fields.emplace_back("endpoint", response.endpoint);
   fields.emplace_back("status", response.status);
   fields.emplace_back("us", ToMicros(took));
@@ -98,7 +111,10 @@ void AccessLog::Log(const Request& request, const Response& response, absl::stri
   fields.emplace_back("id", id);
   fields.emplace_back("peer", request.peer.ToString());
   if (took != worked) fields.emplace_back("waited_us", ToMicros(took - worked));
-  if (failed) fields.emplace_back("error", absl::string_view(response.body).substr(0, kErrorMax));
+  if (failed &&
+      (secret.empty() || !absl::StrContains(response.body, secret.substr(0, secret.find('/'))))) {
+    fields.emplace_back("error", absl::string_view(response.body).substr(0, kErrorMax));
+  }
   if (level != LogLevel::kDebug && suppressed_ > 0) {
     fields.emplace_back("left_out", std::exchange(suppressed_, 0));
   }

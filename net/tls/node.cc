@@ -1,5 +1,7 @@
 #include "net/tls/node.h"
 
+#include <openssl/err.h>
+#include <openssl/pem.h>
 #include <openssl/x509v3.h>
 
 #include <utility>
@@ -7,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
 #include "core/base/status.h"
+#include "core/env/client_names.h"
 #include "net/tls/authority.h"
 #include "net/tls/certificate.h"
 
@@ -87,6 +90,7 @@ class Node::Secured final : public env::SecureStream {
     if (const X509* peer = SSL_get0_peer_certificate(session_);
         status.ok() && peer != nullptr && rejected_.empty()) {
       names_ = DnsNamesOf(*peer);
+      if (IsFromAgentAuthority()) env::KeepClientNames(*names_);
     }
     if (!status.ok() && !rejected_.empty() && role_.verifies)
       status = absl::PermissionDeniedError(rejected_);
@@ -100,7 +104,12 @@ class Node::Secured final : public env::SecureStream {
 
   absl::StatusOr<size_t> Read(absl::Span<char> buffer, Instant deadline) override {
     KONSUL_RETURN_IF_ERROR(Handshake(deadline));
-    return stream_.Read(buffer, deadline);
+    absl::StatusOr<size_t> size = stream_.Read(buffer, deadline);
+    // Ending a session is costly too, and clients may leave by the thousand.
+    if (role_.is_https && (size.ok() ? *size == 0 : absl::IsUnavailable(size.status()))) {
+      KONSUL_RETURN_IF_ERROR(node_.scheduler_.YieldInBackground());
+    }
+    return size;
   }
   absl::Status Write(absl::string_view data, Instant deadline) override {
     KONSUL_RETURN_IF_ERROR(Handshake(deadline));
@@ -115,6 +124,12 @@ class Node::Secured final : public env::SecureStream {
   const env::Endpoint& peer() const override { return stream_.peer(); }
 
  private:
+  bool IsFromAgentAuthority() const {
+    const STACK_OF(X509)* chain = SSL_get0_verified_chain(session_);
+    return node_.agent_root_ != nullptr && sk_X509_num(chain) > 0 &&
+           X509_cmp(sk_X509_value(chain, sk_X509_num(chain) - 1), node_.agent_root_.get()) == 0;
+  }
+
   static int Verify(int good, X509_STORE_CTX* store) {
     if (good == 1) return 1;
     const auto* session =
@@ -167,6 +182,9 @@ absl::Status Node::Build(Loaded loaded, env::KeyPair issued, std::string agent_a
   loaded_ = std::move(loaded);
   issued_ = std::move(issued);
   agent_authority_ = std::move(agent_authority);
+  const std::unique_ptr<BIO, Free<BIO_free>> pem(BIO_new_mem_buf(agent_authority_.c_str(), -1));
+  agent_root_.reset(PEM_read_bio_X509(pem.get(), nullptr, nullptr, nullptr));
+  ERR_clear_error();
   return absl::OkStatus();
 }
 

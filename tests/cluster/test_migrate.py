@@ -4,6 +4,7 @@ import hashlib
 import http.server
 import json
 import os
+import pathlib
 import subprocess
 import threading
 import unittest
@@ -167,8 +168,8 @@ class MigrateServices(ClusterTest):
             file.write(content)
         return path
 
-    def service(self, name, **members):
-        return self.keep("services", name, json.dumps({"Token": "", "Source": "remote", "Service": {
+    def service(self, name, token="", **members):
+        return self.keep("services", name, json.dumps({"Token": token, "Source": "remote", "Service": {
             "ID": name, "Service": name, "Tags": None, "Address": "", "Meta": None, "Port": 0,
             "Weights": {"Passing": 1, "Warning": 1}, "EnableTagOverride": False,
             "Proxy": {"MeshGateway": {}, "Expose": {}}, "Connect": {}, "CreateIndex": 0,
@@ -220,6 +221,12 @@ class MigrateServices(ClusterTest):
         services = self.get("services")
         self.assertEqual(services["old"]["Port"], 99)
         self.assertNotIn("box", services, "without its check it would count as well")
+
+    def test_a_service_keeps_its_own_token(self):
+        self.service("db", token="token-of-db")
+        self.assertEqual(self.migrate()[0], 0)
+        stored = [path.read_bytes() for path in pathlib.Path(self.server.data, "agent").iterdir()]
+        self.assertEqual(sum(b"token-of-db" in each for each in stored), 1)
 
     def test_another_directory_is_refused(self):
         self.kept = self.directory
