@@ -181,7 +181,7 @@ ROWS = [
     Row("aclLogin", 'POST /v1/acl/login {"AuthMethod":"missing","BearerToken":"x"}', allowed=403),
     Row("aclLogout", "POST /v1/acl/logout", allowed=403),
     Row("aclReplication", "GET /v1/acl/replication"),
-    Row("aclTokenSelf", "GET /v1/acl/token/self", "AccessorID"),
+    Row("aclTokenSelf", "GET /v1/acl/token/self", "AccessorID", needs="a secret"),
     Row("aclTokenClone", "PUT /v1/acl/token/$aclToken/clone {}"),
     Row("aclRoleReadByName", "GET /v1/acl/role/name/role", "hush-acl"),
     *acl_object("Token", "token", "tokens", "{}", '{"Description":"d"}'),
@@ -257,8 +257,8 @@ class Case:
 
     def allowed(self):
         """The tokens that have the permission, strongest first."""
-        if self.permission in ("anyone", "any token"):
-            return TOKENS if self.permission == "anyone" else TOKENS[:4]
+        if count := {"anyone": 6, "any token": 4, "a secret": 3}.get(self.permission):
+            return TOKENS[:count]
         resource, _, access = self.permission.partition(":")
         return ("management", *["read-only"] * (access == "read"),
                 *["prefix"] * (resource in NAMED and self.variant == "app"))

@@ -14,8 +14,7 @@ import unittest
 import urllib.parse
 from concurrent.futures import ThreadPoolExecutor
 
-from acl_support import (ANONYMOUS, MANAGEMENT_POLICY, ROOT, AclTest, Client, kubernetes_method, next_event,
-                         resolve, rules)
+from acl_support import MANAGEMENT_POLICY, ROOT, AclTest, Client, kubernetes_method, next_event, resolve, rules
 from harness import wait_until
 
 UNKNOWN = "00000002-aaaa-4bbb-8ccc-000000000002"
@@ -60,7 +59,7 @@ class Tokens(AclTest):
             self.assertEqual(nobody.status("GET", f"/v1/acl/tokens?token={ROOT}"), 200)
             bearer = nobody.request("GET", "/v1/acl/tokens", Authorization=f"Bearer {ROOT}")
             self.assertEqual(bearer.status, 200)
-            self.assertEqual(nobody.get("/v1/acl/token/self")["AccessorID"], ANONYMOUS)
+            self.assert_denied(nobody.request("GET", "/v1/acl/tokens"), "anonymous token")
             accessor = self.root.get("/v1/acl/token/self")["AccessorID"]
             for wrong in (accessor, "<hidden>", ROOT[:-1], ROOT + "0", ROOT.upper()):
                 self.assert_denied(Client(node, wrong).request("GET", "/v1/acl/tokens"), "ACL not found")

@@ -36,7 +36,8 @@ class Matrix(AclTest):
     def check(self, case, token, parameter="", **headers):
         row, reply = case.row, self.fixture.send(case, token, parameter, **headers)
         allowed, problems = token in case.allowed(), []
-        invalid = token in ("unknown", "expired") and not allowed
+        invalid = not allowed and (
+            token in ("unknown", "expired") or (token, row.operation) == ("none", "aclTokenSelf"))
         status = row.allowed if allowed else 403 if invalid else row.denied
         if reply.status != status:
             problems.append(f"expected {status}")
