@@ -14,7 +14,8 @@ import unittest
 import urllib.parse
 from concurrent.futures import ThreadPoolExecutor
 
-from acl_support import MANAGEMENT_POLICY, ROOT, AclTest, Client, kubernetes_method, next_event, resolve, rules
+from acl_support import (MANAGEMENT_POLICY, ROOT, AclTest, Client, kubernetes_method, next_event, resolve,
+                         rules)
 from harness import wait_until
 
 UNKNOWN = "00000002-aaaa-4bbb-8ccc-000000000002"
