@@ -11,6 +11,7 @@
 #include <memory>
 
 #include "absl/algorithm/container.h"
+#include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
@@ -45,6 +46,26 @@ absl::StatusOr<json::value> DecodePart(absl::string_view part) {
     if (value.ok() && value->is_object()) return value;
   }
   return Invalid("the token is not a JWT");
+}
+
+// cjose aborts the process on some malformed base64, so it gets none.
+bool IsBase64Url(absl::string_view text) {
+  const auto good = [](char c) { return absl::ascii_isalnum(c) || c == '-' || c == '_'; };
+  return !text.empty() && text.size() % 4 != 1 && absl::c_all_of(text, good);
+}
+
+// Only the members that verification needs. Empty when one is malformed.
+std::string PublicPart(json::object key, const char* type) {
+  const bool is_ec = absl::string_view(type) == "EC";
+  json::object part{{"kty", type}};
+  if (is_ec) part["crv"] = key["crv"];
+  for (const char* name : {is_ec ? "x" : "n", is_ec ? "y" : "e"}) {
+    std::string number = key[name].is_string() ? std::string(key[name].get_string()) : "";
+    number.erase(number.find_last_not_of('=') + 1);
+    if (!IsBase64Url(number)) return "";
+    part[name] = number;
+  }
+  return json::serialize(part);
 }
 
 bool IsSignedBy(absl::string_view token, const std::string& jwk) {
@@ -99,7 +120,8 @@ absl::StatusOr<json::value> VerifySignature(absl::string_view token,
   if (token.size() > kJwtBytesMax)
     return Invalid(absl::StrCat("the token has more than ", kJwtBytesMax, " bytes"));
   const std::vector<absl::string_view> parts = absl::StrSplit(token, '.');
-  if (parts.size() != 3 || parts[2].empty()) return Invalid("the token is not a signed JWT");
+  if (parts.size() != 3 || !absl::c_all_of(parts, IsBase64Url))
+    return Invalid("the token is not a signed JWT");
   KONSUL_ASSIGN_OR_RETURN(json::value header, DecodePart(parts[0]));
   KONSUL_ASSIGN_OR_RETURN(json::value payload, DecodePart(parts[1]));
   const json::value algorithm = header.get_object()["alg"], id = header.get_object()["kid"];
@@ -117,7 +139,7 @@ absl::StatusOr<json::value> VerifySignature(absl::string_view token,
     const char* type = algorithm.get_string().starts_with("ES") ? "EC" : "RSA";
     if (key.get_object()["kty"] != type || (!id.is_null() && !key_id.is_null() && id != key_id))
       continue;
-    if (IsSignedBy(token, jwk)) return payload;
+    if (IsSignedBy(token, PublicPart(key.get_object(), type))) return payload;
   }
   return absl::NotFoundError("no known key has signed the token");
 }

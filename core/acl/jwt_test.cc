@@ -62,6 +62,9 @@ TEST(Jwt, AcceptsOnlyIntactTokensOfAKnownKeyAndAlgorithm) {
   EXPECT_FALSE(verify(token.substr(0, token.rfind('.') + 1)).ok());
   EXPECT_FALSE(verify(signer.Sign(R"({"alg":"RS256"})", "[]")).ok());
   EXPECT_FALSE(verify("").ok());
+  // Misplaced padding makes cjose abort.
+  EXPECT_FALSE(verify(token.substr(0, token.rfind('.')) + ".A=AA").ok());
+  EXPECT_FALSE(VerifySignature(token, {R"({"kty":"RSA","n":"A=AA","e":"AQAB"})"}, {"RS256"}).ok());
   for (const char* header : {R"({"alg":"none"})", R"({"alg":"HS256"})", R"({"alg":"PS256"})", "{}",
                              R"({"alg":null})", R"({"alg":"RS256","crit":["x"]})"}) {
     EXPECT_FALSE(verify(signer.Sign(header)).ok()) << header;

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "core/policy/glob.h"
 #include "core/policy/rules.h"
 
@@ -25,6 +25,17 @@ size_t Specificity(Match match, absl::string_view pattern) {
 
 std::pair<size_t, Access> Rank(const Decision& rule) {
   return {Specificity(rule.match, rule.pattern), rule.access};
+}
+
+// As an HCL string needs it.
+std::string Escaped(absl::string_view text) {
+  std::string out;
+  for (const char c : text) {
+    if (c == '"' || c == '\\') out += '\\';
+    out += absl::ascii_iscntrl(static_cast<unsigned char>(c)) ? absl::StrFormat("\\u%04x", c)
+                                                              : std::string(1, c);
+  }
+  return out;
 }
 
 // `lower` holds the result if the name has to change.
@@ -45,8 +56,8 @@ std::string Decision::Rule() const {
                       match == Match::kPrefix ? "_prefix"
                       : match == Match::kGlob ? "_glob"
                                               : "",
-                      " \"", absl::Utf8SafeCEscape(pattern), "\" { ",
-                      intention ? "intentions" : "policy", " = \"", NameOf(access), "\" }");
+                      " \"", Escaped(pattern), "\" { ", intention ? "intentions" : "policy",
+                      " = \"", NameOf(access), "\" }");
 }
 
 Authorizer::Authorizer(std::vector<Source> sources, bool default_allow)

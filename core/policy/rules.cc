@@ -73,6 +73,10 @@ class Reader {
                                                    : &Rules::OfResource::exact;
     const std::optional<Resource> resource = FindName<Resource>(kResourceNames, kind);
     if (kind == "identity") return absl::OkStatus();  // of an API that Consul has withdrawn
+    if ((kind == "namespace" || kind == "partition") && unknown_ == UnknownKeys::kRefused) {
+      return Error(
+          absl::StrCat(kind, " blocks are not supported: move their rules to the top level"));
+    }
     if (!resource || resource == Resource::kIntention ||
         (!HasNames(*resource) && match_ != &Rules::OfResource::exact)) {
       return Unknown("a rule type such as key_prefix, service, node_prefix or operator");

@@ -7,6 +7,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_split.h"
+#include "core/acl/records.h"
 #include "core/record/codec.h"
 #include "core/snapshot/records.h"
 #include "gmock/gmock.h"
@@ -19,9 +20,10 @@ using state::Table;
 using ::testing::HasSubstr;
 
 // Saved by `consul agent -dev` 1.7.3 with a locked key, an external service and a prepared query.
-std::string Saved() {
+std::string Saved(const std::string& suffix = "") {
   std::ostringstream bytes;
-  bytes << std::ifstream(KONSUL_SOURCE_DIR "/fuzz/corpus/consul_state/consul-1.7.3").rdbuf();
+  bytes
+      << std::ifstream(KONSUL_SOURCE_DIR "/fuzz/corpus/consul_state/consul-1.7.3" + suffix).rdbuf();
   return bytes.str();
 }
 
@@ -67,6 +69,25 @@ TEST(ConsulState, BecomesRows) {
   EXPECT_EQ(imported.rows[Table::kNodes].size(), 2);
   EXPECT_EQ(imported.rows[Table::kChecks].size(), 2);
   EXPECT_EQ(imported.rows[Table::kQueries].size(), 1);
+}
+
+// Saved by Consul 1.7.3 with ACLs; one of its policies has a key that Consul ignores.
+TEST(ConsulState, BringsAclObjectsWithTheirSecrets) {
+  Imported imported = Import(Saved("-acl"));
+  ASSERT_TRUE(imported.status.ok()) << imported.status;
+  EXPECT_THAT(imported.skipped, Not(HasSubstr("ACL")));
+  std::map<std::string, std::string> secrets;
+  for (const std::string& row : imported.rows[Table::kAclTokens]) {
+    const auto token = record::Decode<acl::Token>(row).value();
+    secrets[token.description] = token.secret;
+  }
+  EXPECT_EQ(secrets["Master Token"], "00000001-aaaa-4bbb-8ccc-000000000001");
+  EXPECT_TRUE(secrets.contains("expiring"));
+  EXPECT_EQ(imported.rows[Table::kAclPolicies].size(), 3);
+  EXPECT_EQ(imported.rows[Table::kAclRoles].size(), 1);
+  EXPECT_EQ(imported.rows[Table::kAclMethods].size(), 1);
+  EXPECT_EQ(imported.rows[Table::kAclBindingRules].size(), 2);
+  EXPECT_EQ(imported.rows[Table::kAclBootstrap].size(), 1);
 }
 
 TEST(ConsulState, IsBounded) {

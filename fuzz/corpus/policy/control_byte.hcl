@@ -1,0 +1,3 @@
+key_prefix "app'" { policy = "write" }
+key "hp/app/secre*" { policy = "list" }
+ser = "read"
