@@ -76,7 +76,8 @@ absl::Status CheckInbound(const Options& options, const Connection& connection, 
   return absl::PermissionDeniedError(
       absl::StrCat("this server has verify_incoming, and the peer ",
                    secure == nullptr ? "does not use TLS" : "shows no certificate",
-                   ": give it ca_file, cert_file and key_file, or auto_encrypt.tls with "
+                   ": give it -join-token in a -secure cluster; otherwise ca_file, cert_file and "
+                   "key_file, or auto_encrypt.tls with "
                    "auto_encrypt.allow_tls on the servers"));
 }
 

@@ -12,7 +12,9 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 #include "core/base/check.h"
 #include "core/base/status.h"
 
@@ -53,7 +55,17 @@ absl::StatusOr<std::string> ReadPem(const char* key, const std::string& path,
   if (!file.eof()) return unusable("is larger than 4 MiB");
   pem = pem.substr(0, static_cast<size_t>(file.gcount())) + "\n";
   pem.shrink_to_fit();
-  if (has_certificates && CertificatesIn(pem).empty()) return unusable("has no certificate in PEM");
+  if (!has_certificates) return pem;
+  if (absl::StrContains(pem, '\0'))
+    return unusable("is binary or UTF-16, at least in part: convert it to PEM");
+  const std::vector<absl::string_view> parts = absl::StrSplit(pem, "-----BEGIN CERTIFICATE-----");
+  const size_t readable = CertificatesIn(pem).size();
+  if (readable + 1 < parts.size()) {
+    return unusable(
+        absl::StrCat("has a damaged certificate (", readable, " of ", parts.size() - 1,
+                     " are readable): check that each is complete and ends in a line break"));
+  }
+  if (readable == 0) return unusable("has no certificate in PEM");
   return pem;
 }
 
@@ -135,6 +147,7 @@ absl::StatusOr<Context> MakeContext(const PortSettings& settings, const Material
                       SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_TICKET | SSL_OP_CIPHER_SERVER_PREFERENCE);
   SSL_CTX_set_session_cache_mode(context.get(), SSL_SESS_CACHE_OFF);
   SSL_CTX_set_num_tickets(context.get(), 0);
+  SSL_CTX_set_read_ahead(context.get(), 1);
   SSL_CTX_set_mode(context.get(), SSL_MODE_RELEASE_BUFFERS | SSL_MODE_NO_AUTO_CHAIN);
   SSL_CTX_set_ciphersuites(
       context.get(), "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256");

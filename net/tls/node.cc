@@ -6,6 +6,7 @@
 
 #include <utility>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
 #include "core/base/status.h"
@@ -185,6 +186,34 @@ absl::Status Node::Build(Loaded loaded, env::KeyPair issued, std::string agent_a
   const std::unique_ptr<BIO, Free<BIO_free>> pem(BIO_new_mem_buf(agent_authority_.c_str(), -1));
   agent_root_.reset(PEM_read_bio_X509(pem.get(), nullptr, nullptr, nullptr));
   ERR_clear_error();
+  return absl::OkStatus();
+}
+
+absl::Status Node::Use(Loaded loaded) {
+  KONSUL_RETURN_IF_ERROR(Build(std::move(loaded), issued_, agent_authority_));
+  if (loaded_.rpc.certificate.empty() || !policy_.has_ca) return absl::OkStatus();
+  const std::unique_ptr<X509_STORE_CTX, Free<X509_STORE_CTX_free>> check(X509_STORE_CTX_new());
+  X509* const own = SSL_CTX_get0_certificate(rpc_out_.get());
+  STACK_OF(X509)* chain = nullptr;
+  SSL_CTX_get0_chain_certs(rpc_out_.get(), &chain);
+  KONSUL_CHECK(
+      X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(rpc_out_.get()), own, chain) == 1);
+  X509_STORE_CTX_set_flags(check.get(), X509_V_FLAG_PARTIAL_CHAIN | X509_V_FLAG_NO_CHECK_TIME);
+  const auto names_server = [](const std::string& name) {
+    return name.starts_with("server.") || name.starts_with("*.");
+  };
+  std::string why;
+  if (X509_verify_cert(check.get()) != 1) {
+    why = WhyRefused(*own, X509_STORE_CTX_get_error(check.get()), "");
+  } else if (loaded_.settings.serves_rpc && policy_.verify_server_hostname &&
+             absl::c_none_of(policy_.own_names, names_server)) {
+    why = "it is not for server.DATACENTER.DOMAIN";
+  }
+  ERR_clear_error();
+  if (!why.empty()) {
+    logger_.Warn("tls", "peers with these settings will reject this node's certificate",
+                 {{"cert_file", loaded_.settings.rpc.cert_file}, {"reason", why}});
+  }
   return absl::OkStatus();
 }
 

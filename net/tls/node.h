@@ -41,7 +41,8 @@ class Node final : public env::NodeTls {
         https_pace_{clock, fiber::Mutex(scheduler)} {}
 
   // Before the first connection, and at each reload. Never suspends; an error changes nothing.
-  absl::Status Use(Loaded loaded) { return Build(std::move(loaded), issued_, agent_authority_); }
+  // Warns of a certificate that peers with the same settings would reject.
+  absl::Status Use(Loaded loaded);
 
   WallTime expiry() const { return expiry_; }  // of the first of its certificates; 0: it has none
   uint64_t failed_handshakes() const { return failed_; }

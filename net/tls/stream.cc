@@ -17,6 +17,11 @@ namespace {
 
 constexpr size_t kPieceBytes = 16 << 10;  // as much as a record holds
 
+// Looking is cheaper than clearing.
+void ForgetErrors() {
+  if (ERR_peek_error() != 0) ERR_clear_error();
+}
+
 }  // namespace
 
 std::string LastError() {
@@ -62,8 +67,14 @@ absl::Status Stream::Handshake(Instant deadline, Pace* pace) {
 }
 
 absl::StatusOr<size_t> Stream::Read(absl::Span<char> buffer, Instant deadline) {
+  // Without input, a call of the library would only ask for some.
+  if (may_notify_ && SSL_has_pending(session_.get()) == 0 && BIO_ctrl_pending(in_) == 0 &&
+      (SSL_get_shutdown(session_.get()) & SSL_RECEIVED_SHUTDOWN) == 0) {
+    KONSUL_ASSIGN_OR_RETURN(const bool goes_on, Receive(deadline));
+    if (!goes_on) return 0;
+  }
   while (true) {
-    ERR_clear_error();
+    ForgetErrors();
     size_t size = 0;
     const int result = SSL_read_ex(session_.get(), buffer.data(), buffer.size(), &size);
     if (result == 1) return size;
@@ -86,6 +97,10 @@ absl::StatusOr<bool> Stream::Continue(int result, Instant deadline) {
     return absl::UnavailableError(what);
   }
   KONSUL_RETURN_IF_ERROR(flushed);
+  return Receive(deadline);
+}
+
+absl::StatusOr<bool> Stream::Receive(Instant deadline) {
   char bytes[kPieceBytes];
   KONSUL_ASSIGN_OR_RETURN(const size_t size, below_->Read(absl::MakeSpan(bytes), deadline));
   KONSUL_CHECK(BIO_write(in_, bytes, static_cast<int>(size)) == static_cast<int>(size));
@@ -115,7 +130,7 @@ void Stream::Notify() {
 
 absl::Status Stream::Write(absl::string_view data, Instant deadline) {
   while (!data.empty()) {
-    ERR_clear_error();
+    ForgetErrors();
     size_t size = 0;
     if (SSL_write_ex(session_.get(), data.data(), std::min(data.size(), kPieceBytes), &size) != 1) {
       return absl::UnavailableError(absl::StrCat("cannot be sent by TLS: ", LastError()));

@@ -62,6 +62,7 @@ class Stream final : public env::Stream {
   // After `result` of a call that wants more from the peer: sends what is to be sent, and waits for
   // it. False when the peer says nothing any more.
   absl::StatusOr<bool> Continue(int result, Instant deadline);
+  absl::StatusOr<bool> Receive(Instant deadline);
   absl::Status Flush(Instant deadline);
   void Notify();
 

@@ -102,6 +102,12 @@ class Settings(TlsTest):
             "ca_path": str(trusted), "cert_file": files["cert_file"], "key_file": files["key_file"],
             "verify_incoming_rpc": True, "verify_incoming_https": True, "verify_outgoing": True})
 
+    def test_a_certificate_that_peers_would_reject_is_logged(self):
+        for pair, reason in ((Authority(self.directory).issue("server"), "not trusted"),
+                             (self.ca.issue("client"), "not for server")):
+            server = configure(self.single(start=False), **self.ca.files(pair), **VERIFY).start()
+            self.wait_for_log(server, ("will reject this node's certificate", reason))
+
     def test_ca_file_alone_keeps_a_plaintext_cluster_working(self):
         cluster = self.cluster(3, [f"-ca-file={self.ca.file}"])
         self.wait_for_write(self.agent(cluster, f"-ca-file={self.ca.file}"))
@@ -136,9 +142,11 @@ class Settings(TlsTest):
         expired, missing = self.ca.issue("server", expired=True), f"{self.directory}/missing.pem"
         cut = pathlib.Path(self.directory, "cut.pem")
         cut.write_text(read(good.cert)[:300])
+        joined = pathlib.Path(self.directory, "joined.pem")
+        joined.write_text(read(self.ca.file) + read(good.cert)[:300])
         cases = [
             (self.ca.files(expired), [expired.cert, "expired"]),
-            ({"key_file": other.key}, [other.key, good.cert]),
+            ({"key_file": other.key}, [other.key, good.cert]), ({"ca_file": str(joined)}, ["damaged"]),
             ({"cert_file": missing}, ["cert_file", missing]), ({"key_file": missing}, ["key_file", missing]),
             ({"ca_file": missing}, ["ca_file", missing]), ({"ca_path": missing}, ["ca_path", missing]),
             ({"cert_file": str(cut)}, ["cert_file", str(cut)]), ({"ca_file": good.key}, [good.key]),
