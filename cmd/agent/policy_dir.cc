@@ -17,7 +17,8 @@ absl::StatusOr<std::vector<acl::PolicyFile>> ReadPolicyDir(const std::string& pa
   std::error_code error;
   for (std::filesystem::directory_iterator it(path, error), end; !error && it != end;
        it.increment(error)) {
-    const std::string name = it->path().stem(), extension = it->path().extension();
+    const std::string name = it->path().stem(),
+                      extension = absl::AsciiStrToLower(it->path().extension().string());
     // Editors and Kubernetes keep files of their own under names with a leading dot.
     if (name.starts_with('.') || (extension != ".hcl" && extension != ".json")) continue;
     if (by_name.size() == kPolicyFilesMax) {
@@ -26,6 +27,11 @@ absl::StatusOr<std::vector<acl::PolicyFile>> ReadPolicyDir(const std::string& pa
     }
     const auto [file, is_new] = by_name.try_emplace(
         absl::AsciiStrToLower(name), name, flags::ReadFile(it->path(), policy::kRulesBytesMax));
+    // What a failed copy leaves behind; loading it would drop the policy's deny rules.
+    if (file->second.rules.ok() && file->second.rules->empty()) {
+      file->second.rules =
+          absl::InvalidArgumentError("the file is empty: remove it, or write a comment in it");
+    }
     if (!is_new)
       file->second.rules = absl::InvalidArgumentError("two files have this name: remove one");
   }

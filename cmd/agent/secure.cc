@@ -35,7 +35,8 @@ constexpr absl::string_view kServerPrefix = "konsul-server", kAgentPrefix = "kon
 // "konsul-server.PAYLOAD" or "konsul-agent.PAYLOAD.SECRET", where PAYLOAD is JSON in base64url.
 struct JoinToken {
   static absl::StatusOr<JoinToken> Parse(absl::string_view text) {
-    const std::vector<std::string> parts = absl::StrSplit(absl::StripAsciiWhitespace(text), '.');
+    const std::vector<std::string> parts =
+        absl::StrSplit(absl::StripAsciiWhitespace(absl::StripPrefix(text, "\xEF\xBB\xBF")), '.');
     const bool of_server = parts[0] == kServerPrefix && parts.size() == 2;
     std::string payload;
     const bool decoded = (of_server || (parts[0] == kAgentPrefix && parts.size() == 3)) &&

@@ -238,7 +238,9 @@ absl::Status CheckSecurity(Config& config) {
   if (tls.auto_encrypt && config.server)
     return wrong("auto_encrypt.tls is for client agents; servers use auto_encrypt.allow_tls");
   if (IsTrue(config, "auto_encrypt.allow_tls") && (!config.server || tls.rpc.cert_file.empty())) {
-    return wrong("auto_encrypt.allow_tls is for servers that have cert_file and key_file");
+    return wrong(
+        absl::StrCat("auto_encrypt.allow_tls is for servers that have cert_file and key_file",
+                     config.server ? "" : ", and server = true is not set"));
   }
   if (!SecurityValue(config, "acl.policy_dir").empty() && !acl.enabled)
     return wrong("acl.policy_dir needs acl.enabled = true");

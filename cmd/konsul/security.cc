@@ -1,5 +1,7 @@
 #include "cmd/konsul/security.h"
 
+#include <filesystem>
+
 #include "cmd/agent/policy_dir.h"
 #include "cmd/agent/secure.h"
 #include "cmd/agent/security_settings.h"
@@ -17,9 +19,13 @@ absl::StatusOr<tls::Loaded> Load(const Config& config, WallTime now) {
 }  // namespace
 
 absl::Status CheckSecurityFiles(const Config& config, WallTime now) {
-  KONSUL_RETURN_IF_ERROR(tls::Client::CheckFile(config.ca_file));
+  // The role may come from a flag that `validate` does not see.
+  const std::string policies = SecurityValue(config, "acl.policy_dir");
+  std::error_code error;
+  if (std::filesystem::exists(policies, error)) KONSUL_RETURN_IF_ERROR(CheckPolicyDir(policies));
   // -secure creates its files at the start.
-  return config.secure ? absl::OkStatus() : Load(config, now).status();
+  if (!config.secure) KONSUL_RETURN_IF_ERROR(Load(config, now).status());
+  return tls::Client::CheckFile(config.ca_file);
 }
 
 void AddSecurityOptions(const Config& config, node::Options& options) {
@@ -33,11 +39,12 @@ void AddSecurityOptions(const Config& config, node::Options& options) {
 absl::StatusOr<std::unique_ptr<Security>> Security::Open(const env::Env& env, const Config& config,
                                                          const tls::RunAside& run_aside) {
   std::unique_ptr<Security> security(new Security(env, run_aside));
+  KONSUL_ASSIGN_OR_RETURN(tls::Loaded loaded, Load(config, env.clock.WallNow()));
   auto client = tls::Client::Make(env.clock, env.scheduler, run_aside, CheckFilesOf(config));
   if (!client.ok()) return Annotate(client.status(), "-ca-file");
   security->client_ = *std::move(client);
   security->https_port_ = config.https_port;
-  KONSUL_ASSIGN_OR_RETURN(tls::Loaded loaded, Load(config, env.clock.WallNow()));
+
   KONSUL_RETURN_IF_ERROR(security->node_.Use(std::move(loaded)));
   if (const std::optional<AuditOptions> audit = AuditOptionsOf(config)) {
     KONSUL_ASSIGN_OR_RETURN(security->audit_, AuditLog::Open(env.clock, *audit));

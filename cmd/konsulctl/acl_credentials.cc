@@ -12,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
 #include "cmd/konsulctl/acl_api.h"
 #include "cmd/konsulctl/acl_format.h"
 #include "cmd/konsulctl/commands.h"
@@ -58,7 +59,7 @@ absl::StatusOr<Outcome> RunSetAgentToken(Api& api, const flags::Parsed& parsed) 
     return absl::InvalidArgumentError("TYPE must be one of " + absl::StrJoin(kTypes, ", "));
   }
   KONSUL_ASSIGN_OR_RETURN(std::string token, ReadValue(parsed.positional[1]));
-  absl::StripAsciiWhitespace(&token);
+  token = std::string(absl::StripAsciiWhitespace(absl::StripPrefix(token, "\xEF\xBB\xBF")));
   const char* const prefix = type == "recovery" || type == "master" ? "agent_" : "";
   KONSUL_RETURN_IF_ERROR(CallAcl(api, {.method = "PUT",
                                        .path = absl::StrCat("/v1/agent/token/", prefix, type),

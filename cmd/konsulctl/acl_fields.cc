@@ -10,6 +10,7 @@
 #include "cmd/konsulctl/input.h"
 #include "cmd/konsulctl/json.h"
 #include "core/base/status.h"
+#include "core/base/utf8.h"
 
 namespace konsul::ctl {
 namespace {
@@ -94,6 +95,11 @@ absl::StatusOr<json::value> ValueOf(const Field& field, const flags::Parsed& par
   std::string text = parsed.Get(field.flag);
   if (field.type == Type::kData || field.type == Type::kJson || field.type == Type::kConfig) {
     KONSUL_ASSIGN_OR_RETURN(text, ReadValue(text));
+    for (absl::string_view rest = text; !rest.empty(); rest.remove_prefix(FirstRune(rest).size)) {
+      if (FirstRune(rest).valid && rest[0] != '\0') continue;
+      return absl::InvalidArgumentError(
+          absl::StrCat("-", field.flag, " is not UTF-8 text: convert the file"));
+    }
   }
   switch (field.type) {
     case Type::kBool:

@@ -4,7 +4,9 @@
 #include <cstdlib>
 #include <utility>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
@@ -155,7 +157,13 @@ absl::StatusOr<Api::Options> ApiOptions(const flags::Parsed& parsed, const Varia
   }
   if (options.token.empty() && !file.empty()) {
     KONSUL_ASSIGN_OR_RETURN(const std::string content, ReadFile(file));
-    options.token = std::string(absl::StripAsciiWhitespace(content));
+    options.token =
+        std::string(absl::StripAsciiWhitespace(absl::StripPrefix(content, "\xEF\xBB\xBF")));
+    if (!absl::c_all_of(options.token, absl::ascii_isprint) ||
+        absl::StrContains(options.token, ".eyJDQSI")) {
+      return absl::InvalidArgumentError(
+          absl::StrCat(file, " is not an ACL token: it must hold one secret ID, as plain text"));
+    }
   }
   options.basic_auth = Variable(variables, "HTTP_AUTH").value_or("");
   KONSUL_ASSIGN_OR_RETURN(options.tls.enabled, BoolVariable(variables, "HTTP_SSL", false));

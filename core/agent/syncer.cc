@@ -48,11 +48,6 @@ absl::Status Syncer::CheckName() const {
 }
 
 absl::Status Syncer::Compare() {
-  std::erase_if(tokens_, [&](const auto& each) {
-    const std::string id = each.first.substr(1);
-    return each.first[0] == 'c' && state_.FindCheck(id) == nullptr &&
-           !state_.changes.checks.contains(id);
-  });
   const absl::StatusOr<NodeRows> read = catalog_.Read(state_.node(), std::nullopt, Deadline());
   if (api::IsDenial(read.status())) {
     if (!compared_) return absl::UnavailableError("the agent's tokens have just changed");
@@ -62,6 +57,11 @@ absl::Status Syncer::Compare() {
   }
   KONSUL_RETURN_IF_ERROR(read.status());
   const NodeRows& there = *read;
+  std::erase_if(tokens_, [&](const auto& each) {
+    const std::string id = each.first.substr(1);
+    return each.first[0] == 'c' && state_.FindCheck(id) == nullptr &&
+           !state_.changes.checks.contains(id);
+  });
   if (there.nodes.empty()) {
     const Self& self = state_.self();
     const std::string other = self.id_taken_by ? self.id_taken_by() : "";
@@ -102,6 +102,7 @@ absl::Status Syncer::Compare() {
       const std::string key = absl::AsciiStrToLower(row.id);
       state_.changes.services.erase(key);
       same_services.insert(key);
+      tokens_["s" + key] = state_.TokenOf(*own);
     } else {
       state_.NoteService(row.id);
     }
@@ -116,6 +117,7 @@ absl::Status Syncer::Compare() {
     if (own != nullptr && SaysTheSame(own->row, row)) {
       state_.changes.checks.erase(row.id);
       same_checks.insert(row.id);
+      tokens_["c" + row.id] = state_.TokenOf(own->definition);
     } else {
       state_.NoteCheck(row.id);
     }
@@ -130,6 +132,10 @@ absl::Status Syncer::Compare() {
 }
 
 void Syncer::NoteAll() {
+  // These include the removals that have failed.
+  for (const auto& [key, token] : tokens_) {
+    key[0] == 's' ? state_.NoteService(key.substr(1)) : state_.NoteCheck(key.substr(1));
+  }
   for (const auto& [key, service] : state_.services()) state_.NoteService(key);
   for (const auto& [id, check] : state_.checks()) state_.NoteCheck(id);
 }

@@ -6,6 +6,7 @@
 #include "absl/memory/memory.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_replace.h"
+#include "core/api/long_reads.h"
 #include "core/base/status.h"
 #include "core/catalog/access.h"
 #include "core/catalog/reader.h"
@@ -153,11 +154,13 @@ absl::StatusOr<std::optional<api::Event>> ServiceStream::Tell() {
   json.Key("Instances");
   json.BeginObject();
   std::optional<std::string> key = KeyFrom(from_);
+  size_t hidden = 0;  // rows that take time but no space
   do {
     if (!key) break;
     KONSUL_RETURN_IF_ERROR(WriteInstance(*key, json));
+    if (!Shows(*key)) hidden += api::LongReads::kRowBytes;
     key = KeyFrom(*key + '\0');
-  } while (json.size() < shared_.options.piece_bytes);
+  } while (json.size() + hidden < shared_.options.piece_bytes);
   json.EndObject();
   if (key && !counted_) {
     if (shared_.states >= shared_.options.states_max) {

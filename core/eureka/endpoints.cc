@@ -149,6 +149,7 @@ Answer UpdateMetadata(Call& call) {
   agent::Agent& agent = *call.node.agent;
   record::Texts more;
   for (const auto& [key, value] : call.request.query) more[key] = value;
+  if (call.node.access != nullptr) more.erase("token");  // the caller's secret
   const catalog::Instance instance{.service = *service,
                                    .checks = {agent.state().FindCheck(LeaseOf(service->id))->row}};
   KONSUL_ASSIGN_OR_RETURN(agent::Registration registration,

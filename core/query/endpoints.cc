@@ -143,7 +143,7 @@ Answer One(Call& call) {
     if (query) return Index(query->modify_index);
     return state::LastChange(txn, Table::kQueries);
   };
-  KONSUL_RETURN_IF_ERROR(api::Read(call, find));
+  KONSUL_RETURN_IF_ERROR(api::Freeze(call, find).status());
   if (!query) return absl::NotFoundError("Query not found");
   KONSUL_RETURN_IF_ERROR(RequireOn(call.caller, *query, api::Access::kRead));
   return api::JsonReply(call.request, [&](record::JsonWriter& json) {

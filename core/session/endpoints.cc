@@ -196,7 +196,7 @@ absl::StatusOr<std::vector<Session>> ReadOne(Call& call) {
     watches.Key(state::Table::kSessions, call.rest);
     return state::Take(Get(txn, call.rest), found);
   };
-  KONSUL_RETURN_IF_ERROR(api::Read(call, query));
+  KONSUL_RETURN_IF_ERROR(api::Freeze(call, query).status());
   return found;
 }
 
