@@ -27,8 +27,8 @@ TEST(Rules, ReadsHclAndJsonAlike) {
            R"(key_prefix { "a/" { policy = "list" } "" { policy = "deny" } })",
            R"({"key_prefix": {"a\/": {"policy": "list"}, "": {"Policy": "deny"}}, "acl": null})",
            R"({"key_prefix": [{"a/": [{"policy": "list"}]}, {"": [{"policy": "deny"}]}]})",
-           "\xEF\xBB\xBFkey_prefix \"a/\" {\r\n policy = \"list\"\r\n}\r\n# note\r\n"
-           "key_prefix \"\" { policy = \"deny\" }",
+           ("\xEF\xBB\xBFkey_prefix \"a/\" {\r\n policy = \"list\"\r\n}\r\n# note\r\n"
+            "key_prefix \"\" { policy = \"deny\" }"),
        }) {
     EXPECT_THAT(Parsed(text).of(Resource::kKey).prefix,
                 ElementsAre(Pair("", Access::kDeny), Pair("a/", Access::kList)))

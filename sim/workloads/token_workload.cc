@@ -86,7 +86,7 @@ class TokenWorkload final : public Workload {
  private:
   void Use(const env::Env& env, const Subject& subject, const env::Endpoint& node,
            const Path& path) {
-    const Subject before = subject;
+    const uint64_t changes = subject.changes;
     const Duration begun = context_.Now();
     const std::string target = absl::StrCat(path.before, subject.name, path.after);
     const auto response =
@@ -94,7 +94,7 @@ class TokenWorkload final : public Workload {
     if (!response) return;
     const std::string what = absl::StrCat(path.method, " ", target, " on ", node.host);
     CheckContent(subject, response->body, what);
-    if (subject.unknown || subject.changes != before.changes || subject.changes % 2 == 1) return;
+    if (subject.unknown || subject.changes != changes || subject.changes % 2 == 1) return;
     const bool allowed = response->status == 200 || response->status == 404;
     const bool expired = subject.expired && begun >= *subject.expired;
     if (expired || (subject.stage != Stage::kGranted && begun >= subject.since + path.bound)) {

@@ -96,7 +96,8 @@ class Corners(AclTest):
         self.assertIn("is not an ACL token", nobody.ctl("kv", "get", f"-token-file={file}", "a").stderr)
         for encoding in ("utf-16", "latin-1"):
             file.write_text(rules(key={"é": "read"}), encoding=encoding)
-            self.assertIn("UTF-8", self.root.ctl("acl", "policy", "create", "-name=p", f"-rules=@{file}").stderr)
+            done = self.root.ctl("acl", "policy", "create", "-name=p", f"-rules=@{file}")
+            self.assertIn("UTF-8", done.stderr)
 
 
 if __name__ == "__main__":
