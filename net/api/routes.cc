@@ -51,7 +51,7 @@ std::string CleanPath(absl::string_view path) {
     if (part == ".." && !parts.empty()) parts.pop_back();
     if (part != "." && part != "..") parts.push_back(part);
   }
-  if (absl::EndsWith(path, "/")) parts.emplace_back();
+  if (absl::EndsWith(path, "/")) parts.emplace_back("");
   return absl::StrCat("/", absl::StrJoin(parts, "/"));
 }
 
