@@ -6,6 +6,7 @@
 
 #include "core/acl/grants.h"
 #include "core/api/caller.h"
+#include "core/api/endpoint.h"
 #include "core/api/node.h"
 #include "core/base/lru.h"
 
