@@ -78,7 +78,13 @@ class ServerResolver final : public Resolver {
     }
     const Initialized now{watches_, watches_.replaced()};
     const Store store = Missing();
-    if (store.rows.empty() || api::ExecuteAsServer(node_, store).ok()) initialized_.emplace(now);
+    if (!store.rows.empty()) {
+      if (!api::ExecuteAsServer(node_, store).ok()) return;
+      // A follower may not have applied it yet.
+      if (!node_.consensus.ReadBarrier(server::Consistency::kDefault, node_.ReadDeadline()).ok())
+        return;
+    }
+    initialized_.emplace(now);
   }
 
   Store Missing() const {
