@@ -48,7 +48,7 @@ def scratch_root():
 
 def fresh_subnet():
     """"127.x.y": one of 58,000, different for each process and each call."""
-    number = (os.getpid() * 16 + next(_counter)) % (232 * 250)
+    number = (os.getpid() * 128 + next(_counter)) % (232 * 250)
     return f"127.{20 + number // 250}.{1 + number % 250}"
 
 
