@@ -98,7 +98,12 @@ isolated() {
 }
 
 phase_lint() {
-  must .ci/install-tools lint
+  # Configuration and the first steps of a cold build leave a core idle.
+  step install-lint .ci/install-tools lint &
+  local installer=$!
+  build release
+  wait "$installer" || { count install-lint 0 1; finish; }
+  grep '^No clang-tidy plugin' "$logs/install-lint.log"
   labelled lint
   counted linters python3 tests/lint/lint.py build/release
 }

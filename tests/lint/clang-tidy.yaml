@@ -1,4 +1,4 @@
-# Each check walks all included headers, so the list holds those that find defects in this code base.
+# The checks that find defects in this code base. Each needs a violation in planted.txt.
 Checks: >
   -*,
   bugprone-dangling-handle, bugprone-fold-init-type, bugprone-inaccurate-erase,

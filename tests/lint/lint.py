@@ -17,6 +17,8 @@ import sys
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
+PLUGIN_SOURCE = "tests/lint/skip_system_headers.cc"
+PLUGIN = ROOT / "build/tools/clang-tidy/plugin.so"  # built by .ci/install-tools
 sys.path.insert(0, str(HERE.parent / "layering"))
 
 from tree import source_files, table_lines  # noqa: E402
@@ -29,25 +31,45 @@ def passes(*command):
     return done.returncode == 0
 
 
+def finds_planted(build, command):
+    """A plugin that hid our own code from the checks would let every file pass."""
+    planted = shutil.copyfile(HERE / "planted.txt", build / "linted/planted.h")
+    done = subprocess.run([*command, planted, "--", "-xc++", "-std=c++20"],
+                          capture_output=True, text=True, check=False)
+    listed = subprocess.check_output([*command, "--list-checks"], text=True)
+    missed = [check for check in listed.split(":")[1].split() if f"[{check}," not in done.stdout]
+    if missed:
+        print(f"not reported in planted.txt: {' '.join(missed)}\n{done.stderr}")
+    return not missed
+
+
 def clang_tidy(build, sources, headers):
     """Yields a job for each source, and for each header that none of them includes."""
-    program = shutil.which("clang-tidy-19") or "clang-tidy"
+    command = [shutil.which("clang-tidy-19") or "clang-tidy", "--quiet",
+               f"--config-file={HERE}/clang-tidy.yaml", "--extra-arg=-w"]
     objects = {each["file"]: build / re.search(r" -o (\S+)", each["command"])[1]
                for each in json.loads((build / "compile_commands.json").read_text())}
     included = {name: re.findall(r'#include "(.*)"', (ROOT / name).read_text())
                 for name in sources + headers}
     (build / "linted").mkdir(exist_ok=True)
+    if PLUGIN.exists():
+        command.append(f"--load={PLUGIN}")
+        yield finds_planted, build, command
+    else:
+        print("clang-tidy is slow without its plugin; run .ci/install-tools lint")
+        included.pop(PLUGIN_SOURCE, None)  # needs clang's headers
 
     def inputs(name):
         return [ROOT / name] + [path for each in included[name] if each in headers
                                 for path in inputs(each)]
 
     def lint(name):
-        paths = [*inputs(name), HERE / "clang-tidy.yaml", objects.get(str(ROOT / name), ROOT / name)]
+        paths = [*inputs(name), HERE / "clang-tidy.yaml", ROOT / PLUGIN_SOURCE,
+                 objects.get(str(ROOT / name), ROOT / name)]
+        flags = ["--", "-std=c++20", f"-isystem{PLUGIN.parent}/include"] if name == PLUGIN_SOURCE else []
         stamp = build / "linted" / hashlib.sha256(b"".join(p.read_bytes() for p in paths)).hexdigest()
         if not stamp.exists() and passes(
-                program, "--quiet", f"-p={build}", f"--config-file={HERE}/clang-tidy.yaml",
-                f"--header-filter={'|'.join(headers)}", "--extra-arg=-w", name):
+                *command, f"-p={build}", f"--header-filter={'|'.join(headers)}", name, *flags):
             stamp.touch()
         return stamp.exists()
 
