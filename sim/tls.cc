@@ -109,7 +109,7 @@ std::unique_ptr<env::SecureStream> Tls::Accept(Port port, std::unique_ptr<env::S
 }
 
 std::unique_ptr<env::SecureStream> Tls::Connect(std::unique_ptr<env::Stream> stream,
-                                                bool with_certificate) {
+                                                bool with_certificate, const std::string&) {
   return std::make_unique<Secured>(*this, std::move(stream), Secured::Side::kDials,
                                    with_certificate ? certificate_ : "");
 }

@@ -28,7 +28,8 @@ class Tls final : public env::NodeTls {
   std::unique_ptr<env::SecureStream> Accept(Port port,
                                             std::unique_ptr<env::Stream> stream) override;
   std::unique_ptr<env::SecureStream> Connect(std::unique_ptr<env::Stream> stream,
-                                             bool with_certificate) override;
+                                             bool with_certificate,
+                                             const std::string& sni) override;
   absl::StatusOr<env::KeyPair> CreateAuthority(const std::string& name, Duration) override {
     return env::KeyPair{name, "key"};
   }

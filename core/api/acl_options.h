@@ -23,6 +23,7 @@ struct AclOptions {
   std::string initial_management = {};
   // With -secure. This and the management token are then created only once per cluster.
   std::string join_secret = {};
+  std::string primary_datacenter = {};  // in lower case; empty: not configured
 };
 
 }  // namespace konsul::api

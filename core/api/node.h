@@ -44,6 +44,9 @@ class Pool;
 
 namespace konsul::api {
 
+class Datacenters;
+class Replication;
+
 struct Options {
   Duration write_timeout = 10s;       // until a command is applied
   Duration read_timeout = 10s;        // until a read may be answered
@@ -174,6 +177,8 @@ struct Node {
   // Null: all rows are looked at.
   catalog::SecondaryIndex* catalog_index = nullptr;
   gossip::Pool* pool = nullptr;        // null: this node does not gossip
+  Datacenters* datacenters = nullptr;  // null: not a server, or no WAN port
+  Replication* replication = nullptr;  // null: not a server
   std::function<void()> stop = [] {};  // asks the process to end in good order
   // Keeps on the disk whether this server is about to leave its cluster: if it is ended before it
   // knows that it has, it finds out when it is started again. And that it has left: it comes back

@@ -55,9 +55,10 @@ class NodeTls {
   virtual const RpcPolicy& rpc() const = 0;
   // Neither suspends. On the RPC port a client may show no certificate; the caller decides.
   virtual std::unique_ptr<SecureStream> Accept(Port port, std::unique_ptr<Stream> stream) = 0;
-  // To a server's RPC port. Verifies the chain against the configured CAs, but no name.
+  // To a server's RPC port. Verifies the chain against the configured CAs, but no name. `sni`
+  // is for a gateway on the way; empty: none is sent.
   virtual std::unique_ptr<SecureStream> Connect(std::unique_ptr<Stream> stream,
-                                                bool with_certificate) = 0;
+                                                bool with_certificate, const std::string& sni) = 0;
 
   // For auto_encrypt. None suspends; errors are InvalidArgument.
   virtual absl::StatusOr<KeyPair> CreateAuthority(const std::string& name, Duration lifetime) = 0;

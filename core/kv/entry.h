@@ -58,11 +58,13 @@ struct Put {
   absl::string_view value;
   uint64_t flags = 0;
   Condition cas = std::nullopt;
+  Duration asked = {};  // state::Effects::asked; only where keys are replicated
 
   static constexpr uint8_t kCommand = 1;
   static constexpr auto Fields() {
     return record::List(record::Bytes("", &Put::key, 0), record::Bytes("", &Put::value, 1),
-                        record::Field("", &Put::flags, 2), record::Field("", &Put::cas, 3));
+                        record::Field("", &Put::flags, 2), record::Field("", &Put::cas, 3),
+                        record::Field("", &Put::asked, 4));
   }
   friend bool operator==(const Put&, const Put&) = default;
 };
@@ -71,11 +73,12 @@ struct Delete {
   absl::string_view key;  // with `recurse` a prefix, which may be empty
   bool recurse = false;
   Condition cas = std::nullopt;  // not with `recurse`
+  Duration asked = {};           // as in Put
 
   static constexpr uint8_t kCommand = 2;
   static constexpr auto Fields() {
     return record::List(record::Bytes("", &Delete::key, 0), record::Field("", &Delete::recurse, 1),
-                        record::Field("", &Delete::cas, 2));
+                        record::Field("", &Delete::cas, 2), record::Field("", &Delete::asked, 3));
   }
   friend bool operator==(const Delete&, const Delete&) = default;
 };

@@ -68,7 +68,7 @@ class Effects {
   // Of the command, as clients see it.
   Index index() const { return index_; }
   // When it was asked for, since the Unix epoch, as the server says that was asked; 0: it did not
-  // say. For people: nothing may depend on it.
+  // say. It may be wrong by any amount.
   Duration asked() const { return asked_; }
   void SetAsked(Duration asked) { asked_ = asked; }
   Tombstones& tombstones() { return tombstones_; }

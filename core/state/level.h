@@ -21,8 +21,10 @@ class ReadTxn;
 inline constexpr uint64_t kLevelConsulParity = 1;
 // ACL objects and the CA of auto_encrypt.
 inline constexpr uint64_t kLevelSecurity = 2;
+// Replication between datacenters.
+inline constexpr uint64_t kLevelFederation = 3;
 // The highest that this version supports.
-inline constexpr uint64_t kLevelMax = kLevelSecurity;
+inline constexpr uint64_t kLevelMax = kLevelFederation;
 
 inline constexpr absl::string_view kMetaLevel = "level";  // u64, in Table::kMeta
 

@@ -46,6 +46,11 @@ enum class Table : uint8_t {
   kAclBootstrap = 28,     // "bootstrap" -> acl::Bootstrap
   kAclIndex = 29,         // secret, name, expiry or auth method -> key in one of the tables above
   kAuthority = 30,        // "auto_encrypt" -> acl::Authority
+  kFederation = 31,       // "settings" -> federation::Settings
+  kCursors = 32,          // stream, source datacenter -> federation::Cursor
+  kConflicts = 33,        // number -> federation::Conflict
+  kRoots = 34,            // id -> federation::Root
+  kJournal = 35,          // the latest change of each replicated row: federation/journal.h
   kCount,
 };
 inline constexpr int kTableCount = static_cast<int>(Table::kCount);
@@ -157,6 +162,11 @@ inline constexpr std::array<TableInfo, kTableCount> kTables = {{
     {.table = Table::kAclBootstrap, .type = "ACLBootstrap", .restored = true},
     {.table = Table::kAclIndex, .type = "ACLIndex"},
     {.table = Table::kAuthority, .type = "Authority"},
+    {.table = Table::kFederation, .type = "Federation"},
+    {.table = Table::kCursors, .type = "ReplicationCursor"},
+    {.table = Table::kConflicts, .type = "ReplicationConflict"},
+    {.table = Table::kRoots, .type = "CARoot"},
+    {.table = Table::kJournal, .type = "ReplicationJournal"},
 }};
 
 constexpr const TableInfo& InfoOf(Table table) { return kTables[static_cast<size_t>(table)]; }

@@ -54,6 +54,7 @@ void ServerLink::Run() {
   Duration pause = options_.pause_min;
   while (!env_.scheduler.cancelled()) {
     const bool connected = current() != nullptr || Connect();
+    down_ = !connected;
     const Instant since = env_.clock.Now();
     if (connected) Stay();
     if (current_ != nullptr) continue;
@@ -76,7 +77,7 @@ void ServerLink::Stay() {
   int looks = 0;  // in a row that have found no leader
   while (current() != nullptr && !env_.scheduler.cancelled()) {
     const std::shared_ptr<Connection> connection = current_;
-    AskForServers(*connection);
+    if (!options_.open) AskForServers(*connection);
     const bool led = KnowsLeader(*connection).value_or(true);
     if (current_ != connection) return;  // it has ended meanwhile
     looks = led || mutation::On(Mutation::kAgentStaysAlone) ? 0 : looks + 1;
@@ -171,7 +172,9 @@ bool ServerLink::Connect() {
     if (env_.scheduler.cancelled()) return false;
     Failed(connection.status());
   }
-  if (places.empty()) {
+  if (places.empty() && options_.open) {
+    Failed(absl::UnavailableError("WAN gossip knows no server that is alive there"));
+  } else if (places.empty()) {
     Failed(absl::UnavailableError(
         "this agent knows none: start it with -retry-join=ADDR, or have it join one of the pool, "
         "`konsulctl join ADDR`"));
@@ -195,7 +198,9 @@ bool ServerLink::IsOfCluster(const Connection& connection) const {
 
 absl::StatusOr<std::shared_ptr<ServerLink::Connection>> ServerLink::Dial(
     const env::Endpoint& server) {
-  absl::StatusOr<rpc::Tunnel> tunnel = rpc::OpenTunnel(env_, server, options_.agent, options_.rpc);
+  absl::StatusOr<rpc::Tunnel> tunnel =
+      options_.open ? options_.open(server)
+                    : rpc::OpenTunnel(env_, server, options_.agent, options_.rpc);
   if (!tunnel.ok()) {
     return Annotate(tunnel.status(), absl::StrCat("no connection to server ", server.ToString()));
   }

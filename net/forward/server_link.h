@@ -51,6 +51,8 @@ class ServerLink {
     // When a server has ended, an agent that nobody asks takes up to this long before it looks for
     // another one, so that thousands of them do not come at once.
     Duration leisure = 1s;
+    // For a link to another datacenter: opens its connections. Only Places names its servers.
+    std::function<absl::StatusOr<rpc::Tunnel>(const env::Endpoint&)> open;
   };
   // One connection. Requests on it hold it, so it may outlive its time as the current one.
   struct Connection {
@@ -94,6 +96,8 @@ class ServerLink {
   fiber::WaitList& linked() { return linked_; }
   // Unavailable, with why there is none: what the last server that was tried said.
   absl::Status Unreachable() const;
+  // Whether there is no connection, and the last attempt failed at every server.
+  bool is_down() const { return current_ == nullptr && down_; }
 
  private:
   // Between half of it and all.
@@ -128,6 +132,7 @@ class ServerLink {
   env::Random random_;
   std::shared_ptr<Connection> current_;
   size_t connections_ = 0;  // that have not ended, the current one included
+  bool down_ = false;
   absl::Status failure_;
   std::set<std::string> told_;  // failures that the log has, since there was a connection
   fiber::WaitList lost_;

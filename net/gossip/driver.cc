@@ -38,7 +38,8 @@ Driver::Driver(const env::Env& env, const DriverOptions& options, Profile self, 
       observer_(std::move(observer)),
       random_(env.random.Fork("gossip")),
       gossip_(options.protocol, std::move(self), random_.Fork("protocol"), Now()),
-      keyring_(KeysOf(options), random_.Fork("nonces")),
+      own_keyring_(KeysOf(options), random_.Fork("nonces")),
+      keyring_(options.keyring == nullptr ? own_keyring_ : *options.keyring),
       wakes_(env.scheduler),
       files_(env.scheduler) {}
 
@@ -167,6 +168,7 @@ absl::Status Driver::CheckPool(const std::vector<News>& news) const {
     if (!options_.datacenter.empty() && !absl::EqualsIgnoreCase(datacenter, options_.datacenter)) {
       return differ(each, "datacenter", datacenter, options_.datacenter);
     }
+    if (options_.admit && IsUp(each.state)) KONSUL_RETURN_IF_ERROR(options_.admit(*each.profile));
     const std::string theirs = ClusterOf(*each.profile);
     if (IsUp(each.state) && AreStrangers(ours, theirs)) {
       return differ(each, "cluster", theirs, ours);
@@ -219,7 +221,7 @@ absl::Status Driver::Converse(Link& link) {
     return is_meant ? link.Send(Ack{ping->seq}) : absl::OkStatus();
   }
   if (const auto* request = std::get_if<KeyRequest>(&message)) {
-    return link.Send(ChangeOwnKeys(*request));
+    return options_.keyring == nullptr ? link.Send(ChangeOwnKeys(*request)) : absl::OkStatus();
   }
   const size_t most = options_.protocol.members_max;
   KONSUL_ASSIGN_OR_RETURN(const std::vector<uint64_t> theirs,

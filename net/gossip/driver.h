@@ -39,6 +39,11 @@ struct DriverOptions {
   Duration conversation = 10s;  // an exchange of full states, all in all
   // Takes connections that are no gossip, and outlives the driver. Null: they are closed.
   Handover* others = nullptr;
+  // Another driver's, which outlives this one and is the only one to change it. Null: its own.
+  Keyring* keyring = nullptr;
+  // Why a member that is up may not be in this pool; never suspends. Null: all may.
+  std::function<absl::Status(const Profile&)> admit;
+  bool saves_failed_peers = false;  // for a pool that may stay split for days
 };
 
 // One port, for datagrams and for streams.
@@ -73,6 +78,7 @@ class Driver final : public Pool {
   absl::Status Update(Profile profile);
 
   const Gossip& gossip() const override { return gossip_; }
+  Keyring& keyring() { return keyring_; }
   // Packets and conversations that this node could not read.
   uint64_t unreadable() const { return unreadable_; }
 
@@ -111,7 +117,8 @@ class Driver final : public Pool {
   const Observer observer_;
   env::Random random_;
   Gossip gossip_;
-  Keyring keyring_;
+  Keyring own_keyring_;
+  Keyring& keyring_;
 
   fiber::WaitList wakes_;  // Run
   Instant waits_until_ = Instant::Past();

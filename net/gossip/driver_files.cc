@@ -54,7 +54,8 @@ absl::Status Driver::SavePeers() {
   std::vector<std::string> behind;
   gossip_.ForEachMember([&](const Member& member) {
     const Profile& profile = *member.profile;
-    if (!IsUp(member.state) || profile.name == gossip_.self().name) return;
+    const bool awaited = options_.saves_failed_peers && member.state == State::kFailed;
+    if ((!IsUp(member.state) && !awaited) || profile.name == gossip_.self().name) return;
     const bool is_kept = profile.role == kServerRole && peers.size() < kServersKept;
     std::vector<std::string>& place = is_kept                              ? peers
                                       : profile.name < gossip_.self().name ? before

@@ -27,7 +27,11 @@ enum class Purpose : uint8_t {
   kSnapshot = 1,      // pieces of snapshots, which would hold up a link
   kIntroduction = 2,  // nothing but the introduction
   kAgent = 3,         // HTTP/2: requests of an agent's clients (tunnel.h)
+  kWan = 4,           // HTTP/2: requests of a server in another datacenter
+  kWanStream = 5,     // one WAN gossip exchange, through a gateway
+  kWanPackets = 6,    // WAN gossip datagrams in frames, likewise
 };
+constexpr bool IsWan(Purpose purpose) { return purpose >= Purpose::kWan; }
 
 // The first two messages on a connection, both ways; handshake.h says how they follow each other.
 struct Challenge {

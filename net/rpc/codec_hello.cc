@@ -61,7 +61,7 @@ absl::StatusOr<Body> DecodeIntroduction(const wire::Introduction& m) {
     if (challenge.nonce.size() != kNonceBytes) return Malformed("an introduction without an id");
     return Body(std::move(challenge));
   }
-  if (m.purpose() > static_cast<uint8_t>(Purpose::kAgent)) {
+  if (m.purpose() > static_cast<uint8_t>(Purpose::kWanPackets)) {
     return Malformed(absl::StrCat("unknown purpose ", m.purpose(), " of a connection"));
   }
   Hello hello;

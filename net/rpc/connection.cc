@@ -53,8 +53,9 @@ absl::Status Connection::AcceptTls(env::NodeTls& tls, Instant deadline) {
                 deadline);
 }
 
-absl::Status Connection::ConnectTls(env::NodeTls& tls, bool with_certificate, Instant deadline) {
-  return Secure(tls.Connect(std::move(stream_), with_certificate), deadline);
+absl::Status Connection::ConnectTls(env::NodeTls& tls, bool with_certificate,
+                                    const std::string& sni, Instant deadline) {
+  return Secure(tls.Connect(std::move(stream_), with_certificate, sni), deadline);
 }
 
 absl::Status Connection::NoteStatus(absl::Status status) {

@@ -32,7 +32,8 @@ class Connection {
   // leaves
   // the connection as it is if the peer does not begin with TLS.
   absl::Status AcceptTls(env::NodeTls& tls, Instant deadline);
-  absl::Status ConnectTls(env::NodeTls& tls, bool with_certificate, Instant deadline);
+  absl::Status ConnectTls(env::NodeTls& tls, bool with_certificate, const std::string& sni,
+                          Instant deadline);
   // Null without TLS.
   const env::SecureStream* secure() const { return secure_; }
 

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "core/base/status.h"
 #include "net/rpc/handshake.h"
 #include "net/rpc/security.h"
@@ -16,6 +19,15 @@ Options Options::ScaledBy(uint32_t factor) const {
     p.*wait *= factor;
   }
   return p;
+}
+
+Options Options::For(absl::string_view datacenter) const {
+  Options other = *this;
+  other.own_name = server_name;
+  std::vector<std::string> labels = absl::StrSplit(server_name, '.');
+  if (labels.size() > 1) labels[1] = absl::AsciiStrToLower(datacenter);
+  other.server_name = absl::StrJoin(labels, ".");
+  return other;
 }
 
 Dialer::Dialer(const env::Env& env, server::TransportHandler& handler, const Options& options)

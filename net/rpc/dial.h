@@ -32,6 +32,8 @@ struct Options {
 
   env::NodeTls* tls = nullptr;  // outlives all connections; null: plaintext
   std::string server_name;      // in the certificates of servers
+  std::string sni;              // for a gateway on the way, which makes TLS mandatory
+  std::string own_name;         // this server's, when the peer is in another datacenter
   bool is_server = true;
   // Whether a dial shows this node's own.
   enum class Certificate { kIfAny, kRequired, kWithheld };
@@ -39,6 +41,8 @@ struct Options {
 
   // For slow networks: waits `factor` times as long for the other side. The pauses stay.
   Options ScaledBy(uint32_t factor) const;
+  // For connections with the servers of another datacenter.
+  Options For(absl::string_view datacenter) const;
 };
 
 // Opens connections for one server. Everything referred to must outlive it.

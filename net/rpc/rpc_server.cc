@@ -68,9 +68,15 @@ void RpcServer::ServeConnection(std::unique_ptr<env::Stream> stream) {
   absl::Status status = hello.status();
   const bool accepted = hello.ok();
   const auto admitted =
-      admitted_.emplace(admitted_.end(), &connection, accepted ? hello->purpose : Purpose::kAgent);
+      admitted_.insert(admitted_.end(), {&connection, accepted ? hello->purpose : Purpose::kAgent,
+                                         accepted ? hello->introduction.datacenter : ""});
   if (accepted && hello->purpose == Purpose::kAgent) {
     status = ServeAgent(hello->introduction, connection);
+  } else if (accepted && IsWan(hello->purpose)) {
+    places_.Remove(connection);
+    ++wan_connections_;
+    status = wan_.serve(*hello, connection.TakeOver());
+    --wan_connections_;
   } else if (accepted) {
     const NodeId peer = hello->introduction.id;
     places_.Introduced(connection, peer);
@@ -85,7 +91,7 @@ void RpcServer::ServeConnection(std::unique_ptr<env::Stream> stream) {
       case Purpose::kIntroduction:
         status = inbound.AwaitEnd();
         break;
-      case Purpose::kAgent:
+      default:
         break;
     }
   }
@@ -106,7 +112,14 @@ void RpcServer::ServeAgents(size_t most, Speak speak) {
 absl::Status RpcServer::Welcome(const Hello& hello, const Connection& connection) {
   const bool as_server = hello.purpose != Purpose::kAgent;
   if (as_server || !IsNewcomer(connection))
-    KONSUL_RETURN_IF_ERROR(CheckInbound(options_, connection, as_server));
+    KONSUL_RETURN_IF_ERROR(CheckPeer(connection, hello.purpose, hello.introduction.datacenter));
+  if (IsWan(hello.purpose)) {
+    if (!wan_.admit) return absl::FailedPreconditionError("this server's ports.serf_wan is -1");
+    if (refuses_agents_ || wan_connections_ >= kWanConnectionsMax) {
+      return absl::ResourceExhaustedError("this server is stopping or busy; try another one");
+    }
+    return wan_.admit(hello);
+  }
   if (as_server) return handler_.OnIntroduction(hello.introduction);
   if (refuses_agents_) {
     return absl::FailedPreconditionError("this server is stopping; try another one");
@@ -122,14 +135,20 @@ absl::Status RpcServer::Welcome(const Hello& hello, const Connection& connection
   return agents_.Check(connection.peer().host);
 }
 
+absl::Status RpcServer::CheckPeer(const Connection& connection, Purpose purpose,
+                                  const std::string& datacenter) const {
+  return CheckInbound(IsWan(purpose) ? options_.For(datacenter) : options_, connection,
+                      purpose != Purpose::kAgent);
+}
+
 bool RpcServer::IsNewcomer(const Connection& connection) const {
   return speak_to_newcomer_ && connection.secure() != nullptr &&
          !CheckInbound(options_, connection, false).ok();
 }
 
 void RpcServer::Recheck() {
-  for (const auto& [connection, purpose] : admitted_) {
-    if (!CheckInbound(options_, *connection, purpose != Purpose::kAgent).ok()) connection->Close();
+  for (const auto& [connection, purpose, datacenter] : admitted_) {
+    if (!CheckPeer(*connection, purpose, datacenter).ok()) connection->Close();
   }
 }
 

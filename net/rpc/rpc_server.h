@@ -37,6 +37,15 @@ class RpcServer {
   void ServeAgents(size_t most, Speak speak);
   // Lets agents without a certificate connect briefly, to ask for one.
   void ServeEnrollment(Speak speak) { speak_to_newcomer_ = std::move(speak); }
+  // Lets servers of other datacenters connect. `admit` never suspends; `serve` returns when the
+  // connection has ended.
+  struct Wan {
+    std::function<absl::Status(const Hello&)> admit;
+    std::function<absl::Status(const Hello&, env::Stream&)> serve;
+  };
+  static constexpr size_t kWanConnectionsMax = 1024;
+  void ServeWan(Wan wan) { wan_ = std::move(wan); }
+
   // After a reload: closes the connections that the TLS settings no longer admit.
   void Recheck();
   // For a server that stops: no more agents connect, and they are told why.
@@ -49,6 +58,8 @@ class RpcServer {
   void ServeConnection(std::unique_ptr<env::Stream> stream);
   absl::Status Welcome(const Hello& hello, const Connection& connection);
   absl::Status ServeAgent(const server::Introduction& agent, Connection& connection);
+  absl::Status CheckPeer(const Connection& connection, Purpose purpose,
+                         const std::string& datacenter) const;
   bool IsNewcomer(const Connection& connection) const;
   void LogConnection(absl::string_view line);
   // After which a connection is given up.
@@ -63,7 +74,14 @@ class RpcServer {
   Places places_;
   Agents agents_;
   Speak speak_to_agent_, speak_to_newcomer_;
-  std::list<std::pair<Connection*, Purpose>> admitted_;
+  Wan wan_;
+  size_t wan_connections_ = 0;
+  struct Admitted {
+    Connection* connection;
+    Purpose purpose;
+    std::string datacenter;
+  };
+  std::list<Admitted> admitted_;
   bool refuses_agents_ = false;
   Instant lines_begun_ = Instant::Past();
   size_t lines_ = 0;                     // to the log since then

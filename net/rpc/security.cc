@@ -30,7 +30,10 @@ bool NamesClient(const Names& names) {
 absl::Status CheckServerName(const Options& options, const Names& names) {
   if (NamesServer(names, options.server_name)) return absl::OkStatus();
   const env::NodeTls::RpcPolicy& policy = options.tls->rpc();
-  const bool has_roles = NamesServer(policy.own_names, options.server_name) && options.is_server;
+  const bool has_roles =
+      options.is_server &&
+      NamesServer(policy.own_names,
+                  options.own_name.empty() ? options.server_name : options.own_name);
   if (!policy.verify_server_hostname && !has_roles && !NamesClient(names)) return absl::OkStatus();
   return absl::PermissionDeniedError(
       absl::StrCat("the peer's certificate is for \"", absl::CEscape(absl::StrJoin(names, ", ")),
@@ -53,12 +56,13 @@ absl::StatusOr<std::unique_ptr<Connection>> DialServer(const env::Env& env,
   if (options.certificate == Options::Certificate::kRequired && !policy.has_certificate) {
     return absl::UnavailableError("this agent has no certificate from auto_encrypt yet");
   }
-  const bool required = policy.verify_outgoing || (policy.verify_incoming && options.is_server);
+  const bool required = policy.verify_outgoing || (policy.verify_incoming && options.is_server) ||
+                        !options.sni.empty();
   if (!required && !(policy.has_ca && policy.has_certificate)) return dial();
   KONSUL_ASSIGN_OR_RETURN(std::unique_ptr<Connection> connection, dial());
   absl::Status status =
       connection->ConnectTls(*options.tls, options.certificate != Options::Certificate::kWithheld,
-                             std::min(deadline, env.After(options.introduction)));
+                             options.sni, std::min(deadline, env.After(options.introduction)));
   if (status.ok())
     status = CheckServerName(options, connection->secure()->peer_names().value_or(Names()));
   if (status.ok()) return connection;

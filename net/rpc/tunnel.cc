@@ -9,7 +9,8 @@
 namespace konsul::rpc {
 
 absl::StatusOr<Tunnel> OpenTunnel(const env::Env& env, const env::Endpoint& server,
-                                  const AgentIdentity& agent, const Options& options) {
+                                  const AgentIdentity& agent, const Options& options,
+                                  Purpose purpose) {
   KONSUL_ASSIGN_OR_RETURN(std::unique_ptr<Connection> connection,
                           DialServer(env, server, options, Instant::Never()));
   const auto self = [&] {
@@ -20,10 +21,9 @@ absl::StatusOr<Tunnel> OpenTunnel(const env::Env& env, const env::Endpoint& serv
     introduction.gossip_port = agent.gossip_port;
     return introduction;
   };
-  KONSUL_ASSIGN_OR_RETURN(
-      server::Introduction peer,
-      IntroduceTo(*connection, self, Purpose::kAgent, NodeId(), options.join_secret, env.secrets,
-                  env.After(options.introduction)));
+  KONSUL_ASSIGN_OR_RETURN(server::Introduction peer,
+                          IntroduceTo(*connection, self, purpose, NodeId(), options.join_secret,
+                                      env.secrets, env.After(options.introduction)));
   return Tunnel{std::move(connection), std::move(peer)};
 }
 

@@ -31,7 +31,8 @@ struct Tunnel {
 // Suspends for `options.dial` and `options.introduction` at most. Unavailable, DeadlineExceeded, or
 // the text with which the server refused.
 absl::StatusOr<Tunnel> OpenTunnel(const env::Env& env, const env::Endpoint& server,
-                                  const AgentIdentity& agent, const Options& options);
+                                  const AgentIdentity& agent, const Options& options,
+                                  Purpose purpose = Purpose::kAgent);
 
 }  // namespace konsul::rpc
 

@@ -236,9 +236,10 @@ std::unique_ptr<env::SecureStream> Node::Accept(Port port, std::unique_ptr<env::
 }
 
 std::unique_ptr<env::SecureStream> Node::Connect(std::unique_ptr<env::Stream> stream,
-                                                 bool with_certificate) {
+                                                 bool with_certificate, const std::string& sni) {
   auto secured = std::make_unique<Secured>(*this, *rpc_out_, std::move(stream), Secured::Role());
   if (!with_certificate) SSL_certs_clear(secured->session());
+  if (!sni.empty()) SSL_set_tlsext_host_name(secured->session(), sni.c_str());
   return secured;
 }
 

@@ -51,7 +51,8 @@ class Node final : public env::NodeTls {
   std::unique_ptr<env::SecureStream> Accept(Port port,
                                             std::unique_ptr<env::Stream> stream) override;
   std::unique_ptr<env::SecureStream> Connect(std::unique_ptr<env::Stream> stream,
-                                             bool with_certificate) override;
+                                             bool with_certificate,
+                                             const std::string& sni) override;
   absl::StatusOr<env::KeyPair> CreateAuthority(const std::string& name, Duration lifetime) override;
   absl::StatusOr<env::KeyPair> CreateRequest() override;
   absl::StatusOr<std::string> Sign(const env::KeyPair& authority, const std::string& request,

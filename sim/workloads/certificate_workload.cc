@@ -102,7 +102,7 @@ class CertificateWorkload final : public Workload {
     KONSUL_ASSIGN_OR_RETURN(const auto listener, env.network.Listen({context_.auditor->ip(), 0}));
     KONSUL_ASSIGN_OR_RETURN(auto dialled, env.network.Dial(listener->local(), env.After(1s)));
     KONSUL_ASSIGN_OR_RETURN(auto accepted, listener->Accept(env.After(1s)));
-    const auto client = agent.Connect(std::move(dialled), true);
+    const auto client = agent.Connect(std::move(dialled), true, "");
     const auto server = servers_.front().Accept(env::NodeTls::Port::kRpc, std::move(accepted));
     fiber::Group dials(env.scheduler);
     dials.Spawn("dial", [&] { client->Handshake(env.After(1s)).IgnoreError(); });
