@@ -12,6 +12,7 @@
 namespace konsul::chaos {
 namespace {
 
+constexpr size_t kDatacentersMax = 8;
 constexpr const char* kLater = "is not supported yet";
 
 void DescribeSim(MapIo& map, Experiment& e) {
@@ -49,16 +50,55 @@ void DescribeDatacenter(MapIo& map, Datacenter& dc) {
   map.Labels("labels", dc.labels);
 }
 
-void DescribeTopology(MapIo& map, Experiment& e) {
-  std::vector<Datacenter> datacenters;
-  if (!map.reads()) datacenters.push_back(e.datacenter);
+void DescribeDatacenters(MapIo& map, Experiment& e) {
+  std::vector<Datacenter> all;
+  if (!map.reads()) all = e.datacenters;
+  std::set<std::string> names;
   map.Keep("datacenters");
-  map.Structs("datacenters", datacenters, &DescribeDatacenter);
-  if (datacenters.size() == 1) {
-    e.datacenter = datacenters[0];
-  } else {
-    map.Problem("", "spec.topology.datacenters must have exactly one entry");
+  map.Structs("datacenters", all, [&](MapIo& item, Datacenter& dc) {
+    DescribeDatacenter(item, dc);
+    if (!item.reads()) return;
+    if (!names.empty() && dc.spares > 0) {
+      item.Problem("spares", "only the first datacenter can have spares");
+    }
+    if (!names.insert(dc.name).second) {
+      item.Problem("", absl::StrCat("a second datacenter named \"", dc.name, "\""));
+    }
+  });
+  if (all.empty() || all.size() > kDatacentersMax) {
+    return map.Problem(
+        "", absl::StrCat("spec.topology.datacenters must have 1 to ", kDatacentersMax, " entries"));
   }
+  e.datacenters = std::move(all);
+}
+
+void DescribeWanLink(MapIo& map, WanLink& link) {
+  map.Times("latency", link.latency);
+  map.Time("jitter", link.jitter, 0s);
+  map.Percent("loss", link.loss_ppm);
+  if (map.Has("bandwidth") || link.rate > 0) map.Bandwidth("bandwidth", link.rate);
+}
+
+void DescribeWan(MapIo& map, Experiment& e) {
+  DescribeWanLink(map, e.wan.usual);
+  map.Structs("links", e.wan.pairs, [&](MapIo& item, Wan::Pair& pair) {
+    if (item.reads()) pair.link = e.wan.usual;
+    item.Require("between");
+    item.Words("between", pair.between);
+    for (const char* key : {"latency", "jitter", "loss"}) item.Keep(key);
+    DescribeWanLink(item, pair.link);
+    const auto known = std::count_if(e.datacenters.begin(), e.datacenters.end(), [&](auto& dc) {
+      return std::find(pair.between.begin(), pair.between.end(), dc.name) != pair.between.end();
+    });
+    if (known != 2 || pair.between.size() != 2) {
+      item.Problem("", "between must name two datacenters of the topology");
+    }
+  });
+}
+
+void DescribeTopology(MapIo& map, Experiment& e) {
+  DescribeDatacenters(map, e);
+  map.Inner("wan", [&](MapIo& wan) { DescribeWan(wan, e); });
   map.Inner("defaults", [&](MapIo& defaults) {
     defaults.Time("latency", e.defaults.latency);
     defaults.Time("jitter", e.defaults.jitter);
@@ -154,7 +194,7 @@ void DescribeFaults(MapIo& spec, Experiment& e) {
                                    "\" has the trigger swarm, which needs spec.sim.swarm: true"));
     }
     // Labels can be judged only when the fault itself could be read.
-    if (map.sound()) CheckTargets(map, fault, e.datacenter);
+    if (map.sound()) CheckTargets(map, fault, e);
   });
 }
 
@@ -173,15 +213,15 @@ void DescribeSpec(MapIo& spec, const Vocabulary& words, Experiment& e) {
   spec.Require("topology");
   spec.Inner("topology", [&](MapIo& topology) { DescribeTopology(topology, e); });
   spec.Structs("workload", e.workloads, [&](MapIo& map, Workload& workload) {
-    Describe(map, e.datacenter, words, workload);
+    Describe(map, e.datacenters[0], words, workload);
   });
   if (spec.Has("operator")) {
     e.op.interval = 1s;
-    e.op.voters_min = std::min(e.op.voters_min, e.datacenter.servers);
+    e.op.voters_min = std::min(e.op.voters_min, e.datacenters[0].servers);
   }
   if (e.has_operator()) {
     spec.Struct("operator", e.op,
-                [&](MapIo& map, Operator& op) { Describe(map, e.datacenter, op); });
+                [&](MapIo& map, Operator& op) { Describe(map, e.datacenters[0], op); });
   }
   spec.Inner("safety", [&](MapIo& safety) { DescribeSafety(safety, e.blast_radius); });
   DescribeFaults(spec, e);

@@ -139,6 +139,11 @@ void Describe(MapIo& body, MapIo& fault, NetworkChaos& network) {
   }
   fault.Number("mtu", network.mtu, 1, 65'507);
   fault.Flag("keepGroup", network.keep_group);
+  if (network.others.has_value()) {
+    fault.Word("targetGroup", network.others->group);
+  } else {
+    fault.Refuse("targetGroup", "goes with target");
+  }
   fault.List<Link>(
       "links", network.links, [](Link link) { return absl::StrCat(link.from, "->", link.to); },
       &ParseLink);

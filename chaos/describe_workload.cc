@@ -74,7 +74,7 @@ void Describe(MapIo& map, const Datacenter& dc, uint32_t keys, Step& step) {
 }
 
 Workload Usual(const Workload& like) {
-  const bool kv = like.type == Workload::Type::kKv;
+  const bool kv = like.type != Workload::Type::kRegister;
   Workload out;
   out.name = like.name;
   out.type = like.type;
@@ -88,7 +88,7 @@ void Describe(MapIo& map, const Datacenter& dc, const Vocabulary& words, Workloa
   map.Require("name");
   map.Word("name", w.name);
   map.Require("type");
-  map.Choice("type", w.type, {"register", "kv"});
+  map.Choice("type", w.type, {"register", "kv", "federation"});
   if (map.reads()) w = Usual(w);
   map.Keep("keys");
   map.Number("keys", w.keys, 1, 1'000'000);
@@ -96,7 +96,7 @@ void Describe(MapIo& map, const Datacenter& dc, const Vocabulary& words, Workloa
   map.Rate("rate", w.interval);
   map.Sizes("valueSize", w.value_size, kValueMax);
   map.Choice("reads", w.reads, {"mixed", "default", "consistent"});
-  if (w.type == Workload::Type::kKv) {
+  if (w.type != Workload::Type::kRegister) {
     Mix(map, {{"get", w.read}, {"put", w.write}, {"cas", w.cas}, {"delete", w.remove}},
         "the mix is empty");
   } else {

@@ -34,20 +34,53 @@ bool IsServer(const Node& node) {
   return it != node.labels.end() && it->second == "server";
 }
 
-// A minority of whatever cluster there can be, by name.
+// The value of a label; empty when the node does not have it.
+std::string LabelOf(const Node& node, const std::string& label) {
+  const auto it = node.labels.find(label);
+  return it == node.labels.end() ? "" : it->second;
+}
+
+// In each datacenter a minority of whatever cluster there can be, by name.
 std::set<std::string> DrawAtlas(const Experiment& experiment, env::Random random) {
-  const bool changes = experiment.op.interval > Duration::zero();
-  const uint32_t smallest = changes ? experiment.op.voters_min : experiment.datacenter.servers;
-  const uint32_t all = experiment.datacenter.servers + experiment.datacenter.spares;
   std::set<std::string> atlas;
-  if (experiment.blast_radius.damage_anywhere) {
-    for (uint32_t i = 1; i <= all; ++i) atlas.insert(absl::StrCat("n", i));
-    return atlas;
-  }
-  while (atlas.size() < (smallest - 1) / 2) {
-    atlas.insert(absl::StrCat("n", 1 + random.Below(all)));
+  for (size_t d = 0; d < experiment.datacenters.size(); ++d) {
+    const Datacenter& dc = experiment.datacenters[d];
+    const bool changes = d == 0 && experiment.has_operator();
+    const uint32_t smallest = changes ? experiment.op.voters_min : dc.servers;
+    const uint32_t all = dc.servers + dc.spares;
+    const bool anywhere = experiment.blast_radius.damage_anywhere;
+    const size_t size = atlas.size() + (anywhere ? all : (smallest - 1) / 2);
+    while (atlas.size() < size) {
+      atlas.insert(experiment.NodeName(d, 'n', 1 + static_cast<uint32_t>(random.Below(all))));
+    }
   }
   return atlas;
+}
+
+// The other ends of a network fault's links. Groups are chosen among those without a target.
+std::vector<size_t> SelectOthers(const TargetSet& set, const std::vector<size_t>& targets,
+                                 Inventory inventory, env::Random& random) {
+  if (!set.group.empty()) {
+    std::set<std::string> taken;
+    for (const size_t target : targets) taken.insert(LabelOf(inventory[target], set.group));
+    for (Node& node : inventory) {
+      if (taken.contains(LabelOf(node, set.group))) node.labels.erase(set.group);
+    }
+  }
+  return Select(set, inventory, random);
+}
+
+// The targets, unless the fault concerns only links between datacenters.
+std::set<std::string> HurtBy(const Injection& injection, const Inventory& inventory) {
+  std::map<std::string, std::string> datacenter;
+  for (const Node& node : inventory) datacenter[node.name] = LabelOf(node, "dc");
+  const bool local = std::any_of(injection.links.begin(), injection.links.end(), [&](auto& link) {
+    const auto from = datacenter.find(link.from);
+    const auto to = datacenter.find(link.to);
+    return from == datacenter.end() || to == datacenter.end() || from->second == to->second;
+  });
+  if (!local && !injection.links.empty()) return {};
+  return {injection.targets.begin(), injection.targets.end()};
 }
 
 std::vector<Fault> Strengthened(const Experiment& experiment, const env::Random& random,
@@ -180,8 +213,7 @@ void Director::Admit(Duration now, Injection injection, const Inventory& invento
   if (!injection.why.empty()) injection.kind = Injection::Kind::kSkipped;
   if (injection.kind != Injection::Kind::kSkipped) {
     injection.id = ++last_id_;
-    UnderWay running{injection, {}};
-    for (const std::string& target : injection.targets) running.hurts.insert(target);
+    UnderWay running{injection, HurtBy(injection, inventory)};
     if (injection.kind == Injection::Kind::kWipe) {
       wiped_.insert(injection.targets.begin(), injection.targets.end());
     }
@@ -259,7 +291,7 @@ void Director::ResolveNetwork(const NetworkChaos& network, const Inventory& inve
   }
   std::vector<size_t> others;
   if (network.others.has_value()) {
-    others = Select(*network.others, inventory, random);
+    others = SelectOthers(*network.others, targets, inventory, random);
   } else {
     for (size_t i = 0; i < inventory.size(); ++i) others.push_back(i);
   }
@@ -301,18 +333,17 @@ std::string Director::Exceeds(const Injection& injection, const Inventory& inven
     return "too many faults at once";
   }
   if (!radius.minority_only) return "";
-  std::set<std::string> hurt(injection.targets.begin(), injection.targets.end());
+  std::set<std::string> hurt = HurtBy(injection, inventory);
   for (const auto& [id, running] : running_) {
     hurt.insert(running.hurts.begin(), running.hurts.end());
   }
-  size_t servers = 0;
-  size_t unavailable = 0;
+  std::map<std::string, int> majority;  // by datacenter: servers that are not hurt, less the others
   for (const Node& node : inventory) {
-    if (!IsServer(node)) continue;
-    ++servers;
-    if (hurt.contains(node.name)) ++unavailable;
+    if (IsServer(node)) majority[LabelOf(node, "dc")] += hurt.contains(node.name) ? -1 : 1;
   }
-  return unavailable * 2 < servers ? "" : "would hurt more than a minority of the servers";
+  const bool kept = !majority.empty() && std::all_of(majority.begin(), majority.end(),
+                                                     [](auto& each) { return each.second > 0; });
+  return kept ? "" : "would hurt more than a minority of the servers";
 }
 
 }  // namespace konsul::chaos

@@ -3,10 +3,10 @@
 //
 // The fault atlas: damage to what a disk was told to keep (rot, misdirected writes) can take back
 // what a server promised, and no protocol can repair that once a majority has it. So the seed names
-// a minority of the servers before the run begins, of the smallest cluster that the operator may
-// make, and damage meets these only. A wiped disk is damage of this kind; the server that comes
-// back is another one, and the old one's vote is gone, so each machine is wiped once at most. With
-// damage: anywhere the atlas is everybody.
+// a minority of each datacenter's servers before the run begins, of the smallest cluster that the
+// operator may make, and damage meets these only. A wiped disk is damage of this kind; the server
+// that comes back is another one, and the old one's vote is gone, so each machine is wiped once at
+// most. With damage: anywhere the atlas is everybody.
 //
 // A fault that is made of several steps becomes one record for each: a cut that flaps, a swizzle,
 // a rolling restart. Each step has its own time, targets and name, so that the schedule says all

@@ -108,8 +108,8 @@ TEST(Director, WhatMayBeTheOnlyCopyIsNotDamaged) {
 
 TEST(Director, TheAtlasIsAMinorityOfTheSmallestClusterThatMayCome) {
   Experiment e = Make(CutLeader("both"));
-  e.datacenter.servers = 5;
-  e.datacenter.spares = 2;
+  e.datacenters[0].servers = 5;
+  e.datacenters[0].spares = 2;
   EXPECT_THAT(Director(e, env::Random(1)).atlas(), SizeIs(2));
   e.op.interval = 1s;
   e.op.voters_min = 3;

@@ -197,6 +197,33 @@ struct Datacenter {
   friend bool operator==(const Datacenter&, const Datacenter&) = default;
 };
 
+// The links between the machines of two datacenters, in both directions.
+struct WanLink {
+  DurationRange latency{20ms, 150ms};  // one way; drawn once per run and pair of datacenters
+  Duration jitter = 2ms;
+  uint32_t loss_ppm = 0;
+  uint64_t rate = 0;  // bytes per second between two machines; 0: no limit
+
+  friend bool operator==(const WanLink&, const WanLink&) = default;
+};
+
+struct Wan {
+  // Keys that the file omits for a pair have the values of `usual`.
+  struct Pair {
+    std::vector<std::string> between;  // two datacenters
+    WanLink link;
+
+    friend bool operator==(const Pair&, const Pair&) = default;
+  };
+
+  WanLink usual;
+  std::vector<Pair> pairs;
+
+  const WanLink& Between(const std::string& a, const std::string& b) const;
+
+  friend bool operator==(const Wan&, const Wan&) = default;
+};
+
 struct Defaults {
   Duration latency = 300us;
   Duration jitter = 100us;
@@ -258,7 +285,8 @@ struct Step {
 };
 
 struct Workload {
-  enum class Type { kRegister, kKv };
+  // kFederation runs on the client machines of every datacenter, the others in the first.
+  enum class Type { kRegister, kKv, kFederation };
   // kMixed: half and half.
   enum class Reads { kMixed, kDefault, kConsistent };
   std::string name;
@@ -347,7 +375,9 @@ struct Experiment {
   // How often each of these does, in parts per million, whatever the seed says.
   std::map<std::string, uint32_t> buggify_sites;
   Pins pins;
-  Datacenter datacenter;
+  // At least one. Only the first has spares and an operator.
+  std::vector<Datacenter> datacenters = std::vector<Datacenter>(1);
+  Wan wan;
   Defaults defaults;
   std::vector<Workload> workloads;
   Operator op;
@@ -357,6 +387,13 @@ struct Experiment {
   Liveness liveness;
 
   bool Checks(absl::string_view invariant) const;
+  // The name of a server ('n'), agent ('a') or client ('c'): "n1" in the first datacenter, "dc2-n1"
+  // in another. `number` counts from 1.
+  std::string NodeName(size_t datacenter, char kind, uint32_t number) const;
+  // Of every server, agent and client, the labels that never change.
+  std::vector<Labels> StaticLabels() const;
+  // Server machines of all datacenters, including spares.
+  uint32_t ServerMachines() const;
   // The sum over all workloads.
   uint64_t Get(const std::string& setting) const;
   // Servers come, go, and are replaced when their disk is damaged.

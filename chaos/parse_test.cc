@@ -3,6 +3,7 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "chaos/write.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
@@ -56,7 +57,7 @@ TEST(Parse, ReadsTheWhole) {
 )");
   EXPECT_EQ(e.name, "test");
   EXPECT_EQ(e.seed, 7u);
-  EXPECT_EQ(e.datacenter.servers, 3u);
+  EXPECT_EQ(e.datacenters[0].servers, 3u);
   EXPECT_EQ(e.defaults.fsync, 3ms);
   ASSERT_EQ(e.workloads.size(), 2u);
   EXPECT_EQ(e.workloads[0].interval, 10ms);
@@ -73,6 +74,38 @@ TEST(Parse, ReadsTheWhole) {
   EXPECT_TRUE(e.Checks("linearizability"));
   EXPECT_FALSE(e.Checks("state-digest"));
   EXPECT_FALSE(e.liveness.logs_equal);
+}
+
+TEST(Parse, ReadsDatacentersAndTheLinksBetweenThem) {
+  const auto parse = [](const std::string& topology) {
+    return ParseExperiment(absl::StrCat("{apiVersion: konsul.io/v1alpha1, kind: Experiment, "
+                                        "metadata: {name: test}, spec: {topology: {",
+                                        topology, "}}}"),
+                           "t.yaml");
+  };
+  const auto read = parse(R"(datacenters: [{name: a}, {name: b, agents: 1}, {name: c}],
+      wan: {latency: 30ms-40ms, loss: "1", bandwidth: 1mbps,
+            links: [{between: [c, a], latency: 90ms, jitter: 2ms, loss: "0"}]})");
+  ASSERT_TRUE(read.ok()) << read.status();
+  EXPECT_EQ(read->NodeName(0, 'n', 2), "n2");
+  EXPECT_EQ(read->NodeName(1, 'a', 1), "b-a1");
+  EXPECT_EQ(read->wan.Between("a", "b").latency, (DurationRange{30ms, 40ms}));
+  EXPECT_EQ(read->wan.Between("a", "c").latency, (DurationRange{90ms, 90ms}));
+  EXPECT_EQ(read->wan.Between("a", "c").rate, read->wan.usual.rate);
+
+  const auto again = ParseExperiment(WriteExperiment(*read), "t.yaml");
+  ASSERT_TRUE(again.ok()) << again.status();
+  EXPECT_EQ(again->datacenters, read->datacenters);
+  EXPECT_EQ(again->wan, read->wan);
+
+  const auto error = [&](const std::string& topology) {
+    return parse(topology).status().ToString();
+  };
+  EXPECT_THAT(error("datacenters: []"), HasSubstr("1 to 8 entries"));
+  EXPECT_THAT(error("datacenters: [{name: a}, {name: a}]"), HasSubstr("a second datacenter"));
+  EXPECT_THAT(error("datacenters: [{name: a}, {name: b, spares: 1}]"), HasSubstr("only the first"));
+  EXPECT_THAT(error("datacenters: [{name: a}, {name: b}], wan: {links: [{between: [a, x]}]}"),
+              HasSubstr("two datacenters of the topology"));
 }
 
 TEST(Parse, ReadsAnOperatorAndTheLivenessOfAMajority) {

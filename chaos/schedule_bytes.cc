@@ -160,8 +160,8 @@ Experiment Base(uint8_t cluster, uint8_t seed) {
   out.name = "bytes";
   out.seed = seed;
   out.duration = kLasts;
-  out.datacenter.servers = kServers[cluster & 3];
-  out.datacenter.clients = 3;
+  out.datacenters[0].servers = kServers[cluster & 3];
+  out.datacenters[0].clients = 3;
   Workload workload;
   workload.name = "reg";
   workload.keys = 2;
@@ -176,7 +176,7 @@ Experiment Base(uint8_t cluster, uint8_t seed) {
   out.pins.snapshot_entries = 40;
   out.pins.trailing_entries = 10;
   if ((cluster & 4) != 0) {
-    out.datacenter.spares = 1;
+    out.datacenters[0].spares = 1;
     out.op.interval = 1s;
     out.op.transfer = out.op.remove = out.op.add = out.op.snapshot = 1;
     out.op.turns.emplace();
@@ -191,7 +191,7 @@ Experiment ScheduleFromBytes(absl::Span<const uint8_t> bytes) {
   const uint8_t cluster = bytes.empty() ? 0 : bytes[0];
   Experiment out = Base(cluster, bytes.size() < kScheduleHeaderBytes ? 0 : bytes[1]);
   bytes.remove_prefix(std::min(bytes.size(), kScheduleHeaderBytes));
-  const uint32_t servers = out.datacenter.servers;
+  const uint32_t servers = out.datacenters[0].servers;
   for (size_t i = 0; i < kScheduleRecordsMax && bytes.size() >= kScheduleRecordBytes; ++i) {
     const Record record = Read(bytes.first(kScheduleRecordBytes));
     bytes.remove_prefix(kScheduleRecordBytes);

@@ -14,7 +14,7 @@ namespace {
 
 TEST(ScheduleBytes, NothingIsAQuietClusterOfThree) {
   const Experiment experiment = ScheduleFromBytes({});
-  EXPECT_EQ(experiment.datacenter.servers, 3u);
+  EXPECT_EQ(experiment.datacenters[0].servers, 3u);
   EXPECT_TRUE(experiment.faults.empty());
   EXPECT_FALSE(experiment.op.turns.has_value());
 }
@@ -22,7 +22,7 @@ TEST(ScheduleBytes, NothingIsAQuietClusterOfThree) {
 TEST(ScheduleBytes, ARecordIsAFault) {
   const std::vector<uint8_t> bytes = {3, 9, 0, 0x80, 0, 0x05, 0x02, 9, 0, 1};
   const Experiment experiment = ScheduleFromBytes(bytes);
-  EXPECT_EQ(experiment.datacenter.servers, 5u);
+  EXPECT_EQ(experiment.datacenters[0].servers, 5u);
   EXPECT_EQ(experiment.seed, 9u);
   ASSERT_EQ(experiment.faults.size(), 1u);
   const Fault& fault = experiment.faults[0];

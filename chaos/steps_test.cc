@@ -57,7 +57,7 @@ Inventory Servers(const Experiment& e) {
   Inventory out;
   for (uint32_t i = 1; i <= 5; ++i) {
     const std::string name = absl::StrCat("n", i);
-    out.push_back({name, e.datacenter.LabelsOf("server", name, i)});
+    out.push_back({name, e.datacenters[0].LabelsOf("server", name, i)});
   }
   return out;
 }

@@ -11,20 +11,6 @@
 namespace konsul::chaos {
 namespace {
 
-// The labels that never change while a cluster runs, of every server, agent and client.
-std::vector<Labels> StaticLabels(const Datacenter& dc) {
-  std::vector<Labels> all;
-  const auto add = [&](const char* component, const char* prefix, uint32_t count) {
-    for (uint32_t i = 1; i <= count; ++i) {
-      all.push_back(dc.LabelsOf(component, absl::StrCat(prefix, i), i));
-    }
-  };
-  add("server", "n", dc.servers + dc.spares);
-  add("agent", "a", dc.agents);
-  add("client", "c", dc.clients);
-  return all;
-}
-
 bool CanHave(const Labels& node, const std::string& key, const std::string& text) {
   if (key == "raft") {
     return node.at("component") == "server" && (text == "leader" || text == "follower");
@@ -35,8 +21,8 @@ bool CanHave(const Labels& node, const std::string& key, const std::string& text
 
 }  // namespace
 
-void CheckTargets(MapIo& map, const Fault& fault, const Datacenter& dc) {
-  const std::vector<Labels> nodes = StaticLabels(dc);
+void CheckTargets(MapIo& map, const Fault& fault, const Experiment& experiment) {
+  const std::vector<Labels> nodes = experiment.StaticLabels();
   const auto check = [&](const auto& possible, const std::string& what) {
     if (std::any_of(nodes.begin(), nodes.end(), possible)) return;
     map.Problem("", absl::StrCat("fault \"", fault.name, "\": ", what));

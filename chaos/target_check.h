@@ -8,7 +8,7 @@
 namespace konsul::chaos {
 
 // Each selector that nobody can ever match is a problem of `map`.
-void CheckTargets(MapIo& map, const Fault& fault, const Datacenter& dc);
+void CheckTargets(MapIo& map, const Fault& fault, const Experiment& experiment);
 
 }  // namespace konsul::chaos
 

@@ -33,8 +33,8 @@ Size SizeOf(const Experiment& e) {
   size.faults = e.faults.size();
   size.operations = Operations(e);
   size.turns = e.op.turns.has_value() ? e.op.turns->size() : 0;
-  size.servers = e.datacenter.servers + e.datacenter.spares;
-  size.clients = e.datacenter.clients;
+  size.servers = e.ServerMachines();
+  for (const chaos::Datacenter& dc : e.datacenters) size.clients += dc.clients;
   return size;
 }
 

@@ -24,11 +24,9 @@ uint32_t NumberOf(const std::string& name) {
   return absl::SimpleAtoi(name.substr(1), &number) ? number : 0;
 }
 
-// What is left of a fault when servers above `servers` and clients above `clients` are gone.
-bool Survives(Fault& fault, uint32_t servers, uint32_t clients) {
-  const auto gone = [&](const std::string& name) {
-    return NumberOf(name) > (name[0] == 'n' ? servers : clients);
-  };
+// What is left of a fault when only `nodes` exist.
+bool Survives(Fault& fault, const std::set<std::string>& nodes) {
+  const auto gone = [&](const std::string& name) { return !nodes.contains(name); };
   chaos::TargetSet& targets =
       std::visit([](auto& body) -> chaos::TargetSet& { return body.targets; }, fault.body);
   if (auto* time = std::get_if<chaos::TimeChaos>(&fault.body)) {
@@ -48,15 +46,46 @@ bool Survives(Fault& fault, uint32_t servers, uint32_t clients) {
   return !network->others->nodes.empty();
 }
 
+void FitFaultsToTopology(Experiment& e) {
+  std::set<std::string> nodes;
+  for (const chaos::Labels& labels : e.StaticLabels()) nodes.insert(labels.at("node"));
+  std::erase_if(e.faults, [&](Fault& fault) { return !Survives(fault, nodes); });
+}
+
+// Without one of the datacenters after the first, or with fewer machines in it.
+void AddSmallerDatacenters(const Experiment& experiment, std::vector<ExperimentChange>& out) {
+  for (size_t d = experiment.datacenters.size(); d-- > 1;) {
+    out.push_back([d](Experiment& e) {
+      std::erase_if(e.wan.pairs, [&](const chaos::Wan::Pair& pair) {
+        return pair.between[0] == e.datacenters[d].name || pair.between[1] == e.datacenters[d].name;
+      });
+      e.datacenters.erase(e.datacenters.begin() + static_cast<ptrdiff_t>(d));
+      FitFaultsToTopology(e);
+      return true;
+    });
+    using chaos::Datacenter;
+    for (const auto count : {&Datacenter::servers, &Datacenter::agents, &Datacenter::clients}) {
+      const uint32_t least = count == &Datacenter::servers ? 1 : 0;
+      for (uint32_t fewer = least; fewer < experiment.datacenters[d].*count; ++fewer) {
+        out.push_back([=](Experiment& e) {
+          e.datacenters[d].*count = fewer;
+          FitFaultsToTopology(e);
+          return true;
+        });
+      }
+    }
+  }
+}
+
+// The first datacenter.
 bool Resize(Experiment& e, uint32_t servers, uint32_t spares, uint32_t clients) {
-  chaos::Datacenter& dc = e.datacenter;
+  chaos::Datacenter& dc = e.datacenters[0];
   if (servers == dc.servers && spares == dc.spares && clients == dc.clients) return false;
   dc.servers = servers;
   dc.spares = spares;
   dc.clients = clients;
   e.op.voters_min = std::min(e.op.voters_min, servers);
-  std::erase_if(e.faults,
-                [&](Fault& fault) { return !Survives(fault, servers + spares, clients); });
+  FitFaultsToTopology(e);
   for (chaos::Workload& w : e.workloads) {
     if (!w.steps.has_value()) continue;
     for (Step& step : *w.steps) {
@@ -75,7 +104,7 @@ bool OnlyBusyClients(Experiment& e) {
     if (!w.steps.has_value()) return false;
     for (const Step& step : *w.steps) busy.insert(step.client);
   }
-  if (busy.size() == e.datacenter.clients) return false;
+  if (busy.size() == e.datacenters[0].clients) return false;
   const std::vector<uint32_t> numbers(busy.begin(), busy.end());
   for (chaos::Workload& w : e.workloads) {
     for (Step& step : *w.steps) {
@@ -83,7 +112,7 @@ bool OnlyBusyClients(Experiment& e) {
       step.client = static_cast<uint32_t>(it - numbers.begin()) + 1;
     }
   }
-  const chaos::Datacenter dc = e.datacenter;
+  const chaos::Datacenter dc = e.datacenters[0];
   return Resize(e, dc.servers, dc.spares, static_cast<uint32_t>(numbers.size()));
 }
 
@@ -187,7 +216,8 @@ std::vector<ExperimentChange> FewerPins(const Experiment& experiment) {
 
 std::vector<ExperimentChange> SmallerClusters(const Experiment& experiment) {
   std::vector<ExperimentChange> out;
-  const chaos::Datacenter dc = experiment.datacenter;
+  AddSmallerDatacenters(experiment, out);
+  const chaos::Datacenter dc = experiment.datacenters[0];
   for (uint32_t spares = 0; spares < dc.spares; ++spares) {
     out.push_back([=](Experiment& e) { return Resize(e, dc.servers, spares, dc.clients); });
   }

@@ -21,7 +21,7 @@ std::vector<ExperimentChange> QuieterWorlds(const chaos::Experiment& experiment)
 std::vector<ExperimentChange> ShorterRuns(const chaos::Experiment& experiment);
 // Without one of the pinned tunables; at first without all of them.
 std::vector<ExperimentChange> FewerPins(const chaos::Experiment& experiment);
-// Fewer servers, clients, workloads; no operator; what is not drawn.
+// Fewer datacenters, servers, clients, workloads; no operator; what is not drawn.
 std::vector<ExperimentChange> SmallerClusters(const chaos::Experiment& experiment);
 // Two faults of one kind become one, on all that they hit and for as long as both lasted.
 std::vector<ExperimentChange> MergedFaults(const chaos::Experiment& experiment);

@@ -127,7 +127,7 @@ Result ShrinkOne(const chaos::Experiment& start, const std::string& oracle, Tria
 
 std::string Describe(const chaos::Experiment& variant, const chaos::Experiment& scenario) {
   return absl::StrCat("seed ", *variant.seed, " of the same scenario with ",
-                      variant.datacenter.clients, " clients, ", variant.faults.size(), " of ",
+                      variant.datacenters[0].clients, " clients, ", variant.faults.size(), " of ",
                       scenario.faults.size(), " kinds of faults, operations ",
                       variant.workloads[0].interval / scenario.workloads[0].interval,
                       " times as rare");

@@ -70,7 +70,7 @@ std::vector<Experiment> SparserScenarios(const Experiment& scenario) {
   for (const int64_t times : {64, 32, 16, 8, 4, 2}) {
     Experiment sparser = scenario;
     for (chaos::Workload& w : sparser.workloads) w.interval *= times;
-    sparser.datacenter.clients = std::min(kClients, scenario.datacenter.clients);
+    sparser.datacenters[0].clients = std::min(kClients, scenario.datacenters[0].clients);
     out.push_back(std::move(sparser));
   }
   return out;

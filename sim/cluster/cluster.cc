@@ -10,34 +10,72 @@
 namespace konsul::cluster {
 namespace {
 
+using workloads::AddressIn;
+using workloads::DatacenterOf;
+
 constexpr uint16_t kHttpPort = 8500;
 
 }  // namespace
 
 Cluster::Cluster(sim::World& world, const chaos::Experiment& experiment, const Tunables& tunables,
-                 Oracles& oracles, workloads::Context& context)
+                 std::deque<Oracles>& oracles, workloads::Context& context)
     : experiment_(experiment), world_(world), context_(context) {
-  const uint32_t servers = experiment.datacenter.servers + experiment.datacenter.spares;
-  for (uint32_t i = 0; i < servers; ++i) {
-    const std::string name = absl::StrCat("n", i + 1);
-    servers_.push_back(
-        std::make_unique<ServerHost>(world, name, absl::StrCat("10.0.0.", i + 1), tunables, i,
-                                     absl::StrCat(context.scratch, "/", name), oracles));
+  context.sites.resize(datacenters());
+  // The recorder expects all servers before any other host.
+  for (size_t d = 0; d < datacenters(); ++d) {
+    const chaos::Datacenter& dc = experiment.datacenters[d];
+    for (uint32_t i = 1; i <= dc.servers + dc.spares; ++i) {
+      const std::string name = experiment.NodeName(d, 'n', i);
+      ServerHost& server = *servers_.emplace_back(std::make_unique<ServerHost>(
+          world, name, AddressIn(d, 0, 0, i), tunables, servers_.size(),
+          absl::StrCat(context.scratch, "/", name), oracles[d]));
+      // Node names repeat in every datacenter.
+      server.options().name = absl::StrCat("n", i);
+      server.options().datacenter = dc.name;
+      if (i > dc.servers) continue;
+      context.sites[d].servers.push_back(&server.host());
+      if (dc.agents == 0) context.sites[d].entrances.push_back(server.http());
+    }
   }
-  for (uint32_t i = 0; i < experiment.datacenter.agents; ++i) {
-    const std::string name = absl::StrCat("a", i + 1);
-    const std::string ip = absl::StrCat("10.1.0.", i + 1);
-    agents_.push_back(&world.AddHost(ip, {.name = name}));
-    context.agents.push_back({.name = name, .http = {ip, kHttpPort}});
-    node::Options& options = agent_options_.emplace_back();
-    options.name = name;
-    options.http = {{ip, kHttpPort}};
-    options.server_address = {ip, 0};
-    options.gossip_port = 0;
+  for (size_t d = 0; d < datacenters(); ++d) {
+    const chaos::Datacenter& dc = experiment.datacenters[d];
+    for (uint32_t i = 1; i <= dc.agents; ++i) AddAgent(d, i);
+    for (uint32_t i = 1; i <= dc.clients; ++i) {
+      clients_.push_back(
+          {&world.AddHost(AddressIn(d, 0, 1, i), {.name = experiment.NodeName(d, 'c', i)}), i});
+    }
   }
-  for (uint32_t i = 0; i < experiment.datacenter.clients; ++i) {
-    clients_.push_back(
-        &world.AddHost(absl::StrCat("10.0.1.", i + 1), {.name = absl::StrCat("c", i + 1)}));
+}
+
+void Cluster::AddAgent(size_t datacenter, uint32_t number) {
+  const std::string name = experiment_.NodeName(datacenter, 'a', number);
+  const std::string ip = AddressIn(datacenter, 1, 0, number);
+  agents_.push_back({&world_.AddHost(ip, {.name = name}), number, {}});
+  node::Options& options = agents_.back().options;
+  options.name = absl::StrCat("a", number);
+  options.datacenter = experiment_.datacenters[datacenter].name;
+  options.http = {{ip, kHttpPort}};
+  options.server_address = {ip, 0};
+  options.gossip_port = 0;
+  context_.sites[datacenter].entrances.push_back(options.http.front());
+  if (datacenter == 0) context_.agents.push_back({.name = name, .http = options.http.front()});
+}
+
+std::span<const std::unique_ptr<ServerHost>> Cluster::servers(size_t datacenter) const {
+  const auto count = [this](size_t d) {
+    return experiment_.datacenters[d].servers + experiment_.datacenters[d].spares;
+  };
+  size_t first = 0;
+  for (size_t d = 0; d < datacenter; ++d) first += count(d);
+  return std::span(servers_).subspan(first, count(datacenter));
+}
+
+void Cluster::Configure(workloads::Workload& workload) {
+  for (const auto& server : servers(0)) workload.Configure(server->options());
+  for (const auto& server : servers_) workload.ConfigureEverywhere(server->options(), true);
+  for (Agent& agent : agents_) {
+    if (DatacenterOf(*agent.host) == 0) workload.ConfigureAgent(agent.options);
+    workload.ConfigureEverywhere(agent.options, false);
   }
 }
 
@@ -48,33 +86,34 @@ void Cluster::KillAll() {
 }
 
 void Cluster::StartServers() {
-  const uint32_t first = experiment_.datacenter.servers;
-  std::vector<env::Endpoint> peers;
-  for (uint32_t i = 0; i < first; ++i) peers.push_back(servers_[i]->rpc());
-  for (uint32_t i = 0; i < first; ++i) servers_[i]->Deploy(peers, first);
+  for (size_t d = 0; d < datacenters(); ++d) {
+    const uint32_t first = experiment_.datacenters[d].servers;
+    std::vector<env::Endpoint> peers;
+    for (const auto& server : servers(d).first(first)) peers.push_back(server->rpc());
+    for (const auto& server : servers(d).first(first)) server->Deploy(peers, first);
+  }
   ListServers();
-  for (size_t i = 0; i < agents_.size(); ++i) StartAgent(i);
+  for (Agent& agent : agents_) Start(agent);
 }
 
-void Cluster::StartAgent(size_t agent) {
-  if (agents_[agent]->running()) return;
-  agents_[agent]->Start([this, agent](env::Env env) {
-    node::Options& options = agent_options_[agent];
-    options.retry_join = Addresses();
-    const absl::Status end = node::RunAgent(env, options);
+void Cluster::Start(Agent& agent) {
+  if (agent.host->running()) return;
+  agent.host->Start([this, &agent](env::Env env) {
+    agent.options.retry_join = Addresses(*agent.host);
+    const absl::Status end = node::RunAgent(env, agent.options);
     KONSUL_CHECK(end.ok() || absl::IsCancelled(end), "an agent ended by itself: ", end.ToString());
   });
 }
 
 void Cluster::Deploy(ServerHost& server) {
   if (server.deployed()) return;
-  server.Deploy(Addresses(), 0);
+  server.Deploy(Addresses(server.host()), 0);
   ListServers();
 }
 
-std::vector<env::Endpoint> Cluster::Addresses() const {
+std::vector<env::Endpoint> Cluster::Addresses(const sim::Host& host) const {
   std::vector<env::Endpoint> addresses;
-  for (const auto& each : servers_) {
+  for (const auto& each : servers(DatacenterOf(host))) {
     if (each->deployed()) addresses.push_back(each->rpc());
   }
   return addresses;
@@ -88,7 +127,7 @@ void Cluster::Move(const std::vector<std::string>& names) {
     ++server->options().server_address.port;
     moved.push_back(server);
   }
-  for (ServerHost* server : moved) server->options().retry_join = Addresses();
+  for (ServerHost* server : moved) server->options().retry_join = Addresses(server->host());
 }
 
 void Cluster::Retire(ServerHost& server) {
@@ -100,60 +139,61 @@ void Cluster::ListServers() {
   context_.servers.clear();
   for (const workloads::Machine& agent : context_.agents) context_.servers.push_back(agent.http);
   if (!context_.servers.empty()) return;
-  for (const auto& server : servers_) {
+  for (const auto& server : servers(0)) {
     if (server->deployed()) context_.servers.push_back(server->http());
   }
 }
 
 void Cluster::StartClients() {
-  for (size_t i = 0; i < clients_.size(); ++i) StartClient(i);
+  for (const Client& client : clients_) Start(client);
 }
 
-void Cluster::StartClient(size_t client) {
-  if (clients_[client]->running() || context_.stop) return;
-  clients_[client]->Start([this, client](env::Env env) {
+void Cluster::Start(const Client& client) {
+  if (client.host->running() || context_.stop) return;
+  client.host->Start([this, client](env::Env env) {
     fiber::Group group(env.scheduler);
-    for (const auto& program : context_.client_programs) {
-      group.Spawn("client", [&program, env, client] { program(env, client); });
-    }
+    const auto spawn = [&](const auto& programs) {
+      for (const auto& program : programs) {
+        group.Spawn("client", [&program, env, client] { program(env, client.number - 1); });
+      }
+    };
+    const size_t datacenter = DatacenterOf(*client.host);
+    if (datacenter == 0) spawn(context_.client_programs);
+    spawn(context_.sites[datacenter].client_programs);
     group.Join();
   });
 }
 
 bool Cluster::AllClientsEnded() const {
   return std::none_of(clients_.begin(), clients_.end(),
-                      [](const sim::Host* host) { return host->running(); });
+                      [](const Client& client) { return client.host->running(); });
 }
 
 chaos::Inventory Cluster::Inventory() const {
   chaos::Inventory inventory;
-  const chaos::Datacenter& dc = experiment_.datacenter;
-  // Until something is committed, whoever begins the cluster may be the only one that knows of it.
-  const bool begun = std::any_of(servers_.begin(), servers_.end(), [](const auto& server) {
-    return server->observer().applied() > Index(0);
-  });
-  uint32_t number = 0;
-  for (const auto& server : servers_) {
-    ++number;
-    if (!server->deployed()) continue;
-    chaos::Node node{server->name(), dc.LabelsOf("server", server->name(), number),
-                     server->host().running()};
-    node.serving = server->serving();
-    if (node.running) node.labels["raft"] = server->observer().leads() ? "leader" : "follower";
-    node.running = node.running && !server->fragile();
-    node.only_copy = !begun;
-    inventory.push_back(std::move(node));
+  const auto add = [&](const char* component, const sim::Host& host, uint32_t number) {
+    const chaos::Datacenter& dc = experiment_.datacenters[DatacenterOf(host)];
+    inventory.push_back({host.name(), dc.LabelsOf(component, host.name(), number), host.running()});
+  };
+  for (size_t d = 0; d < datacenters(); ++d) {
+    // Until something is committed, whoever begins the cluster may be the only one that knows of
+    // it.
+    const bool begun = std::ranges::any_of(
+        servers(d), [](const auto& server) { return server->observer().applied() > Index(0); });
+    uint32_t number = 0;
+    for (const auto& server : servers(d)) {
+      ++number;
+      if (!server->deployed()) continue;
+      add("server", server->host(), number);
+      chaos::Node& node = inventory.back();
+      node.serving = server->serving();
+      if (node.running) node.labels["raft"] = server->observer().leads() ? "leader" : "follower";
+      node.running = node.running && !server->fragile();
+      node.only_copy = !begun;
+    }
   }
-  number = 0;
-  for (const sim::Host* agent : agents_) {
-    inventory.push_back(
-        {agent->name(), dc.LabelsOf("agent", agent->name(), ++number), agent->running()});
-  }
-  number = 0;
-  for (const sim::Host* client : clients_) {
-    inventory.push_back(
-        {client->name(), dc.LabelsOf("client", client->name(), ++number), client->running()});
-  }
+  for (const Agent& agent : agents_) add("agent", *agent.host, agent.number);
+  for (const Client& client : clients_) add("client", *client.host, client.number);
   return inventory;
 }
 
@@ -165,21 +205,17 @@ ServerHost* Cluster::ServerOf(const std::string& name) {
 }
 
 void Cluster::StartOther(const std::string& name) {
-  for (size_t i = 0; i < agents_.size(); ++i) {
-    if (agents_[i]->name() == name) StartAgent(i);
+  for (Agent& agent : agents_) {
+    if (agent.host->name() == name) Start(agent);
   }
-  for (size_t i = 0; i < clients_.size(); ++i) {
-    if (clients_[i]->name() == name) StartClient(i);
+  for (const Client& client : clients_) {
+    if (client.host->name() == name) Start(client);
   }
 }
 
 sim::Host& Cluster::HostOf(const std::string& name) {
-  ServerHost* server = ServerOf(name);
-  if (server != nullptr) return server->host();
-  for (const auto& others : {agents_, clients_}) {
-    for (sim::Host* host : others) {
-      if (host->name() == name) return *host;
-    }
+  for (const sim::HostId id : world_.host_ids()) {
+    if (world_.host(id).name() == name) return world_.host(id);
   }
   KONSUL_CHECK(false, "there is no host ", name);
 }

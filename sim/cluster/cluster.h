@@ -1,4 +1,5 @@
-// N complete servers, machines for further ones, and M client machines in one simulated world.
+// The machines of all datacenters in one simulated world: complete servers, spares, agents and
+// clients. The servers of each datacenter form a Raft cluster of their own.
 //
 // Owned by the runner.
 #ifndef KONSUL_SIM_CLUSTER_CLUSTER_H_
@@ -6,6 +7,7 @@
 
 #include <deque>
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -17,15 +19,16 @@
 #include "sim/cluster/tunables.h"
 #include "sim/host.h"
 #include "sim/workloads/context.h"
+#include "sim/workloads/workload.h"
 #include "sim/world.h"
 
 namespace konsul::cluster {
 
 class Cluster {
  public:
-  // Everything referred to must outlive the cluster.
+  // Everything referred to must outlive the cluster. `oracles` are by datacenter.
   Cluster(sim::World& world, const chaos::Experiment& experiment, const Tunables& tunables,
-          Oracles& oracles, workloads::Context& context);
+          std::deque<Oracles>& oracles, workloads::Context& context);
   // Every process in the world. Before anything goes that they refer to.
   void KillAll();
 
@@ -42,7 +45,6 @@ class Cluster {
   void Move(const std::vector<std::string>& names);
   // One process per client machine, with a fiber for each program of the workloads.
   void StartClients();
-  void StartClient(size_t client);
   // True once all client processes have ended, as they do after Context::stop is set.
   bool AllClientsEnded() const;
 
@@ -51,17 +53,32 @@ class Cluster {
 
   // Everything that has a server, an agent or a client on it, with live labels, in this order.
   chaos::Inventory Inventory() const;
-  std::vector<std::unique_ptr<ServerHost>>& servers() { return servers_; }
+  // Of all datacenters, and of one.
   const std::vector<std::unique_ptr<ServerHost>>& servers() const { return servers_; }
-  // Of each agent, from its next start on.
-  std::deque<node::Options>& agent_options() { return agent_options_; }
+  std::span<const std::unique_ptr<ServerHost>> servers(size_t datacenter) const;
+  size_t datacenters() const { return experiment_.datacenters.size(); }
+  // Lets a workload change the options of servers and agents, from their next start on.
+  void Configure(workloads::Workload& workload);
   // The host of a name in the inventory, and the server on it, or null.
   sim::Host& HostOf(const std::string& name);
   ServerHost* ServerOf(const std::string& name);
 
  private:
-  void StartAgent(size_t agent);
-  std::vector<env::Endpoint> Addresses() const;
+  struct Agent {
+    sim::Host* host;
+    uint32_t number;  // in its datacenter, from 1
+    node::Options options;
+  };
+  struct Client {
+    sim::Host* host;
+    uint32_t number;  // likewise
+  };
+
+  void AddAgent(size_t datacenter, uint32_t number);
+  void Start(Agent& agent);
+  void Start(const Client& client);
+  // Of the deployed servers in the datacenter of `host`.
+  std::vector<env::Endpoint> Addresses(const sim::Host& host) const;
   // Tells the clients where servers are.
   void ListServers();
 
@@ -69,9 +86,8 @@ class Cluster {
   sim::World& world_;
   workloads::Context& context_;
   std::vector<std::unique_ptr<ServerHost>> servers_;
-  std::vector<sim::Host*> agents_;
-  std::deque<node::Options> agent_options_;
-  std::vector<sim::Host*> clients_;
+  std::deque<Agent> agents_;
+  std::vector<Client> clients_;
 };
 
 }  // namespace konsul::cluster

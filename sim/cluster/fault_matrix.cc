@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
+#include <span>
 
 #include "absl/strings/str_cat.h"
 #include "core/raft/raft.h"
@@ -10,14 +11,16 @@
 namespace konsul::cluster {
 namespace {
 
+using Servers = std::span<const std::unique_ptr<ServerHost>>;  // of one datacenter
+
 const raft::Raft* Consensus(const ServerHost& server) {
   return server.host().running() ? server.observer().raft() : nullptr;
 }
 
 // Several servers may think that they lead; the one with the highest term does.
-const raft::Raft* LeaderOf(const Cluster& cluster) {
+const raft::Raft* LeaderOf(Servers servers) {
   const raft::Raft* leader = nullptr;
-  for (const auto& server : cluster.servers()) {
+  for (const auto& server : servers) {
     const raft::Raft* raft = Consensus(*server);
     if (raft == nullptr || raft->status().role != raft::Role::kLeader) continue;
     if (leader == nullptr || raft->status().term > leader->status().term) leader = raft;
@@ -25,18 +28,18 @@ const raft::Raft* LeaderOf(const Cluster& cluster) {
   return leader;
 }
 
-bool AnybodyStands(const Cluster& cluster) {
-  return std::any_of(cluster.servers().begin(), cluster.servers().end(), [](const auto& server) {
+bool AnybodyStands(Servers servers) {
+  return std::any_of(servers.begin(), servers.end(), [](const auto& server) {
     const raft::Raft* raft = Consensus(*server);
     return raft != nullptr && (raft->status().role == raft::Role::kCandidate ||
                                raft->status().role == raft::Role::kPreCandidate);
   });
 }
 
-std::vector<Phase> PhasesOf(const Cluster& cluster) {
+std::vector<Phase> PhasesOf(Servers servers) {
   std::vector<Phase> phases;
-  const raft::Raft* leader = LeaderOf(cluster);
-  if (leader == nullptr || AnybodyStands(cluster)) phases.push_back(Phase::kElection);
+  const raft::Raft* leader = LeaderOf(servers);
+  if (leader == nullptr || AnybodyStands(servers)) phases.push_back(Phase::kElection);
   if (leader != nullptr) {
     const raft::Status status = leader->status();
     const std::vector<raft::FollowerStatus> followers = leader->followers();
@@ -95,13 +98,12 @@ void FaultMatrix::Note(const chaos::Injection& injection, const Cluster& cluster
   }
   std::sort(hurt.begin(), hurt.end());
   hurt.erase(std::unique(hurt.begin(), hurt.end()), hurt.end());
-  const std::vector<Phase> phases = PhasesOf(cluster);
   for (const auto& server : cluster.servers()) {
     if (!server->deployed() || !std::binary_search(hurt.begin(), hurt.end(), server->name())) {
       continue;
     }
     const std::string& role = Roles()[RoleOf(*server)];
-    for (const Phase phase : phases) {
+    for (const Phase phase : PhasesOf(cluster.servers(workloads::DatacenterOf(server->host())))) {
       ++cells_[absl::StrCat(chaos::KindName(kind), "/", role, "/",
                             Phases()[static_cast<size_t>(phase)])];
     }

@@ -44,6 +44,8 @@ class Injector {
            const Tunables& tunables)
       : world_(world), cluster_(cluster), links_(world, cluster, experiment, tunables) {}
 
+  // Before the first process starts, once all hosts exist.
+  void Connect() { links_.Connect(); }
   // Not from fibers.
   void Apply(const chaos::Injection& injection);
   // Whatever is left: links, clocks, disks and processes are as at the beginning afterwards.

@@ -5,16 +5,46 @@
 #include <set>
 
 #include "absl/strings/str_cat.h"
+#include "chaos/timeline.h"
 #include "core/base/check.h"
 
 namespace konsul::cluster {
 namespace {
+
+using workloads::DatacenterOf;
 
 const chaos::NetworkChaos& BodyOf(const chaos::Injection& injection) {
   return std::get<chaos::NetworkChaos>(injection.body);
 }
 
 }  // namespace
+
+void LinkFaults::Connect() {
+  for (const sim::HostId from : world_.host_ids()) {
+    for (const sim::HostId to : world_.host_ids()) {
+      if (from == to) continue;
+      if (DatacenterOf(world_.host(from)) == DatacenterOf(world_.host(to))) {
+        world_.network().SetLatency(from, to, tunables_.network.latency);
+      } else {
+        ApplyShapes({world_.host(from).name(), world_.host(to).name()});
+      }
+    }
+  }
+}
+
+chaos::NetworkChaos LinkFaults::Distance(sim::HostId from, sim::HostId to) const {
+  const size_t a = DatacenterOf(world_.host(from));
+  const size_t b = DatacenterOf(world_.host(to));
+  if (a == b) return {};
+  const std::string& first = experiment_.datacenters[std::min(a, b)].name;
+  const std::string& second = experiment_.datacenters[std::max(a, b)].name;
+  const chaos::WanLink& link = experiment_.wan.Between(first, second);
+  env::Random random = world_.Fork("wan").Fork(first).Fork(second);
+  return {.latency = chaos::DrawIn(link.latency, random),
+          .jitter = link.jitter,
+          .loss_ppm = link.loss_ppm,
+          .rate = link.rate};
+}
 
 void LinkFaults::Begin(const chaos::Injection& injection) {
   using Kind = chaos::Injection::Kind;
@@ -104,7 +134,11 @@ void LinkFaults::Shape(const chaos::Injection& injection, bool begin) {
 void LinkFaults::ApplyShapes(const LinkKey& link) {
   sim::LatencyModel model = tunables_.network.latency;
   sim::DatagramFaults datagrams = tunables_.network.datagrams;
-  chaos::NetworkChaos all;
+  const sim::HostId from = IdOf(link.first);
+  const sim::HostId to = IdOf(link.second);
+  const chaos::NetworkChaos distance = Distance(from, to);
+  chaos::NetworkChaos all{.loss_ppm = distance.loss_ppm, .rate = distance.rate};
+  if (all.loss_ppm > 0) datagrams.loss_ppm = all.loss_ppm;
   for (const Shaped& shape : shapes_[link]) {
     const chaos::NetworkChaos& how = shape.how;
     if (how.latency > Duration::zero() || how.jitter > Duration::zero()) {
@@ -121,16 +155,14 @@ void LinkFaults::ApplyShapes(const LinkKey& link) {
       datagrams.mtu = how.mtu;
     }
   }
-  model.base += all.latency;
-  model.jitter += all.jitter;
+  model.base += distance.latency + all.latency;
+  model.jitter += distance.jitter + all.jitter;
   // A stream shows loss as the time that retransmission takes.
   if (all.loss_ppm > 0) {
     model.jitter += 200ms * all.loss_ppm / 1'000'000;
     model.tail_max = std::max<Duration>(model.tail_max, 1s);
   }
   sim::Network& network = world_.network();
-  const sim::HostId from = IdOf(link.first);
-  const sim::HostId to = IdOf(link.second);
   network.SetLatency(from, to, model);
   network.SetDatagramFaults(from, to, datagrams);
   uint64_t& rate = rates_[link];

@@ -34,6 +34,8 @@ class LinkFaults {
              const Tunables& tunables)
       : world_(world), cluster_(cluster), experiment_(experiment), tunables_(tunables) {}
 
+  // Gives every link the properties that it has without faults.
+  void Connect();
   // For injections that concern links (chaos::ConcernsLinks).
   void Begin(const chaos::Injection& injection);
   void End(const chaos::Injection& injection);
@@ -47,6 +49,8 @@ class LinkFaults {
     chaos::NetworkChaos how;
   };
 
+  // What lies between the datacenters of two hosts; nothing if they are in the same.
+  chaos::NetworkChaos Distance(sim::HostId from, sim::HostId to) const;
   void Cut(const chaos::Link& link, int change);
   void Clog(const chaos::Injection& injection, const chaos::Link& link);
   void EndConnections(const chaos::Injection& injection, const chaos::Link& link);

@@ -50,7 +50,7 @@ void NodeObserver::OnStart(const raft::Raft& raft) {
   restores_.reset();
   hard_states_.clear();
   base_ = status.log_base;
-  checkers::ServerOracle::Recovered recovered{Address(), status, raft.PointAt(base_), {}};
+  checkers::ServerOracle::Recovered recovered{address_, status, raft.PointAt(base_), {}};
   for (Index i = base_ + 1; i <= status.last_index; ++i) recovered.log.push_back(*raft.EntryAt(i));
   for (checkers::ServerOracle* oracle : oracles_.all) oracle->Started(recovered);
   if (oracles_.recorder != nullptr) oracles_.recorder->OnStart(number_, status);
@@ -114,7 +114,7 @@ void NodeObserver::OnApplied(NodeId node, Index index, const Hash128& digest) {
   // The snapshot that was loaded may be a later one.
   const bool restored = restores_ && index >= *restores_;
   if (restored) restores_.reset();
-  const checkers::ServerOracle::Progress progress{Address(), node, index, digest, restored};
+  const checkers::ServerOracle::Progress progress{address_, node, index, digest, restored};
   for (checkers::ServerOracle* oracle : oracles_.all) oracle->Applied(progress);
   if (oracles_.recorder != nullptr) oracles_.recorder->OnApplied(number_, index);
 }

@@ -1,7 +1,7 @@
-// The oracles of a run, fed by one observer per server.
+// The oracles of one datacenter, fed by one observer per server.
 //
 // Owned by the runner. Called from fibers of the servers while the world steps; the runner looks at
-// findings() afterwards.
+// the findings afterwards.
 #ifndef KONSUL_SIM_CLUSTER_ORACLES_H_
 #define KONSUL_SIM_CLUSTER_ORACLES_H_
 
@@ -25,8 +25,9 @@ namespace konsul::cluster {
 
 class Oracles {
  public:
-  checkers::Findings findings;
-  checkers::ServerOracles servers{findings};
+  explicit Oracles(checkers::Findings& findings) : servers(findings) {}
+
+  checkers::ServerOracles servers;
   // All that are told what servers do: the ones above, and those that workloads add.
   std::vector<checkers::ServerOracle*> all = servers.all();
 
@@ -54,8 +55,9 @@ class Oracles {
 // killed, because what dying fibers do reaches nobody.
 class NodeObserver : public server::Observer {
  public:
-  // `number` of the machine, from 0.
-  NodeObserver(Oracles& oracles, size_t number) : oracles_(oracles), number_(number) {}
+  // `number` of the machine among those of all datacenters, from 0; `address` is its IP address.
+  NodeObserver(Oracles& oracles, size_t number, std::string address)
+      : oracles_(oracles), number_(number), address_(std::move(address)) {}
 
   void Mute(bool muted);
 
@@ -94,11 +96,9 @@ class NodeObserver : public server::Observer {
   Index configuration_index() const { return configuration_index_; }
 
  private:
-  // The IP address that clients use.
-  std::string Address() const { return "10.0.0." + std::to_string(number_ + 1); }
-
   Oracles& oracles_;
   const size_t number_;
+  const std::string address_;
   const raft::Raft* raft_ = nullptr;
   bool muted_ = false;
   NodeId id_;

@@ -9,7 +9,7 @@ namespace konsul::cluster {
 std::vector<workloads::Machine> ClusterProvisioner::Machines() const {
   using State = workloads::Machine::State;
   std::vector<workloads::Machine> machines;
-  for (const auto& server : cluster_.servers()) {
+  for (const auto& server : cluster_.servers(0)) {
     machines.push_back({server->name(), server->http(), server->rpc(),
                         !server->deployed() ? State::kSpare
                         : server->broken()  ? State::kBroken

@@ -26,14 +26,21 @@ std::vector<std::string> NamesOf(const char* prefix, uint32_t count) {
   return names;
 }
 
+std::deque<Oracles> MakeOracles(size_t datacenters, checkers::Findings& findings) {
+  std::deque<Oracles> all;
+  while (all.size() < datacenters) all.emplace_back(findings);
+  return all;
+}
+
 }  // namespace
 
 Run::Run(const chaos::Experiment& experiment, const RunOptions& options)
     : experiment_(experiment),
       options_(options),
+      oracles_(MakeOracles(experiment.datacenters.size(), findings_)),
       world_(options.seed),
       tunables_(DrawTunables(experiment, world_.Fork("tunables"))),
-      context_(world_, experiment, oracles_.findings, oracles_.all, options.scratch),
+      context_(world_, experiment, findings_, oracles_[0].all, options.scratch),
       cluster_(world_, experiment, tunables_, oracles_, context_),
       provisioner_(world_, cluster_,
                    [this](chaos::Injection done) {
@@ -43,34 +50,29 @@ Run::Run(const chaos::Experiment& experiment, const RunOptions& options)
                    }),
       injector_(world_, cluster_, experiment, tunables_),
       director_(experiment, world_.Fork("chaos")),
-      availability_(NamesOf("n", experiment.datacenter.servers),
-                    NamesOf("c", experiment.datacenter.clients), experiment.liveness.progress,
-                    experiment.liveness.leaders_max, oracles_.findings) {
+      availability_(NamesOf("n", experiment.datacenters[0].servers),
+                    NamesOf("c", experiment.datacenters[0].clients), experiment.liveness.progress,
+                    experiment.liveness.leaders_max, findings_) {
   context_.recorder = options.recorder;
   context_.timeout = tunables_.client_timeout;
   context_.provisioner = &provisioner_;
   context_.auditor = &context_.AddHost("auditor");
   workloads_ = workloads::MakeWorkloads(context_);
   // Whether it works again depends on what was damaged.
-  if (context_.may_be_ruined()) oracles_.findings.Ignore("liveness");
-  for (const auto& workload : workloads_) {
-    for (const auto& server : cluster_.servers()) workload->Configure(server->options());
-    for (node::Options& agent : cluster_.agent_options()) workload->ConfigureAgent(agent);
-  }
+  if (context_.may_be_ruined()) findings_.Ignore("liveness");
+  for (const auto& workload : workloads_) cluster_.Configure(*workload);
   if (options.recorder != nullptr) BeginRecord();
   world_.SetTraceSink(TraceSink(options));
   world_.network().options() = tunables_.network;
-  oracles_.recorder = options.recorder;
+  for (Oracles& oracles : oracles_) oracles.recorder = options.recorder;
   for (size_t i = 0; i < kBuggifySites; ++i) {
     world_.buggify().Arm(static_cast<BuggifySite>(i), tunables_.buggify[i], world_.Fork("buggify"));
   }
-  for (const sim::HostId from : world_.host_ids()) {
-    world_.host(from).log().SetLevel(options.log_level);
-    world_.host(from).log().SetSink(LogSink(options));
-    for (const sim::HostId to : world_.host_ids()) {
-      if (from != to) world_.network().SetLatency(from, to, tunables_.network.latency);
-    }
+  for (const sim::HostId id : world_.host_ids()) {
+    world_.host(id).log().SetLevel(options.log_level);
+    world_.host(id).log().SetSink(LogSink(options));
   }
+  injector_.Connect();
   if (options.until_event > 0) world_.StopAtEvent(options.until_event);
 }
 
@@ -107,7 +109,7 @@ Report Run::ReportOfFailedCheck(const std::string& text) {
 }
 
 void Run::Fail(const std::string& oracle, const std::string& text) {
-  oracles_.findings.Report(oracle, text);
+  findings_.Report(oracle, text);
   RecordFindings();
 }
 
@@ -116,9 +118,11 @@ void Run::Boot() {
   cluster_.StartClients();
   for (const auto& workload : workloads_) workload->Begin();
   if (tunables_.faults_from_the_start) return;
+  const auto elected = [](const Oracles& dc) {
+    return dc.servers.elections.terms_with_leader() > 0;
+  };
   const bool led = world_.RunUntilTrue(
-      [this] { return failed() || oracles_.servers.elections.terms_with_leader() > 0; },
-      kBootLimit);
+      [&] { return failed() || std::ranges::all_of(oracles_, elected); }, kBootLimit);
   if (!led && !failed()) Fail("liveness", absl::StrCat("the cluster does not form: ", Missing()));
 }
 
@@ -198,10 +202,12 @@ void Run::AfterStep(sim::HostId host) {
   }
   HandleExits();
   if (options_.on_situation) ReportSituation();
-  const size_t leaders = oracles_.TakeNewLeaders();
-  for (size_t i = 0; i < leaders; ++i) availability_.OnLeader();
-  const size_t configurations = oracles_.TakeNewConfigurations();
-  const size_t snapshots = oracles_.TakeNewSnapshots();
+  const size_t datacenter = workloads::DatacenterOf(world_.host(host));
+  Oracles& oracles = oracles_[datacenter];
+  const size_t leaders = oracles.TakeNewLeaders();
+  for (size_t i = 0; i < leaders && datacenter == 0; ++i) availability_.OnLeader();
+  const size_t configurations = oracles.TakeNewConfigurations();
+  const size_t snapshots = oracles.TakeNewSnapshots();
   NotifyDirector("leader-elected", leaders);
   NotifyDirector("membership-changes", configurations);
   NotifyDirector("snapshot-begins", snapshots);
@@ -243,15 +249,27 @@ void Run::HandleExits() {
 }
 
 std::string Run::Missing() {
+  for (size_t d = 0; d < cluster_.datacenters(); ++d) {
+    const std::string missing = Missing(d);
+    if (missing.empty()) continue;
+    if (cluster_.datacenters() == 1) return missing;
+    return absl::StrCat("in ", experiment_.datacenters[d].name, " ", missing);
+  }
+  return "";
+}
+
+std::string Run::Missing(size_t datacenter) {
   checkers::LivenessView view;
-  for (const auto& server : cluster_.servers()) {
+  for (const auto& server : cluster_.servers(datacenter)) {
     if (!server->deployed() || apart_.contains(server->name())) continue;
     // Without an operator nobody replaces a damaged server, so it is not waited for.
-    if (server->broken() && !experiment_.has_operator()) continue;
+    if (server->broken() && (datacenter > 0 || !experiment_.has_operator())) continue;
     view.servers.push_back({server->name(), server->serving(), server->observer().leads(),
                             server->observer().applied()});
   }
-  for (const auto& workload : workloads_) workload->AddTo(view);
+  for (const auto& workload : workloads_) {
+    if (datacenter == 0) workload->AddTo(view);
+  }
   const chaos::Liveness& required = experiment_.liveness;
   // Logs grow while clients write, so they are compared once the clients have stopped.
   return WhatIsMissing(view, {.leader = required.leader,
@@ -302,12 +320,14 @@ void Run::Judge() {
   for (const auto& workload : workloads_) {
     if (!failed()) workload->Judge();
   }
-  for (const checkers::Finding& finding : oracles_.findings.list()) {
+  for (const checkers::Finding& finding : findings_.list()) {
     world_.Note(sim::HostId(0), HashContent(finding.text), finding.text);
   }
   // The answers that clients got are part of what must repeat exactly.
-  for (const checkers::Operation& op : context_.history.operations()) {
-    world_.Note(sim::HostId(0), HashContent(Describe(op)), "operation");
+  for (const checkers::History* history : {&context_.history, &context_.replicated}) {
+    for (const checkers::Operation& op : history->operations()) {
+      world_.Note(sim::HostId(0), HashContent(Describe(op)), "operation");
+    }
   }
 }
 

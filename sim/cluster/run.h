@@ -3,6 +3,7 @@
 #define KONSUL_SIM_CLUSTER_RUN_H_
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <memory>
 #include <set>
@@ -70,11 +71,13 @@ class Run {
   bool failed() const { return context_.failed(); }
   // What the cluster still lacks to count as working, for people; empty when nothing.
   std::string Missing();
+  std::string Missing(size_t datacenter);
   void Fail(const std::string& oracle, const std::string& text);
 
   const chaos::Experiment& experiment_;
   const RunOptions& options_;
-  Oracles oracles_;
+  checkers::Findings findings_;
+  std::deque<Oracles> oracles_;  // by datacenter
   sim::World world_;
   Tunables tunables_;
   workloads::Context context_;

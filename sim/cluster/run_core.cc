@@ -1,4 +1,4 @@
-// The first half of the liveness phase: a majority alone.
+// The first half of the liveness phase: in the first datacenter a majority alone.
 #include <algorithm>
 #include <vector>
 
@@ -17,9 +17,9 @@ bool Run::HealCore() {
   }
   for (const auto& workload : workloads_) workload->Healed(/*all=*/false);
   // A server that alone knows of a later configuration might be needed to finish it.
-  const raft::Configuration& members = oracles_.servers.configurations.committed();
-  const Index known = oracles_.servers.configurations.committed_index();
-  for (const auto& server : cluster_.servers()) {
+  const raft::Configuration& members = oracles_[0].servers.configurations.committed();
+  const Index known = oracles_[0].servers.configurations.committed_index();
+  for (const auto& server : cluster_.servers(0)) {
     if (server->observer().configuration_index() > known) return false;
   }
   if (members.empty() || members.joint()) return false;
@@ -29,25 +29,25 @@ bool Run::HealCore() {
     core.push_back(voter.id);
     // One whose disk was wiped is a voter that never comes back: all others may be needed.
     const bool lives =
-        std::any_of(cluster_.servers().begin(), cluster_.servers().end(),
+        std::any_of(cluster_.servers(0).begin(), cluster_.servers(0).end(),
                     [&](const auto& server) { return server->observer().id() == voter.id; });
     if (!lives) return false;
   }
   while (core.size() * 2 > members.voters.size() + 2) {
     core.erase(core.begin() + static_cast<ptrdiff_t>(random.Below(core.size())));
   }
-  for (const auto& server : cluster_.servers()) {
+  for (const auto& server : cluster_.servers(0)) {
     const NodeId id = server->observer().id();
     const bool needed = id != NodeId(0) && std::find(core.begin(), core.end(), id) != core.end();
     if (needed && server->broken()) return false;
     if (needed || !server->deployed()) continue;
     world_.Note(sim::HostId(0), 0, absl::StrCat(server->name(), " is not of the core"));
     apart_.insert(server->name());
-    if (experiment_.datacenter.agents == 0) server->Stop(false);
+    if (experiment_.datacenters[0].agents == 0) server->Stop(false);
   }
-  for (const auto& server : cluster_.servers()) {
+  for (const auto& server : cluster_.servers(0)) {
     for (const std::string& other : apart_) {
-      if (apart_.contains(server->name()) || experiment_.datacenter.agents == 0) continue;
+      if (apart_.contains(server->name()) || experiment_.datacenters[0].agents == 0) continue;
       world_.network().CutBoth(server->host().id(), cluster_.HostOf(other).id());
     }
   }
@@ -56,8 +56,8 @@ bool Run::HealCore() {
   const bool works = AwaitWorking(absl::StrCat("after ", ToSeconds(experiment_.liveness.within),
                                                " s with a healed majority only "));
   apart_.clear();
-  if (experiment_.datacenter.agents > 0) world_.network().HealAll();
-  for (const auto& server : cluster_.servers()) server->Start();
+  if (experiment_.datacenters[0].agents > 0) world_.network().HealAll();
+  for (const auto& server : cluster_.servers(0)) server->Start();
   return works;
 }
 

@@ -27,7 +27,7 @@ constexpr uint64_t kEarlySegments = 8;
 constexpr uint64_t kOverhead = 1024;
 
 checkers::ResourceLimits LimitsOf(const chaos::Experiment& experiment, const Tunables& tunables,
-                                  size_t servers) {
+                                  const chaos::Datacenter& dc, size_t servers) {
   const size_t peers = servers - 1;
   checkers::ResourceLimits limits;
   for (const char* one :
@@ -44,8 +44,8 @@ checkers::ResourceLimits LimitsOf(const chaos::Experiment& experiment, const Tun
     limits.fibers[each] = peers;
   }
   // Agents stay connected.
-  limits.fibers["rpc-in"] += experiment.datacenter.agents;
-  limits.connections = servers * peers + experiment.datacenter.agents;
+  limits.fibers["rpc-in"] += dc.agents;
+  limits.connections = servers * peers + dc.agents;
   // Agents go on looking after programs that are gone.
   limits.connections += experiment.Get("programs");
   limits.log_entries =
@@ -62,6 +62,21 @@ checkers::ResourceLimits LimitsOf(const chaos::Experiment& experiment, const Tun
   return limits;
 }
 
+std::vector<checkers::ServerResources> ResourcesOf(const Cluster& cluster, size_t datacenter) {
+  std::vector<checkers::ServerResources> servers;
+  for (const auto& server : cluster.servers(datacenter)) {
+    if (!server->serving()) continue;
+    checkers::ServerResources one{server->name(), server->host().FiberNames(),
+                                  server->observer().log_entries(), server->host().disk().used(),
+                                  server->meter().held_for_clients()};
+    for (std::string& fiber : one.fibers) {
+      if (absl::StartsWith(fiber, "peer-")) fiber = "peer";
+    }
+    servers.push_back(std::move(one));
+  }
+  return servers;
+}
+
 }  // namespace
 
 void Run::CheckResources() {
@@ -70,23 +85,24 @@ void Run::CheckResources() {
     return;
   context_.Phase("servers are idle");
   context_.Checks("resources");
-  size_t deployed = 0;
-  for (const auto& server : cluster_.servers()) deployed += server->deployed() ? 1 : 0;
-  if (deployed == 0) return;
-  const checkers::ResourceLimits limits = LimitsOf(experiment_, tunables_, deployed);
+  std::vector<checkers::ResourceLimits> limits;  // by datacenter
+  size_t connections = 0;
+  for (size_t d = 0; d < cluster_.datacenters(); ++d) {
+    size_t deployed = 0;
+    for (const auto& server : cluster_.servers(d)) deployed += server->deployed() ? 1 : 0;
+    if (deployed == 0) return;
+    limits.push_back(LimitsOf(experiment_, tunables_, experiment_.datacenters[d], deployed));
+    connections += limits.back().connections;
+  }
+  // They are counted for the whole world.
+  for (checkers::ResourceLimits& each : limits) each.connections = connections;
   const auto too_much = [&] {
-    std::vector<checkers::ServerResources> servers;
-    for (const auto& server : cluster_.servers()) {
-      if (!server->serving()) continue;
-      checkers::ServerResources one{server->name(), server->host().FiberNames(),
-                                    server->observer().log_entries(), server->host().disk().used(),
-                                    server->meter().held_for_clients()};
-      for (std::string& fiber : one.fibers) {
-        if (absl::StartsWith(fiber, "peer-")) fiber = "peer";
-      }
-      servers.push_back(std::move(one));
+    std::string what;
+    for (size_t d = 0; d < limits.size() && what.empty(); ++d) {
+      what = checkers::WhatIsTooMuch(ResourcesOf(cluster_, d), world_.network().open_connections(),
+                                     limits[d]);
     }
-    return checkers::WhatIsTooMuch(servers, world_.network().open_connections(), limits);
+    return what;
   };
   const sim::Time end = world_.now() + kIdleLimit;
   while (!failed() && world_.now() < end && !too_much().empty()) world_.RunFor(kPollInterval);
@@ -107,7 +123,7 @@ void Run::RebuildStates() {
   std::vector<const ServerHost*> rebuilt;
   for (const auto& server : cluster_.servers()) {
     if (!server->serving() || server->damaged()) continue;
-    server->Rebuild(oracles_.servers.digests);
+    server->Rebuild(oracles_[workloads::DatacenterOf(server->host())].servers.digests);
     rebuilt.push_back(server.get());
   }
   const auto over = [](const ServerHost* server) { return !server->host().running(); };

@@ -1,4 +1,7 @@
 // What a run tells its recorder, if it has one. None of it may change the run.
+#include <algorithm>
+#include <iterator>
+
 #include "absl/strings/str_cat.h"
 #include "sim/cluster/run.h"
 #include "sim/report/recorder.h"
@@ -30,7 +33,7 @@ void Run::BeginRecord() {
 }
 
 void Run::RecordFindings() {
-  if (options_.recorder != nullptr) options_.recorder->OnFindings(oracles_.findings.list());
+  if (options_.recorder != nullptr) options_.recorder->OnFindings(findings_.list());
 }
 
 void Run::EndRecord() {
@@ -38,10 +41,15 @@ void Run::EndRecord() {
   RecordFindings();
   std::map<std::string, std::string> names;
   for (const auto& server : cluster_.servers()) names[server->http().host] = server->name();
-  options_.recorder->Finish(faults_began_, director_.record(), context_.history, context_.clients(),
-                            names);
+  std::vector<checkers::Operation> operations;
+  std::ranges::merge(context_.history.operations(), context_.replicated.operations(),
+                     std::back_inserter(operations), {}, &checkers::Operation::invoked,
+                     &checkers::Operation::invoked);
+  checkers::History history;
+  for (checkers::Operation& op : operations) history.Invoke(std::move(op));
+  options_.recorder->Finish(faults_began_, director_.record(), history, context_.clients(), names);
   // The processes that are left are killed when all this goes away.
-  oracles_.recorder = nullptr;
+  for (Oracles& oracles : oracles_) oracles.recorder = nullptr;
 }
 
 }  // namespace konsul::cluster

@@ -17,7 +17,7 @@ constexpr size_t kLogTail = 40;
 Report Run::MakeReport() {
   Report report;
   report.seed = options_.seed;
-  report.findings = oracles_.findings.list();
+  report.findings = findings_.list();
   if (!report.findings.empty()) {
     const std::string& oracle = report.findings[0].oracle;
     report.verdict = oracle == "liveness"      ? Verdict::kLiveness
@@ -29,7 +29,6 @@ Report Run::MakeReport() {
   report.checkpoints = world_.trace().checkpoints();
   report.events = world_.trace().events();
   report.simulated = context_.Now();
-  report.committed = oracles_.servers.logs.highest_commit().value;
   report.probes = probes_;
   for (const auto& workload : workloads_) workload->Summarize(report);
   for (const auto& [kind, count] : injector_.counts()) report.probes["fault-" + kind] = count;
@@ -37,12 +36,15 @@ Report Run::MakeReport() {
     const auto site = static_cast<BuggifySite>(i);
     report.buggify[BuggifyName(site)] = world_.buggify().fired(site);
   }
-  report.probes["leaders"] = oracles_.servers.elections.terms_with_leader();
-  report.probes["configurations"] = oracles_.servers.configurations.changes();
-  report.probes["compactions"] = oracles_.compactions;
-  report.probes["snapshots-installed"] = oracles_.restores;
+  for (const Oracles& oracles : oracles_) {
+    report.committed += oracles.servers.logs.highest_commit().value;
+    report.probes["leaders"] += oracles.servers.elections.terms_with_leader();
+    report.probes["configurations"] += oracles.servers.configurations.changes();
+    report.probes["compactions"] += oracles.compactions;
+    report.probes["snapshots-installed"] += oracles.restores;
+    report.probes["digests-compared"] += oracles.servers.digests.comparisons();
+  }
   report.probes["availability-judged"] = availability_.judged();
-  report.probes["digests-compared"] = oracles_.servers.digests.comparisons();
   for (size_t i = 0; i < probe::kCount; ++i) {
     report.rare_paths[std::string(probe::Names()[i].name)] = rare_paths_[i];
   }

@@ -46,7 +46,7 @@ ServerHost::ServerHost(sim::World& world, std::string name, std::string ip,
                        Oracles& oracles)
     : name_(std::move(name)),
       host_(world.AddHost(ip, {.name = name_, .disk = tunables.disk})),
-      observer_(oracles, number),
+      observer_(oracles, number, ip),
       meter_(name_, options_, oracles.servers.costs),
       tables_path_(std::move(tables_path)) {
   options_.name = name_;

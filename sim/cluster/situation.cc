@@ -21,7 +21,7 @@ uint64_t SituationOf(const Cluster& cluster) {
   std::vector<const raft::Raft*> running;
   raft::Status furthest;  // of each the highest
   uint64_t down = 0;
-  for (const auto& server : cluster.servers()) {
+  for (const auto& server : cluster.servers(0)) {
     const raft::Raft* raft = server->host().running() ? server->observer().raft() : nullptr;
     if (raft == nullptr) {
       if (server->deployed()) ++down;

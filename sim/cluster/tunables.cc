@@ -186,13 +186,12 @@ void Draw(const chaos::Experiment& experiment, env::Random random, Tunables& out
 
 Tunables DrawTunables(const chaos::Experiment& experiment, env::Random random) {
   Tunables out;
-  const uint32_t servers = experiment.datacenter.servers + experiment.datacenter.spares;
   out.network.latency.base = experiment.defaults.latency;
   out.network.latency.jitter = experiment.defaults.jitter;
   out.disk.capacity = experiment.defaults.disk_size;
   out.disk.sync.base = experiment.defaults.fsync / 4;
   out.disk.sync.jitter = experiment.defaults.fsync;
-  out.raft.resize(servers);
+  out.raft.resize(experiment.ServerMachines());
   for (raft::Options& options : out.raft) {
     if (experiment.leases == false) options.lease_promise = Duration::zero();
   }

@@ -67,7 +67,8 @@ bool IsWordCharacter(char c) { return std::isalnum(static_cast<unsigned char>(c)
 bool HasWord(absl::string_view text, absl::string_view word) {
   for (size_t at = text.find(word); at != absl::string_view::npos; at = text.find(word, at + 1)) {
     const size_t behind = at + word.size();
-    const bool begins = at == 0 || !IsWordCharacter(text[at - 1]);
+    // "dc2-n1" does not name "n1".
+    const bool begins = at == 0 || (!IsWordCharacter(text[at - 1]) && text[at - 1] != '-');
     const bool ends = behind == text.size() || !IsWordCharacter(text[behind]);
     if (begins && ends) return true;
   }

@@ -8,8 +8,17 @@
 
 namespace konsul::workloads {
 
-sim::Host& Context::AddHost(const std::string& name) {
-  return world.AddHost(absl::StrCat("10.0.", 2 + hosts_++, ".", place_), {.name = name});
+std::string AddressIn(size_t datacenter, size_t b, size_t c, size_t d) {
+  return absl::StrCat("10.", 10 * datacenter + b, ".", c, ".", d);
+}
+
+size_t DatacenterOf(const sim::Host& host) {
+  const std::string& ip = host.ip();
+  return ip[4] == '.' ? 0 : static_cast<size_t>(ip[3] - '0');
+}
+
+sim::Host& Context::AddHost(const std::string& name, size_t datacenter) {
+  return world.AddHost(AddressIn(datacenter, 0, 2 + hosts_++, place_), {.name = name});
 }
 
 void Context::StartClients(sim::Host& host, const char* name, size_t count,

@@ -28,6 +28,19 @@ class Recorder;
 
 namespace konsul::workloads {
 
+// The IP address 10.B.C.D of the first datacenter is 10.(B+10).C.D in the second, and so on.
+std::string AddressIn(size_t datacenter, size_t b, size_t c, size_t d);
+size_t DatacenterOf(const sim::Host& host);
+
+// What a workload that spans datacenters needs to know of each.
+struct Site {
+  std::vector<const sim::Host*> servers;  // without spares
+  std::vector<env::Endpoint> entrances;   // HTTP addresses of its agents, or else of its servers
+  // Like Context::client_programs.
+  std::vector<std::function<void(const env::Env&, size_t client)>> client_programs;
+};
+
+// Except for `sites` and `replicated`, everything here is of the first datacenter.
 struct Context {
   Context(sim::World& world_, const chaos::Experiment& experiment_, checkers::Findings& findings_,
           std::vector<checkers::ServerOracle*>& server_oracles_, std::string scratch_)
@@ -53,6 +66,9 @@ struct Context {
   std::vector<env::Endpoint> servers;
   std::vector<Machine> agents;
   checkers::History history;
+  std::vector<Site> sites;  // by datacenter
+  // Operations on replicated data. The report shows them; they need not be linearizable.
+  checkers::History replicated;
   uint64_t values_written = 0;    // makes each value of the run unique
   Duration last_acked_write{-1};  // negative before the first
   bool stop = false;              // clients end after the operation under way
@@ -73,7 +89,7 @@ struct Context {
   // A further machine, which no fault hits. To be called from constructors of workloads: the
   // address follows from the workload's place in the list, so that it does not depend on the
   // others.
-  sim::Host& AddHost(const std::string& name);
+  sim::Host& AddHost(const std::string& name, size_t datacenter = 0);
   void BeginWorkload(size_t place) { place_ = place, hosts_ = 0; }
   // Starts a process with `count` clients, each on a fiber of its own.
   static void StartClients(sim::Host& host, const char* name, size_t count,

@@ -44,7 +44,7 @@ class Client {
       const bool good = Do(Draw());
       if (!good) server_.reset();
       // The rate is that of all client machines together.
-      const uint32_t clients = std::max(1u, context_.experiment.datacenter.clients);
+      const uint32_t clients = std::max(1u, context_.experiment.datacenters[0].clients);
       const uint64_t mean = static_cast<uint64_t>(workload_.interval.count()) * clients;
       Duration pause(static_cast<int64_t>(random_.Below(2 * mean + 1)));
       if (shared_.healed_at.has_value()) {

@@ -15,13 +15,14 @@ class KeyValueWorkload final : public Workload {
  public:
   explicit KeyValueWorkload(Context& context) : shared_{context} {
     const std::vector<chaos::Workload>& items = context.experiment.workloads;
-    for (uint32_t machine = 1; machine <= context.experiment.datacenter.clients; ++machine) {
+    for (uint32_t machine = 1; machine <= context.experiment.datacenters[0].clients; ++machine) {
       for (const chaos::Workload& item : items) {
         const std::string name = absl::StrCat("c", machine, " ", item.name);
         clients_.push_back({.workload = &item, .number = context.AddClient(name)});
       }
     }
     for (size_t i = 0; i < items.size(); ++i) {
+      if (items[i].type == chaos::Workload::Type::kFederation) continue;
       context.client_programs.emplace_back([this, i](const env::Env& env, size_t machine) {
         RunKvClient(env, Client(machine, i), shared_);
       });
@@ -39,6 +40,7 @@ class KeyValueWorkload final : public Workload {
 
   void AddTo(checkers::LivenessView& view) const override {
     for (const KvClient& client : clients_) {
+      if (client.workload->type == chaos::Workload::Type::kFederation) continue;
       const std::string machine = absl::StrCat("c", 1 + client.number / Items());
       view.clients.push_back({absl::StrCat(machine, "/", client.number),
                               client.last_acked_write > shared_.healed_at.value_or(0s)});

@@ -28,7 +28,7 @@ class Admin {
     while (!context_.stop && env_.Sleep(std::chrono::milliseconds(random_.Between(10, 200))).ok()) {
       // A server that has just answered seldom leaves an outcome unknown.
       const std::vector<Machine> servers = context_.provisioner->Machines();
-      node_ = servers[random_.Below(context_.experiment.datacenter.servers)].http;
+      node_ = servers[random_.Below(context_.experiment.datacenters[0].servers)].http;
       if (!IsOk(Ask("GET", "/v1/acl/token/self?consistent"))) continue;
       std::deque<Subject>& all = state_.subjects;
       if (random_.Chance(1, 25)) {

@@ -30,10 +30,12 @@ class Workload {
   // All processes have been killed by then.
   virtual ~Workload() = default;
 
-  // Changes options of a server that this workload needs to be different.
+  // Changes options of a server in the first datacenter that this workload needs to be different.
   virtual void Configure(node::Options& /*options*/) {}
   // The same of an agent without data.
   virtual void ConfigureAgent(node::Options& /*options*/) {}
+  // The same of every server and agent in every datacenter.
+  virtual void ConfigureEverywhere(node::Options& /*options*/, bool /*server*/) {}
   // The servers have been started. Clients work from now on, whatever happens.
   virtual void Begin() {}
   // The cluster has had its first leader. Faults happen from now on.

@@ -74,6 +74,43 @@ TEST_F(RunnerTest, AQuietClusterAnswersEverything) {
   EXPECT_GT(report.probes.at("digests-compared"), 100u);
 }
 
+TEST_F(RunnerTest, DatacentersAreIndependentClustersWithTheirOwnBlastRadius) {
+  const Report report = RunText(R"(
+apiVersion: konsul.io/v1alpha1
+kind: Experiment
+metadata: {name: test}
+spec:
+  duration: 5s
+  topology:
+    datacenters: [{name: east, servers: 3, clients: 1}, {name: west, servers: 3, agents: 1}]
+  workload: [{name: reg, type: register, rate: 20/s}]
+  faults:
+    - name: leaders
+      at: 1s
+      type: PodChaos
+      podChaos: {action: pod-kill, mode: all, selector: {labelSelectors: {raft: leader}}}
+    - name: second-in-west
+      at: 2s
+      type: PodChaos
+      podChaos: {action: pod-kill, mode: one, selector: {labelSelectors: {dc: west, component: server}}}
+    - name: wan
+      at: 3s
+      type: NetworkChaos
+      networkChaos: {action: partition, mode: one, selector: {}, target: {mode: one, selector: {}}}
+      group: dc
+      targetGroup: dc
+)",
+                                1);
+  EXPECT_EQ(report.verdict, Verdict::kPass) << FindingsOf(report);
+  ASSERT_GE(report.schedule.size(), 3u);
+  EXPECT_EQ(report.schedule[0].targets.size(), 2u);
+  EXPECT_EQ(report.schedule[1].kind, chaos::Injection::Kind::kSkipped);
+  EXPECT_EQ(report.schedule[2].kind, chaos::Injection::Kind::kCut);
+  EXPECT_EQ(report.schedule[2].links.size(), 4u * 5u);
+  EXPECT_GE(report.probes.at("leaders"), 4u);
+  EXPECT_EQ(report.probes.at("states-rebuilt"), 6u);
+}
+
 TEST_F(RunnerTest, TheScenariosPassAndTheirFaultsHappen) {
   std::map<std::string, uint64_t> happened;
   for (const char* name :

@@ -32,18 +32,18 @@ const faults = raw.faults.map((f, number) => ({...f, number, color: FAULT_COLORS
 
 // All machines, n1 first. Clients' are known from their lanes.
 const natural = (a, b) => a.localeCompare(b, "en", {numeric: true});
-const hosts = [...new Set([...servers.map(s => s.name), ...raw.lanes.map(l => l.split(" ")[0]).filter(l => /^c\d+$/.test(l)),
+const hosts = [...new Set([...servers.map(s => s.name), ...raw.lanes.map(l => l.split(" ")[0]).filter(l => /(^|-)c\d+$/.test(l)),
   ...faults.flatMap(f => [...f.hosts])])].sort(natural);
 // "n1 n3 c1–c4"; "everyone" when all but those of `beside` are meant.
 function group(names, beside = []) {
   const sorted = [...names].sort(natural), others = hosts.filter(h => !beside.includes(h));
   if (sorted.length > 2 && sorted.length === others.length) return beside.length ? "everyone else" : "everyone";
-  const serverCount = sorted.filter(n => n[0] === "n").length;
+  const serverCount = sorted.filter(n => /(^|-)n\d+$/.test(n)).length;
   if (beside.length && sorted.length === serverCount && serverCount > 1 &&
       serverCount === servers.filter(s => !beside.includes(s.name)).length) return "the other servers";
   const out = [];
   for (let i = 0; i < sorted.length;) {
-    const [, letter, first] = /^(\D*)(\d*)$/.exec(sorted[i]) || [];
+    const [, letter, first] = /^(.*?)(\d*)$/.exec(sorted[i]) || [];
     let last = i;
     while (letter && last + 1 < sorted.length && sorted[last + 1] === letter + (+first + last + 1 - i)) last++;
     out.push(last > i + 1 ? `${sorted[i]}–${sorted[last]}` : sorted.slice(i, last + 1).join(" "));
