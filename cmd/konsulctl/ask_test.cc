@@ -194,21 +194,72 @@ TEST_F(AskTest, MembersAreChosenByStatusAndShownWithTheirTags) {
   EXPECT_THAT(Run({"members", "-status=dead"}).error, HasSubstr("not \"dead\""));
 }
 
-TEST_F(AskTest, RoundTripsAreWithinOneDatacenter) {
+TEST_F(AskTest, RoundTripsUseLanOrWanCoordinates) {
   Serve([](const http::Request& request) {
-    return Json(request.path == "/v1/agent/self"
-                    ? R"({"Config":{"NodeName":"n1","Datacenter":"dc1"}})"
-                    : R"([{"Coord":{"Vec":[0,0,0,0,0,0,0,0],"Height":0.001}}])");
+    if (request.path == "/v1/agent/self") {
+      return Json(R"({"Config":{"NodeName":"n1","Datacenter":"dc1"}})");
+    }
+    return Json(request.path != "/v1/coordinate/datacenters"
+                    ? R"([{"Coord":{"Vec":[0,0,0,0,0,0,0,0],"Height":0.001}}])"
+                    : R"([{"Coordinates":[{"Node":"n1.dc1","Coord":{"Vec":[0,0,0,0,0,0,0,0]}}]},
+                       {"Coordinates":[{"Node":"n2.dc2","Coord":{"Vec":[0.05,0,0,0,0,0,0,0]}}]}])");
   });
-  const std::string told = " rtt: 2.000 ms (using LAN coordinates)\n";
-  EXPECT_EQ(Run({"rtt", "n2"}).out, "Estimated n2 <-> n1" + told);
-  EXPECT_EQ(Run({"rtt", "-wan", "n2.dc1"}).out, "Estimated n2.dc1 <-> n1.dc1" + told);
-  EXPECT_EQ(Run({"rtt", "-wan", "n2.a.dc1", "n3.dc1"}).out, "Estimated n2.a.dc1 <-> n3.dc1" + told);
-  EXPECT_THAT(requests, Contains("GET /v1/coordinate/node/n2.a"));
-  const Outcome other = Run({"rtt", "-wan", "n2.dc2"});
-  EXPECT_THAT(other.error, HasSubstr("coordinates of one datacenter only, dc1: not of \"n2.dc2\""));
-  EXPECT_NE(other.code, kExitUsage);
+  EXPECT_EQ(Run({"rtt", "n2"}).out, "Estimated n2 <-> n1 rtt: 2.000 ms (using LAN coordinates)\n");
+  EXPECT_EQ(Run({"rtt", "-wan", "n2.dc2"}).out,
+            "Estimated n2.dc2 <-> n1.dc1 rtt: 50.000 ms (using WAN coordinates)\n");
+  EXPECT_THAT(Run({"rtt", "-wan", "n2.dc3"}).error, HasSubstr("coordinate for node \"n2.dc3\""));
   EXPECT_EQ(Run({"rtt", "-wan", "n2"}).code, kExitUsage);
+}
+
+TEST_F(AskTest, FederationChangesReachTheirEndpoints) {
+  Answer("{}");
+  Run({"force-leave", "-wan", "n1.dc2"});
+  Run({"replication", "accept", "-source=dc2", "acl"});
+  Run({"replication", "kv", "add", "-mode=shared", "-datacenters=a, b", "-dry-run", "/app"});
+  Run({"replication", "kv", "remove", "-local", "app"});
+  Run({"dr", "setup", "-standby=b", "-witness=c", "-automatic"});
+  Run({"dr", "demote", "-datacenter=a"});
+  EXPECT_EQ(Run({"dr", "setup"}).code, kExitUsage);
+  EXPECT_EQ(Run({"replication", "kv", "add", "-datacenters=a,b", "app"}).code, kExitUsage);
+  EXPECT_THAT(requests,
+              ElementsAre("PUT /v1/agent/force-leave/n1.dc2?wan=1",
+                          "PUT /v1/operator/replication/accept?stream=acl&source=dc2",
+                          "PUT /v1/operator/replication/kv?dry-run "
+                          R"({"Prefix":"app","Mode":"shared","Datacenters":["a","b"]})",
+                          "DELETE /v1/operator/replication/kv?local&prefix=app",
+                          R"(PUT /v1/operator/dr {"Standby":"b","Automatic":true,"Witness":"c"})",
+                          "PUT /v1/operator/dr/demote?dc=a"));
+}
+
+TEST_F(AskTest, ForcedPromotionPrintsTheLastReplicatedIndex) {
+  Answer(R"({"Role":"primary","SplitBrain":["a and b"],
+             "State":{"Forced":true,"Previous":"a","ReplicatedIndex":41},
+             "Replication":{"Stream":"dr","Source":"a","LagMillis":-1,"LastError":"down"}})");
+  const std::string out = Run({"dr", "promote", "-force"}).out;
+  EXPECT_THAT(requests, ElementsAre("PUT /v1/operator/dr/promote?force"));
+  for (const char* part :
+       {"Last replicated index of a: 41", "unknown", "dr from a: down", "SPLIT BRAIN: a and b"}) {
+    EXPECT_THAT(out, HasSubstr(part));
+  }
+}
+
+TEST_F(AskTest, VerificationFailsOnDifferencesAndIfNothingWasCompared) {
+  std::string body = R"([{"Stream":"dr","Equal":true}])";
+  Serve([&](const http::Request&) { return Json(body); });
+  EXPECT_EQ(Run({"dr", "verify"}).error, "");
+  body = R"([{"Stream":"acl","Equal":false},{"Stream":"dr","Equal":true}])";
+  EXPECT_THAT(Run({"dr", "verify", "-format=json"}).error, HasSubstr("differed"));
+  body = R"([{"Stream":"acl","Equal":true}])";
+  EXPECT_THAT(Run({"dr", "verify"}).error, HasSubstr("not a standby"));
+  EXPECT_EQ(Run({"replication", "verify"}).error, "");
+}
+
+TEST_F(AskTest, ConflictsAreClearedOnlyAsFarAsListed) {
+  Answer(R"([{"ID":3,"Kind":"lost","Value":"dgo="},{"ID":7,"Kind":"conflict","Deleted":true}])");
+  EXPECT_EQ(Run({"dr", "lost", "-format=json"}).out,
+            "[{\"ID\":3,\"Kind\":\"lost\",\"Value\":\"dgo=\"}]\n");
+  EXPECT_THAT(Run({"replication", "conflicts", "-clear"}).out, HasSubstr("v\\n\n"));
+  EXPECT_EQ(requests.back(), "DELETE /v1/operator/replication/conflicts?until=7");
 }
 
 TEST_F(AskTest, MigrationTakesOnlyWhatAnAgentSays) {

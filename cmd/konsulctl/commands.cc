@@ -62,6 +62,7 @@ std::vector<Command> Commands() {
   const auto add = [&](const std::vector<Command>& more) {
     all.insert(all.end(), more.begin(), more.end());
   };
+  add(ReplicationCommands());
   add(AclSetupCommands());
   add(AclObjectCommands());
   add(AclTemplatedCommands());

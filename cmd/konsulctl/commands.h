@@ -64,6 +64,7 @@ Command AutopilotSetConfig();
 Command MigrateCheck();
 Command MigrateCopy();
 Command MigrateServices();
+std::vector<Command> ReplicationCommands();
 std::vector<Command> AclSetupCommands();
 std::vector<Command> AclObjectCommands();
 std::vector<Command> AclTemplatedCommands();

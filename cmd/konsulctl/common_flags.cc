@@ -74,7 +74,9 @@ std::vector<flags::Flag> GlobalFlags() {
        "Token sent with every request. Default: KONSUL_HTTP_TOKEN or CONSUL_HTTP_TOKEN."},
       {"token-file", Kind::kString, "FILE",
        "File containing the token. Default: KONSUL_HTTP_TOKEN_FILE or CONSUL_HTTP_TOKEN_FILE."},
-      {"datacenter", Kind::kString, "NAME", "Datacenter to query. Default: the agent's."},
+      {"datacenter", Kind::kString, "NAME",
+       "Datacenter to query. Default: the agent's. Commands that act on the agent itself ignore "
+       "it."},
       {"format",
        Kind::kString,
        "FORMAT",

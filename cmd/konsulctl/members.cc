@@ -136,6 +136,7 @@ absl::StatusOr<Outcome> RunReload(Api& api, const flags::Parsed&) {
 absl::StatusOr<Outcome> RunForceLeave(Api& api, const flags::Parsed& parsed) {
   std::vector<http::QueryParameter> query;
   if (parsed.GetBool("prune")) query.push_back({"prune", ""});
+  if (parsed.GetBool("wan")) query.push_back({"wan", "1"});
   KONSUL_RETURN_IF_ERROR(
       api.Call("PUT", absl::StrCat("/v1/agent/force-leave/", parsed.positional[0]), query)
           .status());
@@ -151,15 +152,21 @@ void AddKeys(const boost::json::object& pool, const char* which, std::string& ou
   }
 }
 
+std::vector<http::QueryParameter> KeyringQuery(const flags::Parsed& parsed) {
+  if (parsed.GetBool("local-only")) return {{"local-only", "true"}};
+  return {};
+}
+
 absl::StatusOr<Outcome> ListKeys(Api& api, const flags::Parsed& parsed) {
-  KONSUL_ASSIGN_OR_RETURN(const http::Response reply, api.Call("GET", "/v1/operator/keyring"));
+  KONSUL_ASSIGN_OR_RETURN(const http::Response reply,
+                          api.Call("GET", "/v1/operator/keyring", KeyringQuery(parsed)));
   if (WantsJson(parsed)) return Outcome::Ok(absl::StrCat(reply.body, "\n"));
   KONSUL_ASSIGN_OR_RETURN(const boost::json::array pools, ParseArray(reply.body));
   std::string out;
   for (const boost::json::value& each : pools) {
     if (!each.is_object()) return NotUnderstood();
     const boost::json::object& pool = each.get_object();
-    absl::StrAppend(&out, Text(pool, "Datacenter"), " (LAN):\n");
+    absl::StrAppend(&out, Text(pool, "Datacenter"), Bool(pool, "WAN") ? " (WAN):\n" : " (LAN):\n");
     AddKeys(pool, "Keys", out);
     absl::StrAppend(&out, "In use:\n");
     AddKeys(pool, "PrimaryKeys", out);
@@ -179,7 +186,8 @@ absl::StatusOr<Outcome> RunKeyring(Api& api, const flags::Parsed& parsed) {
   for (const auto& [flag, method] : kChanges) {
     if (!parsed.Has(flag)) continue;
     const std::string body = absl::StrCat("{\"Key\":", JsonString(parsed.Get(flag)), "}");
-    KONSUL_RETURN_IF_ERROR(api.Call(method, "/v1/operator/keyring", {}, body).status());
+    KONSUL_RETURN_IF_ERROR(
+        api.Call(method, "/v1/operator/keyring", KeyringQuery(parsed), body).status());
   }
   return Outcome::Ok("");
 }
@@ -205,7 +213,7 @@ Command MembersCommand() {
        {"status", Kind::kString, "STATUS",
         "Filter by status: alive, leaving, left or failed; separate several with |."},
        {"filter", Kind::kString, "EXPRESSION", "Filter expression, such as 'Tags.role == consul'."},
-       {"wan", Kind::kBool, "", "List only servers, with the datacenter in their names (n1.dc1)."}},
+       {"wan", Kind::kBool, "", "List the servers of all datacenters, named NODE.DC."}},
       0,
       0,
       RunMembers};
@@ -217,7 +225,9 @@ Command JoinCommand() {
           "Join the agent to a gossip pool.\n\n"
           "ADDRESS is a member's gossip address (default port: 8301). Servers of one cluster\n"
           "discover each other automatically. A server without a cluster joins the pool's cluster.",
-          {{"wan", Kind::kBool, "", "Join another datacenter. Rejected: only one is supported."}},
+          {{"wan", Kind::kBool, "",
+            "Join this server to another datacenter through its WAN gossip address (default port: "
+            "8302)."}},
           1,
           kAnyNumber,
           RunJoin};
@@ -255,7 +265,8 @@ Command ForceLeaveCommand() {
           "Mark a failed member as left.\n\n"
           "Removes the member from the catalog immediately, and a server also from the cluster.\n"
           "Live members are unaffected.",
-          {{"prune", Kind::kBool, "", "Also remove the member from the member list."}},
+          {{"prune", Kind::kBool, "", "Also remove the member from the member list."},
+           {"wan", Kind::kBool, "", "Act on the WAN pool, whose members are named NODE.DC."}},
           1,
           1,
           RunForceLeave};
@@ -272,7 +283,7 @@ Command KeyringCommand() {
            {"use", Kind::kString, "KEY", "Make an installed key the primary key."},
            {"remove", Kind::kString, "KEY", "Remove an unused key."},
            {"relay-factor", Kind::kString, "N", "Ignored: members are contacted directly."},
-           {"local-only", Kind::kBool, "", "Ignored: all members are queried."}},
+           {"local-only", Kind::kBool, "", "Act on this datacenter only."}},
           0,
           0,
           RunKeyring};

@@ -128,8 +128,8 @@ absl::StatusOr<Outcome> RunCheck(Api& api, const flags::Parsed& parsed) {
   }
   KONSUL_ASSIGN_OR_RETURN(const auto datacenters, CountAt(*other, "/v1/catalog/datacenters"));
   if (datacenters > 1) {
-    all = false;
-    rows.push_back({"datacenters", absl::StrCat(*datacenters), "missing", "one cluster for each"});
+    rows.push_back({"datacenters", absl::StrCat(*datacenters), "made anew",
+                    "check and copy each one, then federate them with `konsulctl join -wan`"});
   }
   Outcome outcome = Outcome::Ok(Table(rows));
   if (acls_there && !acls_here.ok()) {

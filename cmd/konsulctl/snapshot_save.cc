@@ -107,6 +107,7 @@ absl::StatusOr<std::string> PathOf(Api& api, const flags::Parsed& parsed) {
     if (value == nullptr || !value->is_string()) return NotUnderstood();
     std::string text(value->get_string());
     if (part.name == absl::string_view("status")) text = text == "true" ? "leader" : "follower";
+    if (part.name == absl::string_view("dc")) text = parsed.Get("datacenter", text);
     // A name from elsewhere does not choose the directory.
     if (text.empty() || absl::StrContains(text, '/')) return NotUnderstood();
     absl::StrAppend(&name, "-", text);

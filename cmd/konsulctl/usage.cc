@@ -44,6 +44,7 @@ constexpr std::pair<const char*, const char*> kTopics[] = {
     {"Services", "catalog services maint explain dependencies"},
     {"Members", "members join leave force-leave reload monitor debug keyring keygen rtt"},
     {"Servers", "status info cluster operator snapshot migrate"},
+    {"Datacenters", "replication dr"},
     {"Security", "acl login logout tls audit"},
     {"This program", "version completion man"}};
 

@@ -212,7 +212,6 @@ class Konsulctl(ClusterTest):
         self.assertEqual(self.ctl("members", "-status=left|failed", code=2), "")
         self.assertIn("n1", self.ctl("members", "-status=alive", "-filter=Tags.role == consul"))
         self.assertEqual(self.ctl("members", "-filter=Tags.role == node", code=2), "")
-        self.assertIn("there is one datacenter only", self.ctl("join", "-wan", "127.0.0.1", code=1))
         self.assertIn("`konsul agent`", self.ctl("agent", "-dev", code=2))
 
     def test_why_a_service_is_out_of_use(self):
