@@ -250,6 +250,29 @@ Access NodeMeta() { return {ApplyNodeMeta, ShowNodeMeta}; }
 Access ClientAddresses() { return {ApplyClientAddresses, ShowClientAddresses}; }
 Access RetryJoin() { return {ApplyRetryJoin, ShowRetryJoin}; }
 
+Access WanAddresses(std::vector<env::Endpoint> Config::* member, uint16_t default_port) {
+  const auto apply = [=](const Values& values, Config& config) -> absl::Status {
+    Config read;
+    KONSUL_RETURN_IF_ERROR(ApplyRetryJoin(values, read));
+    for (env::Endpoint& each : read.retry_join) {
+      if (each.port == 0) each.port = default_port;
+      if (each.port == 0)
+        return Wrong(each.host, "an address with its port, such as 198.51.100.7:8443");
+      (config.*member).push_back(each);
+    }
+    if (default_port == 0 && !read.retry_join_clouds.empty())
+      return Wrong(values.back(), "an address with its port");
+    for (cloud::Query& each : read.retry_join_clouds)
+      config.retry_join_wan_clouds.push_back(std::move(each));
+    return absl::OkStatus();
+  };
+  return {apply, [member](const Config& config) {
+            Config shown;
+            shown.retry_join = config.*member;
+            return ShowRetryJoin(shown);
+          }};
+}
+
 Access JoinSecretFile() {
   return {ApplyJoinSecretFile, [](const Config& config) { return config.join_secret_file; }};
 }

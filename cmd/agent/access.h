@@ -60,6 +60,8 @@ Access NodeUuid();
 Access NodeMeta();
 Access ClientAddresses();
 Access RetryJoin();
+// As RetryJoin. Without a default port, each address needs one.
+Access WanAddresses(std::vector<env::Endpoint> Config::* member, uint16_t default_port);
 Access JoinSecretFile();
 Access CaFile();
 // A port, or -1 for none; 0 is that, too, as in Consul.

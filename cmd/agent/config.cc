@@ -245,6 +245,10 @@ absl::Status Complete(bool has_bind, Config& config) {
     const std::string& host = endpoint.host;
     is_alone = is_alone && (absl::StartsWith(host, "127.") || host == "::1" || host == "localhost");
   }
+  for (const env::Endpoint& endpoint : config.retry_join_wan) {
+    const std::string& host = endpoint.host;
+    is_alone = is_alone && (absl::StartsWith(host, "127.") || host == "::1" || host == "localhost");
+  }
   // Whoever has to do with other machines has to be reached by them.
   if (!has_bind && !is_alone) config.bind_addr = "0.0.0.0";
   KONSUL_RETURN_IF_ERROR(CheckSecurity(config));

@@ -36,8 +36,16 @@ struct Config {
   std::string datacenter = "dc1";
   record::Texts node_meta;
   std::string bind_addr = "127.0.0.1";
-  std::string advertise_addr;                             // empty: that of bind_addr
-  std::string advertise_addr_wan;                         // empty: that of advertise_addr
+  std::string advertise_addr;      // empty: that of bind_addr
+  std::string advertise_addr_wan;  // empty: that of advertise_addr
+  std::string serf_wan;            // empty: bind_addr
+  int32_t serf_wan_port = 0;       // 0: the default; -1: none
+  std::vector<env::Endpoint> retry_join_wan, primary_gateways;
+  std::vector<cloud::Query> retry_join_wan_clouds;
+  std::vector<env::Endpoint> wan_gateway;  // one at most
+  Duration retry_interval_wan = std::chrono::seconds(5);
+  Duration reconnect_timeout_wan = std::chrono::hours(72);
+  bool translate_wan_addrs = false;
   std::vector<std::string> client_addrs = {"127.0.0.1"};  // also files of unix sockets
   bool bootstrap = false;                                 // a way to write bootstrap_expect
   uint32_t bootstrap_expect = 0;                          // 0: joins a cluster that exists

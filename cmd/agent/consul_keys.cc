@@ -21,7 +21,6 @@ struct Keys {
 };
 
 constexpr absl::string_view kNoMesh = "there is no service mesh yet";
-constexpr absl::string_view kNoWan = "datacenters cannot be joined yet";
 constexpr absl::string_view kNoUi = "there is no web interface yet";
 constexpr absl::string_view kNoPush =
     "metrics are not sent to anybody; /v1/agent/metrics?format=prometheus has them";
@@ -32,7 +31,7 @@ constexpr Keys kKeys[] = {
     {"acl", "enable_token_replication msp_disable_bootstrap disabled_ttl", "*", ""},
     {"acl", "tokens.managed_service_provider tokens.managed_service_provider.*", "", kEnterprise},
     {"", "acl_enforce_version_8", "true", "all rule types are always enforced"},
-    {"", "enable_acl_replication", "false", kNoWan},
+    {"", "enable_acl_replication", "*", ""},
     {"addresses", "grpc grpc_tls", "", kNoMesh},
     {"",
      "advertise_addr_ipv4 advertise_addr_ipv6 advertise_addr_wan_ipv4 advertise_addr_wan_ipv6 "
@@ -75,7 +74,7 @@ constexpr Keys kKeys[] = {
     {"gossip_wan",
      "gossip_interval gossip_nodes probe_interval probe_timeout retransmit_mult "
      "suspicion_mult",
-     "", kNoWan},
+     "", kFixed},
     {"http_config", "use_cache", "*", ""},
     {"", "license_path", "*", ""},
     {"", "log_sublevels.*", "", "`log_level` is that of all lines"},
@@ -86,27 +85,23 @@ constexpr Keys kKeys[] = {
      "txn_max_req_len",
      "", kFixed},
     {"locality", "region zone", "", "`?near` goes by measured times"},
-    {"peering", "*", "false", kNoWan},
+    {"peering", "*", "false", "datacenters are joined by WAN federation only"},
     {"performance", "leave_drain_time rpc_hold_timeout", "", kFixed},
 
-    {"ports", "serf_wan", "-1", kNoWan},
     {"ports",
      "expose_max_port expose_min_port grpc grpc_tls proxy_max_port proxy_min_port "
      "sidecar_max_port sidecar_min_port",
      "-1", kNoMesh},
 
-    {"", "primary_gateways primary_gateways_interval", "", kNoWan},
+    {"", "primary_gateways_interval", "", "`retry_interval_wan` applies to gateways too"},
     {"", "protocol raft_protocol", "*", ""},
     {"", "raft_snapshot_interval", "", "`raft_snapshot_threshold` alone decides"},
     {"raft_boltdb", "*", "*", ""},
     {"raft_logstore", "*", "", kFixed},
-    {"",
-     "reconnect_timeout_wan retry_interval_wan retry_join_wan retry_max_wan serf_wan "
-     "serf_wan_allowed_cidrs start_join_wan translate_wan_addrs",
-     "false", kNoWan},
+    {"", "serf_wan_allowed_cidrs", "", "`encrypt` or a firewall limits who may join"},
     {"", "rejoin_after_leave", "true", "who comes back after it has left is a member again"},
     {"", "retry_interval", "", kFixed},
-    {"", "retry_max", "0", "servers are asked until one answers"},
+    {"", "retry_max retry_max_wan", "0", "servers are asked until one answers"},
     {"", "rpc.*", "*", ""},
     {"", "use_streaming_backend", "*", ""},
     // Consul's own tests and those of its clients set these.
@@ -192,11 +187,10 @@ const std::vector<ConsulFlag>& ConsulFlags() {
          "default-query-time "
          "grpc-port:ports.grpc grpc-tls-port:ports.grpc_tls "
          "max-query-time protocol raft-protocol retry-interval "
-         "retry-interval-wan retry-max retry-max-wan segment serf-lan-bind:serf_lan "
-         "serf-wan-bind:serf_wan serf-wan-port:ports.serf_wan ui-content-path ui-dir"},
+         "retry-max retry-max-wan segment serf-lan-bind:serf_lan "
+         "ui-content-path ui-dir"},
         {Kind::kList,
-         "join-wan:start_join_wan "
-         "primary-gateway:primary_gateways retry-join-wan "
+
          "serf-lan-allowed-cidrs serf-wan-allowed-cidrs"}};
     auto* flags = new std::vector<ConsulFlag>;
     for (const auto& [kind, names] : lists) {

@@ -216,21 +216,57 @@ std::vector<Setting> SecuritySettings() {
   return all;
 }
 
+static absl::Status CheckFederation(Config& config, const api::AclOptions& acl,
+                                    const tls::NodeSettings& tls) {
+  const auto wrong = [](const auto&... why) {
+    return absl::InvalidArgumentError(absl::StrCat(why...));
+  };
+  const bool secondary = !acl.primary_datacenter.empty() &&
+                         !absl::EqualsIgnoreCase(acl.primary_datacenter, config.datacenter);
+  if (!config.server) {
+    if (!config.retry_join_wan.empty())
+      config.warnings.emplace_back("retry_join_wan has no effect: only servers federate");
+    return absl::OkStatus();
+  }
+  const bool has_wan = config.serf_wan_port >= 0 && config.serf_lan_port >= 0;
+  if (!has_wan && secondary && acl.enabled) {
+    return wrong("primary_datacenter is \"", acl.primary_datacenter,
+                 "\", but ACLs cannot be replicated while ports.serf_wan or ports.serf_lan is -1");
+  }
+  if (!has_wan && !config.retry_join_wan.empty())
+    config.warnings.emplace_back(
+        "retry_join_wan has no effect while ports.serf_wan or ports.serf_lan is -1");
+  if (secondary && !(acl.initial_management + SecurityValue(config, "acl.policy_dir")).empty()) {
+    config.warnings.emplace_back(
+        "acl.tokens.initial_management and acl.policy_dir have no effect outside the primary "
+        "datacenter");
+  }
+  if (config.wan_gateway.empty()) {
+    if (!config.primary_gateways.empty())
+      config.warnings.emplace_back(
+          "primary_gateways has no effect without wan_gateway, the address of this datacenter's "
+          "gateway");
+    config.primary_gateways.clear();
+    return absl::OkStatus();
+  }
+  if (tls.rpc.cert_file.empty() || tls.rpc.ca_file.empty())
+    return wrong("wan_gateway routes by TLS server name: set ca_file, cert_file and key_file");
+  if (!config.primary_gateways.empty() && acl.primary_datacenter.empty())
+    return wrong("primary_gateways needs primary_datacenter");
+  if (secondary && absl::c_linear_search(config.primary_gateways, config.wan_gateway.front())) {
+    return wrong(
+        "gateway loop: ", config.wan_gateway.front().ToString(),
+        " is both this datacenter's wan_gateway and in primary_gateways, which has to lead to ",
+        acl.primary_datacenter);
+  }
+  return absl::OkStatus();
+}
+
 absl::Status CheckSecurity(Config& config) {
   const auto wrong = [](absl::string_view why) { return absl::InvalidArgumentError(why); };
   const api::AclOptions acl = AclOptionsOf(config);
   const tls::NodeSettings tls = TlsSettingsOf(config);
-  for (const std::string key : {"primary_datacenter", "acl_datacenter"}) {
-    const std::string primary = SecurityValue(config, key);
-    if (primary.empty() || absl::EqualsIgnoreCase(primary, config.datacenter)) continue;
-    if (acl.enabled) {
-      return wrong(absl::StrCat(key, " is \"", primary,
-                                "\", but ACLs cannot be replicated from another datacenter: remove "
-                                "it to manage ACLs here"));
-    }
-    config.warnings.push_back(
-        absl::StrCat(key, " has no effect: datacenters cannot be joined yet"));
-  }
+  KONSUL_RETURN_IF_ERROR(CheckFederation(config, acl, tls));
   if (IsTrue(config, "auto_config.enabled") ||
       IsTrue(config, "auto_config.authorization.enabled")) {
     return wrong("auto_config is not supported: use auto_encrypt, or -secure and -join-token");
@@ -274,6 +310,7 @@ api::AclOptions AclOptionsOf(const Config& config) {
   using Down = api::AclOptions::DownPolicy;
   const std::string down = SecurityValue(config, "acl.down_policy"),
                     enabled = SecurityValue(config, "acl.enabled");
+  const std::string primary = SecurityValue(config, "primary_datacenter");
   std::optional<Duration> ttl;
   for (const char* key : {"acl.token_ttl", "acl.policy_ttl", "acl.role_ttl"}) {
     const Duration given = flags::ParseDuration(SecurityValue(config, key)).value_or(Duration());
@@ -289,7 +326,9 @@ api::AclOptions AclOptionsOf(const Config& config) {
           .key_list_policy = IsTrue(config, "acl.enable_key_list_policy"),
           .token_persistence = IsTrue(config, "acl.enable_token_persistence"),
           .initial_management = SecurityValue(config, "acl.tokens.initial_management"),
-          .join_secret = config.server ? config.join_acl_secret : ""};
+          .join_secret = config.server ? config.join_acl_secret : "",
+          .primary_datacenter = absl::AsciiStrToLower(
+              primary.empty() ? SecurityValue(config, "acl_datacenter") : primary)};
 }
 
 api::AgentTokens AgentTokensOf(const Config& config) {

@@ -58,8 +58,37 @@ std::vector<Setting> MakeSettings() {
           "Address advertised to other nodes, if not -bind: behind NAT, or with -bind=0.0.0.0."},
          "advertise_addr", Address(&Config::advertise_addr)),
       Of({"advertise-wan", Kind::kString, "ADDR",
-          "WAN address in the catalog (TaggedAddresses). Default: -advertise."},
+          "Address advertised to other datacenters. Default: -advertise."},
          "advertise_addr_wan", Address(&Config::advertise_addr_wan)),
+      Of({"serf-wan-bind", Kind::kString, "ADDR", "Bind address for WAN gossip. Default: -bind."},
+         "serf_wan", Address(&Config::serf_wan)),
+      Of({"serf-wan-port", Kind::kString, "PORT",
+          "WAN gossip port of a server (UDP and TCP); -1 disables federation. Default: 8302, or a "
+          "free port if that is in use."},
+         "ports.serf_wan", Port(&Config::serf_wan_port)),
+      Of({"retry-join-wan", Kind::kList, "ADDR",
+          "A server of another datacenter to federate with, \"ADDR\" or \"ADDR:PORT\" (8302); "
+          "retried until it responds. May be repeated."},
+         "retry_join_wan", WanAddresses(&Config::retry_join_wan, 8302)),
+      Of({"join-wan", Kind::kList, "ADDR", "Alias for -retry-join-wan."}, "start_join_wan",
+         {WanAddresses(&Config::retry_join_wan, 8302).apply,
+          [](const Config&) { return std::string("see retry_join_wan"); }}),
+      Of({"retry-interval-wan", Kind::kString, "TIME",
+          "Time between attempts of -retry-join-wan. Default: 5s."},
+         "retry_interval_wan",
+         ZeroIsDefault(Time(&Config::retry_interval_wan, 1ms, "a time such as 30s"))),
+      Of({.name = ""}, "reconnect_timeout_wan",
+         ZeroIsDefault(
+             Time(&Config::reconnect_timeout_wan, 1s, "a time of a second or more, such as 72h"))),
+      Of({"wan-gateway", Kind::kString, "ADDR:PORT",
+          "This datacenter's SNI gateway, through which other datacenters reach its servers. Needs "
+          "TLS."},
+         "wan_gateway", WanAddresses(&Config::wan_gateway, 0)),
+      Of({"primary-gateway", Kind::kList, "ADDR:PORT",
+          "A gateway of primary_datacenter to federate through; needs -wan-gateway. May be "
+          "repeated."},
+         "primary_gateways", WanAddresses(&Config::primary_gateways, 0)),
+      Of({.name = ""}, "translate_wan_addrs", Bool(&Config::translate_wan_addrs)),
       Of({"client", Kind::kString, "ADDR",
           "Space-separated HTTP listen addresses; 0.0.0.0 for all, unix:///FILE for a Unix socket. "
           "Default: 127.0.0.1."},

@@ -19,6 +19,7 @@
 #include "cmd/agent/log_file.h"
 #include "cmd/agent/machine.h"
 #include "cmd/agent/pid_file.h"
+#include "cmd/agent/security_settings.h"
 #include "cmd/agent/tables_seal.h"
 #include "cmd/cloud/aws.h"
 #include "cmd/flags/read_file.h"
@@ -55,6 +56,24 @@ raft::Options RaftOptions(const Config& config) {
   return options.SlowedBy(config.raft_multiplier);
 }
 
+node::WanOptions WanOptions(const Config& config) {
+  // Servers that share a machine may have 8302 as another port, from before there was a WAN.
+  const bool local = config.bind_addr == "127.0.0.1" && config.serf_wan.empty() &&
+                     config.retry_join_wan.empty() &&
+                     AclOptionsOf(config).primary_datacenter.empty();
+  return {.port = config.serf_wan_port,
+          .any_port = local,
+          .host = config.serf_wan,
+          .retry_join = config.retry_join_wan,
+          .retry_interval = config.retry_interval_wan,
+          .reconnect_timeout = config.reconnect_timeout_wan,
+          .gateway = config.wan_gateway.empty() || config.serf_wan_port < 0
+                         ? std::nullopt
+                         : std::optional(config.wan_gateway.back()),
+          .primary_gateways = config.primary_gateways,
+          .translates = config.translate_wan_addrs};
+}
+
 node::Options NodeOptions(const Config& config, const env::Env& env) {
   node::Options options;
   AddSecurityOptions(config, options);
@@ -72,6 +91,7 @@ node::Options NodeOptions(const Config& config, const env::Env& env) {
   options.server_address = config.ServerAddress();
   options.advertised_host = config.advertise_addr;
   options.advertised_wan = config.advertise_addr_wan;
+  options.wan = WanOptions(config);
   options.http = config.HttpAddresses();
   options.dns_addresses = config.DnsAddresses();
   options.dns_port_chosen = config.dns_port != 0;
@@ -238,6 +258,14 @@ absl::Status Start(const Config& config, const ConfigLoader& reload, reactor::Re
   };
   cloud::Aws aws(env, security->client(), {.variable = Variable, .file = read});
   options.find_servers = ServersToJoin(config, aws, names);
+  options.wan.find = [&](Instant deadline) -> absl::StatusOr<std::vector<env::Endpoint>> {
+    std::vector<env::Endpoint> servers;
+    for (const cloud::Query& query : config.retry_join_wan_clouds) {
+      KONSUL_ASSIGN_OR_RETURN(std::vector<std::string> found, aws.Find(query, deadline));
+      for (std::string& address : found) servers.push_back({std::move(address), 8302});
+    }
+    return servers;
+  };
   reactor::RealPrograms programs(world.reactor(), world.io_pool());
   if (config.enable_script_checks || config.enable_local_script_checks) {
     options.programs = &programs;

@@ -6,6 +6,7 @@
 #include "core/base/check.h"
 #include "core/base/status.h"
 #include "core/watch/plan.h"
+#include "net/wan/translate.h"
 
 namespace konsul::node {
 namespace {
@@ -48,11 +49,12 @@ Frontend::Frontend(api::Node& node, const Options& options, const net_api::Route
     : node_(node),
       options_(options),
       api_(std::move(api)),
+      for_clients_(!options.wan.translates ? api_ : [this](const http::Request& request) { return wan::Translated(node_.env, node_.options.datacenter, request, api_); }),
       policy_(options.http_policy),
       access_log_(node.env, options.access_log == nullptr ? access_defaults_ : *options.access_log),
       http_(node.env, HttpOptions(node, options, router, descriptors_max),
             access_log_.Around(
-                [this](const http::Request& request) { return policy_.Handle(request, api_); })),
+                [this](const http::Request& request) { return policy_.Handle(request, for_clients_); })),
       fibers_(node.env.scheduler) {
   node.http_load = [this] { return load(); };
   node.dns_load = [this] { return dns_ ? dns_->load() : api::DnsLoad(); };
@@ -76,7 +78,7 @@ void Frontend::Start(ClientPorts ports, std::function<void(const Options&)> on_r
   }
   dns_ports_ = std::move(ports.dns);
   dns_.emplace(node_.env, options_, dns_ports_, [this](const http::Request& request) {
-    return WithToken(node_.tokens.dns, request, api_);
+    return WithToken(node_.tokens.dns, request, for_clients_);
   });
   Watch(options_.watches);
   if (options_.reload == nullptr) return;
@@ -124,7 +126,8 @@ void Frontend::Watch(const std::vector<std::string>& definitions) {
     if (!is_new) continue;
     const absl::StatusOr<watch::Plan> plan = watch::Plan::Read(definition);
     KONSUL_CHECK(plan.ok(), "the configuration was validated: ", plan.status().message());
-    it->second.Spawn("watch", [this, plan, means] { watch::Run(node_.env, *plan, api_, means); });
+    it->second.Spawn("watch",
+                     [this, plan, means] { watch::Run(node_.env, *plan, for_clients_, means); });
   }
 }
 

@@ -58,6 +58,7 @@ class Frontend {
   api::Node& node_;
   const Options& options_;
   const http::Handler api_;
+  const http::Handler for_clients_;  // the same with translate_wan_addrs
   net_api::Policy policy_;
   const http::AccessLogOptions access_defaults_;
   http::AccessLog access_log_;

@@ -10,6 +10,7 @@
 #include "cmd/node/common.h"
 #include "cmd/node/discovery.h"
 #include "cmd/node/dns.h"
+#include "cmd/node/federation.h"
 #include "cmd/node/frontend.h"
 #include "cmd/node/pool.h"
 #include "cmd/node/security.h"
@@ -130,7 +131,8 @@ bool LeftToRebuild(api::Node& node, server::Server& server, const Storage& stora
 // Suspends until the node has to end: its failure, OK when it was asked to and is ready, Cancelled.
 absl::Status AwaitEnd(const env::Env& env, const Options& options, api::Node& node,
                       server::Server& server, Storage& storage, Frontend& frontend,
-                      rpc::RpcServer& rpc_server, http2::Server& agents, Succession& next) {
+                      rpc::RpcServer& rpc_server, http2::Server& agents, Federation& federation,
+                      Succession& next) {
   bool& again = next.again;
   absl::Status failure;
   bool stopped = false;
@@ -163,6 +165,8 @@ absl::Status AwaitEnd(const env::Env& env, const Options& options, api::Node& no
     const Instant deadline = env.After(kDrainTimeout);
     fiber::Group agents_go(env.scheduler);
     agents_go.Spawn("agents", [&] { agents.Stop(deadline); });
+    if (node.datacenters != nullptr)
+      agents_go.Spawn("wan-stop", [&] { federation.Stop(deadline); });
     frontend.Drain(deadline);
     agents_go.Join();
     stopped = true;
@@ -207,6 +211,8 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
 
   KONSUL_ASSIGN_OR_RETURN(const std::optional<gossip::Ports> gossip_ports,
                           ListenForGossip(env.network, options));
+  KONSUL_ASSIGN_OR_RETURN(std::optional<gossip::Ports> wan_ports,
+                          ListenForWan(env.network, options));
 
   // Whoever watches the tables ends before they do.
   state::WatchIndex watches(env.scheduler);
@@ -263,6 +269,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
   catalog::SecondaryIndex catalog_index(node, watches);
   node.catalog_index = &catalog_index;
   agent::ServerCatalog catalog(node);
+  Federation federation(node, options, watches, pool.get(), std::move(wan_ports));
   acl::Runtime security(node, RuntimeOptionsOf(env, options),
                         options.acl.enabled ? acl::MakeServerResolver(node, watches) : nullptr);
   KONSUL_RETURN_IF_ERROR(security.ConfigureTokens(options.tokens));
@@ -274,7 +281,10 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
 
   const net_api::Routes routes(node, features::AllEndpoints());
   const Descriptors descriptors = ShareOut(options.descriptors);
-  Frontend frontend(node, options, routes.router(), descriptors.clients, routes.handler());
+  Frontend frontend(node, options, routes.router(), descriptors.clients,
+                    [&, local = routes.handler()](const http::Request& request) {
+                      return federation.Handle(request, local);
+                    });
   http2::ServerOptions agent_options;
   agent_options.uploads = [&](const http::Request& request) { return routes.Uploads(request); };
   agent_options.replies = &node.replies;
@@ -323,6 +333,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
     fiber::Group fibers(env.scheduler);
     server->Start(transport, fibers);
     security.Start(fibers);
+    federation.Start(rpc_server, agent_options, for_clients, fibers);
     features::All::ForEach([&](auto feature) {
       for (const api::Task task : feature.kTasks)
         fibers.Spawn(task.name, [&, task] { task.run(tasks); });
@@ -352,15 +363,18 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
                     {{"http", HttpPlaces(options)}, {"rpc", server_options.address.ToString()}});
     if (options.meter != nullptr) options.meter->Serves(&node);
     if (options.on_serving) options.on_serving();
-    status = AwaitEnd(env, options, node, *server, storage, frontend, rpc_server, agents, next);
+    status = AwaitEnd(env, options, node, *server, storage, frontend, rpc_server, agents,
+                      federation, next);
     next.peers = server->PeerAddresses();
     // Nobody is to wait for one that does not come back.
     const bool is_out = storage.identity().left || !IsMember(*server);
+    if (status.ok() && is_out) federation.Leave();
     if (status.ok() && pool != nullptr && is_out) (void)pool->Leave();
     // Handlers first: they wait for the server's fibers.
     frontend.Close();
     agents.Stop(Instant::Past());
     newcomers.Stop(Instant::Past());
+    federation.Stop(Instant::Past());
     fibers.Cancel();
     fibers.Join();
     links.Cancel();

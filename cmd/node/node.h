@@ -22,6 +22,7 @@
 #include "core/env/names.h"
 #include "core/env/programs.h"
 #include "core/env/tls.h"
+#include "core/federation/options.h"
 #include "core/http/reply_memory.h"
 #include "core/raft/raft.h"
 #include "core/record/field.h"
@@ -36,6 +37,21 @@ namespace konsul::node {
 
 // Where servers may be, as far as somebody else knows. Suspends.
 using FindServers = std::function<absl::StatusOr<std::vector<env::Endpoint>>(Instant deadline)>;
+
+// Of a server, but for `translates`.
+struct WanOptions {
+  int32_t port = -1;      // -serf-wan-port; 0: 8302, or any other when that is taken; -1: no WAN
+  bool any_port = false;  // 0 means any port
+  std::string host;       // -serf-wan-bind; empty: that of the server port
+  std::vector<env::Endpoint> retry_join;  // -retry-join-wan
+  FindServers find;                       // likewise, by provider=
+  Duration retry_interval = std::chrono::seconds(5);
+  Duration reconnect_timeout = std::chrono::hours(72);
+  std::optional<env::Endpoint> gateway;  // -wan-gateway, which takes the place of the port
+  std::vector<env::Endpoint> primary_gateways;
+  bool translates = false;  // translate_wan_addrs
+  federation::Options replication;
+};
 
 struct Options {
   std::string name;                        // -node
@@ -60,6 +76,7 @@ struct Options {
   std::string gossip_key;  // -encrypt, as gossip::ParseKey returns it; empty: none
   // After which a member that has failed is removed from the catalog.
   Duration reconnect_timeout = std::chrono::hours(72);
+  WanOptions wan;
   raft::Options raft;
   // How many times longer than on a LAN an answer of another server may take; 1 or more. As the
   // times in `raft` were multiplied.

@@ -26,12 +26,6 @@ constexpr int kPortsTried = 8;
 constexpr Duration kLookPause = 500ms;
 constexpr Duration kLookPauseMax = 10s;
 
-absl::StatusOr<gossip::Ports> ListenAnywhere(env::Network& network, const std::string& host) {
-  absl::StatusOr<gossip::Ports> ports = gossip::Listen(network, {host, 0});
-  for (int i = 1; i < kPortsTried && !ports.ok(); ++i) ports = gossip::Listen(network, {host, 0});
-  return ports;
-}
-
 void ForEachServer(const gossip::Gossip& gossip,
                    const std::function<void(const gossip::Profile&)>& visit) {
   gossip.ForEachMember([&](const gossip::Member& member) {
@@ -41,6 +35,12 @@ void ForEachServer(const gossip::Gossip& gossip,
 }
 
 }  // namespace
+
+absl::StatusOr<gossip::Ports> ListenAnywhere(env::Network& network, const std::string& host) {
+  absl::StatusOr<gossip::Ports> ports = gossip::Listen(network, {host, 0});
+  for (int i = 1; i < kPortsTried && !ports.ok(); ++i) ports = gossip::Listen(network, {host, 0});
+  return ports;
+}
 
 absl::StatusOr<std::optional<gossip::Ports>> ListenForGossip(env::Network& network,
                                                              const Options& options) {

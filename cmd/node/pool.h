@@ -17,6 +17,9 @@
 
 namespace konsul::node {
 
+// On any port that is free for both datagrams and streams.
+absl::StatusOr<gossip::Ports> ListenAnywhere(env::Network& network, const std::string& host);
+
 // Nothing when the node is not to gossip.
 absl::StatusOr<std::optional<gossip::Ports>> ListenForGossip(env::Network& network,
                                                              const Options& options);

@@ -57,6 +57,12 @@ std::string Objection(const state::ReadTxn& txn, Mode mode, const Record& row) {
   return "";
 }
 
+// Unless another row has taken it over (StoreReplica).
+absl::Status Unindex(Effects& effects, const std::string& index_key, absl::string_view key) {
+  if (effects.read().Get(Table::kAclIndex, index_key).value_or(key) != key) return absl::OkStatus();
+  return effects.Delete(Table::kAclIndex, index_key);
+}
+
 template <typename Record>
 absl::Status Put(Effects& effects, const Record& row) {
   KONSUL_ASSIGN_OR_RETURN(const auto before, state::FindRow<Record>(effects.read(), row.Key()));
@@ -64,7 +70,7 @@ absl::Status Put(Effects& effects, const Record& row) {
       before ? IndexKeysOf(*before) : std::vector<std::string>();
   if (const std::vector<std::string> keys = IndexKeysOf(row); keys != old_keys) {
     for (const std::string& key : old_keys)
-      KONSUL_RETURN_IF_ERROR(effects.Delete(Table::kAclIndex, key));
+      KONSUL_RETURN_IF_ERROR(Unindex(effects, key, row.Key()));
     for (const std::string& key : keys)
       KONSUL_RETURN_IF_ERROR(effects.Put(Table::kAclIndex, key, row.Key()));
   }
@@ -95,7 +101,7 @@ absl::Status Delete(Effects& effects, const std::string& key, uint64_t index) {
     KONSUL_RETURN_IF_ERROR(DeleteOfMethod<Token>(effects, key));
   }
   for (const std::string& each : IndexKeysOf(*row))
-    KONSUL_RETURN_IF_ERROR(effects.Delete(Table::kAclIndex, each));
+    KONSUL_RETURN_IF_ERROR(Unindex(effects, each, key));
   return effects.Delete(Record::kTable, key);
 }
 
@@ -158,6 +164,20 @@ state::OutcomeOr Apply(Effects& effects, const Store& store) {
     KONSUL_RETURN_IF_ERROR(std::visit([&](const auto& each) { return Put(effects, each); }, *row));
   }
   return Outcome::Done();
+}
+
+absl::StatusOr<std::string> StoreReplica(Effects& effects, const Row& row) {
+  if (const auto* token = std::get_if<Token>(&row)) {
+    KONSUL_ASSIGN_OR_RETURN(const auto other,
+                            FindByIndex<Token>(effects.read(), SecretKey(token->secret)));
+    if (other && other->local)
+      return absl::StrCat("the local token ", other->id, " has its secret");
+  }
+  KONSUL_RETURN_IF_ERROR(std::visit([&](const auto& each) { return Put(effects, each); }, row));
+  const std::string key = std::visit([](const auto& each) { return each.Key(); }, row);
+  for (const std::string& index_key : IndexKeysOf(row))
+    KONSUL_RETURN_IF_ERROR(effects.Put(Table::kAclIndex, index_key, key));
+  return "";
 }
 
 state::OutcomeOr Apply(Effects& effects, const Remove& remove) {

@@ -58,6 +58,10 @@ struct Remove {
 state::OutcomeOr Apply(state::Effects& effects, const Store& store);
 state::OutcomeOr Apply(state::Effects& effects, const Remove& remove);
 
+// Stores a row of the primary datacenter, which has checked it. It takes over a name or secret from
+// a replica whose own change is yet to arrive. Returns why it cannot be stored, or nothing.
+absl::StatusOr<std::string> StoreReplica(state::Effects& effects, const Row& row);
+
 // Keys of kAclIndex. The value is the key of the row that it points to.
 std::string SecretKey(absl::string_view secret);
 std::string NameKey(state::Table table, absl::string_view name);

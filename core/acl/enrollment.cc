@@ -64,6 +64,7 @@ absl::StatusOr<std::string> NodeToken(api::Node& node, const std::string& name) 
       NewToken(DerivedUuid(absl::StrCat("node ", absl::AsciiStrToLower(name))), node.ids.NewUuid(),
                absl::StrCat("Agent token of node ", name), node.env.clock.WallNow());
   token.nodes = {{name, node.options.datacenter}};
+  token.local = !IsPrimary(node);
   KONSUL_RETURN_IF_ERROR(token.Validate());
   SetHash(token);
   KONSUL_RETURN_IF_ERROR(

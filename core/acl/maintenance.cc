@@ -17,7 +17,13 @@ constexpr Duration kInterval = 1s;
 constexpr size_t kExpiredAtOnce = 4096;
 constexpr absl::string_view kResetFile = "acl-bootstrap-reset";
 
+bool IsLocal(const state::ReadTxn& txn, absl::string_view accessor) {
+  const auto token = state::FindRow<Token>(txn, accessor);
+  return token.ok() && *token && (*token)->local;
+}
+
 absl::Status RemoveExpired(api::Node& node) {
+  const bool primary = IsPrimary(node);
   Remove remove{.table = Token::kTable};
   const std::string end = ExpiryKey(node.env.clock.WallNow(), "");
   {
@@ -26,7 +32,8 @@ absl::Status RemoveExpired(api::Node& node) {
     remove.index = changed.value;
     tables.ScanPrefix(state::Table::kAclIndex, kExpiryPrefix,
                       [&](absl::string_view key, absl::string_view accessor) {
-                        if (key < end) remove.keys.emplace_back(accessor);
+                        if (key < end && (primary || IsLocal(tables, accessor)))
+                          remove.keys.emplace_back(accessor);
                         return key < end && remove.keys.size() < kExpiredAtOnce;
                       });
   }
@@ -125,8 +132,8 @@ void Maintain(api::Node& node) {
   while (node.env.Sleep(kInterval).ok()) {
     if (node.cluster.Stats().role != raft::Role::kLeader) continue;
     absl::Status status = RemoveExpired(node);
-    status.Update(ApplyBootstrapReset(node));
-    if (node.acl->options.policy_files) status.Update(directory.Sync());
+    if (IsPrimary(node)) status.Update(ApplyBootstrapReset(node));
+    if (node.acl->options.policy_files && IsPrimary(node)) status.Update(directory.Sync());
     if (!status.ok() && !absl::IsCancelled(status) && status != logged)
       node.env.logger.Error("acl", status.message());
     logged = status;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/acl/enrollment.h"
+#include "core/api/federation.h"
 #include "core/base/status.h"
 
 namespace konsul::acl {
@@ -21,6 +22,10 @@ void Runtime::Start(fiber::Group& fibers) {
   if (resolver == nullptr) return;
   fibers.Spawn("acl-resolver", [this] { resolver->Run(); });
   fibers.Spawn("acl-maintenance", [this] { Maintain(node_); });
+}
+
+bool IsPrimary(const api::Node& node) {
+  return node.replication == nullptr || node.replication->OwnsAcls();
 }
 
 absl::StatusOr<std::string> ReadSmallFile(env::Disk& disk, absl::string_view name) {

@@ -72,6 +72,9 @@ class Runtime {
   record::Texts set_by_api_;  // by the token's name in acl-tokens.json
 };
 
+// Whether policies, roles and global tokens are changed in this datacenter. Never suspends.
+bool IsPrimary(const api::Node& node);
+
 // The leader's work (maintenance.cc): deletes expired tokens, follows acl.policy_dir and the
 // bootstrap reset file. Until the fiber is cancelled.
 void Maintain(api::Node& node);

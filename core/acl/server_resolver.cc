@@ -6,7 +6,9 @@
 #include "core/acl/builtin.h"
 #include "core/acl/commands.h"
 #include "core/acl/resolver.h"
+#include "core/acl/runtime.h"
 #include "core/api/execute.h"
+#include "core/api/federation.h"
 #include "core/base/mutation.h"
 #include "core/state/meta.h"
 
@@ -102,7 +104,8 @@ class ServerResolver final : public Resolver {
     };
     add(NewToken(api::kAnonymousAccessor, kAnonymousSecret, "Anonymous Token", now));
     const bool bootstrapped = txn->Get(Bootstrap::kTable, Bootstrap().Key()).has_value();
-    if (options.initial_management.empty() || (bootstrapped && !options.join_secret.empty()))
+    if (!IsPrimary(node_) || options.initial_management.empty() ||
+        (bootstrapped && !options.join_secret.empty()))
       return store;
     Token management =
         NewToken(node_.ids.NewUuid(), options.initial_management, "Initial Management Token", now);
@@ -136,7 +139,7 @@ class ServerResolver final : public Resolver {
     if (freshness == Freshness::kLatest) {
       KONSUL_RETURN_IF_ERROR(Confirm(node_.ReadDeadline()));
       KONSUL_RETURN_IF_ERROR(AwaitConfigured(secret));
-      return FindLocally(secret);
+      return FindReplicated(secret);
     }
     if (Refuses() || (IsDown() && !failing_))
       Confirm(node_.env.After(kRefreshTimeout)).IgnoreError();
@@ -146,8 +149,16 @@ class ServerResolver final : public Resolver {
       if (failing_ && FindLocally(secret).ok()) return absl::UnavailableError("No cluster leader");
       KONSUL_RETURN_IF_ERROR(Confirm(node_.env.After(kRefreshTimeout)));
       KONSUL_RETURN_IF_ERROR(AwaitConfigured(secret));
+      return FindReplicated(secret);
     }
     return FindLocally(secret);
+  }
+
+  // A token that the primary datacenter has just created may not be here yet.
+  Resolved FindReplicated(absl::string_view secret) {
+    Resolved found = FindLocally(secret);
+    const bool missing = api::IsDenial(found.status()) && node_.replication != nullptr;
+    return missing && node_.replication->CatchUp() ? FindLocally(secret) : found;
   }
 
   Resolved FindLocally(absl::string_view secret) {

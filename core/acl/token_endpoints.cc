@@ -90,20 +90,6 @@ Answer Clone(Call& call) {
   return StoreAndReply(call, Mode::kCreate, *std::move(token));
 }
 
-Answer Replication(Call& call) {
-  return api::JsonReply(call.request, [](record::JsonWriter& json) {
-    json.BeginObject();
-    json.Add("Enabled", false);
-    json.Add("Running", false);
-    json.Add("SourceDatacenter", "");
-    json.Add("ReplicationType", "");
-    for (const char* key : {"ReplicatedIndex", "ReplicatedRoleIndex", "ReplicatedTokenIndex"})
-      json.Add(key, 0);
-    for (const char* key : {"LastSuccess", "LastError"}) json.Add(key, "0001-01-01T00:00:00Z");
-    json.EndObject();
-  });
-}
-
 }  // namespace
 
 Answer ExpandedReply(const Call& call, const state::ReadTxn& txn, const Token& token) {
@@ -158,8 +144,6 @@ api::Endpoints TokenEndpoints() {
        {"expanded"}},
       {"PUT", "/v1/acl/token/{id}/clone", "aclTokenClone",
        "Create an ACL token with the links of another.", api::kAclWrite, &IfEnabled<Clone>},
-      {"GET", "/v1/acl/replication", "aclReplication", "Read the status of ACL replication.",
-       api::kAnyone, &IfEnabled<Replication>},
   };
 }
 

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "core/api/federation.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/state/level.h"
@@ -11,8 +12,13 @@
 namespace konsul::api {
 
 absl::StatusOr<state::Outcome> ExecuteBytes(Node& node, std::string command) {
+  const auto execute = [&](std::string each) {
+    return node.consensus.Execute(std::move(each), node.WriteDeadline());
+  };
   KONSUL_ASSIGN_OR_RETURN(const std::string bytes,
-                          node.consensus.Execute(std::move(command), node.WriteDeadline()));
+                          node.replication == nullptr
+                              ? execute(std::move(command))
+                              : node.replication->UnderLease(std::move(command), execute));
   KONSUL_ASSIGN_OR_RETURN(state::Outcome outcome, record::Decode<state::Outcome>(bytes));
   if (!outcome.error.empty()) return absl::FailedPreconditionError(outcome.error);
   return outcome;

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/api/endpoint.h"
 #include "core/api/execute.h"
+#include "core/api/federation.h"
 #include "core/api/filtering.h"
 #include "core/api/list.h"
 #include "core/api/reply.h"
@@ -142,6 +143,9 @@ Answer ListDatacenters(Call& call) {
   return api::JsonReply(call.request, [&](record::JsonWriter& json) {
     json.BeginArray();
     json.String(call.node.options.datacenter);
+    if (call.node.datacenters != nullptr) {
+      for (const std::string& name : call.node.datacenters->Others()) json.String(name);
+    }
     json.EndArray();
   });
 }

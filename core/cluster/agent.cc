@@ -4,6 +4,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "core/api/federation.h"
 #include "core/base/status.h"
 #include "core/catalog/registrar.h"
 #include "core/catalog/server_id.h"
@@ -57,6 +58,28 @@ std::vector<AgentMember> MembersOf(const gossip::Gossip& gossip) {
 }
 
 }  // namespace
+
+const gossip::Gossip* FederatedPool(const api::Node& node) {
+  const bool federated = node.datacenters != nullptr && !node.datacenters->Others().empty();
+  return federated ? &node.datacenters->pool()->gossip() : nullptr;
+}
+
+absl::StatusOr<std::vector<AgentMember>> WanMembers(api::Node& node) {
+  const gossip::Gossip* pool = FederatedPool(node);
+  KONSUL_ASSIGN_OR_RETURN(auto members, pool == nullptr ? AgentMembers(node) : MembersOf(*pool));
+  std::erase_if(members, [](AgentMember& member) { return member.tags["role"] != "consul"; });
+  for (AgentMember& member : members) {
+    if (pool == nullptr) absl::StrAppend(&member.name, ".", node.options.datacenter);
+    const auto wan = member.tags.extract("wan_join");
+    if (const auto address = env::Endpoint::Parse(wan.empty() ? "" : wan.mapped()); address.ok()) {
+      member.host = address->host;
+      member.port = address->port;
+    }
+    // Behind a gateway, the address is the gateway's.
+    member.host.erase(0, member.host.rfind('@') + 1);
+  }
+  return members;
+}
 
 absl::StatusOr<std::vector<AgentMember>> AgentMembers(api::Node& node) {
   if (node.pool != nullptr) return MembersOf(node.pool->gossip());

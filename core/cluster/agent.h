@@ -10,6 +10,7 @@
 
 #include "absl/status/statusor.h"
 #include "core/api/node.h"
+#include "core/gossip/gossip.h"
 #include "core/record/field.h"
 
 namespace konsul::cluster {
@@ -46,6 +47,10 @@ struct AgentMember {
 };
 // By name, or by id where gossip is off.
 absl::StatusOr<std::vector<AgentMember>> AgentMembers(api::Node& node);
+// The servers of all datacenters, as NODE.DATACENTER.
+absl::StatusOr<std::vector<AgentMember>> WanMembers(api::Node& node);
+// Null until another datacenter is known: the servers of one alone do not join each other's.
+const gossip::Gossip* FederatedPool(const api::Node& node);
 
 }  // namespace konsul::cluster
 

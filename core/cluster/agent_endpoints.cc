@@ -12,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/agent/agent.h"
 #include "core/api/endpoint.h"
+#include "core/api/federation.h"
 #include "core/api/filtering.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
@@ -53,17 +54,12 @@ void WriteTexts(const record::Texts& texts, JsonWriter& json) {
 
 Answer ListMembers(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const auto filter, api::RecordFilter::Make<AgentMember>(call.request));
-  KONSUL_ASSIGN_OR_RETURN(auto members, AgentMembers(call.node));
+  const bool wan = !call.request.Query("wan").value_or("").empty();
+  KONSUL_ASSIGN_OR_RETURN(auto members, wan ? WanMembers(call.node) : AgentMembers(call.node));
   std::erase_if(members, [&](const AgentMember& member) {
-    return !call.caller.Sees(api::Resource::kNode, member.name);
+    return !call.caller.Sees(api::Resource::kNode,
+                             wan ? member.name.substr(0, member.name.rfind('.')) : member.name);
   });
-  // The pool of all datacenters has servers only, called after theirs.
-  if (!call.request.Query("wan").value_or("").empty()) {
-    std::erase_if(members, [](AgentMember& member) { return member.tags["role"] != "consul"; });
-    for (AgentMember& member : members) {
-      absl::StrAppend(&member.name, ".", call.node.options.datacenter);
-    }
-  }
   std::vector<AgentMember> kept;
   for (AgentMember& member : members) {
     if (filter.work() > 0) KONSUL_RETURN_IF_ERROR(call.node.env.scheduler.YieldInBackground());
@@ -119,7 +115,9 @@ void WriteStats(const api::Node& node, const server::ServerStats& stats,
   Text("acl", node.access == nullptr ? "disabled" : "enabled", json);
   if (!node.options.server) Text("asks", node.asks(), json);
   Text("bootstrap", "false", json);
-  Text("known_datacenters", "1", json);
+  Text("known_datacenters",
+       absl::StrCat(1 + (node.datacenters == nullptr ? 0 : node.datacenters->Others().size())),
+       json);
   Text("leader", leads ? "true" : "false", json);
   Text("leader_addr", leader == nullptr ? "" : leader->member.address, json);
   Text("server", node.options.server ? "true" : "false", json);

@@ -12,6 +12,7 @@
 #include "core/api/reply.h"
 #include "core/base/status.h"
 #include "core/catalog/coordinates.h"
+#include "core/cluster/agent.h"
 #include "core/gossip/pool.h"
 #include "core/record/json_reader.h"
 #include "core/state/keys.h"
@@ -39,21 +40,6 @@ void Write(const std::string& node, const gossip::Coordinate& coordinate, JsonWr
   json.Add("Height", coordinate.height);
   json.EndObject();
   json.EndObject();
-}
-
-// Of the members that are `shown`, by name, with `suffix` behind it.
-void WriteAll(const Call& call, absl::string_view suffix,
-              absl::FunctionRef<bool(const gossip::Profile&)> shown, JsonWriter& json) {
-  json.BeginArray();
-  if (call.node.pool != nullptr) {
-    const gossip::Gossip& gossip = call.node.pool->gossip();
-    gossip.ForEachMember([&](const gossip::Member& member) {
-      const auto coordinate = gossip.CoordinateOf(member.profile->name);
-      if (!coordinate || !shown(*member.profile)) return;
-      Write(absl::StrCat(member.profile->name, suffix), *coordinate, json);
-    });
-  }
-  json.EndArray();
 }
 
 // Of one node, or with an empty name of all.
@@ -130,17 +116,34 @@ Answer Update(Call& call) {
 }
 
 Answer ListDatacenters(Call& call) {
-  const std::string& datacenter = call.node.options.datacenter;
+  const std::string& own = call.node.options.datacenter;
+  const gossip::Gossip* wan = FederatedPool(call.node);
+  const gossip::Gossip* pool =
+      wan != nullptr || call.node.pool == nullptr ? wan : &call.node.pool->gossip();
+  std::map<std::string, std::map<std::string, gossip::Coordinate>> all = {{own, {}}};
+  if (pool != nullptr) {
+    pool->ForEachMember([&](const gossip::Member& member) {
+      const gossip::Profile& server = *member.profile;
+      if (server.role != gossip::kServerRole ||
+          (wan != nullptr && member.state == gossip::State::kLeft))
+        return;
+      auto& servers = all[wan == nullptr ? own : server.datacenter];
+      if (const auto coordinate = pool->CoordinateOf(server.name))
+        servers[wan == nullptr ? absl::StrCat(server.name, ".", own) : server.name] = *coordinate;
+    });
+  }
   return api::JsonReply(call.request, [&](JsonWriter& json) {
     json.BeginArray();
-    json.BeginObject();
-    json.Add("Datacenter", datacenter);
-    json.Add("AreaID", "wan");
-    json.Key("Coordinates");
-    WriteAll(
-        call, absl::StrCat(".", datacenter),
-        [](const gossip::Profile& profile) { return profile.role == gossip::kServerRole; }, json);
-    json.EndObject();
+    for (const auto& [datacenter, servers] : all) {
+      json.BeginObject();
+      json.Add("Datacenter", datacenter);
+      json.Add("AreaID", "wan");
+      json.Key("Coordinates");
+      json.BeginArray();
+      for (const auto& [name, coordinate] : servers) Write(name, coordinate, json);
+      json.EndArray();
+      json.EndObject();
+    }
     json.EndArray();
   });
 }

@@ -13,14 +13,15 @@ api::Endpoints AutopilotEndpoints();
 api::Endpoints ClusterEndpoints();
 api::Endpoints OperatorEndpoints();
 api::Endpoints PoolEndpoints();
+api::Endpoints KeyringEndpoints();
 api::Endpoints CoordinateEndpoints();
 void RunAutopilot(const api::TaskContext& context);
 
 struct Feature : api::Feature {
   using Commands = std::tuple<server::ConfigureAutopilot, state::RaiseLevel>;
-  static constexpr std::array kEndpoints = {&AgentEndpoints,   &AutopilotEndpoints,
-                                            &ClusterEndpoints, &OperatorEndpoints,
-                                            &PoolEndpoints,    &CoordinateEndpoints};
+  static constexpr std::array kEndpoints = {
+      &AgentEndpoints, &AutopilotEndpoints, &ClusterEndpoints,   &OperatorEndpoints,
+      &PoolEndpoints,  &KeyringEndpoints,   &CoordinateEndpoints};
   static constexpr std::array kTasks = {api::Task{"autopilot", &RunAutopilot}};
 };
 

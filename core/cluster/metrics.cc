@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/api/federation.h"
 #include "core/base/status.h"
 #include "core/catalog/node.h"
 #include "core/cluster/health.h"
@@ -37,6 +38,14 @@ class Collector {
   void Counter(std::string name, std::string help, double value) {
     Add(std::move(name), std::move(help), MetricType::kCounter, {{.value = value}});
   }
+  // Another sample of the last metric, if it has that name.
+  void Append(const api::Replication::Reading& reading) {
+    if (metrics_.empty() || metrics_.back().name != reading.name) {
+      Add(std::string(reading.name), std::string(reading.help),
+          absl::EndsWith(reading.name, "_total") ? MetricType::kCounter : MetricType::kGauge, {});
+    }
+    metrics_.back().samples.push_back({.labels = reading.labels, .value = reading.value});
+  }
   void Summaries(std::string name, std::string help, std::vector<Sample> samples) {
     Add(std::move(name), std::move(help), MetricType::kSummary, std::move(samples));
   }
@@ -59,6 +68,17 @@ class Collector {
 };
 
 double Value(Index index) { return static_cast<double>(index.value); }
+
+void AddFederation(const api::Node& node, Collector& out) {
+  if (node.datacenters == nullptr) return;
+  for (const std::string& name : node.datacenters->Others()) {
+    out.Append({"konsul_wan_datacenter_up",
+                "1 if this server has a connection to the datacenter.",
+                {{"datacenter", name}},
+                node.datacenters->IsConnected(name) ? 1.0 : 0.0});
+  }
+  for (const api::Replication::Reading& each : node.replication->Readings()) out.Append(each);
+}
 
 void AddState(const ServerStats& stats, Collector& out) {
   std::vector<Sample> states;
@@ -382,6 +402,7 @@ absl::StatusOr<std::vector<Metric>> Metrics(api::Node& node) {
   AddHttp(node.http_load(), node.options.server, out);
   AddDns(node.dns_load(), out);
   AddSecurity(node, out);
+  AddFederation(node, out);
   AddAnswers(node, out);
   return out.Take();
 }

@@ -1,5 +1,4 @@
-// Changes of who gossips with whom, and of the keys for that: docs/reference/api/agent.md,
-// docs/reference/api/operator.md.
+// Changes of who gossips with whom: docs/reference/api/agent.md.
 #include <algorithm>
 #include <map>
 #include <string>
@@ -10,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "core/api/endpoint.h"
+#include "core/api/federation.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
 #include "core/cluster/membership.h"
@@ -22,14 +22,26 @@ namespace {
 
 using api::Answer;
 using api::Call;
-using gossip::KeyRequest;
-using record::JsonWriter;
 
-constexpr uint16_t kGossipPort = 8301;
+constexpr uint16_t kGossipPort = 8301, kWanPort = 8302;
 
 absl::StatusOr<gossip::Pool*> PoolOf(const api::Node& node) {
   if (node.pool != nullptr) return node.pool;
   return absl::FailedPreconditionError("this node does not gossip: its ports.serf_lan is -1");
+}
+
+absl::StatusOr<gossip::Pool*> WanPoolOf(const api::Node& node) {
+  if (!node.options.server)
+    return absl::FailedPreconditionError("Must be a server to join WAN cluster");
+  if (node.datacenters == nullptr)
+    return absl::FailedPreconditionError("this server has no WAN pool: its ports.serf_wan is -1");
+  for (const Instant end = node.env.After(2s); node.datacenters->pool() == nullptr;) {
+    if (node.env.clock.Now() >= end)
+      return absl::FailedPreconditionError(
+          "this server belongs to no cluster yet: bootstrap its datacenter first");
+    KONSUL_RETURN_IF_ERROR(node.env.Sleep(20ms));
+  }
+  return node.datacenters->pool();
 }
 
 // ---- Members.
@@ -56,14 +68,12 @@ absl::Status JoinClusterOf(const gossip::Gossip& gossip, api::Node& node) {
 }
 
 Answer JoinPool(Call& call) {
-  KONSUL_ASSIGN_OR_RETURN(gossip::Pool* const pool, PoolOf(call.node));
-  if (!call.request.Query("wan").value_or("").empty()) {
-    return absl::FailedPreconditionError("there is one datacenter only, and no pool of several");
-  }
+  const bool wan = !call.request.Query("wan").value_or("").empty();
+  KONSUL_ASSIGN_OR_RETURN(gossip::Pool* const pool, wan ? WanPoolOf(call.node) : PoolOf(call.node));
   KONSUL_ASSIGN_OR_RETURN(const env::Endpoint address,
-                          env::Endpoint::Parse(call.rest, kGossipPort));
+                          env::Endpoint::Parse(call.rest, wan ? kWanPort : kGossipPort));
   KONSUL_RETURN_IF_ERROR(pool->Join({address}).status());
-  KONSUL_RETURN_IF_ERROR(JoinClusterOf(pool->gossip(), call.node));
+  if (!wan) KONSUL_RETURN_IF_ERROR(JoinClusterOf(pool->gossip(), call.node));
   return http::Response();
 }
 
@@ -76,13 +86,26 @@ Answer LeavePool(Call& call) {
 }
 
 Answer ForceLeave(Call& call) {
-  KONSUL_ASSIGN_OR_RETURN(gossip::Pool* const pool, PoolOf(call.node));
+  KONSUL_ASSIGN_OR_RETURN(gossip::Pool * pool, PoolOf(call.node));
+  gossip::Pool* const all =
+      call.node.datacenters == nullptr ? nullptr : call.node.datacenters->pool();
+  const bool wan =
+      call.request.HasQuery("wan") || (all != nullptr && !pool->gossip().Find(call.rest));
+  if (wan) {
+    KONSUL_ASSIGN_OR_RETURN(pool, WanPoolOf(call.node));
+  }
   const std::optional<gossip::Member> member = pool->gossip().Find(call.rest);
   if (!member) {
     return absl::FailedPreconditionError(
         absl::StrCat("agent: No node found with name '", absl::Utf8SafeCEscape(call.rest), "'"));
   }
   KONSUL_RETURN_IF_ERROR(pool->ForceLeave(call.rest, call.request.Query("prune").has_value()));
+  if (wan) return http::Response();
+  if (all != nullptr) {
+    all->ForceLeave(absl::StrCat(call.rest, ".", call.node.options.datacenter),
+                    call.request.HasQuery("prune"))
+        .IgnoreError();
+  }
   // A server that is gone for good votes no more. One that is there objects.
   const std::optional<NodeId> id = server::ParseNodeId(member->profile->id);
   const bool is_server = id && member->profile->role == gossip::kServerRole;
@@ -96,63 +119,9 @@ Answer ForceLeave(Call& call) {
   return http::Response();
 }
 
-// ---- Keys.
-
-// FailedPrecondition names the members that stand in the way, and why.
-absl::StatusOr<std::vector<gossip::KeyAnswer>> ChangeKeys(const api::Node& node,
-                                                          const KeyRequest& request) {
-  KONSUL_ASSIGN_OR_RETURN(gossip::Pool* const pool, PoolOf(node));
-  std::vector<gossip::KeyAnswer> answers = pool->ChangeKeys(request);
-  std::vector<std::string> reasons;
-  for (const gossip::KeyAnswer& answer : answers) {
-    if (answer.status.ok()) continue;
-    reasons.push_back(absl::StrCat(answer.member, ": ", answer.status.message()));
-  }
-  if (reasons.empty()) return answers;
-  return absl::FailedPreconditionError(absl::StrJoin(reasons, "; "));
-}
-
-void WriteCounts(absl::string_view key, const std::map<std::string, uint64_t>& counts,
-                 JsonWriter& json) {
-  json.Key(key);
-  json.BeginObject();
-  for (const auto& [each, count] : counts) json.Add(each, count);
-  json.EndObject();
-}
-
-Answer ListKeys(Call& call) {
-  KONSUL_ASSIGN_OR_RETURN(const auto answers, ChangeKeys(call.node, {}));
-  std::map<std::string, uint64_t> keys, in_use;
-  for (const gossip::KeyAnswer& answer : answers) {
-    for (const std::string& key : answer.keys) ++keys[absl::Base64Escape(key)];
-    if (!answer.keys.empty()) ++in_use[absl::Base64Escape(answer.keys.front())];
-  }
-  return api::JsonReply(call.request, [&](JsonWriter& json) {
-    json.BeginArray();
-    json.BeginObject();
-    json.Add("WAN", false);
-    json.Add("Datacenter", call.node.options.datacenter);
-    json.Add("Segment", "");
-    WriteCounts("PrimaryKeys", in_use, json);
-    WriteCounts("Keys", keys, json);
-    json.Add("NumNodes", static_cast<uint64_t>(answers.size()));
-    json.EndObject();
-    json.EndArray();
-  });
-}
-
-template <KeyRequest::Kind kKind>
-Answer ChangeKey(Call& call) {
-  KONSUL_ASSIGN_OR_RETURN(const std::string text, record::ReadText(call.request.body, "Key"));
-  KONSUL_ASSIGN_OR_RETURN(std::string key, gossip::ParseKey(text));
-  KONSUL_RETURN_IF_ERROR(ChangeKeys(call.node, {kKind, std::move(key)}).status());
-  return http::Response();
-}
-
 }  // namespace
 
 api::Endpoints PoolEndpoints() {
-  const std::vector<absl::string_view> ignored = {"relay-factor", "local-only"};
   return {
       {.method = "PUT",
        .path = "/v1/agent/join/{address}",
@@ -175,35 +144,7 @@ api::Endpoints PoolEndpoints() {
        .about = "Mark a failed member as left.",
        .needs = api::kOperatorWrite,
        .handler = &ForceLeave,
-       .parameters = {"prune"}},
-      {.method = "GET",
-       .path = "/v1/operator/keyring",
-       .name = "keyringList",
-       .about = "List gossip encryption keys and how many members have each.",
-       .needs = api::kKeyringRead,
-       .handler = &ListKeys,
-       .parameters = ignored},
-      {.method = "POST",
-       .path = "/v1/operator/keyring",
-       .name = "keyringInstall",
-       .about = "Install a gossip encryption key on all members.",
-       .needs = api::kKeyringWrite,
-       .handler = &ChangeKey<KeyRequest::Kind::kInstall>,
-       .parameters = ignored},
-      {.method = "PUT",
-       .path = "/v1/operator/keyring",
-       .name = "keyringUse",
-       .about = "Change the primary gossip encryption key on all members.",
-       .needs = api::kKeyringWrite,
-       .handler = &ChangeKey<KeyRequest::Kind::kUse>,
-       .parameters = ignored},
-      {.method = "DELETE",
-       .path = "/v1/operator/keyring",
-       .name = "keyringRemove",
-       .about = "Remove an unused gossip encryption key.",
-       .needs = api::kKeyringWrite,
-       .handler = &ChangeKey<KeyRequest::Kind::kRemove>,
-       .parameters = ignored},
+       .parameters = {"prune", "wan"}},
   };
 }
 

@@ -28,10 +28,17 @@ constexpr Duration kPatience = 1s;
 // How often it is looked at whether what is known is too old, where there is a limit to that.
 constexpr Duration kAgeLook = 1s;
 
+// A key is the kind, the name, and for another datacenter a newline and its name.
+absl::string_view DatacenterOf(absl::string_view key) {
+  const size_t newline = key.find('\n', 1);
+  return newline == key.npos ? "" : key.substr(newline + 1);
+}
+
 // What the HTTP API is asked.
 http::Request RequestFor(absl::string_view key, const Directory::Options& options) {
-  const std::string name(key.substr(1));
+  const std::string name(key.substr(1, key.find('\n', 1) - 1));
   http::Request request;
+  if (!DatacenterOf(key).empty()) request.query.push_back({"dc", std::string(DatacenterOf(key))});
   switch (Kind{key.front()}) {
     case Kind::kService:
     case Kind::kConnected:
@@ -50,6 +57,9 @@ http::Request RequestFor(absl::string_view key, const Directory::Options& option
     case Kind::kNodesAt:
       request.path = "/v1/catalog/nodes";
       request.query.push_back({"filter", absl::StrCat("Address == \"", name, "\"")});
+      break;
+    case Kind::kDatacenters:
+      request.path = "/v1/catalog/datacenters";
       break;
     case Kind::kServicesAt:
       request.path = "/v1/catalog/services";
@@ -118,9 +128,11 @@ bool Directory::IsFresh(const Entry& entry) const {
 }
 
 absl::StatusOr<std::shared_ptr<const Places>> Directory::Find(Kind kind, absl::string_view name,
-                                                              Instant deadline) {
+                                                              Instant deadline,
+                                                              absl::string_view datacenter) {
+  if (absl::StrContains(name, '\n')) return nullptr;
   std::string key(1, static_cast<char>(kind));
-  absl::StrAppend(&key, name);
+  absl::StrAppend(&key, name, datacenter.empty() ? "" : "\n", datacenter);
   absl::AsciiStrToLower(&key);
   const auto known = entries_.find(key);
   if (known != entries_.end() && IsFresh(*known->second)) {
@@ -130,7 +142,7 @@ absl::StatusOr<std::shared_ptr<const Places>> Directory::Find(Kind kind, absl::s
     return entry.places;
   }
   if (deadline == Instant::Past()) return absl::AbortedError("this has to be looked up");
-  if (!http::IsPrintable(name)) return nullptr;
+  if (!http::IsPrintable(name) || !http::IsPrintable(datacenter)) return nullptr;
   // What a prepared query found before is better than that its client gives up.
   const bool can_do_without = kind == Kind::kQuery && known != entries_.end();
   if (can_do_without) deadline = std::min(deadline, env_.After(kPatience));
@@ -178,14 +190,14 @@ absl::StatusOr<std::shared_ptr<const Places>> Directory::LookUp(const std::strin
     }
     const uint64_t index = NumberOf(answer, "X-Consul-Index");
     KONSUL_ASSIGN_OR_RETURN(const std::shared_ptr<const Places> places,
-                            Read(kind, std::move(answer)));
+                            Read(kind, DatacenterOf(key), std::move(answer)));
     if (places->all.empty()) {
       Forget(key);
       return nullptr;
     }
     if (!options_.allow_stale) return places;
     // Nobody tells when a prepared query would find others.
-    const bool can_wait = kind != Kind::kQuery && tries < kTriesMax;
+    const bool can_wait = kind != Kind::kQuery && kind != Kind::kDatacenters && tries < kTriesMax;
     http::Response news;
     if (can_wait) news = ask_(With(request, {{"cached", ""}, {"index", absl::StrCat(index)}}));
     if (!can_wait || news.parked != nullptr || env_.clock.Now() >= end) {
@@ -207,17 +219,22 @@ absl::StatusOr<http::Response> Directory::Ask(const http::Request& request) {
   return http::Await(env_, ask_, request);
 }
 
-absl::StatusOr<std::shared_ptr<Places>> Directory::Read(Kind kind, http::Response answer) {
+absl::StatusOr<std::shared_ptr<Places>> Directory::Read(Kind kind, absl::string_view datacenter,
+                                                        http::Response answer) {
   using Step = http::BodyStream::Step;
   auto places = std::make_shared<Places>();
   places->in_order = kind == Kind::kQuery;
+  // A prepared query may have failed over.
+  places->datacenter = std::string(answer.headers.Get("Konsul-Datacenter").value_or(datacenter));
+  const bool wan =
+      !places->datacenter.empty() && answer.headers.Has("X-Consul-Translate-Addresses");
   ListReader reader;
   size_t seen = 0;
   const auto take = [&](absl::string_view element) -> absl::Status {
     if (answer.status != 200 || kind == Kind::kNode || kind == Kind::kServicesAt) {
       return absl::OkStatus();
     }
-    KONSUL_ASSIGN_OR_RETURN(std::optional<Place> place, ReadElement(kind, element));
+    KONSUL_ASSIGN_OR_RETURN(std::optional<Place> place, ReadElement(kind, element, wan));
     if (place) Add(*std::move(place), ++seen, *places);
     return absl::OkStatus();
   };
@@ -233,9 +250,10 @@ absl::StatusOr<std::shared_ptr<Places>> Directory::Read(Kind kind, http::Respons
     KONSUL_ASSIGN_OR_RETURN(step, answer.stream->Next(answer.body));
     KONSUL_RETURN_IF_ERROR(env_.scheduler.Yield());
   }
-  if (answer.status == 404 || answer.status == 403) return places;
+  if (answer.status == 404 || answer.status == 403 || reader.rest() == "No path to datacenter")
+    return places;
   if (answer.status != 200) return absl::UnavailableError(reader.rest());
-  KONSUL_RETURN_IF_ERROR(ReadRest(kind, reader.rest(), *places));
+  KONSUL_RETURN_IF_ERROR(ReadRest(kind, reader.rest(), *places, wan));
   return places;
 }
 

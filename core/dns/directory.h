@@ -42,9 +42,11 @@ class Directory {
   Directory& operator=(const Directory&) = delete;
 
   // Null when there is none. At once when it is known; otherwise suspends, unless `deadline` is
-  // Instant::Past(): Aborted then. Other errors say that nobody could tell.
+  // Instant::Past(): Aborted then. Other errors say that nobody could tell. `datacenter`: empty for
+  // this one.
   absl::StatusOr<std::shared_ptr<const Places>> Find(Kind kind, absl::string_view name,
-                                                     Instant deadline);
+                                                     Instant deadline,
+                                                     absl::string_view datacenter = "");
 
   size_t names() const { return entries_.size(); }
   size_t bytes() const { return bytes_; }
@@ -60,7 +62,8 @@ class Directory {
   // Suspends while the request is parked.
   absl::StatusOr<http::Response> Ask(const http::Request& request);
   // What an answer says, as far as it is needed here. An error when it says that there is none.
-  absl::StatusOr<std::shared_ptr<Places>> Read(Kind kind, http::Response answer);
+  absl::StatusOr<std::shared_ptr<Places>> Read(Kind kind, absl::string_view datacenter,
+                                               http::Response answer);
   // The place is one of `seen` so far.
   void Add(Place place, size_t seen, Places& places);
   void Keep(const std::string& key, std::unique_ptr<Entry> entry);

@@ -21,14 +21,15 @@ void AddTagged(std::string v4, std::string v6, std::string& address, std::string
   other = std::move(v6);
 }
 
-absl::Status ReadNode(const boost::json::value& value, Place& place) {
+absl::Status ReadNode(const boost::json::value& value, bool wan, Place& place) {
   JsonReader json(value);
   record::Texts tagged;
   json.Read("Node", place.node);
   json.Read("Address", place.node_address);
   json.Read("TaggedAddresses", tagged);
   json.Read("Meta", place.node_meta);
-  AddTagged(tagged["lan_ipv4"], tagged["lan_ipv6"], place.node_address, place.node_other);
+  AddTagged(tagged[wan ? "wan_ipv4" : "lan_ipv4"], tagged[wan ? "wan_ipv6" : "lan_ipv6"],
+            place.node_address, place.node_other);
   return json.status();
 }
 
@@ -51,7 +52,8 @@ absl::StatusOr<Health> ReadChecks(const boost::json::array& checks) {
 }
 
 // Nothing when the instance is critical, unless that is `accepted`.
-absl::StatusOr<std::optional<Place>> ReadInstance(const boost::json::value& value, bool accepted) {
+absl::StatusOr<std::optional<Place>> ReadInstance(const boost::json::value& value, bool accepted,
+                                                  bool wan) {
   Place place;
   JsonReader json(value);
   const auto* node = json.Object("Node");
@@ -66,7 +68,7 @@ absl::StatusOr<std::optional<Place>> ReadInstance(const boost::json::value& valu
     KONSUL_ASSIGN_OR_RETURN(health, ReadChecks(*checks));
   }
   if (health.critical && !accepted) return std::nullopt;
-  KONSUL_RETURN_IF_ERROR(ReadNode(*node, place));
+  KONSUL_RETURN_IF_ERROR(ReadNode(*node, wan, place));
   JsonReader of_service(*service);
   of_service.Read("Service", place.service);
   of_service.Read("Address", place.address);
@@ -79,7 +81,8 @@ absl::StatusOr<std::optional<Place>> ReadInstance(const boost::json::value& valu
       if (of_tag != nullptr) JsonReader(*of_tag).Read("Address", address);
       return address;
     };
-    AddTagged(text("lan_ipv4"), text("lan_ipv6"), place.address, place.other);
+    AddTagged(text(wan ? "wan_ipv4" : "lan_ipv4"), text(wan ? "wan_ipv6" : "lan_ipv6"),
+              place.address, place.other);
   }
   uint64_t port = 0;
   uint64_t weight = 1;
@@ -96,16 +99,18 @@ absl::StatusOr<std::optional<Place>> ReadInstance(const boost::json::value& valu
 
 }  // namespace
 
-absl::StatusOr<std::optional<Place>> ReadElement(Kind kind, absl::string_view element) {
+absl::StatusOr<std::optional<Place>> ReadElement(Kind kind, absl::string_view element, bool wan) {
   KONSUL_ASSIGN_OR_RETURN(const boost::json::value value, record::ParseJson(element));
+  if (kind == Kind::kDatacenters)
+    return Place{.node = value.is_string() ? std::string(value.get_string()) : ""};
   // A query has decided itself which instances are well enough.
-  if (kind != Kind::kNodesAt) return ReadInstance(value, kind == Kind::kQuery);
+  if (kind != Kind::kNodesAt) return ReadInstance(value, kind == Kind::kQuery, wan);
   Place place;
-  KONSUL_RETURN_IF_ERROR(ReadNode(value, place));
+  KONSUL_RETURN_IF_ERROR(ReadNode(value, wan, place));
   return place;
 }
 
-absl::Status ReadRest(Kind kind, absl::string_view body, Places& places) {
+absl::Status ReadRest(Kind kind, absl::string_view body, Places& places, bool wan) {
   KONSUL_ASSIGN_OR_RETURN(const boost::json::value value, record::ParseJson(body));
   if (kind == Kind::kServicesAt) {
     if (!value.is_object()) return absl::InvalidArgumentError("the services are no object");
@@ -121,7 +126,7 @@ absl::Status ReadRest(Kind kind, absl::string_view body, Places& places) {
   if (kind == Kind::kNode) {
     const auto* node = json.Object("Node");
     KONSUL_RETURN_IF_ERROR(json.status());
-    return node == nullptr ? absl::OkStatus() : ReadNode(*node, places.all.emplace_back());
+    return node == nullptr ? absl::OkStatus() : ReadNode(*node, wan, places.all.emplace_back());
   }
   std::string ttl;
   if (const auto* dns = json.Object("DNS")) JsonReader(*dns).Read("TTL", ttl);

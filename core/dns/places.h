@@ -19,12 +19,13 @@ namespace konsul::dns {
 
 // What is asked for.
 enum class Kind : char {
-  kService,     // by its name: the instances that are not critical
-  kConnected,   // the same of those by which it can be reached in a service mesh
-  kQuery,       // the instances that a prepared query finds, by its name or id
-  kNode,        // by its name
-  kNodesAt,     // by their address
-  kServicesAt,  // by the address of an instance: only their names are told
+  kService,      // by its name: the instances that are not critical
+  kConnected,    // the same of those by which it can be reached in a service mesh
+  kQuery,        // the instances that a prepared query finds, by its name or id
+  kNode,         // by its name
+  kNodesAt,      // by their address
+  kServicesAt,   // by the address of an instance: only their names are told
+  kDatacenters,  // all of them, each named as a node
 };
 
 // A node, or an instance of a service on it.
@@ -49,14 +50,17 @@ struct Places {
   std::vector<Place> all;            // at least one
   bool in_order = false;             // the best first
   std::optional<uint32_t> ttl = {};  // seconds, as a prepared query says
+  std::string datacenter = {};       // empty: this one
   size_t bytes = 0;                  // of memory, about
   mutable std::map<std::string, std::unique_ptr<const Derived>, std::less<>> derived = {};
 };
 
 // Reads an element of a list (list_reader.h): an instance, or a node. Nothing: it does not count.
-absl::StatusOr<std::optional<Place>> ReadElement(Kind kind, absl::string_view element);
+// `wan`: its addresses are translated for another datacenter.
+absl::StatusOr<std::optional<Place>> ReadElement(Kind kind, absl::string_view element,
+                                                 bool wan = false);
 // Reads what an answer says beside the elements of its lists.
-absl::Status ReadRest(Kind kind, absl::string_view body, Places& places);
+absl::Status ReadRest(Kind kind, absl::string_view body, Places& places, bool wan = false);
 
 // The memory that it takes, about, with the records that are made of it.
 size_t SizeOf(const Place& place);

@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "absl/algorithm/container.h"
 #include "absl/container/inlined_vector.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
@@ -72,6 +73,7 @@ struct Zone::Question {
   Writer& writer;
   Instant deadline;
   size_t instances_max = SIZE_MAX;  // that are named
+  std::string datacenter = {};      // that the name says; empty: this one
   std::list<Name> aliases = {};     // to which the name leads, one to the next
   bool in_order = false;            // the best instance comes first, and not just any
   bool found = false;               // there is something of the kind that was asked
@@ -172,18 +174,35 @@ absl::StatusOr<Rcode> Zone::ResolveBelow(Question& question, const Name& domain,
     // "_web._tcp.consul": who asks for SRV need not say that it is a service.
     const bool marked = question.query.type == Type::kSrv && IsMarked(word);
     if (!service && !connected && !node && !address && !query && !other && !marked) continue;
-    if (!IsHere(labels.subspan(i + 1))) return Rcode::kNxDomain;
+    const Labels place = labels.subspan(i + 1);
+    if (place.size() > 2 || (place.size() == 2 && !Is(place[1], "dc"))) return Rcode::kNxDomain;
+    question.datacenter = IsHere(place) ? "" : std::string(place[0]);
     const auto what = labels.subspan(0, marked ? i + 1 : i);
     // There may be names below this one.
-    if (what.empty()) return Rcode::kNoError;
+    if (what.empty()) return IsHere(place) ? Rcode::kNoError : Datacenter(question, place[0]);
+    if (address && !IsHere(place)) {
+      KONSUL_ASSIGN_OR_RETURN(const Rcode known, Datacenter(question, place[0]));
+      if (known != Rcode::kNoError) return known;
+    }
     if (node) return Node(question, domain, what);
     if (address) return Address(question, what);
     if (other) return Rcode::kNxDomain;
     if (query) return PreparedQuery(question, domain, what);
     return Service(question, domain, connected ? Kind::kConnected : Kind::kService, what);
   }
-  const bool leads_on = IsHere(labels) || (labels.size() == 1 && Is(labels[0], "dc"));
-  return leads_on ? Rcode::kNoError : Rcode::kNxDomain;
+  if (IsHere(labels) || (labels.size() == 1 && Is(labels[0], "dc"))) return Rcode::kNoError;
+  if (labels.size() > 2 || (labels.size() == 2 && !Is(labels[1], "dc"))) return Rcode::kNxDomain;
+  return Datacenter(question, labels[0]);
+}
+
+// Resolvers that shorten their questions take NXDOMAIN to hold for all names below (RFC 8020).
+absl::StatusOr<Rcode> Zone::Datacenter(Question& question, absl::string_view name) {
+  KONSUL_ASSIGN_OR_RETURN(const auto found,
+                          directory_.Find(Kind::kDatacenters, "", question.deadline));
+  const bool exists = found != nullptr && absl::c_any_of(found->all, [&](const Place& each) {
+                        return Is(each.node, name);
+                      });
+  return exists ? Rcode::kNoError : Rcode::kNxDomain;
 }
 
 bool Zone::IsHere(Labels place) const {
@@ -211,7 +230,8 @@ absl::StatusOr<Rcode> Zone::Service(Question& question, const Name& domain, Kind
     name = labels[0].substr(1);
     tag = Is(labels[1], "_tcp") ? "" : std::string(labels[1].substr(1));
   }
-  KONSUL_ASSIGN_OR_RETURN(const auto places, directory_.Find(kind, name, question.deadline));
+  KONSUL_ASSIGN_OR_RETURN(const auto places,
+                          directory_.Find(kind, name, question.deadline, question.datacenter));
   // Below "_tcp" there may be services.
   if (places == nullptr) return IsMarked(name) ? Rcode::kNoError : Rcode::kNxDomain;
   return Instances(question, domain, *places, tag);
@@ -223,8 +243,8 @@ absl::StatusOr<Rcode> Zone::PreparedQuery(Question& question, const Name& domain
   if (labels.size() == 2 && IsMarked(labels[0]) && Is(labels[1], "_tcp")) {
     name = std::string(labels[0].substr(1));
   }
-  KONSUL_ASSIGN_OR_RETURN(const auto places,
-                          directory_.Find(Kind::kQuery, name, question.deadline));
+  KONSUL_ASSIGN_OR_RETURN(const auto places, directory_.Find(Kind::kQuery, name, question.deadline,
+                                                             question.datacenter));
   if (places == nullptr) return Is(name, "_tcp") ? Rcode::kNoError : Rcode::kNxDomain;
   return Instances(question, domain, *places, "");
 }
@@ -261,10 +281,11 @@ absl::StatusOr<Rcode> Zone::Instances(Question& question, const Name& domain, co
 
 absl::StatusOr<Rcode> Zone::Node(Question& question, const Name& domain, Labels labels) {
   KONSUL_ASSIGN_OR_RETURN(
-      const auto places,
-      directory_.Find(Kind::kNode, absl::StrJoin(labels, "."), question.deadline));
+      const auto places, directory_.Find(Kind::kNode, absl::StrJoin(labels, "."), question.deadline,
+                                         question.datacenter));
   if (places == nullptr) return Rcode::kNxDomain;
-  const Records records = RecordsOfNode(places->all.front(), NamingOf(domain, options_.node_ttl));
+  const Records records =
+      RecordsOfNode(places->all.front(), NamingOf(domain, options_.node_ttl, places->datacenter));
   if (!records.aliases.empty() && question.query.type != Type::kTxt) {
     return AddAlias(question, records.aliases.front());
   }
@@ -313,8 +334,9 @@ absl::StatusOr<Rcode> Zone::Reverse(Question& question) {
   return others ? Rcode::kRefused : Rcode::kNxDomain;
 }
 
-Naming Zone::NamingOf(const Name& domain, uint32_t ttl) const {
-  return {domain, options_.datacenter, ttl, options_.node_meta_txt, options_.node_ttl};
+Naming Zone::NamingOf(const Name& domain, uint32_t ttl, const std::string& datacenter) const {
+  return {domain, datacenter.empty() ? options_.datacenter : datacenter, ttl,
+          options_.node_meta_txt, options_.node_ttl};
 }
 
 const Chosen& Zone::RecordsOf(const Places& places, absl::string_view tag,
@@ -327,7 +349,8 @@ const Chosen& Zone::RecordsOf(const Places& places, absl::string_view tag,
   std::unique_ptr<const Derived>& from = places.derived[all];
   if (from == nullptr) {
     const uint32_t ttl = places.ttl ? *places.ttl : TtlOf(places.all.front().service);
-    from = std::make_unique<InstanceRecords>(RecordsOfInstances(places, NamingOf(domain, ttl)));
+    from = std::make_unique<InstanceRecords>(
+        RecordsOfInstances(places, NamingOf(domain, ttl, places.datacenter)));
   }
   auto made = std::make_unique<Chosen>(
       ChooseRecords(places, static_cast<const InstanceRecords&>(*from), tag));

@@ -50,6 +50,7 @@ class Zone {
   // All of these write records, and return how the answer ends; errors: nobody could tell.
   absl::StatusOr<Rcode> Resolve(Question& question, const Name& name);
   absl::StatusOr<Rcode> ResolveBelow(Question& question, const Name& domain, Labels labels);
+  absl::StatusOr<Rcode> Datacenter(Question& question, absl::string_view name);
   absl::StatusOr<Rcode> Apex(Question& question, const Name& domain);
   absl::StatusOr<Rcode> Service(Question& question, const Name& domain, Kind kind, Labels labels);
   absl::StatusOr<Rcode> PreparedQuery(Question& question, const Name& domain, Labels labels);
@@ -67,7 +68,7 @@ class Zone {
 
   // Those of the instances with the tag, or of all, made once for as long as nothing changes.
   const Chosen& RecordsOf(const Places& places, absl::string_view tag, const Name& domain) const;
-  Naming NamingOf(const Name& domain, uint32_t ttl) const;
+  Naming NamingOf(const Name& domain, uint32_t ttl, const std::string& datacenter = "") const;
   // zone_records.cc
   // A copy of an SRV record with the addresses of its target, if that is a node or service of this
   // zone.

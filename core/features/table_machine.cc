@@ -15,6 +15,7 @@
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/features/features.h"
+#include "core/federation/fence.h"
 #include "core/snapshot/restoration.h"
 #include "core/state/command.h"
 #include "core/state/meta.h"
@@ -52,7 +53,7 @@ state::OutcomeOr DecodeAndApply(Effects& effects, absl::string_view bytes) {
   Command command;
   if (!state::DecodeCommand(bytes, command)) return Outcome::Refused("malformed command");
   if constexpr (requires { command.asked; }) effects.SetAsked(command.asked);
-  return Apply(effects, command);
+  return federation::ApplyFenced(effects, bytes, [&] { return Apply(effects, command); });
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/api/endpoint.h"
 #include "core/api/execute.h"
+#include "core/api/federation.h"
 #include "core/api/list.h"
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
@@ -119,8 +120,14 @@ Answer GetOne(Call& call) {
 }
 
 Answer GetAny(Call& call) {
-  if (call.request.HasQuery("keys")) return GetKeys(call);
-  return call.request.HasQuery("recurse") ? GetTree(call) : GetOne(call);
+  const bool keys = call.request.HasQuery("keys"), tree = call.request.HasQuery("recurse");
+  api::Replication* replication = call.node.replication;
+  // Before the read, which can only be newer.
+  const auto lag =
+      replication == nullptr ? std::nullopt : replication->LagOf(call.rest, keys || tree);
+  Answer answer = keys ? GetKeys(call) : tree ? GetTree(call) : GetOne(call);
+  if (answer.ok() && lag) answer->headers.Set("X-Konsul-Replication-Lag", absl::StrCat(*lag));
+  return answer;
 }
 
 absl::Status CheckValueSize(const api::Node& node, absl::string_view value) {
@@ -128,6 +135,12 @@ absl::Status CheckValueSize(const api::Node& node, absl::string_view value) {
   if (value.size() <= max) return absl::OkStatus();
   return absl::OutOfRangeError(
       absl::StrCat("Request body(", value.size(), " bytes) too large, max size: ", max, " bytes."));
+}
+
+// For the clocks of replicated keys.
+Duration TimeOfWrite(const api::Node& node) {
+  const bool needed = node.replication != nullptr && node.replication->IsConfigured();
+  return Duration(needed ? node.env.clock.WallNow().ns : 0);
 }
 
 // Whether its condition held.
@@ -167,7 +180,7 @@ Answer PutOne(Call& call) {
   }
   KONSUL_RETURN_IF_ERROR(ValidateKey(call.rest));
   KONSUL_RETURN_IF_ERROR(CheckValueSize(call.node, request.body));
-  return Change(call, Put{call.rest, request.body, flags.value_or(0), cas});
+  return Change(call, Put{call.rest, request.body, flags.value_or(0), cas, TimeOfWrite(call.node)});
 }
 
 Answer DeleteSome(Call& call) {
@@ -175,7 +188,7 @@ Answer DeleteSome(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const auto cas, api::ParseNumber(call.request, "cas"));
   const bool recurse = call.request.HasQuery("recurse");
   if (!recurse) KONSUL_RETURN_IF_ERROR(ValidateKey(call.rest));
-  return Change(call, Delete{call.rest, recurse, cas});
+  return Change(call, Delete{call.rest, recurse, cas, TimeOfWrite(call.node)});
 }
 
 }  // namespace

@@ -6,9 +6,12 @@
 #include <utility>
 #include <vector>
 
+#include "absl/algorithm/container.h"
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "core/api/endpoint.h"
 #include "core/api/execute.h"
+#include "core/api/federation.h"
 #include "core/api/list.h"
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
@@ -18,8 +21,11 @@
 #include "core/catalog/near.h"
 #include "core/catalog/secondary_index.h"
 #include "core/env/random.h"
+#include "core/http/await.h"
+#include "core/http/uri.h"
 #include "core/query/access.h"
 #include "core/query/execute.h"
+#include "core/query/failover.h"
 #include "core/query/reader.h"
 #include "core/record/json_reader.h"
 #include "core/state/keys.h"
@@ -165,6 +171,11 @@ void WriteMeta(const api::ReadMeta& meta, record::JsonWriter& json) {
   json.Add("ResultsFilteredByACLs", false);
 }
 
+struct Result {
+  http::Response response;
+  bool found = false;
+};
+
 struct Resolved {
   PreparedQuery query;
   std::unique_ptr<api::FrozenTables> tables;
@@ -193,22 +204,23 @@ Answer Explain(Call& call) {
   });
 }
 
-Answer Execute(Call& call) {
+// In this datacenter. `listed` counts the instances as they are written.
+Answer Run(Call& call, Resolved resolved, uint64_t failovers, std::shared_ptr<uint64_t> listed) {
   KONSUL_ASSIGN_OR_RETURN(const auto limit, api::ParseNumber(call.request, "limit"));
-  KONSUL_ASSIGN_OR_RETURN(Resolved resolved, ResolveCall(call));
   const PreparedQuery& query = resolved.query;
   const ServiceQuery& service = query.service;
   // Those of other clusters are not known here.
   const bool is_here = service.peer.empty() && service.sameness_group.empty();
   uint64_t left = !is_here ? 0 : limit.value_or(0) > 0 ? *limit : UINT64_MAX;
-  const auto write = [left, service](const api::FrozenTables& tables, catalog::Node node,
-                                     catalog::Service found,
-                                     record::JsonWriter& json) mutable -> absl::Status {
+  const auto write = [left, service, listed](const api::FrozenTables& tables, catalog::Node node,
+                                             catalog::Service found,
+                                             record::JsonWriter& json) mutable -> absl::Status {
     if (left == 0) return absl::OkStatus();
     KONSUL_ASSIGN_OR_RETURN(const catalog::Instance instance,
                             catalog::WithChecks(tables, std::move(node), std::move(found)));
     if (!Finds(service, instance)) return absl::OkStatus();
     --left;
+    ++*listed;
     record::WriteJson(instance, json);
     return absl::OkStatus();
   };
@@ -231,14 +243,14 @@ Answer Execute(Call& call) {
     json.Key("Nodes");
     json.BeginArray();
   };
-  rows.end = [dns = query.dns, datacenter = call.node.options.datacenter,
-              meta = *call.meta](record::JsonWriter& json) {
+  rows.end = [dns = query.dns, datacenter = call.node.options.datacenter, meta = *call.meta,
+              failovers](record::JsonWriter& json) {
     json.EndArray();
     json.Key("DNS");
     record::WriteJson(dns, json);
     json.Add("Datacenter", datacenter);
     json.Add("PeerName", "");
-    json.Add("Failovers", uint64_t{0});
+    json.Add("Failovers", failovers);
     WriteMeta(meta, json);
     json.EndObject();
   };
@@ -260,7 +272,50 @@ Answer Execute(Call& call) {
   return api::ListReply(as_query, std::move(resolved.tables), std::move(rows));
 }
 
+// The same with its whole body, which tells whether there are instances.
+absl::StatusOr<Result> RunWhole(Call& call, Resolved resolved, uint64_t failovers) {
+  const auto listed = std::make_shared<uint64_t>();
+  KONSUL_ASSIGN_OR_RETURN(http::Response response,
+                          Run(call, std::move(resolved), failovers, listed));
+  KONSUL_RETURN_IF_ERROR(http::GatherBody(call.node.env, response, kResultBytesMax));
+  return Result{std::move(response), *listed > 0};
+}
+
+Answer Execute(Call& call) {
+  KONSUL_ASSIGN_OR_RETURN(Resolved resolved, ResolveCall(call));
+  const std::vector<std::string> targets =
+      TargetsOf(resolved.query.service.failover, call.node.datacenters);
+  if (targets.empty()) return Run(call, std::move(resolved), 0, std::make_shared<uint64_t>());
+  const PreparedQuery query = resolved.query;
+  KONSUL_ASSIGN_OR_RETURN(Result result, RunWhole(call, std::move(resolved), 0));
+  return result.found ? std::move(result.response)
+                      : FailOver(call, query, targets, std::move(result.response));
+}
+
+Answer ExecuteRemote(Call& call) {
+  KONSUL_ASSIGN_OR_RETURN(PreparedQuery query, record::Decode<PreparedQuery>(call.request.body));
+  KONSUL_ASSIGN_OR_RETURN(const auto failovers, api::ParseNumber(call.request, "failovers"));
+  KONSUL_ASSIGN_OR_RETURN(auto tables,
+                          api::Freeze(call, [](const state::ReadTxn& txn, state::WatchSet&) {
+                            return state::LastChange(txn, Table::kQueries);
+                          }));
+  KONSUL_ASSIGN_OR_RETURN(
+      Result result, RunWhole(call, {std::move(query), std::move(tables)}, failovers.value_or(0)));
+  result.response.headers.Set(kFoundHeader, result.found ? "true" : "false");
+  return std::move(result.response);
+}
+
 }  // namespace
+
+api::Endpoint RemoteEndpoint() {
+  return {"POST",
+          kRemotePath,
+          "queryExecuteRemote",
+          "",
+          api::kServiceRead,
+          &ExecuteRemote,
+          api::Reads::kConsistency};
+}
 
 api::Endpoints MakeEndpoints() {
   const api::Schema schema = {"PreparedQuery", &record::Describe<PreparedQuery>};

@@ -8,6 +8,8 @@
 namespace konsul::query {
 
 api::Endpoints MakeEndpoints();
+// Executes the query of another datacenter; served only to its servers.
+api::Endpoint RemoteEndpoint();
 void OnRestore(const PreparedQuery& query, api::Restored& restored);
 
 struct Feature : api::Feature {

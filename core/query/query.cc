@@ -133,6 +133,21 @@ state::OutcomeOr Apply(Effects& effects, const Store& store) {
   return Outcome::Done();
 }
 
+absl::StatusOr<std::string> StoreReplica(Effects& effects, const PreparedQuery& query) {
+  for (const DerivedRow& name : RowsOf(query)) {
+    const std::string id(
+        effects.read().Get(name.table, name.key).value_or("").substr(0, state::kSessionIdSize));
+    KONSUL_ASSIGN_OR_RETURN(auto other, state::FindRow<PreparedQuery>(effects.read(), id));
+    if (!other || other->id == query.id || !other->session.empty()) continue;
+    other->name.clear();
+    other->options = {};
+    KONSUL_RETURN_IF_ERROR(Apply(effects, Store{*std::move(other)}).status());
+  }
+  const bool is_new = !effects.read().Get(Table::kQueries, query.id);
+  KONSUL_ASSIGN_OR_RETURN(const Outcome outcome, Apply(effects, Store{query, is_new}));
+  return outcome.error;
+}
+
 state::OutcomeOr Apply(Effects& effects, const Remove& remove) {
   KONSUL_ASSIGN_OR_RETURN(const auto query,
                           state::FindRow<PreparedQuery>(effects.read(), remove.id));

@@ -150,6 +150,10 @@ struct Remove {
 state::OutcomeOr Apply(state::Effects& effects, const Store& store);
 state::OutcomeOr Apply(state::Effects& effects, const Remove& remove);
 
+// Stores a query of the DR primary, which takes its name from a replica whose own change is yet to
+// arrive. Returns why it cannot be stored, or nothing.
+absl::StatusOr<std::string> StoreReplica(state::Effects& effects, const PreparedQuery& query);
+
 // Queries end with their session.
 extern const state::Trigger kEndsWithSession;
 

@@ -5,6 +5,7 @@
 #include "core/acl/feature.h"
 #include "core/catalog/feature.h"
 #include "core/event/feature.h"
+#include "core/federation/feature.h"
 #include "core/kv/feature.h"
 #include "core/query/feature.h"
 #include "core/session/feature.h"
@@ -12,8 +13,9 @@
 
 namespace konsul::registry {
 
-using Features = api::FeatureList<kv::Feature, txn::Feature, session::Feature, event::Feature,
-                                  catalog::Feature, query::Feature, acl::Feature>;
+using Features =
+    api::FeatureList<kv::Feature, txn::Feature, session::Feature, event::Feature, catalog::Feature,
+                     query::Feature, acl::Feature, federation::Feature>;
 
 }  // namespace konsul::registry
 

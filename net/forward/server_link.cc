@@ -18,6 +18,8 @@ constexpr size_t kAnswerMax = 64 << 10;
 constexpr Duration kAskTimeout = 10s;
 constexpr Duration kLookTimeout = 2s;
 
+const char* Subsystem(const ServerLink::Options& options) { return options.open ? "wan" : "agent"; }
+
 // The addresses in a list like ["10.0.0.1:8300"]; what is none is left out.
 std::vector<env::Endpoint> EndpointsIn(const std::string& json) {
   std::vector<env::Endpoint> out;
@@ -132,8 +134,10 @@ absl::StatusOr<http::Response> ServerLink::AskAnonymously(const http::Request& r
 }
 
 absl::Status ServerLink::Unreachable() const {
-  return absl::UnavailableError(
-      absl::StrCat("No server of the cluster can be reached: ", failure_.message()));
+  return absl::UnavailableError(absl::StrCat(options_.open
+                                                 ? "Remote DC has no server currently reachable: "
+                                                 : "No server of the cluster can be reached: ",
+                                             failure_.message()));
 }
 
 void ServerLink::GiveUp(const std::shared_ptr<Connection>& connection) {
@@ -188,7 +192,7 @@ bool ServerLink::Connect() {
 void ServerLink::Failed(const absl::Status& status) {
   failure_ = status;
   if (told_.size() < kToldMax && told_.insert(std::string(failure_.message())).second) {
-    env_.logger.Warn("agent", failure_.message());
+    env_.logger.Warn(Subsystem(options_), failure_.message());
   }
 }
 
@@ -211,7 +215,7 @@ absl::StatusOr<std::shared_ptr<ServerLink::Connection>> ServerLink::Dial(
 }
 
 void ServerLink::Take(std::shared_ptr<Connection> connection) {
-  env_.logger.Info("agent", "connected to a server",
+  env_.logger.Info(Subsystem(options_), "connected to a server",
                    {{"server", connection->tunnel.server.name},
                     {"address", connection->tunnel.connection->peer().ToString()}});
   if (current_ != nullptr) current_->client.Drain();
@@ -227,7 +231,7 @@ void ServerLink::Serve(const std::shared_ptr<Connection>& connection) {
   const absl::Status status = connection->client.Run();
   --connections_;
   if (env_.scheduler.cancelled() || connection != current_) return;
-  env_.logger.Info("agent", "the connection to a server ended",
+  env_.logger.Info(Subsystem(options_), "the connection to a server ended",
                    {{"server", connection->tunnel.server.name}, {"reason", status.message()}});
   current_.reset();
   lost_.WakeAll();
@@ -258,7 +262,7 @@ bool ServerLink::FindLed() {
       (*other)->client.Close();
       continue;
     }
-    env_.logger.Warn("agent", "the server knows no leader, another one does",
+    env_.logger.Warn(Subsystem(options_), "the server knows no leader, another one does",
                      {{"server", lonely->tunnel.server.name}});
     Take(*std::move(other));
     lonely->client.EndWaiting();

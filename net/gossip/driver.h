@@ -78,6 +78,8 @@ class Driver final : public Pool {
   absl::Status Update(Profile profile);
 
   const Gossip& gossip() const override { return gossip_; }
+  // Serves a connection that came by another way than the listener. Suspends.
+  void Answer(std::unique_ptr<env::Stream> stream);
   Keyring& keyring() { return keyring_; }
   // Packets and conversations that this node could not read.
   uint64_t unreadable() const { return unreadable_; }
@@ -97,7 +99,7 @@ class Driver final : public Pool {
   absl::Status HandlePacket(env::Datagram datagram);
 
   void Accept(env::Listener& listener, fiber::Group& fibers);
-  void Answer(std::unique_ptr<env::Stream> stream);
+
   absl::Status Converse(Link& link);
   absl::Status PingByStream(const StreamPing& probe);
   absl::Status Exchange(const env::Endpoint& with);

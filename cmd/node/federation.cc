@@ -1,0 +1,143 @@
+#include "cmd/node/federation.h"
+
+#include "absl/strings/ascii.h"
+#include "cmd/node/common.h"
+#include "cmd/node/pool.h"
+#include "cmd/node/security.h"
+#include "core/http/await.h"
+#include "core/http/uri.h"
+#include "core/query/feature.h"
+#include "core/record/json_reader.h"
+#include "net/api/browser.h"
+
+namespace konsul::node {
+namespace {
+
+constexpr uint16_t kWanPort = 8302;
+// To the datacenter that the client named, and from there to the ACL primary.
+constexpr char kHopsHeader[] = "Konsul-Hops";
+constexpr size_t kHopsMax = 2;
+
+}  // namespace
+
+absl::StatusOr<std::optional<gossip::Ports>> ListenForWan(env::Network& network,
+                                                          const Options& options) {
+  const WanOptions& wan = options.wan;
+  if (wan.port < 0 || options.gossip_port < 0 || wan.gateway) return std::nullopt;
+  const env::Endpoint at = {wan.host.empty() ? options.server_address.host : wan.host,
+                            wan.port == 0 ? kWanPort : static_cast<uint16_t>(wan.port)};
+  absl::StatusOr<gossip::Ports> ports = wan.port == 0 && wan.any_port
+                                            ? ListenAnywhere(network, at.host)
+                                            : gossip::Listen(network, at);
+  if (!ports.ok() && wan.port == 0) ports = ListenAnywhere(network, at.host);
+  if (ports.ok()) return *std::move(ports);
+  return Annotate(ports.status(), absl::StrCat("cannot gossip at ", at.ToString(),
+                                               " (-serf-wan-bind and -serf-wan-port)"));
+}
+
+Federation::Federation(api::Node& node, const Options& options, state::WatchIndex& watches,
+                       gossip::Driver* lan, std::optional<gossip::Ports> ports)
+    : node_(node),
+      options_(options),
+      runtime_(node, watches, options.wan.replication),
+      internal_(node, {query::RemoteEndpoint()}) {
+  if (lan == nullptr || (!ports && !options.wan.gateway)) return;
+  wan::Wan::Options wan{
+      .self = {node.cluster.Stats().id, options.name, node.options.datacenter},
+      .rpc = RpcOptionsOf(options, true),
+      .version = options.version,
+      .address = ports ? Advertised(options, ports->streams->local()) : *options.wan.gateway,
+      .server_port = options.server_address.port,
+      .by_gateway = !ports,
+      .retry_join = options.wan.retry_join,
+      .find = options.wan.find,
+      .retry_interval = options.wan.retry_interval,
+      .reconnect_timeout = options.wan.reconnect_timeout,
+      .cluster = [&node] { return node.cluster.Stats().cluster; },
+      .primary = [this] { return runtime_.InitialPrimary(); }};
+  wan.rpc.dial = std::max<Duration>(wan.rpc.dial, 2s);
+  wan.rpc.introduction *= 2;
+  if (ports && !options.advertised_wan.empty()) wan.address.host = options.advertised_wan;
+  for (const env::Endpoint& gateway : options.wan.primary_gateways) {
+    if (!runtime_.OwnsAcls())
+      wan.retry_join.push_back(wan::Behind(gateway, "", options.acl.primary_datacenter));
+  }
+  wan_ = std::make_unique<wan::Wan>(node.env, std::move(wan), *lan, std::move(ports));
+  node.datacenters = wan_.get();
+}
+
+void Federation::Start(rpc::RpcServer& rpc_server, const http2::ServerOptions& options,
+                       http::Handler api, fiber::Group& fibers) {
+  if (wan_ == nullptr) return;
+  server_.emplace(node_.env, options, [this, api = std::move(api)](const http::Request& request) {
+    if (request.path == federation::kPullPath || request.path == federation::kContactPath)
+      return runtime_.Serve(request);
+    return absl::StartsWith(request.path, api::kWanPathPrefix) ? internal_.Handle(request)
+                                                               : api(request);
+  });
+  rpc_server.ServeWan({.admit = [this](const rpc::Hello& hello) { return wan_->Admit(hello); },
+                       .serve =
+                           [this](const rpc::Hello& hello, env::Stream& stream) {
+                             return hello.purpose == rpc::Purpose::kWan
+                                        ? server_->Serve(stream)
+                                        : wan_->ServeGossip(hello.purpose, stream);
+                           }});
+  fibers.Spawn("wan", [this] { wan_->Run(); });
+  fibers.Spawn("replication", [this] { runtime_.Run(); });
+}
+
+void Federation::Stop(Instant deadline) {
+  if (server_) server_->Stop(deadline);
+}
+
+void Federation::Leave() {
+  if (wan_ != nullptr && !wan_->Others().empty()) wan_->pool()->Leave().IgnoreError();
+}
+
+std::string Federation::DestinationOf(const http::Request& request) const {
+  std::string name(request.Query("dc").value_or(""));
+  if (name.empty() &&
+      (request.path == "/v1/catalog/register" || request.path == "/v1/catalog/deregister") &&
+      absl::StrContains(request.body, "atacenter")) {
+    name = record::ReadText(request.body, "Datacenter").value_or("");
+  }
+  absl::AsciiStrToLower(&name);
+  return name == node_.options.datacenter || absl::StartsWith(request.path, "/v1/agent/") ? ""
+                                                                                          : name;
+}
+
+http::Response Federation::Handle(const http::Request& request, const http::Handler& local) {
+  if (wan_ == nullptr) return local(request);
+  const std::string named = DestinationOf(request);
+  const std::string datacenter = named.empty() ? runtime_.OwnerOf(request) : named;
+  if (datacenter.empty() || !net_api::CheckBrowser(request, node_.options.hosts).ok())
+    return local(request);
+  if (request.headers.Count(kHopsHeader) >= kHopsMax ||
+      absl::StartsWith(request.path, api::kWanPathPrefix))
+    return http::Response::Text(500, api::kNoPath);
+  if (!named.empty()) return Forward(datacenter, request);
+  absl::StatusOr<http::Response> response = http::Await(
+      node_.env, [&](const http::Request& each) { return Forward(datacenter, each); }, request);
+  if (!response.ok()) return {};
+  if (response->status == 500)
+    response->body = absl::StrCat(response->body, " (in the primary datacenter ", datacenter, ")");
+  // So that the caller finds here what it has written.
+  if (response->status == 200) runtime_.CatchUp();
+  return *std::move(response);
+}
+
+http::Response Federation::Forward(const std::string& datacenter, const http::Request& request) {
+  std::string token = api::TokenOf(request);
+  if (token.empty() && !request.forwarded) token = node_.tokens.fallback;
+  http::Request passed = request;
+  std::erase_if(passed.query,
+                [](const auto& each) { return each.key == "dc" || each.key == "token"; });
+  passed.target = http::BuildTarget(passed.path, passed.query);
+  for (const char* name : {"Authorization", "X-Consul-Token", "Host"}) passed.headers.Remove(name);
+  passed.headers.Add(kHopsHeader, node_.options.datacenter);
+  token = runtime_.PortableToken(token);
+  if (!token.empty()) passed.headers.Set("X-Consul-Token", token);
+  return wan_->Forward(datacenter, passed);
+}
+
+}  // namespace konsul::node

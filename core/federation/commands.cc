@@ -1,0 +1,223 @@
+#include "core/federation/commands.h"
+
+#include <tuple>
+
+#include "absl/algorithm/container.h"
+#include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
+#include "core/base/mutation.h"
+#include "core/federation/journal.h"
+#include "core/federation/streams.h"
+#include "core/kv/rules.h"
+#include "core/state/rows.h"
+
+namespace konsul::federation {
+namespace {
+
+using state::Effects;
+using state::Outcome;
+using state::Table;
+
+absl::Status ReleaseLocks(Effects& effects, absl::string_view prefix) {
+  for (const std::string& key : LockedKeys(effects.read(), prefix))
+    KONSUL_RETURN_IF_ERROR(kv::Release(effects, key));
+  return absl::OkStatus();
+}
+
+absl::Status DeleteCursors(Effects& effects, const std::string& stream) {
+  std::vector<std::string> keys;
+  effects.read().ScanPrefix(Cursor::kTable, Inflow{stream}.Key(),
+                            [&](absl::string_view key, absl::string_view) {
+                              keys.emplace_back(key);
+                              return true;
+                            });
+  for (const std::string& key : keys) KONSUL_RETURN_IF_ERROR(effects.Delete(Cursor::kTable, key));
+  return absl::OkStatus();
+}
+
+absl::Status EndStream(Effects& effects, const std::string& stream) {
+  KONSUL_RETURN_IF_ERROR(DeleteCursors(effects, stream));
+  return Purge(effects, stream, [](absl::string_view, const Mark&) { return absl::OkStatus(); });
+}
+
+// This datacenter learns that its successor has taken over.
+absl::Status HandOver(Effects& effects, const std::string& stream, const std::string& self,
+                      const Role& role) {
+  const bool direct = role.previous == self;
+  uint64_t kept = 0;  // changes up to this index have arrived there
+  if (direct && role.history == HistoryOf(effects.read(), role.since)) kept = role.replicated;
+  if (direct && !role.forced) kept = UINT64_MAX;
+  bool omits = mutation::On(Mutation::kLostWritesUnlisted);
+  KONSUL_RETURN_IF_ERROR(Purge(effects, stream, [&](absl::string_view row, const Mark& mark) {
+    if (mark.index <= kept || std::exchange(omits, false)) return absl::OkStatus();
+    return AddConflict(effects, "lost", row, mark, role.primary);
+  }));
+  // Otherwise an operator has to agree that the successor's rows replace these.
+  const Cursor cursor{.stream = stream, .source = role.primary, .accepted = direct};
+  return effects.Put(Cursor::kTable, Inflow{stream}.Key(), record::Encode(cursor));
+}
+
+absl::Status ChangeRole(Effects& effects, const std::string& stream, const std::string& self,
+                        const Role& before, Role& after) {
+  after.since = before.since;
+  if (after.epoch == 0) {
+    after = {};
+    return before.epoch == 0 ? absl::OkStatus() : EndStream(effects, stream);
+  }
+  if (after.IsLedBy(self)) {
+    if (before.IsLedBy(self)) return absl::OkStatus();
+    KONSUL_ASSIGN_OR_RETURN(const Cursor cursor,
+                            CursorOf(effects.read(), {stream, after.previous}));
+    after.replicated = cursor.complete ? cursor.index : 0;
+    after.history = cursor.complete ? cursor.history : "";
+    // It may take back a role that it had begun to hand over; its journal is then still valid.
+    if (after.since == 0) after.since = effects.index().value;
+    return DeleteCursors(effects, stream);
+  }
+  if (after.since == 0 || after.pending) return absl::OkStatus();
+  KONSUL_RETURN_IF_ERROR(HandOver(effects, stream, self, after));
+  after.since = 0;
+  return absl::OkStatus();
+}
+
+// Last writer wins. Returns whether the change is to be stored.
+absl::StatusOr<bool> Resolve(Effects& effects, const Cursor& cursor, const std::string& self,
+                             const Change& change, const std::string& present) {
+  KONSUL_ASSIGN_OR_RETURN(Mark local, MarkOf(effects.read(), change.row, self));
+  const bool known =
+      !present.empty() || (local.sequence > 0 && !mutation::On(Mutation::kSharedDeleteForgotten));
+  if (!known) return !change.value.empty() || local.sequence == 0;
+  // Versions are equal and values differ only for rows older than their rule, or restored ones.
+  const auto order =
+      std::tie(change.version.stamp, change.value) <=> std::tie(local.version.stamp, present);
+  const bool arrival_wins =
+      mutation::On(Mutation::kLastArrivalWins) && !local.version.HasSeen(change.version.stamp);
+  if (order == 0) return false;
+  if (order < 0 && !arrival_wins) {
+    // The sender may have lost this version in a restore.
+    local.via.clear();
+    KONSUL_RETURN_IF_ERROR(Append(effects, cursor.stream, change.row, local));
+    return false;
+  }
+  if (!change.version.HasSeen(local.version.stamp) && change.value != present) {
+    KONSUL_RETURN_IF_ERROR(
+        AddConflict(effects, "conflict", change.row, local, change.version.stamp.datacenter));
+  }
+  return true;
+}
+
+void NoteSkipped(Cursor& cursor, absl::string_view row, const std::string& why) {
+  const std::string name =
+      absl::StrCat(KindOf(row)->noun, " ", absl::Utf8SafeCEscape(row.substr(1)), ": ");
+  std::erase_if(cursor.skipped,
+                [&](const std::string& each) { return absl::StartsWith(each, name); });
+  if (!why.empty() && cursor.skipped.size() < Cursor::kSkippedMax)
+    cursor.skipped.push_back(name + why);
+}
+
+}  // namespace
+
+std::vector<std::string> LockedKeys(const state::ReadTxn& txn, absl::string_view prefix) {
+  std::vector<std::string> keys;
+  txn.Scan(Table::kSessionKeys, "", [&](absl::string_view, absl::string_view key) {
+    if (absl::StartsWith(key, prefix)) keys.emplace_back(key);
+    return true;
+  });
+  return keys;
+}
+
+state::OutcomeOr Apply(Effects& effects, const Configure& configure) {
+  KONSUL_ASSIGN_OR_RETURN(const Settings before, SettingsOf(effects.read()));
+  Settings after = configure.settings;
+  if (after.version++ != before.version) return Outcome::No();
+  const auto malformed = [](const Rule& rule) {
+    return rule.prefix.size() > Rule::kPrefixMax ||
+           absl::c_any_of(rule.datacenters, [](const auto& name) { return name.size() > 128; });
+  };
+  if (absl::c_any_of(after.rules, malformed)) return Outcome::Refused("malformed replication rule");
+  KONSUL_RETURN_IF_ERROR(
+      ChangeRole(effects, std::string(kAclStream), after.self, before.acl, after.acl));
+  KONSUL_RETURN_IF_ERROR(
+      ChangeRole(effects, std::string(kDrStream), after.self, before.dr, after.dr));
+  for (const Rule& rule : before.rules) {
+    if (RuleOf(after, StreamOf(rule)) == nullptr)
+      KONSUL_RETURN_IF_ERROR(EndStream(effects, StreamOf(rule)));
+  }
+  for (Rule& rule : after.rules) {
+    const Rule* old = RuleOf(before, StreamOf(rule));
+    rule.since = old == nullptr ? effects.index().value : old->since;
+    if (old == nullptr && rule.writer != after.self)
+      KONSUL_RETURN_IF_ERROR(ReleaseLocks(effects, rule.prefix));
+  }
+  KONSUL_RETURN_IF_ERROR(effects.Put(Settings::kTable, after.Key(), record::Encode(after)));
+  if (before.dr.IsLedBy(after.self) && after.dr.standby == after.self)
+    KONSUL_RETURN_IF_ERROR(ReleaseLocks(effects, ""));
+  return Outcome::Done();
+}
+
+state::OutcomeOr Apply(Effects& effects, const Replicate& replicate) {
+  Cursor cursor = replicate.cursor;
+  KONSUL_ASSIGN_OR_RETURN(const Settings settings, SettingsOf(effects.read()));
+  const std::vector<Inflow> inflows = InflowsOf(settings);
+  const auto inflow = absl::c_find_if(inflows, [&](const Inflow& each) {
+    // A cursor that is held or accepted still names the source that it had before.
+    return each.stream == cursor.stream &&
+           (each.source == cursor.source ||
+            (!each.shared && cursor.history.empty() && replicate.changes.empty()));
+  });
+  if (inflow == inflows.end()) return Outcome::No();
+  KONSUL_ASSIGN_OR_RETURN(const Cursor stored, CursorOf(effects.read(), *inflow));
+  if (cursor.version++ != stored.version || cursor.restored != stored.restored)
+    return Outcome::No();
+  bool changed = false;
+  for (const Change& change : replicate.changes) {
+    const Kind* kind = KindOf(change.row);
+    if (kind == nullptr ||
+        StreamOfRow(settings, kind->table, change.row.substr(1)) != cursor.stream)
+      continue;
+    KONSUL_ASSIGN_OR_RETURN(const std::string present, PortableOf(effects.read(), change.row));
+    if (inflow->shared) {
+      KONSUL_ASSIGN_OR_RETURN(const bool wins,
+                              Resolve(effects, cursor, settings.self, change, present));
+      if (!wins) continue;
+    }
+    std::string why;
+    if (present != change.value) {
+      KONSUL_ASSIGN_OR_RETURN(why, kind->store(effects, change.row.substr(1), change.value));
+      if (!why.empty() && mutation::On(Mutation::kTokenBlocksReplication)) return Outcome::No();
+      changed = changed || why.empty();
+    }
+    NoteSkipped(cursor, change.row, why);
+    if (!inflow->shared || !why.empty()) continue;
+    KONSUL_RETURN_IF_ERROR(Append(effects, cursor.stream, change.row,
+                                  {.deleted = change.value.empty(),
+                                   .version = change.version,
+                                   .via = absl::StrCat(cursor.source, "/", cursor.history)}));
+  }
+  if (changed && replicate.repairs) ++cursor.repairs;
+  KONSUL_RETURN_IF_ERROR(effects.Put(Cursor::kTable, inflow->Key(), record::Encode(cursor)));
+  return Outcome::Done();
+}
+
+state::OutcomeOr Apply(Effects& effects, const Prune& prune) {
+  if (prune.stream.empty()) {
+    KONSUL_RETURN_IF_ERROR(ClearConflicts(effects, prune.through));
+    return Outcome::Done();
+  }
+  KONSUL_ASSIGN_OR_RETURN(const Settings settings, SettingsOf(effects.read()));
+  const uint64_t since = SourceSince(settings, prune.stream);
+  if (since == 0 || prune.history != HistoryOf(effects.read(), since)) return Outcome::No();
+  KONSUL_RETURN_IF_ERROR(ForgetDeletions(effects, prune.stream, prune.through));
+  return Outcome::Done();
+}
+
+state::OutcomeOr Apply(Effects& effects, const PublishRoot& publish) {
+  KONSUL_ASSIGN_OR_RETURN(const Settings settings, SettingsOf(effects.read()));
+  if (!settings.acl.IsLedBy(settings.self) ||
+      KindOf(RowId(Root::kTable, publish.root.id)) == nullptr)
+    return Outcome::No();
+  KONSUL_RETURN_IF_ERROR(effects.Put(Root::kTable, publish.root.id, record::Encode(publish.root)));
+  return Outcome::Done();
+}
+
+}  // namespace konsul::federation

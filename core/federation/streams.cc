@@ -1,0 +1,232 @@
+#include "core/federation/streams.h"
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
+#include "core/acl/builtin.h"
+#include "core/acl/commands.h"
+#include "core/base/mutation.h"
+#include "core/kv/rules.h"
+#include "core/query/query.h"
+#include "core/state/meta.h"
+#include "core/state/rows.h"
+
+namespace konsul::federation {
+namespace {
+
+using state::Effects;
+using state::Table;
+using Text = absl::StatusOr<std::string>;
+
+constexpr absl::string_view kRulePrefix = "kv:";
+
+Text ErrorOf(const state::OutcomeOr& outcome) {
+  KONSUL_RETURN_IF_ERROR(outcome.status());
+  return outcome->error;
+}
+
+Text PortableKey(absl::string_view stored) {
+  KONSUL_ASSIGN_OR_RETURN(const auto entry, record::Decode<kv::EntryView>(stored));
+  return record::Encode(kv::EntryView{.value = entry.value, .flags = entry.flags});
+}
+
+Text StoreKey(Effects& effects, absl::string_view key, absl::string_view portable) {
+  if (portable.empty()) return ErrorOf(Apply(effects, kv::Delete{key}));
+  const auto entry = record::Decode<kv::EntryView>(portable);
+  if (!entry.ok()) return std::string(entry.status().message());
+  return ErrorOf(Apply(effects, kv::Put{key, entry->value, entry->flags}));
+}
+
+template <typename Record>
+bool IsLocal(const Record& row) {
+  if constexpr (requires { row.local; }) return row.local;
+  if constexpr (requires { row.session; }) return !row.session.empty();
+  return false;
+}
+
+template <typename Record>
+Text Portable(absl::string_view stored) {
+  KONSUL_ASSIGN_OR_RETURN(Record row, record::Decode<Record>(stored));
+  if constexpr (requires { row.create_index; }) row.create_index = row.modify_index = 0;
+  return IsLocal(row) ? "" : record::Encode(row);
+}
+
+bool IsBuiltinObject(absl::string_view key) {
+  return absl::StartsWith(key, acl::kReservedIdPrefix);
+}
+
+template <typename Record>
+Text Store(Effects& effects, absl::string_view key, absl::string_view portable) {
+  KONSUL_ASSIGN_OR_RETURN(const auto before, state::FindRow<Record>(effects.read(), key));
+  if (before && IsLocal(*before)) return portable.empty() ? "" : "a local one has its ID";
+  constexpr bool kIsQuery = std::is_same_v<Record, query::PreparedQuery>;
+  if (portable.empty()) {
+    if (!before || IsBuiltinObject(key)) return "";
+    if constexpr (kIsQuery) return ErrorOf(Apply(effects, query::Remove{std::string(key)}));
+    return ErrorOf(Apply(effects, acl::Remove{Record::kTable, {std::string(key)}}));
+  }
+  const auto row = record::Decode<Record>(portable);
+  if (!row.ok() || row->Key() != key || IsLocal(*row) || !row->Validate().ok())
+    return "it is malformed";
+  if constexpr (kIsQuery) {
+    return query::StoreReplica(effects, *row);
+  } else {
+    return acl::StoreReplica(effects, *row);
+  }
+}
+
+Text StoreRoot(Effects& effects, absl::string_view key, absl::string_view portable) {
+  if (!portable.empty() && !record::Decode<Root>(portable).ok()) return "it is malformed";
+  KONSUL_RETURN_IF_ERROR(portable.empty() ? effects.Delete(Root::kTable, key)
+                                          : effects.Put(Root::kTable, key, portable));
+  return "";
+}
+
+bool Never(absl::string_view) { return false; }
+bool Always(absl::string_view) { return true; }
+
+template <typename Record>
+constexpr Kind Of(absl::string_view stream,
+                  bool (*is_builtin)(absl::string_view) = &IsBuiltinObject) {
+  return {Record::kTable, stream, Record::kNoun, &Portable<Record>, &Store<Record>, is_builtin};
+}
+
+// Ascending by table. Each also needs a trigger in feature.h.
+constexpr Kind kKinds[] = {
+    {Table::kKv, kDrStream, "key", &PortableKey, &StoreKey, &Never},
+    Of<query::PreparedQuery>(kDrStream),
+    Of<acl::Policy>(kAclStream),
+    Of<acl::Role>(kAclStream),
+    Of<acl::AuthMethod>(kDrStream),
+    Of<acl::BindingRule>(kDrStream),
+    Of<acl::Token>(kAclStream),
+    Of<acl::Bootstrap>(kAclStream, &Always),
+    {Root::kTable, kAclStream, Root::kNoun, &Portable<Root>, &StoreRoot, &Always},
+};
+
+const Kind* KindOf(Table table) {
+  for (const Kind& kind : kKinds) {
+    if (kind.table == table) return &kind;
+  }
+  return nullptr;
+}
+
+}  // namespace
+
+std::string StreamOf(const Rule& rule) { return absl::StrCat(kRulePrefix, rule.prefix); }
+
+const Role* RoleOf(const Settings& settings, absl::string_view stream) {
+  if (stream == kAclStream && settings.acl.epoch > 0) return &settings.acl;
+  return stream == kDrStream && settings.dr.Pairs(settings.self) ? &settings.dr : nullptr;
+}
+
+const Rule* RuleOf(const Settings& settings, absl::string_view stream) {
+  if (!absl::ConsumePrefix(&stream, kRulePrefix)) return nullptr;
+  for (const Rule& rule : settings.rules) {
+    if (rule.prefix == stream) return &rule;
+  }
+  return nullptr;
+}
+
+std::string StreamOfRow(const Settings& settings, Table table, absl::string_view key) {
+  for (const Rule& rule : settings.rules) {
+    if (table == Table::kKv && absl::StartsWith(key, rule.prefix)) return StreamOf(rule);
+  }
+  const Kind* kind = KindOf(table);
+  return kind != nullptr && RoleOf(settings, kind->stream) != nullptr ? std::string(kind->stream)
+                                                                      : "";
+}
+
+uint64_t SourceSince(const Settings& settings, absl::string_view stream) {
+  if (const Role* role = RoleOf(settings, stream)) return role->since;
+  const Rule* rule = RuleOf(settings, stream);
+  return rule != nullptr && (rule->is_shared() || rule->writer == settings.self) ? rule->since : 0;
+}
+
+std::string RestoreOf(const state::ReadTxn& txn) {
+  return std::string(txn.Get(Table::kMeta, state::kMetaRestored).value_or(""));
+}
+
+std::string HistoryOf(const state::ReadTxn& txn, uint64_t since) {
+  return absl::StrCat(since, "/",
+                      mutation::On(Mutation::kSourceRestoreUnnoticed) ? "" : RestoreOf(txn));
+}
+
+std::string Inflow::Key() const {
+  return absl::StrCat(stream, absl::string_view("\0", 1), shared ? source : "");
+}
+
+std::vector<Inflow> InflowsOf(const Settings& settings) {
+  std::vector<Inflow> all;
+  for (const absl::string_view stream : {kAclStream, kDrStream}) {
+    const Role* role = RoleOf(settings, stream);
+    // While a role is pending, only its next primary replicates.
+    if (role == nullptr || role->pending != (role->primary == settings.self)) continue;
+    const std::string& source = role->pending ? role->previous : role->primary;
+    if (!source.empty()) all.push_back({std::string(stream), source});
+  }
+  for (const Rule& rule : settings.rules) {
+    for (const std::string& source : rule.datacenters) {
+      if (source != settings.self && (rule.is_shared() || source == rule.writer))
+        all.push_back({StreamOf(rule), source, rule.is_shared()});
+    }
+  }
+  return all;
+}
+
+absl::StatusOr<Cursor> CursorOf(const state::ReadTxn& txn, const Inflow& inflow) {
+  KONSUL_ASSIGN_OR_RETURN(auto found, state::FindRow<Cursor>(txn, inflow.Key()));
+  Cursor cursor =
+      std::move(found).value_or(Cursor{.stream = inflow.stream, .source = inflow.source});
+  if (std::string restored = RestoreOf(txn);
+      restored != cursor.restored || cursor.source != inflow.source) {
+    cursor.restored = std::move(restored);
+    cursor.history.clear();
+    cursor.complete = false;
+  }
+  return cursor;
+}
+
+std::string RowId(Table table, absl::string_view key) {
+  return absl::StrCat(std::string(1, static_cast<char>(table)), key);
+}
+
+const Kind* KindOf(absl::string_view row) {
+  const bool fits = row.size() > 1 && row.size() <= 1 + state::TableStore::kMaxKeySize;
+  return fits ? KindOf(static_cast<Table>(row.front())) : nullptr;
+}
+
+Text PortableOf(const state::ReadTxn& txn, absl::string_view row) {
+  const Kind* kind = KindOf(row);
+  const auto stored = kind == nullptr ? std::nullopt : txn.Get(kind->table, row.substr(1));
+  return stored ? kind->portable(*stored) : "";
+}
+
+absl::Status ScanStream(const state::ReadTxn& txn, absl::string_view stream,
+                        absl::string_view after,
+                        absl::FunctionRef<bool(std::string, std::string)> visit) {
+  absl::string_view prefix = stream;
+  const bool by_rule = absl::ConsumePrefix(&prefix, kRulePrefix);
+  if (!by_rule) prefix = "";
+  absl::Status status;
+  bool more = true;
+  for (const Kind& kind : kKinds) {
+    if (!more || (by_rule ? kind.table != Table::kKv : kind.stream != stream)) continue;
+    const std::string first = std::max(RowId(kind.table, prefix), std::string(after));
+    if (first.front() != static_cast<char>(kind.table)) continue;
+    txn.Scan(kind.table, first.substr(1, state::TableStore::kMaxKeySize),
+             [&](absl::string_view key, absl::string_view stored) {
+               if (!absl::StartsWith(key, prefix)) return false;
+               std::string row = RowId(kind.table, key);
+               if (row <= after) return true;
+               Text portable = kind.portable(stored);
+               status = portable.status();
+               more = portable.ok() &&
+                      (portable->empty() || visit(std::move(row), *std::move(portable)));
+               return more;
+             });
+  }
+  return status;
+}
+
+}  // namespace konsul::federation
