@@ -46,11 +46,6 @@ absl::StatusOr<tree::ptree> ParseXml(const std::string& xml) {
   return document;
 }
 
-std::string UrlOf(absl::string_view service, absl::string_view region) {
-  return absl::StrCat("https://", service, ".", region, ".amazonaws.com",
-                      absl::StartsWith(region, "cn-") ? ".cn" : "");
-}
-
 // The settings of one profile. The config file writes "[profile NAME]".
 std::map<std::string, std::string> ReadProfile(absl::string_view file, absl::string_view profile) {
   std::map<std::string, std::string> settings;
@@ -78,12 +73,18 @@ absl::Status Refused(absl::string_view what, const http::Response& response) {
 
 }  // namespace
 
+std::string Aws::UrlOf(absl::string_view service, absl::string_view region) {
+  return absl::StrCat("https://", service, ".", region, ".amazonaws.com",
+                      absl::StartsWith(region, "cn-") ? ".cn" : "");
+}
+
 std::string Aws::Variable(const std::string& name) const {
   return surroundings_.variable(name).value_or("");
 }
 
 absl::StatusOr<http::Response> Aws::Ask(absl::string_view url, http::Request request,
-                                        Instant deadline) {
+                                        Instant deadline, const http::Client::Upload* upload,
+                                        const Sink& sink) {
   KONSUL_ASSIGN_OR_RETURN(const agent::Url place, agent::Url::Parse(url));
   std::unique_ptr<env::Network> secure;
   if (place.is_secure) secure = tls_.Over(env_.network, {.name = place.endpoint.host});
@@ -93,7 +94,15 @@ absl::StatusOr<http::Response> Aws::Ask(absl::string_view url, http::Request req
                      env_.logger};
   http::Client::Options options{.host = place.host};
   options.limits.body_bytes_max = kAnswerMax;
-  return http::Client(env, place.endpoint, options).Do(request, deadline);
+  http::Client client(env, place.endpoint, options);
+  if (upload == nullptr && !sink) return client.Do(request, deadline);
+  KONSUL_ASSIGN_OR_RETURN(http::Response response, client.Begin(request, deadline, upload));
+  for (bool more = true; more && response.body.size() < kAnswerMax;) {
+    KONSUL_ASSIGN_OR_RETURN(more, client.ReadBody(response.body, deadline));
+    if (sink && response.status == 200)
+      KONSUL_RETURN_IF_ERROR(sink(std::exchange(response.body, "")));
+  }
+  return response;
 }
 
 absl::StatusOr<std::string> Aws::Metadata(const std::string& path, Instant deadline) {
@@ -166,7 +175,8 @@ absl::StatusOr<Credentials> Aws::AssumeRole(const std::string& region, Instant d
   return Credentials{field("AccessKeyId"), field("SecretAccessKey"), field("SessionToken")};
 }
 
-absl::StatusOr<Credentials> Aws::FindCredentials(const std::string& region, Instant deadline) {
+absl::StatusOr<Credentials> Aws::FindCredentials(const std::string& region,
+                                                 absl::string_view permission, Instant deadline) {
   Credentials found{Variable("AWS_ACCESS_KEY_ID"), Variable("AWS_SECRET_ACCESS_KEY"),
                     Variable("AWS_SESSION_TOKEN")};
   if (!found.access_key_id.empty() && !found.secret_access_key.empty()) return found;
@@ -194,16 +204,16 @@ absl::StatusOr<Credentials> Aws::FindCredentials(const std::string& region, Inst
   found = {Member(answer, "AccessKeyId"), Member(answer, "SecretAccessKey"),
            Member(answer, "Token")};
   if (!found.secret_access_key.empty()) return found;
-  return absl::UnavailableError(
-      absl::StrCat("there are no credentials for Amazon's cloud: give this machine a role that may "
-                   "ec2:DescribeInstances, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (",
-                   of_role.status().message(), ")"));
+  return absl::UnavailableError(absl::StrCat(
+      "there are no credentials for Amazon's cloud: give this machine a role that may ", permission,
+      ", or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (", of_role.status().message(), ")"));
 }
 
-absl::StatusOr<std::string> Aws::FindRegion(Instant deadline) {
+absl::StatusOr<std::string> Aws::FindRegion(Instant deadline, const std::string& fallback) {
   for (const char* name : {"AWS_REGION", "AWS_DEFAULT_REGION"}) {
     if (std::string region = Variable(name); !region.empty()) return region;
   }
+  if (!fallback.empty()) return fallback;
   if (const auto task = agent::Url::Parse(Variable("ECS_CONTAINER_METADATA_URI_V4") + "/task");
       task.ok()) {
     KONSUL_ASSIGN_OR_RETURN(
@@ -217,8 +227,8 @@ absl::StatusOr<std::string> Aws::FindRegion(Instant deadline) {
   }
   const absl::StatusOr<std::string> region = Metadata("placement/region", deadline);
   if (region.ok() || absl::IsCancelled(region.status())) return region;
-  return absl::UnavailableError(
-      absl::StrCat("the region is not known: say region=REGION (", region.status().message(), ")"));
+  return absl::UnavailableError(absl::StrCat(
+      "the region is not known: name it, or set AWS_REGION (", region.status().message(), ")"));
 }
 
 absl::StatusOr<std::vector<std::string>> Aws::Find(const Query& query, Instant deadline) {
@@ -228,7 +238,8 @@ absl::StatusOr<std::vector<std::string>> Aws::Find(const Query& query, Instant d
   }
   Credentials credentials = query.credentials;
   if (credentials.secret_access_key.empty()) {
-    KONSUL_ASSIGN_OR_RETURN(credentials, FindCredentials(region, deadline));
+    KONSUL_ASSIGN_OR_RETURN(credentials,
+                            FindCredentials(region, "ec2:DescribeInstances", deadline));
   }
   std::string url = query.endpoint;
   for (const char* name : {"AWS_ENDPOINT_URL_EC2", "AWS_ENDPOINT_URL"}) {

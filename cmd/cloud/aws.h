@@ -15,6 +15,7 @@
 #include "core/env/env.h"
 #include "core/env/tls.h"
 #include "core/http/message.h"
+#include "net/http/client.h"
 
 namespace konsul::cloud {
 
@@ -32,6 +33,9 @@ struct Surroundings {
 // AWS_ENDPOINT_URL and AWS_EC2_METADATA_SERVICE_ENDPOINT lead elsewhere than to Amazon.
 class Aws {
  public:
+  // Takes the next bytes of a response body.
+  using Sink = std::function<absl::Status(absl::string_view bytes)>;
+
   // `env` knows hosts by their names. `tls` outlives it.
   Aws(const env::Env& env, env::Tls& tls, Surroundings surroundings)
       : env_(env), tls_(tls), surroundings_(std::move(surroundings)) {}
@@ -41,17 +45,25 @@ class Aws {
   absl::StatusOr<std::vector<std::string>> Find(const Query& query, Instant deadline);
 
  private:
-  absl::StatusOr<http::Response> Ask(absl::string_view url, http::Request request,
-                                     Instant deadline);
+  friend class Bucket;
+
+  static std::string UrlOf(absl::string_view service, absl::string_view region);
+  // `upload` replaces the body of the request; `sink` takes that of a response with status 200.
+  absl::StatusOr<http::Response> Ask(absl::string_view url, http::Request request, Instant deadline,
+                                     const http::Client::Upload* upload = nullptr,
+                                     const Sink& sink = nullptr);
   std::string Variable(const std::string& name) const;
   // What the machine is told of itself.
   absl::StatusOr<std::string> Metadata(const std::string& path, Instant deadline);
   // The role of a pod: AWS_WEB_IDENTITY_TOKEN_FILE and AWS_ROLE_ARN.
   absl::StatusOr<Credentials> AssumeRole(const std::string& region, Instant deadline);
-  absl::StatusOr<Credentials> FindCredentials(const std::string& region, Instant deadline);
+  // `permission` is named in the error.
+  absl::StatusOr<Credentials> FindCredentials(const std::string& region,
+                                              absl::string_view permission, Instant deadline);
   // As a container is told them, or a machine.
   absl::StatusOr<std::string> AskForRole(Instant deadline);
-  absl::StatusOr<std::string> FindRegion(Instant deadline);
+  // A `fallback` is used instead of querying the metadata service.
+  absl::StatusOr<std::string> FindRegion(Instant deadline, const std::string& fallback = "");
 
   const env::Env env_;
   env::Tls& tls_;

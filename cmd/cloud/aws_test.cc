@@ -25,6 +25,20 @@ TEST(Signature, IsAmazons) {
             "Signature=5d672d79c15b13162d9279b0855cfba6789a8edb4c82c400e06b5924a6f2b5d7");
 }
 
+// The PUT example of the S3 documentation, whose body is "Welcome to Amazon S3.".
+TEST(Signature, CoversAStreamedBodyByItsHeader) {
+  http::Request request = http::Request::Make("PUT", "/test%24file.text");
+  request.headers.Set("Date", "Fri, 24 May 2013 00:00:00 GMT");
+  request.headers.Set("X-Amz-Storage-Class", "REDUCED_REDUNDANCY");
+  request.headers.Set(kContentSha256,
+                      "44ce7dd67c959e0d3524ffac1771dfbba87d2b6b4b4e99e42034a8b803f8b072");
+  Sign({"AKIAIOSFODNN7EXAMPLE", "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY", ""},
+       {.region = "us-east-1", .service = "s3", .host = "examplebucket.s3.amazonaws.com"},
+       WallTime{1'369'353'600'000'000'000}, request);
+  EXPECT_THAT(std::string(request.headers.Get("Authorization").value()),
+              HasSubstr("=98ad721746da40c64f1a55b78f14c238d841ea1380cd77a1b5971af0ece108bd"));
+}
+
 TEST(Query, IsReadAsPeopleWriteIt) {
   const auto query = ParseQuery(
       "provider=aws  region=eu-west-1 tag_key=role tag_value=\"consul server\" "

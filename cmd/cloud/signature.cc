@@ -73,10 +73,11 @@ void Sign(const Credentials& credentials, const Scope& scope, WallTime now,
   }
   const std::pair<std::string, std::string> target =
       absl::StrSplit(request.target, absl::MaxSplits('?', 1));
+  const std::string body_sum(request.headers.Get(kContentSha256).value_or(HexSum(request.body)));
   const std::string signed_text =
       absl::StrJoin({absl::string_view(request.method), absl::string_view(target.first),
                      absl::string_view(target.second), absl::string_view(lines),
-                     absl::string_view(names), absl::string_view(HexSum(request.body))},
+                     absl::string_view(names), absl::string_view(body_sum)},
                     "\n");
   const std::string place =
       absl::StrCat(day, "/", scope.region, "/", scope.service, "/aws4_request");

@@ -22,6 +22,9 @@ struct Scope {
   std::string host;     // what the request's Host header says
 };
 
+// If a request has this header, it stands for the body, which can then be streamed.
+inline constexpr char kContentSha256[] = "X-Amz-Content-Sha256";
+
 // Adds the headers that sign the request as it is: nothing of it may change afterwards. The
 // parameters behind its path, if any, are sorted and escaped.
 void Sign(const Credentials& credentials, const Scope& scope, WallTime now, http::Request& request);

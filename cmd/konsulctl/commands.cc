@@ -62,6 +62,8 @@ std::vector<Command> Commands() {
   const auto add = [&](const std::vector<Command>& more) {
     all.insert(all.end(), more.begin(), more.end());
   };
+  add({BackupRun()});
+  add(BackupReadCommands());
   add(ReplicationCommands());
   add(AclSetupCommands());
   add(AclObjectCommands());

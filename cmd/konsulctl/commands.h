@@ -38,6 +38,8 @@ Command SnapshotSave();
 Command SnapshotRestore();
 Command SnapshotInspect();
 Command SnapshotDiff();
+Command BackupRun();
+std::vector<Command> BackupReadCommands();
 Command MembersCommand();
 Command JoinCommand();
 Command LeaveCommand();

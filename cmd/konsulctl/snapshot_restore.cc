@@ -11,6 +11,7 @@
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/json.h"
+#include "cmd/konsulctl/snapshot_prefix.h"
 #include "cmd/konsulctl/snapshot_reader.h"
 #include "cmd/konsulctl/snapshot_text.h"
 #include "cmd/konsulctl/table.h"
@@ -110,6 +111,8 @@ absl::StatusOr<Outcome> RunRestore(Api& api, const flags::Parsed& parsed) {
     return absl::InvalidArgumentError("-limit needs -dry-run");
   }
   KONSUL_ASSIGN_OR_RETURN(const uint64_t lines, CountOf(parsed, "limit", kLinesDefault, kLinesMax));
+  if (parsed.Has("prefix")) return RestorePrefix(api, parsed, lines);
+  if (parsed.Has("prune")) return absl::InvalidArgumentError("-prune needs -prefix");
   std::string skipped;
   const absl::StatusOr<archive::Meta> meta = CheckFile(path, api.env().scheduler, skipped);
   const std::string notice =
@@ -145,8 +148,13 @@ Command SnapshotRestore() {
           "Restore cluster state from a Konsul or Consul snapshot archive.\n\n"
           "The file is verified before upload, and again by the server before any change. Writes\n"
           "made since the snapshot are lost: preview them with -dry-run, or back them up with\n"
-          "`konsulctl snapshot save`.",
-          {{"dry-run", Kind::kBool, "", "Show the changes without restoring."},
+          "`konsulctl snapshot save`.\n\n"
+          "With -prefix, only the values and flags of keys under PREFIX are restored; keys that\n"
+          "the snapshot lacks are kept unless -prune is set. This is atomic only if the changes\n"
+          "fit one transaction (128 keys, 512 KiB). After a failure, run it again.",
+          {{"prefix", Kind::kString, "PREFIX", "Restore only the keys that start with PREFIX."},
+           {"prune", Kind::kBool, "", "With -prefix: delete keys that the snapshot lacks."},
+           {"dry-run", Kind::kBool, "", "Show the changes without restoring."},
            {"limit", Kind::kString, "N", "With -dry-run: list at most N changes. Default: 100."}},
           1,
           1,

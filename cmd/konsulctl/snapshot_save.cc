@@ -1,4 +1,5 @@
-// A backup of the servers' state as a file.
+#include "cmd/konsulctl/snapshot_save.h"
+
 #include <algorithm>
 #include <boost/json.hpp>
 #include <filesystem>
@@ -44,26 +45,6 @@ class Download final : public ByteSource {
   Api& api_;
   OutputFile& file_;
 };
-
-absl::StatusOr<archive::Meta> Save(Api& api, const std::string& path,
-                                   std::vector<http::QueryParameter> query) {
-  KONSUL_ASSIGN_OR_RETURN(
-      http::Response reply,
-      api.Begin({.path = "/v1/snapshot", .query = std::move(query), .timeout = kSnapshotTimeout}));
-  if (reply.status != 200) {
-    bool more = true;
-    while (more && reply.body.size() < kErrorBytesMax) {
-      KONSUL_ASSIGN_OR_RETURN(more, api.ReadBody(reply.body));
-    }
-    return UnexpectedReply(reply);
-  }
-  KONSUL_ASSIGN_OR_RETURN(const std::unique_ptr<OutputFile> file, OutputFile::Create(path));
-  SnapshotReader reader(std::make_unique<Download>(api, *file), "what the server sent",
-                        api.env().scheduler);
-  KONSUL_RETURN_IF_ERROR(CheckAll(reader));
-  KONSUL_RETURN_IF_ERROR(file->Publish());
-  return reader.meta();
-}
 
 // What -append-filename can add, in the order in which it stands in the name.
 struct Part {
@@ -120,7 +101,7 @@ absl::StatusOr<Outcome> RunSave(Api& api, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const std::string path, PathOf(api, parsed));
   // What is printed must not get into what is written.
   const bool is_stream = IsStream(path);
-  const absl::StatusOr<archive::Meta> meta = Save(api, path, std::move(query));
+  const absl::StatusOr<archive::Meta> meta = SaveSnapshot(api, path, std::move(query));
   if (absl::IsCancelled(meta.status())) return meta.status();
   if (!meta.ok()) {
     const bool complete = absl::StartsWith(meta.status().message(), "Error!");
@@ -144,6 +125,26 @@ absl::StatusOr<Outcome> RunSave(Api& api, const flags::Parsed& parsed) {
 }
 
 }  // namespace
+
+absl::StatusOr<archive::Meta> SaveSnapshot(Api& api, const std::string& path,
+                                           std::vector<http::QueryParameter> query) {
+  KONSUL_ASSIGN_OR_RETURN(
+      http::Response reply,
+      api.Begin({.path = "/v1/snapshot", .query = std::move(query), .timeout = kSnapshotTimeout}));
+  if (reply.status != 200) {
+    bool more = true;
+    while (more && reply.body.size() < kErrorBytesMax) {
+      KONSUL_ASSIGN_OR_RETURN(more, api.ReadBody(reply.body));
+    }
+    return UnexpectedReply(reply);
+  }
+  KONSUL_ASSIGN_OR_RETURN(const std::unique_ptr<OutputFile> file, OutputFile::Create(path));
+  SnapshotReader reader(std::make_unique<Download>(api, *file), "what the server sent",
+                        api.env().scheduler);
+  KONSUL_RETURN_IF_ERROR(CheckAll(reader));
+  KONSUL_RETURN_IF_ERROR(file->Publish());
+  return reader.meta();
+}
 
 Command SnapshotSave() {
   return {"snapshot save",

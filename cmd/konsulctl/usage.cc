@@ -43,7 +43,7 @@ constexpr std::pair<const char*, const char*> kTopics[] = {
     {"Keys and values", "kv txn watch template lock session event"},
     {"Services", "catalog services maint explain dependencies"},
     {"Members", "members join leave force-leave reload monitor debug keyring keygen rtt"},
-    {"Servers", "status info cluster operator snapshot migrate"},
+    {"Servers", "status info cluster operator snapshot backup migrate"},
     {"Datacenters", "replication dr"},
     {"Security", "acl login logout tls audit"},
     {"This program", "version completion man"}};

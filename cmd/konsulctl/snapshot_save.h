@@ -1,0 +1,20 @@
+// Downloads a snapshot archive from the servers.
+#ifndef KONSUL_CMD_KONSULCTL_SNAPSHOT_SAVE_H_
+#define KONSUL_CMD_KONSULCTL_SNAPSHOT_SAVE_H_
+
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "cmd/konsulctl/api.h"
+#include "cmd/konsulctl/snapshot_reader.h"
+
+namespace konsul::ctl {
+
+// `path` appears only once the whole archive is verified and on disk. Suspends.
+absl::StatusOr<archive::Meta> SaveSnapshot(Api& api, const std::string& path,
+                                           std::vector<http::QueryParameter> query);
+
+}  // namespace konsul::ctl
+
+#endif  // KONSUL_CMD_KONSULCTL_SNAPSHOT_SAVE_H_
