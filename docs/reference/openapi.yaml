@@ -36,6 +36,7 @@ tags:
   - {name: agent, description: 'Local agent; docs/reference/api/agent.md, docs/reference/metrics.md.'}
   - {name: operator, description: Consul-compatible operator API; docs/reference/api/operator.md.}
   - {name: acl, description: Access control; docs/reference/api/acl.md.}
+  - {name: replication, description: Replication between datacenters and disaster recovery; docs/reference/api/replication.md.}
   - {name: cluster, description: Konsul-specific cluster management; docs/reference/api/cluster.md.}
 
 paths:
@@ -66,7 +67,7 @@ paths:
         - {name: separator, in: query, description: 'With `keys`: truncate names after the first separator.', schema: {type: string}, example: /}
       responses:
         '200':
-          description: The matching entries, key names or raw value.
+          description: The matching entries, key names or raw value. A replica adds X-Konsul-Replication-Lag (docs/reference/api/replication.md).
           headers: &readHeaders
             X-Consul-Index: {$ref: '#/components/headers/X-Consul-Index'}
             X-Consul-KnownLeader: {$ref: '#/components/headers/X-Consul-KnownLeader'}
@@ -763,14 +764,14 @@ paths:
         - $ref: '#/components/parameters/pretty'
       responses:
         '200':
-          description: A list with one name.
+          description: This datacenter, then the others by median round-trip time.
           content:
             application/json:
               schema: {type: array, items: {type: string}}
               examples:
                 own: {value: [dc1]}
         '500':
-          description: Another datacenter was requested.
+          description: The requested datacenter is unknown or unreachable.
           content:
             text/plain:
               schema: {type: string}
@@ -1469,7 +1470,7 @@ paths:
       summary: List the gossip members known to the agent.
       x-permission: node:read
       parameters:
-        - {name: wan, in: query, description: 'If non-empty, append the datacenter to names.', schema: {type: string}, example: '1'}
+        - {name: wan, in: query, description: 'If non-empty, list the servers of all datacenters as NODE.DATACENTER.', schema: {type: string}, example: '1'}
         - $ref: '#/components/parameters/filter'
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
@@ -1892,14 +1893,14 @@ paths:
 
   /v1/agent/join/{address}:
     parameters:
-      - {name: address, in: path, required: true, description: A member's gossip address; the default port is 8301., schema: {type: string}}
+      - {name: address, in: path, required: true, description: "A member's gossip address; the default port is 8301, or 8302 with `wan`.", schema: {type: string}}
     put:
       tags: [agent]
       operationId: agentJoin
       summary: Join a gossip pool through a member's address.
       x-permission: agent:write
       parameters:
-        - {name: wan, in: query, description: Rejected if non-empty; only one datacenter is supported., schema: {type: string}, example: ''}
+        - {name: wan, in: query, description: 'If non-empty, join the WAN pool. Servers only.', schema: {type: string}, example: ''}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
       responses:
@@ -1911,7 +1912,7 @@ paths:
             text/plain:
               schema: {type: string}
               examples:
-                no such pool: {value: 'there is one datacenter only, and no pool of several'}
+                no such pool: {value: 'this server has no WAN pool: its ports.serf_wan is -1'}
       x-tried:
         - {step: 1330, name: joined, target: /v1/agent/join/127.0.0.2, status: 200}
         - {step: 1331, name: no such pool, target: '/v1/agent/join/127.0.0.2?wan=1', status: 500}
@@ -1939,6 +1940,7 @@ paths:
       x-permission: operator:write
       parameters:
         - {name: prune, in: query, description: Also remove the member from the member list., allowEmptyValue: true, schema: {type: string}, example: ''}
+        - {name: wan, in: query, description: The name is NODE.DATACENTER in the WAN pool., allowEmptyValue: true, schema: {type: string}, example: ''}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
       responses:
@@ -1963,7 +1965,7 @@ paths:
       parameters: *plain
       responses:
         '200':
-          description: Coordinates of this node and the members it has probed.
+          description: Coordinates of this server and the servers it has probed, in each datacenter.
           content:
             application/json:
               schema: {type: array, items: {$ref: '#/components/schemas/DatacenterCoordinates'}}
@@ -2063,7 +2065,7 @@ paths:
   /v1/operator/keyring:
     parameters:
       - {name: relay-factor, in: query, description: Has no effect., schema: {type: string}, example: '0'}
-      - {name: local-only, in: query, description: Has no effect., schema: {type: string}, example: 'true'}
+      - {name: local-only, in: query, description: '`true` limits the request to this datacenter.', schema: {type: string}, example: 'true'}
       - $ref: '#/components/parameters/dc'
       - $ref: '#/components/parameters/pretty'
     get:
@@ -2073,7 +2075,7 @@ paths:
       x-permission: keyring:read
       responses:
         '200':
-          description: The keyring of this datacenter's pool.
+          description: One keyring per datacenter, this one first.
           content:
             application/json:
               schema: {type: array, items: {$ref: '#/components/schemas/Keyring'}}
@@ -3929,7 +3931,7 @@ paths:
       operationId: aclReplication
       summary: Read the status of ACL replication.
       x-permission: anyone
-      responses: {'200': {description: Replication is always disabled., content: {application/json: {schema: {type: object, properties: {Enabled: {type: boolean}, Running: {type: boolean}}}}}}, default: *aclError}
+      responses: {'200': {description: Enabled only in a secondary datacenter., content: {application/json: {schema: {$ref: '#/components/schemas/AclReplication'}}}}, default: *aclError}
       x-untried: tests/cluster/test_acl.py
 
   /v1/acl/templated-policies:
@@ -3993,6 +3995,253 @@ paths:
       responses: {'200': {description: The token is set. Empty body.}, default: *aclError}
       x-untried: tests/cluster/test_acl.py
 
+  /v1/operator/replication:
+    parameters: *plain
+    get:
+      tags: [replication]
+      operationId: replicationStatus
+      summary: Read the state and lag of each replication stream.
+      x-permission: operator:read
+      responses:
+        '200':
+          description: The roles and incoming streams of this datacenter.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ReplicationStatus'}}}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_acl_matrix.py
+
+  /v1/operator/replication/kv:
+    parameters: *plain
+    get:
+      tags: [replication]
+      operationId: replicationRuleList
+      summary: List the replicated KV prefixes.
+      x-permission: operator:read
+      parameters:
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The rules that include this datacenter.
+          content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/ReplicationRule'}}}}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_acl_matrix.py
+    put:
+      tags: [replication]
+      operationId: replicationRulePut
+      summary: Replicate a KV prefix between datacenters.
+      x-permission: operator:write
+      parameters:
+        - $ref: '#/components/parameters/local'
+        - $ref: '#/components/parameters/dry_run'
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/ReplicationRule'}}}}
+      responses:
+        '200':
+          description: Always true.
+          content: {application/json: {schema: {type: boolean}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_acl_matrix.py
+    delete:
+      tags: [replication]
+      operationId: replicationRuleDelete
+      summary: Stop replicating a KV prefix; its keys stay.
+      x-permission: operator:write
+      parameters:
+        - {name: prefix, in: query, required: true, description: The prefix of the rule., schema: {type: string}}
+        - $ref: '#/components/parameters/local'
+        - $ref: '#/components/parameters/dry_run'
+      responses:
+        '200':
+          description: Always true.
+          content: {application/json: {schema: {type: boolean}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404': {description: The prefix has no rule here., content: {text/plain: {schema: {type: string}}}}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_acl_matrix.py
+
+  /v1/operator/replication/roots:
+    parameters: *plain
+    get:
+      tags: [replication]
+      operationId: replicationRootList
+      summary: List the CA certificates of the primary datacenter.
+      x-permission: operator:read
+      parameters:
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: Public certificates in PEM.
+          content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/ReplicationRoot'}}}}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_acl_matrix.py
+
+  /v1/operator/replication/conflicts:
+    parameters: *plain
+    get:
+      tags: [replication]
+      operationId: replicationConflictList
+      summary: List writes that lost a conflict or were lost in a failover.
+      x-permission: operator:read
+      parameters:
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The entries that the token may read, oldest first.
+          headers: {X-Konsul-Conflicts-Dropped: {description: Older entries that exceeded the limit., schema: {type: integer}}}
+          content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/ReplicationConflict'}}}}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_acl_matrix.py
+    delete:
+      tags: [replication]
+      operationId: replicationConflictClear
+      summary: Clear the list of conflicts.
+      x-permission: operator:write
+      parameters:
+        - {name: until, in: query, description: Clear only the entries up to and including this ID., schema: {$ref: '#/components/schemas/Unsigned'}}
+      responses:
+        '200':
+          description: Always true.
+          content: {application/json: {schema: {type: boolean}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_acl_matrix.py
+
+  /v1/operator/replication/verify:
+    parameters: *plain
+    put:
+      tags: [replication]
+      operationId: replicationVerify
+      summary: 'Compare replicas with their sources by digest, and repair them.'
+      x-permission: operator:write
+      parameters:
+        - {name: stream, in: query, description: 'Only this stream: acl, dr or kv:PREFIX.', schema: {type: string}}
+        - {name: source, in: query, description: Only the stream from this datacenter., schema: {type: string}}
+      responses:
+        '200':
+          description: One result per stream.
+          content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/ReplicationVerification'}}}}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_acl_matrix.py
+
+  /v1/operator/replication/accept:
+    parameters: *plain
+    put:
+      tags: [replication]
+      operationId: replicationAccept
+      summary: Let a held stream replace the local rows.
+      x-permission: acl:write
+      parameters:
+        - {name: stream, in: query, required: true, description: 'The held stream: acl, dr or kv:PREFIX.', schema: {type: string}}
+        - {name: source, in: query, description: Only the stream from this datacenter., schema: {type: string}}
+      responses:
+        '200':
+          description: Always true.
+          content: {application/json: {schema: {type: boolean}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_acl_matrix.py
+
+  /v1/operator/replication/promote:
+    parameters: *plain
+    put:
+      tags: [replication]
+      operationId: replicationPromote
+      summary: Make this datacenter the ACL primary.
+      x-permission: acl:write
+      parameters:
+        - $ref: '#/components/parameters/force'
+      responses:
+        '200':
+          description: The status after the handover.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ReplicationStatus'}}}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_acl_matrix.py
+
+  /v1/operator/dr:
+    parameters: *plain
+    get:
+      tags: [replication]
+      operationId: drStatus
+      summary: Read this datacenter's disaster recovery role.
+      x-permission: operator:read
+      responses:
+        '200':
+          description: The role and the state of the pair.
+          content: {application/json: {schema: {$ref: '#/components/schemas/DrStatus'}}}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_acl_matrix.py
+    put:
+      tags: [replication]
+      operationId: drSetup
+      summary: Pair a primary datacenter with a standby.
+      x-permission: acl:write
+      parameters:
+        - $ref: '#/components/parameters/local'
+        - $ref: '#/components/parameters/dry_run'
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/DrPair'}}}}
+      responses:
+        '200':
+          description: Always true.
+          content: {application/json: {schema: {type: boolean}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_acl_matrix.py
+    delete:
+      tags: [replication]
+      operationId: drRemove
+      summary: Dissolve the DR pair; both datacenters become writable.
+      x-permission: acl:write
+      parameters:
+        - $ref: '#/components/parameters/local'
+        - $ref: '#/components/parameters/dry_run'
+      responses:
+        '200':
+          description: Always true.
+          content: {application/json: {schema: {type: boolean}}}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_acl_matrix.py
+
+  /v1/operator/dr/promote:
+    parameters: *plain
+    put:
+      tags: [replication]
+      operationId: drPromote
+      summary: Make this standby the DR primary.
+      x-permission: acl:write
+      parameters:
+        - $ref: '#/components/parameters/force'
+      responses:
+        '200':
+          description: The status after the handover.
+          content: {application/json: {schema: {$ref: '#/components/schemas/DrStatus'}}}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_acl_matrix.py
+
+  /v1/operator/dr/demote:
+    parameters: *plain
+    put:
+      tags: [replication]
+      operationId: drDemote
+      summary: Hand the DR primary role to the standby without losing writes.
+      x-permission: acl:write
+      responses:
+        '200':
+          description: The status after the handover.
+          content: {application/json: {schema: {$ref: '#/components/schemas/DrStatus'}}}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_acl_matrix.py
+
 components:
   securitySchemes:
     token: {type: apiKey, in: header, name: X-Consul-Token, description: The secret ID of an ACL token.}
@@ -4003,7 +4252,7 @@ components:
     X-Consul-LastContact: {description: Milliseconds since the last contact with the leader., schema: {type: integer}}
     X-Consul-Effective-Consistency: {description: The consistency mode used., schema: {type: string, enum: [leader, consistent, stale]}}
   parameters:
-    dc: {name: dc, in: query, description: Datacenter. Any but the server's own returns 500 `No path to datacenter`., schema: {type: string}, example: dc1}
+    dc: {name: dc, in: query, description: The datacenter that serves the request; ignored under /v1/agent. An unknown one returns 500 `No path to datacenter`., schema: {type: string}, example: dc1}
     pretty: {name: pretty, in: query, description: Indent the JSON by 4 spaces., allowEmptyValue: true, schema: {type: string}, example: ''}
     filter: {name: filter, in: query, description: Filter expression (docs/reference/api/filtering.md)., schema: {type: string}, example: ''}
     node_meta: {name: node-meta, in: query, description: 'Filter by node metadata KEY:VALUE. If repeated, all must match.', schema: {type: string}, example: 'rack:r7'}
@@ -4014,6 +4263,9 @@ components:
     index: {name: index, in: query, description: Block until X-Consul-Index exceeds this value., schema: {$ref: '#/components/schemas/Unsigned'}, example: '1'}
     wait: {name: wait, in: query, description: Maximum wait with `index`. Defaults to 5m; capped at 10m., schema: {type: string}, example: 10ms}
     cached: {name: cached, in: query, description: Use the agent's automatically refreshed cache. Ignored by servers. Conflicts with `consistent`., allowEmptyValue: true, schema: {type: string}, example: ''}
+    local: {name: local, in: query, description: Change only the datacenter that serves the request., allowEmptyValue: true, schema: {type: string}}
+    dry_run: {name: dry-run, in: query, description: Check the request in all its datacenters and change nothing., allowEmptyValue: true, schema: {type: string}}
+    force: {name: force, in: query, description: Promote without the old primary; its unreplicated writes are lost., allowEmptyValue: true, schema: {type: string}}
     service_id: {name: id, in: path, required: true, description: Local service ID., schema: {type: string}}
     check_id: {name: id, in: path, required: true, description: Local check ID., schema: {type: string}}
     session: {name: id, in: path, required: true, description: Session ID., schema: {type: string, format: uuid}}
@@ -4520,6 +4772,67 @@ components:
         ApplyTime: {$ref: '#/components/schemas/Timing'}
         SyncTime: {$ref: '#/components/schemas/Timing'}
         SnapshotTime: {$ref: '#/components/schemas/Timing'}
+    AclReplication:
+      type: object
+      properties:
+        Enabled: {type: boolean}
+        Running: {type: boolean, description: False while the stream is held.}
+        SourceDatacenter: {type: string}
+        ReplicationType: {type: string, enum: ['', tokens]}
+        ReplicatedIndex: {type: integer}
+        ReplicatedRoleIndex: {type: integer, description: Equal to ReplicatedIndex.}
+        ReplicatedTokenIndex: {type: integer, description: Equal to ReplicatedIndex.}
+        LastSuccess: {type: string, format: date-time}
+        LastError: {type: string, format: date-time, description: The current time while an error lasts.}
+        LastErrorMessage: {type: string, description: Missing when empty.}
+    ReplicationStream:
+      type: object
+      properties:
+        Stream: {type: string, description: 'acl, dr or kv:PREFIX.'}
+        Source: {type: string}
+        State: {type: string, enum: [syncing, replicating, held, failing]}
+        ReplicatedIndex: {type: integer, description: An index of the source; 0 until a sync completes.}
+        LagMillis: {type: integer, description: Upper bound on staleness; -1 if unknown.}
+        LastSuccess: {type: string, format: date-time}
+        LastError: {type: string}
+        Verified: {type: string, description: End of the last digest comparison in RFC 3339; empty before the first.}
+        Repairs: {type: integer, description: Ranges that verification found different.}
+        Skipped: {type: array, items: {type: string}, description: Rows that could not be stored.}
+    ReplicationStatus:
+      type: object
+      properties:
+        Datacenter: {type: string}
+        Primary: {anyOf: [{$ref: '#/components/schemas/ReplicationRole'}, {type: 'null'}]}
+        DR: {anyOf: [{$ref: '#/components/schemas/ReplicationRole'}, {type: 'null'}]}
+        Streams: {type: array, items: {$ref: '#/components/schemas/ReplicationStream'}}
+        SplitBrain: {type: array, items: {type: string}}
+        Conflicts: {type: integer}
+    ReplicationVerification:
+      type: object
+      properties:
+        Stream: {type: string}
+        Source: {type: string}
+        Equal: {type: boolean, description: Nothing was repaired or skipped.}
+        Repairs: {type: integer}
+    DrPair:
+      type: object
+      required: [Standby]
+      properties:
+        Primary: {type: string, description: Defaults to the datacenter that serves the request.}
+        Standby: {type: string}
+        Witness: {type: string, description: A third datacenter.}
+        Automatic: {type: boolean, description: Fail over without an operator; needs a Witness.}
+        FailoverAfter: {$ref: '#/components/schemas/Duration'}
+    DrStatus:
+      type: object
+      properties:
+        Datacenter: {type: string}
+        Role: {type: string, enum: [primary, standby, witness, promoting, demoted, none]}
+        Writable: {type: boolean}
+        State: {anyOf: [{$ref: '#/components/schemas/ReplicationRole'}, {type: 'null'}]}
+        Replication: {anyOf: [{$ref: '#/components/schemas/ReplicationStream'}, {type: 'null'}]}
+        SplitBrain: {type: array, items: {type: string}}
+        LostWrites: {type: integer}
     # Records, written by net/api/openapi_test.cc.
     AclAuthMethod:
       type: object
@@ -4762,6 +5075,46 @@ components:
         DNS: {type: object, properties: {TTL: {type: string}}}
         CreateIndex: {type: integer}
         ModifyIndex: {type: integer}
+    ReplicationConflict:
+      type: object
+      properties:
+        ID: {type: integer}
+        Kind: {type: string}
+        Type: {type: string}
+        Key: {type: string}
+        Value: {type: [string, 'null'], contentEncoding: base64}
+        Flags: {type: integer}
+        Deleted: {type: boolean}
+        Datacenter: {type: string}
+        Time: {type: string}
+        Winner: {type: string}
+        Index: {type: integer}
+    ReplicationRole:
+      type: object
+      properties:
+        Primary: {type: string}
+        Standby: {type: string}
+        Witness: {type: string}
+        Automatic: {type: boolean}
+        FailoverAfter: {type: string}
+        Epoch: {type: integer}
+        Pending: {type: boolean}
+        Forced: {type: boolean}
+        Previous: {type: string}
+        ReplicatedIndex: {type: integer}
+    ReplicationRoot:
+      type: object
+      properties:
+        ID: {type: string}
+        Certificate: {type: string}
+        Datacenter: {type: string}
+    ReplicationRule:
+      type: object
+      properties:
+        Prefix: {type: string}
+        Mode: {type: string}
+        Writer: {type: string}
+        Datacenters: {type: array, items: {type: string}}
     Service:
       type: object
       properties:
