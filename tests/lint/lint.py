@@ -74,8 +74,12 @@ def clang_tidy(build, sources, headers):
         return stamp.exists()
 
     reached = {each for names in included.values() for each in names}
+    # Precompiled headers count as system headers, on which clang-tidy is silent.
+    precompiled = re.findall(r"<(core/.*?)>", (ROOT / "CMakeLists.txt").read_text())
+    for name in precompiled:
+        precompiled += set(re.findall(r'#include "(core/.*)"', (ROOT / name).read_text())) - set(precompiled)
     for name in included:
-        if name not in reached:
+        if name not in reached or name in precompiled:
             yield lint, name
 
 
