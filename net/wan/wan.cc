@@ -223,7 +223,7 @@ absl::Status Wan::Admit(const rpc::Hello& hello) const {
   if (member && member->state != gossip::State::kLeft &&
       member->profile->id == server::NodeUuid(peer.id))
     return CheckMember(*member->profile);
-  return absl::UnavailableError(
+  return absl::FailedPreconditionError(
       absl::StrCat(peer.name, ".", peer.datacenter, " is not a member of the WAN pool yet"));
 }
 
