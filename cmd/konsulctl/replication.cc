@@ -116,8 +116,8 @@ std::string ForcedText(const object& role) {
   if (!Bool(role, "Forced")) return "";
   return absl::StrCat("\nThe promotion was forced. Last replicated index of ",
                       Text(role, "Previous"), ": ", Number(role, "ReplicatedIndex"),
-                      "\nWhen it returns, `konsulctl dr lost -datacenter=", Text(role, "Previous"),
-                      "` lists its later writes.\n");
+                      "\nOnce it is reachable, `konsulctl dr lost -datacenter=",
+                      Text(role, "Previous"), "` lists its later writes.\n");
 }
 
 absl::StatusOr<Outcome> RunStatus(Api& api, const flags::Parsed& parsed) {

@@ -34,7 +34,11 @@ absl::StatusOr<std::vector<boost::json::object>> EntriesOf(Api& api, const std::
   if (!wan) return all;
   for (const boost::json::object& datacenter : all) {
     for (boost::json::object& entry : Objects(datacenter, "Coordinates")) {
-      if (absl::EqualsIgnoreCase(Text(entry, "Node"), node)) entries.push_back(std::move(entry));
+      // Some versions append the datacenter themselves.
+      const std::string name = Text(entry, "Node");
+      if (absl::EqualsIgnoreCase(name, node) ||
+          absl::EqualsIgnoreCase(absl::StrCat(name, ".", Text(datacenter, "Datacenter")), node))
+        entries.push_back(std::move(entry));
     }
   }
   return entries;

@@ -1,5 +1,6 @@
 #include "cmd/node/federation.h"
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
 #include "cmd/node/common.h"
 #include "cmd/node/pool.h"
@@ -17,6 +18,14 @@ constexpr uint16_t kWanPort = 8302;
 // To the datacenter that the client named, and from there to the ACL primary.
 constexpr char kHopsHeader[] = "Konsul-Hops";
 constexpr size_t kHopsMax = 2;
+
+http::Request WithoutParameters(http::Request request,
+                                std::initializer_list<absl::string_view> names) {
+  std::erase_if(request.query,
+                [&](const auto& each) { return absl::c_linear_search(names, each.key); });
+  request.target = http::BuildTarget(request.path, request.query);
+  return request;
+}
 
 }  // namespace
 
@@ -95,12 +104,13 @@ void Federation::Leave() {
 }
 
 std::string Federation::DestinationOf(const http::Request& request) const {
-  std::string name(request.Query("dc").value_or(""));
-  if (name.empty() &&
-      (request.path == "/v1/catalog/register" || request.path == "/v1/catalog/deregister") &&
+  std::string name;
+  // As in Consul, the body counts more: clients add their default datacenter to every query.
+  if ((request.path == "/v1/catalog/register" || request.path == "/v1/catalog/deregister") &&
       absl::StrContains(request.body, "atacenter")) {
     name = record::ReadText(request.body, "Datacenter").value_or("");
   }
+  if (name.empty()) name = std::string(request.Query("dc").value_or(""));
   absl::AsciiStrToLower(&name);
   return name == node_.options.datacenter || absl::StartsWith(request.path, "/v1/agent/") ? ""
                                                                                           : name;
@@ -110,6 +120,10 @@ http::Response Federation::Handle(const http::Request& request, const http::Hand
   if (wan_ == nullptr) return local(request);
   const std::string named = DestinationOf(request);
   const std::string datacenter = named.empty() ? runtime_.OwnerOf(request) : named;
+  if (datacenter.empty() && !request.body.empty() && request.HasQuery("dc") &&
+      absl::StartsWith(request.path, "/v1/catalog/")) {
+    return local(WithoutParameters(request, {"dc"}));
+  }
   if (datacenter.empty() || !net_api::CheckBrowser(request, node_.options.hosts).ok())
     return local(request);
   if (request.headers.Count(kHopsHeader) >= kHopsMax ||
@@ -129,10 +143,7 @@ http::Response Federation::Handle(const http::Request& request, const http::Hand
 http::Response Federation::Forward(const std::string& datacenter, const http::Request& request) {
   std::string token = api::TokenOf(request);
   if (token.empty() && !request.forwarded) token = node_.tokens.fallback;
-  http::Request passed = request;
-  std::erase_if(passed.query,
-                [](const auto& each) { return each.key == "dc" || each.key == "token"; });
-  passed.target = http::BuildTarget(passed.path, passed.query);
+  http::Request passed = WithoutParameters(request, {"dc", "token"});
   for (const char* name : {"Authorization", "X-Consul-Token", "Host"}) passed.headers.Remove(name);
   passed.headers.Add(kHopsHeader, node_.options.datacenter);
   token = runtime_.PortableToken(token);

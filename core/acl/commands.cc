@@ -88,7 +88,14 @@ absl::Status DeleteOfMethod(Effects& effects, const std::string& method) {
                               keys.emplace_back(key);
                               return true;
                             });
-  for (const std::string& key : keys) KONSUL_RETURN_IF_ERROR(Delete<Record>(effects, key));
+  const bool replica = effects.read().Get(Table::kMeta, kMetaReplica).has_value();
+  for (const std::string& key : keys) {
+    if (replica && std::is_same_v<Record, Token>) {
+      KONSUL_ASSIGN_OR_RETURN(const auto token, state::FindRow<Token>(effects.read(), key));
+      if (token && !token->local) continue;
+    }
+    KONSUL_RETURN_IF_ERROR(Delete<Record>(effects, key));
+  }
   return absl::OkStatus();
 }
 

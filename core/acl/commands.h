@@ -58,6 +58,10 @@ struct Remove {
 state::OutcomeOr Apply(state::Effects& effects, const Store& store);
 state::OutcomeOr Apply(state::Effects& effects, const Remove& remove);
 
+// In Table::kMeta while global tokens belong to another datacenter, so that they outlast a local
+// auth method of the same name as theirs.
+inline constexpr absl::string_view kMetaReplica = "acl.replica";
+
 // Stores a row of the primary datacenter, which has checked it. It takes over a name or secret from
 // a replica whose own change is yet to arrive. Returns why it cannot be stored, or nothing.
 absl::StatusOr<std::string> StoreReplica(state::Effects& effects, const Row& row);

@@ -66,6 +66,9 @@ class Replication {
   using Execute = absl::FunctionRef<absl::StatusOr<std::string>(std::string)>;
   virtual absl::StatusOr<std::string> UnderLease(std::string command, Execute execute) = 0;
 
+  // FailedPrecondition while a DR failover could discard a restored snapshot.
+  virtual absl::Status CheckRestore() const = 0;
+
   // Whether the datacenter replicates anything.
   virtual bool IsConfigured() const = 0;
   // An upper bound on the staleness of the replicated keys at or below `key`, in milliseconds; -1

@@ -173,7 +173,8 @@ Answer Self(Call& call) {
     json.Key("Config");
     json.BeginObject();
     Text("Datacenter", options.datacenter, json);
-    Text("PrimaryDatacenter", options.datacenter, json);
+    const std::string& primary = options.acl.primary_datacenter;
+    Text("PrimaryDatacenter", primary.empty() ? options.datacenter : primary, json);
     Text("NodeName", stats.name, json);
     Text("NodeID", self == members.end() ? "" : self->id, json);
     json.Add("Server", options.server);

@@ -129,7 +129,8 @@ Answer ListDatacenters(Call& call) {
         return;
       auto& servers = all[wan == nullptr ? own : server.datacenter];
       if (const auto coordinate = pool->CoordinateOf(server.name))
-        servers[wan == nullptr ? absl::StrCat(server.name, ".", own) : server.name] = *coordinate;
+        servers[wan == nullptr ? server.name : server.name.substr(0, server.name.rfind('.'))] =
+            *coordinate;
     });
   }
   return api::JsonReply(call.request, [&](JsonWriter& json) {

@@ -15,7 +15,16 @@ namespace {
 using record::JsonReader;
 
 // Who has addresses of both families says so in tags. That of its own family goes before `address`.
-void AddTagged(std::string v4, std::string v6, std::string& address, std::string& other) {
+void AddTagged(absl::FunctionRef<std::string(const std::string&)> tagged, bool wan,
+               std::string& address, std::string& other) {
+  const auto of = [&](const std::string& family) {
+    std::string lan = tagged("lan_" + family);
+    if (!wan) return lan;
+    // Agents fill in the LAN address, which must not hide the one that `wan` has.
+    std::string far = tagged("wan_" + family);
+    return far == lan && !tagged("wan").empty() && tagged("wan") != tagged("lan") ? "" : far;
+  };
+  std::string v4 = of("ipv4"), v6 = of("ipv6");
   if (absl::StrContains(address, ':')) std::swap(v4, v6);
   if (!v4.empty()) address = std::move(v4);
   other = std::move(v6);
@@ -28,8 +37,8 @@ absl::Status ReadNode(const boost::json::value& value, bool wan, Place& place) {
   json.Read("Address", place.node_address);
   json.Read("TaggedAddresses", tagged);
   json.Read("Meta", place.node_meta);
-  AddTagged(tagged[wan ? "wan_ipv4" : "lan_ipv4"], tagged[wan ? "wan_ipv6" : "lan_ipv6"],
-            place.node_address, place.node_other);
+  AddTagged([&](const std::string& tag) { return tagged[tag]; }, wan, place.node_address,
+            place.node_other);
   return json.status();
 }
 
@@ -81,8 +90,18 @@ absl::StatusOr<std::optional<Place>> ReadInstance(const boost::json::value& valu
       if (of_tag != nullptr) JsonReader(*of_tag).Read("Address", address);
       return address;
     };
-    AddTagged(text(wan ? "wan_ipv4" : "lan_ipv4"), text(wan ? "wan_ipv6" : "lan_ipv6"),
-              place.address, place.other);
+    AddTagged(text, wan, place.address, place.other);
+  }
+  // An SRV target must not be the node's name, which other agents would not translate.
+  const auto* of_node = JsonReader(*node).Object("TaggedAddresses");
+  if (wan && place.address.empty() && of_node != nullptr) {
+    std::string lan, far;
+    JsonReader(*of_node).Read("lan", lan);
+    JsonReader(*of_node).Read("wan", far);
+    if (!far.empty() && far != lan) {
+      place.address = std::exchange(place.node_address, lan);
+      place.other = std::exchange(place.node_other, "");
+    }
   }
   uint64_t port = 0;
   uint64_t weight = 1;

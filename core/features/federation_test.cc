@@ -247,6 +247,44 @@ TEST(Federation, TokenThatCollidesWithALocalOneIsSkippedAlone) {
   EXPECT_THAT(b.CursorFrom(a, "acl").skipped, ElementsAre(HasSubstr("has its secret")));
   EXPECT_THAT(b.Say(acl::Remove{Table::kAclTokens, {TokenOf('4', '4', false).id}}),
               HasSubstr("read-only replica"));
+  Settings promoted = b.settings();
+  promoted.acl = {.epoch = 2, .primary = "b", .forced = true, .previous = "a"};
+  b.Say(Configure{promoted});
+  EXPECT_THAT(b.Conflicts(), ElementsAre(absl::StrCat("lost ", TokenOf('3', '1', false).id, "=")));
+}
+
+TEST(Federation, GlobalTokenOutlastsALocalAuthMethodOfTheSameName) {
+  const Role role = {.epoch = 1, .primary = "a"};
+  Site a({.self = "a", .acl = role}), b({.self = "b", .acl = role});
+  acl::AuthMethod method;
+  method.name = "sso";
+  method.type = "jwt";
+  acl::Token global = TokenOf('1', '1', false), local = TokenOf('2', '2', true);
+  global.auth_method = local.auth_method = method.name;
+  for (Site* site : {&a, &b}) ASSERT_EQ(site->Say(acl::Store{.rows = {method}}), "ok");
+  ASSERT_EQ(a.Say(acl::Store{.rows = {global}}), "ok");
+  ASSERT_EQ(b.Say(acl::Store{.rows = {local}}), "ok");
+  b.Pull(a, "acl");
+  b.Say(acl::Remove{Table::kAclMethods, {method.name}});
+  EXPECT_EQ(b.Rows(Table::kAclTokens), 1u);
+  a.Say(acl::Remove{Table::kAclMethods, {method.name}});
+  b.Pull(a, "acl");
+  EXPECT_EQ(b.Rows(Table::kAclTokens), 0u);
+}
+
+TEST(Federation, QueryThatGetsASessionLeavesTheStandby) {
+  Site a({.self = "a", .dr = kPair}), b({.self = "b", .dr = kPair});
+  a.Say(catalog::Register{.node = {.name = "n", .address = "10.0.0.1"}});
+  a.Say(session::Create{{.id = features::SessionId('1'), .node = "n"}});
+  query::PreparedQuery query{
+      .id = TokenOf('1', '1', false).id, .name = "q", .service = {.service = "web"}};
+  ASSERT_EQ(a.Say(query::Store{query, true}), "ok");
+  b.Pull(a, "dr");
+  EXPECT_EQ(b.Rows(Table::kQueries), 1u);
+  query.session = features::SessionId('1');
+  ASSERT_EQ(a.Say(query::Store{query}), "ok");
+  b.Pull(a, "dr");
+  EXPECT_EQ(b.Rows(Table::kQueries), 0u);
 }
 
 TEST(Federation, PoliciesCanSwapNames) {
@@ -277,6 +315,8 @@ TEST(Federation, OnlyNewerRolesOfTheSamePairAreAdopted) {
   Settings settings{.self = "a", .dr = kPair};
   const Role moved = kPair.HandedTo("b");
   Adopt({.dr = {.epoch = 9, .primary = "c", .standby = "a"}}, "", settings);
+  EXPECT_EQ(settings.dr, kPair);
+  Adopt({.dr = {.epoch = 9, .primary = "b", .standby = "a", .pair = "dissolved"}}, "", settings);
   EXPECT_EQ(settings.dr, kPair);
   Adopt({.dr = moved}, "", settings);
   Adopt({.dr = kPair}, "", settings);

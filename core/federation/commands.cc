@@ -5,6 +5,7 @@
 #include "absl/algorithm/container.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
+#include "core/acl/commands.h"
 #include "core/base/mutation.h"
 #include "core/federation/journal.h"
 #include "core/federation/streams.h"
@@ -70,6 +71,11 @@ absl::Status ChangeRole(Effects& effects, const std::string& stream, const std::
                             CursorOf(effects.read(), {stream, after.previous}));
     after.replicated = cursor.complete ? cursor.index : 0;
     after.history = cursor.complete ? cursor.history : "";
+    for (const std::string& row : cursor.skipped_rows) {
+      if (KindOf(row) != nullptr)
+        KONSUL_RETURN_IF_ERROR(
+            AddConflict(effects, "lost", row, {.version = {.stamp = {0, after.previous}}}, self));
+    }
     // It may take back a role that it had begun to hand over; its journal is then still valid.
     if (after.since == 0) after.since = effects.index().value;
     return DeleteCursors(effects, stream);
@@ -106,13 +112,16 @@ absl::StatusOr<bool> Resolve(Effects& effects, const Cursor& cursor, const std::
   return true;
 }
 
-void NoteSkipped(Cursor& cursor, absl::string_view row, const std::string& why) {
-  const std::string name =
-      absl::StrCat(KindOf(row)->noun, " ", absl::Utf8SafeCEscape(row.substr(1)), ": ");
-  std::erase_if(cursor.skipped,
-                [&](const std::string& each) { return absl::StartsWith(each, name); });
-  if (!why.empty() && cursor.skipped.size() < Cursor::kSkippedMax)
-    cursor.skipped.push_back(name + why);
+void NoteSkipped(Cursor& cursor, const std::string& row, const std::string& why) {
+  cursor.skipped.resize(cursor.skipped_rows.size());
+  if (const auto at = absl::c_find(cursor.skipped_rows, row); at != cursor.skipped_rows.end()) {
+    cursor.skipped.erase(cursor.skipped.begin() + (at - cursor.skipped_rows.begin()));
+    cursor.skipped_rows.erase(at);
+  }
+  if (why.empty() || cursor.skipped.size() >= Cursor::kSkippedMax) return;
+  cursor.skipped.push_back(
+      absl::StrCat(KindOf(row)->noun, " ", absl::Utf8SafeCEscape(row.substr(1)), ": ", why));
+  cursor.skipped_rows.push_back(row);
 }
 
 }  // namespace
@@ -149,6 +158,9 @@ state::OutcomeOr Apply(Effects& effects, const Configure& configure) {
     if (old == nullptr && rule.writer != after.self)
       KONSUL_RETURN_IF_ERROR(ReleaseLocks(effects, rule.prefix));
   }
+  const bool replica = after.acl.epoch > 0 && !after.acl.IsLedBy(after.self);
+  KONSUL_RETURN_IF_ERROR(replica ? effects.Put(Table::kMeta, acl::kMetaReplica, "1")
+                                 : effects.Delete(Table::kMeta, acl::kMetaReplica));
   KONSUL_RETURN_IF_ERROR(effects.Put(Settings::kTable, after.Key(), record::Encode(after)));
   if (before.dr.IsLedBy(after.self) && after.dr.standby == after.self)
     KONSUL_RETURN_IF_ERROR(ReleaseLocks(effects, ""));
@@ -169,6 +181,11 @@ state::OutcomeOr Apply(Effects& effects, const Replicate& replicate) {
   KONSUL_ASSIGN_OR_RETURN(const Cursor stored, CursorOf(effects.read(), *inflow));
   if (cursor.version++ != stored.version || cursor.restored != stored.restored)
     return Outcome::No();
+  // A restore may have brought locks, whose sessions would delete replicated keys.
+  if (!stored.complete && cursor.stream != kAclStream) {
+    const Rule* rule = RuleOf(settings, cursor.stream);
+    KONSUL_RETURN_IF_ERROR(ReleaseLocks(effects, rule == nullptr ? "" : rule->prefix));
+  }
   bool changed = false;
   for (const Change& change : replicate.changes) {
     const Kind* kind = KindOf(change.row);

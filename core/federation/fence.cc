@@ -127,8 +127,15 @@ state::OutcomeOr ApplyFenced(state::Effects& effects, absl::string_view command,
   if (std::string refusal = RefusalOf(settings, writes); !refusal.empty())
     return state::Outcome::Refused(std::move(refusal));
   KONSUL_ASSIGN_OR_RETURN(state::Outcome outcome, apply());
-  // A write that changes nothing here must still win over older ones from elsewhere.
   for (const Write& write : writes) {
+    if (write.table == Table::kQueries && effects.read().Get(write.table, write.key)) {
+      // A query that got a session is no longer replicated.
+      KONSUL_ASSIGN_OR_RETURN(const std::string portable,
+                              PortableOf(effects.read(), RowId(write.table, write.key)));
+      if (portable.empty())
+        KONSUL_RETURN_IF_ERROR(NoteWrite(effects, write.table, write.key, true));
+    }
+    // A write that changes nothing here must still win over older ones from elsewhere.
     const Rule* rule = RuleOf(settings, StreamOfRow(settings, write.table, write.key));
     const std::string row = RowId(write.table, write.key);
     if (!outcome.success || write.prefix || rule == nullptr || !rule->is_shared() ||

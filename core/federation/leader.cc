@@ -79,13 +79,23 @@ absl::Status Runtime::FollowConfiguration(const Settings& settings) {
 absl::Status Runtime::FailOver(const Settings& settings, Instant& fenced) {
   const Instant now = node_.env.clock.Now();
   const std::string& self = settings.self;
-  if (settings.acl.pending && settings.acl.forced && settings.acl.primary == self)
-    return TakeOver(node_, kAclStream, settings.acl.epoch, true);
-  const Role& dr = settings.dr;
+  const Role &acl = settings.acl, &dr = settings.dr;
+  const auto is_lost = [&](const std::string& datacenter) {
+    const Peer* peer = PeerOf(datacenter);
+    return dr.automatic && dr.Pairs(datacenter) && peer != nullptr &&
+           now - peer->since >= dr.failover_after;
+  };
+  // The old primary may have failed after it had handed over only the DR role.
+  if (acl.pending && acl.primary == self &&
+      (acl.forced || (dr.IsLedBy(self) && is_lost(acl.previous) &&
+                      HasCopy(*node_.store.Read(), settings, kAclStream)))) {
+    return TakeOver(node_, kAclStream, acl.epoch, true);
+  }
   const bool promoting = dr.pending && dr.primary == self;
   if (promoting && dr.forced) {
     const Peer* witness = PeerOf(dr.witness);
-    if (witness != nullptr && witness->dr.epoch == dr.epoch && witness->dr.primary == self)
+    if (witness != nullptr && witness->dr.pair == dr.pair && witness->dr.epoch == dr.epoch &&
+        witness->dr.primary == self)
       fenced = std::min(fenced, now);
     return dr.witness.empty() || now >= fenced + kLeaseWait
                ? TakeOver(node_, kDrStream, dr.epoch, true)
@@ -93,8 +103,7 @@ absl::Status Runtime::FailOver(const Settings& settings, Instant& fenced) {
   }
   if (!dr.automatic || !dr.Pairs(self) || dr.IsLedBy(self)) return absl::OkStatus();
   const std::string& other = promoting ? dr.previous : dr.primary;
-  const Peer* peer = PeerOf(other);
-  if (peer == nullptr || now - peer->since < dr.failover_after) return absl::OkStatus();
+  if (!is_lost(other)) return absl::OkStatus();
   // A primary that has begun to hand over still has all the data.
   KONSUL_ASSIGN_OR_RETURN(const Cursor cursor,
                           CursorOf(*node_.store.Read(), {std::string(kDrStream), other}));

@@ -78,6 +78,16 @@ absl::Status Force(Call& call, Which which, Role role) {
       .status();
 }
 
+absl::Status CheckInSync(Call& call, const Inflow& inflow) {
+  KONSUL_ASSIGN_OR_RETURN(const Cursor cursor, CursorOf(*call.node.store.Read(), inflow));
+  if (cursor.complete && cursor.refusal.empty() && cursor.skipped.empty()) return absl::OkStatus();
+  const std::string why = !cursor.refusal.empty()  ? cursor.refusal
+                          : cursor.skipped.empty() ? "the first comparison is not finished"
+                                                   : "it would lose " + cursor.skipped.front();
+  return Refused(call.node.options.datacenter, " is not in sync with ", inflow.source, " (stream ",
+                 inflow.stream, "): ", why, "; nothing was changed");
+}
+
 absl::Status Promote(Call& call, Which which, absl::string_view stream) {
   KONSUL_ASSIGN_OR_RETURN(const Settings now, Current(call));
   const Role* role = RoleOf(now, stream);
@@ -89,18 +99,22 @@ absl::Status Promote(Call& call, Which which, absl::string_view stream) {
   const bool begun = role->pending && role->primary == now.self;
   const Role next = begun ? *role : role->HandedTo(now.self);
   if (role->IsLedBy(now.self)) {
+    if (force && now.acl.pending && now.acl.primary == now.self)
+      return Promote(call, &Settings::acl, kAclStream);
     if (!force || Runtime::Of(call.node).SplitBrain().empty()) return absl::OkStatus();
     KONSUL_RETURN_IF_ERROR(Force(call, which, next));
     return AwaitHandover(call, which, next.epoch);
   }
-  KONSUL_ASSIGN_OR_RETURN(const Cursor cursor,
-                          CursorOf(*call.node.store.Read(), {std::string(stream), next.previous}));
-  // A former primary has data even if it has not replicated since.
-  const bool has_data = !cursor.verified.empty() || role->since > 0 || role->previous == now.self;
-  if (force ? !has_data
-            : !begun && (!cursor.complete || !cursor.refusal.empty() || role->pending)) {
+  if (force && !HasCopy(*call.node.store.Read(), now, stream))
     return Refused(now.self, " is not in sync with ", next.previous,
-                   cursor.refusal.empty() ? "" : ": ", cursor.refusal, "; nothing was changed");
+                   " and never was; nothing was changed");
+  if (!force && !begun) {
+    if (role->pending)
+      return Refused("the role is moving to ", role->primary,
+                     ": wait for that, or promote with -force");
+    KONSUL_RETURN_IF_ERROR(CheckInSync(call, {std::string(stream), next.previous}));
+    if (now.acl.primary == next.previous)
+      KONSUL_RETURN_IF_ERROR(CheckInSync(call, {std::string(kAclStream), next.previous}));
   }
   const absl::Status fenced = begun           ? absl::OkStatus()
                               : role->pending ? Refused("")

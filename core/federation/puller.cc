@@ -42,13 +42,16 @@ class Puller {
     KONSUL_RETURN_IF_ERROR(page.status());
     KONSUL_ASSIGN_OR_RETURN(const std::string objection, ObjectionTo(*page));
     if (!objection.empty())
-      return Refuse(absl::StrCat(objection, "; `konsulctl replication accept` lets it"), true);
+      return Refuse(absl::StrCat(objection, "; run `konsulctl replication accept ", inflow_.stream,
+                                 "` to allow that"),
+                    true);
 
     const Cursor before = cursor_;
     if (page->reset || page->cluster != cursor_.cluster) {
       cursor_.complete = false;
       cursor_.scan.clear();
       cursor_.skipped.clear();
+      cursor_.skipped_rows.clear();
       scan_.reset();
     }
     cursor_.source = inflow_.source;
@@ -170,10 +173,8 @@ class Puller {
     const bool repairs = cursor_.complete, ends = page.until.empty();
     if (!repairs) cursor_.scan = page.until;
     if (ends) cursor_.complete = true;
-    if (ends && from_start_) {
-      cursor_.verification = settings_.verifications;
-      cursor_.verified = record::FormatRfc3339(node_.env.clock.WallNow());
-    }
+    if (ends && from_start_) cursor_.verification = settings_.verifications;
+    if (ends) cursor_.verified = record::FormatRfc3339(node_.env.clock.WallNow());
     if (ends || !changes.empty()) KONSUL_RETURN_IF_ERROR(Commit(std::move(changes), repairs));
     scan_ = ends ? std::nullopt : std::optional(page.until);
     if (ends) verify_at_ = node_.env.After(options_.verify_interval);

@@ -23,6 +23,7 @@ Role Role::HandedTo(const std::string& datacenter) const {
           .primary = datacenter,
           .standby = standby == datacenter ? primary : standby,
           .witness = witness,
+          .pair = pair,
           .automatic = automatic,
           .failover_after = failover_after,
           .pending = true,

@@ -23,6 +23,7 @@ struct Role {
   uint64_t epoch = 0;  // 0: there is no such role
   std::string primary;
   std::string standby, witness;  // of the DR role only
+  std::string pair;              // likewise: another after each setup, whose epochs begin again
   bool automatic = false;
   Duration failover_after{};
   // `previous` may no longer write, and `primary` may not write yet.
@@ -42,6 +43,9 @@ struct Role {
   bool Pairs(const std::string& datacenter) const {
     return epoch > 0 && (primary == datacenter || standby == datacenter);
   }
+  bool HasMembersOf(const Role& other) const {
+    return Pairs(other.primary) && Pairs(other.standby) && witness == other.witness;
+  }
   bool Supersedes(const Role& other) const;
   // The pending role by which `datacenter` takes over.
   Role HandedTo(const std::string& datacenter) const;
@@ -54,7 +58,7 @@ struct Role {
         Field("Epoch", &Role::epoch, 5), Field("Pending", &Role::pending, 6),
         Field("Forced", &Role::forced, 7), Field("Previous", &Role::previous, 8),
         Field("ReplicatedIndex", &Role::replicated, 9), Hidden(&Role::history, 10),
-        Hidden(&Role::since, 11));
+        Hidden(&Role::since, 11), Hidden(&Role::pair, 12));
   }
   friend bool operator==(const Role&, const Role&) = default;
 };
@@ -117,7 +121,7 @@ struct Cursor {
   bool accepted = false;             // the next source may replace existing rows
   std::string refusal;               // why nothing is replicated
   bool held = false;                 // the refusal lasts until an operator accepts
-  std::vector<std::string> skipped;
+  std::vector<std::string> skipped, skipped_rows;  // for people, and their RowIds
   uint64_t repairs = 0;
   uint64_t verification = 0;  // Settings::verifications when the last comparison began
   std::string verified;       // when it ended, in RFC 3339
@@ -133,7 +137,7 @@ struct Cursor {
         record::Bytes("", &Cursor::scan, 9), Hidden(&Cursor::accepted, 10),
         Hidden(&Cursor::refusal, 11), Hidden(&Cursor::held, 12), Hidden(&Cursor::skipped, 13),
         Hidden(&Cursor::repairs, 14), Hidden(&Cursor::verification, 15),
-        Hidden(&Cursor::verified, 16));
+        Hidden(&Cursor::verified, 16), Hidden(&Cursor::skipped_rows, 17));
   }
   friend bool operator==(const Cursor&, const Cursor&) = default;
 };

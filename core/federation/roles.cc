@@ -3,6 +3,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/api/execute.h"
 #include "core/federation/commands.h"
+#include "core/federation/streams.h"
 
 namespace konsul::federation {
 namespace {
@@ -16,13 +17,13 @@ void Take(const Role& theirs, Role& ours) {
 }
 
 // If the DR primary was also the ACL primary, both move together.
-void MoveAclsWithDr(const Settings& before, Settings& after) {
+void MoveAclsWithDr(const state::ReadTxn& txn, const Settings& before, Settings& after) {
   const Role& dr = after.dr;
   Role& acl = after.acl;
   if (acl.epoch == 0 || before.dr.epoch == 0 || !dr.Supersedes(before.dr)) return;
-  if (before.dr.IsLedBy(after.self) && dr.primary != after.self && acl.IsLedBy(after.self))
+  if (before.dr.IsLedBy(after.self) && dr.pending && !dr.forced && acl.IsLedBy(after.self))
     Take(acl.HandedTo(dr.primary), acl);
-  if (!dr.IsLedBy(after.self) || !dr.forced) return;
+  if (!dr.IsLedBy(after.self) || !dr.forced || !HasCopy(txn, before, kAclStream)) return;
   if (acl.primary == dr.previous) Take(acl.HandedTo(after.self), acl);
   if (acl.primary == after.self && acl.pending) acl.pending = false, acl.forced = true;
 }
@@ -43,7 +44,7 @@ absl::StatusOr<Settings> Update(api::Node& node,
     Settings after = before;
     KONSUL_RETURN_IF_ERROR(change(after));
     if (after == before) return after;
-    MoveAclsWithDr(before, after);
+    MoveAclsWithDr(*node.store.Read(), before, after);
     KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome,
                             api::ExecuteAsServer(node, Configure{after}));
     if (!outcome.success) continue;
@@ -60,6 +61,14 @@ absl::StatusOr<Settings> Update(api::Node& node,
   return absl::UnavailableError("the replication settings keep changing: try again");
 }
 
+bool HasCopy(const state::ReadTxn& txn, const Settings& settings, absl::string_view stream) {
+  const Role* role = RoleOf(settings, stream);
+  if (role == nullptr) return false;
+  // A former primary has the data even if it has not replicated since.
+  return role->since > 0 || role->previous == settings.self ||
+         !CursorOf(txn, {std::string(stream)}).value_or(Cursor()).verified.empty();
+}
+
 void Adopt(const Contact& theirs, const std::string& configured, Settings& settings) {
   // As in Consul, a datacenter without primary_datacenter is its own primary; it takes part once
   // another one follows it.
@@ -69,13 +78,15 @@ void Adopt(const Contact& theirs, const std::string& configured, Settings& setti
       settings.acl.epoch > 0 || named || (!configured.empty() && theirs.acl.epoch > 1);
   if (takes_part && theirs.acl.Supersedes(settings.acl)) Take(theirs.acl, settings.acl);
   const Role& dr = settings.dr;
-  const bool same_pair =
-      dr.Pairs(theirs.dr.primary) && dr.Pairs(theirs.dr.standby) && dr.witness == theirs.dr.witness;
+  const bool same_pair = dr.HasMembersOf(theirs.dr) && dr.pair == theirs.dr.pair;
   if (same_pair && theirs.dr.Supersedes(dr)) Take(theirs.dr, settings.dr);
 }
 
 std::string SplitBrainOf(absl::string_view what, const std::string& self, const Role& ours,
                          const std::string& peer, const Role& theirs) {
+  if (ours.pair != theirs.pair)
+    return absl::StrCat(self, " and ", peer,
+                        " have different setups of their DR pair; run `dr setup` again");
   if (ours.epoch == 0 || ours.epoch != theirs.epoch || ours.primary == theirs.primary) return "";
   return absl::StrCat("two ", what, " primaries at epoch ", ours.epoch, ": ", self, " follows ",
                       ours.primary, " and ", peer, " follows ", theirs.primary,

@@ -20,6 +20,10 @@ inline constexpr Duration kLease = 10s, kLeaseWait = 12s;
 // `change` and of server::Consensus.
 absl::StatusOr<Settings> Update(api::Node& node, absl::FunctionRef<absl::Status(Settings&)> change);
 
+// Whether this datacenter has ever had all of the stream, so that it can be forced to take over.
+// Suspends as `txn` does.
+bool HasCopy(const state::ReadTxn& txn, const Settings& settings, absl::string_view stream);
+
 // Takes the roles of another datacenter where they are newer. `configured` is primary_datacenter.
 void Adopt(const Contact& theirs, const std::string& configured, Settings& settings);
 

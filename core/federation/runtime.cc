@@ -305,7 +305,7 @@ bool Runtime::HasLease(const Role& dr) const {
   if (dr.witness.empty() || mutation::On(Mutation::kLeaseIgnored)) return true;
   return absl::c_any_of(std::array{&dr.standby, &dr.witness}, [&](const std::string* name) {
     const Peer* peer = PeerOf(*name);
-    return peer != nullptr && peer->dr.epoch == dr.epoch &&
+    return peer != nullptr && peer->dr.pair == dr.pair && peer->dr.epoch == dr.epoch &&
            peer->dr.IsLedBy(node_.options.datacenter) &&
            node_.env.clock.Now() < peer->leased + kLease;
   });
@@ -351,6 +351,15 @@ absl::StatusOr<std::string> Runtime::UnderLease(std::string command, Execute exe
   if (HasLease(now.dr)) return result;
   return absl::UnavailableError(
       "The DR primary lost its lease during the write, which may or may not survive");
+}
+
+absl::Status Runtime::CheckRestore() const {
+  const Settings now = settings();
+  const bool unleased = now.dr.IsLedBy(now.self) && !HasLease(now.dr);
+  if (!unleased && !(now.dr.Pairs(now.self) && now.dr.pending)) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      "The DR primary is changing or has no lease, so a restore could be lost: see `konsulctl dr "
+      "status`");
 }
 
 std::vector<std::string> Runtime::SplitBrain() const {

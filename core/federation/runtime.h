@@ -69,6 +69,7 @@ class Runtime final : public api::Replication {
   bool CatchUp() override;
   std::string PortableToken(const std::string& secret) const override;
   absl::StatusOr<std::string> UnderLease(std::string command, Execute execute) override;
+  absl::Status CheckRestore() const override;
   bool IsConfigured() const override;
   std::optional<int64_t> LagOf(absl::string_view key, bool prefix) override;
   std::vector<Reading> Readings() override;

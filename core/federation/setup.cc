@@ -176,13 +176,15 @@ absl::StatusOr<Role> ReadPair(const Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const boost::json::value body, record::ParseJson(call.request.body));
   Role role{.epoch = 1, .failover_after = 15s};
   record::JsonReader reader(body);
-  reader.Known({"Primary", "Standby", "Witness", "Automatic", "FailoverAfter"});
+  reader.Known({"Primary", "Standby", "Witness", "Automatic", "FailoverAfter", "ID"});
+  reader.Read("ID", role.pair);
   reader.Read("Primary", role.primary);
   reader.Read("Standby", role.standby);
   reader.Read("Witness", role.witness);
   reader.Read("Automatic", role.automatic);
   reader.Read("FailoverAfter", role.failover_after);
   KONSUL_RETURN_IF_ERROR(reader.status());
+  if (role.pair.size() > 64) return Invalid("ID has at most 64 bytes");
   if (role.primary.empty()) role.primary = call.node.options.datacenter;
   if (role.standby.empty()) return Invalid("Standby must name a datacenter");
   for (std::string* name : {&role.primary, &role.standby, &role.witness}) {
@@ -217,19 +219,24 @@ absl::Status SetPair(const api::Node& node, const Role& role, Settings& settings
                    ", and locks cannot hold on a standby: release them first");
   }
   if (dr.epoch == 0) dr = role;
+  dr.pair = role.pair;
   dr.automatic = role.automatic;
   dr.failover_after = role.failover_after;
   return absl::OkStatus();
 }
 
 Answer PutPair(Call& call) {
-  KONSUL_ASSIGN_OR_RETURN(const Role role, ReadPair(call));
+  KONSUL_ASSIGN_OR_RETURN(Role role, ReadPair(call));
+  KONSUL_ASSIGN_OR_RETURN(const Settings now, Current(call));
+  if (role.pair.empty()) role.pair = now.dr.pair;
+  if (role.pair.empty() && !call.request.HasQuery("local")) role.pair = call.node.ids.NewUuid();
   const std::string body = api::JsonReply(call.request, [&](record::JsonWriter& json) {
                              json.BeginObject();
                              json.Add("Primary", role.primary);
                              json.Add("Standby", role.standby);
                              json.Add("Witness", role.witness);
                              json.Add("Automatic", role.automatic);
+                             json.Add("ID", role.pair);
                              json.Add("FailoverAfter", role.failover_after.count());
                              json.EndObject();
                            }).body;

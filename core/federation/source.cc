@@ -170,6 +170,9 @@ absl::StatusOr<Page> ServePull(api::Node& node, state::WatchIndex& watches, cons
   page.reset =
       pull.history != page.history || pull.sequence < head.floor || pull.sequence > head.sequence;
   if (page.reset) page.index = std::max(since, head.index);
+  // Comparing rows shows no deletions, and a shared key that one side lacks is not deleted for
+  // that.
+  if (page.reset && pull.shared) page.sequence = head.floor;
   Pager pager(tables, options, settings, pull);
   if (!page.reset) KONSUL_RETURN_IF_ERROR(pager.AddChanges(head, page));
   if (page.at_head && pull.scans) KONSUL_RETURN_IF_ERROR(pager.AddRange(page));

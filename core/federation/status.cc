@@ -68,7 +68,7 @@ void Write(const Report& report, JsonWriter& json) {
   json.Add("Source", report.inflow.source);
   json.Add("State", cursor.held             ? "held"
                     : !report.error.empty() ? "failing"
-                    : cursor.complete       ? "replicating"
+                    : report.lag >= 0       ? "replicating"
                                             : "syncing");
   json.Add("ReplicatedIndex", cursor.complete ? cursor.index : 0);
   report.lag < 0 ? json.Add("LagMillis", -1.0) : json.Add("LagMillis", report.lag);

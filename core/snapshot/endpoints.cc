@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/api/endpoint.h"
+#include "core/api/federation.h"
 #include "core/api/reply.h"
 #include "core/archive/reader.h"
 #include "core/archive/writer.h"
@@ -153,6 +154,8 @@ Answer RestoreReceived(Call& call) {
     return api::JsonReply(
         call.request, [&](JsonWriter& json) { WritePreview(file->meta().point, preview, json); });
   }
+  if (call.node.replication != nullptr)
+    KONSUL_RETURN_IF_ERROR(call.node.replication->CheckRestore());
   KONSUL_RETURN_IF_ERROR(RestoreFile(call.node, *file));
   return Response();
 }

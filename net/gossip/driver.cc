@@ -166,7 +166,10 @@ absl::Status Driver::CheckPool(const std::vector<News>& news) const {
     if (each.profile == nullptr) continue;
     const std::string& datacenter = each.profile->datacenter;
     if (!options_.datacenter.empty() && !absl::EqualsIgnoreCase(datacenter, options_.datacenter)) {
-      return differ(each, "datacenter", datacenter, options_.datacenter);
+      const absl::Status other = differ(each, "datacenter", datacenter, options_.datacenter);
+      if (!absl::EndsWith(each.name, "." + datacenter)) return other;
+      return absl::FailedPreconditionError(absl::StrCat(
+          other.message(), ": to federate, join the WAN port (8302), not the LAN port"));
     }
     if (options_.admit && IsUp(each.state)) KONSUL_RETURN_IF_ERROR(options_.admit(*each.profile));
     const std::string theirs = ClusterOf(*each.profile);
