@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "cmd/node/agent.h"
+#include "cmd/node/signal.h"
 #include "core/base/check.h"
 
 namespace konsul::cluster {
@@ -100,6 +101,9 @@ void Cluster::Start(Agent& agent) {
   if (agent.host->running()) return;
   agent.host->Start([this, &agent](env::Env env) {
     agent.options.retry_join = Addresses(*agent.host);
+    // Without one, an agent takes a spurious wake-up for the request to stop.
+    node::Stop stop(env.scheduler);
+    agent.options.stop = &stop;
     const absl::Status end = node::RunAgent(env, agent.options);
     KONSUL_CHECK(end.ok() || absl::IsCancelled(end), "an agent ended by itself: ", end.ToString());
   });

@@ -186,6 +186,7 @@ void Run::InjectDueFaults() {
     }
     const bool asked = experiment_.liveness.progress > Duration::zero();
     if (changed && asked) availability_.OnDamage(context_.Now(), DamageNow());
+    for (const auto& workload : workloads_) workload->FaultsChanged(director_.Running());
   }
   ArmDirector();
 }
@@ -296,6 +297,7 @@ void Run::Heal() {
     injector_.Apply(injection);
   }
   injector_.HealEverything();
+  for (const auto& workload : workloads_) workload->FaultsChanged({});
   if (experiment_.liveness.core_first && !experiment_.blast_radius.damage_anywhere) HealCore();
   if (failed()) return;
   context_.Phase("all is healed");

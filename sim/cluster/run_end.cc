@@ -10,6 +10,7 @@
 #include "absl/strings/str_join.h"
 #include "sim/checkers/resources.h"
 #include "sim/cluster/run.h"
+#include "sim/workloads/federation_client.h"
 
 namespace konsul::cluster {
 namespace {
@@ -25,6 +26,26 @@ constexpr uint64_t kEntriesMeanwhile = 4096;
 constexpr uint64_t kEarlySegments = 8;
 // Bytes that a log entry and a row take beside the value.
 constexpr uint64_t kOverhead = 1024;
+// From one datacenter to another: ACLs, a mirrored and a shared prefix.
+constexpr size_t kStreamsPerPair = 3;
+
+// Each server has a link to each other datacenter, and leaders wait there for changes.
+void AllowFederation(const chaos::Experiment& experiment, size_t servers,
+                     checkers::ResourceLimits& limits) {
+  const size_t others = experiment.datacenters.size() - 1;
+  for (const char* one : {"gossip-accept", "gossip-packets", "gossip-peers", "replication",
+                          "replication-leader", "wan", "wan-gossip", "wan-join"}) {
+    ++limits.fibers[one];
+  }
+  for (const char* each : {"health", "server link", "wan-contact", "wan-link"}) {
+    limits.fibers[each] = others;
+  }
+  for (const char* each : {"http2 request", "replication-pull", "replication-watch"}) {
+    limits.fibers[each] = kStreamsPerPair * others;
+  }
+  limits.fibers["rpc-in"] += experiment.ServerMachines() - servers;
+  limits.connections += servers * others;
+}
 
 checkers::ResourceLimits LimitsOf(const chaos::Experiment& experiment, const Tunables& tunables,
                                   const chaos::Datacenter& dc, size_t servers) {
@@ -48,6 +69,8 @@ checkers::ResourceLimits LimitsOf(const chaos::Experiment& experiment, const Tun
   limits.connections = servers * peers + dc.agents;
   // Agents go on looking after programs that are gone.
   limits.connections += experiment.Get("programs");
+  if (workloads::FederationItem(experiment) != nullptr)
+    AllowFederation(experiment, servers, limits);
   limits.log_entries =
       tunables.snapshots.entries_max + tunables.snapshots.trailing_entries + kEntriesMeanwhile;
   uint64_t value_max = 0;

@@ -31,6 +31,11 @@ Report Run::MakeReport() {
   report.simulated = context_.Now();
   report.probes = probes_;
   for (const auto& workload : workloads_) workload->Summarize(report);
+  for (const checkers::Operation& op : context_.replicated.operations()) {
+    ++(op.outcome == checkers::Outcome::kOk      ? report.operations.ok
+       : op.outcome == checkers::Outcome::kNever ? report.operations.not_sent
+                                                 : report.operations.unknown);
+  }
   for (const auto& [kind, count] : injector_.counts()) report.probes["fault-" + kind] = count;
   for (size_t i = 0; i < kBuggifySites; ++i) {
     const auto site = static_cast<BuggifySite>(i);

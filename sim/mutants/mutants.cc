@@ -157,6 +157,18 @@ std::vector<Mutant> MakeAll() {
       InCode(M::kCutOffServerTrusts, "Konsul", {"secure"}),
       InCode(M::kCertificateNotRenewed, "Konsul", {"secure"}),
 
+      InCode(M::kReplicatorNotRestarted, "Consul #12295", {"federation"}),
+      InCode(M::kTokenBlocksReplication, "Consul #9351", {"continents"}),
+      InCode(M::kEmptyListWipesReplica, "consul-replicate #82", {"federation"}),
+      InCode(M::kPageSkipsChange, "Konsul", {"federation"}),
+      InCode(M::kSharedDeleteForgotten, "Konsul", {"federation"}),
+      InCode(M::kLastArrivalWins, "Konsul", {"federation"}),
+      InCode(M::kSourceRestoreUnnoticed, "Konsul", {"federation"}),
+      InCode(M::kLeaseIgnored, "Konsul", {"witness"}),
+      InCode(M::kHandoverUndrained, "Konsul", {"standby"}),
+      InCode(M::kLostWritesUnlisted, "Konsul", {"standby"}),
+      InCode(M::kWriteWaitsForPeers, "Konsul", {"continents"}),
+
       InCode(M::kDnsCutUntold, "Konsul", {"dns"}),
       InCode(M::kDnsAbsenceLasts, "Konsul", {"dns"}),
       InCode(M::kDnsOrderKept, "Konsul", {"dns"}),

@@ -20,13 +20,15 @@ WorkloadType Programs();
 WorkloadType Upgrades();
 WorkloadType Tokens();
 WorkloadType Certificates();
+WorkloadType Federation();
+WorkloadType Standby();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
   static const auto* const all = new std::vector<WorkloadType>{
-      KeyValue(), Histories(),    Operators(),     Watches(),     Locks(),  Streams(),
-      Restores(), StaleReaders(), GreedyClients(), Services(),    Agents(), Members(),
-      Programs(), Upgrades(),     Tokens(),        Certificates()};
+      KeyValue(), Histories(),    Operators(),     Watches(),      Locks(),      Streams(),
+      Restores(), StaleReaders(), GreedyClients(), Services(),     Agents(),     Members(),
+      Programs(), Upgrades(),     Tokens(),        Certificates(), Federation(), Standby()};
   return *all;
 }
 

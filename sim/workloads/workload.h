@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "chaos/injection.h"
 #include "chaos/vocabulary.h"
 #include "sim/checkers/findings.h"
 #include "sim/checkers/liveness.h"
@@ -41,6 +42,8 @@ class Workload {
   // The cluster has had its first leader. Faults happen from now on.
   virtual void BeginFaults() {}
 
+  // These faults are active from now on.
+  virtual void FaultsChanged(const std::vector<const chaos::Injection*>& /*faults*/) {}
   // Stops changing the membership until Healed(true). False when a change may still be under way.
   virtual bool Hold() { return true; }
   // The faults are over. `all` is false when only a majority of the servers is healed at first, and

@@ -1,0 +1,62 @@
+# A DR pair without a witness: planned and forced promotions while datacenters are cut off or fail.
+# A planned promotion loses nothing; a forced one lists each write that it loses.
+apiVersion: konsul.io/v1alpha1
+kind: Experiment
+metadata: {name: standby, labels: {suite: search}}
+spec:
+  mode: sim
+  seed: random
+  duration: 40s
+  sim: {runs: 500, swarm: true, tunables: {electionTimeout: 800ms, heartbeatInterval: 250ms}}
+  topology:
+    datacenters:
+      - {name: dc1, servers: 3, agents: 1, clients: 1}
+      - {name: dc2, servers: 3, clients: 1}
+    wan: {latency: 20ms-150ms, jitter: 5ms}
+    defaults: {disk: {size: 256MiB}}
+  workload:
+    - {name: dr, type: federation, standby: true, keys: 6, rate: 6/s, mix: {put: 4, delete: 1}}
+  faults:
+    - name: isolate
+      random: {mean: 15s}
+      type: NetworkChaos
+      networkChaos: {action: partition, mode: one, selector: {}, direction: both, duration: 30s}
+      group: dc
+      keepGroup: true
+      strength: {duration: 1s-20s}
+    - name: cut-pair-one-way
+      random: {mean: 30s}
+      type: NetworkChaos
+      networkChaos: {action: partition, mode: one, selector: {}, direction: to, target: {mode: one, selector: {}}, duration: 20s}
+      group: dc
+      targetGroup: dc
+    - name: bad-wan
+      random: {mean: 40s}
+      type: NetworkChaos
+      networkChaos: {action: netem, mode: one, selector: {}, direction: both, delay: {latency: 200ms}, loss: {loss: "10"}, duration: 10s}
+      group: dc
+      keepGroup: true
+    - name: outage
+      random: {mean: 90s}
+      type: PodChaos
+      podChaos: {action: pod-kill, mode: one, selector: {}}
+      group: dc
+      restart: {after: 1s-25s, loseUnsynced: true}
+    - name: kill-leader
+      random: {mean: 25s}
+      type: PodChaos
+      podChaos: {action: pod-kill, mode: one, selector: {labelSelectors: {raft: leader}}}
+      restart: {after: 0s-10s}
+    - name: pause-leader
+      random: {mean: 50s}
+      type: ProcessChaos
+      processChaos: {action: pause, mode: one, selector: {labelSelectors: {raft: leader}}, duration: 20s}
+    - name: drift
+      random: {mean: 30s}
+      type: TimeChaos
+      timeChaos: {mode: one, selector: {}, timeOffset: 4m, duration: 30s}
+      group: dc
+      driftPpm: 50000
+  safety:
+    blastRadius: {perDatacenter: all, allowQuorumLoss: true, onExceed: skip}
+  liveness: {heal: all, within: 90s, require: [leader-per-dc, logs-equal]}
