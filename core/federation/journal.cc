@@ -1,5 +1,7 @@
 #include "core/federation/journal.h"
 
+#include <algorithm>
+
 #include "absl/strings/str_cat.h"
 #include "core/acl/records.h"
 #include "core/federation/streams.h"
@@ -73,6 +75,7 @@ absl::Status Forget(Effects& effects, char list, absl::string_view stream, uint6
     KONSUL_RETURN_IF_ERROR(Unlist(effects, stream, mark, head));
     KONSUL_RETURN_IF_ERROR(effects.Delete(kJournal, MarkKey(row)));
     head.floor = after;
+    head.forgotten = std::max(head.forgotten, mark.version.stamp.time);
   }
 }
 
@@ -151,9 +154,14 @@ absl::Status NoteWrite(Effects& effects, Table table, absl::string_view key, boo
     if (portable.empty()) return absl::OkStatus();
   }
   KONSUL_ASSIGN_OR_RETURN(const Mark before, MarkOf(effects.read(), row, settings.self));
-  return Append(
-      effects, stream, row,
-      {.deleted = deleted, .version = before.version.Next(settings.self, effects.asked())});
+  Duration now = effects.asked();
+  if (before.sequence == 0) {
+    // Another datacenter may still have a deletion of this key that is forgotten here.
+    KONSUL_ASSIGN_OR_RETURN(const Head head, HeadOf(effects.read(), stream));
+    now = std::max(now, Duration(head.forgotten + 1));
+  }
+  return Append(effects, stream, row,
+                {.deleted = deleted, .version = before.version.Next(settings.self, now)});
 }
 
 absl::Status ForgetDeletions(Effects& effects, absl::string_view stream, uint64_t through) {

@@ -18,11 +18,13 @@ struct Head {
   uint64_t sequence = 0, index = 0;  // of the last change
   uint64_t floor = 0;                // deletions up to this sequence number are forgotten
   uint64_t deletions = 0;            // that are kept
+  uint64_t forgotten = 0;            // the latest Stamp::time of those that are not
 
   static constexpr absl::string_view kNoun = "journal head";
   static constexpr auto Fields() {
     return record::List(Hidden(&Head::sequence, 0), Hidden(&Head::index, 1),
-                        Hidden(&Head::floor, 2), Hidden(&Head::deletions, 3));
+                        Hidden(&Head::floor, 2), Hidden(&Head::deletions, 3),
+                        Hidden(&Head::forgotten, 4));
   }
 };
 
