@@ -13,6 +13,11 @@ bootstrap_expect = 1
 # bind_addr = "{{ GetPrivateIP }}"
 # retry_join = ["db1.example", "10.0.0.3"]
 
+# To federate, name servers of another datacenter. Servers of all datacenters must reach each other on
+# ports 8300 (TCP) and 8302 (UDP and TCP). `ports { serf_wan = -1 }` closes 8302.
+# datacenter     = "dc2"
+# retry_join_wan = ["10.1.0.1", "10.1.0.2"]
+
 # TLS, gossip encryption and default-deny ACLs for a new cluster: `secure` on the first server. Other
 # nodes set a join token from its /var/lib/konsul/secure instead of server and bootstrap_expect.
 # secure     = true

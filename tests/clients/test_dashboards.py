@@ -57,6 +57,13 @@ ALARMING = {
     "KonsulAuditEntriesLost": {'konsul_audit_lost_entries_total{job="k"}': "0 0 0 1x20"},
     "KonsulStateDiverged": {'konsul_state_digest_mismatches{job="k"}': "1x20"},
     "KonsulDiskWentBack": {'konsul_raft_followers_gone_back_total{job="k"}': "0 0 0 1x20"},
+    "KonsulDatacenterUnreachable": {'konsul_wan_datacenter_up{job="k",datacenter="dc2"}': "0x20"},
+    "KonsulReplicationLag": {'konsul_replication_lag_seconds{job="k",stream="dr",source="dc2"}': "0+60x20",
+                             # A standby, for which this is no alarm.
+                             'konsul_dr_writable{job="k"}': "0x20"},
+    "KonsulReplicationRowsSkipped": {'konsul_replication_skipped_rows{job="k",stream="acl",source="dc2"}': "1x20"},
+    "KonsulSplitBrain": {'konsul_replication_split_brain{job="k"}': "1x20"},
+    "KonsulDrNotWritable": {'konsul_dr_writable{job="k"}': "0x20"},
 }
 
 
@@ -105,8 +112,10 @@ class Dashboards(ClientTest):
 
         known = prometheus.request("GET", "/api/v1/label/__name__/values").json()["data"]
         self.assertEqual(set(re.findall(r"\bkonsul_\w+", read(ALERTS))) - set(known),
-                         # Only nodes with TLS and an audit log have these.
-                         {"konsul_tls_certificate_expiry_seconds", "konsul_audit_lost_entries_total"})
+                         # Only nodes with TLS, an audit log and other datacenters have these.
+                         {"konsul_tls_certificate_expiry_seconds", "konsul_audit_lost_entries_total",
+                          "konsul_wan_datacenter_up", "konsul_replication_lag_seconds", "konsul_dr_writable",
+                          "konsul_replication_skipped_rows", "konsul_replication_split_brain"})
         rules = prometheus.request("GET", "/api/v1/rules").json()["data"]["groups"][0]["rules"]
         self.assertEqual({rule["name"]: rule["health"] for rule in rules}, dict.fromkeys(ALARMING, "ok"))
         for server in list(cluster)[1:]:

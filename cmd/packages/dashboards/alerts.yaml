@@ -101,3 +101,46 @@ groups:
           summary: >-
             {{ $labels.instance }} dropped audit entries within the last hour. Check the free space and speed of the disk
             that holds `audit.path`.
+      - alert: KonsulDatacenterUnreachable
+        expr: max by (job, datacenter) (konsul_wan_datacenter_up) == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            No server of {{ $labels.job }} reaches datacenter {{ $labels.datacenter }}. Check its servers and the link; see
+            "Troubleshooting" in docs/guides/federation.md.
+      - alert: KonsulReplicationLag
+        # Each server reports an upper bound, so the lowest is the closest.
+        expr: min by (job, stream, source) (konsul_replication_lag_seconds) > 30
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Stream {{ $labels.stream }} from {{ $labels.source }} is up to {{ $value | humanizeDuration }} behind in
+            {{ $labels.job }}. `konsulctl replication status` shows the cause.
+      - alert: KonsulReplicationRowsSkipped
+        expr: max by (job, stream, source) (konsul_replication_skipped_rows) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.job }} cannot store some rows of stream {{ $labels.stream }}. `konsulctl replication status` lists
+            them.
+      - alert: KonsulSplitBrain
+        expr: max by (job) (konsul_replication_split_brain) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            {{ $labels.job }} and another datacenter follow different primaries, and their data is diverging. See "Split
+            brain" in docs/operations/disaster-recovery.md.
+      - alert: KonsulDrNotWritable
+        # A standby is read-only by design, and is recognized by its incoming stream.
+        expr: >-
+          max by (job) (konsul_dr_writable) == 0
+          unless on (job) konsul_replication_lag_seconds{stream="dr"}
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            {{ $labels.job }} refuses writes: it is a DR primary without a lease, or its handover is stuck. Run
+            `konsulctl dr status`, and see docs/operations/disaster-recovery.md.

@@ -29,6 +29,7 @@ spec:
   ports:
     - {name: rpc, port: 8300}
     - {name: gossip, port: 8301}
+    - {name: wan, port: 8302}
 ---
 # For clients: any server that is ready.
 apiVersion: v1
@@ -104,6 +105,8 @@ spec:
             - {name: rpc, containerPort: 8300}
             - {name: gossip, containerPort: 8301}
             - {name: gossip-udp, containerPort: 8301, protocol: UDP}
+            - {name: wan, containerPort: 8302}
+            - {name: wan-udp, containerPort: 8302, protocol: UDP}
             - {name: http, containerPort: 8500}
             - {name: dns, containerPort: 8600, protocol: UDP}
             - {name: dns-tcp, containerPort: 8600}
