@@ -1971,7 +1971,7 @@ paths:
               schema: {type: array, items: {$ref: '#/components/schemas/DatacenterCoordinates'}}
               examples:
                 one:
-                  value: [{Datacenter: dc1, AreaID: wan, Coordinates: [{Node: n1.dc1, Segment: '', Coord: {Vec: [0, 0, 0, 0, 0, 0, 0, 0], Error: 1.5, Adjustment: 0, Height: 0.00001}}]}]
+                  value: [{Datacenter: dc1, AreaID: wan, Coordinates: [{Node: n1, Segment: '', Coord: {Vec: [0, 0, 0, 0, 0, 0, 0, 0], Error: 1.5, Adjustment: 0, Height: 0.00001}}]}]
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
         - {step: 1350, name: one, target: /v1/coordinate/datacenters, status: 200}
@@ -4007,7 +4007,7 @@ paths:
           description: The roles and incoming streams of this datacenter.
           content: {application/json: {schema: {$ref: '#/components/schemas/ReplicationStatus'}}}
         '500': {$ref: '#/components/responses/ServerError'}
-      x-untried: tests/cluster/test_acl_matrix.py
+      x-untried: tests/cluster/test_replication.py
 
   /v1/operator/replication/kv:
     parameters: *plain
@@ -4024,7 +4024,7 @@ paths:
           description: The rules that include this datacenter.
           content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/ReplicationRule'}}}}
         '500': {$ref: '#/components/responses/ServerError'}
-      x-untried: tests/cluster/test_acl_matrix.py
+      x-untried: tests/cluster/test_replication.py
     put:
       tags: [replication]
       operationId: replicationRulePut
@@ -4041,7 +4041,7 @@ paths:
         '400': {$ref: '#/components/responses/BadRequest'}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
-      x-untried: tests/cluster/test_acl_matrix.py
+      x-untried: tests/cluster/test_replication.py
     delete:
       tags: [replication]
       operationId: replicationRuleDelete
@@ -4059,7 +4059,7 @@ paths:
         '404': {description: The prefix has no rule here., content: {text/plain: {schema: {type: string}}}}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
-      x-untried: tests/cluster/test_acl_matrix.py
+      x-untried: tests/cluster/test_replication.py
 
   /v1/operator/replication/roots:
     parameters: *plain
@@ -4076,7 +4076,7 @@ paths:
           description: Public certificates in PEM.
           content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/ReplicationRoot'}}}}
         '500': {$ref: '#/components/responses/ServerError'}
-      x-untried: tests/cluster/test_acl_matrix.py
+      x-untried: tests/cluster/test_replication.py
 
   /v1/operator/replication/conflicts:
     parameters: *plain
@@ -4094,7 +4094,7 @@ paths:
           headers: {X-Konsul-Conflicts-Dropped: {description: Older entries that exceeded the limit., schema: {type: integer}}}
           content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/ReplicationConflict'}}}}
         '500': {$ref: '#/components/responses/ServerError'}
-      x-untried: tests/cluster/test_acl_matrix.py
+      x-untried: tests/cluster/test_replication.py
     delete:
       tags: [replication]
       operationId: replicationConflictClear
@@ -4108,7 +4108,7 @@ paths:
           content: {application/json: {schema: {type: boolean}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
-      x-untried: tests/cluster/test_acl_matrix.py
+      x-untried: tests/cluster/test_replication.py
 
   /v1/operator/replication/verify:
     parameters: *plain
@@ -4126,7 +4126,7 @@ paths:
           content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/ReplicationVerification'}}}}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
-      x-untried: tests/cluster/test_acl_matrix.py
+      x-untried: tests/cluster/test_replication.py
 
   /v1/operator/replication/accept:
     parameters: *plain
@@ -4145,7 +4145,7 @@ paths:
         '400': {$ref: '#/components/responses/BadRequest'}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
-      x-untried: tests/cluster/test_acl_matrix.py
+      x-untried: tests/cluster/test_replication.py
 
   /v1/operator/replication/promote:
     parameters: *plain
@@ -4162,7 +4162,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/ReplicationStatus'}}}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
-      x-untried: tests/cluster/test_acl_matrix.py
+      x-untried: tests/cluster/test_replication.py
 
   /v1/operator/dr:
     parameters: *plain
@@ -4176,7 +4176,7 @@ paths:
           description: The role and the state of the pair.
           content: {application/json: {schema: {$ref: '#/components/schemas/DrStatus'}}}
         '500': {$ref: '#/components/responses/ServerError'}
-      x-untried: tests/cluster/test_acl_matrix.py
+      x-untried: tests/cluster/test_dr.py
     put:
       tags: [replication]
       operationId: drSetup
@@ -4193,7 +4193,7 @@ paths:
         '400': {$ref: '#/components/responses/BadRequest'}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
-      x-untried: tests/cluster/test_acl_matrix.py
+      x-untried: tests/cluster/test_dr.py
     delete:
       tags: [replication]
       operationId: drRemove
@@ -4208,7 +4208,7 @@ paths:
           content: {application/json: {schema: {type: boolean}}}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
-      x-untried: tests/cluster/test_acl_matrix.py
+      x-untried: tests/cluster/test_dr.py
 
   /v1/operator/dr/promote:
     parameters: *plain
@@ -4225,7 +4225,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/DrStatus'}}}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
-      x-untried: tests/cluster/test_acl_matrix.py
+      x-untried: tests/cluster/test_dr.py
 
   /v1/operator/dr/demote:
     parameters: *plain
@@ -4240,7 +4240,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/DrStatus'}}}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
-      x-untried: tests/cluster/test_acl_matrix.py
+      x-untried: tests/cluster/test_dr.py
 
 components:
   securitySchemes:
@@ -4823,6 +4823,7 @@ components:
         Witness: {type: string, description: A third datacenter.}
         Automatic: {type: boolean, description: Fail over without an operator; needs a Witness.}
         FailoverAfter: {$ref: '#/components/schemas/Duration'}
+        ID: {type: string, description: Identifies this setup of the pair; generated unless the request is local.}
     DrStatus:
       type: object
       properties:
