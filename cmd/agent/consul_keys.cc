@@ -85,7 +85,7 @@ constexpr Keys kKeys[] = {
      "txn_max_req_len",
      "", kFixed},
     {"locality", "region zone", "", "`?near` goes by measured times"},
-    {"peering", "*", "false", "datacenters are joined by WAN federation only"},
+    {"peering", "*", "false", "there is no cluster peering yet; WAN federation joins datacenters"},
     {"performance", "leave_drain_time rpc_hold_timeout", "", kFixed},
 
     {"ports",

@@ -75,8 +75,8 @@ constexpr Deployment kDeployments[] = {
   "retry_join": ["10.1.42.220", "10.1.42.230"], "retry_max": 0, "retry_max_wan": 0, "server": true,
   "translate_wan_addrs": false, "ui_config": {"enabled": true}})",
      "addresses.grpc "
-     "performance.leave_drain_time performance.rpc_hold_timeout ports.serf_wan "
-     "retry_interval retry_interval_wan retry_max_wan ui_config.enabled"},
+     "performance.leave_drain_time performance.rpc_hold_timeout "
+     "retry_interval ui_config.enabled"},
     {"role: agent", "json", R"({"bind_addr": "0.0.0.0", "client_addr": "127.0.0.1",
   "data_dir": "/var/consul", "datacenter": "dc1", "enable_syslog": true, "syslog_facility": "LOCAL0",
   "leave_on_terminate": true, "skip_leave_on_interrupt": false, "rejoin_after_leave": true,
@@ -213,9 +213,7 @@ serf_wan = "0.0.0.0"
 reconnect_timeout_wan = "72h"
 primary_gateways = ["10.1.0.9:8443"]
 connect { enabled = true enable_mesh_gateway_wan_federation = true })",
-     "connect.enable_mesh_gateway_wan_federation connect.enabled "
-     "primary_gateways reconnect_timeout_wan retry_join_wan serf_wan "
-     "translate_wan_addrs"},
+     "connect.enable_mesh_gateway_wan_federation connect.enabled"},
     {"peered clusters", "hcl", "peering { enabled = true }\nports { grpc_tls = 8503 }",
      "peering.enabled ports.grpc_tls"},
     {"the log's store", "hcl", R"(raft_logstore {
@@ -288,8 +286,7 @@ snapshot_agent { snapshot { interval = "1h" } })",
   "ca_config": {"cluster_id": "11111111-2222-3333-4444-555555555555"}}, "peering": {"enabled": true},
   "enable_debug": true, "skip_leave_on_interrupt": true, "raft_protocol": 3})",
      "connect.ca_config.cluster_id connect.enabled enable_debug peering.enabled "
-     "ports.grpc ports.grpc_tls ports.proxy_max_port ports.proxy_min_port "
-     "ports.serf_wan"},
+     "ports.grpc ports.grpc_tls ports.proxy_max_port ports.proxy_min_port"},
     {"an empty file", "json", "", ""},
     {"values of a chart in YAML", "yaml", R"(
 server: true

@@ -235,7 +235,7 @@ static absl::Status CheckFederation(Config& config, const api::AclOptions& acl,
   }
   if (!has_wan && !config.retry_join_wan.empty())
     config.warnings.emplace_back(
-        "retry_join_wan has no effect while ports.serf_wan or ports.serf_lan is -1");
+        "retry_join_wan has no effect: ports.serf_wan or ports.serf_lan is -1");
   if (secondary && !(acl.initial_management + SecurityValue(config, "acl.policy_dir")).empty()) {
     config.warnings.emplace_back(
         "acl.tokens.initial_management and acl.policy_dir have no effect outside the primary "
@@ -244,7 +244,7 @@ static absl::Status CheckFederation(Config& config, const api::AclOptions& acl,
   if (config.wan_gateway.empty()) {
     if (!config.primary_gateways.empty())
       config.warnings.emplace_back(
-          "primary_gateways has no effect without wan_gateway, the address of this datacenter's "
+          "primary_gateways has no effect: it needs wan_gateway, the address of this datacenter's "
           "gateway");
     config.primary_gateways.clear();
     return absl::OkStatus();

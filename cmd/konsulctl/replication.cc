@@ -12,6 +12,7 @@
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/json.h"
+#include "cmd/konsulctl/replication_text.h"
 #include "cmd/konsulctl/snapshot_text.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
@@ -49,21 +50,6 @@ Query Switches(const flags::Parsed& parsed, std::initializer_list<const char*> n
 }
 
 // Empty if missing or null.
-object Child(const object& parent, const char* key) {
-  const auto* value = parent.if_contains(key);
-  return value != nullptr && value->is_object() ? value->get_object() : object();
-}
-
-std::vector<std::string> Texts(const object& parent, const char* key) {
-  std::vector<std::string> texts;
-  const auto* list = parent.if_contains(key);
-  if (list == nullptr || !list->is_array()) return texts;
-  for (const boost::json::value& each : list->get_array()) {
-    texts.push_back(each.is_string() ? std::string(each.get_string()) : serialize(each));
-  }
-  return texts;
-}
-
 absl::StatusOr<std::vector<object>> ParseObjects(const http::Response& reply) {
   KONSUL_ASSIGN_OR_RETURN(boost::json::array list, ParseArray(reply.body));
   return Objects({{"", std::move(list)}}, "");
@@ -72,52 +58,6 @@ absl::StatusOr<std::vector<object>> ParseObjects(const http::Response& reply) {
 // `text`, or the server's response with -format=json.
 Outcome Show(const flags::Parsed& parsed, const http::Response& reply, std::string text) {
   return Outcome::Ok(WantsJson(parsed) ? reply.body + "\n" : std::move(text));
-}
-
-std::string StreamsText(const std::vector<object>& streams) {
-  if (streams.empty()) return "";
-  Rows rows = {{"Stream", "Source", "State", "Index", "Lag", "Verified", "Repairs"}};
-  std::string notes;
-  for (const object& stream : streams) {
-    const std::string name = Text(stream, "Stream"), verified = Text(stream, "Verified");
-    const auto* lag = stream.if_contains("LagMillis");
-    const bool known = lag != nullptr && lag->is_int64() && lag->get_int64() >= 0;
-    rows.push_back({name, Text(stream, "Source"), Text(stream, "State"),
-                    absl::StrCat(Number(stream, "ReplicatedIndex")),
-                    known ? absl::StrCat(lag->get_int64(), "ms") : "unknown",
-                    verified.empty() ? "never" : verified,
-                    absl::StrCat(Number(stream, "Repairs"))});
-    const std::string label = absl::StrCat(name, " from ", Text(stream, "Source"), ": ");
-    if (const std::string error = Text(stream, "LastError"); !error.empty()) {
-      absl::StrAppend(&notes, label, error, "\n");
-    }
-    for (const std::string& row : Texts(stream, "Skipped")) {
-      absl::StrAppend(&notes, label, "skipped ", row, "\n");
-    }
-  }
-  return absl::StrCat("\n", Table(rows), notes.empty() ? "" : "\n", notes);
-}
-
-std::string SplitBrainText(const object& status) {
-  std::string out;
-  for (const std::string& text : Texts(status, "SplitBrain")) {
-    absl::StrAppend(&out, "\nSPLIT BRAIN: ", text, "\n");
-  }
-  return out;
-}
-
-std::string RoleText(const object& role) {
-  if (role.empty()) return "none";
-  return absl::StrCat(Text(role, "Primary"), " (epoch ", Number(role, "Epoch"), ")");
-}
-
-// Empty unless the current primary was promoted by force.
-std::string ForcedText(const object& role) {
-  if (!Bool(role, "Forced")) return "";
-  return absl::StrCat("\nThe promotion was forced. Last replicated index of ",
-                      Text(role, "Previous"), ": ", Number(role, "ReplicatedIndex"),
-                      "\nOnce it is reachable, `konsulctl dr lost -datacenter=",
-                      Text(role, "Previous"), "` lists its later writes.\n");
 }
 
 absl::StatusOr<Outcome> RunStatus(Api& api, const flags::Parsed& parsed) {

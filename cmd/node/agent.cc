@@ -17,6 +17,7 @@
 #include "core/api/node.h"
 #include "core/base/status.h"
 #include "core/features/endpoints.h"
+#include "core/fiber/mutex.h"
 #include "core/server/no_server.h"
 #include "core/state/change_log.h"
 #include "core/state/no_tables.h"
@@ -172,8 +173,9 @@ absl::Status RunAgent(const env::Env& env, const Options& options) {
   frontend.Start(std::move(ports));
   env.logger.Info("agent", "serving", {{"http", HttpPlaces(options)}});
   if (options.on_serving) options.on_serving();
-  fiber::WaitList for_ever(env.scheduler);
-  if ((options.stop == nullptr ? for_ever.Wait() : options.stop->Await()).ok()) {
+  fiber::Condition for_ever(env.scheduler);
+  if ((options.stop == nullptr ? for_ever.Await([] { return false; }) : options.stop->Await())
+          .ok()) {
     // Nobody is to wait for a machine that was taken away, or to look for its services.
     const bool leaves = options.stop == nullptr || !options.stop->pauses();
     if (pool != nullptr && leaves) (void)pool->Leave();

@@ -19,6 +19,13 @@ constexpr uint16_t kWanPort = 8302;
 constexpr char kHopsHeader[] = "Konsul-Hops";
 constexpr size_t kHopsMax = 2;
 
+env::Endpoint WanAddressOf(const Options& options, uint16_t port) {
+  const std::string& bound = options.wan.host;
+  if (!options.advertised_wan.empty()) return {options.advertised_wan, port};
+  if (!bound.empty() && bound != "0.0.0.0" && bound != "::") return {bound, port};
+  return Advertised(options, {options.server_address.host, port});
+}
+
 http::Request WithoutParameters(http::Request request,
                                 std::initializer_list<absl::string_view> names) {
   std::erase_if(request.query,
@@ -55,7 +62,7 @@ Federation::Federation(api::Node& node, const Options& options, state::WatchInde
       .self = {node.cluster.Stats().id, options.name, node.options.datacenter},
       .rpc = RpcOptionsOf(options, true),
       .version = options.version,
-      .address = ports ? Advertised(options, ports->streams->local()) : *options.wan.gateway,
+      .address = ports ? WanAddressOf(options, ports->streams->local().port) : *options.wan.gateway,
       .server_port = options.server_address.port,
       .by_gateway = !ports,
       .retry_join = options.wan.retry_join,
@@ -66,7 +73,7 @@ Federation::Federation(api::Node& node, const Options& options, state::WatchInde
       .primary = [this] { return runtime_.InitialPrimary(); }};
   wan.rpc.dial = std::max<Duration>(wan.rpc.dial, 2s);
   wan.rpc.introduction *= 2;
-  if (ports && !options.advertised_wan.empty()) wan.address.host = options.advertised_wan;
+
   for (const env::Endpoint& gateway : options.wan.primary_gateways) {
     if (!runtime_.OwnsAcls())
       wan.retry_join.push_back(wan::Behind(gateway, "", options.acl.primary_datacenter));

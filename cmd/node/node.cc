@@ -8,6 +8,7 @@
 #include "absl/algorithm/container.h"
 #include "absl/strings/str_cat.h"
 #include "cmd/node/common.h"
+#include "cmd/node/descriptors.h"
 #include "cmd/node/discovery.h"
 #include "cmd/node/dns.h"
 #include "cmd/node/federation.h"
@@ -32,20 +33,11 @@
 #include "net/forward/server_link.h"
 #include "net/http/server.h"
 #include "net/http2/server.h"
-#include "net/rpc/places.h"
 #include "net/rpc/rpc_server.h"
 #include "net/rpc/rpc_transport.h"
 
 namespace konsul::node {
 namespace {
-
-// Descriptors that clients leave to others: connections of servers, checks, the log, tables and
-// snapshots.
-constexpr uint64_t kDescriptorsReserved = rpc::Places::kMax + agent::Checker::kLooksMax + 256;
-
-// Agents that one server may be connected to, as far as an eighth of the clients' descriptors goes:
-// should the others fail, it has those of the whole cluster.
-constexpr size_t kAgentsMax = 10'000;
 
 // For a server that is stopped to leave the cluster, if it is to.
 constexpr Duration kLeaveTimeout = 5s;
@@ -55,19 +47,6 @@ constexpr Duration kLeaveTimeout = 5s;
 // change of members has.
 constexpr Duration kRemovalLook = 200ms;
 constexpr Duration kRemovalTimeMax = 1min;
-
-struct Descriptors {
-  size_t agents = kAgentsMax;
-  size_t clients = SIZE_MAX;
-};
-
-// Where there are few, both together get half of them.
-Descriptors ShareOut(uint64_t all) {
-  if (all == 0) return {};
-  const size_t shared = all > 2 * kDescriptorsReserved ? all - kDescriptorsReserved : all / 2;
-  const size_t agents = std::min(kAgentsMax, shared / 8);
-  return {.agents = agents, .clients = shared - agents};
-}
 
 StorageOptions StorageOptionsOf(const Options& options) {
   return {.name = options.name,

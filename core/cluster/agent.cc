@@ -60,8 +60,13 @@ std::vector<AgentMember> MembersOf(const gossip::Gossip& gossip) {
 }  // namespace
 
 const gossip::Gossip* FederatedPool(const api::Node& node) {
-  const bool federated = node.datacenters != nullptr && !node.datacenters->Others().empty();
-  return federated ? &node.datacenters->pool()->gossip() : nullptr;
+  const gossip::Pool* pool = node.datacenters == nullptr ? nullptr : node.datacenters->pool();
+  if (pool == nullptr) return nullptr;
+  bool federated = false;
+  pool->gossip().ForEachMember([&](const gossip::Member& member) {
+    federated = federated || member.profile->datacenter != node.options.datacenter;
+  });
+  return federated ? &pool->gossip() : nullptr;
 }
 
 absl::StatusOr<std::vector<AgentMember>> WanMembers(api::Node& node) {

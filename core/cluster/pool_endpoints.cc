@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "core/api/endpoint.h"
@@ -67,13 +68,34 @@ absl::Status JoinClusterOf(const gossip::Gossip& gossip, api::Node& node) {
   return status;
 }
 
+// Gossip has no certificates, so a wrong CA shows only with the first connection.
+absl::Status CheckTrust(api::Node& node, const gossip::Gossip& gossip,
+                        const env::Endpoint& joined) {
+  std::string datacenter;
+  gossip.ForEachMember([&](const gossip::Member& member) {
+    if (member.profile->address == joined) datacenter = member.profile->datacenter;
+  });
+  const absl::Status status = node.datacenters
+                                  ->Ask(datacenter, http::Request::Make("GET", "/v1/status/leader"),
+                                        1024, node.ReadDeadline())
+                                  .status();
+  const auto says = [&](absl::string_view word) {
+    return absl::StrContains(status.message(), word);
+  };
+  if (!says("TLS") && !says("certificate") && !says("join secret")) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      absl::StrCat("datacenter ", datacenter,
+                   " gossips with this one, but no requests pass: ", status.message()));
+}
+
 Answer JoinPool(Call& call) {
   const bool wan = !call.request.Query("wan").value_or("").empty();
   KONSUL_ASSIGN_OR_RETURN(gossip::Pool* const pool, wan ? WanPoolOf(call.node) : PoolOf(call.node));
   KONSUL_ASSIGN_OR_RETURN(const env::Endpoint address,
                           env::Endpoint::Parse(call.rest, wan ? kWanPort : kGossipPort));
   KONSUL_RETURN_IF_ERROR(pool->Join({address}).status());
-  if (!wan) KONSUL_RETURN_IF_ERROR(JoinClusterOf(pool->gossip(), call.node));
+  KONSUL_RETURN_IF_ERROR(wan ? CheckTrust(call.node, pool->gossip(), address)
+                             : JoinClusterOf(pool->gossip(), call.node));
   return http::Response();
 }
 

@@ -334,30 +334,6 @@ absl::StatusOr<Rcode> Zone::Reverse(Question& question) {
   return others ? Rcode::kRefused : Rcode::kNxDomain;
 }
 
-Naming Zone::NamingOf(const Name& domain, uint32_t ttl, const std::string& datacenter) const {
-  return {domain, datacenter.empty() ? options_.datacenter : datacenter, ttl,
-          options_.node_meta_txt, options_.node_ttl};
-}
-
-const Chosen& Zone::RecordsOf(const Places& places, absl::string_view tag,
-                              const Name& domain) const {
-  static const Chosen* const kNone = new Chosen;
-  const std::string all = absl::StrCat(&domain - domains_.data());
-  const std::string key = absl::StrCat(all, " ", absl::AsciiStrToLower(tag));
-  const auto found = places.derived.find(key);
-  if (found != places.derived.end()) return static_cast<const Chosen&>(*found->second);
-  std::unique_ptr<const Derived>& from = places.derived[all];
-  if (from == nullptr) {
-    const uint32_t ttl = places.ttl ? *places.ttl : TtlOf(places.all.front().service);
-    from = std::make_unique<InstanceRecords>(
-        RecordsOfInstances(places, NamingOf(domain, ttl, places.datacenter)));
-  }
-  auto made = std::make_unique<Chosen>(
-      ChooseRecords(places, static_cast<const InstanceRecords&>(*from), tag));
-  if (made->empty()) return *kNone;  // tags that somebody makes up are not kept
-  return static_cast<const Chosen&>(*(places.derived[key] = std::move(made)));
-}
-
 void Zone::AddSome(Question& question, std::vector<const Record*>& records, size_t limit) {
   const size_t room =
       question.instances_max - std::min(question.instances_max, question.writer.answers());

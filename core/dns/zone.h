@@ -66,10 +66,10 @@ class Zone {
   // And what is known of the name to which it leads.
   absl::StatusOr<Rcode> AddAlias(Question& question, const Record& alias);
 
+  // zone_records.cc
   // Those of the instances with the tag, or of all, made once for as long as nothing changes.
   const Chosen& RecordsOf(const Places& places, absl::string_view tag, const Name& domain) const;
   Naming NamingOf(const Name& domain, uint32_t ttl, const std::string& datacenter = "") const;
-  // zone_records.cc
   // A copy of an SRV record with the addresses of its target, if that is a node or service of this
   // zone.
   absl::StatusOr<Record> WithLocalTarget(Record srv, Instant deadline);

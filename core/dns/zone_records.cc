@@ -37,6 +37,30 @@ absl::StatusOr<Record> Zone::WithLocalTarget(Record srv, Instant deadline) {
   return srv;
 }
 
+Naming Zone::NamingOf(const Name& domain, uint32_t ttl, const std::string& datacenter) const {
+  return {domain, datacenter.empty() ? options_.datacenter : datacenter, ttl,
+          options_.node_meta_txt, options_.node_ttl};
+}
+
+const Chosen& Zone::RecordsOf(const Places& places, absl::string_view tag,
+                              const Name& domain) const {
+  static const Chosen* const kNone = new Chosen;
+  const std::string all = absl::StrCat(&domain - domains_.data());
+  const std::string key = absl::StrCat(all, " ", absl::AsciiStrToLower(tag));
+  const auto found = places.derived.find(key);
+  if (found != places.derived.end()) return static_cast<const Chosen&>(*found->second);
+  std::unique_ptr<const Derived>& from = places.derived[all];
+  if (from == nullptr) {
+    const uint32_t ttl = places.ttl ? *places.ttl : TtlOf(places.all.front().service);
+    from = std::make_unique<InstanceRecords>(
+        RecordsOfInstances(places, NamingOf(domain, ttl, places.datacenter)));
+  }
+  auto made = std::make_unique<Chosen>(
+      ChooseRecords(places, static_cast<const InstanceRecords&>(*from), tag));
+  if (made->empty()) return *kNone;  // tags that somebody makes up are not kept
+  return static_cast<const Chosen&>(*(places.derived[key] = std::move(made)));
+}
+
 uint32_t Zone::TtlOf(absl::string_view service) const {
   std::string name = absl::AsciiStrToLower(service);
   auto found = options_.service_ttl.find(name);

@@ -139,6 +139,9 @@ TEST(Federation, SharedPrefixRefusesLocksAndCas) {
   EXPECT_THAT(a.Say(kv::Put{"s/k", "v", 0, 0}), HasSubstr("check-and-set"));
   EXPECT_THAT(a.Say(kv::Op{kv::Verb::kLock, "s/k"}), HasSubstr("locks"));
   EXPECT_THAT(a.Say(txn::Txn{{kv::Op{kv::Verb::kDeleteCas, "s/k"}}}), HasSubstr("check-and-set"));
+  EXPECT_THAT(
+      a.Say(txn::Txn{{kv::Op{kv::Verb::kCheckNotExists, "s/k"}, kv::Op{kv::Verb::kSet, "s/k"}}}),
+      HasSubstr("check-and-set"));
 }
 
 TEST(Federation, WriteThatSawAnotherWinsWhateverTheClocks) {

@@ -105,7 +105,10 @@ absl::StatusOr<bool> Resolve(Effects& effects, const Cursor& cursor, const std::
     KONSUL_RETURN_IF_ERROR(Append(effects, cursor.stream, change.row, local));
     return false;
   }
-  if (!change.version.HasSeen(local.version.stamp) && change.value != present) {
+  // What a restore has brought back is no write of this datacenter.
+  const bool restored =
+      local.version.stamp.time == 0 && !cursor.restored.empty() && !cursor.verified.empty();
+  if (!restored && !change.version.HasSeen(local.version.stamp) && change.value != present) {
     KONSUL_RETURN_IF_ERROR(
         AddConflict(effects, "conflict", change.row, local, change.version.stamp.datacenter));
   }

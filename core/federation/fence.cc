@@ -29,6 +29,15 @@ void Add(const txn::Txn& txn, Writes& writes) {
   for (const txn::Op& each : txn.ops) {
     if (const auto* op = std::get_if<kv::Op>(&each)) Add(*op, writes);
   }
+  // A check of a key that the transaction writes is a check-and-set.
+  for (const txn::Op& each : txn.ops) {
+    const auto* op = std::get_if<kv::Op>(&each);
+    if (op == nullptr ||
+        (op->verb != kv::Verb::kCheckIndex && op->verb != kv::Verb::kCheckSession &&
+         op->verb != kv::Verb::kCheckNotExists))
+      continue;
+    for (Write& write : writes) write.conditional = write.conditional || write.key == op->key;
+  }
 }
 
 void Add(const acl::Store& store, Writes& writes) {

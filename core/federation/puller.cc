@@ -243,11 +243,14 @@ absl::StatusOr<std::string> Send(api::Node& node, const std::string& datacenter,
 void PullForever(api::Node& node, const Options& options, const Settings& settings,
                  const Inflow& inflow, const std::function<void(const Role&)>& drained) {
   Puller puller(node, options, settings, inflow);
-  absl::Status logged;
+  absl::Status logged, last;
   while (!node.env.scheduler.cancelled()) {
     const absl::StatusOr<std::optional<Role>> step = puller.Step();
     if (step.ok() && *step) drained(**step);
-    if (step.status() != logged && !absl::IsCancelled(step.status()) &&
+    // The first attempt may come before the source has heard of this datacenter.
+    const bool repeated = step.ok() || !std::exchange(last, step.status()).ok();
+    if (step.ok()) last = absl::OkStatus();
+    if (repeated && step.status() != logged && !absl::IsCancelled(step.status()) &&
         !absl::IsAborted(step.status())) {
       logged = step.status();
       if (logged.ok()) {

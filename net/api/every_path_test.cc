@@ -39,8 +39,14 @@ TEST_F(EveryPathTest, OptionsAndOtherMethodsAreToldWhatIsAllowed) {
   }
 }
 
+// Clients add their default datacenter to every request.
+TEST_F(EveryPathTest, AgentEndpointsIgnoreTheDatacenter) {
+  EXPECT_EQ(Brief("GET /v1/agent/checks?dc=dc9"), "200 {}");
+}
+
 TEST_F(EveryPathTest, AnotherDatacenterIsOutOfReachAndNothingIsDone) {
   for (const auto& [path, methods] : PathsOf(routes_.router())) {
+    if (absl::StartsWith(path, "/v1/agent/")) continue;
     for (const std::string& method : methods) {
       EXPECT_EQ(Brief(absl::StrCat(method, " ", Example(path), "?dc=dc9"), "{}"),
                 "500 No path to datacenter")

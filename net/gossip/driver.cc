@@ -75,8 +75,16 @@ void Driver::WakeIfNeeded() {
   if (gossip_.HasReady() || gossip_.NextDeadline() < waits_until_) wakes_.WakeOne();
 }
 
+std::string Driver::PingName(const std::string& member) const {
+  const std::optional<Member> known = options_.pings_by_id ? gossip_.Find(member) : std::nullopt;
+  if (!known) return member;
+  return absl::StrCat(absl::Hex(HolderOf(known->profile->id)), "/", member)
+      .substr(0, Profile::kNameMax);
+}
+
 void Driver::Dispatch(Ready ready, env::DatagramSocket& socket, fiber::Group& fibers) {
-  for (const Outgoing& each : ready.packets) {
+  for (Outgoing& each : ready.packets) {
+    if (auto* ping = std::get_if<Ping>(&each.packet.body)) ping->name = PingName(ping->name);
     // What cannot be sent is lost, as any packet may be.
     (void)socket.Send(each.to, keyring_.Seal(Encode(each.packet)));
   }
@@ -149,6 +157,10 @@ absl::Status Driver::HandlePacket(env::Datagram datagram) {
   KONSUL_ASSIGN_OR_RETURN(const std::string opened, keyring_.Open(datagram.data));
   KONSUL_ASSIGN_OR_RETURN(Packet packet, Decode(opened));
   KONSUL_RETURN_IF_ERROR(CheckPool(packet.news));
+  if (auto* ping = std::get_if<Ping>(&packet.body); ping != nullptr && options_.pings_by_id) {
+    const std::string& self = gossip_.self().name;
+    ping->name = ping->name == PingName(self) ? self : "";
+  }
   gossip_.Receive(Now(), datagram.from, std::move(packet));
   WakeIfNeeded();
   return absl::OkStatus();
@@ -220,7 +232,7 @@ void Driver::Answer(std::unique_ptr<env::Stream> stream) {
 absl::Status Driver::Converse(Link& link) {
   KONSUL_ASSIGN_OR_RETURN(Message message, link.Receive());
   if (const auto* ping = std::get_if<Ping>(&message)) {
-    const bool is_meant = ping->name == gossip_.self().name && !gossip_.name_taken_by();
+    const bool is_meant = ping->name == PingName(gossip_.self().name) && !gossip_.name_taken_by();
     return is_meant ? link.Send(Ack{ping->seq}) : absl::OkStatus();
   }
   if (const auto* request = std::get_if<KeyRequest>(&message)) {
@@ -243,7 +255,7 @@ absl::Status Driver::Converse(Link& link) {
 absl::Status Driver::PingByStream(const StreamPing& probe) {
   KONSUL_ASSIGN_OR_RETURN(auto stream, env_.network.Dial(probe.to, probe.deadline));
   Link link(std::move(stream), keyring_, probe.deadline);
-  KONSUL_RETURN_IF_ERROR(link.Send(probe.ping));
+  KONSUL_RETURN_IF_ERROR(link.Send(Ping{probe.ping.seq, PingName(probe.ping.name)}));
   KONSUL_ASSIGN_OR_RETURN(const Message reply, link.Receive());
   if (!std::holds_alternative<Ack>(reply)) return absl::InvalidArgumentError("not an ack");
   gossip_.Receive(Now(), probe.to, {Ack{probe.ping.seq}, {}});

@@ -43,6 +43,9 @@ struct DriverOptions {
   Keyring* keyring = nullptr;
   // Why a member that is up may not be in this pool; never suspends. Null: all may.
   std::function<absl::Status(const Profile&)> admit;
+  // Pings name the member's ID too, so that a successor which is not admitted yet does not keep it
+  // alive. All members have to agree on this.
+  bool pings_by_id = false;
   bool saves_failed_peers = false;  // for a pool that may stay split for days
 };
 
@@ -94,6 +97,8 @@ class Driver final : public Pool {
   void Note(const Event& event);
   void NoteUnreadable(const env::Endpoint& from, const absl::Status& status);
   void WakeIfNeeded();
+  // The name in a ping to that member.
+  std::string PingName(const std::string& member) const;
 
   void ReceivePackets(env::DatagramSocket& socket);
   absl::Status HandlePacket(env::Datagram datagram);

@@ -164,7 +164,7 @@ TEST(CodecTest, IntroductionsSurvive) {
   EXPECT_EQ(std::get<Challenge>(RoundTrip({.body = Challenge{nonce}}).body).nonce, nonce);
   EXPECT_FALSE(Decode(Encode({.body = Challenge{"short"}})).ok());
   EXPECT_FALSE(Decode(Encode({.body = Hello{hello, Purpose::kLink, {}, "short"}})).ok());
-  EXPECT_FALSE(Decode(Encode({.body = Hello{hello, static_cast<Purpose>(4)}})).ok());
+  EXPECT_FALSE(Decode(Encode({.body = Hello{hello, static_cast<Purpose>(7)}})).ok());
   EXPECT_FALSE(Decode(Encode({.body = Hello{{}, Purpose::kLink}})).ok()) << "nobody";
 }
 

@@ -185,7 +185,7 @@ absl::Status GatewayNetwork::Serve(rpc::Purpose purpose, env::Stream& stream,
                                    gossip::Driver& driver) {
   if (purpose == rpc::Purpose::kWanStream) {
     driver.Answer(std::make_unique<Carried>(stream));
-    return absl::OkStatus();
+    return absl::UnavailableError("the exchange has ended");
   }
   const Instant end = dialer_.env.After(2 * kConnectionAge);
   KONSUL_ASSIGN_OR_RETURN(const std::string sender, ReadFrame(stream, end));

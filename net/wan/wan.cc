@@ -36,6 +36,7 @@ gossip::Options WanTiming(Duration reconnect_timeout) {
   return {.probe_interval = 2s,
           .probe_timeout = 1s,
           .gossip_interval = 500ms,
+          .packet_bytes = 1350,  // the rest is for pings_by_id
           .reconnect_interval = 5s,
           .reap_failed = reconnect_timeout,
           .members_max = 4096};
@@ -110,6 +111,7 @@ absl::Status Wan::StartPool() {
           .keys_file = "",
           .keyring = &lan_.keyring(),
           .admit = [this](const gossip::Profile& other) { return CheckMember(other); },
+          .pings_by_id = true,
           .saves_failed_peers = true},
       std::move(self), nullptr);
   return absl::OkStatus();
