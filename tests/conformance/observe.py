@@ -1,5 +1,6 @@
 """Sends the rows of tables/ to one program, Konsul or Consul, and notes what a client can see."""
 
+import contextlib
 import json
 import os
 import pathlib
@@ -10,7 +11,7 @@ import time
 
 from acl_matrix import GOSSIP_KEY, TOKENS, Fixture, cases
 from acl_support import ROOT, Client, kubernetes_method
-from harness import Server, fresh_subnet, wait_until
+from harness import Reply, Server, fresh_subnet, wait_until
 from targets import Targets
 
 HERE = pathlib.Path(__file__).parent
@@ -50,6 +51,7 @@ class Subject:
         self.server = Server("n1", self.host, f"{test.directory}/{self.host}", [])
         self.server.program = program
         self.last_id = ""
+        self.hosts = {self.host: "HOST"}  # as results show them
 
     def _file(self, name, text):
         path = pathlib.Path(self.server.directory, name)
@@ -63,13 +65,14 @@ class Subject:
             env={**os.environ, **variables})
         client = Client(self.server, ROOT if "acl" in config else "")
         wait_until("the server to be registered under its node_id", lambda: (
-            NODE_ID.encode() in client.request("GET", "/v1/health/service/consul").body))
+            config["node_id"].encode() in client.request("GET", "/v1/health/service/consul").body))
         if "acl" in config:
             wait_until("Consul to leave its legacy ACL mode", lambda: client.get("/v1/acl/policies"))
 
     def _value(self, text):
         text = re.sub(rf"(?!{NODE_ID})\b\w{{8}}(-\w{{4}}){{3}}-\w{{12}}", "UUID", text)
-        text = text.replace(self.host, "HOST")
+        for host, name in self.hosts.items():
+            text = text.replace(host, name)
         try:
             return json.loads(text, object_hook=lambda fields: {
                 key: value for key, value in fields.items() if key not in VOLATILE})
@@ -148,6 +151,12 @@ class Subject:
             seen[row] = self._acl_result(reply)
         return seen
 
+    def federation(self):
+        return Federation(self, secured=False).observe(rows("federation.txt"))
+
+    def federation_acl(self):
+        return Federation(self, secured=True).observe(rows("federation_acl.txt"))
+
     def matrix(self):
         """The status for each token, and the data that the response shows or leaks."""
         self.start(SECURED)
@@ -202,4 +211,77 @@ class Subject:
             for key in row.split()[1:]:
                 seen[f"each {key}"] = {json.dumps(value): "valid" for value in ZERO_VALUES
                                        if is_valid(json.dumps(nested(key, value)))}
+        return seen
+
+
+class Federation:
+    """Two datacenters of one server each. tables/federation.txt describes the rows."""
+
+    # Not from the API's contract: measured, or specific to the gossip implementation.
+    UNCOMPARED = re.compile(r'"(Coord|Tags)":{[^{}]*}|"(Protocol|Delegate)(Min|Max|Cur)":\d+')
+    # Of these, only whether they are set is compared.
+    SET = re.compile(r'"(Replicated\w*Index|LastSuccess)":("2[^"]+"|[1-9]\d*)')
+
+    def __init__(self, first, secured):
+        self.secured = secured
+        self.sides = {"dc1": first, "dc2": Subject(first.test, first.program)}
+        self.names = {name: side.host for name, side in self.sides.items()}
+        self.secrets = {None: ROOT if secured else "", "nobody": ""}
+        for side in self.sides.values():
+            side.hosts = {host: name.upper() for name, host in self.names.items()}
+        one = {**(SECURED if secured else CONFIG), "http_config": {}, "ports": {"serf_wan": 8302}}
+        two = {**one, "datacenter": "dc2", "node_id": NODE_ID.replace("1", "6")}
+        if secured:
+            self.names["KUBERNETES"] = json.dumps(kubernetes_method("", first.server)["Config"])
+            one["primary_datacenter"] = "dc1"
+            two |= {"primary_datacenter": "dc1", "retry_join_wan": [first.host], "acl": {
+                **one["acl"], "enable_token_replication": True,
+                "tokens": {"agent": ROOT, "replication": ROOT}}}
+        first.start({**one, "translate_wan_addrs": not secured})
+        self.sides["dc2"].start(two)
+
+    def observe(self, table):
+        return {row: self._send(row) for row in table}
+
+    def _send(self, row, side=None, caller=None):
+        side = side or self.sides["dc1"]
+        kind, word, rest = [*row.split(" ", 2), ""][:3]
+        if kind == "in":
+            return self._send(rest, self.sides[word], caller)
+        if kind == "as":
+            return self._send(rest, side, word)
+        if kind == "until":
+            return wait_until(row, lambda: re.search(word, json.dumps(seen := self._send(rest))) and seen)
+        if kind == "kill":
+            return self.sides[word].server.kill()
+        if kind in ("dig", "$"):
+            return side._send(row)
+        client = Client(side.server, self.secrets[caller])
+        if kind == "blocked":
+            index = client.request("GET", word).headers["X-Consul-Index"]
+            with contextlib.closing(client.send(f"{word}&index={index}")) as connection:
+                self._send(rest)
+                response = connection.getresponse()
+                return self._result(side, Reply(response.status, response.headers, response.read()))
+        row = re.sub(r"{([\w-]+)}", lambda name: self.names.get(name[1], name[0]), row)
+        reply = client.request(*row.split(" ", 2))
+        if kind != "GET" and reply.body.startswith(b"{") and reply.status == 200:
+            stored = reply.json()
+            name = stored.get("Name") or stored.get("Description")
+            self.names["ID"] = stored.get("AccessorID") or stored.get("ID")
+            self.names.setdefault(name, self.names["ID"])
+            self.secrets.setdefault(name or "", stored.get("SecretID"))
+        return self._result(side, reply)
+
+    def _result(self, side, reply):
+        text = self.UNCOMPARED.sub('"":0', reply.body.decode())
+        reply.body = self.SET.sub(r'"\1":"set"', text).encode()
+        seen = side._acl_result(reply)
+        if isinstance(body := seen.get("body"), list) and body and "Datacenter" in body[0]:
+            body.sort(key=lambda each: (each["Datacenter"], each.get("Node", "")))
+        if "No path to datacenter" in text:
+            seen["body"] = "No path to datacenter"
+        for name in ("X-Consul-Index", "X-Consul-KnownLeader", "X-Consul-Translate-Addresses"):
+            if name in reply.headers and reply.status in (200, 404) and not self.secured:
+                seen[name] = True
         return seen

@@ -53,6 +53,12 @@ class Tables(ClusterTest):
     def test_acl(self):
         self.compare("acl")
 
+    def test_federation(self):
+        self.compare("federation")
+
+    def test_federation_acl(self):
+        self.compare("federation_acl")
+
     def test_matrix(self):
         self.compare("matrix")
 
@@ -63,7 +69,8 @@ class Tables(ClusterTest):
         self.compare("configs")
 
     def test_no_request_hides_another(self):
-        for table in (rows("requests.txt"), rows("acl.txt"), [str(case) for case in cases()]):
+        tables = [rows(f"{name}.txt") for name in ("requests", "acl", "federation", "federation_acl")]
+        for table in (*tables, [str(case) for case in cases()]):
             self.assertEqual(len(table), len(set(table)))
 
 
