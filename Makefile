@@ -1,10 +1,11 @@
 # The commands that people type. The build itself is CMake's (CMakePresets.json).
 .DEFAULT_GOAL := help
-.PHONY: help run test test-full build programs dist install asan format clean
+.PHONY: help run run-federation test test-full build programs dist install asan format clean
 PREFIX ?= /usr/local
 
 help:
 	@echo "make run        install dependencies, build, and run a local cluster until Ctrl-C"
+	@echo "make run-federation  the same with two federated datacenters"
 	@echo "make test       install dependencies, build, lint, and run the quick tests"
 	@echo "make test-full  run all tests; PHASES='fuzz clients' selects some (tests/run-all.sh)"
 	@echo "make build      build everything, optimised, into build/release"
@@ -23,6 +24,9 @@ programs:
 
 run: programs
 	@exec cmd/dev-cluster.sh build/release/bin run
+
+run-federation: programs
+	@exec cmd/dev-federation.sh build/release/bin run/federation
 
 test:
 	@exec tests/run-all.sh quick

@@ -14,59 +14,9 @@ addresses=("${hosts[@]}" 127.0.0.4 127.0.0.5 127.0.0.4 127.0.0.5)
 http_port=8500
 server_port=8300
 program_port=8080
-pids=()
 
-fail() {
-  echo "$*" >&2
-  exit 1
-}
-
-# The process that listens on ADDRESS:PORT, as `ss` names it; nothing when the port is free.
-listener_on() {
-  ss -ltnpH "sport = :$2" 2>/dev/null | while read -r _ _ _ local _ users; do
-    case "$local" in
-      "$1:$2" | "0.0.0.0:$2" | "*:$2" | "[::]:$2")
-        echo "${users:-a process of another user}" | sed 's/users:((\(.*\)))/\1/; s/),(/; /g'
-        break ;;
-    esac
-  done
-}
-
-check_ports() {
-  local host port who busy=0
-  for host in "${addresses[@]:0:5}"; do
-    for port in $http_port $server_port $program_port; do
-      who=$(listener_on "$host" "$port")
-      if [ -n "$who" ]; then
-        echo "$host:$port is taken by $who" >&2
-        busy=1
-      fi
-    done
-  done
-  [ $busy -eq 0 ] || fail "Stop what runs there (another 'make run'?) and try again."
-}
-
-stop_all() {
-  trap '' INT TERM HUP
-  local pid
-  for pid in "${pids[@]}"; do kill -TERM "$pid" 2>/dev/null; done
-  for pid in "${pids[@]}"; do
-    for _ in $(seq 100); do
-      kill -0 "$pid" 2>/dev/null || continue 2
-      sleep 0.1
-    done
-    echo "Process $pid does not stop; killing it." >&2
-    kill -KILL "$pid" 2>/dev/null
-  done
-  wait
-}
-
-on_signal() {
-  echo
-  echo "Stopping. Data stays in $data/."
-  stop_all
-  exit 0
-}
+# shellcheck source=cmd/dev-common.sh
+. "$(dirname "$0")/dev-common.sh"
 
 start_server() {
   local others=() host
@@ -117,33 +67,8 @@ start() {
   pids[$1]=$!
 }
 
-give_up() {
-  local name=${names[$1]}
-  echo "$name has ended. The end of $data/$name/log:"
-  tail -n 5 "$data/$name/log"
-  stop_all
-  exit 1
-}
-
-# Until every server knows one; its RPC address in quotes is then in $leader.
-wait_for_leader() {
-  local host i
-  for _ in $(seq 300); do
-    for i in "${!pids[@]}"; do
-      kill -0 "${pids[i]}" 2>/dev/null || give_up "$i"
-    done
-    for host in "${hosts[@]}"; do
-      leader=$(curl -s -m 2 "http://$host:$http_port/v1/status/leader")
-      [ "${#leader}" -gt 2 ] || { sleep 0.1; continue 2; }
-    done
-    return
-  done
-  stop_all
-  fail "The servers found no leader within 30 s; see $data/n*/log."
-}
-
 [ -x "$bin/konsul" ] || fail "There is no $bin/konsul; build it first (make run does)."
-check_ports
+check_ports "$http_port $server_port $program_port" "${addresses[@]:0:5}"
 trap on_signal INT TERM HUP
 for i in "${!names[@]}"; do start "$i"; done
 wait_for_leader
