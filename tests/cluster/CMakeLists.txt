@@ -1,9 +1,10 @@
 # Real processes on loopback. Each file is one test; harness.py tells how they are made.
 if(KONSUL_TESTS AND TARGET konsul)
   # One for each feature.
-  konsul_script_tests(cluster SMOKE acl acl_matrix agent autopilot basics blocking cli configuration discovery divergence
-                      dns forwarding gossip lock operations_page released secure snapshot stream stress tls_checks)
+  konsul_script_tests(cluster SMOKE acl acl_matrix agent autopilot basics blocking cli configuration datacenters discovery
+                      divergence dns forwarding gossip lock operations_page released secure snapshot stream stress
+                      tls_checks)
   set_tests_properties(cluster.upgrade PROPERTIES LABELS upgrades)
   set_tests_properties(cluster.gossip cluster.divergence PROPERTIES COST 40)
-  set_tests_properties(cluster.tls PROPERTIES COST 180)
+  set_tests_properties(cluster.tls cluster.dr cluster.federation cluster.replication PROPERTIES COST 180)
 endif()

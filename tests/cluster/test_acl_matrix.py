@@ -14,7 +14,7 @@ STATE = ("kv/?recurse", "session/list", "event/list", "query", "catalog/nodes", 
          "catalog/node/hush-node", "catalog/services", "health/state/any", "coordinate/node/app-node",
          "coordinate/node/hush-node", "agent/services", "agent/checks", "operator/keyring",
          "operator/autopilot/configuration", "acl/policies", "acl/roles", "acl/auth-methods",
-         "acl/binding-rules")
+         "acl/binding-rules", "operator/replication/kv", "operator/dr")
 A, PTR, SRV = 1, 12, 33
 
 

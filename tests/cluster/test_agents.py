@@ -97,18 +97,18 @@ class Agents(ClusterTest):
         self.assertEqual(len(self.instances(cluster[0], "web")), 1)
 
     def test_ids_and_addresses_for_others_are_those_that_were_said(self):
-        cluster = self.cluster(1, ["-advertise-wan=198.18.0.1"])
+        cluster = self.cluster(1, ["-advertise-wan=127.0.8.1"])
         wanted = "8f246b77-f3e1-ff88-5b48-8ec93abf3e05"
-        agent = self.agent(cluster, f"-node-id={wanted}", "-advertise-wan=198.18.0.2")
+        agent = self.agent(cluster, f"-node-id={wanted}", "-advertise-wan=127.0.8.2")
 
         def node(name):
             reply = cluster[0].api.request("GET", f"/v1/catalog/node/{name}").json()
             return reply and (reply["Node"]["ID"], reply["Node"]["TaggedAddresses"])
 
         addresses = {"lan": agent.host, "lan_ipv4": agent.host,
-                     "wan": "198.18.0.2", "wan_ipv4": "198.18.0.2"}
+                     "wan": "127.0.8.2", "wan_ipv4": "127.0.8.2"}
         wait_until("the agent's node", lambda: node(agent.name) == (wanted, addresses))
-        wait_until("the server's node", lambda: node("n1")[1]["wan"] == "198.18.0.1")
+        wait_until("the server's node", lambda: node("n1")[1]["wan"] == "127.0.8.1")
         own = agent.api.request("GET", "/v1/agent/self").json()
         self.assertEqual((own["Config"]["NodeID"], own["DebugConfig"]["TaggedAddresses"]),
                          (wanted, addresses))
