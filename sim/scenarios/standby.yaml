@@ -15,7 +15,7 @@ spec:
     wan: {latency: 20ms-150ms, jitter: 5ms}
     defaults: {disk: {size: 256MiB}}
   workload:
-    - {name: dr, type: federation, standby: true, keys: 6, rate: 6/s, mix: {put: 4, delete: 1}}
+    - {name: dr, type: federation, standby: true, globalTokens: true, keys: 6, rate: 6/s, mix: {put: 4, delete: 1}}
   faults:
     - name: isolate
       random: {mean: 15s}

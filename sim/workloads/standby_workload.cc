@@ -5,6 +5,7 @@
 //   fencing      holds with a witness, and without one if no promotion was forced
 //   lost-writes  planned promotions lose nothing; forced ones list each write that they lose
 //   convergence  after healing there is one primary, and the standby has its keys
+#include <algorithm>
 #include <map>
 #include <memory>
 
@@ -12,6 +13,7 @@
 #include "absl/strings/substitute.h"
 #include "cmd/node/node.h"
 #include "core/base/status.h"
+#include "core/base/uuid.h"
 #include "sim/workloads/federation_client.h"
 
 namespace konsul::workloads {
@@ -31,6 +33,7 @@ class StandbyWorkload final : public Workload {
   StandbyWorkload(Context& context, const chaos::Workload& item)
       : context_(context),
         item_(item),
+        tokens_(item.Get("globalTokens") > 0),
         witness_(context.sites.size() > 2),
         promotions_(
             static_cast<Promotions>(context.world.Fork("promotions").Below(witness_ ? 3 : 2))),
@@ -113,21 +116,25 @@ class StandbyWorkload final : public Workload {
     });
   }
 
-  // Each side has keys of its own; most are written once.
-  Operation Write(FederationClient& client, size_t side) {
+  // Each side has keys and tokens of its own; most are written once.
+  void Write(FederationClient& client, size_t side) {
     env::Random& random = client.random();
+    const bool token = tokens_ && random.Chance(1, 5);
     const bool removes = random.Below(item_.write + item_.remove) >= item_.write;
-    const uint64_t back = removes || random.Chance(1, 4) ? 1 + random.Below(item_.keys) : 0;
-    const uint64_t number =
-        back == 0 || back > key_count_[side] ? key_count_[side]++ : key_count_[side] - back;
-    const Operation op =
-        client.Write(keys_, side, side, absl::StrCat(kPrefix, side, "/", number), removes);
-    if (op.outcome != Outcome::kOk) return op;
+    const bool again = removes || (!token && random.Chance(1, 4));
+    const uint64_t back = again ? 1 + random.Below(item_.keys) : 0;
+    uint64_t& count = (token ? token_count_ : key_count_)[side];
+    const uint64_t number = back == 0 || back > count ? count++ : count - back;
+    const std::string key = token ? kTokenPrefix + FormatUuid(1 + side, number)
+                                  : absl::StrCat(kPrefix, side, "/", number);
+    const Operation op = client.Write(keys_, side, side, key, removes);
+    if (op.outcome != Outcome::kOk) return;
+    // Either side forwards these to the ACL primary.
+    if (token) return void(++probes_["token-writes"]);
     ++probes_["writes"];
     if (witness_ || promotions_ == Promotions::kPlanned) fencing_.OnAcknowledged(op, side);
     // The sooner the epoch is read, the better it bounds that of the write.
     if (std::exchange(last_writer_, side) != side) (void)Status(client, side);
-    return op;
   }
 
   absl::StatusOr<FederationClient::DrStatus> Status(FederationClient& client, size_t side) {
@@ -185,8 +192,14 @@ class StandbyWorkload final : public Workload {
           clients[primary].Write(keys_, primary, primary, key, false).outcome == Outcome::kOk;
       return absl::UnavailableError("the primary has acknowledged no write");
     }
+    KONSUL_RETURN_IF_ERROR(CompareRows(clients, kPrefix));
+    return tokens_ ? CompareRows(clients, kTokenPrefix) : absl::OkStatus();
+  }
+
+  // Judges the rows under a prefix once both sides agree on them.
+  absl::Status CompareRows(Clients& clients, const std::string& prefix) {
     const Duration began = context_.Now();
-    KONSUL_ASSIGN_OR_RETURN(const auto rows, AgreedRows(context_, clients, 2, kPrefix));
+    KONSUL_ASSIGN_OR_RETURN(const auto rows, AgreedRows(context_, clients, 2, prefix));
     checkers::ListedWrites lost;
     for (size_t d = 0; d < 2 && promotions_ != Promotions::kPlanned; ++d) {
       KONSUL_RETURN_IF_ERROR(clients[d].AddListed(d, lost));
@@ -196,7 +209,12 @@ class StandbyWorkload final : public Workload {
     for (const auto& [key, value] : rows) {
       keys_.CheckWritten(clients[0].ReadOf(rows, key, began), checkers::kLostWrites);
     }
-    for (const std::string& key : keys_.Keys(kPrefix)) {
+    for (const std::string& key : keys_.Keys(prefix)) {
+      // Either side may list a token, by its accessor ID alone.
+      const auto names_token = [&](const auto& entry) {
+        return kTokenPrefix + std::get<1>(entry) == key;
+      };
+      if (std::ranges::any_of(lost, names_token)) continue;
       keys_.CheckStandbyEnd(clients[0].ReadOf(rows, key, began), lost);
     }
     return absl::OkStatus();
@@ -204,6 +222,7 @@ class StandbyWorkload final : public Workload {
 
   Context& context_;
   const chaos::Workload& item_;
+  const bool tokens_;
   const bool witness_;
   const Promotions promotions_;
   checkers::ReplicatedKeys keys_;
@@ -214,6 +233,7 @@ class StandbyWorkload final : public Workload {
   bool wrote_last_ = false;
   Duration healed_at_{};
   uint64_t key_count_[2] = {};
+  uint64_t token_count_[2] = {};
   size_t last_writer_ = 0;
   uint64_t epoch_ = 0;  // of the latest primary
   std::map<std::string, uint64_t> probes_;
