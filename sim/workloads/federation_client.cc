@@ -293,13 +293,17 @@ void AuditDatacenters(Context& context, const char* what, uint32_t lane,
 }
 
 absl::Status AwaitFederation(std::vector<FederationClient>& clients, Duration deadline) {
+  absl::Status status;
+  fiber::Group group(clients[0].scheduler());
   for (FederationClient& client : clients) {
-    for (size_t to = 0; to < clients.size(); ++to) {
-      KONSUL_RETURN_IF_ERROR(
-          client.Retry(deadline, [&] { return client.List(to, "none").status(); }));
-    }
+    group.Spawn("auditor", [&] {
+      for (size_t to = 0; to < clients.size(); ++to) {
+        status.Update(client.Retry(deadline, [&] { return client.List(to, "none").status(); }));
+      }
+    });
   }
-  return absl::OkStatus();
+  group.Join();
+  return status;
 }
 
 absl::StatusOr<FederationClient::Rows> AgreedRows(const Context& context,

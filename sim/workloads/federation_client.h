@@ -46,6 +46,7 @@ class FederationClient {
   // `lane` is from Context::AddClient.
   FederationClient(const env::Env& env, Context& context, size_t home, uint32_t lane);
 
+  fiber::Scheduler& scheduler() const { return env_.scheduler; }
   env::Random& random() { return random_; }
   void set_timeout(Duration timeout) { timeout_ = timeout; }
   // Waits for a random time with this mean. False when clients have to end.
