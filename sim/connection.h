@@ -55,6 +55,7 @@ struct Pipe {
   bool unacknowledged = false;  // delivered while the way back is cut
   Time unacknowledged_since;
 
+  bool resets = false;  // bytes may have been dropped, so no later ones may overtake the reset
   bool end_sent = false;
   bool end_arrived = false;
 

@@ -307,6 +307,24 @@ TEST_F(NetworkTest, AResetComesAfterARandomByteOfWhatWasOnItsWay) {
   EXPECT_GT(*lengths.rbegin(), 500u);
 }
 
+TEST_F(NetworkTest, ANewRateLetsNoBytesOvertakeAReset) {
+  Talk([&](env::Env& env, env::Stream& stream) {
+    EXPECT_TRUE(env.Sleep(1s).ok());
+    EXPECT_TRUE(stream.Write(std::string(10'000, 'a'), Instant::Never()).ok());
+    EXPECT_TRUE(env.Sleep(20ms).ok());
+    EXPECT_TRUE(stream.Write("b", Instant::Never()).ok());
+    env.Sleep(1min).IgnoreError();
+  });
+  net_.SetRate(c_, s_, 1000);
+  world_.RunFor(1010ms);
+  net_.ResetAtAByte(c_, s_);
+  world_.RunFor(20ms);
+  net_.SetRate(c_, s_, 0);
+  world_.RunFor(30s);
+  EXPECT_LT(received_.size(), 10'000u);
+  EXPECT_EQ(received_.find('b'), std::string::npos);
+}
+
 TEST_F(NetworkTest, AForgottenConnectionIsHalfOpenUntilTheOtherSideSendsSomething) {
   absl::Status client_ended;
   Talk([&](env::Env& env, env::Stream& stream) {

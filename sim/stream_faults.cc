@@ -44,6 +44,7 @@ void StreamLayer::Retime(HostId from, HostId to) {
     for (int side = 0; c.used && side < 2; ++side) {
       Pipe& pipe = c.pipe[side];
       if (c.side[side].host != from || c.side[1 - side].host != to || pipe.flight.empty()) continue;
+      if (pipe.resets) continue;
       Time last = engine_.now();
       for (Segment& segment : pipe.flight) {
         const Time anew = LinkFrom(c, side).Arrival(engine_.now(), segment.bytes);
@@ -73,6 +74,7 @@ void StreamLayer::ResetAtAByte(HostId a, HostId b, std::optional<uint64_t> draw)
     for (int side = 0; side < 2; ++side) {
       // Whatever is sent now comes too late.
       c.pipe[side].last_arrival = at;
+      c.pipe[side].resets = true;
       engine_.Schedule(at, this, kReset, id.Pack(side));
     }
   }

@@ -216,7 +216,12 @@ absl::StatusOr<FederationClient::Rows> FederationClient::List(size_t datacenter,
   if (prefix == kTokenPrefix) {
     KONSUL_ASSIGN_OR_RETURN(const std::string body,
                             Call(datacenter, "GET", "/v1/acl/tokens?consistent"));
-    for (const json::value& token : ItemsOf(ParseJson(body))) {
+    const json::value tokens = ParseJson(body);
+    if (!tokens.is_array()) {
+      context_.findings.Report("unexpected-reply",
+                               absl::StrCat("a list of tokens is \"", absl::CEscape(body), "\""));
+    }
+    for (const json::value& token : ItemsOf(tokens)) {
       const std::string value = TextAt(token, "/Description");
       if (absl::StartsWith(value, "v")) rows[prefix + TextAt(token, "/AccessorID")] = value;
     }
