@@ -256,6 +256,12 @@ TEST(Federation, TokenThatCollidesWithALocalOneIsSkippedAlone) {
   EXPECT_THAT(b.Conflicts(), ElementsAre(absl::StrCat("lost ", TokenOf('3', '1', false).id, "=")));
 }
 
+TEST(Federation, NextPrimaryRefusesToRevokeATokenThatHasNotArrived) {
+  Site next({.self = "b", .acl = Role{.epoch = 1, .primary = "a"}.HandedTo("b")});
+  EXPECT_THAT(next.Say(acl::Remove{Table::kAclTokens, {TokenOf('1', '1', false).id}}),
+              HasSubstr("retry there shortly"));
+}
+
 TEST(Federation, GlobalTokenOutlastsALocalAuthMethodOfTheSameName) {
   const Role role = {.epoch = 1, .primary = "a"};
   Site a({.self = "a", .acl = role}), b({.self = "b", .acl = role});

@@ -98,8 +98,11 @@ absl::StatusOr<Writes> WritesOf(const state::ReadTxn& txn, absl::string_view com
   } else if (acl::Store store; is(store)) {
     Add(store, writes);
   } else if (acl::Remove remove; is(remove)) {
-    for (const std::string& key : remove.keys)
+    for (const std::string& key : remove.keys) {
+      // An object that is missing here may not have been replicated yet.
+      if (!txn.Get(remove.table, key)) writes.push_back({remove.table, key});
       KONSUL_RETURN_IF_ERROR(AddRemoval(txn, remove.table, key, writes));
+    }
   } else if (query::Store query; is(query)) {
     if (query.query.session.empty()) writes.push_back({Table::kQueries, query.query.id});
     KONSUL_RETURN_IF_ERROR(AddRemoval(txn, Table::kQueries, query.query.id, writes));
