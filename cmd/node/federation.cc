@@ -2,9 +2,12 @@
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
 #include "cmd/node/common.h"
 #include "cmd/node/pool.h"
 #include "cmd/node/security.h"
+#include "core/base/status.h"
 #include "core/http/await.h"
 #include "core/http/uri.h"
 #include "core/query/feature.h"

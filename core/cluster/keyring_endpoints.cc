@@ -1,8 +1,10 @@
 // The keys of gossip, which the LAN and WAN pools share: docs/reference/api/operator.md.
 #include "absl/strings/escaping.h"
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "core/api/federation.h"
 #include "core/api/reply.h"
+#include "core/base/status.h"
 #include "core/cluster/feature.h"
 #include "core/gossip/pool.h"
 #include "core/record/json_reader.h"

@@ -4,6 +4,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/acl/builtin.h"
 #include "core/acl/commands.h"
+#include "core/base/status.h"
 #include "core/federation/journal.h"
 #include "core/federation/streams.h"
 #include "core/kv/entry.h"

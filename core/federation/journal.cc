@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
 #include "core/acl/records.h"
+#include "core/base/status.h"
 #include "core/federation/streams.h"
 #include "core/kv/entry.h"
 #include "core/record/codec.h"

@@ -2,6 +2,7 @@
 #include "core/acl/records.h"
 #include "core/api/execute.h"
 #include "core/base/mutation.h"
+#include "core/base/status.h"
 #include "core/federation/commands.h"
 #include "core/federation/journal.h"
 #include "core/federation/roles.h"

@@ -1,8 +1,10 @@
 // Promoting, demoting, verifying and accepting: docs/reference/api/replication.md.
 #include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
 #include "core/api/execute.h"
 #include "core/api/reply.h"
+#include "core/base/status.h"
 #include "core/federation/feature.h"
 #include "core/federation/roles.h"
 #include "core/federation/runtime.h"
@@ -97,11 +99,13 @@ absl::Status Promote(Call& call, Which which, absl::string_view stream) {
                                  : " does not replicate ACLs: set primary_datacenter");
   const bool force = call.request.HasQuery("force");
   const bool begun = role->pending && role->primary == now.self;
-  const Role next = begun ? *role : role->HandedTo(now.self);
+  Role next = begun ? *role : role->HandedTo(now.self);
   if (role->IsLedBy(now.self)) {
     if (force && now.acl.pending && now.acl.primary == now.self)
       return Promote(call, &Settings::acl, kAclStream);
     if (!force || Runtime::Of(call.node).SplitBrain().empty()) return absl::OkStatus();
+    // The rival was never replicated from, so its rows stay until an operator accepts.
+    next.previous.clear();
     KONSUL_RETURN_IF_ERROR(Force(call, which, next));
     return AwaitHandover(call, which, next.epoch);
   }

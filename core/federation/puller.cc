@@ -6,6 +6,7 @@
 #include "core/api/execute.h"
 #include "core/api/federation.h"
 #include "core/base/mutation.h"
+#include "core/base/status.h"
 #include "core/federation/commands.h"
 #include "core/federation/journal.h"
 #include "core/federation/transfer.h"

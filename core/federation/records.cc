@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "absl/algorithm/container.h"
+#include "core/base/status.h"
 #include "core/federation/commands.h"
 #include "core/federation/journal.h"
 #include "core/record/codec_impl.h"

@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/api/execute.h"
+#include "core/base/status.h"
 #include "core/federation/commands.h"
 #include "core/federation/streams.h"
 

@@ -4,8 +4,10 @@
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
 #include "core/api/reply.h"
 #include "core/base/mutation.h"
+#include "core/base/status.h"
 #include "core/federation/journal.h"
 #include "core/federation/roles.h"
 #include "core/federation/transfer.h"

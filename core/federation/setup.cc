@@ -5,9 +5,11 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "core/api/execute.h"
 #include "core/api/reply.h"
+#include "core/base/status.h"
 #include "core/federation/feature.h"
 #include "core/federation/roles.h"
 #include "core/federation/runtime.h"
@@ -211,7 +213,9 @@ absl::Status SetPair(const api::Node& node, const Role& role, Settings& settings
                    settings.rules.front().prefix, "\": remove that rule first");
   }
   if (role.Pairs(settings.self) && node.options.acl.enabled && settings.acl.epoch == 0) {
-    return Refused("tokens would not fail over: give both datacenters the same primary_datacenter");
+    return Refused(
+        "tokens would not fail over: give both datacenters the same primary_datacenter, and wait "
+        "until `konsulctl replication status` shows it");
   }
   if (dr.epoch == 0 && role.standby == settings.self &&
       !LockedKeys(*node.store.Read(), "").empty()) {

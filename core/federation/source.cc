@@ -1,6 +1,7 @@
 // The source's end of a stream.
 #include "absl/strings/str_cat.h"
 #include "core/base/mutation.h"
+#include "core/base/status.h"
 #include "core/federation/journal.h"
 #include "core/federation/transfer.h"
 #include "core/fiber/mutex.h"

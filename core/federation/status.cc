@@ -1,10 +1,12 @@
 // Reading the state of replication: docs/reference/api/replication.md.
 #include "core/federation/status.h"
 
+#include "absl/strings/str_cat.h"
 #include "core/api/execute.h"
 #include "core/api/list.h"
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
+#include "core/base/status.h"
 #include "core/federation/feature.h"
 #include "core/federation/runtime.h"
 #include "core/record/json.h"

@@ -6,6 +6,7 @@
 #include "core/acl/builtin.h"
 #include "core/acl/commands.h"
 #include "core/base/mutation.h"
+#include "core/base/status.h"
 #include "core/kv/rules.h"
 #include "core/query/query.h"
 #include "core/state/meta.h"

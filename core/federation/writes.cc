@@ -1,10 +1,12 @@
 // Where a write has to go, and whether this datacenter may acknowledge it.
 #include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "core/acl/commands.h"
 #include "core/api/caller.h"
 #include "core/base/mutation.h"
+#include "core/base/status.h"
 #include "core/federation/fence.h"
 #include "core/federation/roles.h"
 #include "core/federation/runtime.h"

@@ -6,6 +6,7 @@
 #include "absl/strings/match.h"
 #include "core/api/federation.h"
 #include "core/api/reply.h"
+#include "core/base/status.h"
 #include "core/dns/list_reader.h"
 #include "core/record/json_reader.h"
 

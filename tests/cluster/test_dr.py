@@ -410,9 +410,12 @@ class Failover(DrTest):
             self.assertEqual(each.read("owner"), each.name.encode())
         self.assertIn("SPLIT BRAIN", self.succeeds(one, "dr", "status"))
         self.succeeds(two, "dr", "promote", "-force")
+        wait_until("the hold", lambda: (one.dr()["Replication"] or {}).get("State") == "held")
+        self.assertEqual(one.tree(), {"owner": b"dc1", "later": b"dc1"})
+        self.assertEqual([each["Key"] for each in one.conflicts()], ["later"])
+        self.succeeds(one, "replication", "accept", "dr")
         self.wait_until_in_sync(one, two)
-        self.assertEqual(two.tree(), {"owner": b"dc2", "later": b"dc2"})
-        self.assertEqual(sorted(each["Key"] for each in one.conflicts()), ["later", "owner"])
+        self.assertEqual(one.tree(), {"owner": b"dc2", "later": b"dc2"})
         wait_until("the report to end", lambda: not one.dr()["SplitBrain"] + two.dr()["SplitBrain"])
 
 
