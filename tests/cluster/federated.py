@@ -3,6 +3,7 @@
 import base64
 import functools
 import json
+import pathlib
 import shutil
 import subprocess
 import urllib.parse
@@ -66,6 +67,11 @@ class Datacenter(Client):
 
     def members(self):
         return {member["Name"]: member["Status"] for member in self.get("/v1/agent/members?wan=1")}
+
+    def wait_until_saved(self, other):
+        """Until a restart finds the other datacenter without retry_join_wan."""
+        file = pathlib.Path(self.node.data, "gossip-wan.peers")
+        wait_until(f"{other.name} in {file}", lambda: other.node.wan_host in file.read_text())
 
     def reaches(self, other):
         return self.get(f"/v1/status/leader?dc={other.name}")

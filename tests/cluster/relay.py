@@ -64,13 +64,15 @@ class Relay:
         async def stop():
             for listener in self._listeners:
                 listener.close()
-            for writer in self._writers:
-                writer.transport.abort()
             for udp in self._sockets.values():
                 self._loop.remove_reader(udp)
                 udp.close()
             self.heal()
-            await asyncio.gather(*asyncio.all_tasks() - {asyncio.current_task()}, return_exceptions=True)
+            # Repeatedly, because a connection may have been accepted and not be listed yet.
+            while others := asyncio.all_tasks() - {asyncio.current_task()}:
+                for writer in self._writers:
+                    writer.transport.abort()
+                await asyncio.wait(others, timeout=0.02)
         self._run(stop())
         self._loop.call_soon_threadsafe(self._loop.stop)
         self._thread.join()

@@ -470,6 +470,7 @@ class Witness(DrTest):
 
     def test_forcing_needs_the_witness(self):
         one, two, three = self.trio()
+        three.wait_until_saved(two)
         one.kill()
         three.kill()
         self.assert_fails(two.request("PUT", f"{DR}/promote?force"), 409, "witness")

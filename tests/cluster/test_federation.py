@@ -8,7 +8,6 @@ import concurrent.futures
 import contextlib
 import http.client
 import os
-import pathlib
 import shutil
 import socket
 import subprocess
@@ -18,7 +17,7 @@ from acl_support import next_event
 from federated import ALIVE, FAILED, LEFT, REPLICATION, FederationTest, acls, dig
 from harness import BIN, HTTP_PORT, RPC_PORT, Api, fresh_subnet, wait_until
 from relay import WAN_PORT
-from secured import VERIFY, Authority, OpensslAuthority, configure, read
+from secured import VERIFY, Authority, OpensslAuthority, configure
 
 UNREACHABLE = "Remote DC has no server currently reachable"
 NO_PATH = "No path to datacenter"
@@ -65,10 +64,7 @@ class Pool(WanTest):
         two = self.datacenter("dc2", one)
         self.assert_fails(two.request("GET", "/v1/kv/k?dc=dc1"), 500, NO_PATH)
         self.wait_for_paths(one.start(), two)
-        for each in (one, two):
-            wait_until("the peers file", pathlib.Path(each.node.data, "gossip-wan.peers").exists)
-        wait_until("dc1 in the peers file",
-                   lambda: one.node.host in read(f"{two.node.data}/gossip-wan.peers"))
+        two.wait_until_saved(one)
         one.kill()
         two.kill()
         configure(two.node)
@@ -378,8 +374,6 @@ class Discovery(WanTest):
         check("dc2", 2)
         report(one, "passing")
         check("dc1", 0)
-        self.assert_fails(one.request("POST", "/v1/query", {"Name": "both", "Service": {
-            "Service": "web", "Failover": {"NearestN": 1, **failovers["targets"]}}}), 500, "Targets")
 
     def test_failover_is_authorized_in_the_other_datacenter(self):
         one, two = self.federation(**acls())

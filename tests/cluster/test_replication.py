@@ -294,10 +294,10 @@ class AclPrimary(AclReplication):
             self.assertTrue(self.has_policy(each, f"of-{each.name}"))
         self.assertIn("SPLIT BRAIN", self.succeeds(two, "replication", "status"))
         self.succeeds(three, "replication", "promote", "-force")
-        # dc2 has never replicated from dc3, so replacing its data needs consent.
-        two.wait_for_stream("acl", "held")
-        self.succeeds(two, "replication", "accept", "acl")
         for each in (two, one.start()):
+            # Neither handed the role to dc3, so replacing its data needs consent.
+            each.wait_for_stream("acl", "held")
+            self.succeeds(each, "replication", "accept", "acl")
             self.wait_for_replica(each, three)
         self.assertFalse(self.has_policy(three, "of-dc2"))
         wait_until("the report to end", lambda: not three.get(REPLICATION)["SplitBrain"])
