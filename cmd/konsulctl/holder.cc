@@ -105,6 +105,9 @@ absl::Status Obtain(Api& api, Claim& claim) {
     }();
     if (absl::IsAlreadyExists(status)) return absl::OkStatus();
     if (status.ok()) continue;
+    // The server's refusal of a lock below a mirrored or shared prefix, which waiting does not end.
+    if (absl::StrContains(status.message(), "Keys below \""))
+      return absl::FailedPreconditionError(status.message());
     if (IsFinal(status)) return status;
     index = 0;
     KONSUL_RETURN_IF_ERROR(api.env().Sleep(kRetry));

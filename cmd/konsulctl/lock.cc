@@ -215,7 +215,7 @@ class LockRun {
     }
     const absl::StatusOr<http::Response> destroyed =
         api_.Call("PUT", absl::StrCat("/v1/session/destroy/", session_), {}, "", 5s);
-    if (!destroyed.ok()) host_.PrintError(destroyed.status().message());
+    if (!destroyed.ok()) return host_.PrintError(destroyed.status().message());
     Say("Done, the session is destroyed");
   }
 

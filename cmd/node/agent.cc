@@ -131,7 +131,12 @@ absl::Status RunAgent(const env::Env& env, const Options& options) {
   };
   const auto handle = [&](const http::Request& request) {
     const api::Endpoint* endpoint = routes.router().Find(request);
-    if (endpoint == nullptr ? request.path == "/" : endpoint->own) return routes.Handle(request);
+    // Only servers know the WAN pool.
+    const bool wan = request.path == "/v1/agent/members" &&
+                     !request.Query("wan").value_or("").empty() &&
+                     (request.parked != nullptr || link.current() != nullptr);
+    if (endpoint == nullptr ? request.path == "/" : endpoint->own && !wan)
+      return routes.Handle(request);
     const absl::Status status = net_api::CheckBrowser(request, node.options.hosts);
     if (!status.ok()) return http::Response::Text(403, status.message());
     // Servers would take it for the agent's own word.

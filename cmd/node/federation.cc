@@ -18,6 +18,7 @@ namespace konsul::node {
 namespace {
 
 constexpr uint16_t kWanPort = 8302;
+constexpr Duration kLeaveDrain = 1s;
 // To the datacenter that the client named, and from there to the ACL primary.
 constexpr char kHopsHeader[] = "Konsul-Hops";
 constexpr size_t kHopsMax = 2;
@@ -88,25 +89,37 @@ Federation::Federation(api::Node& node, const Options& options, state::WatchInde
 void Federation::Start(rpc::RpcServer& rpc_server, const http2::ServerOptions& options,
                        http::Handler api, fiber::Group& fibers) {
   if (wan_ == nullptr) return;
-  server_.emplace(node_.env, options, [this, api = std::move(api)](const http::Request& request) {
+  const auto handle = [this, api = std::move(api)](const http::Request& request) {
     if (request.path == federation::kPullPath || request.path == federation::kContactPath)
       return runtime_.Serve(request);
     return absl::StartsWith(request.path, api::kWanPathPrefix) ? internal_.Handle(request)
                                                                : api(request);
-  });
-  rpc_server.ServeWan({.admit = [this](const rpc::Hello& hello) { return wan_->Admit(hello); },
+  };
+  wan_->set_serving = [this, options, handle](bool serving) {
+    if (!serving) return Stop(node_.env.After(kLeaveDrain));
+    if (server_ == nullptr) server_ = std::make_shared<http2::Server>(node_.env, options, handle);
+  };
+  wan_->set_serving(true);
+  const auto leaving = [] { return absl::FailedPreconditionError("this server is leaving"); };
+  rpc_server.ServeWan({.admit =
+                           [this, leaving](const rpc::Hello& hello) {
+                             return server_ == nullptr && hello.purpose == rpc::Purpose::kWan
+                                        ? leaving()
+                                        : wan_->Admit(hello);
+                           },
                        .serve =
-                           [this](const rpc::Hello& hello, env::Stream& stream) {
-                             return hello.purpose == rpc::Purpose::kWan
-                                        ? server_->Serve(stream)
-                                        : wan_->ServeGossip(hello.purpose, stream);
+                           [this, leaving](const rpc::Hello& hello, env::Stream& stream) {
+                             if (hello.purpose != rpc::Purpose::kWan)
+                               return wan_->ServeGossip(hello.purpose, stream);
+                             const std::shared_ptr<http2::Server> server = server_;
+                             return server == nullptr ? leaving() : server->Serve(stream);
                            }});
   fibers.Spawn("wan", [this] { wan_->Run(); });
   fibers.Spawn("replication", [this] { runtime_.Run(); });
 }
 
 void Federation::Stop(Instant deadline) {
-  if (server_) server_->Stop(deadline);
+  if (const auto server = std::exchange(server_, nullptr)) server->Stop(deadline);
 }
 
 void Federation::Leave() {

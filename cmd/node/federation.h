@@ -46,8 +46,8 @@ class Federation {
   const Options& options_;
   federation::Runtime runtime_;
   const net_api::Router internal_;
-  std::unique_ptr<wan::Wan> wan_;  // null: there is no WAN port
-  std::optional<http2::Server> server_;
+  std::unique_ptr<wan::Wan> wan_;          // null: there is no WAN port
+  std::shared_ptr<http2::Server> server_;  // null: other datacenters are refused
 };
 
 }  // namespace konsul::node

@@ -137,6 +137,7 @@ absl::Status AwaitEnd(const env::Env& env, const Options& options, api::Node& no
     env.logger.Info("server", "stopping in good order");
     server.PrepareToStop();
     if (!options.stop->pauses()) {
+      federation.Stop(env.After(1s));
       const absl::Status left = cluster::Leave(node, true, env.After(kLeaveTimeout));
       if (!left.ok()) env.logger.Warn("server", absl::StrCat("does not leave: ", left.message()));
     }

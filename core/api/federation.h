@@ -4,6 +4,7 @@
 #ifndef KONSUL_CORE_API_FEDERATION_H_
 #define KONSUL_CORE_API_FEDERATION_H_
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -35,6 +36,9 @@ class Datacenters {
   // The other datacenters, nearest first, unreachable ones included.
   virtual std::vector<std::string> Others() const = 0;
   virtual bool IsConnected(const std::string& datacenter) const = 0;
+  // False sends other datacenters to this one's other servers, and suspends until their requests
+  // here have ended.
+  std::function<void(bool)> set_serving = [](bool) {};
 
   // Suspends. FailedPrecondition (kNoPath) for an unknown datacenter, Unavailable at once for one
   // that is known to be unreachable; otherwise the errors of http2::Client::Do.

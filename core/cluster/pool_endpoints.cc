@@ -13,6 +13,7 @@
 #include "core/api/federation.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
+#include "core/cluster/agent.h"
 #include "core/cluster/membership.h"
 #include "core/gossip/pool.h"
 #include "core/record/json_reader.h"
@@ -101,7 +102,13 @@ Answer JoinPool(Call& call) {
 
 // A server gives up its vote first, so that the others do not count on it any more.
 Answer LeavePool(Call& call) {
-  KONSUL_RETURN_IF_ERROR(Leave(call.node, false, call.node.AdminDeadline()));
+  // Once it has left, it could not answer what other datacenters send.
+  api::Datacenters* wan = FederatedPool(call.node) == nullptr ? nullptr : call.node.datacenters;
+  if (wan != nullptr) wan->set_serving(false);
+  const absl::Status left = Leave(call.node, false, call.node.AdminDeadline());
+  if (wan != nullptr && !left.ok()) wan->set_serving(true);
+  KONSUL_RETURN_IF_ERROR(left);
+  if (wan != nullptr) KONSUL_RETURN_IF_ERROR(wan->pool()->Leave());
   if (call.node.pool != nullptr) KONSUL_RETURN_IF_ERROR(call.node.pool->Leave());
   call.node.stop();
   return http::Response();

@@ -69,7 +69,9 @@ Answer ChangeEverywhere(Call& call, Names others, const std::string& body,
     if (response.ok() && response->status == 200) return absl::OkStatus();
     return Refused("datacenter ", datacenter, ": ",
                    response.ok() ? response->body : response.status().message(),
-                   dry_run ? "; nothing was changed"
+                   dry_run ? call.request.method == "DELETE"
+                                 ? "; nothing was changed; -local changes only this datacenter"
+                                 : "; nothing was changed"
                            : "; other datacenters are changed already, so repeat the request");
   };
   for (const std::string& datacenter : others) KONSUL_RETURN_IF_ERROR(ask(datacenter, true));
@@ -112,6 +114,13 @@ absl::StatusOr<Rule> ReadRule(const Call& call) {
   return rule;
 }
 
+absl::Status CheckUnlocked(const api::Node& node, const std::string& prefix) {
+  const std::vector<std::string> locked = LockedKeys(*node.store.Read(), prefix);
+  if (locked.empty()) return absl::OkStatus();
+  return Refused("key \"", absl::Utf8SafeCEscape(locked.front()),
+                 "\" is locked, and locks cannot hold on a replica: release it first");
+}
+
 absl::Status AddRule(const api::Node& node, const Rule& rule, Settings& settings) {
   const Rule* old = RuleOf(settings, StreamOf(rule));
   if (old != nullptr && (old->mode != rule.mode || old->writer != rule.writer)) {
@@ -132,12 +141,8 @@ absl::Status AddRule(const api::Node& node, const Rule& rule, Settings& settings
   }
   if (settings.rules.size() == Rule::kRulesMax)
     return Refused("the limit of ", Rule::kRulesMax, " rules is reached");
-  if (since == 0 && rule.writer != settings.self) {
-    const std::vector<std::string> locked = LockedKeys(*node.store.Read(), rule.prefix);
-    if (!locked.empty())
-      return Refused("key \"", absl::Utf8SafeCEscape(locked.front()),
-                     "\" is locked, and locks cannot hold on a replica: release it first");
-  }
+  if (since == 0 && rule.writer != settings.self)
+    KONSUL_RETURN_IF_ERROR(CheckUnlocked(node, rule.prefix));
   const auto place =
       absl::c_find_if(settings.rules, [&](const Rule& each) { return each.prefix > rule.prefix; });
   settings.rules.insert(place, rule)->since = since;
@@ -217,11 +222,8 @@ absl::Status SetPair(const api::Node& node, const Role& role, Settings& settings
         "tokens would not fail over: give both datacenters the same primary_datacenter, and wait "
         "until `konsulctl replication status` shows it");
   }
-  if (dr.epoch == 0 && role.standby == settings.self &&
-      !LockedKeys(*node.store.Read(), "").empty()) {
-    return Refused("keys are locked in ", settings.self,
-                   ", and locks cannot hold on a standby: release them first");
-  }
+  if (dr.epoch == 0 && role.standby == settings.self)
+    KONSUL_RETURN_IF_ERROR(CheckUnlocked(node, ""));
   if (dr.epoch == 0) dr = role;
   dr.pair = role.pair;
   dr.automatic = role.automatic;

@@ -55,7 +55,9 @@ Duration ServerLink::About(Duration most) {
 void ServerLink::Run() {
   Duration pause = options_.pause_min;
   while (!env_.scheduler.cancelled()) {
+    connecting_ = env_.clock.Now();
     const bool connected = current() != nullptr || Connect();
+    connecting_ = Instant::Never();
     down_ = !connected;
     const Instant since = env_.clock.Now();
     if (connected) Stay();
@@ -134,10 +136,11 @@ absl::StatusOr<http::Response> ServerLink::AskAnonymously(const http::Request& r
 }
 
 absl::Status ServerLink::Unreachable() const {
-  return absl::UnavailableError(absl::StrCat(options_.open
-                                                 ? "Remote DC has no server currently reachable: "
-                                                 : "No server of the cluster can be reached: ",
-                                             failure_.message()));
+  return absl::UnavailableError(
+      absl::StrCat(options_.open ? "Remote DC has no server currently reachable: "
+                                 : "No server of the cluster can be reached: ",
+                   failure_.ok() ? "the connection was lost, and no other server has answered yet"
+                                 : failure_.message()));
 }
 
 void ServerLink::GiveUp(const std::shared_ptr<Connection>& connection) {

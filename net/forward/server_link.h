@@ -96,8 +96,11 @@ class ServerLink {
   fiber::WaitList& linked() { return linked_; }
   // Unavailable, with why there is none: what the last server that was tried said.
   absl::Status Unreachable() const;
-  // Whether there is no connection, and the last attempt failed at every server.
-  bool is_down() const { return current_ == nullptr && down_; }
+  // Whether there is no connection, and the last attempt failed at every server or has taken longer
+  // than `patience`.
+  bool IsDown(Duration patience) const {
+    return current_ == nullptr && (down_ || env_.clock.Now() >= connecting_ + patience);
+  }
 
  private:
   // Between half of it and all.
@@ -133,6 +136,7 @@ class ServerLink {
   std::shared_ptr<Connection> current_;
   size_t connections_ = 0;  // that have not ended, the current one included
   bool down_ = false;
+  Instant connecting_ = Instant::Never();  // since when
   absl::Status failure_;
   std::set<std::string> told_;  // failures that the log has, since there was a connection
   fiber::WaitList lost_;

@@ -66,7 +66,7 @@ Response AccessLog::Handle(const Handler& handler, const Request& request) {
     return response;
   }
   const std::string id = before == nullptr ? NameOf(request) : before->request_id;
-  response.headers.Add(kHeader, id);
+  response.headers.Set(kHeader, id);
   Log(request, response, id, end - received, worked);
   return response;
 }

@@ -275,7 +275,7 @@ absl::StatusOr<Wan::Link*> Wan::LinkTo(const std::string& datacenter) {
   if (datacenter == options_.self.datacenter || ServersOf(datacenter).empty())
     return absl::FailedPreconditionError(api::kNoPath);
   if (found != links_.end()) {
-    if (found->second->link.is_down()) return found->second->link.Unreachable();
+    if (found->second->link.IsDown(kPatience)) return found->second->link.Unreachable();
     return found->second.get();
   }
   if (links_.size() == kDatacentersMax)
