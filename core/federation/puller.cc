@@ -63,9 +63,10 @@ class Puller {
     cursor_.accepted = cursor_.held = false;
     cursor_.refusal.clear();
     if (cursor_ != before) KONSUL_RETURN_IF_ERROR(Commit(std::move(page->changes)));
+    const std::optional<Role> fenced =
+        page->at_head && page->role.pending ? std::optional(page->role) : std::nullopt;
     if (page->scanned && scan_) KONSUL_RETURN_IF_ERROR(Compare(pull, *std::move(page)));
-    const bool drained = page->at_head && cursor_.complete && page->role.pending;
-    return drained ? std::optional(page->role) : std::nullopt;
+    return cursor_.complete ? fenced : std::nullopt;
   }
 
  private:

@@ -27,7 +27,8 @@ class Leaving(FederationTest):
             try:
                 for server in two.servers[1:]:
                     self.succeeds(two.via(server), "leave")
-                    wait_until("its good-bye", lambda server=server: one.members()[f"{server.name}.dc2"] == LEFT)
+                    name = f"{server.name}.dc2"
+                    wait_until(f"{name} to have left", lambda name=name: one.members()[name] == LEFT)
             finally:
                 done.set()
         self.assertEqual(set(statuses.result()), {200})
