@@ -16,6 +16,23 @@ constexpr Duration kSlowApply = 5ms;
 // More than others take, as whoever writes or reads waits for it.
 constexpr size_t kRowsPerTurn = state::Pace::kRowsPerTurnMax / 2;
 
+// A block of a snapshot can hold thousands of small rows, and only reading the next one suspends.
+class PacedRows final : public state::RowSource {
+ public:
+  PacedRows(state::RowSource& rows, fiber::Scheduler& scheduler)
+      : rows_(rows), pace_(kRowsPerTurn, [&scheduler] { return scheduler.Yield(); }) {}
+
+  absl::StatusOr<bool> Next(state::Row& row) override {
+    pace_.Touch(0);
+    KONSUL_RETURN_IF_ERROR(pace_.status());
+    return rows_.Next(row);
+  }
+
+ private:
+  state::RowSource& rows_;
+  state::Pace pace_;
+};
+
 }  // namespace
 
 Applier::Applier(fiber::Scheduler& scheduler, env::Clock& clock, Logger& logger,
@@ -52,6 +69,7 @@ absl::Status Applier::Run() {
     if (restore_) {
       const raft::LogPosition last = *std::exchange(restore_, std::nullopt);
       KONSUL_RETURN_IF_ERROR(Restore(last));
+      KONSUL_RETURN_IF_ERROR(scheduler_.Yield());
     } else if (!queue_.empty()) {
       const bool slow = scheduler_.Fires(BuggifySite::kSlowApply);
       if (slow) KONSUL_RETURN_IF_ERROR(scheduler_.SleepUntil(clock_.Now() + kSlowApply));
@@ -116,7 +134,8 @@ absl::Status Applier::Restore(raft::LogPosition last) {
                meta.point.last.index.value, ", wanted ", last.index.value);
   KONSUL_RETURN_IF_ERROR(AwaitRoomFor([&] {
     const std::unique_ptr<state::RowSource> rows = file->Rows();
-    return machine_.Restore(*rows);
+    PacedRows paced(*rows, scheduler_);
+    return machine_.Restore(paced);
   }));
   if (machine_.applied() != meta.point.last.index || machine_.digest() != meta.digest) {
     return absl::DataLossError("a snapshot did not restore what it says it holds");
