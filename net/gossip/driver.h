@@ -35,6 +35,7 @@ struct DriverOptions {
   // a node finds the pool again after a restart; the second the keys, which count more than `key`.
   std::string peers_file = "gossip.peers";
   std::string keys_file = "gossip.keys";
+  Duration save_interval = 10s;  // between looks at whether the peers have changed
   Duration dial = 2s;
   Duration conversation = 10s;  // an exchange of full states, all in all
   // Takes connections that are no gossip, and outlives the driver. Null: they are closed.

@@ -14,7 +14,6 @@ namespace {
 // Enough for some of them to be there after a long time, too.
 constexpr size_t kServersKept = 16;
 constexpr size_t kPeersKept = 64;
-constexpr Duration kSavePause = 10s;
 
 }  // namespace
 
@@ -38,7 +37,7 @@ void Driver::Rejoin() {
 
 void Driver::KeepPeers() {
   if (options_.peers_file.empty()) return;
-  while (env_.Sleep(kSavePause).ok()) {
+  while (env_.Sleep(options_.save_interval).ok()) {
     const absl::Status status = SavePeers();
     if (!status.ok() && !absl::IsCancelled(status)) {
       env_.logger.Warn("gossip", status.message());

@@ -110,6 +110,7 @@ absl::Status Wan::StartPool() {
           .protocol = WanTiming(options_.reconnect_timeout),
           .peers_file = "gossip-wan.peers",
           .keys_file = "",
+          .save_interval = 1s,
           .keyring = &lan_.keyring(),
           .admit = [this](const gossip::Profile& other) { return CheckMember(other); },
           .pings_by_id = true,
