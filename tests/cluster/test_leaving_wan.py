@@ -5,7 +5,7 @@ import threading
 import unittest
 
 from federated import LEFT, FederationTest
-from harness import wait_until
+from harness import Api, wait_until
 
 
 class Leaving(FederationTest):
@@ -17,9 +17,10 @@ class Leaving(FederationTest):
         done = threading.Event()
 
         def write():
-            statuses = []
+            api, statuses = Api(one.node.host), []
             while not done.wait(0.01):
-                statuses.append(one.request("PUT", "/v1/kv/a?dc=dc2", b"1").status)
+                statuses.append(api.request("PUT", "/v1/kv/a?dc=dc2", b"1").status)
+            api.close()
             return statuses
 
         with concurrent.futures.ThreadPoolExecutor() as pool:
