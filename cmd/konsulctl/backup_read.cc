@@ -81,7 +81,7 @@ class Digests {
     digest.hash.Add(key);
     return snapshot::VisitRecord(table, absl::OkStatus(), [&]<typename Record>() -> absl::Status {
       KONSUL_ASSIGN_OR_RETURN(Record row, record::Decode<Record>(value));
-      // A restore assigns these anew.
+      // A restore reassigns these.
       if constexpr (requires { row.create_index; }) row.create_index = row.modify_index = 0;
       if constexpr (requires { row.lock_slot; }) row.lock_index = row.lock_slot = 0;
       digest.hash.Add(record::Encode(row));

@@ -1,4 +1,4 @@
-// The leader's replication work. It starts anew with each term and each change of the settings.
+// The leader's replication work. It restarts with each term and each change of the settings.
 #include "core/acl/records.h"
 #include "core/api/execute.h"
 #include "core/base/mutation.h"

@@ -268,7 +268,7 @@ struct Page {
   }
 };
 
-// The end of a stream's journal, and how far its owner has replicated from whoever asks.
+// The end of a stream's journal, and how far its owner has replicated from the requester.
 struct Position {
   std::string stream, cluster, history;
   uint64_t sequence = 0;
