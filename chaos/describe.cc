@@ -13,7 +13,6 @@ namespace konsul::chaos {
 namespace {
 
 constexpr size_t kDatacentersMax = 8;
-constexpr const char* kLater = "is not supported yet";
 
 void DescribeSim(MapIo& map, Experiment& e) {
   map.Keep("runs");
@@ -48,6 +47,7 @@ void DescribeDatacenter(MapIo& map, Datacenter& dc) {
   map.Number("racks", dc.racks, 0, 9);
   map.Number("agents", dc.agents, 0, 9);
   map.Labels("labels", dc.labels);
+  map.Structs("programs", dc.programs, [](MapIo& item, Program& each) { Describe(item, each); });
 }
 
 void DescribeDatacenters(MapIo& map, Experiment& e) {
@@ -124,10 +124,10 @@ void DescribeSafety(MapIo& map, BlastRadius& safety) {
     }
     bool skip = false;
     radius.Choice("onExceed", skip, {"skip"});
-    radius.Refuse("protect", kLater);
+    radius.Inner("protect",
+                 [&](MapIo& protect) { protect.Labels("labelSelectors", safety.protect); });
   });
   map.Choice("damage", safety.damage_anywhere, {"minority", "anywhere"});
-  for (const char* key : {"abortWhen", "deadman", "onAbort"}) map.Refuse(key, kLater);
 }
 
 void DescribeLiveness(MapIo& map, Liveness& l) {
@@ -162,12 +162,17 @@ void DescribeLiveness(MapIo& map, Liveness& l) {
 }
 
 void DescribeInvariants(MapIo& map, const Vocabulary& words, Experiment& e) {
+  size_t slos = 0;
   map.Optional("invariants", e.invariants, [&](std::vector<std::string>& invariants) {
     map.Structs("invariants", invariants, [&](MapIo& item, std::string& name) {
       item.Require("type");
       item.Word("type", name);
       size_t known = 0;
       if (item.reads() && !words.invariants.empty()) item.Choice("type", known, words.invariants);
+      if (name == "slo" && item.reads()) Describe(item, e.execution.slos.emplace_back());
+      if (name == "slo" && !item.reads() && slos < e.execution.slos.size()) {
+        Describe(item, e.execution.slos[slos++]);
+      }
       std::vector<std::string> workloads;
       item.Words("workload", workloads);
       for (const std::string& each : workloads) {
@@ -199,10 +204,8 @@ void DescribeFaults(MapIo& spec, Experiment& e) {
 }
 
 void DescribeSpec(MapIo& spec, const Vocabulary& words, Experiment& e) {
-  size_t mode = 0;
   spec.Keep("mode");
-  spec.Choice("mode", mode, {"sim", "real", "both"});
-  if (mode != 0) spec.Problem("mode", "only mode: sim is supported yet");
+  spec.Choice("mode", e.execution.worlds, {"sim", "real", "both"});
   if (!spec.Says("seed", "random")) {
     spec.Optional("seed", e.seed,
                   [&](uint64_t& seed) { spec.Number("seed", seed, 0, UINT64_MAX); });
@@ -223,11 +226,14 @@ void DescribeSpec(MapIo& spec, const Vocabulary& words, Experiment& e) {
     spec.Struct("operator", e.op,
                 [&](MapIo& map, Operator& op) { Describe(map, e.datacenters[0], op); });
   }
-  spec.Inner("safety", [&](MapIo& safety) { DescribeSafety(safety, e.blast_radius); });
+  DescribeExecution(spec, e);
+  spec.Inner("safety", [&](MapIo& safety) {
+    DescribeSafety(safety, e.blast_radius);
+    DescribeAborts(safety, e.execution);
+  });
   DescribeFaults(spec, e);
   DescribeInvariants(spec, words, e);
   spec.Inner("liveness", [&](MapIo& liveness) { DescribeLiveness(liveness, e.liveness); });
-  for (const char* key : {"real", "steadyState", "outputs"}) spec.Refuse(key, kLater);
 }
 
 }  // namespace

@@ -15,6 +15,14 @@ namespace konsul::chaos {
 // The whole file.
 void Describe(MapIo& root, const Vocabulary& words, Experiment& experiment);
 
+// `real`, `steadyState` and `outputs`; the keys of `safety` that end a run; an `slo`; a program.
+void DescribeExecution(MapIo& spec, Experiment& experiment);
+void DescribeAborts(MapIo& safety, Execution& execution);
+void Describe(MapIo& map, Slo& slo);
+void Describe(MapIo& map, Program& program);
+// The names in `outputs.formats`.
+const std::vector<std::string>& OutputFormats();
+
 // `sim.tunables`
 void Describe(MapIo& map, Pins& pins);
 

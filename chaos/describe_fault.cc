@@ -26,9 +26,9 @@ absl::StatusOr<int64_t> ParseDrift(absl::string_view text) {
 }
 
 // Chaos Mesh's kinds that cannot be run here, so that a file using them is refused by name.
-constexpr const char* kForeignKinds[] = {
-    "KernelChaos", "JVMChaos",  "AWSChaos", "GCPChaos",   "AzureChaos",
-    "StressChaos", "HTTPChaos", "DNSChaos", "BlockChaos", "PhysicalMachineChaos"};
+constexpr const char* kForeignKinds[] = {"KernelChaos", "JVMChaos",   "AWSChaos",
+                                         "GCPChaos",    "AzureChaos", "HTTPChaos",
+                                         "DNSChaos",    "BlockChaos", "PhysicalMachineChaos"};
 
 void Describe(MapIo& map, Trigger& t) {
   using Kind = Trigger::Kind;
@@ -71,6 +71,8 @@ void Describe(MapIo& map, Trigger& t) {
         after.Times("delay", t.delay);
         after.Percent("percent", t.percent_ppm);
       });
+    case Kind::kCron:
+      return map.Word(key, t.cron);
     case Kind::kSwarm:
       return map.Inner(key, [&](MapIo& swarm) {
         swarm.Keep("weight");
@@ -215,6 +217,21 @@ void Describe(MapIo& body, MapIo& fault, IoChaos& io) {
   for (const char* key : {"attr", "mistake"}) body.Refuse(key, "is not supported");
 }
 
+void Describe(MapIo& body, MapIo&, StressChaos& stress) {
+  Describe(body, stress.targets);
+  body.Require("stressors");
+  body.Inner("stressors", [&](MapIo& stressors) {
+    stressors.Inner("cpu", [&](MapIo& cpu) {
+      cpu.Number("workers", stress.cpu_workers, 1, 64);
+      cpu.Number("load", stress.cpu_load, 1, 100);
+    });
+    stressors.Inner("memory", [&](MapIo& memory) {
+      memory.Ignore("workers");
+      memory.Size("size", stress.memory_bytes);
+    });
+  });
+}
+
 // One of each kind, with its names.
 struct Kind {
   const char* type;
@@ -227,7 +244,8 @@ const std::vector<Kind>& Kinds() {
                             {"PodChaos", "podChaos", PodChaos{}},
                             {"ProcessChaos", "processChaos", ProcessChaos{}},
                             {"TimeChaos", "timeChaos", TimeChaos{}},
-                            {"IOChaos", "ioChaos", IoChaos{}}};
+                            {"IOChaos", "ioChaos", IoChaos{}},
+                            {"StressChaos", "stressChaos", StressChaos{}}};
   return *all;
 }
 

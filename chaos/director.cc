@@ -246,6 +246,9 @@ Injection Director::Resolve(const Fault& fault, const Inventory& inventory,
     }
   } else if (const auto* io = std::get_if<IoChaos>(&fault.body)) {
     ResolveIo(*io, inventory, random, out);
+  } else if (const auto* stress = std::get_if<StressChaos>(&fault.body)) {
+    out.kind = Injection::Kind::kStress;
+    out.targets = Names(Select(stress->targets, inventory, random), inventory);
   }
   if (out.targets.empty() && out.why.empty()) {
     out.kind = Injection::Kind::kSkipped;

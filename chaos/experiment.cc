@@ -16,6 +16,15 @@ Labels Datacenter::LabelsOf(const std::string& component, const std::string& nod
   return out;
 }
 
+Labels Datacenter::LabelsOf(const Program& program, uint32_t number) const {
+  Labels out = program.labels;
+  for (auto& [key, value] : LabelsOf("program", absl::StrCat(program.name, "-", number), number)) {
+    if (!labels.contains(key) || !out.contains(key)) out[key] = value;
+  }
+  out["program"] = program.name;
+  return out;
+}
+
 const WanLink& Wan::Between(const std::string& a, const std::string& b) const {
   for (const Pair& pair : pairs) {
     if (pair.between == std::vector{a, b} || pair.between == std::vector{b, a}) return pair.link;
@@ -51,6 +60,9 @@ std::vector<Labels> Experiment::StaticLabels() const {
     add("server", 'n', dc.servers + dc.spares);
     add("agent", 'a', dc.agents);
     add("client", 'c', dc.clients);
+    for (const Program& program : dc.programs) {
+      for (uint32_t i = 1; i <= program.replicas; ++i) all.push_back(dc.LabelsOf(program, i));
+    }
   }
   return all;
 }

@@ -10,6 +10,7 @@
 #include <variant>
 #include <vector>
 
+#include "chaos/execution.h"
 #include "chaos/topology.h"
 #include "chaos/values.h"
 #include "chaos/vocabulary.h"
@@ -149,13 +150,22 @@ struct IoChaos {
   uint32_t bits = 1;  // kRot: how many, in each file
 };
 
-using FaultBody = std::variant<NetworkChaos, PodChaos, ProcessChaos, TimeChaos, IoChaos>;
+struct StressChaos {
+  TargetSet targets;
+  uint32_t cpu_workers = 0;
+  uint32_t cpu_load = 100;    // percent, of each worker
+  uint64_t memory_bytes = 0;  // of all workers together
+};
+
+using FaultBody =
+    std::variant<NetworkChaos, PodChaos, ProcessChaos, TimeChaos, IoChaos, StressChaos>;
 
 struct Trigger {
-  enum class Kind { kAt, kEvery, kRandom, kAfter, kSwarm };
+  enum class Kind { kAt, kEvery, kRandom, kAfter, kSwarm, kCron };
   Kind kind = Kind::kAt;
   Duration at{};        // kAt: since the start; kEvery: the period; kRandom: the mean distance
   Duration jitter{};    // kEvery
+  std::string cron;     // kCron
   std::string event;    // kAfter
   DurationRange delay;  // kAfter
   uint32_t percent_ppm = 1'000'000;  // kAfter: how often it follows at all
@@ -290,6 +300,7 @@ struct BlastRadius {
   // Damage may meet any copy. Then nobody can promise that the cluster works again, or that nothing
   // is lost, and neither is asked; who leads, votes and applies what still is.
   bool damage_anywhere = false;
+  Labels protect;  // nodes with all of these labels are never targets
   friend bool operator==(const BlastRadius&, const BlastRadius&) = default;
 };
 
@@ -332,12 +343,13 @@ struct Experiment {
   BlastRadius blast_radius;
   std::optional<std::vector<std::string>> invariants;  // all there are when absent
   Liveness liveness;
+  Execution execution;
 
   bool Checks(absl::string_view invariant) const;
   // The name of a server ('n'), agent ('a') or client ('c'): "n1" in the first datacenter, "dc2-n1"
   // in another. `number` counts from 1.
   std::string NodeName(size_t datacenter, char kind, uint32_t number) const;
-  // Of every server, agent and client, the labels that never change.
+  // Of every server, agent, client and program, the labels that never change.
   std::vector<Labels> StaticLabels() const;
   // Server machines of all datacenters, including spares.
   uint32_t ServerMachines() const;

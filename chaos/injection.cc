@@ -49,6 +49,8 @@ const char* KindName(Injection::Kind kind) {
       return "io-misdirect";
     case Injection::Kind::kIoFill:
       return "io-fill";
+    case Injection::Kind::kStress:
+      return "stress";
     case Injection::Kind::kOperator:
       return "operator";
     case Injection::Kind::kEnd:

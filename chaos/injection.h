@@ -36,6 +36,7 @@ struct Injection {
     kIoRot,        // bits of the targets' files change
     kIoMisdirect,  // a write of the targets lands in a wrong place
     kIoFill,       // the targets' disks have no room left
+    kStress,       // the targets' processors or memory are used up
     kOperator,     // not a fault: what the operator did; `why` says it
     kEnd,          // of the injection `id`: its effect is taken back
   };

@@ -123,6 +123,7 @@ void Decide(const Record& record, uint32_t, PodChaos& pod) {
   pod.restart_after = DurationRange{record.lasts, record.lasts};
 }
 void Decide(const Record&, uint32_t, ProcessChaos&) {}
+void Decide(const Record&, uint32_t, StressChaos&) {}
 void Decide(const Record& record, uint32_t, TimeChaos& time) {
   if (record.action != ScheduleAction::kClockStep) return;
   time.monotonic = (record.how & 1) != 0;

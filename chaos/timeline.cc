@@ -107,6 +107,7 @@ Timeline MakeTimeline(const Experiment& experiment, const env::Random& random) {
         AddRandom(experiment, i, stream.Fork("times"), out.occurrences);
         break;
       case Trigger::Kind::kAfter:
+      case Trigger::Kind::kCron:
       case Trigger::Kind::kSwarm:
         break;
     }

@@ -15,6 +15,16 @@ namespace konsul::chaos {
 
 using Labels = std::map<std::string, std::string>;
 
+// A user's program that real runs start beside the cluster, as the nodes NAME-1, NAME-2...
+struct Program {
+  std::string name;
+  std::vector<std::string> command;
+  uint32_t replicas = 1;
+  Labels env;
+  Labels labels;
+  friend bool operator==(const Program&, const Program&) = default;
+};
+
 struct Datacenter {
   std::string name = "dc1";
   uint32_t servers = 3;
@@ -26,9 +36,11 @@ struct Datacenter {
   // Agents that are no servers. Where there are any, clients ask these only.
   uint32_t agents = 0;
   Labels labels;
+  std::vector<Program> programs;
 
   // The labels of a node that never change while a cluster runs. `number` counts from 1.
   Labels LabelsOf(const std::string& component, const std::string& name, uint32_t number) const;
+  Labels LabelsOf(const Program& program, uint32_t number) const;
   friend bool operator==(const Datacenter&, const Datacenter&) = default;
 };
 

@@ -73,6 +73,7 @@ void Injector::Begin(const chaos::Injection& injection) {
     case Kind::kIoMisdirect:
     case Kind::kIoFill:
       return BeginIo(injection);
+    case Kind::kStress:
     case Kind::kSkipped:
     case Kind::kRestart:
     case Kind::kOperator:

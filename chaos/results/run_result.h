@@ -1,0 +1,54 @@
+// The outcome of one run of an experiment, in either world. Plain data.
+#ifndef KONSUL_CHAOS_RESULTS_RUN_RESULT_H_
+#define KONSUL_CHAOS_RESULTS_RUN_RESULT_H_
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "chaos/injection.h"
+#include "sim/checkers/findings.h"
+#include "sim/checkers/history.h"
+#include "sim/checkers/measurements.h"
+
+namespace konsul::chaos {
+
+enum class World { kSim, kReal };
+
+// The values are the exit codes of `konsulctl chaos run`.
+enum class Verdict { kPass = 0, kFail = 1, kError = 2, kAborted = 3, kInconclusive = 4 };
+
+// The evidence that a fault of the experiment took effect.
+struct Effect {
+  std::string fault;
+  uint64_t injections = 0;  // not counting skipped ones
+  uint64_t count = 0;
+  std::string unit;  // of `count`: "packets dropped"
+};
+
+struct RunResult {
+  World world = World::kSim;
+  uint64_t seed = 0;
+  Verdict verdict = Verdict::kPass;
+  std::string reason;  // one sentence; empty for kPass
+  std::vector<checkers::Finding> findings;
+  std::vector<std::string> checked;    // invariants that were evaluated
+  std::vector<std::string> unchecked;  // enabled invariants that this world cannot observe
+  std::string backend;                 // real: "userspace", "netem" or "agents"
+  std::vector<Injection> schedule;
+  std::vector<Effect> effects;  // in the order of Experiment::faults
+  checkers::Measurements measurements;
+  Duration elapsed{};  // simulated or real
+  // Keys that must be linearizable, and the name of each client number.
+  checkers::History history;
+  std::vector<std::string> clients;
+  std::string page;  // the HTML report; empty unless it was asked for
+};
+
+// Sets `verdict` and `reason` from findings and effects, unless the verdict is no longer kPass.
+// With `require_effects`, a fault without an effect makes a passing run inconclusive.
+void Conclude(RunResult& result, bool require_effects);
+
+}  // namespace konsul::chaos
+
+#endif  // KONSUL_CHAOS_RESULTS_RUN_RESULT_H_
