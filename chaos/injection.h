@@ -57,6 +57,14 @@ struct Injection {
   std::string why;  // kSkipped, kOperator
 };
 
+// The evidence that a fault of the experiment took effect.
+struct Effect {
+  std::string fault;
+  uint64_t injections = 0;  // not counting skipped ones
+  uint64_t count = 0;
+  std::string unit;  // of `count`: "packets dropped"
+};
+
 const char* KindName(Injection::Kind kind);
 // A fault of this kind is about `links`, and hurts no node.
 bool ConcernsLinks(Injection::Kind kind);

@@ -97,7 +97,10 @@ void DatagramLayer::Send(HostId from, const env::Endpoint& source, const env::En
   if (source.host == kAnyAddress) datagram.source.host = topology_.SourceFor(from, to.host);
   if (datagram.to == HostId()) return;  // nobody has this address
   Link& link = topology_.link(from, datagram.to);
-  if (topology_.Blocked(from, datagram.to)) return Dropped(datagram, "cut");
+  if (topology_.Blocked(from, datagram.to)) {
+    ++topology_.link(from, datagram.to).sends;
+    return Dropped(datagram, "cut");
+  }
   if (Strikes(link.random, link.faults.loss_ppm)) return Dropped(datagram, "lost");
   if (!data.empty() && Strikes(link.random, link.faults.corrupt_ppm)) {
     const uint64_t bit = link.random.Below(data.size() * 8);

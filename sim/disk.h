@@ -76,7 +76,9 @@ struct DiskCounters {
   uint64_t reads = 0;
   uint64_t writes = 0;
   uint64_t bytes_written = 0;
-  uint64_t syncs = 0;  // of files and directories, Allocate included
+  uint64_t syncs = 0;     // of files and directories, Allocate included
+  uint64_t failures = 0;  // I/O errors and a full disk
+  uint64_t stalls = 0;
 };
 
 class DiskStore;  // internal: files and names (sim/disk_store.h)

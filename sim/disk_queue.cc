@@ -121,6 +121,7 @@ void DiskQueue::OnEvent(uint32_t, uint64_t arg) {
   if (slots_[slot].generation != static_cast<uint32_t>(arg)) return;
   Operation& operation = *slots_[slot].operation;
   if ((operation.request.op & stalled_) != 0) {
+    ++counters_.stalls;
     hanging_.push_back(arg);
     return;
   }
@@ -132,6 +133,8 @@ void DiskQueue::OnEvent(uint32_t, uint64_t arg) {
   } else if (outcome.failed) {
     operation.effect(outcome).IgnoreError();
   }
+  counters_.failures +=
+      absl::IsUnavailable(operation.result) || absl::IsResourceExhausted(operation.result);
   operation.finished = true;
   Record(EventKind::kDisk, operation.request, operation.result.ok() ? "ok" : "error");
   operation.done.WakeAll();

@@ -24,6 +24,7 @@
 #include <vector>
 
 #include "core/env/env.h"
+#include "sim/client_host.h"
 #include "sim/clock.h"
 #include "sim/disk.h"
 #include "sim/engine.h"
@@ -40,7 +41,7 @@ struct HostOptions {
 
 class Process;  // internal: what lives and dies with one start (sim/process.h)
 
-class Host : private EventTarget, private Runner {
+class Host final : public ClientHost, private EventTarget, private Runner {
  public:
   using AfterRun = std::function<void(HostId)>;
 
@@ -50,7 +51,7 @@ class Host : private EventTarget, private Runner {
   Host& operator=(const Host&) = delete;
 
   HostId id() const { return id_; }
-  const std::string& ip() const { return ip_; }
+  const std::string& ip() const override { return ip_; }
   const std::string& name() const { return name_; }
   // While its fibers run; and for good, when one of them failed a check.
   bool in_fibers() const { return in_fibers_; }
@@ -59,10 +60,10 @@ class Host : private EventTarget, private Runner {
   // when main has returned and no fiber is left. Everything made from the Env must be destroyed by
   // the process's own fibers (as RAII does) or before the next Start; what main refers to must
   // outlive the process, which the World's destructor kills at the latest. Must not be running.
-  void Start(std::function<void(env::Env)> main);
+  void Start(std::function<void(env::Env)> main) override;
   // All no-ops when not running, except PowerLoss, which takes the disk's unsynced bytes anyway and
   // leaves the machine without power until Start.
-  void Kill();
+  void Kill() override;
   void PowerLoss();
   // From now, or longer when it is paused already.
   void Pause(Duration d);
@@ -70,7 +71,7 @@ class Host : private EventTarget, private Runner {
   // Delays every wake-up of fibers by this much; zero is normal.
   void SetSlowness(Duration wake_delay);
 
-  bool running() const { return process_ != nullptr; }
+  bool running() const override { return process_ != nullptr; }
   bool paused() const { return paused_until_ != Time{}; }
   bool powered() const { return powered_; }
   // Changes at every power loss, never in between. Not zero.

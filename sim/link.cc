@@ -29,6 +29,7 @@ Duration LatencyModel::Draw(env::Random& random) const {
 }
 
 Time Link::Arrival(Time now, uint64_t size) {
+  ++sends;
   Time departure = now;
   if (bytes_per_second > 0) {
     departure = std::max(now, busy_until) +

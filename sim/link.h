@@ -36,6 +36,7 @@ struct Link {
   LatencyModel latency;
   DatagramFaults faults;
   uint64_t bytes_per_second = 0;  // 0: no limit
+  uint64_t sends = 0;             // delivered or not
   bool cut = false;
   Time cut_since;
   Time clogged_until;  // nothing arrives before

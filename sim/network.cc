@@ -124,6 +124,10 @@ NetworkOptions& Network::options() { return fabric_->options; }
 
 const NetworkCounters& Network::counters() const { return fabric_->counters; }
 
+uint64_t Network::Sends(HostId from, HostId to) const {
+  return fabric_->topology.link(from, to).sends;
+}
+
 size_t Network::open_connections() const { return fabric_->streams.open_connections(); }
 
 std::vector<std::string> Network::OpenConnections() const {

@@ -120,6 +120,8 @@ class Network {
   // The options in force; the buggify rates and time-outs may be changed while the world runs.
   NetworkOptions& options();
   const NetworkCounters& counters() const;
+  // How many segments and datagrams were sent on this link.
+  uint64_t Sends(HostId from, HostId to) const;
   // Streams that at least one side still holds; for leak checks.
   size_t open_connections() const;
   // Who has dialed whom, "10.0.0.1:32768 > 10.0.0.2:8300" for each of them.

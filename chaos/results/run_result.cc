@@ -4,11 +4,21 @@
 
 namespace konsul::chaos {
 
+const char* VerdictWord(Verdict verdict) {
+  constexpr const char* kWords[] = {"pass", "fail", "error", "aborted", "inconclusive"};
+  return kWords[static_cast<size_t>(verdict)];
+}
+
 void Conclude(RunResult& result, bool require_effects) {
   if (result.verdict != Verdict::kPass) return;
   if (!result.findings.empty()) {
-    result.verdict = Verdict::kFail;
-    result.reason = absl::StrCat(result.findings[0].oracle, ": ", result.findings[0].text);
+    const checkers::Finding first = result.findings[0];
+    result.verdict = first.oracle == checkers::kAborted        ? Verdict::kAborted
+                     : first.oracle == checkers::kInconclusive ? Verdict::kInconclusive
+                                                               : Verdict::kFail;
+    const bool violated = result.verdict == Verdict::kFail;
+    result.reason = violated ? absl::StrCat(first.oracle, ": ", first.text) : first.text;
+    if (!violated) result.findings.clear();
     return;
   }
   for (const Effect& effect : result.effects) {

@@ -18,14 +18,6 @@ enum class World { kSim, kReal };
 // The values are the exit codes of `konsulctl chaos run`.
 enum class Verdict { kPass = 0, kFail = 1, kError = 2, kAborted = 3, kInconclusive = 4 };
 
-// The evidence that a fault of the experiment took effect.
-struct Effect {
-  std::string fault;
-  uint64_t injections = 0;  // not counting skipped ones
-  uint64_t count = 0;
-  std::string unit;  // of `count`: "packets dropped"
-};
-
 struct RunResult {
   World world = World::kSim;
   uint64_t seed = 0;
@@ -44,6 +36,9 @@ struct RunResult {
   std::vector<std::string> clients;
   std::string page;  // the HTML report; empty unless it was asked for
 };
+
+// "pass", "fail", "error", "aborted" or "inconclusive".
+const char* VerdictWord(Verdict verdict);
 
 // Sets `verdict` and `reason` from findings and effects, unless the verdict is no longer kPass.
 // With `require_effects`, a fault without an effect makes a passing run inconclusive.

@@ -17,6 +17,10 @@ struct Invariant {
   bool excused_by_damage = false;
 };
 
+// Findings with these names end a run although no invariant was violated.
+inline constexpr const char* kAborted = "aborted";
+inline constexpr const char* kInconclusive = "inconclusive";
+
 struct Finding {
   std::string oracle;  // the name of an invariant
   std::string text;    // what was promised and what was seen instead

@@ -34,7 +34,7 @@ Cluster::Cluster(sim::World& world, const chaos::Experiment& experiment, const T
       server.options().name = absl::StrCat("n", i);
       server.options().datacenter = dc.name;
       if (i > dc.servers) continue;
-      context.sites[d].servers.push_back(&server.host());
+      context.sites[d].servers.push_back({name, server.http()});
       if (dc.agents == 0) context.sites[d].entrances.push_back(server.http());
     }
   }
@@ -59,6 +59,7 @@ void Cluster::AddAgent(size_t datacenter, uint32_t number) {
   options.server_address = {ip, 0};
   options.gossip_port = 0;
   context_.sites[datacenter].entrances.push_back(options.http.front());
+  context_.sites[datacenter].agents.push_back({name, options.http.front()});
   if (datacenter == 0) context_.agents.push_back({.name = name, .http = options.http.front()});
 }
 

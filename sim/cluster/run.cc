@@ -40,7 +40,7 @@ Run::Run(const chaos::Experiment& experiment, const RunOptions& options)
       oracles_(MakeOracles(experiment.datacenters.size(), findings_)),
       world_(options.seed),
       tunables_(DrawTunables(experiment, world_.Fork("tunables"))),
-      context_(world_, experiment, findings_, oracles_[0].all, options.scratch),
+      context_(stage_, experiment, findings_, oracles_[0].all, options.scratch),
       cluster_(world_, experiment, tunables_, oracles_, context_),
       provisioner_(world_, cluster_,
                    [this](chaos::Injection done) {
@@ -58,6 +58,7 @@ Run::Run(const chaos::Experiment& experiment, const RunOptions& options)
   context_.provisioner = &provisioner_;
   context_.auditor = &context_.AddHost("auditor");
   workloads_ = workloads::MakeWorkloads(context_);
+  steady_state_.emplace(context_);
   // Whether it works again depends on what was damaged.
   if (context_.may_be_ruined()) findings_.Ignore("liveness");
   for (const auto& workload : workloads_) cluster_.Configure(*workload);
@@ -80,8 +81,10 @@ Report Run::Execute() {
   const probe::Scope counting(rare_paths_);
   world_.SetAfterStep([this](sim::HostId host) { AfterStep(host); });
   Boot();
+  steady_state_->CheckBefore();
   if (!failed()) FaultPhase();
   if (!failed()) Heal();
+  if (!context_.may_be_ruined()) steady_state_->CheckAfter();
   for (const auto& workload : workloads_) {
     if (!failed()) workload->Settle();
   }
@@ -136,7 +139,9 @@ void Run::FaultPhase() {
     availability_.OnDamage(context_.Now(), DamageNow());
     WatchAvailability();
   }
+  steady_state_->BeginWatching();
   world_.RunFor(experiment_.duration);
+  steady_state_->EndWatching();
   availability_.Stop();
   injecting_ = false;
 }
@@ -181,6 +186,7 @@ void Run::InjectDueFaults() {
     bool changed = false;
     for (const chaos::Injection& injection : director_.Advance(now, cluster_.Inventory())) {
       matrix_.Note(injection, cluster_);
+      evidence_.Note(injection);
       injector_.Apply(injection);
       changed = changed || injection.kind != chaos::Injection::Kind::kSkipped;
     }
@@ -294,6 +300,7 @@ bool Run::AwaitWorking(const std::string& when) {
 void Run::Heal() {
   world_.Note(sim::HostId(0), 0, "heal");
   for (const chaos::Injection& injection : director_.Heal(world_.now() - faults_began_)) {
+    evidence_.Note(injection);
     injector_.Apply(injection);
   }
   injector_.HealEverything();
@@ -322,6 +329,9 @@ void Run::Judge() {
   for (const auto& workload : workloads_) {
     if (!failed()) workload->Judge();
   }
+  if (!failed())
+    measurements_ =
+        workloads::JudgeObjectives(context_, director_.record(), Duration(faults_began_.ns));
   for (const checkers::Finding& finding : findings_.list()) {
     world_.Note(sim::HostId(0), HashContent(finding.text), finding.text);
   }

@@ -6,6 +6,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -14,13 +15,16 @@
 #include "core/base/probe.h"
 #include "sim/checkers/availability.h"
 #include "sim/cluster/cluster.h"
+#include "sim/cluster/evidence.h"
 #include "sim/cluster/fault_matrix.h"
 #include "sim/cluster/injector.h"
 #include "sim/cluster/oracles.h"
 #include "sim/cluster/provisioner.h"
 #include "sim/cluster/runner.h"
+#include "sim/cluster/simulated_stage.h"
 #include "sim/cluster/tunables.h"
 #include "sim/workloads/context.h"
+#include "sim/workloads/steady_state.h"
 #include "sim/workloads/workload.h"
 #include "sim/world.h"
 
@@ -79,12 +83,15 @@ class Run {
   checkers::Findings findings_;
   std::deque<Oracles> oracles_;  // by datacenter
   sim::World world_;
+  SimulatedStage stage_{world_};
   Tunables tunables_;
   workloads::Context context_;
   Cluster cluster_;
   ClusterProvisioner provisioner_;
   std::vector<std::unique_ptr<workloads::Workload>> workloads_;
+  std::optional<workloads::SteadyState> steady_state_;
   Injector injector_;
+  Evidence evidence_{world_, cluster_, experiment_};
   chaos::Director director_;
   checkers::Availability availability_;
   bool injecting_ = false;
@@ -93,6 +100,7 @@ class Run {
   std::set<std::string> apart_;           // servers that are not meant to work with the others
   std::map<std::string, uint64_t> probes_;
   FaultMatrix matrix_;
+  checkers::Measurements measurements_;
   probe::Counts rare_paths_;
   uint64_t situation_ = 0;
 };

@@ -20,7 +20,9 @@ Report Run::MakeReport() {
   report.findings = findings_.list();
   if (!report.findings.empty()) {
     const std::string& oracle = report.findings[0].oracle;
-    report.verdict = oracle == "liveness"      ? Verdict::kLiveness
+    const bool unavailable = oracle == "liveness" || oracle == "steady-state" || oracle == "slo" ||
+                             oracle == checkers::kAborted || oracle == checkers::kInconclusive;
+    report.verdict = unavailable               ? Verdict::kLiveness
                      : oracle == "server-exit" ? Verdict::kCrash
                      : oracle == "invariant"   ? Verdict::kCrash
                                                : Verdict::kSafety;
@@ -55,6 +57,17 @@ Report Run::MakeReport() {
   }
   report.matrix = matrix_.cells();
   report.schedule = director_.record();
+  report.effects = evidence_.effects();
+  report.measurements = measurements_;
+  if (options_.keep_history) {
+    report.history = context_.history;
+    report.clients = context_.clients();
+    for (const checkers::ServerOracle* oracle : oracles_[0].servers.all()) {
+      for (const checkers::Invariant& each : oracle->invariants())
+        context_.in_use.push_back(each.name);
+    }
+    report.checked = workloads::CheckedInvariants(context_);
+  }
   report.drawn = tunables_;
   report.tunables = tunables_.ToString();
   if (failed()) {

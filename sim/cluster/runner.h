@@ -22,6 +22,7 @@
 #include "chaos/injection.h"
 #include "core/base/hash.h"
 #include "sim/checkers/findings.h"
+#include "sim/checkers/measurements.h"
 #include "sim/cluster/tunables.h"
 #include "sim/log_ring.h"
 #include "sim/trace.h"
@@ -57,6 +58,7 @@ struct RunOptions {
   std::function<void(uint64_t situation)> on_situation;
   // Makes a picture of the run; may be null. It sees trace and log as well.
   report::Recorder* recorder = nullptr;
+  bool keep_history = false;  // in the report
 };
 
 struct Report : workloads::Summary {
@@ -73,6 +75,12 @@ struct Report : workloads::Summary {
   // How often each buggify site fired, also those that never did.
   std::map<std::string, uint64_t> buggify;
   std::vector<chaos::Injection> schedule;
+  std::vector<chaos::Effect> effects;
+  checkers::Measurements measurements;
+  // With RunOptions::keep_history: the history, its clients, and the invariants that were checked.
+  checkers::History history;
+  std::vector<std::string> clients;
+  std::vector<std::string> checked;
   Tunables drawn;
   std::string tunables;  // the same, for people
   // When it failed or was stopped: what each server knew at the end, and the last lines of their

@@ -55,8 +55,8 @@ class CertificateWorkload final : public Workload {
   // An established connection outlasts its certificate, so each agent's is put to a test.
   void Settle() override {
     context_.Checks("certificate-renewal");
-    context_.world.RunUntilTrue([&] { return context_.failed(); },
-                                kLifetime);  // all have expired once
+    context_.world().RunUntilTrue([&] { return context_.failed(); },
+                                  kLifetime);  // all have expired once
     for (sim::Tls& agent : agents_) {
       context_.WhenAllIsWell(
           "an agent's certificate", kReconnect + 5s, [&](const env::Env& env) -> absl::Status {
@@ -83,8 +83,8 @@ class CertificateWorkload final : public Workload {
 
  private:
   const env::Clock& ClockOf(const node::Options& options) const {
-    for (const sim::HostId id : context_.world.host_ids()) {
-      sim::Host& host = context_.world.host(id);
+    for (const sim::HostId id : context_.world().host_ids()) {
+      sim::Host& host = context_.world().host(id);
       if (host.name() == options.name) return host.clock();
     }
     KONSUL_CHECK(false, "no host is named ", options.name);

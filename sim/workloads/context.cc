@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "core/base/check.h"
 #include "core/fiber/scheduler.h"
 #include "sim/report/recorder.h"
 
@@ -12,16 +13,32 @@ std::string AddressIn(size_t datacenter, size_t b, size_t c, size_t d) {
   return absl::StrCat("10.", 10 * datacenter + b, ".", c, ".", d);
 }
 
-size_t DatacenterOf(const sim::Host& host) {
+size_t DatacenterOf(const sim::ClientHost& host) {
   const std::string& ip = host.ip();
   return ip[4] == '.' ? 0 : static_cast<size_t>(ip[3] - '0');
 }
 
-sim::Host& Context::AddHost(const std::string& name, size_t datacenter) {
-  return world.AddHost(AddressIn(datacenter, 0, 2 + hosts_++, place_), {.name = name});
+sim::World& Context::world() const {
+  KONSUL_CHECK(stage.simulation() != nullptr, "this workload runs only in the simulator");
+  return *stage.simulation();
 }
 
-void Context::StartClients(sim::Host& host, const char* name, size_t count,
+http::Request Context::Request(const char* method, const std::string& target,
+                               std::string body) const {
+  http::Request request = http::Request::Make(method, target, std::move(body));
+  if (!token.empty()) request.headers.Set("X-Consul-Token", token);
+  return request;
+}
+
+sim::ClientHost& Context::AddClientHost(const std::string& name, size_t datacenter) {
+  return stage.AddHost(name, AddressIn(datacenter, 0, 2 + hosts_++, place_));
+}
+
+sim::Host& Context::AddHost(const std::string& name, size_t datacenter) {
+  return world().AddHost(AddressIn(datacenter, 0, 2 + hosts_++, place_), {.name = name});
+}
+
+void Context::StartClients(sim::ClientHost& host, const char* name, size_t count,
                            std::function<void(const env::Env&, size_t number)> client) {
   host.Start([=, client = std::move(client)](env::Env env) {
     fiber::Group group(env.scheduler);
@@ -47,7 +64,7 @@ void Context::WhenAllIsWell(const char* what, Duration limit,
     }
     over = true;
   });
-  world.RunUntilTrue([&] { return failed() || over; }, limit);
+  stage.RunUntilTrue([&] { return failed() || over; }, limit);
   if (!failed() && !over) {
     findings.Report("liveness", absl::StrCat("nothing is broken, but ", what, " do not end"));
   }

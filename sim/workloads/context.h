@@ -16,10 +16,12 @@
 #include "absl/status/status.h"
 #include "chaos/experiment.h"
 #include "core/env/env.h"
+#include "core/http/message.h"
 #include "sim/checkers/findings.h"
 #include "sim/checkers/history.h"
 #include "sim/checkers/server_oracle.h"
 #include "sim/workloads/provisioner.h"
+#include "sim/workloads/stage.h"
 #include "sim/world.h"
 
 namespace konsul::report {
@@ -30,27 +32,34 @@ namespace konsul::workloads {
 
 // The IP address 10.B.C.D of the first datacenter is 10.(B+10).C.D in the second, and so on.
 std::string AddressIn(size_t datacenter, size_t b, size_t c, size_t d);
-size_t DatacenterOf(const sim::Host& host);
+size_t DatacenterOf(const sim::ClientHost& host);
 
 // What a workload that spans datacenters needs to know of each.
 struct Site {
-  std::vector<const sim::Host*> servers;  // without spares
-  std::vector<env::Endpoint> entrances;   // HTTP addresses of its agents, or else of its servers
+  struct Node {
+    std::string name;
+    env::Endpoint http;
+  };
+
+  std::vector<Node> servers;  // without spares
+  std::vector<Node> agents;
+  std::vector<Node> programs;            // the user's, on real clusters
+  std::vector<env::Endpoint> entrances;  // HTTP addresses of its agents, or else of its servers
   // Like Context::client_programs.
   std::vector<std::function<void(const env::Env&, size_t client)>> client_programs;
 };
 
 // Except for `sites` and `replicated`, everything here is of the first datacenter.
 struct Context {
-  Context(sim::World& world_, const chaos::Experiment& experiment_, checkers::Findings& findings_,
+  Context(Stage& stage_, const chaos::Experiment& experiment_, checkers::Findings& findings_,
           std::vector<checkers::ServerOracle*>& server_oracles_, std::string scratch_)
-      : world(world_),
+      : stage(stage_),
         experiment(experiment_),
         findings(findings_),
         server_oracles(server_oracles_),
         scratch(std::move(scratch_)) {}
 
-  sim::World& world;
+  Stage& stage;
   const chaos::Experiment& experiment;
   checkers::Findings& findings;
   // All that are told what servers do. A workload whose oracle needs this adds itself.
@@ -59,7 +68,12 @@ struct Context {
   report::Recorder* recorder = nullptr;  // null when nobody wants a picture
   Duration timeout{};                    // of one request of a client
   Provisioner* provisioner = nullptr;
-  sim::Host* auditor = nullptr;  // see WhenAllIsWell
+  // Of runs against an existing cluster: the ACL token, and the prefix of all keys.
+  std::string token;
+  std::string key_prefix;
+  // Runs the command of an exec probe, on the calling fiber. Null in the simulator.
+  std::function<absl::Status(const env::Env&, const chaos::Probe&)> execute;
+  sim::ClientHost* auditor = nullptr;  // see WhenAllIsWell
 
   // For clients on their fibers: where servers are now, and what clients did. Where the topology
   // has agents, these take the servers' place.
@@ -69,9 +83,10 @@ struct Context {
   std::vector<Site> sites;  // by datacenter
   // Operations on replicated data. The report shows them; they need not be linearizable.
   checkers::History replicated;
-  uint64_t values_written = 0;    // makes each value of the run unique
-  Duration last_acked_write{-1};  // negative before the first
-  bool stop = false;              // clients end after the operation under way
+  std::vector<std::string> in_use;  // the invariants of the workloads that run
+  uint64_t values_written = 0;      // makes each value of the run unique
+  Duration last_acked_write{-1};    // negative before the first
+  bool stop = false;                // clients end after the operation under way
 
   // Programs of the client machines in the topology (c1, c2...), which are hit by faults as well.
   // Each runs on a fiber of its own on every such machine, again after each restart of the machine.
@@ -79,20 +94,26 @@ struct Context {
   std::vector<std::function<void(const env::Env&, size_t client)>> client_programs;
 
   // The world's true time; clients' own clocks may be wrong. Also for fibers.
-  Duration Now() const { return Duration(world.now().ns); }
+  Duration Now() const { return stage.Now(); }
+  // For workloads that run only in the simulator.
+  sim::World& world() const;
+  // A request with the token. Also for fibers.
+  http::Request Request(const char* method, const std::string& target, std::string body = "") const;
   // True when the run is to end: an oracle has found something, or the last event that the caller
   // wants to see has happened.
-  bool failed() const { return !findings.empty() || world.AtLastEvent(); }
+  bool failed() const { return !findings.empty() || stage.Interrupted(); }
   // Where damage may meet any copy, nobody can promise that the cluster works again.
   bool may_be_ruined() const { return experiment.blast_radius.damage_anywhere; }
 
   // A further machine, which no fault hits. To be called from constructors of workloads: the
   // address follows from the workload's place in the list, so that it does not depend on the
   // others.
+  sim::ClientHost& AddClientHost(const std::string& name, size_t datacenter = 0);
+  // The same, for workloads that run only in the simulator.
   sim::Host& AddHost(const std::string& name, size_t datacenter = 0);
   void BeginWorkload(size_t place) { place_ = place, hosts_ = 0; }
   // Starts a process with `count` clients, each on a fiber of its own.
-  static void StartClients(sim::Host& host, const char* name, size_t count,
+  static void StartClients(sim::ClientHost& host, const char* name, size_t count,
                            std::function<void(const env::Env&, size_t number)> client);
   // Registers a client whose operations are in the history; returns its number there.
   uint32_t AddClient(std::string name);

@@ -23,7 +23,6 @@ using checkers::Operation;
 using checkers::OpKind;
 using checkers::Outcome;
 
-constexpr uint16_t kHttpPort = 8500;
 constexpr uint16_t kWanPort = 8302;
 // Added to the clients' timeout for a request that crosses datacenters.
 constexpr Duration kWanAllowance = 2s;
@@ -80,10 +79,10 @@ void ConfigureFederation(const Context& context, node::Options& options, bool se
   }
   if (!server) return;
   options.wan.port = kWanPort;
-  for (const sim::Host* host : context.sites[0].servers) {
-    options.wan.retry_join.push_back({host->ip(), kWanPort});
+  for (const Site::Node& each : context.sites[0].servers) {
+    options.wan.retry_join.push_back({each.http.host, kWanPort});
   }
-  env::Random random = context.world.Fork("replication");
+  env::Random random = context.stage.Fork("replication");
   auto& replication = options.wan.replication;
   replication.page_rows = OneOf<uint64_t>({2, 5, 16, replication.page_rows}, random);
   replication.page_bytes = OneOf<uint64_t>({512, replication.page_bytes}, random);
@@ -263,8 +262,8 @@ absl::Status FederationClient::AddListed(size_t datacenter, checkers::ListedWrit
 
 absl::StatusOr<FederationClient::DrStatus> FederationClient::Dr(size_t datacenter) {
   // A server reports what it has applied, so it has to catch up first.
-  const std::vector<const sim::Host*>& servers = context_.sites[datacenter].servers;
-  http::Client server(env_, {servers[random_.Below(servers.size())]->ip(), kHttpPort});
+  const std::vector<Site::Node>& servers = context_.sites[datacenter].servers;
+  http::Client server(env_, servers[random_.Below(servers.size())].http);
   http::Response response;
   for (const char* target : {"/v1/operator/replication/kv?consistent", "/v1/operator/dr"}) {
     KONSUL_ASSIGN_OR_RETURN(response,

@@ -49,7 +49,7 @@ class FederationWorkload final : public Workload {
         item_(item),
         tokens_(item.Get("globalTokens") > 0),
         keys_(context.findings),
-        admin_(context.AddHost("federation-admin")),
+        admin_(context.AddClientHost("federation-admin")),
         admin_lane_(context.AddClient("federation admin")) {
     for (size_t d = 0; d < count(); ++d) {
       std::vector<uint32_t> lanes;
@@ -257,11 +257,11 @@ class FederationWorkload final : public Workload {
   // For a == b every fault in the datacenter is too much. For a pair, a hurt minority is not.
   void Update(size_t a, size_t b, const std::vector<const chaos::Injection*>& faults) {
     std::map<std::string, size_t> nodes;  // that matter, with their datacenters
-    for (const sim::HostId id : context_.world.host_ids()) {
-      const sim::Host& host = context_.world.host(id);
-      const size_t d = DatacenterOf(host);
-      const bool server = std::ranges::count(context_.sites[d].servers, &host) > 0;
-      if ((d == a || d == b) && (server || a == b)) nodes[host.name()] = d;
+    for (const size_t d : {a, b}) {
+      for (const Site::Node& server : context_.sites[d].servers) nodes[server.name] = d;
+    }
+    for (const chaos::Labels& node : context_.experiment.StaticLabels()) {
+      if (a == b && node.at("dc") == name(a)) nodes[node.at("node")] = a;
     }
     std::set<uint64_t> active;
     std::map<size_t, std::set<std::string>> hurt;
@@ -363,7 +363,7 @@ class FederationWorkload final : public Workload {
   const chaos::Workload& item_;
   const bool tokens_;
   checkers::ReplicatedKeys keys_;
-  sim::Host& admin_;
+  sim::ClientHost& admin_;
   const uint32_t admin_lane_;
   int64_t clients_ = 0;
   bool ready_ = false;

@@ -25,10 +25,12 @@ constexpr const char* kLinearizability = "linearizability";
 
 // All keys as a consistent read through one server shows them.
 absl::StatusOr<std::map<std::string, std::string>> ReadAll(const env::Env& env,
+                                                           const Context& context,
                                                            const Machine& server) {
   http::Client client(env, server.http);
-  const absl::StatusOr<http::Response> reply =
-      client.Do(http::Request::Make("GET", "/v1/kv/?recurse&consistent"), env.After(kReadLimit));
+  const absl::StatusOr<http::Response> reply = client.Do(
+      context.Request("GET", absl::StrCat("/v1/kv/", context.key_prefix, "?recurse&consistent")),
+      env.After(kReadLimit));
   KONSUL_RETURN_IF_ERROR(reply.status());
   std::map<std::string, std::string> values;
   if (reply->status == 404) return values;
@@ -57,7 +59,7 @@ class HistoriesWorkload final : public Workload {
           for (const Machine& server : servers) {
             if (server.state != Machine::State::kDeployed) continue;
             const Duration invoked = context_.Now();
-            const auto values = ReadAll(env, server);
+            const auto values = ReadAll(env, context_, server);
             if (!values.ok()) {
               return absl::UnavailableError(absl::StrCat("the final read through ", server.name,
                                                          " fails: ", values.status().ToString()));

@@ -64,7 +64,8 @@ class Client {
     Step step;
     if (server_ == nullptr || random_.Chance(1, kStay)) {
       step.dials = true;
-      step.server = context_.servers[random_.Below(context_.servers.size())].host;
+      drawn_ = context_.servers[random_.Below(context_.servers.size())];
+      step.server = drawn_.host;
     } else {
       step.server = server_->server().host;
     }
@@ -114,7 +115,7 @@ class Client {
     }
     const bool elsewhere = server_ == nullptr || server_->server().host != step.server;
     if (step.dials || elsewhere) Dial(step.server);
-    const std::string key = absl::StrCat(workload_.name, "/", step.key);
+    const std::string key = absl::StrCat(context_.key_prefix, workload_.name, "/", step.key);
     switch (step.kind) {
       case Step::Kind::kRead:
         return Read(key, step.consistent, nullptr);
@@ -129,8 +130,9 @@ class Client {
   }
 
   void Dial(const std::string& host) {
-    env::Endpoint endpoint = context_.servers.front();
-    endpoint.host = host;
+    // Agents of a real cluster may share an address and differ in the port.
+    const env::Endpoint endpoint{host,
+                                 host == drawn_.host ? drawn_.port : context_.servers[0].port};
     server_ = std::make_unique<http::Client>(env_, endpoint);
   }
 
@@ -209,7 +211,7 @@ class Client {
     current_.invoked = context_.Now();
     id_ = context_.history.Invoke(current_);
     const absl::StatusOr<http::Response> reply = server_->Do(
-        http::Request::Make(method, target, body),
+        context_.Request(method, target, body),
         env_.After(shared_.healed_at.has_value() ? kTimeoutAfterHeal : context_.timeout));
     // Too much to do, or the request did not arrive whole in time, by the server's clock: either
     // way it was not done.
@@ -255,6 +257,7 @@ class Client {
   KvClients& shared_;
   Context& context_;
   env::Random random_;
+  env::Endpoint drawn_;
   std::unique_ptr<http::Client> server_;
   Operation current_;
   checkers::History::Id id_ = 0;

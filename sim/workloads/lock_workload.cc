@@ -30,7 +30,8 @@ constexpr uint32_t kThird = 3;
 
 class LockWorkload final : public Workload, private checkers::ServerOracle {
  public:
-  explicit LockWorkload(Context& context) : host_(context.AddHost("lockers")), clients_(context) {
+  explicit LockWorkload(Context& context)
+      : host_(context.AddClientHost("lockers")), clients_(context) {
     for (const chaos::Workload& item : context.experiment.workloads) {
       if (item.Get("lockers") == 0) continue;
       clients_.prefix = item.name;
@@ -122,7 +123,7 @@ class LockWorkload final : public Workload, private checkers::ServerOracle {
     }
   }
 
-  sim::Host& host_;
+  sim::ClientHost& host_;
   LockClients clients_;
   uint64_t count_ = 0;
 };

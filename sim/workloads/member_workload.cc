@@ -73,7 +73,7 @@ absl::StatusOr<boost::json::array> GetList(const env::Env& env, const env::Endpo
 class MemberWorkload final : public Workload {
  public:
   MemberWorkload(Context& context, uint64_t agents)
-      : context_(context), random_(context.world.Fork("members")) {
+      : context_(context), random_(context.stage.Fork("members")) {
     for (uint64_t i = 1; i <= agents; ++i) {
       const std::string name = absl::StrCat("a", i);
       agents_.push_back({&context.AddHost(name), name});
@@ -93,7 +93,7 @@ class MemberWorkload final : public Workload {
     healed_ = true;
     StartAll();
     // Those that were about to leave.
-    context_.world.After(kGoodBye, [this] { StartAll(); });
+    context_.world().After(kGoodBye, [this] { StartAll(); });
   }
 
   void Settle() override {
@@ -230,11 +230,11 @@ class MemberWorkload final : public Workload {
         agent.registered = false;
         ++replaced_;
       }
-      context_.world.After(Away(), [this, &agent] { Harm(agent); });
+      context_.world().After(Away(), [this, &agent] { Harm(agent); });
       return;
     }
     away += std::chrono::milliseconds(random_.Between(1, kThereMaxMs));
-    context_.world.After(away, [this, &agent] { Harm(agent); });
+    context_.world().After(away, [this, &agent] { Harm(agent); });
   }
   Duration Away() { return std::chrono::milliseconds(random_.Between(1, kAwayMaxMs)); }
 

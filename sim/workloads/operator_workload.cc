@@ -23,9 +23,9 @@ class OperatorWorkload final : public Workload {
   bool Hold() override {
     if (!host_.running()) return true;
     state_.pause = true;
-    context_.world.RunUntilTrue([this] { return context_.failed() || !state_.busy; }, kHoldLimit);
+    context_.world().RunUntilTrue([this] { return context_.failed() || !state_.busy; }, kHoldLimit);
     // What was asked for last may still be under way on the servers.
-    context_.world.RunFor(kHoldLimit);
+    context_.world().RunFor(kHoldLimit);
     return !state_.busy;
   }
 

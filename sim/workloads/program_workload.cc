@@ -62,7 +62,7 @@ std::string Worst(const boost::json::value& checks) {
 class ProgramWorkload final : public Workload {
  public:
   ProgramWorkload(Context& context, uint64_t programs, bool names)
-      : context_(context), random_(context.world.Fork("programs")) {
+      : context_(context), random_(context.stage.Fork("programs")) {
     for (uint16_t i = 1; i <= programs; ++i) {
       const std::string id = absl::StrCat("p", i);
       sim::Host& host = context.AddHost(id);
@@ -124,7 +124,7 @@ class ProgramWorkload final : public Workload {
 
   void ChangeLater(Program& program, Duration not_before = 0ms) {
     const Duration after = std::chrono::milliseconds(random_.Between(kStateMinMs, kStateMaxMs));
-    context_.world.After(not_before + after, [this, &program, epoch = epoch_] {
+    context_.world().After(not_before + after, [this, &program, epoch = epoch_] {
       if (epoch == epoch_) Change(program);
     });
   }
@@ -148,7 +148,7 @@ class ProgramWorkload final : public Workload {
   }
 
   void Is(const Program& program, const char* state) {
-    context_.world.Note(program.host->id(), 0, absl::StrCat(program.id, " is ", state));
+    context_.world().Note(program.host->id(), 0, absl::StrCat(program.id, " is ", state));
     truth_.OnState(program.id, state, context_.Now());
     if (names_ != nullptr) names_->OnState(program.id, state);
   }

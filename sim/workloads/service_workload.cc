@@ -191,7 +191,7 @@ class Registrations {
 class ServiceWorkload final : public Workload {
  public:
   ServiceWorkload(Context& context, uint64_t watchers)
-      : context_(context), host_(context.AddHost("services")) {
+      : context_(context), host_(context.AddClientHost("services")) {
     constexpr std::array kQuestions = {kHealth, kPassing, kCatalog};
     for (uint64_t i = 0; i < watchers; ++i) {
       const char* service = kServices[i / kQuestions.size() % kServices.size()];
@@ -262,7 +262,7 @@ class ServiceWorkload final : public Workload {
   }
 
   Context& context_;
-  sim::Host& host_;
+  sim::ClientHost& host_;
   checkers::WatchCompleteness oracle_{context_.findings};
   Watchers watchers_{context_, oracle_, "/v1/", &ReadInstances};
 };

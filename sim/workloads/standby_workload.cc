@@ -36,10 +36,10 @@ class StandbyWorkload final : public Workload {
         tokens_(item.Get("globalTokens") > 0),
         witness_(context.sites.size() > 2),
         promotions_(
-            static_cast<Promotions>(context.world.Fork("promotions").Below(witness_ ? 3 : 2))),
+            static_cast<Promotions>(context.stage.Fork("promotions").Below(witness_ ? 3 : 2))),
         keys_(context.findings),
         fencing_(context.findings),
-        admin_(context.AddHost("dr-admin")),
+        admin_(context.AddClientHost("dr-admin")),
         admin_lane_(context.AddClient("dr admin")) {
     for (size_t d = 0; d < 2; ++d) {
       std::vector<uint32_t> lanes;
@@ -227,7 +227,7 @@ class StandbyWorkload final : public Workload {
   const Promotions promotions_;
   checkers::ReplicatedKeys keys_;
   checkers::Fencing fencing_;
-  sim::Host& admin_;
+  sim::ClientHost& admin_;
   const uint32_t admin_lane_;
   bool ready_ = false;
   bool wrote_last_ = false;

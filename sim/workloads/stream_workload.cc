@@ -56,7 +56,7 @@ class StreamWorkload final : public Workload, private checkers::ServerOracle {
   explicit StreamWorkload(Context& context)
       : context_(context),
         host_(context.AddHost("streamers")),
-        history_(DrawHistory(context.world.Fork("streams"))),
+        history_(DrawHistory(context.stage.Fork("streams"))),
         truth_(absl::StrCat(context.scratch, "/committed"), oracle_) {
     for (const chaos::Workload& item : context.experiment.workloads) {
       const uint64_t streamers = item.Get("streamers");
@@ -103,7 +103,7 @@ class StreamWorkload final : public Workload, private checkers::ServerOracle {
                            [this](const env::Env& env) { return MakeChanges(env); });
     const Duration limit = streamers_.patience + kLate;
     const auto all_told = [this] { return context_.failed() || oracle_.WhoIsBehind().empty(); };
-    if (!context_.failed() && !context_.world.RunUntilTrue(all_told, limit)) {
+    if (!context_.failed() && !context_.world().RunUntilTrue(all_told, limit)) {
       context_.findings.Report(
           "stream-completeness",
           absl::StrCat(ToSeconds(limit), " s after the last change ", oracle_.WhoIsBehind()));

@@ -165,7 +165,8 @@ class WatchedChanges {
 
 class WatchWorkload final : public Workload {
  public:
-  explicit WatchWorkload(Context& context) : context_(context), host_(context.AddHost("watchers")) {
+  explicit WatchWorkload(Context& context)
+      : context_(context), host_(context.AddClientHost("watchers")) {
     for (const chaos::Workload& item : context.experiment.workloads) {
       const uint64_t watchers = item.Get("watchers");
       for (uint32_t k = 0; watchers > 0 && k < item.keys; ++k) {
@@ -197,7 +198,7 @@ class WatchWorkload final : public Workload {
     context_.Phase("changes are watched");
     context_.Checks("watch-completeness");
     watchers_.longest_wait = kLongWait;
-    if (plan_.restores) context_.world.RunFor(kRestoreEnds);
+    if (plan_.restores) context_.world().RunFor(kRestoreEnds);
     Begin();
     context_.WhenAllIsWell("the watched changes", kAllRounds, [this](const env::Env& env) {
       WatchedChanges changes(env, context_, plan_, oracle_);
@@ -216,7 +217,7 @@ class WatchWorkload final : public Workload {
 
  private:
   Context& context_;
-  sim::Host& host_;
+  sim::ClientHost& host_;
   checkers::WatchCompleteness oracle_{context_.findings};
   Watchers watchers_{context_, oracle_};
   Plan plan_;

@@ -14,6 +14,7 @@
 #include "chaos/vocabulary.h"
 #include "sim/checkers/findings.h"
 #include "sim/checkers/liveness.h"
+#include "sim/checkers/measurements.h"
 #include "sim/workloads/context.h"
 #include "sim/workloads/summary.h"
 
@@ -85,6 +86,14 @@ const chaos::Vocabulary& Vocabulary();
 // Those that the experiment asks for. Findings that make no sense with them, or that the experiment
 // does not ask for, are ignored from now on.
 std::vector<std::unique_ptr<Workload>> MakeWorkloads(Context& context);
+
+// The names under which this run may report a violation, sorted.
+std::vector<std::string> CheckedInvariants(const Context& context);
+
+// Measures the fault phase, which began at `faults_began`, and checks the `slo` invariants.
+checkers::Measurements JudgeObjectives(Context& context,
+                                       const std::vector<chaos::Injection>& schedule,
+                                       Duration faults_began);
 
 }  // namespace konsul::workloads
 

@@ -217,7 +217,7 @@ function showPanel() {
       ...list("operator", operatorActs.map(f => rowOf.fault(f.number)), 60), ...help(),
       ...list("faults that were skipped", skipped.map(f => rowOf.fault(f.number)), 300),
       ...(raw.head.buggify && raw.head.buggify !== "none" ? [element("h3", "", "Odd choices of the simulator"), table(raw.head.buggify.split(" ").map(b => b.split("=")))] : []),
-      element("h3", "", "Tunables"), element("p", "soft", raw.head.tunables)];
+      element("h3", "", raw.head.hash ? "Tunables" : "Effects"), element("p", "soft", raw.head.tunables)];
   }
   panel.replaceChildren(...content);
   panel.scrollTop = 0;

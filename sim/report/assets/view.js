@@ -58,16 +58,19 @@ function start() {
   readColors();
   const h = raw.head;
   document.title = `${h.scenario} seed ${h.seed} · ${h.verdict}`;
-  $("title").textContent = `${h.scenario} · seed ${h.seed}`;
+  // A real run has no trace.
+  const real = !h.hash;
+  $("title").textContent = `${h.scenario} · seed ${h.seed}${real ? " · real cluster" : ""}`;
   $("verdict").textContent = h.verdict;
   $("verdict").classList.toggle("bad", h.verdict !== "pass");
   if (findings.length) $("headline").textContent = `${findings[0].oracle}: ${findings[0].text}` + (findings.length > 1 ? ` (and ${findings.length - 1} more)` : "");
   $("headline").onclick = () => jumpTo(rowOf.finding(0));
-  for (const [name, value] of [["simulated", seconds(end, 1e3)], ["events", h.events.toLocaleString("en")],
+  for (const [name, value] of [[real ? "elapsed" : "simulated", seconds(end, 1e3)], ["events", h.events.toLocaleString("en")],
     ["messages", messages.count.toLocaleString("en")], ["operations", operations.count.toLocaleString("en")], ["hash", h.hash.slice(0, 12)]]) {
+    if (real && name !== "elapsed" && name !== "operations") continue;
     const pair = element("div", "", element("dt", "", name), element("dd", "", value));
     if (name === "hash") pair.title = h.hash;
-    if (name !== "simulated" && name !== "events") pair.className = "minor";
+    if (!real && name !== "simulated" && name !== "events") pair.className = "minor";
     $("facts").append(pair);
   }
   $("repeat").textContent = $("repeat").title = h.repeat;
