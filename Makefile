@@ -1,6 +1,6 @@
 # The commands that people type. The build itself is CMake's (CMakePresets.json).
 .DEFAULT_GOAL := help
-.PHONY: help run run-federation test test-full build programs dist install asan format clean
+.PHONY: help run run-federation test test-full build programs dist install asan mutation format clean
 PREFIX ?= /usr/local
 
 help:
@@ -12,6 +12,7 @@ help:
 	@echo "make dist       build a tarball, a deb, an SBOM and checksums into out/dist"
 	@echo "make install    install konsul and konsulctl below PREFIX ($(PREFIX))"
 	@echo "make asan       run the unit tests and a stress test under ASan and UBSan"
+	@echo "make mutation   test the tests with 100 generated bugs; ARGS='--seed 7' selects others"
 	@echo "make format     run clang-format on every source file"
 	@echo "make clean      remove build/ (data of 'make run' stays in run/)"
 
@@ -51,6 +52,10 @@ install: programs
 
 asan:
 	@exec tests/run-all.sh asan
+
+mutation: build
+	@.ci/install-tools mutation
+	@exec build/tools/bin/mutation-python -u tests/mutation/mutation.py $(ARGS)
 
 format:
 	@git ls-files -z -- '*.h' '*.cc' | xargs -0 clang-format-19 -i

@@ -106,6 +106,8 @@ phase_lint() {
   grep '^No clang-tidy plugin' "$logs/install-lint.log"
   labelled lint
   counted linters python3 tests/lint/lint.py build/release
+  must step install-mutation .ci/install-tools mutation
+  counted mutation-sites mutation-python -B tests/mutation/test_sites.py
 }
 
 phase_unit() {

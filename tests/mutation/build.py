@@ -1,0 +1,70 @@
+"""Compiles changed copies of source files and links them ahead of the libraries of a build."""
+
+import functools
+import json
+import os
+import pathlib
+import shlex
+import shutil
+import subprocess
+
+
+class Build:
+    """A complete release build, which is only read."""
+
+    def __init__(self, folder: pathlib.Path, root: pathlib.Path) -> None:
+        self.folder = folder
+        self.root = root
+        self.compiles = {each["file"]: each["command"]
+                         for each in json.loads((folder / "compile_commands.json").read_text())}
+        self.link_command = functools.cache(self.find_link_command)
+
+    def ninja(self, *arguments: str) -> list[str]:
+        return subprocess.check_output(["ninja", "-t", *arguments], cwd=self.folder, text=True).splitlines()
+
+    def programs(self) -> list[str]:
+        return sorted(line.split(":")[0] for line in self.ninja("targets", "all")
+                      if "EXECUTABLE_LINKER" in line)
+
+    def find_link_command(self, program: str) -> list[str]:
+        words = shlex.split(self.ninja("commands", "-s", program)[-1])[2:]  # after ": &&"
+        return words[:words.index("&&")]
+
+    def compile(self, path: str, source: bytes, output: pathlib.Path, *flags: str) -> str:
+        """Compiles `source` in place of the file `path`. Returns the errors, if any."""
+        copy = output.with_suffix("") / pathlib.Path(path).name  # objects contain this name
+        copy.parent.mkdir(exist_ok=True)
+        copy.write_bytes(f'#line 1 "{path}"\n'.encode() + source)
+        words = shlex.split(self.compiles[str(self.root / path)])
+        command = [*words[:words.index("-o")], "-w", *flags, "-o", str(output), "-c", str(copy)]
+        done = subprocess.run(command, cwd=self.folder, capture_output=True, text=True, check=False)
+        return "" if done.returncode == 0 else done.stderr or "the compiler failed"
+
+    def link(self, program: str, objects: list[pathlib.Path], into: pathlib.Path) -> pathlib.Path:
+        """The objects define all symbols of their originals, so the linker leaves those out."""
+        output = into / program
+        if not output.exists():
+            output.parent.mkdir(parents=True, exist_ok=True)
+            words = list(self.link_command(program))
+            at = words.index("-o")
+            words[at + 1:at + 2] = [str(output), *map(str, objects)]
+            subprocess.run(words, cwd=self.folder, check=True)
+        return output
+
+    def library(self, objects: list[pathlib.Path], output: pathlib.Path) -> pathlib.Path:
+        output.unlink(missing_ok=True)
+        subprocess.run([shutil.which("ar") or "llvm-ar", "rcs", output, *objects], check=True)
+        return output
+
+    def is_unchanged(self, path: str, compiled: pathlib.Path) -> bool:
+        """True if the optimiser made the same machine code of the copy as of the original."""
+        return code(self.original(path)) == code(compiled)
+
+    def original(self, path: str) -> pathlib.Path:
+        words = shlex.split(self.compiles[str(self.root / path)])
+        return self.folder / words[words.index("-o") + 1]
+
+
+def code(compiled: pathlib.Path) -> list[str]:
+    dump = subprocess.check_output(["objdump", "-s", "-r", os.fspath(compiled)], text=True)
+    return dump.splitlines()[2:]  # without the file name

@@ -1,0 +1,61 @@
+// Counters for copies of source files (sites.py). Each counts how often one mutation would have
+// changed a value or the control flow. They live in the file $KONSUL_REACH, so they include forked
+// and killed processes.
+#ifndef KONSUL_TESTS_MUTATION_REACH_H_
+#define KONSUL_TESTS_MUTATION_REACH_H_
+
+#include <fcntl.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include <cstdint>
+#include <cstdlib>
+
+namespace reach {
+
+inline uint32_t* Map() {
+  const char* path = std::getenv("KONSUL_REACH");
+  const int file = path == nullptr ? -1 : open(path, O_RDWR | O_CLOEXEC);
+  if (file < 0) return nullptr;
+  const auto bytes = static_cast<size_t>(lseek(file, 0, SEEK_END));
+  void* memory = mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+  close(file);
+  return memory == MAP_FAILED ? nullptr : static_cast<uint32_t*>(memory);
+}
+
+inline uint32_t* const kCounters = Map();
+
+constexpr void Hit(int site) {
+  if (!__builtin_is_constant_evaluated() && kCounters != nullptr) ++kCounters[site];
+}
+
+// A dropped condition matters only when it has the other value.
+constexpr bool If(int site, bool matters, bool value) {
+  if (value == matters) Hit(site);
+  return value;
+}
+
+// The left side of a comparison. A moved boundary matters only when both sides are equal.
+template <typename Left>
+struct Side {
+  int site;
+  const Left& left;
+
+  constexpr bool Counted(const auto& right, bool result) const {
+    if ((left < right) != (left <= right)) Hit(site);
+    return result;
+  }
+  constexpr bool operator<(const auto& right) const { return Counted(right, left < right); }
+  constexpr bool operator<=(const auto& right) const { return Counted(right, left <= right); }
+  constexpr bool operator>(const auto& right) const { return Counted(right, left > right); }
+  constexpr bool operator>=(const auto& right) const { return Counted(right, left >= right); }
+};
+
+template <typename Left>
+constexpr Side<Left> Edge(int site, const Left& left) {
+  return {site, left};
+}
+
+}  // namespace reach
+
+#endif  // KONSUL_TESTS_MUTATION_REACH_H_
