@@ -91,7 +91,8 @@ struct Config {
   uint64_t raft_trailing_logs = 0;
   bool enable_script_checks = false;        // for all
   bool enable_local_script_checks = false;  // for those of configuration files
-  std::vector<std::string> dns_addrs;       // empty: client_addrs
+  bool enable_chaos = false;
+  std::vector<std::string> dns_addrs;  // empty: client_addrs
   dns::Options dns;
   int32_t https_port = 0;                // 0: not given; -1: none
   std::vector<std::string> https_addrs;  // empty: client_addrs

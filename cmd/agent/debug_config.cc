@@ -67,6 +67,7 @@ std::string DebugConfig(const Config& config) {
       {"Datacenter", absl::AsciiStrToLower(config.datacenter)},
       {"DevMode", config.dev},
       {"DiscardCheckOutput", config.discard_check_output},
+      {"EnableChaos", config.enable_chaos},
       {"EnableDebug", false},
       {"EnableLocalScriptChecks", config.enable_local_script_checks || config.enable_script_checks},
       {"EnableRemoteScriptChecks", config.enable_script_checks},

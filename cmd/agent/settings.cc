@@ -253,6 +253,10 @@ std::vector<Setting> MakeSettings() {
           "Enable all script checks, including those registered over HTTP. Any API caller can then "
           "run arbitrary programs."},
          "enable_script_checks", Bool(&Config::enable_script_checks)),
+      Of({"enable-chaos", Kind::kBool, "",
+          "Enable fault injection over HTTP. Any caller with operator:write can then stop this "
+          "agent."},
+         "enable_chaos", Bool(&Config::enable_chaos)),
   };
 }
 

@@ -1,5 +1,6 @@
-add_executable(konsul main.cc agent.cc process.cc recover.cc security.cc service_manager.cc)
+add_executable(konsul main.cc agent.cc chaos.cc process.cc recover.cc security.cc service_manager.cc
+                      stress.cc)
 konsul_precompile(konsul)
-target_link_libraries(konsul PRIVATE cmd_agent cmd_node net_reactor net_tls)
+target_link_libraries(konsul PRIVATE cmd_agent cmd_node net_faults net_reactor net_tls)
 target_compile_definitions(konsul PRIVATE KONSUL_VERSION="${PROJECT_VERSION}")
 set_target_properties(konsul PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)

@@ -23,6 +23,7 @@
 #include "cmd/agent/tables_seal.h"
 #include "cmd/cloud/aws.h"
 #include "cmd/flags/read_file.h"
+#include "cmd/konsul/chaos.h"
 #include "cmd/konsul/security.h"
 #include "cmd/konsul/service_manager.h"
 #include "cmd/node/agent.h"
@@ -202,7 +203,7 @@ void WatchSignals(reactor::RealWorld& world, Logger& logger, const Config& confi
 
 // On a fiber.
 absl::Status RunNode(reactor::RealWorld& world, const env::Env& env, Process& process,
-                     node::Options options, const Config& config) {
+                     node::Options options, const Config& config, faults::FaultyEnv* faulty) {
   node::Signal reload(world.scheduler());
   node::Stop stop(world.scheduler());
   options.reload = &reload;
@@ -214,19 +215,26 @@ absl::Status RunNode(reactor::RealWorld& world, const env::Env& env, Process& pr
   options.on_serving = [&] { manager.Tell("READY=1"); };
   fiber::Group signals(world.scheduler());
   signals.Spawn("signals", [&] {
-    WatchSignals(world, env.logger, config, reload, stop, [&] { manager.Tell("STOPPING=1"); });
+    WatchSignals(world, env.logger, config, reload, stop, [&] {
+      manager.Tell("STOPPING=1");
+      // A frozen clock or a stalled disk would hold up the shutdown.
+      if (faulty != nullptr) faulty->HealAll();
+    });
   });
   signals.Spawn("watchdog", [&] { manager.KeepAlive(env); });
   return config.server ? node::Run(env, options) : node::RunAgent(env, options);
 }
 
 absl::Status Start(const Config& config, const ConfigLoader& reload, reactor::RealWorld& world,
-                   FollowedLog& logger) {
+                   FollowedLog& logger, const faults::FaultPtr& killed_by) {
   const absl::StatusOr<env::Env> made = config.data_dir.empty()
                                             ? world.MakeMemoryEnv(logger)
                                             : world.MakeEnv(config.data_dir, logger);
   KONSUL_RETURN_IF_ERROR(made.status());
-  const env::Env& machine = *made;
+  std::optional<Chaos> chaos;
+  faults::FaultyEnv* const faulty =
+      config.enable_chaos ? &chaos.emplace(*made, world.reactor(), killed_by).faults() : nullptr;
+  const env::Env& machine = faulty == nullptr ? *made : faulty->env();
   // Behind the data directory, which many have it in.
   std::unique_ptr<PidFile> pid_file;
   if (!config.pid_file.empty()) {
@@ -272,14 +280,17 @@ absl::Status Start(const Config& config, const ConfigLoader& reload, reactor::Re
     options.programs_of_clients = config.enable_script_checks;
   }
   Process process(world.io_pool(), logger, config, reload,
-                  config.data_dir.empty() ? "/" : env.disk.root());
+                  config.data_dir.empty() ? "/" : env.disk.root(), faulty);
   process.prepare = [&](const Config& next) { return security->Reload(next); };
   options.reloaded = [&] { return NodeOptions(process.config(), env); };
   options.watch_programs = &programs;
   absl::Status result;
   const bool has_tables = config.server && !options.tables_path.empty();
   if (has_tables) options.boot_id = UnsealTables(options.tables_path, env.random.Fork("tables"));
-  world.Run([&] { result = RunNode(world, env, process, options, config); });
+  world.Run([&] {
+    result = RunNode(world, env, process, options, config, faulty);
+    if (faulty != nullptr) faulty->Stop();
+  });
   if (has_tables && result.ok() && !SealTables(options.tables_path, options.boot_id)) {
     logger.Warn("tables", "cannot sync the tables; the next start rebuilds them from the log");
   }
@@ -299,6 +310,7 @@ absl::StatusOr<std::unique_ptr<LogFile>> OpenLogFile(const env::Clock& clock,
 }  // namespace
 
 int RunAgent(const Config& config, const ConfigLoader& reload) {
+  const faults::FaultPtr killed_by = config.enable_chaos ? AwaitRestart() : nullptr;
   reactor::RealWorld world(
       {.signals = {SIGINT, SIGTERM, SIGHUP},
        .socket_files = {
@@ -313,7 +325,8 @@ int RunAgent(const Config& config, const ConfigLoader& reload) {
     };
   }
   FollowedLog logger(world.clock(), MakeLogger(world.clock(), log_options, output));
-  const absl::Status status = file.ok() ? Start(config, reload, world, logger) : file.status();
+  const absl::Status status =
+      file.ok() ? Start(config, reload, world, logger, killed_by) : file.status();
   if (!status.ok()) {
     std::string advice = Advice(status, config);
     logger.Error("agent", advice.empty() ? std::string(status.message())

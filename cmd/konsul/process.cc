@@ -9,12 +9,13 @@
 namespace konsul::agent {
 
 Process::Process(reactor::IoPool& pool, FollowedLog& log, const Config& config, ConfigLoader load,
-                 std::string data_dir)
+                 std::string data_dir, env::FaultControl* faults)
     : pool_(pool),
       log_(log),
       config_(config),
       load_(std::move(load)),
-      data_dir_(std::move(data_dir)) {
+      data_dir_(std::move(data_dir)),
+      faults_(faults) {
   Apply();
 }
 

@@ -12,6 +12,7 @@
 #include "cmd/agent/config.h"
 #include "cmd/agent/followed_log.h"
 #include "core/api/agent_process.h"
+#include "core/env/fault_control.h"
 #include "net/http/access_log.h"
 #include "net/reactor/io_pool.h"
 
@@ -21,10 +22,10 @@ namespace konsul::agent {
 using ConfigLoader = std::function<absl::StatusOr<Config>()>;
 
 // Outlives the node. Fibers only; what blocks is done by the I/O threads.
-class Process final : public api::AgentProcess {
+class Process final : public api::AgentProcess, public env::FaultTarget {
  public:
   Process(reactor::IoPool& pool, FollowedLog& log, const Config& config, ConfigLoader load,
-          std::string data_dir);
+          std::string data_dir, env::FaultControl* faults);
 
   api::HostInfo Host() override;
   std::optional<api::ProcessUse> Use() override;
@@ -34,6 +35,7 @@ class Process final : public api::AgentProcess {
     return log_.Follow(scheduler, {.level = level, .json = json});
   }
   const Definitions* definitions() const override { return &config_.definitions; }
+  env::FaultControl* faults() override { return faults_; }
   const Config& config() const { return config_; }
   // Loads the files that a new configuration names, before it is taken over. May suspend.
   std::function<absl::Status(const Config&)> prepare;
@@ -48,6 +50,7 @@ class Process final : public api::AgentProcess {
   Config config_;  // what is in force
   const ConfigLoader load_;
   const std::string data_dir_;
+  env::FaultControl* const faults_;
   http::AccessLogOptions access_log_;
 };
 

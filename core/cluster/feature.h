@@ -10,6 +10,7 @@ namespace konsul::cluster {
 
 api::Endpoints AgentEndpoints();
 api::Endpoints AutopilotEndpoints();
+api::Endpoints ChaosEndpoints();
 api::Endpoints ClusterEndpoints();
 api::Endpoints OperatorEndpoints();
 api::Endpoints PoolEndpoints();
@@ -20,8 +21,8 @@ void RunAutopilot(const api::TaskContext& context);
 struct Feature : api::Feature {
   using Commands = std::tuple<server::ConfigureAutopilot, state::RaiseLevel>;
   static constexpr std::array kEndpoints = {
-      &AgentEndpoints, &AutopilotEndpoints, &ClusterEndpoints,   &OperatorEndpoints,
-      &PoolEndpoints,  &KeyringEndpoints,   &CoordinateEndpoints};
+      &AgentEndpoints, &AutopilotEndpoints, &ClusterEndpoints,    &OperatorEndpoints,
+      &PoolEndpoints,  &KeyringEndpoints,   &CoordinateEndpoints, &ChaosEndpoints};
   static constexpr std::array kTasks = {api::Task{"autopilot", &RunAutopilot}};
 };
 

@@ -1862,6 +1862,74 @@ paths:
       x-tried:
         - {step: 740, name: reloaded, target: /v1/agent/reload, status: 200}
 
+  /v1/agent/chaos/faults:
+    get:
+      tags: [agent]
+      operationId: agentChaosList
+      summary: List the faults injected into the agent.
+      x-permission: operator:read
+      parameters: *plain
+      responses:
+        '200':
+          description: Active and recently expired faults, sorted by ID.
+          content:
+            application/json:
+              schema:
+                type: array
+                items: &chaosFault
+                  type: object
+                  properties:
+                    ID: {type: string}
+                    Kind: &chaosKind {type: string, enum: [disk-error, disk-latency, disk-stall, clock, no-descriptors, network, slow, stress, pause, kill]}
+                    Count: {type: integer, description: Evidence of an effect; the unit depends on the kind.}
+                    Active: {type: boolean}
+                    ExpiresIn: {type: string, description: 'Remaining lease, as a Go duration.'}
+        '403': &chaosDisabled
+          description: The agent was started without `-enable-chaos`, or the token lacks the permission.
+          content: {text/plain: {schema: {type: string}}}
+      x-untried: tests/cluster/test_chaos_agent.py
+
+  /v1/agent/chaos/faults/{id}:
+    parameters:
+      - {name: id, in: path, required: true, description: 'Chosen by the caller: printable ASCII without spaces.', schema: {type: string, maxLength: 128}}
+    put:
+      tags: [agent]
+      operationId: agentChaosPut
+      summary: 'Inject a fault into the agent, or renew its lease.'
+      x-permission: operator:write
+      parameters: *plain
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              description: Each kind has its own further fields; see api/chaos.md.
+              required: [Kind, Lease]
+              properties:
+                Kind: *chaosKind
+                Lease: {type: string, description: 'The fault heals after this duration, from 100ms to 10m, unless it is renewed.'}
+              additionalProperties: true
+      responses:
+        '200': &chaosEntry {description: The fault., content: {application/json: {schema: *chaosFault}}}
+        '400': {description: Invalid ID or field., content: {text/plain: {schema: {type: string}}}}
+        '403': *chaosDisabled
+        '409': {description: 'The ID names a different fault, or the agent cannot inject this one.', content: {text/plain: {schema: {type: string}}}}
+        '413': {description: The body is too large., content: {text/plain: {schema: {type: string}}}}
+        '429': {description: Too many active faults or stress workers., content: {text/plain: {schema: {type: string}}}}
+      x-untried: tests/cluster/test_chaos_agent.py
+    delete:
+      tags: [agent]
+      operationId: agentChaosDelete
+      summary: Heal an injected fault.
+      x-permission: operator:write
+      parameters: *plain
+      responses:
+        '200': *chaosEntry
+        '403': *chaosDisabled
+        '404': {description: Unknown ID., content: {text/plain: {schema: {type: string}}}}
+      x-untried: tests/cluster/test_chaos_agent.py
+
   /v1/agent/monitor:
     get:
       tags: [agent]

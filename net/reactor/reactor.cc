@@ -69,7 +69,7 @@ Reactor::~Reactor() {
 
 void Reactor::RunUntil(const std::function<bool()>& done) {
   while (true) {
-    scheduler_.RunTurn(clock_.Now(), kSwitchesPerTurn);
+    scheduler_.RunTurn(pacer_ == nullptr ? clock_.Now() : pacer_->BeginTurn(), kSwitchesPerTurn);
     if (done()) return;
     // Long work is under way. The kernel would let it go on until its next tick, up to 4 ms, while
     // others on this machine wait for the processor: the neighbour's heartbeat, say. To serve a
@@ -116,13 +116,18 @@ absl::Status Reactor::YieldPeriodically() {
   return scheduler_.Yield();
 }
 
+Duration Reactor::SleepLimit() {
+  const Instant next = scheduler_.NextDeadline();
+  if (pacer_ != nullptr) return pacer_->SleepLimit(next);
+  const Instant now = clock_.Now();
+  return std::max(next, now) - now;
+}
+
 void Reactor::CollectEvents() {
   Duration at_most = Duration::zero();
   if (!scheduler_.HasRunnable()) {
-    const Instant next = scheduler_.NextDeadline();
-    const Instant now = clock_.Now();
-    if (next > now) {
-      at_most = std::min<Duration>(next - now, kLongestSleep);
+    at_most = std::min(SleepLimit(), kLongestSleep);
+    if (at_most > Duration::zero()) {
       asleep_.store(true);
       if (posted_.load() != nullptr) at_most = Duration::zero();
     }

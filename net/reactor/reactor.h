@@ -44,6 +44,19 @@ class PostedTask {
   PostedTask* next_ = nullptr;
 };
 
+// Gives the loop another time than its clock's, for fault injection. Called on the loop's thread,
+// outside any fiber.
+class Pacer {
+ public:
+  virtual ~Pacer() = default;
+  // The clock of all deadlines.
+  virtual const env::Clock& clock() const = 0;
+  // Returns that clock's time. May block.
+  virtual Instant BeginTurn() = 0;
+  // No fiber is runnable: how long the loop may sleep, in real time.
+  virtual Duration SleepLimit(Instant next_deadline) = 0;
+};
+
 // Everything but Post() is for the loop's thread only. Ignores SIGPIPE in the whole process: a
 // write to a reset connection is an error code.
 class Reactor {
@@ -74,10 +87,13 @@ class Reactor {
   absl::Status YieldPeriodically();
 
   fiber::Scheduler& scheduler() const { return scheduler_; }
-  const env::Clock& clock() const { return clock_; }
+  const env::Clock& clock() const { return pacer_ == nullptr ? clock_ : pacer_->clock(); }
+  // `pacer` must live until it is replaced; null restores the reactor's own clock.
+  void SetPacer(Pacer* pacer) { pacer_ = pacer; }
 
  private:
   void CollectEvents();
+  Duration SleepLimit();
   int Wait(epoll_event* events, int limit, Duration at_most);
   void DeliverArrivals();
 
@@ -86,6 +102,7 @@ class Reactor {
 
   const env::Clock& clock_;
   fiber::Scheduler& scheduler_;
+  Pacer* pacer_ = nullptr;
   int epoll_ = -1;
   int wake_ = -1;  // an eventfd, never read: each write is an edge
   bool has_pwait2_ = true;

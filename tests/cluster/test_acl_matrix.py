@@ -14,7 +14,7 @@ STATE = ("kv/?recurse", "session/list", "event/list", "query", "catalog/nodes", 
          "catalog/node/hush-node", "catalog/services", "health/state/any", "coordinate/node/app-node",
          "coordinate/node/hush-node", "agent/services", "agent/checks", "operator/keyring",
          "operator/autopilot/configuration", "acl/policies", "acl/roles", "acl/auth-methods",
-         "acl/binding-rules", "operator/replication/kv", "operator/dr")
+         "acl/binding-rules", "operator/replication/kv", "operator/dr", "agent/chaos/faults")
 A, PTR, SRV = 1, 12, 33
 
 
@@ -101,13 +101,13 @@ class Matrix(AclTest):
 
     def test_server(self):
         self.run_matrix(self.secured({"tokens": {"initial_management": ROOT, "agent": ROOT}},
-                                     encrypt=GOSSIP_KEY))
+                                     encrypt=GOSSIP_KEY, enable_chaos=True))
 
     def test_client_agent(self):
         # Neither node's own tokens may stand in for a caller's.
         self.secured({"tokens": {"initial_management": ROOT, "agent": ROOT, "default": ROOT}},
                      encrypt=GOSSIP_KEY)
-        self.run_matrix(self.secured_agent({"tokens": {"agent": ROOT}}, encrypt=GOSSIP_KEY))
+        self.run_matrix(self.secured_agent({"tokens": {"agent": ROOT}}, encrypt=GOSSIP_KEY, enable_chaos=True))
 
 
 if __name__ == "__main__":
