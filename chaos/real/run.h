@@ -40,8 +40,8 @@ std::vector<Mapping> MapToThisMachine(const Experiment& experiment);
 
 // Runs the experiment in a child process, which calls `finish` with the result, also for the
 // verdicts error and aborted, and then exits. SIGINT and SIGTERM abort the run. If the caller is
-// killed, the child and all that it started are killed too. Returns what `finish` returned, or an
-// error if the child could not be started or died.
+// killed, a started cluster is killed too, and a running one is healed and cleaned up. Returns what
+// `finish` returned, or an error if the child could not be started or died.
 absl::Status Run(const Experiment& experiment, const Options& options,
                  const std::function<absl::Status(const RunResult&)>& finish);
 

@@ -7,6 +7,7 @@
 #include "cmd/node/agent.h"
 #include "cmd/node/signal.h"
 #include "core/base/check.h"
+#include "sim/workloads/runners.h"
 
 namespace konsul::cluster {
 namespace {
@@ -156,16 +157,7 @@ void Cluster::StartClients() {
 void Cluster::Start(const Client& client) {
   if (client.host->running() || context_.stop) return;
   client.host->Start([this, client](env::Env env) {
-    fiber::Group group(env.scheduler);
-    const auto spawn = [&](const auto& programs) {
-      for (const auto& program : programs) {
-        group.Spawn("client", [&program, env, client] { program(env, client.number - 1); });
-      }
-    };
-    const size_t datacenter = DatacenterOf(*client.host);
-    if (datacenter == 0) spawn(context_.client_programs);
-    spawn(context_.sites[datacenter].client_programs);
-    group.Join();
+    workloads::RunClientPrograms(context_, env, DatacenterOf(*client.host), client.number - 1);
   });
 }
 

@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "sim/cluster/run.h"
 #include "sim/report/recorder.h"
+#include "sim/workloads/runners.h"
 
 namespace konsul::cluster {
 
@@ -41,13 +42,8 @@ void Run::EndRecord() {
   RecordFindings();
   std::map<std::string, std::string> names;
   for (const auto& server : cluster_.servers()) names[server->http().host] = server->name();
-  std::vector<checkers::Operation> operations;
-  std::ranges::merge(context_.history.operations(), context_.replicated.operations(),
-                     std::back_inserter(operations), {}, &checkers::Operation::invoked,
-                     &checkers::Operation::invoked);
-  checkers::History history;
-  for (checkers::Operation& op : operations) history.Invoke(std::move(op));
-  options_.recorder->Finish(faults_began_, director_.record(), history, context_.clients(), names);
+  options_.recorder->Finish(faults_began_, director_.record(), workloads::AllOperations(context_),
+                            context_.clients(), names);
   // The processes that are left are killed when all this goes away.
   for (Oracles& oracles : oracles_) oracles.recorder = nullptr;
 }

@@ -13,6 +13,7 @@
 #include "sim/checkers/acked_writes.h"
 #include "sim/checkers/linearizability.h"
 #include "sim/workloads/kv_reply.h"
+#include "sim/workloads/runners.h"
 #include "sim/workloads/workload.h"
 
 namespace konsul::workloads {
@@ -52,7 +53,7 @@ class HistoriesWorkload final : public Workload {
     context_.Phase("final reads");
     std::set<std::string> keys;
     for (const checkers::Operation& op : context_.history.operations()) keys.insert(op.key);
-    const std::vector<Machine> servers = context_.provisioner->Machines();
+    const std::vector<Machine> servers = ServerMachines(context_);
     context_.WhenAllIsWell(
         "the final reads", kReadLimit * static_cast<int64_t>(1 + servers.size()),
         [&](const env::Env& env) -> absl::Status {

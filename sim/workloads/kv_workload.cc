@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/workloads/kv_client.h"
+#include "sim/workloads/runners.h"
 #include "sim/workloads/workload.h"
 
 namespace konsul::workloads {
@@ -70,7 +71,7 @@ class KeyValueWorkload final : public Workload {
   // Whom clients may ask.
   std::vector<Machine> Entrances() const {
     const Context& context = shared_.context;
-    return context.agents.empty() ? context.provisioner->Machines() : context.agents;
+    return context.agents.empty() ? ServerMachines(context) : context.agents;
   }
   size_t Items() const { return shared_.context.experiment.workloads.size(); }
   KvClient& Client(size_t machine, size_t item) { return clients_[machine * Items() + item]; }

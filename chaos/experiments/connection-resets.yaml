@@ -1,0 +1,27 @@
+# One server's connections are reset every second.
+apiVersion: konsul.io/v1alpha1
+kind: Experiment
+metadata: {name: connection-resets}
+spec:
+  mode: both
+  duration: 6s
+  sim: {runs: 100}
+  topology:
+    datacenters:
+      - {name: dc1, servers: 3, clients: 3}
+  workload:
+    - {name: reg, type: register, keys: 4, rate: 100/s}
+    - {name: kv, type: kv, keys: 50, rate: 100/s, valueSize: 16-1024}
+  steadyState:
+    probes:
+      - {name: has-leader, type: http, url: "http://dc1/v1/status/leader", contains: ":"}
+  faults:
+    - name: reset
+      every: 1s
+      type: NetworkChaos
+      networkChaos:
+        action: reset
+        mode: one
+        selector: {labelSelectors: {component: server}}
+        direction: both
+        duration: 100ms

@@ -1,0 +1,26 @@
+# Other work competes for the leader's processor.
+apiVersion: konsul.io/v1alpha1
+kind: Experiment
+metadata: {name: cpu-stress}
+spec:
+  mode: both
+  duration: 6s
+  sim: {runs: 100}
+  topology:
+    datacenters:
+      - {name: dc1, servers: 3, clients: 3}
+  workload:
+    - {name: reg, type: register, keys: 4, rate: 100/s}
+    - {name: kv, type: kv, keys: 50, rate: 100/s, valueSize: 16-1024}
+  steadyState:
+    probes:
+      - {name: has-leader, type: http, url: "http://dc1/v1/status/leader", contains: ":"}
+  faults:
+    - name: burn
+      at: 1s
+      type: StressChaos
+      stressChaos:
+        mode: one
+        selector: {labelSelectors: {raft: leader}}
+        stressors: {cpu: {workers: 1, load: 80}}
+        duration: 3s

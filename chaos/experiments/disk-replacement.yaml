@@ -1,0 +1,26 @@
+# A follower loses its disk and joins again as a new server.
+apiVersion: konsul.io/v1alpha1
+kind: Experiment
+metadata: {name: disk-replacement}
+spec:
+  mode: both
+  duration: 6s
+  sim: {runs: 100}
+  topology:
+    datacenters:
+      - {name: dc1, servers: 5, clients: 3}
+  workload:
+    - {name: reg, type: register, keys: 4, rate: 100/s}
+    - {name: kv, type: kv, keys: 50, rate: 100/s, valueSize: 16-1024}
+  steadyState:
+    probes:
+      - {name: has-leader, type: http, url: "http://dc1/v1/status/leader", contains: ":"}
+  faults:
+    - name: wipe
+      at: 1s
+      type: PodChaos
+      podChaos:
+        action: pod-kill
+        mode: one
+        selector: {labelSelectors: {component: server}}
+      restart: {after: 1s, wipe: true}

@@ -1,0 +1,28 @@
+# The leader's links go down and up every 400 ms.
+apiVersion: konsul.io/v1alpha1
+kind: Experiment
+metadata: {name: flapping-link}
+spec:
+  mode: both
+  duration: 6s
+  sim: {runs: 100}
+  topology:
+    datacenters:
+      - {name: dc1, servers: 3, clients: 3}
+  workload:
+    - {name: reg, type: register, keys: 4, rate: 100/s}
+    - {name: kv, type: kv, keys: 50, rate: 100/s, valueSize: 16-1024}
+  steadyState:
+    probes:
+      - {name: has-leader, type: http, url: "http://dc1/v1/status/leader", contains: ":"}
+  faults:
+    - name: flap
+      at: 1s
+      type: NetworkChaos
+      networkChaos:
+        action: partition
+        mode: one
+        selector: {labelSelectors: {raft: leader}}
+        direction: both
+        duration: 4s
+      flap: 800ms

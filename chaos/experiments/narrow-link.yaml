@@ -1,0 +1,28 @@
+# A follower receives less than the log grows, and has to catch up afterwards.
+apiVersion: konsul.io/v1alpha1
+kind: Experiment
+metadata: {name: narrow-link}
+spec:
+  mode: both
+  duration: 6s
+  sim: {runs: 100}
+  topology:
+    datacenters:
+      - {name: dc1, servers: 3, clients: 3}
+  workload:
+    - {name: reg, type: register, keys: 4, rate: 100/s}
+    - {name: kv, type: kv, keys: 50, rate: 100/s, valueSize: 16-1024}
+  steadyState:
+    probes:
+      - {name: has-leader, type: http, url: "http://dc1/v1/status/leader", contains: ":"}
+  faults:
+    - name: throttle
+      at: 1s
+      type: NetworkChaos
+      networkChaos:
+        action: bandwidth
+        mode: one
+        selector: {labelSelectors: {raft: follower}}
+        direction: from
+        bandwidth: {rate: 16kbps}
+        duration: 4s

@@ -1,0 +1,27 @@
+# Everything that the leader sends is 30 to 50 ms late.
+apiVersion: konsul.io/v1alpha1
+kind: Experiment
+metadata: {name: network-latency}
+spec:
+  mode: both
+  duration: 6s
+  sim: {runs: 100}
+  topology:
+    datacenters:
+      - {name: dc1, servers: 3, clients: 3}
+  workload:
+    - {name: reg, type: register, keys: 4, rate: 100/s}
+    - {name: kv, type: kv, keys: 50, rate: 100/s, valueSize: 16-1024}
+  steadyState:
+    probes:
+      - {name: has-leader, type: http, url: "http://dc1/v1/status/leader", contains: ":"}
+  faults:
+    - name: delay
+      at: 1s
+      type: NetworkChaos
+      networkChaos:
+        action: delay
+        mode: one
+        selector: {labelSelectors: {raft: leader}}
+        delay: {latency: 30ms, jitter: 20ms}
+        duration: 4s

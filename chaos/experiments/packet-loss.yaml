@@ -1,0 +1,28 @@
+# A fifth of the leader's packets are lost.
+apiVersion: konsul.io/v1alpha1
+kind: Experiment
+metadata: {name: packet-loss}
+spec:
+  mode: both
+  duration: 6s
+  sim: {runs: 100}
+  topology:
+    datacenters:
+      - {name: dc1, servers: 3, clients: 3}
+  workload:
+    - {name: reg, type: register, keys: 4, rate: 100/s}
+    - {name: kv, type: kv, keys: 50, rate: 100/s, valueSize: 16-1024}
+  steadyState:
+    probes:
+      - {name: has-leader, type: http, url: "http://dc1/v1/status/leader", contains: ":"}
+  faults:
+    - name: loss
+      at: 1s
+      type: NetworkChaos
+      networkChaos:
+        action: loss
+        mode: one
+        selector: {labelSelectors: {raft: leader}}
+        direction: both
+        loss: {loss: "20"}
+        duration: 4s
