@@ -211,7 +211,8 @@ int ShrinkCommand(const flags::Parsed& parsed) {
   }
   const std::string path = parsed.Get("o", "min.yaml");
   const auto begin = std::chrono::steady_clock::now();
-  const Scratch scratch;
+  // konsul-chaos passes a directory that is removed even if this process is killed.
+  const Scratch scratch = parsed.Has("scratch") ? Scratch(parsed.Get("scratch")) : Scratch();
   if (const absl::Status status = ActivateMutant(start->mutant); !status.ok()) return Usage(status);
   const RunResult first_run = RunOnce(start->experiment, scratch.root());
   if (first_run.oracle.empty()) {

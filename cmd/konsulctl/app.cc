@@ -10,6 +10,7 @@
 #include "absl/types/span.h"
 #include "cmd/client/client_world.h"
 #include "cmd/flags/nearest.h"
+#include "cmd/konsulctl/chaos.h"
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/usage.h"
 #include "core/base/escape.h"
@@ -144,6 +145,10 @@ int Main(const std::vector<std::string>& args, const Variables& variables) {
   for (const Command& command : Commands()) {
     const Words words = WordsOf(command);
     if (BeginsWith(args, words)) {
+      // Help must work where konsul-chaos is not installed.
+      if (IsChaos(command) && !(args.size() == 3 && IsHelp(args[2]))) {
+        return ExecChaos({args.begin() + 1, args.end()});
+      }
       return RunCommand(command, {args.begin() + static_cast<ptrdiff_t>(words.size()), args.end()},
                         variables);
     }

@@ -1,5 +1,7 @@
 #include "cmd/konsulctl/commands.h"
 
+#include "cmd/konsulctl/chaos.h"
+
 namespace konsul::ctl {
 
 std::vector<Command> Commands() {
@@ -71,7 +73,9 @@ std::vector<Command> Commands() {
   add({AclExplain(), AclSuggest()});
   add(LoginCommands());
   add(TlsCommands());
-  add({AuditVerify(), VersionCommand(), CompletionCommand(), ManCommand()});
+  add({AuditVerify()});
+  add(ChaosCommands());
+  add({VersionCommand(), CompletionCommand(), ManCommand()});
   return all;
 }
 

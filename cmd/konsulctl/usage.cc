@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "cmd/konsulctl/chaos.h"
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "core/base/status.h"
@@ -22,6 +23,7 @@ absl::string_view FirstLine(absl::string_view text) { return text.substr(0, text
 
 std::vector<flags::Flag> FlagsOf(const Command& command) {
   std::vector<flags::Flag> all = command.flags;
+  if (IsChaos(command)) return all;
   for (flags::Flag& flag : GlobalFlags()) all.push_back(std::move(flag));
   return all;
 }
@@ -46,6 +48,7 @@ constexpr std::pair<const char*, const char*> kTopics[] = {
     {"Servers", "status info cluster operator snapshot backup migrate"},
     {"Datacenters", "replication dr"},
     {"Security", "acl login logout tls audit"},
+    {"Chaos experiments", "chaos"},
     {"This program", "version completion man"}};
 
 // A line for each.
@@ -75,6 +78,7 @@ std::string Overview() {
 }  // namespace
 
 std::string Usage(const Words& group) {
+  if (group == Words{"chaos"}) return ChaosUsage();
   std::string out = "Usage: konsulctl COMMAND [FLAGS] [ARGUMENTS]\n\n";
   if (group.empty()) return out + Overview();
   for (const Command& command : Commands()) {
@@ -121,7 +125,7 @@ std::vector<std::pair<std::string, std::string>> EnvironmentVariables() {
 }
 
 absl::string_view ExitCodes() {
-  return "0 success, 1 failure or not found, 2 usage error. `lock` has more.\n";
+  return "0 success, 1 failure or not found, 2 usage error. `lock` and `chaos` have more.\n";
 }
 
 }  // namespace konsul::ctl

@@ -1,0 +1,26 @@
+# The shipped experiments become part of the program.
+file(GLOB experiments CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/chaos/experiments/*.yaml)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${experiments})
+set(KONSUL_EXPERIMENTS "")
+foreach(file ${experiments})
+  get_filename_component(name ${file} NAME_WE)
+  file(READ ${file} text)
+  string(APPEND KONSUL_EXPERIMENTS "    {\"${name}\", R\"yaml(${text})yaml\"},\n")
+endforeach()
+configure_file(shipped.cc.in ${CMAKE_CURRENT_BINARY_DIR}/shipped.cc @ONLY)
+
+# Everything but the main is a library, for its tests.
+file(GLOB sources CONFIGURE_DEPENDS *.cc)
+file(GLOB test_sources CONFIGURE_DEPENDS *_test.cc)
+list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cc ${test_sources})
+add_library(cmd_konsul_chaos STATIC ${sources} ${CMAKE_CURRENT_BINARY_DIR}/shipped.cc)
+konsul_precompile(cmd_konsul_chaos)
+target_link_libraries(cmd_konsul_chaos PUBLIC chaos_real chaos_results cmd_konsulctl konsul_sim_commands)
+if(KONSUL_TESTS AND test_sources)
+  konsul_test(cmd_konsul_chaos_test SRCS ${test_sources} DEPS cmd_konsul_chaos)
+endif()
+
+add_executable(konsul-chaos main.cc)
+konsul_precompile(konsul-chaos)
+target_link_libraries(konsul-chaos PRIVATE cmd_konsul_chaos)
+set_target_properties(konsul-chaos PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
