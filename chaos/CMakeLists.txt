@@ -1,1 +1,1 @@
-konsul_library(DEPS PkgConfig::YAMLCPP)
+konsul_library(DEPS PkgConfig::YAMLCPP absl::time)

@@ -7,12 +7,16 @@
 
 #include "absl/strings/str_cat.h"
 #include "chaos/target_check.h"
+#include "chaos/timeline.h"
 #include "core/base/buggify.h"
 
 namespace konsul::chaos {
 namespace {
 
 constexpr size_t kDatacentersMax = 8;
+constexpr size_t kProgramsMax = 16;  // per datacenter
+constexpr size_t kSlosMax = 32;
+constexpr uint64_t kFiringsMax = 1'000'000;  // of all faults together
 
 void DescribeSim(MapIo& map, Experiment& e) {
   map.Keep("runs");
@@ -38,16 +42,32 @@ void DescribeSim(MapIo& map, Experiment& e) {
   map.Struct("tunables", e.pins, [](MapIo& tunables, Pins& pins) { Describe(tunables, pins); });
 }
 
-void DescribeDatacenter(MapIo& map, Datacenter& dc) {
+void DescribeDatacenter(MapIo& map, const Experiment& e, Datacenter& dc) {
   for (const char* key : {"name", "servers", "clients"}) map.Keep(key);
   map.Word("name", dc.name);
+  CheckName(map, e, "datacenter", dc.name);
   map.Number("servers", dc.servers, 1, 9);
   map.Number("clients", dc.clients, 0, 100);
   map.Number("spares", dc.spares, 0, 9);
   map.Number("racks", dc.racks, 0, 9);
   map.Number("agents", dc.agents, 0, 9);
   map.Labels("labels", dc.labels);
-  map.Structs("programs", dc.programs, [](MapIo& item, Program& each) { Describe(item, each); });
+  map.Structs("programs", dc.programs,
+              [&](MapIo& item, Program& each) { Describe(item, e, each); });
+  if (dc.programs.size() > kProgramsMax) {
+    map.Problem("programs", absl::StrCat("a datacenter has at most ", kProgramsMax, " programs"));
+  }
+}
+
+// Nodes and datacenters share one namespace: both are hosts in the URLs of probes.
+void CheckHostNames(MapIo& map, const Experiment& e) {
+  std::set<std::string> names;
+  for (const Datacenter& dc : e.datacenters) names.insert(dc.name);
+  for (const Labels& node : e.StaticLabels()) {
+    if (names.insert(node.at("node")).second) continue;
+    return map.Problem("datacenters", absl::StrCat("two nodes or datacenters are named \"",
+                                                   node.at("node"), "\"; rename one"));
+  }
 }
 
 void DescribeDatacenters(MapIo& map, Experiment& e) {
@@ -56,7 +76,7 @@ void DescribeDatacenters(MapIo& map, Experiment& e) {
   std::set<std::string> names;
   map.Keep("datacenters");
   map.Structs("datacenters", all, [&](MapIo& item, Datacenter& dc) {
-    DescribeDatacenter(item, dc);
+    DescribeDatacenter(item, e, dc);
     if (!item.reads()) return;
     if (!names.empty() && dc.spares > 0) {
       item.Problem("spares", "only the first datacenter can have spares");
@@ -70,6 +90,7 @@ void DescribeDatacenters(MapIo& map, Experiment& e) {
         "", absl::StrCat("spec.topology.datacenters must have 1 to ", kDatacentersMax, " entries"));
   }
   e.datacenters = std::move(all);
+  if (map.reads() && map.sound() && e.execution.worlds != Worlds::kSim) CheckHostNames(map, e);
 }
 
 void DescribeWanLink(MapIo& map, WanLink& link) {
@@ -114,6 +135,7 @@ void DescribeSafety(MapIo& map, BlastRadius& safety) {
     radius.Choice("perDatacenter", safety.minority_only, {"all", "minority"});
     bool quorum_loss = !map.reads() && !safety.minority_only;
     radius.Flag("allowQuorumLoss", quorum_loss);
+    if (quorum_loss && !radius.Has("perDatacenter")) safety.minority_only = false;
     if (!safety.minority_only && !quorum_loss) {
       radius.Problem("perDatacenter",
                      "perDatacenter: all takes the quorum away; say so with "
@@ -130,7 +152,16 @@ void DescribeSafety(MapIo& map, BlastRadius& safety) {
   map.Choice("damage", safety.damage_anywhere, {"minority", "anywhere"});
 }
 
-void DescribeLiveness(MapIo& map, Liveness& l) {
+// `watches-caught-up` is the last step of the invariant watch-completeness.
+void RequireWatches(MapIo& map, Experiment& e) {
+  if (e.Get("watchers") + e.Get("serviceWatchers") == 0) {
+    map.Problem("require", "watches-caught-up needs a workload with watchers");
+  }
+  if (!e.Checks("watch-completeness")) e.invariants->emplace_back("watch-completeness");
+}
+
+void DescribeLiveness(MapIo& map, Experiment& e) {
+  Liveness& l = e.liveness;
   map.Choice("heal", l.core_first, {"all", "core"});
   map.Time("within", l.within);
   map.Time("progress", l.progress, 0s);
@@ -149,6 +180,8 @@ void DescribeLiveness(MapIo& map, Liveness& l) {
     if (asked) required.push_back(name);
   }
   map.Words("require", required);
+  names.emplace_back("watches-caught-up");
+  if (std::ranges::count(required, names.back()) > 0) RequireWatches(map, e);
   for (const auto& [name, asked] : all) {
     asked = std::find(required.begin(), required.end(), name) != required.end();
   }
@@ -161,33 +194,76 @@ void DescribeLiveness(MapIo& map, Liveness& l) {
   }
 }
 
-void DescribeInvariants(MapIo& map, const Vocabulary& words, Experiment& e) {
-  size_t slos = 0;
-  map.Optional("invariants", e.invariants, [&](std::vector<std::string>& invariants) {
-    map.Structs("invariants", invariants, [&](MapIo& item, std::string& name) {
-      item.Require("type");
-      item.Word("type", name);
-      size_t known = 0;
-      if (item.reads() && !words.invariants.empty()) item.Choice("type", known, words.invariants);
-      if (name == "slo" && item.reads()) Describe(item, e.execution.slos.emplace_back());
-      if (name == "slo" && !item.reads() && slos < e.execution.slos.size()) {
-        Describe(item, e.execution.slos[slos++]);
-      }
-      std::vector<std::string> workloads;
-      item.Words("workload", workloads);
-      for (const std::string& each : workloads) {
-        const bool there = std::any_of(e.workloads.begin(), e.workloads.end(),
-                                       [&](const Workload& w) { return w.name == each; });
-        if (!there) {
-          item.Problem("", absl::StrCat("there is no workload named \"", each, "\""));
-        }
-      }
-    });
+// An item of `invariants`.
+struct Invariant {
+  std::string type;
+  Slo slo;
+};
+
+void DescribeInvariant(MapIo& map, const Vocabulary& words, const std::set<std::string>& workloads,
+                       Invariant& item) {
+  constexpr std::pair<const char*, const char*> kAliases[] = {
+      {"mutual-exclusion", "lock-exclusion"}, {"watch-complete", "watch-completeness"}};
+  map.Require("type");
+  if (map.reads() && !words.invariants.empty()) {
+    std::vector<std::string> names = words.invariants;
+    if (std::ranges::count(names, "slo") == 0) names.emplace_back("slo");
+    for (const auto& [alias, name] : kAliases) names.emplace_back(alias);
+    size_t known = names.size();
+    map.Choice("type", known, names);
+    if (known < names.size()) item.type = names[known];
+  } else {
+    map.Word("type", item.type);
+  }
+  for (const auto& [alias, name] : kAliases) {
+    if (item.type == alias) item.type = name;
+  }
+  if (item.type == "slo") Describe(map, item.slo);
+  if (item.type == "lock-exclusion" && map.Has("fencing")) {
+    bool fencing = true;
+    map.Flag("fencing", fencing);
+    if (!fencing) map.Problem("fencing", "fencing is always checked; it cannot be false");
+  }
+  map.Refuse("timeout", "cannot be set: checkers are bounded by steps, not by time; remove it");
+  std::vector<std::string> named;
+  map.Words("workload", named);
+  for (const std::string& each : named) {
+    if (workloads.contains(each)) continue;
+    map.Problem("workload", absl::StrCat("there is no workload named \"", each, "\""));
+  }
+}
+
+// A list with nothing but SLOs adds them to the default, which is all invariants.
+void DescribeInvariants(MapIo& map, const Vocabulary& words, const std::set<std::string>& workloads,
+                        Experiment& e) {
+  std::vector<Slo>& slos = e.execution.slos;
+  if (!map.Has("invariants") && !e.invariants.has_value() && slos.empty()) return;
+  std::vector<Invariant> items;
+  for (const std::string& name : e.invariants.value_or(std::vector<std::string>())) {
+    if (name != "slo") items.push_back({name});
+  }
+  // This one is checked anyway, and keeps the list from meaning all.
+  if (items.empty() && e.invariants.has_value() && !slos.empty()) items.push_back({"steady-state"});
+  for (const Slo& slo : slos) items.push_back({"slo", slo});
+  std::vector<std::string> names;
+  map.Structs("invariants", items, [&](MapIo& inner, Invariant& item) {
+    DescribeInvariant(inner, words, workloads, item);
+    if (!inner.reads()) return;
+    if (item.type != "slo") return names.push_back(item.type);
+    if (std::ranges::count(slos, item.slo.name, &Slo::name) > 0) {
+      inner.Problem("name", absl::StrCat("a second slo named \"", item.slo.name, "\""));
+    }
+    slos.push_back(item.slo);
   });
+  if (slos.size() > kSlosMax) {
+    map.Problem("invariants", absl::StrCat("an experiment has at most ", kSlosMax, " SLOs"));
+  }
+  if (map.reads() && (!names.empty() || slos.empty())) e.invariants = std::move(names);
 }
 
 void DescribeFaults(MapIo& spec, Experiment& e) {
   std::set<std::string> names;
+  uint64_t firings = 0;
   spec.Structs("faults", e.faults, [&](MapIo& map, Fault& fault) {
     Describe(map, fault);
     if (!map.reads()) return;
@@ -199,7 +275,13 @@ void DescribeFaults(MapIo& spec, Experiment& e) {
                                    "\" has the trigger swarm, which needs spec.sim.swarm: true"));
     }
     // Labels can be judged only when the fault itself could be read.
-    if (map.sound()) CheckTargets(map, fault, e);
+    if (!map.sound()) return;
+    CheckFault(map, fault, e);
+    firings += Firings(fault, e.duration, kFiringsMax);
+    if (firings > kFiringsMax) {
+      map.Problem("", absl::StrCat("the faults would fire more than ", kFiringsMax,
+                                   " times; use longer periods or a shorter spec.duration"));
+    }
   });
 }
 
@@ -215,9 +297,7 @@ void DescribeSpec(MapIo& spec, const Vocabulary& words, Experiment& e) {
   spec.Inner("sim", [&](MapIo& sim) { DescribeSim(sim, e); });
   spec.Require("topology");
   spec.Inner("topology", [&](MapIo& topology) { DescribeTopology(topology, e); });
-  spec.Structs("workload", e.workloads, [&](MapIo& map, Workload& workload) {
-    Describe(map, e.datacenters[0], words, workload);
-  });
+  const std::set<std::string> workloads = DescribeWorkloads(spec, words, e);
   if (spec.Has("operator")) {
     e.op.interval = 1s;
     e.op.voters_min = std::min(e.op.voters_min, e.datacenters[0].servers);
@@ -232,8 +312,8 @@ void DescribeSpec(MapIo& spec, const Vocabulary& words, Experiment& e) {
     DescribeAborts(safety, e.execution);
   });
   DescribeFaults(spec, e);
-  DescribeInvariants(spec, words, e);
-  spec.Inner("liveness", [&](MapIo& liveness) { DescribeLiveness(liveness, e.liveness); });
+  DescribeInvariants(spec, words, workloads, e);
+  spec.Inner("liveness", [&](MapIo& liveness) { DescribeLiveness(liveness, e); });
 }
 
 }  // namespace
@@ -243,12 +323,16 @@ void Describe(MapIo& root, const Vocabulary& words, Experiment& e) {
   bool known = false;
   root.Choice("apiVersion", known, {"konsul.io/v1alpha1"});
   root.Choice("kind", known, {"Experiment"});
+  const auto describe_spec = [&](MapIo& spec) { DescribeSpec(spec, words, e); };
+  // Which names are valid depends on the mode.
+  if (root.reads()) root.Inner("spec", describe_spec);
   root.Inner("metadata", [&](MapIo& metadata) {
     metadata.Require("name");
     metadata.Word("name", e.name);
+    if (metadata.Has("name")) CheckName(metadata, e, "experiment", e.name);
     metadata.Labels("labels", e.labels);
   });
-  root.Inner("spec", [&](MapIo& spec) { DescribeSpec(spec, words, e); });
+  if (!root.reads()) root.Inner("spec", describe_spec);
 }
 
 }  // namespace konsul::chaos

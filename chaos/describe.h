@@ -5,6 +5,8 @@
 #define KONSUL_CHAOS_DESCRIBE_H_
 
 #include <cstdint>
+#include <set>
+#include <string>
 
 #include "chaos/experiment.h"
 #include "chaos/map_io.h"
@@ -19,7 +21,10 @@ void Describe(MapIo& root, const Vocabulary& words, Experiment& experiment);
 void DescribeExecution(MapIo& spec, Experiment& experiment);
 void DescribeAborts(MapIo& safety, Execution& execution);
 void Describe(MapIo& map, Slo& slo);
-void Describe(MapIo& map, Program& program);
+void Describe(MapIo& map, const Experiment& experiment, Program& program);
+// With mode real or both, names become file and host names. `what` is for the message.
+void CheckName(MapIo& map, const Experiment& experiment, absl::string_view what,
+               const std::string& name);
 // The names in `outputs.formats`.
 const std::vector<std::string>& OutputFormats();
 
@@ -27,7 +32,8 @@ const std::vector<std::string>& OutputFormats();
 void Describe(MapIo& map, Pins& pins);
 
 // Items of `workload`, their `steps`, and `operator`.
-void Describe(MapIo& map, const Datacenter& dc, const Vocabulary& words, Workload& workload);
+// The first returns the names of all items, including `watch` items that were merged into others.
+std::set<std::string> DescribeWorkloads(MapIo& spec, const Vocabulary& words, Experiment& e);
 void Describe(MapIo& map, const Datacenter& dc, uint32_t keys, Step& step);
 void Describe(MapIo& map, const Datacenter& dc, Operator& op);
 Workload Usual(const Workload& like);
@@ -39,6 +45,8 @@ void DescribeBody(MapIo& body, MapIo& map, Fault& fault);
 void Describe(MapIo& body, MapIo& fault, NetworkChaos& network);
 void Describe(MapIo& body, TargetSet& targets);
 Fault Usual(const Fault& like);
+// The key of the body of a fault type: "ioChaos" for "IOChaos".
+std::string BodyKey(absl::string_view type);
 
 }  // namespace konsul::chaos
 

@@ -3,16 +3,22 @@
 #include <cmath>
 #include <set>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "chaos/describe.h"
+#include "chaos/plan.h"
 
 namespace konsul::chaos {
 namespace {
 
 constexpr size_t kProbesMax = 32;
+constexpr size_t kNameMax = 100;
+constexpr size_t kHostNameMax = 32;
 constexpr size_t kAgentsMax = 144;  // the servers and agents of the largest topology
 
 void DescribeReal(MapIo& map, RealSettings& real) {
@@ -32,6 +38,25 @@ bool NamesHost(const Experiment& e, const std::string& host) {
   return std::ranges::any_of(nodes, [&](const Labels& node) {
     return node.at("component") != "client" && (node.at("node") == host || node.at("dc") == host);
   });
+}
+
+bool NamesProgram(const Experiment& e, const std::string& host) {
+  return std::ranges::any_of(e.StaticLabels(), [&](const Labels& node) {
+    return node.at("component") == "program" && node.at("node") == host;
+  });
+}
+
+void CheckSimulated(MapIo& map, const Experiment& e, const SimMapping& mapping) {
+  if (mapping.supported || e.execution.worlds == Worlds::kReal) return;
+  map.Problem("", absl::StrCat(mapping.what, ": ", mapping.how));
+}
+
+void DescribeCommand(MapIo& map, std::vector<std::string>& command) {
+  map.Require("command");
+  map.Words("command", command);
+  if (map.Has("command") && (command.empty() || command[0].empty())) {
+    map.Problem("command", "command is empty");
+  }
 }
 
 void DescribeUrl(MapIo& map, const Experiment& e, Probe& probe) {
@@ -58,6 +83,8 @@ void DescribeUrl(MapIo& map, const Experiment& e, Probe& probe) {
     map.Problem("url",
                 absl::StrCat("the host \"", probe.host,
                              "\" is no datacenter, server, agent or program of the topology"));
+  } else if (probe.port == 0 && NamesProgram(e, probe.host)) {
+    map.Problem("url", absl::StrCat("the URL needs the port of the program ", probe.host));
   }
 }
 
@@ -72,13 +99,12 @@ void DescribeProbe(MapIo& map, const Experiment& e, Probe& probe) {
     map.Word("contains", probe.contains);
     map.Refuse("command", "goes with type exec");
   } else {
-    map.Require("command");
-    map.Words("command", probe.command);
-    if (map.Has("command") && probe.command.empty()) map.Problem("command", "command is empty");
+    DescribeCommand(map, probe.command);
     for (const char* key : {"url", "tolerance", "contains"}) map.Refuse(key, "goes with type http");
   }
   map.Time("timeout", probe.timeout, 1ms, 10min);
   map.Time("interval", probe.interval, 10ms, 10min);
+  CheckSimulated(map, e, MapToSimulator(probe));
 }
 
 void DescribeProbes(MapIo& map, Experiment& e) {
@@ -96,6 +122,10 @@ void DescribeProbes(MapIo& map, Experiment& e) {
 
 void DescribeOutputs(MapIo& map, Outputs& outputs) {
   map.Word("dir", outputs.dir);
+  const std::string plain = absl::StrReplaceAll(outputs.dir, {{"${name}", "x"}, {"${seed}", "x"}});
+  if (plain.empty() || absl::StrContains(plain, "${")) {
+    map.Problem("dir", "outputs.dir must be a path; its variables are ${name} and ${seed}");
+  }
   map.Words("formats", outputs.formats);
   for (const std::string& format : outputs.formats) {
     if (std::ranges::count(OutputFormats(), format) > 0) continue;
@@ -166,14 +196,43 @@ void Describe(MapIo& map, Slo& slo) {
   map.Value("realFactor", slo.real_percent, absl::StrCat(slo.real_percent / 100.0), &ParseFactor);
 }
 
-void Describe(MapIo& map, Program& program) {
-  for (const char* key : {"name", "command"}) map.Require(key);
+void Describe(MapIo& map, const Experiment& e, Program& program) {
+  map.Require("name");
   map.Word("name", program.name);
-  map.Words("command", program.command);
-  if (map.Has("command") && program.command.empty()) map.Problem("command", "command is empty");
+  if (map.Has("name")) CheckName(map, e, "program", program.name);
+  DescribeCommand(map, program.command);
   map.Number("replicas", program.replicas, 1, 9);
   map.Labels("env", program.env);
+  for (const auto& [name, value] : program.env) {
+    if (!name.empty() && !absl::StrContains(name, '=')) continue;
+    map.Problem("env", absl::StrCat("\"", name, "\" is not the name of an environment variable"));
+  }
   map.Labels("labels", program.labels);
+  for (const char* label : {"dc", "component", "node", "rack", "raft", "program"}) {
+    if (!program.labels.contains(label)) continue;
+    map.Problem("labels", absl::StrCat("the label ", label, " is set by Konsul"));
+  }
+  CheckSimulated(map, e, MapToSimulator(program));
+}
+
+void CheckName(MapIo& map, const Experiment& e, absl::string_view what, const std::string& name) {
+  if (e.execution.worlds == Worlds::kSim) return;
+  const bool host = what != "experiment";
+  const size_t most = host ? kHostNameMax : kNameMax;
+  const auto plain = [&](unsigned char c) {
+    return absl::ascii_isalnum(c) && !(host && absl::ascii_isupper(c));
+  };
+  const auto allowed = [&](unsigned char c) {
+    return plain(c) || c == '-' || (!host && (c == '_' || c == '.'));
+  };
+  if (!name.empty() && name.size() <= most && plain(static_cast<unsigned char>(name[0])) &&
+      std::ranges::all_of(name, allowed)) {
+    return;
+  }
+  map.Problem("name", absl::StrCat("the ", what, " name \"", name, "\" must have 1 to ", most,
+                                   host ? " lowercase letters, digits or hyphens"
+                                        : " letters, digits, hyphens, underscores or dots",
+                                   ", and begin with a letter or digit"));
 }
 
 }  // namespace konsul::chaos

@@ -6,12 +6,15 @@
 #include <vector>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
+#include "chaos/cron.h"
 #include "chaos/describe.h"
 #include "chaos/strength.h"
+#include "core/base/status.h"
 
 namespace konsul::chaos {
 namespace {
@@ -33,16 +36,15 @@ constexpr const char* kForeignKinds[] = {"KernelChaos", "JVMChaos",   "AWSChaos"
 void Describe(MapIo& map, Trigger& t) {
   using Kind = Trigger::Kind;
   // In the order of Kind.
-  const std::vector<std::string> kinds = {"at", "every", "random", "after", "swarm"};
+  const std::vector<std::string> kinds = {"at", "every", "random", "after", "swarm", "cron"};
   std::vector<std::string> found;
   for (size_t i = 0; i < kinds.size(); ++i) {
     if (!map.Has(kinds[i])) continue;
     found.push_back(kinds[i]);
     t.kind = static_cast<Kind>(i);
   }
-  map.Refuse("cron", "is not supported; use every, random or swarm");
   if (found.empty()) {
-    map.Problem("", "a fault needs a trigger: one of at, every, random, after, swarm");
+    map.Problem("", "a fault needs a trigger: one of at, every, cron, random, after, swarm");
   } else if (found.size() > 1) {
     map.Problem(
         "", absl::StrCat("a fault has exactly one trigger, not ", absl::StrJoin(found, " and ")));
@@ -72,7 +74,11 @@ void Describe(MapIo& map, Trigger& t) {
         after.Percent("percent", t.percent_ppm);
       });
     case Kind::kCron:
-      return map.Word(key, t.cron);
+      map.Word(key, t.cron);
+      if (const absl::StatusOr<Cron> cron = Cron::Parse(t.cron); !cron.ok()) {
+        map.Problem(key, absl::StrCat(map.PathOf(key), ": ", cron.status().message()));
+      }
+      return;
     case Kind::kSwarm:
       return map.Inner(key, [&](MapIo& swarm) {
         swarm.Keep("weight");
@@ -81,24 +87,34 @@ void Describe(MapIo& map, Trigger& t) {
   }
 }
 
+// The other actions are pod-kill with a restart, and are written as that.
 void Describe(MapIo& body, MapIo& fault, PodChaos& pod) {
+  enum class Action { kKill, kFailure, kContainerKill } action = Action::kKill;
   body.Require("action");
-  std::string action = "pod-kill";
-  body.Word("action", action);
-  if (action != "pod-kill") {
-    body.Problem("action", absl::StrCat(body.PathOf("action"), " is \"", action,
-                                        "\"; only pod-kill is supported"));
-  }
+  body.Choice("action", action, {"pod-kill", "pod-failure", "container-kill"});
   Describe(body, pod.targets);
   uint32_t grace_period = 0;
   body.Number("gracePeriod", grace_period, 0, 0);
-  if (body.Has("duration")) {
-    body.Problem("duration", "pod-kill happens once: it has no duration");
+  // A node is one container, whatever its name.
+  if (action == Action::kContainerKill) body.Ignore("containerNames");
+  if (action == Action::kFailure && body.Has("duration")) {
+    Duration down = 1s;
+    body.Time("duration", down, Duration(1));
+    pod.restart_after = DurationRange{down, down};
+  } else if (action == Action::kFailure) {
+    fault.Refuse("restart", "needs a duration in the body of pod-failure");
+  } else if (body.Has("duration")) {
+    body.Problem("duration", "a kill happens once: it has no duration; use pod-failure or restart");
+  } else if (fault.Has("restart") || action == Action::kContainerKill) {
+    // `restart` without `after` means after one second.
+    pod.restart_after = DurationRange{1s, 1s};
   }
-  // `restart` without `after` means after one second.
-  if (fault.Has("restart")) pod.restart_after = DurationRange{1s, 1s};
   fault.Inner("restart", [&](MapIo& restart) {
-    if (pod.restart_after.has_value()) restart.Times("after", *pod.restart_after);
+    if (action == Action::kFailure) {
+      restart.Refuse("after", "does not go with pod-failure; its duration is the downtime");
+    } else if (pod.restart_after.has_value()) {
+      restart.Times("after", *pod.restart_after);
+    }
     restart.Flag("loseUnsynced", pod.lose_unsynced);
     restart.Flag("wipe", pod.wipe);
     restart.Flag("move", pod.move);
@@ -217,18 +233,42 @@ void Describe(MapIo& body, MapIo& fault, IoChaos& io) {
   for (const char* key : {"attr", "mistake"}) body.Refuse(key, "is not supported");
 }
 
+absl::StatusOr<uint64_t> ParseMemory(absl::string_view text) {
+  if (absl::EndsWith(text, "%")) {
+    return absl::InvalidArgumentError("a percentage is not supported; use a size such as 256MB");
+  }
+  KONSUL_ASSIGN_OR_RETURN(const uint64_t bytes, ParseSize(text));
+  if (bytes > 0) return bytes;
+  return absl::InvalidArgumentError("must be more than 0");
+}
+
 void Describe(MapIo& body, MapIo&, StressChaos& stress) {
+  constexpr char kStressNg[] = "is not supported, because Konsul does not run stress-ng";
   Describe(body, stress.targets);
+  body.Refuse("stressngStressors", kStressNg);
+  body.Refuse("containerNames", "is not supported");
   body.Require("stressors");
   body.Inner("stressors", [&](MapIo& stressors) {
-    stressors.Inner("cpu", [&](MapIo& cpu) {
-      cpu.Number("workers", stress.cpu_workers, 1, 64);
-      cpu.Number("load", stress.cpu_load, 1, 100);
-    });
-    stressors.Inner("memory", [&](MapIo& memory) {
-      memory.Ignore("workers");
-      memory.Size("size", stress.memory_bytes);
-    });
+    const bool cpu = stressors.Has("cpu") || stress.cpu_workers > 0;
+    const bool memory = stressors.Has("memory") || stress.memory_bytes > 0;
+    if (!cpu && !memory) stressors.Problem("", "stressors needs cpu or memory");
+    const auto describe_cpu = [&](MapIo& map) {
+      map.Require("workers");
+      map.Number("workers", stress.cpu_workers, 1, 64);
+      map.Number("load", stress.cpu_load, 1, 100);
+      map.Refuse("options", kStressNg);
+    };
+    const auto describe_memory = [&](MapIo& map) {
+      // Workers share `size`, so their number has no effect.
+      uint32_t workers = 1;
+      map.Number("workers", workers, 1, 8192);
+      map.Require("size");
+      map.Value("size", stress.memory_bytes, absl::StrCat(stress.memory_bytes), &ParseMemory);
+      map.Refuse("options", kStressNg);
+      map.Refuse("oomScoreAdj", "is not supported");
+    };
+    if (cpu) stressors.Inner("cpu", describe_cpu);
+    if (memory) stressors.Inner("memory", describe_memory);
   });
 }
 
@@ -264,8 +304,21 @@ void DescribeStrengths(MapIo& map, Fault& fault) {
 
 }  // namespace
 
+std::string BodyKey(absl::string_view type) {
+  std::string key(type);
+  // JVMChaos is jvmChaos.
+  for (size_t i = 0; i < key.size() && absl::ascii_isupper(static_cast<unsigned char>(key[i]));
+       ++i) {
+    if (i > 0 && key.compare(i, key.npos, "Chaos") == 0) break;
+    key[i] = absl::ascii_tolower(static_cast<unsigned char>(key[i]));
+  }
+  return type == "PhysicalMachineChaos" ? "physicalmachineChaos" : key;
+}
+
 void DescribeBody(MapIo& body, MapIo& map, Fault& fault) {
   std::visit([&](auto& each) { Describe(body, map, each); }, fault.body);
+  // The duration of pod-failure is its restart time.
+  if (std::holds_alternative<PodChaos>(fault.body)) return;
   body.Optional("duration", fault.duration,
                 [&](Duration& duration) { body.Time("duration", duration, Duration(1)); });
 }
@@ -279,9 +332,7 @@ void Describe(MapIo& map, Fault& fault) {
     if (!map.Says("type", foreign)) continue;
     map.Problem("type",
                 absl::StrCat("fault \"", fault.name, "\": ", foreign, " cannot be run by Konsul"));
-    std::string key = foreign;
-    key[0] = absl::ascii_tolower(static_cast<unsigned char>(key[0]));
-    return map.Ignore(key);
+    return map.Ignore(BodyKey(foreign));
   }
   std::vector<std::string> types;
   for (const Kind& kind : Kinds()) types.emplace_back(kind.type);

@@ -35,7 +35,7 @@ void Mix(MapIo& map, std::initializer_list<Weight> weights, absl::string_view em
       mix.Number(key, value, 0, kWeightMax);
       total += value;
     }
-    mix.Refuse("txn", "is not supported yet");
+    mix.Refuse("txn", "is not supported; a workload of type lock runs transactions");
     if (total == 0) mix.Problem("", empty);
   });
 }
@@ -84,12 +84,9 @@ Workload Usual(const Workload& like) {
   return out;
 }
 
-void Describe(MapIo& map, const Datacenter& dc, const Vocabulary& words, Workload& w) {
-  map.Require("name");
-  map.Word("name", w.name);
-  map.Require("type");
-  map.Choice("type", w.type, {"register", "kv", "federation"});
-  if (map.reads()) w = Usual(w);
+namespace {
+
+void DescribeItem(MapIo& map, const Datacenter& dc, const Vocabulary& words, Workload& w) {
   map.Keep("keys");
   map.Number("keys", w.keys, 1, 1'000'000);
   map.Keep("rate");
@@ -118,6 +115,66 @@ void Describe(MapIo& map, const Datacenter& dc, const Vocabulary& words, Workloa
     map.Structs("steps", steps, [&](MapIo& item, Step& step) { Describe(item, dc, w.keys, step); });
     CheckOrder(map, "steps", steps);
   });
+}
+
+// Reads `key` as the number of a setting of the vocabulary.
+void DescribeShorthand(MapIo& map, const char* key, const char* setting, Workload& w) {
+  Workload::Value& value = w.settings[setting];
+  value.setting.name = setting;
+  if (value.number == 0) value.number = 6;
+  map.Number(key, value.number, 1, value.setting.most);
+}
+
+// `type: watch` with `of` has no keys of its own: its watchers are shared among the named items.
+void DescribeWatchOf(MapIo& map, std::vector<Workload>& earlier, Workload& w) {
+  DescribeShorthand(map, "watchers", "watchers", w);
+  std::vector<std::string> names;
+  map.Words("of", names);
+  if (names.empty()) map.Problem("of", "of is empty");
+  const Workload::Value all = w.settings["watchers"];
+  for (size_t i = 0; i < names.size(); ++i) {
+    const auto it = std::ranges::find(earlier, names[i], &Workload::name);
+    if (it == earlier.end()) {
+      map.Problem("of", absl::StrCat("no earlier workload is named \"", names[i], "\""));
+      continue;
+    }
+    const uint64_t sum = it->Get("watchers") + (all.number + names.size() - 1 - i) / names.size();
+    if (sum > all.setting.most) {
+      map.Problem("of", absl::StrCat("a workload has at most ", all.setting.most, " watchers"));
+    }
+    it->settings["watchers"] = {all.setting, sum};
+  }
+}
+
+}  // namespace
+
+std::set<std::string> DescribeWorkloads(MapIo& spec, const Vocabulary& words, Experiment& e) {
+  // The last two are shorthands for a register item with a setting, and are written as that.
+  enum class Type { kRegister, kKv, kFederation, kLock, kWatch };
+  std::set<std::string> names;
+  std::vector<Workload> read;
+  spec.Structs("workload", e.workloads, [&](MapIo& map, Workload& w) {
+    map.Require("name");
+    map.Word("name", w.name);
+    names.insert(w.name);
+    auto type = static_cast<Type>(w.type);
+    map.Require("type");
+    map.Choice("type", type, {"register", "kv", "federation", "lock", "watch"});
+    if (type < Type::kLock) w.type = static_cast<Workload::Type>(type);
+    if (map.reads()) w = Usual(w);
+    if (type == Type::kWatch && map.Has("of")) return DescribeWatchOf(map, read, w);
+    DescribeItem(map, e.datacenters[0], words, w);
+    if (type == Type::kWatch) DescribeShorthand(map, "watchers", "watchers", w);
+    if (type == Type::kLock) {
+      DescribeShorthand(map, "sessions", "lockers", w);
+      for (const char* key : {"ttl", "hold"}) {
+        map.Refuse(key, "cannot be set: the seed draws TTLs (1s to 3s) and hold times; remove it");
+      }
+    }
+    if (map.reads()) read.push_back(w);
+  });
+  if (spec.reads()) e.workloads = std::move(read);
+  return names;
 }
 
 void Describe(MapIo& map, const Datacenter& dc, Operator& op) {

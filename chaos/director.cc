@@ -59,7 +59,7 @@ std::set<std::string> DrawAtlas(const Experiment& experiment, env::Random random
 
 // The other ends of a network fault's links. Groups are chosen among those without a target.
 std::vector<size_t> SelectOthers(const TargetSet& set, const std::vector<size_t>& targets,
-                                 Inventory inventory, env::Random& random) {
+                                 Inventory inventory, env::Random& random, const Labels& protect) {
   if (!set.group.empty()) {
     std::set<std::string> taken;
     for (const size_t target : targets) taken.insert(LabelOf(inventory[target], set.group));
@@ -67,7 +67,7 @@ std::vector<size_t> SelectOthers(const TargetSet& set, const std::vector<size_t>
       if (taken.contains(LabelOf(node, set.group))) node.labels.erase(set.group);
     }
   }
-  return Select(set, inventory, random);
+  return Select(set, inventory, random, protect);
 }
 
 // The targets, unless the fault concerns only links between datacenters.
@@ -223,6 +223,11 @@ void Director::Admit(Duration now, Injection injection, const Inventory& invento
   out.push_back(std::move(injection));
 }
 
+std::vector<std::string> Director::Choose(const TargetSet& set, const Inventory& inventory,
+                                          env::Random& random) const {
+  return Names(Select(set, inventory, random, experiment_.blast_radius.protect), inventory);
+}
+
 Injection Director::Resolve(const Fault& fault, const Inventory& inventory,
                             env::Random& random) const {
   Injection out;
@@ -234,10 +239,10 @@ Injection Director::Resolve(const Fault& fault, const Inventory& inventory,
     constexpr Injection::Kind kKinds[] = {Injection::Kind::kPause, Injection::Kind::kSlow,
                                           Injection::Kind::kNoDescriptors};
     out.kind = kKinds[static_cast<size_t>(process->action)];
-    out.targets = Names(Select(process->targets, inventory, random), inventory);
+    out.targets = Choose(process->targets, inventory, random);
   } else if (const auto* time = std::get_if<TimeChaos>(&fault.body)) {
     out.kind = Injection::Kind::kClock;
-    out.targets = Names(Select(time->targets, inventory, random), inventory);
+    out.targets = Choose(time->targets, inventory, random);
     for (size_t i = 0; i < out.targets.size() && time->drift_ppm > 0; ++i) {
       out.drift_ppm.push_back(DrawDrift(time->drift_ppm, random));
     }
@@ -248,7 +253,7 @@ Injection Director::Resolve(const Fault& fault, const Inventory& inventory,
     ResolveIo(*io, inventory, random, out);
   } else if (const auto* stress = std::get_if<StressChaos>(&fault.body)) {
     out.kind = Injection::Kind::kStress;
-    out.targets = Names(Select(stress->targets, inventory, random), inventory);
+    out.targets = Choose(stress->targets, inventory, random);
   }
   if (out.targets.empty() && out.why.empty()) {
     out.kind = Injection::Kind::kSkipped;
@@ -271,7 +276,7 @@ void Director::ResolveIo(const IoChaos& io, const Inventory& inventory, env::Ran
       may.push_back(node);
     }
   }
-  out.targets = Names(Select(io.targets, may, random), may);
+  out.targets = Choose(io.targets, may, random);
 }
 
 void Director::ResolveNetwork(const NetworkChaos& network, const Inventory& inventory,
@@ -280,7 +285,8 @@ void Director::ResolveNetwork(const NetworkChaos& network, const Inventory& inve
                                         Injection::Kind::kReset, Injection::Kind::kClog,
                                         Injection::Kind::kHalfOpen};
   out.kind = kKinds[static_cast<size_t>(network.action)];
-  const std::vector<size_t> targets = Select(network.targets, inventory, random);
+  const Labels& protect = experiment_.blast_radius.protect;
+  const std::vector<size_t> targets = Select(network.targets, inventory, random, protect);
   if (network.shape != Shape::kNone) {
     out.targets = Names(targets, inventory);
     if (out.targets.size() < NodesOf(network.shape)) {
@@ -294,7 +300,7 @@ void Director::ResolveNetwork(const NetworkChaos& network, const Inventory& inve
   }
   std::vector<size_t> others;
   if (network.others.has_value()) {
-    others = SelectOthers(*network.others, targets, inventory, random);
+    others = SelectOthers(*network.others, targets, inventory, random, protect);
   } else {
     for (size_t i = 0; i < inventory.size(); ++i) others.push_back(i);
   }
@@ -326,7 +332,7 @@ void Director::ResolveKill(const PodChaos& pod, const Inventory& inventory, env:
                                           !wiped_.contains(node.name));
     if (node.running && (!pod.wipe || safe || anywhere)) alive.push_back(node);
   }
-  out.targets = Names(Select(pod.targets, alive, random), alive);
+  out.targets = Choose(pod.targets, alive, random);
   if (pod.restart_after.has_value()) out.lasts = DrawIn(*pod.restart_after, random);
 }
 
@@ -335,18 +341,27 @@ std::string Director::Exceeds(const Injection& injection, const Inventory& inven
   if (radius.max_concurrent > 0 && running_.size() >= radius.max_concurrent) {
     return "too many faults at once";
   }
+  if (TouchesProtected(radius.protect, injection, inventory)) return "would hit a protected node";
   if (!radius.minority_only) return "";
+  const Exposures exposures = ExposuresWith(injection, inventory);
+  const bool kept = !exposures.empty() && std::ranges::all_of(exposures, [](const auto& each) {
+    return 2 * each.second.affected < each.second.servers;
+  });
+  return kept ? "" : kOverBudget;
+}
+
+Exposures Director::ExposuresWith(const Injection& injection, const Inventory& inventory) const {
   std::set<std::string> hurt = HurtBy(injection, inventory);
+  std::set<Link> links;
+  const bool strict = experiment_.execution.worlds != Worlds::kSim;
+  if (strict) links.insert(injection.links.begin(), injection.links.end());
   for (const auto& [id, running] : running_) {
     hurt.insert(running.hurts.begin(), running.hurts.end());
+    if (strict) links.insert(running.begun.links.begin(), running.begun.links.end());
   }
-  std::map<std::string, int> majority;  // by datacenter: servers that are not hurt, less the others
-  for (const Node& node : inventory) {
-    if (IsServer(node)) majority[LabelOf(node, "dc")] += hurt.contains(node.name) ? -1 : 1;
-  }
-  const bool kept = !majority.empty() && std::all_of(majority.begin(), majority.end(),
-                                                     [](auto& each) { return each.second > 0; });
-  return kept ? "" : "would hurt more than a minority of the servers";
+  // The former identity of a wiped server stays a member that never votes.
+  if (strict) hurt.insert(wiped_.begin(), wiped_.end());
+  return Expose(experiment_, inventory, hurt, links);
 }
 
 }  // namespace konsul::chaos

@@ -23,6 +23,7 @@
 #include <vector>
 
 #include "absl/strings/string_view.h"
+#include "chaos/budget.h"
 #include "chaos/experiment.h"
 #include "chaos/injection.h"
 #include "chaos/inventory.h"
@@ -51,6 +52,11 @@ class Director {
   void Note(Injection done) { record_.push_back(std::move(done)); }
   // What is under way, in the order in which it began.
   std::vector<const Injection*> Running() const;
+
+  // How much of each datacenter the running faults and `injection` together affect.
+  Exposures ExposuresWith(const Injection& injection, const Inventory& inventory) const;
+  // Injection::why of a fault that is skipped to keep the quorum.
+  static constexpr char kOverBudget[] = "would hurt more than a minority of the servers";
 
   const std::vector<Injection>& record() const { return record_; }
   const std::set<std::string>& atlas() const { return atlas_; }
@@ -87,6 +93,8 @@ class Director {
   // False when it is over.
   bool Roll(Duration now, Rolling& rolling, const Inventory& inventory,
             std::vector<Injection>& out);
+  std::vector<std::string> Choose(const TargetSet& set, const Inventory& inventory,
+                                  env::Random& random) const;
   Injection Resolve(const Fault& fault, const Inventory& inventory, env::Random& random) const;
   void ResolveNetwork(const NetworkChaos& network, const Inventory& inventory, env::Random& random,
                       Injection& out) const;

@@ -78,7 +78,9 @@ Experiment Expand(const Experiment& experiment, uint64_t seed,
   out.runs = 1;
   out.faults.clear();
   // Nothing that happened was too much.
-  out.blast_radius.minority_only = false;
+  // A running cluster may be less healthy the next time, so it keeps its budget.
+  if (experiment.execution.real.agents.empty()) out.blast_radius.minority_only = false;
+  out.blast_radius.protect.clear();
   out.blast_radius.max_concurrent = 0;
   for (const Injection& done : record) {
     if (!Begins(done)) continue;

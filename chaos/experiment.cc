@@ -39,7 +39,8 @@ const std::vector<std::string>& EventNames() {
 }
 
 bool Experiment::Checks(absl::string_view invariant) const {
-  return !invariants.has_value() ||
+  // These two are defined by their own keys.
+  return !invariants.has_value() || invariant == "slo" || invariant == "steady-state" ||
          std::find(invariants->begin(), invariants->end(), invariant) != invariants->end();
 }
 

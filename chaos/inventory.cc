@@ -55,13 +55,19 @@ std::vector<size_t> SelectGroups(const TargetSet& set, const Inventory& inventor
 
 }  // namespace
 
-std::vector<size_t> Select(const TargetSet& set, const Inventory& inventory, env::Random& random) {
+bool Protects(const Labels& protect, const Labels& labels) {
+  return !protect.empty() && Matches(protect, labels);
+}
+
+std::vector<size_t> Select(const TargetSet& set, const Inventory& inventory, env::Random& random,
+                           const Labels& protect) {
   std::vector<size_t> matching;
   for (size_t i = 0; i < inventory.size(); ++i) {
     const std::vector<std::string>& names = set.nodes;
     const bool named =
         names.empty() || std::find(names.begin(), names.end(), inventory[i].name) != names.end();
-    if (named && Matches(set.labels, inventory[i].labels)) matching.push_back(i);
+    const Labels& labels = inventory[i].labels;
+    if (named && Matches(set.labels, labels) && !Protects(protect, labels)) matching.push_back(i);
   }
   if (!set.group.empty()) return SelectGroups(set, inventory, matching, random);
   const size_t count = std::min(HowMany(set, matching.size(), random), matching.size());

@@ -27,8 +27,12 @@ using Inventory = std::vector<Node>;
 
 // Positions in the inventory of those that `set` hits now, ascending. May be empty: no node may
 // match, and random-max-percent may pick none. fixed-percent is rounded up. With a group, the mode
-// counts groups.
-std::vector<size_t> Select(const TargetSet& set, const Inventory& inventory, env::Random& random);
+// counts groups. Nodes that `protect` covers never match.
+std::vector<size_t> Select(const TargetSet& set, const Inventory& inventory, env::Random& random,
+                           const Labels& protect = {});
+
+// Whether `labels` has all of `protect`. An empty `protect` covers no node.
+bool Protects(const Labels& protect, const Labels& labels);
 
 }  // namespace konsul::chaos
 

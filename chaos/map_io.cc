@@ -13,6 +13,8 @@ namespace konsul::chaos {
 namespace {
 
 constexpr uint32_t kPpmOfPercent = 10'000;
+// Keeps sums and percentages of times within 64 bits.
+constexpr Duration kTimeMax = 8760h;
 
 // An error message that follows the path of the key: "spec.seed must be ...".
 absl::Status Must(absl::string_view text, absl::string_view what) {
@@ -43,6 +45,7 @@ void MapIo::Time(absl::string_view key, Duration& value, Duration least, Duratio
   Parse(key, value, {FormatDuration(value), Form::kPlain, Unit::kDuration},
         [&](absl::string_view text) -> absl::StatusOr<Duration> {
           KONSUL_ASSIGN_OR_RETURN(const Duration time, ParseDuration(text));
+          if (least >= 0s && time > kTimeMax) return Must(text, "at most a year");
           if (least <= time && time <= most) return time;
           const std::string from = FormatDuration(least);
           if (most == Duration::max()) return Must(text, from + " or more");
@@ -80,7 +83,7 @@ void MapIo::Bandwidth(absl::string_view key, uint64_t& value) {
 
 uint64_t MapIo::Integer(absl::string_view key, uint64_t value, uint64_t least, uint64_t most,
                         std::optional<Unit> unit) {
-  Parse(key, value, {absl::StrCat(value), Form::kNumber, unit},
+  Parse(key, value, {absl::StrCat(value), Form::kNumber, unit, std::pair(least, most)},
         [&](absl::string_view text) -> absl::StatusOr<uint64_t> {
           uint64_t number = 0;
           if (absl::SimpleAtoi(text, &number) && least <= number && number <= most) return number;
@@ -114,7 +117,7 @@ void MapIo::Count(absl::string_view key, uint64_t& value) {
 }
 
 size_t MapIo::OneOf(absl::string_view key, size_t value, const std::vector<std::string>& names) {
-  Scalar now{value < names.size() ? names[value] : ""};
+  Scalar now{.text = value < names.size() ? names[value] : "", .names = &names};
   if (!Exchange(key, now)) return value;
   const auto it = std::find(names.begin(), names.end(), now.text);
   if (it != names.end()) return static_cast<size_t>(it - names.begin());

@@ -6,8 +6,9 @@
 //     map.Time("fsync", disk.fsync);
 //   }
 //
-// The same function reads such a map (reader.h), writes it (writer.h), and finds and changes single
-// values by their keys (patch.h). Defaults are what the members are before.
+// The same function reads such a map (reader.h), writes it (writer.h), finds and changes single
+// values by their keys (patch.h), and yields its schema (schema.h). Defaults are what the members
+// are before.
 #ifndef KONSUL_CHAOS_MAP_IO_H_
 #define KONSUL_CHAOS_MAP_IO_H_
 
@@ -143,7 +144,7 @@ class MapIo {
   // The key with all maps around it, for messages: "spec.topology.datacenters".
   virtual std::string PathOf(absl::string_view key) const { return std::string(key); }
   // Accepted, since Chaos Mesh has it, and without effect.
-  void Ignore(absl::string_view key) { (void)Has(key); }
+  virtual void Ignore(absl::string_view key) { (void)Has(key); }
 
  protected:
   // How a scalar is quoted.
@@ -157,6 +158,9 @@ class MapIo {
     std::string text;
     Form form = Form::kPlain;
     std::optional<Unit> unit = std::nullopt;
+    // For the schema: the limits of a whole number, or the names of a choice.
+    std::optional<std::pair<uint64_t, uint64_t>> range = std::nullopt;
+    const std::vector<std::string>* names = nullptr;
   };
   // Gets the present value of a scalar. Returns true when the value has to change, to what
   // `scalar.text` says afterwards.

@@ -211,13 +211,13 @@ constexpr const char* kKill =
 
 TEST(Parse, AFaultHasExactlyOneTrigger) {
   EXPECT_THAT(FaultError(absl::StrCat("{name: a, ", kKill)),
-              HasSubstr("a fault needs a trigger: one of at, every, random, after, swarm"));
+              HasSubstr("a fault needs a trigger: one of at, every, cron, random, after, swarm"));
   EXPECT_THAT(FaultError(absl::StrCat("{name: a, at: 1s, every: 2s, ", kKill)),
               HasSubstr("a fault has exactly one trigger, not at and every"));
   EXPECT_THAT(FaultError(absl::StrCat("{name: a, at: 1s, jitter: 2s, ", kKill)),
               HasSubstr("jitter goes with every only"));
-  EXPECT_THAT(FaultError(absl::StrCat("{name: a, cron: '* * * * *', ", kKill)),
-              HasSubstr("cron is not supported"));
+  EXPECT_THAT(FaultError(absl::StrCat("{name: a, at: 1s, cron: '* * * * *', ", kKill)),
+              HasSubstr("not at and cron"));
 }
 
 TEST(Parse, WhatCannotBeRunIsRefusedByName) {
@@ -225,9 +225,9 @@ TEST(Parse, WhatCannotBeRunIsRefusedByName) {
               HasSubstr("fault \"a\": KernelChaos cannot be run by Konsul"));
   EXPECT_THAT(FaultError("{name: a, at: 1s, type: NetworkChoas}"),
               HasSubstr("did you mean \"NetworkChaos\"?"));
-  EXPECT_THAT(FaultError("{name: a, at: 1s, type: PodChaos, podChaos: {action: pod-failure, mode: "
+  EXPECT_THAT(FaultError("{name: a, at: 1s, type: PodChaos, podChaos: {action: pod-evict, mode: "
                          "one, selector: {}}}"),
-              HasSubstr("only pod-kill is supported"));
+              HasSubstr("must be one of pod-kill, pod-failure, container-kill"));
 }
 
 TEST(Parse, PercentagesAreStrings) {

@@ -29,6 +29,7 @@ absl::Status Problems::ToStatus() const {
   if (list_.empty()) return absl::OkStatus();
   auto sorted = list_;
   std::sort(sorted.begin(), sorted.end());
+  sorted.erase(std::unique(sorted.begin(), sorted.end()), sorted.end());
   std::vector<std::string> lines;
   for (auto& [place, text] : sorted) lines.push_back(text);
   return absl::InvalidArgumentError(absl::StrJoin(lines, "\n"));
@@ -41,6 +42,7 @@ MapReader::MapReader(const YamlNode* node, std::string path, Problems& problems)
     node_ = nullptr;
   }
   if (node_ == nullptr) node_ = &EmptyMap();
+  place_ = node == nullptr ? node_ : node;
 }
 
 MapReader::~MapReader() {
@@ -85,7 +87,7 @@ void MapReader::Refuse(absl::string_view key, absl::string_view why) {
 void MapReader::Problem(absl::string_view key, absl::string_view text) {
   const YamlNode* node = key.empty() ? nullptr : Get(key);
   if (node != nullptr) return problems_.Add(*node, text);
-  problems_.Add(node_->line, 1, text);
+  problems_.Add(*place_, text);
 }
 
 bool MapReader::IsScalar(const YamlNode& node, absl::string_view path) {

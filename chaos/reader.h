@@ -64,6 +64,7 @@ class MapReader final : public MapIo {
   bool IsScalar(const YamlNode& node, absl::string_view path);
 
   const YamlNode* node_;
+  const YamlNode* place_;  // for problems of the whole map
   std::string path_;
   Problems& problems_;
   std::vector<std::string> known_;

@@ -7,6 +7,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "chaos/inventory.h"
+#include "chaos/plan.h"
 
 namespace konsul::chaos {
 namespace {
@@ -21,11 +23,17 @@ bool CanHave(const Labels& node, const std::string& key, const std::string& text
 
 }  // namespace
 
-void CheckTargets(MapIo& map, const Fault& fault, const Experiment& experiment) {
+void CheckFault(MapIo& map, const Fault& fault, const Experiment& experiment) {
+  const SimMapping simulated = MapToSimulator(fault);
+  if (!simulated.supported && experiment.execution.worlds != Worlds::kReal) {
+    map.Problem("", absl::StrCat(simulated.what, ": ", simulated.how));
+  }
+  const Labels& protect = experiment.blast_radius.protect;
   const std::vector<Labels> nodes = experiment.StaticLabels();
   const auto check = [&](const auto& possible, const std::string& what) {
-    if (std::any_of(nodes.begin(), nodes.end(), possible)) return;
-    map.Problem("", absl::StrCat("fault \"", fault.name, "\": ", what));
+    const bool found = std::any_of(nodes.begin(), nodes.end(), possible);
+    if (!found) map.Problem("", absl::StrCat("fault \"", fault.name, "\": ", what));
+    return found;
   };
   const auto check_node = [&](const std::string& name) {
     check([&](const Labels& node) { return node.at("node") == name; },
@@ -35,14 +43,21 @@ void CheckTargets(MapIo& map, const Fault& fault, const Experiment& experiment) 
     check([&](const Labels& node) { return set.group.empty() || node.contains(set.group); },
           absl::StrCat("no node of the topology has the label ", set.group));
     for (const std::string& name : set.nodes) check_node(name);
+    const auto matches = [&](const Labels& node) {
+      return std::all_of(set.labels.begin(), set.labels.end(), [&](const auto& wanted) {
+        return CanHave(node, wanted.first, wanted.second);
+      });
+    };
+    const std::string labels = absl::StrJoin(set.labels, ", ", absl::PairFormatter(": "));
+    if (!check(matches, absl::StrCat("no node of the topology can match {", labels, "}"))) return;
+    if (protect.empty() || !map.sound()) return;
     check(
         [&](const Labels& node) {
-          return std::all_of(set.labels.begin(), set.labels.end(), [&](const auto& wanted) {
-            return CanHave(node, wanted.first, wanted.second);
-          });
+          const bool named =
+              set.nodes.empty() || std::ranges::count(set.nodes, node.at("node")) > 0;
+          return named && matches(node) && !Protects(protect, node);
         },
-        absl::StrCat("no node of the topology can match {",
-                     absl::StrJoin(set.labels, ", ", absl::PairFormatter(": ")), "}"));
+        "safety.blastRadius.protect covers every node that it selects");
   };
   std::visit([&](const auto& body) { check_set(body.targets); }, fault.body);
   const auto* network = std::get_if<NetworkChaos>(&fault.body);

@@ -1,4 +1,4 @@
-// Whether the topology has whom a fault names.
+// Checks a fault against the topology and the mode of its experiment.
 #ifndef KONSUL_CHAOS_TARGET_CHECK_H_
 #define KONSUL_CHAOS_TARGET_CHECK_H_
 
@@ -7,8 +7,9 @@
 
 namespace konsul::chaos {
 
-// Each selector that nobody can ever match is a problem of `map`.
-void CheckTargets(MapIo& map, const Fault& fault, const Experiment& experiment);
+// Each selector that no unprotected node can ever match is a problem of `map`. So is a fault that
+// the simulator lacks, unless the mode is real.
+void CheckFault(MapIo& map, const Fault& fault, const Experiment& experiment);
 
 }  // namespace konsul::chaos
 

@@ -5,6 +5,8 @@
 #include <bit>
 #include <tuple>
 
+#include "chaos/cron.h"
+
 namespace konsul::chaos {
 namespace {
 
@@ -29,6 +31,14 @@ void AddRandom(const Experiment& experiment, size_t fault, env::Random random,
   uint64_t number = 0;
   for (Duration t = DrawInterval(mean, random); t < experiment.duration;
        t += DrawInterval(mean, random)) {
+    out.push_back({t, fault, number++});
+  }
+}
+
+void AddCron(const Experiment& experiment, size_t fault, std::vector<Occurrence>& out) {
+  const Cron cron = Cron::Parse(experiment.faults[fault].trigger.cron).value();
+  uint64_t number = 0;
+  for (Duration t = cron.NextInRun(0s); t < experiment.duration; t = cron.NextInRun(t)) {
     out.push_back({t, fault, number++});
   }
 }
@@ -80,6 +90,21 @@ Duration DrawIn(const DurationRange& range, env::Random& random) {
   return range.low + Duration(static_cast<int64_t>(random.Below(span + 1)));
 }
 
+uint64_t Firings(const Fault& fault, Duration run, uint64_t most) {
+  const Trigger& trigger = fault.trigger;
+  uint64_t count = 1;
+  if (trigger.kind == Trigger::Kind::kEvery || trigger.kind == Trigger::Kind::kRandom) {
+    count = std::min(static_cast<uint64_t>(run / trigger.at), most + 1);
+  } else if (trigger.kind == Trigger::Kind::kCron) {
+    const Cron cron = Cron::Parse(trigger.cron).value();
+    for (Duration t = cron.NextInRun(0s); t < run && count <= most; t = cron.NextInRun(t)) ++count;
+  }
+  const auto* network = std::get_if<NetworkChaos>(&fault.body);
+  if (network == nullptr || network->flap == 0s) return count;
+  return count *
+         static_cast<uint64_t>(std::min(run, fault.duration.value_or(run)) / network->flap + 1);
+}
+
 Timeline MakeTimeline(const Experiment& experiment, const env::Random& random) {
   Timeline out;
   out.swarm.resize(experiment.faults.size());
@@ -106,8 +131,10 @@ Timeline MakeTimeline(const Experiment& experiment, const env::Random& random) {
       case Trigger::Kind::kRandom:
         AddRandom(experiment, i, stream.Fork("times"), out.occurrences);
         break;
-      case Trigger::Kind::kAfter:
       case Trigger::Kind::kCron:
+        AddCron(experiment, i, out.occurrences);
+        break;
+      case Trigger::Kind::kAfter:
       case Trigger::Kind::kSwarm:
         break;
     }

@@ -31,8 +31,12 @@ struct Timeline {
   Duration swarm_mean{};                // between two swarm faults; 0 without any
 };
 
-// For the triggers at, every, random and swarm; `after` is decided while the run goes on.
+// For the triggers at, every, cron, random and swarm; `after` is decided during the run.
 Timeline MakeTimeline(const Experiment& experiment, const env::Random& random);
+
+// About how often a fault is injected in a run of this length; counts no further than past `most`.
+// Events and swarms are not counted.
+uint64_t Firings(const Fault& fault, Duration run, uint64_t most);
 
 // A span with the mean given, up to eight times as long: the distance of events that come at
 // random. In whole numbers only, so that every compiler draws the same.

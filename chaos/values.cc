@@ -6,6 +6,7 @@
 #include <limits>
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
@@ -239,13 +240,17 @@ std::string FormatRate(Duration interval) {
 
 absl::StatusOr<uint64_t> ParseSize(absl::string_view text) {
   constexpr std::pair<absl::string_view, uint64_t> kSizes[] = {
-      {"KiB", 1ull << 10}, {"MiB", 1ull << 20}, {"GiB", 1ull << 30}, {"", 1}};
+      {"KiB", 1ull << 10}, {"MiB", 1ull << 20}, {"GiB", 1ull << 30},   {"", 1},
+      {"Ki", 1ull << 10},  {"Mi", 1ull << 20},  {"Gi", 1ull << 30},    {"B", 1},
+      {"KB", 1'000},       {"MB", 1'000'000},   {"GB", 1'000'000'000}, {"K", 1'000},
+      {"M", 1'000'000},    {"G", 1'000'000'000}};
   absl::string_view rest = text;
   Decimal decimal;
   if (TakeDecimal(rest, decimal)) {
+    absl::ConsumePrefix(&rest, " ");
     for (const auto& [name, unit] : kSizes) {
       uint64_t bytes = 0;
-      if (rest == name && Scale(decimal, unit, bytes)) return bytes;
+      if (absl::EqualsIgnoreCase(rest, name) && Scale(decimal, unit, bytes)) return bytes;
     }
   }
   return Bad("a size", text, "\"4096\", \"64KiB\" or \"256MiB\"");
@@ -273,6 +278,16 @@ absl::StatusOr<uint64_t> ParseBandwidth(absl::string_view text) {
     if (digits.size() != text.size() && absl::SimpleAtoi(digits, &value) && value > 0 &&
         value <= 1'000'000'000'000 / factor) {
       return value * factor;
+    }
+    factor *= 1000;
+  }
+  factor = 1;
+  for (const char* unit : {"bit", "kbit", "mbit", "gbit"}) {
+    const absl::string_view digits = absl::StripSuffix(text, unit);
+    uint64_t value = 0;
+    if (digits.size() != text.size() && absl::SimpleAtoi(digits, &value) &&
+        value <= 1'000'000'000'000 / factor && value * factor >= 8) {
+      return value * factor / 8;
     }
     factor *= 1000;
   }

@@ -44,10 +44,11 @@ struct SizeRange {
 };
 absl::StatusOr<SizeRange> ParseSizeRange(absl::string_view text);
 
-// "256MiB", "64KiB", "4096".
+// "256MiB" or "256Mi" (binary), "256MB" or "256M" (decimal), "4096".
 absl::StatusOr<uint64_t> ParseSize(absl::string_view text);
 
 // "1mbps" as Chaos Mesh means it: bytes per second, in steps of a thousand, more than none.
+// "8mbit" is the same.
 absl::StatusOr<uint64_t> ParseBandwidth(absl::string_view text);
 // In the largest unit that says it exactly.
 std::string FormatBandwidth(uint64_t bytes_per_second);

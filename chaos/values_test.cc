@@ -59,10 +59,12 @@ TEST(Rate, IsADistance) {
   EXPECT_FALSE(ParseRate("0/s").ok());
 }
 
-TEST(Size, KnowsBinaryUnits) {
+TEST(Size, KnowsBinaryAndDecimalUnits) {
   EXPECT_EQ(ParseSize("256MiB").value(), 256u << 20);
   EXPECT_EQ(ParseSizeRange("16-4096").value(), (SizeRange{16, 4096}));
-  EXPECT_FALSE(ParseSize("256MB").ok());
+  EXPECT_EQ(ParseSize("256MB").value(), 256'000'000u);
+  EXPECT_EQ(ParseSize("1.5Gi").value(), 3u << 29);
+  EXPECT_FALSE(ParseSize("256XB").ok());
 }
 
 TEST(Nearest, SuggestsOnlyWhatIsNear) {

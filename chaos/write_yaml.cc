@@ -26,7 +26,7 @@ bool IsPlain(const std::string& text) {
   }
   // "200ms" is a text, "200" is none.
   const auto letter = [](char c) { return absl::ascii_isalpha(static_cast<unsigned char>(c)); };
-  return !text.empty() && (letter(text.front()) || letter(text.back())) &&
+  return !text.empty() && text.front() != '>' && (letter(text.front()) || letter(text.back())) &&
          std::all_of(text.begin(), text.end(), [](char c) {
            return absl::ascii_isalnum(static_cast<unsigned char>(c)) ||
                   absl::StrContains("-_./>", absl::string_view(&c, 1));
@@ -64,6 +64,12 @@ std::string OnOneLine(const YamlNode& node) {
 
 namespace {
 
+// A literal block ends with exactly one newline and has no escapes.
+bool IsLiteral(absl::string_view text) {
+  return text.size() > 1 && absl::EndsWith(text, "\n") && !absl::EndsWith(text, "\n\n") &&
+         std::ranges::all_of(text, [](unsigned char c) { return c >= ' ' || c == '\n'; });
+}
+
 // A text of several lines, as it is.
 void Literal(const std::string& head, absl::string_view text, const std::string& margin,
              std::string& out) {
@@ -78,7 +84,7 @@ void Literal(const std::string& head, absl::string_view text, const std::string&
 void Block(const YamlNode& node, size_t indent, std::string& out) {
   const std::string margin(indent, ' ');
   const auto add = [&](const std::string& head, const YamlNode& value) {
-    if (absl::StrContains(value.text, '\n')) {
+    if (IsLiteral(value.text)) {
       Literal(head, value.text, margin, out);
       return true;
     }
