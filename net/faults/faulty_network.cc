@@ -18,7 +18,7 @@ class FaultyStream final : public env::Stream {
   FaultyStream(const FaultyStream&) = delete;
   FaultyStream& operator=(const FaultyStream&) = delete;
   ~FaultyStream() override {
-    pipe_.Release();
+    pipe_.Close();
     all_.erase(position_);
   }
 

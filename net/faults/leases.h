@@ -7,6 +7,7 @@
 #ifndef KONSUL_NET_FAULTS_LEASES_H_
 #define KONSUL_NET_FAULTS_LEASES_H_
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>

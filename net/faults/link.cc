@@ -83,9 +83,13 @@ Instant Link::Reserve(Fault& fault, size_t bytes) {
 }
 
 absl::Status Link::Cross(Passage& passage, size_t bytes, const bool& abandoned, Instant deadline) {
-  for (Instant due = Due(passage); !abandoned && leases_.PlainNow() < due; due = Due(passage)) {
-    KONSUL_RETURN_IF_ERROR(leases_.Wait(due, deadline));
-  }
+  const auto await_due = [&] {
+    for (Instant due = Due(passage); !abandoned && leases_.PlainNow() < due; due = Due(passage)) {
+      KONSUL_RETURN_IF_ERROR(leases_.Wait(due, deadline));
+    }
+    return absl::OkStatus();
+  };
+  KONSUL_RETURN_IF_ERROR(await_due());
   for (const FaultPtr& fault : Faults()) {
     if (fault->spec.rate == 0 || abandoned) continue;
     const Instant passed = Reserve(*fault, bytes);
@@ -93,7 +97,7 @@ absl::Status Link::Cross(Passage& passage, size_t bytes, const bool& abandoned, 
       KONSUL_RETURN_IF_ERROR(leases_.Wait(passed, deadline));
     }
   }
-  return absl::OkStatus();
+  return await_due();  // a cut may have begun meanwhile
 }
 
 std::optional<Instant> Link::Schedule(size_t bytes) {

@@ -45,7 +45,14 @@ absl::Status Pipe::ClosedError() const {
 absl::Status Pipe::Write(absl::string_view data, Instant deadline) {
   if (closed_ || write_closed_) return ClosedError();
   KONSUL_RETURN_IF_ERROR(write_error_);
-  if (!out_.pumping && !out_.link.Faulty()) return plain_->Write(data, deadline);
+  if (!out_.pumping) {
+    // An empty write still reports a reset.
+    const bool faulty = out_.link.Faulty();
+    ++plain_calls_;
+    absl::Status status = plain_->Write(faulty ? "" : data, deadline);
+    --plain_calls_;
+    if (!faulty || !status.ok()) return status;
+  }
   if (fibers_.scheduler().cancelled()) return absl::CancelledError("fiber cancelled");
   while (!data.empty()) {
     if (closed_) return ClosedError();
@@ -62,7 +69,9 @@ absl::Status Pipe::Write(absl::string_view data, Instant deadline) {
 }
 
 void Pipe::WriteLast(absl::string_view data) {
-  if (!out_.pumping && !out_.link.Faulty()) plain_->WriteLast(data);
+  if (closed_ || write_closed_ || data.empty()) return;
+  if (!out_.pumping && !out_.link.Faulty()) return plain_->WriteLast(data);
+  if (out_.bytes < kQueuedBytesMax) Enqueue(data.substr(0, kChunkBytesMax));
 }
 
 void Pipe::CloseWrite() {
@@ -78,20 +87,20 @@ void Pipe::Enqueue(absl::string_view data) {
     write_error_.Update(PumpOut());
     out_.pumping = false;
     out_.changed.WakeAll();
-    if (released_) Close();
+    if (closed_) Abort();
   });
 }
 
 absl::Status Pipe::PumpOut() {
-  // A peer that stops reading must not keep a released stream alive.
+  // A peer that stops reading must not keep a closed stream alive.
   constexpr Duration kLinger = 1min;
   while (!out_.queue.empty()) {
     Chunk chunk = out_.Pop();
     KONSUL_RETURN_IF_ERROR(
-        out_.link.Cross(chunk.passage, chunk.data.size(), closed_, Instant::Never()));
-    if (closed_) return ClosedError();
+        out_.link.Cross(chunk.passage, chunk.data.size(), aborted_, Instant::Never()));
+    if (aborted_) return ClosedError();
     if (chunk.data.empty()) {
-      plain_->CloseWrite();
+      if (write_closed_) plain_->CloseWrite();  // otherwise the marker is that of Close
     } else {
       KONSUL_RETURN_IF_ERROR(plain_->Write(chunk.data, clock_.Peek() + kLinger));
     }
@@ -106,7 +115,9 @@ absl::StatusOr<size_t> Pipe::Read(absl::Span<char> buffer, Instant deadline) {
       continue;
     }
     if (read_end_) return read_end_->ok() ? absl::StatusOr<size_t>(size_t{0}) : *read_end_;
+    ++plain_calls_;
     absl::StatusOr<size_t> read = plain_->Read(buffer, deadline);
+    --plain_calls_;
     const bool gave_up =
         absl::IsDeadlineExceeded(read.status()) || absl::IsCancelled(read.status());
     if (gave_up || closed_ || buffer.empty() || !in_.link.Faulty()) return read;
@@ -130,7 +141,7 @@ void Pipe::Arrived(const absl::StatusOr<size_t>& read, absl::Span<const char> bu
   in_.Push({buffer.data(), read.value_or(0)});
   if (std::exchange(delivering_, true)) return;
   fibers_.Spawn("chaos-deliver", [this, self = shared_from_this()] {
-    if (!Deliver().ok()) Close();
+    if (!Deliver().ok()) Abort();
     delivering_ = false;
     in_.changed.WakeAll();
   });
@@ -165,28 +176,29 @@ absl::Status Pipe::Deliver() {
 
 void Pipe::WakeWhenReadable(fiber::Continuation& continuation) {
   if (closed_ || !ready_.empty() || (read_end_ && !delivering_)) return continuation.Wake();
-  if (in_.pumping || delivering_) return continuation.WaitIn(in_.changed);
-  plain_->WakeWhenReadable(continuation);
+  continuation.WaitIn(in_.changed);
+  if (!in_.pumping && !delivering_) plain_->WakeWhenReadable(continuation);
 }
 
 void Pipe::Close() {
-  closed_ = true;
+  if (std::exchange(closed_, true)) return;
+  if (plain_calls_ > 0 || (!out_.pumping && !out_.link.Faulty())) return Abort();
+  Enqueue("");  // the end of the stream is subject to the faults too
+  out_.changed.WakeAll();
+  in_.changed.WakeAll();
+}
+
+void Pipe::Abort() {
+  closed_ = aborted_ = true;
   plain_->Close();
   out_.changed.WakeAll();
   in_.changed.WakeAll();
   if (out_.pumping || delivering_) leases_.Notify();
 }
 
-void Pipe::Release() {
-  released_ = true;
-  // The end of the stream is subject to the faults too.
-  if (out_.link.Faulty()) CloseWrite();
-  if (!out_.pumping && (in_.pumping || delivering_)) Close();
-}
-
 bool Pipe::ResetBy(const Fault& fault) {
   if (closed_ || !out_.link.IsPeerOf(fault)) return false;
-  Close();
+  Abort();
   return true;
 }
 

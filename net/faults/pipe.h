@@ -32,10 +32,10 @@ class Pipe : public std::enable_shared_from_this<Pipe> {
   void WakeWhenReadable(fiber::Continuation& continuation);
   void WriteLast(absl::string_view data);
   void CloseWrite();
+  // Queued bytes are still sent, as after close(2), unless a fiber is suspended in the plain
+  // stream: only closing that can wake it.
   void Close();
 
-  // The user is gone. Queued bytes are still sent, as after close(2). Never suspends.
-  void Release();
   // Closes the stream if it is open and leads to a peer of the fault; returns whether it did.
   bool ResetBy(const Fault& fault);
   const env::Stream& plain() const { return *plain_; }
@@ -64,6 +64,8 @@ class Pipe : public std::enable_shared_from_this<Pipe> {
   absl::Status PumpIn();
   // Moves received chunks across the link into `ready_`.
   absl::Status Deliver();
+  // Closes the plain stream and drops all queued bytes.
+  void Abort();
   absl::Status ClosedError() const;
 
   const std::unique_ptr<env::Stream> plain_;
@@ -77,8 +79,9 @@ class Pipe : public std::enable_shared_from_this<Pipe> {
   std::optional<absl::Status> read_end_;  // how the plain stream ended
   bool delivering_ = false;
   bool write_closed_ = false;
-  bool closed_ = false;
-  bool released_ = false;
+  bool closed_ = false;   // for the user
+  bool aborted_ = false;  // also for the fibers
+  int plain_calls_ = 0;   // of the user, under way
 };
 
 }  // namespace konsul::faults

@@ -1,20 +1,57 @@
 // The contract suite over the simulator: three simulated machines, and one without power that
-// answers nobody.
+// answers nobody. It runs a second time through the fault injector, with every dialed stream in its
+// delay lines.
 #include <optional>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "gtest/gtest.h"
+#include "net/faults/faulty_env.h"
 #include "sim/world.h"
 #include "tests/contract/contract_world.h"
 
 namespace konsul::contract {
 namespace {
 
+// Injects a short delay in both directions for each peer that is dialed.
+class DelayingNetwork final : public env::Network {
+ public:
+  explicit DelayingNetwork(faults::FaultyEnv& faulty) : faulty_(faulty) {}
+
+  absl::StatusOr<std::unique_ptr<env::Stream>> Dial(const env::Endpoint& to,
+                                                    Instant deadline) override {
+    const absl::StatusOr<faults::Entry> fault =
+        faulty_.Put(to.ToString(),
+                    absl::StrCat(R"({"Kind":"network","Lease":"10m","Delay":"50us","Send":true,)",
+                                 R"("Receive":true,"Peers":[")", to.ToString(), "\"]}"));
+    // Some tests dial invalid addresses.
+    EXPECT_TRUE(fault.ok() || absl::IsInvalidArgument(fault.status())) << fault.status();
+    return faulty_.env().network.Dial(to, deadline);
+  }
+  absl::StatusOr<std::unique_ptr<env::Listener>> Listen(const env::Endpoint& at) override {
+    return faulty_.env().network.Listen(at);
+  }
+  absl::StatusOr<std::unique_ptr<env::DatagramSocket>> Bind(const env::Endpoint& at) override {
+    return faulty_.env().network.Bind(at);
+  }
+
+ private:
+  faults::FaultyEnv& faulty_;
+};
+
+void RunDelayed(const Body& body, const env::Env& plain) {
+  faults::FaultyEnv faulty(plain);
+  DelayingNetwork network(faulty);
+  env::Env env{faulty.env().clock, network,         faulty.env().disk, plain.random,
+               plain.secrets,      plain.scheduler, plain.logger};
+  body(env);
+  plain.Sleep(1s).IgnoreError();  // the delay lines drain
+}
+
 class SimContractWorld final : public ContractWorld {
  public:
-  SimContractWorld() {
+  explicit SimContractWorld(bool delayed) : delayed_(delayed) {
     for (size_t host = 0; host < kHosts; ++host) world_.AddHost(Address(host));
     world_.AddHost(kDarkAddress).PowerLoss();
   }
@@ -27,7 +64,9 @@ class SimContractWorld final : public ContractWorld {
 
   void RunHosts(std::vector<Body> bodies, Duration limit) override {
     for (size_t host = 0; host < bodies.size(); ++host) {
-      Machine(host).Start([&body = bodies[host]](env::Env env) { body(env); });
+      Machine(host).Start([this, &body = bodies[host]](env::Env env) {
+        delayed_ ? RunDelayed(body, env) : body(env);
+      });
     }
     const auto all_ended = [&] {
       for (size_t host = 0; host < bodies.size(); ++host) {
@@ -57,10 +96,14 @@ class SimContractWorld final : public ContractWorld {
 
   sim::Host& Machine(size_t host) { return world_.host(sim::HostId(host + 1)); }
 
+  const bool delayed_;
   sim::World world_{1};
 };
 
-const WorldRegistration kRegistration("Sim", [] { return std::make_unique<SimContractWorld>(); });
+const WorldRegistration kRegistration("Sim",
+                                      [] { return std::make_unique<SimContractWorld>(false); });
+const WorldRegistration kDelayed("Delayed",
+                                 [] { return std::make_unique<SimContractWorld>(true); });
 
 }  // namespace
 }  // namespace konsul::contract
