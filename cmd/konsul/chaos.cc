@@ -42,22 +42,21 @@ bool StopRequested() {
   return sigismember(&pending, SIGINT) == 1 || sigismember(&pending, SIGTERM) == 1;
 }
 
+std::vector<char*> Pointers(std::vector<std::string>& texts) {
+  std::vector<char*> pointers(texts.size() + 1);
+  std::ranges::transform(texts, pointers.begin(), [](std::string& text) { return text.data(); });
+  return pointers;
+}
+
 // Replaces the process with a new start of the same program. Returns the error if it cannot.
-std::string Reexecute(const Fault& fault) {
+std::string Reexecute(const Fault& fault, std::vector<std::string> environment) {
   std::vector<std::string> words;
   std::ifstream command_line("/proc/self/cmdline");
   for (std::string word; std::getline(command_line, word, '\0');) words.push_back(word);
   std::array<char, 16> name = {};
   prctl(PR_GET_NAME, name.data());
-  std::string restart = absl::StrCat(kRestartVariable, "=", fault.spec.duration.count(), " ",
-                                     fault.id, " ", name.data());
-  std::vector<char*> arguments;
-  arguments.reserve(words.size() + 1);
-  for (std::string& word : words) arguments.push_back(word.data());
-  arguments.push_back(nullptr);
-  std::vector<char*> variables = {restart.data()};
-  for (char** each = environ; *each != nullptr; ++each) variables.push_back(*each);
-  variables.push_back(nullptr);
+  environment.push_back(absl::StrCat(kRestartVariable, "=", fault.spec.duration.count(), " ",
+                                     fault.id, " ", name.data()));
   // LMDB, for one, leaves its descriptor open across exec.
   std::error_code error;
   for (const auto& entry : std::filesystem::directory_iterator("/proc/self/fd", error)) {
@@ -66,7 +65,7 @@ std::string Reexecute(const Fault& fault) {
       fcntl(fd, F_SETFD, FD_CLOEXEC);
     }
   }
-  execve("/proc/self/exe", arguments.data(), variables.data());
+  execve("/proc/self/exe", Pointers(words).data(), Pointers(environment).data());
   return reactor::ErrnoText(errno);
 }
 
@@ -112,6 +111,7 @@ Chaos::Chaos(const env::Env& plain, reactor::Reactor& reactor, const FaultPtr& k
     : reactor_(reactor), logger_(plain.logger), faults_(plain, this) {
   logger_.Warn("chaos",
                "fault injection is enabled: callers with operator:write can stop this agent");
+  for (char** each = environ; *each != nullptr; ++each) environment_.emplace_back(*each);
   // Otherwise a renewal of the kill fault would kill the process again.
   if (killed_by != nullptr) faults_.leases().Remember(killed_by);
   reactor_.SetPacer(this);
@@ -127,7 +127,7 @@ Instant Chaos::BeginTurn() {
       Block(start + fault->spec.duration, nullptr);
     } else {
       logger_.Error("chaos", "cannot restart the process",
-                    {{"id", fault->id}, {"error", Reexecute(*fault)}});
+                    {{"id", fault->id}, {"error", Reexecute(*fault, environment_)}});
     }
   }
   for (const auto& [fault, stress] : stresses_) leases.Count(*fault, stress->TakeCount());
@@ -163,9 +163,6 @@ void Chaos::Block(Instant until, const Fault* fault) {
 absl::Status Chaos::Begin(const FaultPtr& fault, bool first) {
   if (fault->spec.kind == Kind::kStress) return BeginStress(fault);
   if (fault->spec.kind == Kind::kSlow || !first) return absl::OkStatus();
-  if (pending_.size() >= faults::kActiveMax) {
-    return absl::ResourceExhaustedError("too many pauses and kills are pending");
-  }
   pending_.emplace_back(faults_.leases().PlainNow() + kResponseTime, fault);
   return absl::OkStatus();
 }

@@ -5,6 +5,7 @@
 
 #include <deque>
 #include <memory>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -48,8 +49,9 @@ class Chaos final : public reactor::Pacer, public faults::ProcessHook {
   reactor::Reactor& reactor_;
   Logger& logger_;
   faults::FaultyEnv faults_;
+  std::vector<std::string> environment_;  // before the agent removes systemd's variables from it
   std::vector<std::pair<faults::FaultPtr, std::unique_ptr<Stress>>> stresses_;
-  std::deque<std::pair<Instant, faults::FaultPtr>> pending_;  // pauses and kills, by start
+  std::deque<std::pair<Instant, faults::FaultPtr>> pending_;  // pauses and kills of the last 20 ms
   bool slept_ = false;
 };
 
