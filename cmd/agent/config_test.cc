@@ -167,6 +167,14 @@ TEST_F(ConfigTest, ServicesAreGatheredFromAllFiles) {
               HasSubstr("enable_local_script_checks"));
 }
 
+TEST_F(ConfigTest, FaultInjectionNeedsAnOptIn) {
+  const std::string file = File("chaos.hcl", "enable_chaos = true");
+  EXPECT_FALSE(Load({"-dev"}).value().enable_chaos);
+  EXPECT_TRUE(Load({"-dev", "-enable-chaos"}).value().enable_chaos);
+  EXPECT_TRUE(Load({"-dev", "-config-file", file}).value().enable_chaos);
+  EXPECT_FALSE(Load({"-dev", "-config-file", file, "-enable-chaos=false"}).value().enable_chaos);
+}
+
 TEST_F(ConfigTest, MistakesInFlagsAndVariablesAreNamed) {
   EXPECT_THAT(Error({"-dev", "-bind=localhost"}), HasSubstr("-bind: \"localhost\" is no numeric"));
   EXPECT_THAT(Error({"-dev", "-retry-join=host name"}), HasSubstr("-retry-join: \"host name\""));

@@ -107,7 +107,8 @@ class Matrix(AclTest):
         # Neither node's own tokens may stand in for a caller's.
         self.secured({"tokens": {"initial_management": ROOT, "agent": ROOT, "default": ROOT}},
                      encrypt=GOSSIP_KEY)
-        self.run_matrix(self.secured_agent({"tokens": {"agent": ROOT}}, encrypt=GOSSIP_KEY, enable_chaos=True))
+        self.run_matrix(self.secured_agent({"tokens": {"agent": ROOT}}, encrypt=GOSSIP_KEY,
+                                           enable_chaos=True))
 
 
 if __name__ == "__main__":

@@ -1,0 +1,1 @@
+konsul_library(TEST_DEPS sim sim_support)
