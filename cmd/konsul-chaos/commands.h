@@ -11,7 +11,10 @@ namespace konsul::chaos::cli {
 inline constexpr int kExitError = 2;
 
 absl::StatusOr<int> ListCommand(const flags::Parsed& parsed);
+absl::StatusOr<int> ValidateCommand(const flags::Parsed& parsed);
+absl::StatusOr<int> PlanCommand(const flags::Parsed& parsed);
 absl::StatusOr<int> RunCommand(const flags::Parsed& parsed);
+absl::StatusOr<int> ScheduleCommand(const flags::Parsed& parsed);
 absl::StatusOr<int> ReportCommand(const flags::Parsed& parsed);
 absl::StatusOr<int> RecoverCommand(const flags::Parsed& parsed);
 

@@ -1,5 +1,6 @@
 #include "cmd/konsul-chaos/job.h"
 
+#include <re2/re2.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -13,7 +14,9 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
+#include "chaos/load.h"
 #include "chaos/results/summary.h"
+#include "chaos/write.h"
 #include "cmd/flags/nearest.h"
 #include "cmd/flags/read_file.h"
 #include "cmd/konsul-sim/common.h"
@@ -21,6 +24,7 @@
 #include "cmd/konsulctl/common_flags.h"
 #include "core/base/status.h"
 #include "sim/cluster/runner.h"
+#include "sim/workloads/workload.h"
 
 namespace konsul::chaos::cli {
 namespace {
@@ -45,16 +49,16 @@ std::string FileName(std::string name) {
   return name;
 }
 
-absl::StatusOr<Experiment> Load(const std::string& name) {
+absl::StatusOr<Loaded> Load(const std::string& name, const LoadOptions& options) {
   std::error_code error;
   if (fs::exists(name, error) && !fs::is_directory(name, error)) {
     KONSUL_ASSIGN_OR_RETURN(const std::string text, flags::ReadFile(name));
-    return cluster::ParseExperiment(text, name);
+    return LoadExperiment(text, name, options);
   }
   std::vector<std::string> names;
   for (const auto* list : {&Shipped(), &scenarios::All()}) {
     for (const scenarios::Scenario& each : *list) {
-      if (each.name == name) return cluster::ParseExperiment(each.text, name);
+      if (each.name == name) return LoadExperiment(each.text, name, options);
       names.push_back(each.name);
     }
   }
@@ -83,10 +87,15 @@ absl::Status ReadNumbers(const flags::Parsed& parsed, Job& job) {
 
 }  // namespace
 
-Experiment Job::ForRealCluster() const {
+absl::StatusOr<Experiment> Job::ForRealCluster() const {
   Experiment copy = experiment;
-  if (copy.execution.worlds == Worlds::kSim) copy.execution.worlds = Worlds::kBoth;
-  return copy;
+  if (copy.execution.worlds == Worlds::kSim) copy.execution.worlds = Worlds::kReal;
+  const absl::Status status = cluster::ParseExperiment(WriteExperiment(copy), "-").status();
+  if (status.ok()) return copy;
+  // Lines and columns are those of the generated text.
+  std::string problems(status.message());
+  RE2::GlobalReplace(&problems, R"((?m)^-:\d+:\d+: )", "");
+  return absl::InvalidArgumentError(absl::StrCat(arguments, ": on a real cluster: ", problems));
 }
 
 std::string Job::Repeat(World world, uint64_t run_seed) const {
@@ -106,7 +115,17 @@ std::string Job::Root() const {
 absl::StatusOr<Job> LoadJob(const std::string& name, const flags::Parsed& parsed) {
   Job job;
   job.arguments = ShellWord(name);
-  KONSUL_ASSIGN_OR_RETURN(job.experiment, Load(name));
+  LoadOptions options{.words = workloads::Vocabulary(),
+                      .allow_quorum_loss = parsed.GetBool("allow-quorum-loss")};
+  if (options.allow_quorum_loss) job.arguments += " -allow-quorum-loss";
+  if (parsed.Has("base")) {
+    KONSUL_ASSIGN_OR_RETURN(Loaded base, Load(parsed.Get("base"), options));
+    options.base = std::move(base.experiment);
+    job.arguments += " -base " + ShellWord(parsed.Get("base"));
+  }
+  KONSUL_ASSIGN_OR_RETURN(Loaded loaded, Load(name, options));
+  job.experiment = std::move(loaded.experiment);
+  job.notes = std::move(loaded.notes);
   if (parsed.Has("agents")) {
     const std::string agents = absl::StrJoin(parsed.values.at("agents"), ",");
     job.experiment.execution.real.agents = absl::StrSplit(agents, ',', absl::SkipEmpty());
@@ -119,6 +138,7 @@ absl::StatusOr<Job> LoadJob(const std::string& name, const flags::Parsed& parsed
   KONSUL_RETURN_IF_ERROR(simulator::CheckMutant(job.mutant));
   if (!job.mutant.empty()) job.arguments += " -mutant " + job.mutant;
   ChooseWorlds(parsed, job);
+  if (job.real) KONSUL_RETURN_IF_ERROR(job.ForRealCluster().status());
   KONSUL_RETURN_IF_ERROR(ReadNumbers(parsed, job));
 
   std::error_code error;

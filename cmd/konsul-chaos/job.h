@@ -29,8 +29,8 @@ struct Job {
   std::string konsul;     // empty if not found
   std::string arguments;  // of `chaos run`, quoted for a shell, without mode, seed and runs
 
-  // With a mode that includes real clusters.
-  Experiment ForRealCluster() const;
+  // With a mode that includes real clusters. InvalidArgument if the parser refuses it then.
+  absl::StatusOr<Experiment> ForRealCluster() const;
   // The command that repeats one run.
   std::string Repeat(World world, uint64_t run_seed) const;
   // The directory that holds sim/ and real/.

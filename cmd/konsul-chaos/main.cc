@@ -60,10 +60,10 @@ int Dispatch(const ctl::Command& command, Handler* handler, const std::vector<st
 }
 
 int Main(const std::vector<std::string>& args) {
-  const std::map<std::string, Handler*> handlers = {{"list", ListCommand},
-                                                    {"run", RunCommand},
-                                                    {"report", ReportCommand},
-                                                    {"recover", RecoverCommand}};
+  const std::map<std::string, Handler*> handlers = {
+      {"list", ListCommand},      {"validate", ValidateCommand}, {"plan", PlanCommand},
+      {"run", RunCommand},        {"schedule", ScheduleCommand}, {"report", ReportCommand},
+      {"recover", RecoverCommand}};
   const std::string word = args.empty() ? "" : args[0];
   for (const ctl::Command& command : ctl::ChaosCommands()) {
     if (command.words != "chaos " + word) continue;

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
+#include "chaos/cron.h"
 #include "chaos/real/run.h"
 #include "cmd/konsul-chaos/commands.h"
 #include "cmd/konsul-chaos/job.h"
@@ -22,6 +23,9 @@ namespace konsul::chaos::cli {
 namespace {
 
 namespace fs = std::filesystem;
+
+// A schedule stores up to twice this many runs, each with a result in both worlds.
+constexpr uint64_t kKeepMax = kResultsMax / 5;
 
 std::string Timestamp(absl::Time time) {
   return absl::FormatTime("%Y-%m-%dT%H:%M:%E3SZ", time, absl::UTCTimeZone());
@@ -81,7 +85,7 @@ class Attempt {
 
   absl::Status RunCluster() {
     if (Interrupted()) return absl::CancelledError("interrupted");
-    const Experiment experiment = job_.ForRealCluster();
+    KONSUL_ASSIGN_OR_RETURN(const Experiment experiment, job_.ForRealCluster());
     if (experiment.execution.real.agents.empty() && access(job_.konsul.c_str(), X_OK) != 0) {
       return absl::NotFoundError(
           job_.konsul.empty() ? "konsul is neither beside this program nor on PATH; use -konsul"
@@ -145,6 +149,27 @@ absl::StatusOr<std::vector<Stored>> RunJob(const Job& job, bool json, Verdicts& 
   return results;
 }
 
+// Deletes the files that runs wrote, and the directories that are empty afterwards.
+void Prune(std::deque<std::vector<std::string>>& runs, uint64_t keep) {
+  for (; runs.size() > keep; runs.pop_front()) {
+    for (const std::string& directory : runs.front()) {
+      const absl::Status status = RemoveResultFiles(directory);
+      if (!status.ok()) Note(status.message());
+      rmdir(directory.c_str());
+      rmdir(fs::path(directory).parent_path().c_str());
+    }
+  }
+}
+
+// False if interrupted.
+bool AwaitNext(const Cron& cron) {
+  const Duration now(absl::GetCurrentTimeNanos());
+  const absl::Time next = absl::FromUnixNanos(cron.Next(now).count());
+  Note("next run at " + Timestamp(next));
+  while (!Interrupted() && absl::Now() < next) absl::SleepFor(absl::Milliseconds(50));
+  return !Interrupted();
+}
+
 }  // namespace
 
 absl::StatusOr<int> RunCommand(const flags::Parsed& parsed) {
@@ -168,6 +193,45 @@ absl::StatusOr<int> RunCommand(const flags::Parsed& parsed) {
     if (&job != &jobs[0] && !parsed.GetBool("json")) Print("\n");
     for (const std::string& note : job.notes) Note("note: " + note);
     KONSUL_RETURN_IF_ERROR(RunJob(job, parsed.GetBool("json"), verdicts).status());
+  }
+  return verdicts.exit_code();
+}
+
+absl::StatusOr<int> ScheduleCommand(const flags::Parsed& parsed) {
+  if (!parsed.Has("cron")) return absl::InvalidArgumentError("-cron is required, such as @hourly");
+  const absl::StatusOr<Cron> cron = Cron::Parse(parsed.Get("cron"));
+  if (!cron.ok()) return Annotate(cron.status(), "-cron");
+  KONSUL_ASSIGN_OR_RETURN(const uint64_t count, Number(parsed, "count", 1, kRunsMax, UINT64_MAX));
+  KONSUL_ASSIGN_OR_RETURN(const uint64_t keep, Number(parsed, "keep", 1, kKeepMax, 100));
+  KONSUL_ASSIGN_OR_RETURN(Job job, LoadJob(parsed.positional[0], parsed));
+  for (const std::string& note : job.notes) Note("note: " + note);
+  KONSUL_RETURN_IF_ERROR(ExportCredentials(parsed));
+  // Fails now instead of at the first run if the directory cannot be created.
+  std::error_code error;
+  fs::create_directories(job.Root(), error);
+  if (error) return absl::UnknownError("cannot create " + job.Root() + ": " + error.message());
+  std::unique_ptr<Workers> server;
+  if (parsed.Has("listen")) {
+    KONSUL_ASSIGN_OR_RETURN(server, ServeInBackground(parsed.Get("listen"), {job.Root()}));
+  }
+  CatchInterrupts();
+  Verdicts verdicts;
+  std::deque<std::vector<std::string>> passed, others;  // the directories of each run
+  for (uint64_t done = 0; done < count && !verdicts.aborted(); ++done) {
+    if (!AwaitNext(*cron)) {
+      verdicts.Add(Verdict::kAborted);
+      break;
+    }
+    job.seed = RandomSeed();
+    KONSUL_ASSIGN_OR_RETURN(const std::vector<Stored> results,
+                            RunJob(job, parsed.GetBool("json"), verdicts));
+    const bool pass = std::ranges::all_of(
+        results, [](const Stored& each) { return each.summary.verdict == Verdict::kPass; });
+    auto& runs = pass ? passed : others;
+    runs.emplace_back();
+    for (const Stored& each : results) runs.back().push_back(each.directory);
+    Prune(runs, keep);
+    if (!pass && !parsed.GetBool("keep-going")) break;
   }
   return verdicts.exit_code();
 }

@@ -10,6 +10,7 @@
 #include <map>
 
 #include "absl/strings/str_cat.h"
+#include "chaos/plan.h"
 #include "chaos/results/simulated.h"
 #include "chaos/write.h"
 #include "cmd/konsul-chaos/store.h"
@@ -147,6 +148,9 @@ class Searcher {
 }  // namespace
 
 absl::StatusOr<Summary> Search(const Job& job, const std::string& directory) {
+  for (const SimMapping& mapping : MapToSimulator(job.experiment)) {
+    if (!mapping.supported) return absl::UnimplementedError(mapping.what + ": " + mapping.how);
+  }
   KONSUL_ASSIGN_OR_RETURN(const std::unique_ptr<Workers> workers, Workers::Create());
   return Searcher(job, directory, *workers).Run();
 }

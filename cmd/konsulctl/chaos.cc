@@ -25,14 +25,19 @@ Flags operator+(Flags a, const Flags& b) {
 }
 
 Flags ExperimentFlags() {
-  return {{"mode",
-           Kind::kString,
-           "MODE",
-           "Where to run: sim, real or both. Default: the file's mode, or real with -agents.",
-           {"sim", "real", "both"}},
-          {"agents", Kind::kList, "ADDR,...",
-           "HTTP addresses of a running cluster's agents, which need -enable-chaos. Default: "
-           "real.agents, or else the runner starts a cluster."}};
+  return {
+      {"mode",
+       Kind::kString,
+       "MODE",
+       "Where to run: sim, real or both. Default: the file's mode, or real with -agents.",
+       {"sim", "real", "both"}},
+      {"agents", Kind::kList, "ADDR,...",
+       "HTTP addresses of a running cluster's agents, which need -enable-chaos. Default: "
+       "real.agents, or else the runner starts a cluster."},
+      {"base", Kind::kString, "FILE",
+       "Experiment that supplies the topology, workloads and invariants for a Chaos Mesh file."},
+      {"allow-quorum-loss", Kind::kBool, "",
+       "Allow faults that affect a majority of a datacenter's servers."}};
 }
 
 Flags SeedFlag() {
@@ -70,45 +75,86 @@ Flags ListenFlag() {
 }  // namespace
 
 std::vector<Command> ChaosCommands() {
-  return {{"chaos list",
-           "",
-           "List the built-in chaos experiments.\n\n"
-           "Other chaos commands accept these names, and those of simulator scenarios, as FILE.",
-           {{"json", Kind::kBool, "", "Print a JSON array."}},
-           0,
-           0,
-           {}},
-          {"chaos run",
-           "FILE...",
-           "Run experiments in the simulator and against real processes.\n\n"
-           "Exit codes: 0 pass, 1 fail, 2 error, 3 aborted, 4 inconclusive. With several results,\n"
-           "the lowest nonzero code applies. An aborted run ends the command.",
-           SeedFlag() + RunFlags(),
-           1,
-           kAnyNumber,
-           {}},
-          {"chaos report",
-           "DIR...",
-           "Print or serve the chaos results stored below directories.",
+  return {
+      {"chaos list",
+       "",
+       "List the built-in chaos experiments.\n\n"
+       "Other chaos commands accept these names, and those of simulator scenarios, as FILE.",
+       {{"json", Kind::kBool, "", "Print a JSON array."}},
+       0,
+       0,
+       {}},
+      {"chaos validate",
+       "FILE...",
+       "Check experiment files, and show how each fault is injected.\n\n"
+       "Exits with 2 if a file is invalid, or its mode needs a fault this machine cannot inject.",
+       ExperimentFlags() +
+           Flags{{"schema", Kind::kBool, "", "Print the JSON Schema of experiment files."}},
+       0,
+       kAnyNumber,
+       {}},
+      {"chaos plan",
+       "FILE",
+       "Print an experiment's fault timeline without running it.",
+       ExperimentFlags() + SeedFlag() +
            Flags{{"format",
                   Kind::kString,
                   "FORMAT",
-                  "pretty (default), json, or markdown for a table that compares the two worlds.",
-                  {"pretty", "json", "markdown"}},
-                 {"json", Kind::kBool, "", "Same as -format=json."}} +
-               ListenFlag(),
-           1,
-           kAnyNumber,
-           {}},
-          {"chaos recover",
-           "DIR",
-           "Clean up after chaos runs whose runner was killed.\n\n"
-           "Removes the faults and keys that runs below DIR left in a running cluster, and marks\n"
-           "unfinished runs as aborted. Runs in progress are left alone.",
-           CredentialFlags(),
-           1,
-           1,
-           {}}};
+                  "pretty (default), or chaos-mesh to export the faults as Chaos Mesh manifests.",
+                  {"pretty", "chaos-mesh"}},
+                 {"release", Kind::kString, "NAME", "Helm release to export for. Default: konsul."},
+                 {"namespace", Kind::kString, "NAME",
+                  "Kubernetes namespace to export for. Default: default."}},
+       1,
+       1,
+       {}},
+      {"chaos run",
+       "FILE...",
+       "Run experiments in the simulator and against real processes.\n\n"
+       "Exit codes: 0 pass, 1 fail, 2 error, 3 aborted, 4 inconclusive. With several results,\n"
+       "the lowest nonzero code applies. An aborted run ends the command.",
+       SeedFlag() + RunFlags(),
+       1,
+       kAnyNumber,
+       {}},
+      {"chaos schedule",
+       "FILE",
+       "Run an experiment repeatedly, each time with a random seed.\n\n"
+       "Stays in the foreground. Runs never overlap: times that pass during a run are skipped.\n"
+       "Stops at the first result that is not a pass. Exit codes are those of `chaos run`.",
+       Flags{{"cron", Kind::kString, "SPEC",
+              "When to run: cron fields in UTC, @hourly or \"@every 10m\". Required."},
+             {"count", Kind::kString, "N", "Stop after N runs. Default: unlimited."},
+             {"keep", Kind::kString, "N",
+              "Keep the newest N passing and N other runs of this command. Default: 100."},
+             {"keep-going", Kind::kBool, "",
+              "Continue after a failed, inconclusive or erroneous run, but not an aborted one."}} +
+           ListenFlag() + RunFlags(),
+       1,
+       1,
+       {}},
+      {"chaos report",
+       "DIR...",
+       "Print or serve the chaos results stored below directories.",
+       Flags{{"format",
+              Kind::kString,
+              "FORMAT",
+              "pretty (default), json, or markdown for a table that compares the two worlds.",
+              {"pretty", "json", "markdown"}},
+             {"json", Kind::kBool, "", "Same as -format=json."}} +
+           ListenFlag(),
+       1,
+       kAnyNumber,
+       {}},
+      {"chaos recover",
+       "DIR",
+       "Clean up after chaos runs whose runner was killed.\n\n"
+       "Removes the faults and keys that runs below DIR left in a running cluster, and marks\n"
+       "unfinished runs as aborted. Runs in progress are left alone.",
+       CredentialFlags(),
+       1,
+       1,
+       {}}};
 }
 
 bool IsChaos(const Command& command) { return absl::StartsWith(command.words, "chaos "); }
