@@ -93,10 +93,12 @@ def main():
 
     shell = [name for name in files if re.match(rb"#!.*sh\n", (ROOT / name).read_bytes())]
     typed = [name for name in ending(".py") if not name.startswith("tests/")]
+    # A module has dependencies to download; the test that builds it vets it.
+    go = [name for name in ending(".go") if not (ROOT / name).with_name("go.mod").exists()]
     jobs = [(passes, "ruff", "check", "--no-cache", f"--config={HERE}/ruff.toml", *ending(".py")),
             (passes, "mypy", "--strict", f"--cache-dir={build}/mypy", *typed),
             (passes, "shellcheck", *shell),
-            *((passes, "go", "vet", name) for name in ending(".go")),
+            *((passes, "go", "vet", name) for name in go),
             *clang_tidy(build, ending(".cc"), ending(".h"))]
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         results = [each.result() for each in [pool.submit(*job) for job in jobs]]
