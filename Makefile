@@ -1,16 +1,17 @@
 # The commands that people type. The build itself is CMake's (CMakePresets.json).
 .DEFAULT_GOAL := help
-.PHONY: help run run-federation test test-full build programs dist install asan mutation format clean
+.PHONY: help run run-federation chaos test test-full build programs chaos-program dist install asan mutation format clean
 PREFIX ?= /usr/local
 
 help:
 	@echo "make run        install dependencies, build, and run a local cluster until Ctrl-C"
 	@echo "make run-federation  the same with two federated datacenters"
+	@echo "make chaos      run a chaos experiment in the simulator and on a real cluster"
 	@echo "make test       install dependencies, build, lint, and run the quick tests"
 	@echo "make test-full  run all tests; PHASES='fuzz clients' selects some (tests/run-all.sh)"
 	@echo "make build      build everything, optimised, into build/release"
 	@echo "make dist       build a tarball, a deb, an SBOM and checksums into out/dist"
-	@echo "make install    install konsul and konsulctl below PREFIX ($(PREFIX))"
+	@echo "make install    install konsul, konsulctl and konsul-chaos below PREFIX ($(PREFIX))"
 	@echo "make asan       run the unit tests and a stress test under ASan and UBSan"
 	@echo "make mutation   test the tests with 100 generated bugs; ARGS='--seed 7' selects others"
 	@echo "make format     run clang-format on every source file"
@@ -23,11 +24,17 @@ programs:
 	@[ -f build/release/build.ninja ] || cmake --preset release -DKONSUL_TESTS=OFF >/dev/null
 	@cmake/build.sh build/release konsul konsulctl
 
+chaos-program: programs
+	@cmake/build.sh build/release konsul-chaos
+
 run: programs
 	@exec cmd/dev-cluster.sh build/release/bin run
 
 run-federation: programs
 	@exec cmd/dev-federation.sh build/release/bin run/federation
+
+chaos: chaos-program
+	@exec build/release/bin/konsulctl chaos run $(or $(EXPERIMENT),leader-kill) -mode both
 
 test:
 	@exec tests/run-all.sh quick
@@ -43,11 +50,11 @@ build:
 dist:
 	@.ci/install-packages --dist
 	@cmake --preset dist >/dev/null
-	@cmake/build.sh build/dist konsul konsulctl
+	@cmake/build.sh build/dist konsul konsulctl konsul-chaos
 	@python3 cmd/packages/dist.py build/dist out/dist
 
 # With shared libraries, which every distribution has.
-install: programs
+install: chaos-program
 	@cmake --install build/release --component programs --strip --prefix "$(PREFIX)"
 
 asan:

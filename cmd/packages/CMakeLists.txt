@@ -1,7 +1,7 @@
 # What is installed where (docs/operations/install.md). `make install` and the tarball hold the component
 # "programs"; the deb and the RPM hold "service", too.
 set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME programs)
-install(TARGETS konsul konsulctl RUNTIME DESTINATION bin)
+install(TARGETS konsul konsulctl konsul-chaos RUNTIME DESTINATION bin)
 install(FILES konsul.service DESTINATION lib/systemd/system COMPONENT service)
 install(FILES konsul.hcl DESTINATION /etc/konsul.d COMPONENT service)
 # Written by dist.py.

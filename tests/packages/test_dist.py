@@ -17,6 +17,7 @@ SKIPPED = 77
 # The root has no DNS client but the C library.
 RESOLVE = """
 echo 'nameserver 127.0.0.1' >/etc/resolv.conf
+konsulctl chaos run leader-kill -mode=sim -runs=2 -out=/tmp/chaos >&2 || exit
 konsul agent -dev -node=n -dns-port=53 >/dev/null 2>&1 &
 until konsulctl services register -name=web -address=10.1.2.3 >&2; do sleep 0.2; done
 until getent hosts web.service.consul; do sleep 0.2; done
@@ -55,7 +56,7 @@ def test(root):
     shutil.copy(deb, root)
     run("chroot", root, "dpkg", "--install", deb.name)
     check_resolves(root)
-    for name in ("konsul", "konsulctl"):
+    for name in ("konsul", "konsulctl", "konsul-chaos"):
         check_binary(f"{root}/usr/bin/{name}")
 
 

@@ -102,6 +102,7 @@ def ask(method, path, body=None):
 def test(first, second):
     install(first)
     run("konsul", "validate", "/etc/konsul.d")
+    assert "leader-kill" in run("konsulctl", "chaos", "list")
     with Service():
         assert ask("PUT", "/kv/kept", b"hello") == b"true"
     config = pathlib.Path("/etc/konsul.d/konsul.hcl")
