@@ -1,13 +1,15 @@
 #include "chaos/real/fabric.h"
 
+#include "chaos/real/netem.h"
 #include "chaos/real/switch.h"
 
 namespace konsul::chaos::real {
 
 absl::StatusOr<std::unique_ptr<Fabric>> MakeFabric(RealSettings::Backend backend,
                                                    env::Random random) {
-  if (backend == RealSettings::Backend::kNetem) {
-    return absl::FailedPreconditionError("netem is not available; use real.backend: userspace");
+  if (backend != RealSettings::Backend::kUserspace) {
+    absl::StatusOr<std::unique_ptr<Fabric>> netem = MakeNetem();
+    if (netem.ok() || backend == RealSettings::Backend::kNetem) return netem;
   }
   return MakeSwitch(random);
 }

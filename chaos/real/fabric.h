@@ -11,6 +11,7 @@
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "chaos/execution.h"
@@ -47,14 +48,15 @@ class Fabric {
   virtual absl::StatusOr<const NetworkNamespace*> Attach(const std::string& ip) = 0;
   // Changes these links, all of whose machines are attached, and leaves the others.
   virtual absl::Status Shape(const std::map<Link, LinkShape>& links) = 0;
-  // Since the link was first shaped.
-  virtual absl::StatusOr<Traffic> Count(const Link& link) = 0;
+  // The sum over these distinct links, since each was first shaped.
+  virtual absl::StatusOr<Traffic> Count(const std::vector<Link>& links) = 0;
   // "userspace" or "netem".
   virtual const char* name() const = 0;
 };
 
 // Built in the calling thread's network namespace, which must be private. `random` decides which
-// packets are hit. FailedPrecondition says what the kernel lacks.
+// packets the user-space switch hits. kAuto is netem if all of it works here, and otherwise the
+// switch. FailedPrecondition says what the kernel lacks.
 absl::StatusOr<std::unique_ptr<Fabric>> MakeFabric(RealSettings::Backend backend,
                                                    env::Random random);
 

@@ -68,12 +68,8 @@ absl::Status Links::Connect(const std::vector<std::string>& addresses) {
 }
 
 absl::StatusOr<uint64_t> Links::Affected(const Active& fault) {
-  uint64_t sum = 0;
-  for (const Fabric::Link& link : fault.links) {
-    KONSUL_ASSIGN_OR_RETURN(const Fabric::Traffic traffic, fabric_.Count(link));
-    sum += OnlyDrops(fault.how) ? traffic.dropped : traffic.packets;
-  }
-  return sum;
+  KONSUL_ASSIGN_OR_RETURN(const Fabric::Traffic traffic, fabric_.Count(fault.links));
+  return OnlyDrops(fault.how) ? traffic.dropped : traffic.packets;
 }
 
 absl::Status Links::Begin(const Injection& injection, std::vector<Fabric::Link> links) {

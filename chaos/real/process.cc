@@ -95,9 +95,11 @@ std::optional<int> Process::ExitCode(bool wait) const {
   return info.si_code == CLD_EXITED ? info.si_status : 128 + info.si_status;
 }
 
-absl::StatusOr<std::string> RunTool(const std::string& tool, const std::string& lines,
+absl::StatusOr<std::string> RunTool(std::vector<std::string> command, const std::string& lines,
                                     const NetworkNamespace& network,
                                     const NetworkNamespace* other) {
+  const std::string tool = command[0];
+  command.insert(command.end(), {"-batch", "-"});
   const int input = memfd_create("input", MFD_CLOEXEC);
   const int output = memfd_create("output", MFD_CLOEXEC);
   const absl::Cleanup closer = [&] {
@@ -110,7 +112,8 @@ absl::StatusOr<std::string> RunTool(const std::string& tool, const std::string& 
   std::unique_ptr<Process> process;
   // A user's PATH often lacks the administrator's directories.
   for (const char* directory : {"", "/usr/sbin/", "/sbin/"}) {
-    auto started = Process::Start({.command = {directory + tool, "-batch", "-"},
+    command[0] = directory + tool;
+    auto started = Process::Start({.command = command,
                                    .network = &network,
                                    .input = input,
                                    .output = output,

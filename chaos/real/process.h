@@ -48,9 +48,10 @@ class Process {
   const pid_t pid_;
 };
 
-// Runs `TOOL -batch -`, ip or tc, with these lines in a namespace and returns its output.
+// Runs `COMMAND -batch -`, ip or tc and its options, with these lines in a namespace and returns
+// its output.
 // `/proc/self/fd/3` names the namespace `other`.
-absl::StatusOr<std::string> RunTool(const std::string& tool, const std::string& lines,
+absl::StatusOr<std::string> RunTool(std::vector<std::string> command, const std::string& lines,
                                     const NetworkNamespace& network,
                                     const NetworkNamespace* other = nullptr);
 

@@ -1,15 +1,12 @@
 #include "chaos/real/switch.h"
 
 #include <arpa/inet.h>
-#include <linux/ethtool.h>
 #include <linux/if_ether.h>
 #include <linux/if_packet.h>
-#include <linux/sockios.h>
 #include <net/if.h>
 #include <poll.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
-#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -22,14 +19,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "chaos/real/packet_queue.h"
-#include "chaos/real/process.h"
+#include "chaos/real/port.h"
 #include "core/base/status.h"
 
 namespace konsul::chaos::real {
 namespace {
 
-// All machines share it and use no ARP, so frames are forwarded unchanged, by IP address.
-constexpr const char* kMac = "02:00:00:00:00:01";
 constexpr size_t kDestinationOffset = ETH_HLEN + 16;
 constexpr int kBufferBytes = 8 << 20;
 constexpr int kBatch = 64;
@@ -40,20 +35,6 @@ absl::Status SystemError(absl::string_view what) {
 }
 
 Duration Now() { return std::chrono::steady_clock::now().time_since_epoch(); }
-
-// With offloading, the kernel would leave checksums and segmentation to the receiver's driver.
-absl::Status DisableOffload() {
-  ethtool_value off{.cmd = ETHTOOL_STXCSUM, .data = 0};
-  ifreq request{};
-  std::memcpy(request.ifr_name, "eth0", sizeof("eth0"));
-  request.ifr_data = reinterpret_cast<char*>(&off);
-  const int any = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-  const absl::Status status = ioctl(any, SIOCETHTOOL, &request) == 0
-                                  ? absl::OkStatus()
-                                  : SystemError("cannot disable checksum offloading");
-  close(any);
-  return status;
-}
 
 class Switch final : public Fabric {
  public:
@@ -72,21 +53,8 @@ class Switch final : public Fabric {
   }
 
   absl::StatusOr<const NetworkNamespace*> Attach(const std::string& ip) override {
-    KONSUL_ASSIGN_OR_RETURN(std::unique_ptr<NetworkNamespace> machine, NetworkNamespace::Create());
     const std::string port = absl::StrCat("port", machines_.size());
-    KONSUL_RETURN_IF_ERROR(
-        RunTool("ip",
-                absl::StrCat("link add name ", port, " up type veth peer name eth0 address ", kMac,
-                             " netns /proc/self/fd/3\n"),
-                *home_, machine.get())
-            .status());
-    KONSUL_RETURN_IF_ERROR(
-        RunTool("ip",
-                absl::StrCat("link set lo up\nlink set eth0 arp off up\naddress add ", ip,
-                             "/8 dev eth0\n"),
-                *machine)
-            .status());
-    KONSUL_RETURN_IF_ERROR(DisableOffload());
+    KONSUL_ASSIGN_OR_RETURN(auto machine, ConnectMachine(*home_, port, ip));
     KONSUL_RETURN_IF_ERROR(home_->Enter());
     KONSUL_RETURN_IF_ERROR(Open(port, ip));
     return machines_.emplace_back(std::move(machine)).get();
@@ -98,9 +66,15 @@ class Switch final : public Fabric {
     return absl::OkStatus();
   }
 
-  absl::StatusOr<Traffic> Count(const Link& link) override {
+  absl::StatusOr<Traffic> Count(const std::vector<Link>& links) override {
     const std::lock_guard lock(mutex_);
-    return queue_.Count(PortsOf(link));
+    Traffic sum;
+    for (const Link& link : links) {
+      const Traffic traffic = queue_.Count(PortsOf(link));
+      sum.packets += traffic.packets;
+      sum.dropped += traffic.dropped;
+    }
+    return sum;
   }
 
   const char* name() const override { return "userspace"; }
