@@ -51,7 +51,7 @@ TEST(Simulated, APassHasMeasurementsAndEvidence) {
   const RunResult result = Simulate(kKillLeader, kLeaderProbe);
   EXPECT_EQ(result.verdict, Verdict::kPass) << result.reason;
   ASSERT_EQ(result.measurements.leader_gaps.size(), 1u);
-  EXPECT_GT(result.measurements.leader_gaps[0], 100ms);
+  EXPECT_GT(result.measurements.leader_gaps[0], 10ms);
   EXPECT_EQ(result.effects.at(0).count, 1u);
   EXPECT_THAT(result.checked, Contains("steady-state"));
 }
@@ -83,9 +83,9 @@ TEST(Simulated, AProbeThatKeepsFailingAborts) {
 
 TEST(Simulated, AMissedObjectiveFails) {
   const RunResult result = Simulate(kKillLeader, R"(
-  invariants: [{type: slo, name: failover, measure: leader-gap, max: 50ms, realFactor: 100}])");
+  invariants: [{type: slo, name: failover, measure: leader-gap, max: 5ms, realFactor: 100}])");
   EXPECT_EQ(result.verdict, Verdict::kFail);
-  EXPECT_THAT(result.reason, HasSubstr("above the limit of 50ms"));
+  EXPECT_THAT(result.reason, HasSubstr("above the limit of 5ms"));
 }
 
 TEST(Simulated, AFaultWithoutEffectIsInconclusive) {

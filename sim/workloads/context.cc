@@ -6,6 +6,7 @@
 #include "core/base/check.h"
 #include "core/fiber/scheduler.h"
 #include "sim/report/recorder.h"
+#include "sim/workloads/runners.h"
 
 namespace konsul::workloads {
 
@@ -41,11 +42,7 @@ sim::Host& Context::AddHost(const std::string& name, size_t datacenter) {
 void Context::StartClients(sim::ClientHost& host, const char* name, size_t count,
                            std::function<void(const env::Env&, size_t number)> client) {
   host.Start([=, client = std::move(client)](env::Env env) {
-    fiber::Group group(env.scheduler);
-    for (size_t i = 0; i < count; ++i) {
-      group.Spawn(name, [&client, env, i] { client(env, i); });
-    }
-    group.Join();
+    RunTogether(env, name, count, [&](size_t i) { client(env, i); });
   });
 }
 

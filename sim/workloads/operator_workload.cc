@@ -57,6 +57,7 @@ WorkloadType Operators() {
   // There is always one, though it may have nothing to do: a run stays what it is when an operator
   // without turns is left out.
   return {.make = [](Context& context) -> std::unique_ptr<Workload> {
+    if (context.stage.simulation() == nullptr) return nullptr;
     return std::make_unique<OperatorWorkload>(context);
   }};
 }

@@ -7,17 +7,28 @@
 
 namespace konsul::workloads {
 
+void RunTogether(const env::Env& env, const char* name, size_t count,
+                 absl::FunctionRef<void(size_t)> body) {
+  // Group::Join would not notice the cancellation.
+  fiber::WaitList ended(env.scheduler);
+  fiber::Group group(env.scheduler);
+  for (size_t i = 0; i < count; ++i) {
+    group.Spawn(name, [&ended, body, i] {
+      body(i);
+      ended.WakeAll();
+    });
+  }
+  while (!group.empty() && ended.Wait().ok()) {
+  }
+}
+
 void RunClientPrograms(const Context& context, const env::Env& env, size_t datacenter,
                        size_t machine) {
-  fiber::Group group(env.scheduler);
-  const auto spawn = [&](const auto& programs) {
-    for (const auto& program : programs) {
-      group.Spawn("client", [&program, env, machine] { program(env, machine); });
-    }
-  };
-  if (datacenter == 0) spawn(context.client_programs);
-  spawn(context.sites[datacenter].client_programs);
-  group.Join();
+  const size_t common = datacenter == 0 ? context.client_programs.size() : 0;
+  const auto& own = context.sites[datacenter].client_programs;
+  RunTogether(env, "client", common + own.size(), [&](size_t i) {
+    (i < common ? context.client_programs[i] : own[i - common])(env, machine);
+  });
 }
 
 std::vector<Machine> ServerMachines(const Context& context) {

@@ -4,9 +4,14 @@
 
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "sim/workloads/context.h"
 
 namespace konsul::workloads {
+
+// Runs `count` fibers and suspends until they have ended. If the caller is cancelled, so are they.
+void RunTogether(const env::Env& env, const char* name, size_t count,
+                 absl::FunctionRef<void(size_t)> body);
 
 // The process of a client machine of the topology: runs the workloads' programs, each on a fiber,
 // and suspends until they have ended. `machine` is its position in the datacenter.

@@ -52,6 +52,7 @@ absl::Status SteadyState::Try(const env::Env& env, const chaos::Probe& probe) co
   }
   // All nodes of a datacenter are asked at once, so that one that hangs delays nothing.
   absl::Status result = absl::NotFoundError(absl::StrCat(probe.host, " has no HTTP address"));
+  fiber::WaitList answered(env.scheduler);
   fiber::Group group(env.scheduler);
   for (size_t d = 0; d < context_.sites.size(); ++d) {
     const Site& site = context_.sites[d];
@@ -62,14 +63,14 @@ absl::Status SteadyState::Try(const env::Env& env, const chaos::Probe& probe) co
         if (!all && node.name != probe.host) continue;
         group.Spawn("probe", [&] {
           const absl::Status status = Get(env, context_, probe, node);
-          if (result.ok()) return;
-          result = status;
-          if (status.ok()) group.Cancel();
+          if (!result.ok()) result = status;
+          answered.WakeAll();
         });
       }
     }
   }
-  group.Join();
+  while (!group.empty() && !result.ok() && answered.Wait().ok()) {
+  }
   return result;
 }
 
