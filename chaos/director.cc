@@ -140,6 +140,7 @@ std::vector<Injection> Director::Advance(Duration now, const Inventory& inventor
     ends_.erase(ends_.begin());
     if (it == running_.end()) continue;
     out.push_back(End(now, it->second));
+    Count(it->second, -1);
     running_.erase(it);
   }
   while (next_occurrence_ < timeline_.occurrences.size() &&
@@ -172,11 +173,18 @@ std::vector<Injection> Director::Heal(Duration now) {
   std::vector<Injection> out;
   for (const auto& [id, running] : running_) out.push_back(End(now, running));
   running_.clear();
+  hurt_.clear();
+  impaired_.clear();
   steps_.clear();
   rolling_.clear();
   healed_ = true;
   record_.insert(record_.end(), out.begin(), out.end());
   return out;
+}
+
+void Director::Count(const UnderWay& running, int change) {
+  for (const std::string& name : running.hurts) hurt_[name] += change;
+  for (const Link& link : running.begun.links) impaired_[link] += change;
 }
 
 Injection Director::End(Duration now, const UnderWay& running) const {
@@ -218,6 +226,7 @@ void Director::Admit(Duration now, Injection injection, const Inventory& invento
       wiped_.insert(injection.targets.begin(), injection.targets.end());
     }
     if (injection.lasts != Duration::max()) ends_.emplace(now + injection.lasts, injection.id);
+    Count(running, +1);
     running_.emplace(injection.id, std::move(running));
   }
   out.push_back(std::move(injection));
@@ -355,9 +364,11 @@ Exposures Director::ExposuresWith(const Injection& injection, const Inventory& i
   std::set<Link> links;
   const bool strict = experiment_.execution.worlds != Worlds::kSim;
   if (strict) links.insert(injection.links.begin(), injection.links.end());
-  for (const auto& [id, running] : running_) {
-    hurt.insert(running.hurts.begin(), running.hurts.end());
-    if (strict) links.insert(running.begun.links.begin(), running.begun.links.end());
+  for (const auto& [name, faults] : hurt_) {
+    if (faults > 0) hurt.insert(name);
+  }
+  for (const auto& [link, faults] : impaired_) {
+    if (faults > 0 && strict) links.insert(link);
   }
   // The former identity of a wiped server stays a member that never votes.
   if (strict) hurt.insert(wiped_.begin(), wiped_.end());

@@ -104,6 +104,7 @@ class Director {
                  Injection& out) const;
   // Why the injection must not happen now; empty when it may.
   std::string Exceeds(const Injection& injection, const Inventory& inventory) const;
+  void Count(const UnderWay& running, int change);
   Injection End(Duration now, const UnderWay& running) const;
 
   const Experiment& experiment_;
@@ -120,6 +121,8 @@ class Director {
   std::set<std::string> wiped_;
   std::multimap<Duration, uint64_t> ends_;  // by time: ids
   std::map<uint64_t, UnderWay> running_;
+  std::map<std::string, int> hurt_;  // by how many running faults
+  std::map<Link, int> impaired_;
   uint64_t last_id_ = 0;
   bool healed_ = false;
   std::vector<Injection> record_;

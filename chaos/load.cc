@@ -6,6 +6,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "chaos/describe.h"
 #include "chaos/director.h"
 #include "chaos/mesh_import.h"
@@ -65,25 +66,30 @@ void CheckBudget(const Experiment& e, const std::map<std::string, YamlNode>& imp
   struct Count {
     int injected = 0;
     int skipped = 0;
+    std::string example;  // the targets of a skipped one
   };
   std::map<std::string, Count> counts;
-  for (uint64_t seed = 1; seed <= kSeedsTried; ++seed) {
+  size_t entries = 0;
+  for (uint64_t seed = 1; seed <= kSeedsTried && entries < kPlanEntriesMax; ++seed) {
     for (const Injection& injection : MakePlan(e, seed).timeline) {
+      ++entries;
       Count& count = counts[injection.fault.substr(0, injection.fault.find('/'))];
-      if (injection.why == Director::kOverBudget) ++count.skipped;
+      if (injection.why == Director::kOverBudget && count.skipped++ == 0) {
+        count.example = absl::StrJoin(injection.targets, ", ");
+      }
       if (injection.kind != Injection::Kind::kSkipped) ++count.injected;
     }
   }
   for (const auto& [name, count] : counts) {
     const auto place = imported.find(name);
     if (count.skipped == 0 || (count.injected > 0 && place == imported.end())) continue;
-    const std::string risk =
-        absl::StrCat("fault \"", name, count.injected > 0 ? "\" can" : "\" would",
-                     " leave no unaffected majority of the servers");
+    const std::string risk = absl::StrCat("fault \"", name, "\" on ", count.example,
+                                          " would leave no majority of the servers unaffected");
     if (count.injected == 0 && place != imported.end()) {
       problems.Add(place->second, risk + "; pass -allow-quorum-loss to run it");
     } else {
-      notes.push_back(risk + " and is then skipped; pass -allow-quorum-loss to inject it anyway");
+      notes.push_back(absl::StrCat(risk, " and is ", count.injected > 0 ? "sometimes " : "",
+                                   "skipped; pass -allow-quorum-loss to inject it anyway"));
     }
   }
 }

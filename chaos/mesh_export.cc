@@ -30,7 +30,6 @@ struct Lacking {
     If(network.action == NetworkChaos::Action::kClog, "the action clog");
     If(network.action == NetworkChaos::Action::kHalfOpen, "the action half-open");
     If(network.truncate_ppm > 0, "truncate");
-    If(network.others.has_value() && network.others->labels.contains("raft"), "the label raft");
   }
   void operator()(const PodChaos& pod) const {
     If(pod.lose_unsynced, "restart.loseUnsynced");
@@ -61,15 +60,22 @@ bool CanSelect(const TargetSet& set, const Experiment& servers) {
   });
 }
 
+const TargetSet& TargetsOf(const Fault& fault) {
+  return std::visit([](const auto& body) -> const TargetSet& { return body.targets; }, fault.body);
+}
+
+bool FollowsLeader(const Fault& fault) {
+  const auto* network = std::get_if<NetworkChaos>(&fault.body);
+  return TargetsOf(fault).labels.contains("raft") ||
+         (network != nullptr && network->others && network->others->labels.contains("raft"));
+}
+
 // `servers` is the experiment without any other node.
 Names Inexpressible(const Fault& fault, const Experiment& servers) {
   Names out;
   const Lacking lacking{out};
-  const TargetSet& targets =
-      std::visit([](auto& b) -> const TargetSet& { return b.targets; }, fault.body);
   const auto* network = std::get_if<NetworkChaos>(&fault.body);
   lacking.If(fault.trigger.kind == Trigger::Kind::kAfter, "the trigger after");
-  lacking.If(targets.labels.contains("raft"), "the label raft");
   lacking.If(fault.strength.contains("truncate") || fault.strength.contains("driftPpm"),
              "this strength");
   std::visit(lacking, fault.body);
@@ -77,7 +83,7 @@ Names Inexpressible(const Fault& fault, const Experiment& servers) {
     return !CanSelect({.nodes = {link.from}}, servers) || !CanSelect({.nodes = {link.to}}, servers);
   };
   lacking.If(
-      !CanSelect(targets, servers) ||
+      !CanSelect(TargetsOf(fault), servers) ||
           (network != nullptr && ((network->others && !CanSelect(*network->others, servers)) ||
                                   std::ranges::any_of(network->links, outside))),
       "nodes other than servers, which the Helm chart does not have");
@@ -97,13 +103,23 @@ class WorkflowWriter {
       : experiment_(experiment), options_(options) {}
 
   void Add(const Injection& injection) {
-    if (!ConcernsLinks(injection.kind)) return AddStep(injection, injection.targets, {});
-    // One step for each group of senders with the same receivers.
-    std::map<std::string, Names> receivers;
-    for (const Link& link : injection.links) receivers[link.from].push_back(link.to);
-    std::map<Names, Names> senders;
-    for (const auto& [from, to] : receivers) senders[to].push_back(from);
-    for (const auto& [to, from] : senders) AddStep(injection, from, to);
+    if (!ConcernsLinks(injection.kind)) return AddStep(injection, injection.targets);
+    // The links of one node after the other, those of the targets first.
+    std::set<Link> left(injection.links.begin(), injection.links.end());
+    Names nodes = injection.targets;
+    for (const Link& link : left) nodes.push_back(link.from);
+    for (const std::string& node : nodes) {
+      Names to;
+      Names from;
+      std::erase_if(left, [&](const Link& link) {
+        if (link.from == node) to.push_back(link.to);
+        if (link.to == node) from.push_back(link.from);
+        return link.from == node || link.to == node;
+      });
+      if (!to.empty())
+        AddStep(injection, {node}, to, to == from ? Direction::kBoth : Direction::kTo);
+      if (!from.empty() && to != from) AddStep(injection, {node}, from, Direction::kFrom);
+    }
   }
 
   size_t steps() const { return starts_.size(); }
@@ -118,8 +134,7 @@ class WorkflowWriter {
                              .Add("name", Text(SafeName(experiment_.name)))
                              .Add("namespace", Text(options_.kubernetes_namespace)));
     root.Add("spec", YamlNode::Map().Add("entry", Text("entry")).Add("templates", templates));
-    return absl::StrCat("# The faults of the Konsul experiment ", SafeName(experiment_.name),
-                        " with seed ", options_.seed, ".\n", FormatYaml(root));
+    return FormatYaml(root);
   }
 
  private:
@@ -152,12 +167,13 @@ class WorkflowWriter {
     return name;
   }
 
-  void AddStep(const Injection& injection, const Names& targets, const Names& receivers) {
+  void AddStep(const Injection& injection, const Names& targets, const Names& others = {},
+               Direction direction = Direction::kTo) {
     Fault fault{.body = injection.body};
     std::visit([](auto& body) { body.targets = {.mode = Mode::kAll}; }, fault.body);
     auto* network = std::get_if<NetworkChaos>(&fault.body);
     if (network != nullptr) {
-      network->direction = Direction::kTo;
+      network->direction = direction;
       network->others = TargetSet{.mode = Mode::kAll};
     }
     // A whole fault, so that defaults are left out. Konsul's own keys stay beside the body.
@@ -168,7 +184,7 @@ class WorkflowWriter {
     const std::string type = written.TextOf("type");
     YamlNode body = *written.Find(BodyKey(type));
     Set(body, "selector", Selector(targets));
-    if (network != nullptr) Set(*body.Find("target"), "selector", Selector(receivers));
+    if (network != nullptr) Set(*body.Find("target"), "selector", Selector(others));
     const Duration lasts = std::min(injection.lasts, experiment_.duration - injection.at);
     std::visit([&](const auto& each) { Complete(each, lasts, body); }, fault.body);
 
@@ -273,7 +289,17 @@ absl::StatusOr<Exported> ExportToChaosMesh(const Experiment& experiment,
         absl::StrCat("seed ", options.seed, " injects no fault, so there is nothing to export");
     return absl::InvalidArgumentError(absl::StrJoin(out.notes, "\n"));
   }
-  out.yaml = writer.Finish();
+  absl::StrAppend(&out.yaml, "# The faults of the Konsul experiment ", SafeName(experiment.name),
+                  " with seed ", options.seed, ".\n");
+  if (std::ranges::any_of(experiment.faults, &FollowsLeader) ||
+      experiment.blast_radius.protect.contains("raft")) {
+    out.notes.emplace_back(
+        "Chaos Mesh cannot select by the label raft, so pod 0 is assumed to lead; transfer "
+        "leadership to it first");
+    absl::StrAppend(
+        &out.yaml, "# Assumes that pod 0 leads. After an election, faults may hit another role.\n");
+  }
+  out.yaml += writer.Finish();
   return out;
 }
 

@@ -38,7 +38,12 @@ class Rewriter {
       : name_(name), spec_(spec), context_(context) {}
 
   void Common() {
+    // Kubernetes reads an empty string as an absent key.
+    std::erase_if(spec_.entries,
+                  [](auto& entry) { return entry.value.quoted && entry.value.text.empty(); });
     for (const char* key : {"containerNames", "containerName", "remoteCluster"}) Drop(spec_, key);
+    DropUnusedValue(spec_);
+    if (YamlNode* target = spec_.Find("target")) DropUnusedValue(*target);
   }
 
   void operator()(const NetworkChaos&) {
@@ -80,10 +85,7 @@ class Rewriter {
     const std::string action = spec_.TextOf("action");
     if (action != "fault") Drop(spec_, "errno");
     if (action != "latency") Drop(spec_, "delay");
-    if (action == "attrOverride" || action == "mistake") {
-      spec_.Take("attr");
-      spec_.Take("mistake");
-    }
+    for (const char* key : {"attr", "mistake"}) Drop(spec_, key);
     YamlNode* error = spec_.Find("errno");
     if (error != nullptr && error->text != "5" && error->text != "28" && !error->text.empty() &&
         std::ranges::all_of(error->text, [](unsigned char c) { return absl::ascii_isdigit(c); })) {
@@ -111,8 +113,10 @@ class Rewriter {
 
   void operator()(const StressChaos&) {
     YamlNode* stressors = spec_.Find("stressors");
-    YamlNode* memory = stressors == nullptr ? nullptr : stressors->Find("memory");
-    if (memory != nullptr) Drop(*memory, "oomScoreAdj");
+    if (stressors == nullptr) return;
+    for (YamlEntry& stressor : stressors->entries) {
+      for (const char* key : {"options", "oomScoreAdj"}) Drop(stressor.value, key);
+    }
   }
 
   void operator()(const ProcessChaos&) {}
@@ -122,6 +126,10 @@ class Rewriter {
 
   void Drop(YamlNode& map, const char* key) {
     if (map.Take(key).has_value()) Note(absl::StrCat(key, " has no effect here"));
+  }
+
+  void DropUnusedValue(YamlNode& set) {
+    if (set.TextOf("mode") == "one" || set.TextOf("mode") == "all") Drop(set, "value");
   }
 
   // Only the Helm chart's volume has Konsul's file names.
@@ -168,6 +176,18 @@ YamlNode TakeSelector(YamlNode* map) {
   return std::exchange(*selector, YamlNode::Map());
 }
 
+// "All servers, towards one" has the same links as "one, from all servers". The blast radius counts
+// the selected nodes, so only the second form shows that one server is affected.
+void TurnToSingleTarget(NetworkChaos& network) {
+  const auto single = [](const TargetSet& set) {
+    return set.mode == Mode::kOne || set.nodes.size() == 1;
+  };
+  if (single(network.targets) || !single(*network.others)) return;
+  std::swap(network.targets, *network.others);
+  if (network.direction == Direction::kBoth) return;
+  network.direction = network.direction == Direction::kTo ? Direction::kFrom : Direction::kTo;
+}
+
 }  // namespace
 
 bool IsMeshFault(const std::string& kind) { return Bodies().contains(kind); }
@@ -175,6 +195,14 @@ bool IsMeshFault(const std::string& kind) { return Bodies().contains(kind); }
 Fault ReadMeshFault(const std::string& kind, const std::string& name, YamlNode spec,
                     const std::string& path, MeshContext& context) {
   Fault fault{.name = name, .body = Bodies().at(kind)};
+  const std::string action = spec.TextOf("action");
+  if (std::holds_alternative<IoChaos>(fault.body) && !action.empty() && action != "fault" &&
+      action != "latency") {
+    context.problems.Add(*spec.Find("action"),
+                         absl::StrCat("the IOChaos action ", action,
+                                      " cannot be run by Konsul; it runs fault and latency"));
+    return fault;
+  }
   Rewriter rewriter(name, spec, context);
   rewriter.Common();
   std::visit(rewriter, fault.body);
@@ -192,9 +220,10 @@ Fault ReadMeshFault(const std::string& kind, const std::string& name, YamlNode s
   if (network != nullptr && network->others.has_value()) {
     ReadMeshSelector(other_selector, path + ".target.selector", name + ": target", context,
                      *network->others);
+    TurnToSingleTarget(*network);
   }
   auto* pod = std::get_if<PodChaos>(&fault.body);
-  if (pod != nullptr && spec.TextOf("action") == "pod-failure" && pod->restart_after.has_value()) {
+  if (pod != nullptr && action == "pod-failure" && pod->restart_after.has_value()) {
     fault.duration = pod->restart_after->low;
     pod->restart_after.reset();
   }

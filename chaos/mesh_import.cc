@@ -260,6 +260,7 @@ class Importer {
     MapReader map(&node, path, context_.problems);
     std::string name;
     map.Word("name", name);
+    map.Ignore("abortWithStatusCheck");
     std::optional<Duration> deadline;
     map.Optional("deadline", deadline, [&](Duration& d) { map.Time("deadline", d, Duration(1)); });
     const std::string type = node.TextOf("templateType");

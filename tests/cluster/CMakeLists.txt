@@ -3,7 +3,7 @@ if(KONSUL_TESTS AND TARGET konsul)
   # One for each feature.
   konsul_script_tests(cluster SMOKE acl acl_matrix agent autopilot basics blocking cli configuration datacenters discovery
                       divergence dns forwarding gossip lock operations_page released secure snapshot stream stress
-                      tls_checks)
+                      tls_checks chaos_schema)
   set_tests_properties(cluster.upgrade PROPERTIES LABELS upgrades)
   set_tests_properties(cluster.gossip cluster.divergence PROPERTIES COST 40)
   set_tests_properties(cluster.tls cluster.dr cluster.federation cluster.replication PROPERTIES COST 180)
