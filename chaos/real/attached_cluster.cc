@@ -59,10 +59,13 @@ absl::StatusOr<Found> Discover(AgentNetwork& network, const env::Endpoint& http)
         absl::StrCat(http.ToString(), " has the active fault ", active[0],
                      "; wait until the other run has ended or its lease has expired"));
   }
-  // Changes nothing, but needs the permission to inject.
-  const absl::Status allowed =
-      api.Call("DELETE", absl::StrCat(kFaultsPath, "/permission-check")).status();
-  if (!absl::IsNotFound(allowed)) KONSUL_RETURN_IF_ERROR(allowed);
+  // Neither exists, so this only checks the permissions.
+  for (const std::string& path : {absl::StrCat(kFaultsPath, "/permission-check"),
+                                  "/v1/kv/" + KeyPrefix("permission-check")}) {
+    const absl::Status status = api.Call("DELETE", path).status();
+    if (absl::IsPermissionDenied(status)) return status;
+  }
+
   KONSUL_ASSIGN_OR_RETURN(const json::value self, api.Call("GET", "/v1/agent/self"));
   Found found{.http = http,
               .node = TextAt(self, "/Config/NodeName"),

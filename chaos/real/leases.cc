@@ -1,5 +1,6 @@
 #include "chaos/real/leases.h"
 
+#include <algorithm>
 #include <boost/json/serialize.hpp>
 
 #include "absl/strings/str_cat.h"
@@ -11,6 +12,7 @@ namespace {
 
 // An agent that was restarted has forgotten its faults.
 constexpr Duration kRetryInterval = 100ms;
+constexpr Duration kFirstRenewal = 25ms;
 constexpr Duration kRenewalIntervalMax = 500ms;
 
 }  // namespace
@@ -32,6 +34,8 @@ class Leases::Holder {
 
   void Run() {
     Instant expires = env_.clock.Now();
+    // Early renewals fetch the count before another fault can restart the agent.
+    Duration interval = kFirstRenewal;
     // At least once, however short the fault is.
     do {
       const absl::Status status = Put();
@@ -41,7 +45,8 @@ class Leases::Holder {
       armed_ |= status.ok();
       if (status.ok() || api_.maybe_sent()) expires = env_.After(deadman_);
       if (fault_.once && (status.ok() || api_.maybe_sent())) break;
-      Wait(status.ok() ? std::min(deadman_ / 4, kRenewalIntervalMax) : kRetryInterval);
+      Wait(status.ok() ? interval : kRetryInterval);
+      interval = std::min({2 * interval, deadman_ / 4, kRenewalIntervalMax});
     } while (active());
     while (active()) Wait(1h);
     while (!Remove() && env_.clock.Now() < expires && env_.Sleep(kRetryInterval).ok()) {

@@ -90,15 +90,17 @@ absl::Status Run(const Experiment& experiment, const Options& given,
     ready = absl::FailedPreconditionError(
         absl::StrCat("cannot create ", options.directory, "/logs: ", error.message()));
   }
-  return InChild(ready.ok() && !Attaches(experiment), [&] {
+  const absl::Status status = InChild(ready.ok() && !Attaches(experiment), [&] {
     return finish(ready.ok() ? RunHere(experiment, options) : Failure(options, ready));
   });
+  // The mount point remains if the child was killed.
+  rmdir((options.directory + kDataDirectory).c_str());
+  return status;
 }
 
 absl::Status Recover(const std::string& directory,
                      const std::function<void(const std::string&)>& progress) {
-  // The empty mount point of a started cluster whose runner was killed. It stays while it is in
-  // use.
+  // The empty mount point of a started cluster whose runner was killed.
   rmdir((directory + kDataDirectory).c_str());
   return InChild(/*isolate=*/false, [&] {
     absl::Status status;

@@ -221,7 +221,7 @@ class StartedCluster final : public Target {
       host.disk_fault = injection.fault_number;
     }
     if (kind == Kind::kIoFill) {
-      effect.unit = "failures for lack of space";
+      effect.unit = "errors for lack of space";
       return host.fills++ == 0 ? Fill(host) : absl::OkStatus();
     }
     if (!InjectedFromOutside(kind)) return absl::OkStatus();
@@ -274,7 +274,9 @@ class StartedCluster final : public Target {
     log.seekg(static_cast<std::streamoff>(host.log_before_fill));
     for (std::string line; std::getline(log, line);) {
       effect.count +=
-          absl::StrContains(line, "space") || absl::StrContains(line, "disk is full") ? 1 : 0;
+          absl::StrContains(line, "No space left") || absl::StrContains(line, "disk is nearly full")
+              ? 1
+              : 0;
     }
     return ResizeMemoryDisk(host.data, experiment_.defaults.disk_size);
   }

@@ -75,7 +75,7 @@ class ChaosTest(ClusterTest):
         self.assertEqual(code, EXIT_CODES[verdict], self.output.read_text())
         result = json.loads((self.results / "result.json").read_text())
         self.assertEqual(result["verdict"], verdict)
-        self.assertRegex(result["reason"], reason)
+        self.assertRegex(result["reason"], reason or ".*")
         return result
 
     def check(self, experiment, verdict, reason="", *flags, **options):

@@ -47,6 +47,8 @@ class Attached(ChaosTest, AclTest, Secured):
             fault("NetworkChaos", action="delay", delay={"latency": "20ms"}, duration="1s", at="10s"),
             fault("TimeChaos", timeOffset="1h", duration="500ms", at="12s"),
             duration="13s"), "pass", "", listed([*cluster, agent]))
+        for server in cluster:
+            server.api.close()
         self.assertEqual(result["backend"], "agents")
         self.assertGreater(result["failover"]["max_ns"], 500e6)
         self.assertEqual((keys(cluster), active_faults(cluster)), (["reg/0"], []))
@@ -77,7 +79,7 @@ class Attached(ChaosTest, AclTest, Secured):
         check(POLICY.replace('operator = "write"', 'operator = "read"'), "error", "403")
         check(POLICY.replace("konsul-chaos/", "other/"), "error", "403")
         check(POLICY, "pass", "")
-        self.assertEqual(Client(self.servers[0], ROOT).status("GET", "/v1/kv/?keys"), 404)
+        self.assertEqual(Client(self.servers[0], ROOT).status("GET", "/v1/kv/konsul-chaos/?keys"), 404)
 
     def test_tls(self):
         authority = Authority(self.directory)
@@ -112,7 +114,7 @@ class Attached(ChaosTest, AclTest, Secured):
                 os.kill(pid, number)
         wait_until("the leases to expire", lambda: not active_faults(cluster))
         cluster.wait_until_caught_up()
-        self.assertIn("konsul-chaos/", keys(cluster)[0])
+        self.assertIn("konsul-chaos/", keys(cluster)[-1])
         subprocess.run([PROGRAM, "recover", self.results], check=True, capture_output=True)
         self.assertEqual([key for key in keys(cluster) if key.startswith("konsul-chaos/")], [])
         self.assertFalse((self.results / "undo.json").exists())

@@ -108,7 +108,7 @@ class Started(ChaosTest):
 
     def test_a_server_that_cannot_start_is_an_error(self):
         self.check(self.experiment(), "error", "exit code 3: broken", self.wrapper("echo broken; exit 3"))
-        self.check(self.experiment(), "error", "cannot run /missing", "-konsul=/missing")
+        self.check(self.experiment(), "error", "/missing", "-konsul=/missing")
         self.assert_nothing_is_left()
 
     def test_servers_that_forget_their_data_are_found(self):

@@ -87,6 +87,7 @@ function start() {
   if (calls.count) chip($("kinds"), "forwarded", "call", true, toggleIn(view.hidden, "forwarded"));
   if (transfers.length) chip($("kinds"), "snapshot", "snapshot", true, toggleIn(view.hidden, "snapshot"));
   chip($("kinds"), "only lost", "lost", false, on => { view.onlyLost = on; }, "chip only");
+  if (real) $("kinds").style.display = "none";
   for (const s of servers) chip($("nodes"), s.name, "", true, toggleIn(view.hiddenNodes, s.number));
   $("term").oninput = () => {
     const found = /^\s*(\d+)\s*(?:-\s*(\d+)?)?\s*$/.exec($("term").value);
