@@ -10,7 +10,7 @@
 set -u
 cd "$(dirname "$0")/.." || exit 1
 quick="lint unit seeds corpora smoke"
-full="$quick cluster timing conformance clients upgrades packages search determinism mutants fuzz asan tsan"
+full="$quick cluster netem timing conformance clients upgrades packages search determinism mutants fuzz asan tsan"
 PATH=$PWD/build/tools/bin:$PATH:/usr/sbin:/sbin
 jobs=$(nproc)
 logs=build/test-logs
@@ -128,6 +128,12 @@ phase_smoke() { jobs=$((2 * jobs)) labelled smoke; }
 phase_cluster() {
   must .ci/install-tools cluster
   labelled cluster
+}
+
+phase_netem() {
+  must .ci/install-tools netem
+  build release chaos_real_test konsul konsul-chaos
+  counted netem tests/netem/guest.sh build/release leader-partition packet-loss network-latency
 }
 
 phase_timing() {
