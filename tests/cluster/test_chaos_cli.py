@@ -83,8 +83,8 @@ class Commands(ChaosTest):
     def test_plan_writes_nothing_and_exports(self):
         file = self.experiment()
         self.assertRegex(self.chaos("plan", file).stdout, r"0\.5.*kill")
-        self.assertIn("cannot express", self.chaos("plan", file, "-format=chaos-mesh", code=2).stderr)
-        exported = self.chaos("plan", "bridge-partition", "-format=chaos-mesh", "-namespace=staging").stdout
+        self.assertIn("cannot express", self.chaos("plan", "disk-full", "-format=chaos-mesh", code=2).stderr)
+        exported = self.chaos("plan", file, "-format=chaos-mesh", "-namespace=staging").stdout
         self.assertRegex(exported, r"kind: Workflow(?s:.*)staging")
         self.assertEqual(sorted(os.listdir(self.home)), ["scratch", file])
 
@@ -200,6 +200,15 @@ class Cleanup(ChaosTest):
         self.assertIn("marked as aborted", self.chaos("recover", "out").stdout)
         self.assertEqual(self.stored()[0]["verdict"], "aborted")
         self.assertEqual(self.chaos("recover", "out").stdout, "Nothing to recover.\n")
+
+    def test_kill_while_shrinking_keeps_the_verdict(self):
+        file = self.experiment(duration="30s", invariants=[INSTANT], outputs={"onFailure": {"shrink": True}})
+        process = self.start("run", file)
+        wait_until("the shrinker's own children", lambda: list(self.scratch.glob("*/*/*/1")))
+        process.kill()
+        process.wait()
+        self.assert_clean()
+        self.assertEqual([(each["verdict"], each["files"]) for each in self.stored()], [("fail", FILES)])
 
     def test_crash_of_a_worker_is_a_verdict(self):
         for number, code, verdict in ((signal.SIGSEGV, 1, "fail"), (signal.SIGKILL, 2, "error")):
