@@ -201,7 +201,7 @@ api::Rows ConnectedTo(absl::string_view name, std::optional<std::vector<std::str
                        const api::FrozenTables& tables, absl::string_view, absl::string_view value,
                        record::JsonWriter& json) -> absl::Status {
             KONSUL_ASSIGN_OR_RETURN(Service service, record::Decode<Service>(value));
-            if (ConnectedName(service) != name) return absl::OkStatus();
+            if (!absl::EqualsIgnoreCase(ConnectedName(service), name)) return absl::OkStatus();
             return WithNode(tables, std::move(service), write, json);
           },
           .visible = &IsServiceRowVisible,

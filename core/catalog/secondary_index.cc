@@ -2,6 +2,7 @@
 
 #include <iterator>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
 #include "core/base/hash.h"
 #include "core/base/status.h"
@@ -18,8 +19,8 @@ using state::Table;
 
 uint64_t HashOf(By by, absl::string_view text) {
   const auto seed = static_cast<uint64_t>(by);
-  return by == By::kNodeId ? HashContent(absl::AsciiStrToLower(text), seed)
-                           : HashContent(text, seed);
+  const bool is_name = absl::c_linear_search(std::array{By::kNodeId, By::kConnectedName}, by);
+  return is_name ? HashContent(absl::AsciiStrToLower(text), seed) : HashContent(text, seed);
 }
 
 }  // namespace

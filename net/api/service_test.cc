@@ -108,6 +108,7 @@ TEST_F(ServiceRoutesTest, InstancesThatLeadToAServiceInAMesh) {
     const auto ids = [&](absl::string_view rest) { return Ids(absl::StrCat(list, rest)); };
     EXPECT_EQ(ids("web"), "sidecar");
     EXPECT_EQ(ids("own"), "own");
+    EXPECT_EQ(ids("WEB"), "sidecar");
     const bool catalog = absl::StrContains(list, "catalog");
     const std::string filter = catalog ? "?filter=ServiceConnect" : "?filter=Service.Connect";
     EXPECT_EQ(ids("own" + filter + ".Native==true"), "own");
