@@ -121,6 +121,8 @@ const std::vector<flags::Flag>& ShrinkFlags() {
       {"o", Kind::kString, "FILE", "Output experiment file. Default: min.yaml."},
       {"for", Kind::kString, "DURATION",
        "Time limit; the output states whether it is minimal. Default: 10m."},
+      {"memory", Kind::kString, "SIZE",
+       "Memory limit of each attempt; one that exceeds it is discarded. Default: 1GiB."},
       {"seed", Kind::kString, "N", "Seed of the scenario to shrink."},
       {"jobs", Kind::kString, "N", "Parallel processes. Default: one per CPU."},
       {"mutant", Kind::kString, "NAME",

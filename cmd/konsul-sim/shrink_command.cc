@@ -226,6 +226,14 @@ int ShrinkCommand(const flags::Parsed& parsed) {
         absl::StrCat("--for must be a duration such as \"2m\", not \"", parsed.Get("for"), "\"")));
   }
   trials.SetDeadline(begin + *lasts);
+  if (parsed.Has("memory")) {
+    const absl::StatusOr<uint64_t> bytes = chaos::ParseSize(parsed.Get("memory"));
+    if (!bytes.ok() || *bytes == 0) {
+      return Usage(absl::InvalidArgumentError(absl::StrCat(
+          "--memory must be a size such as \"512MiB\", not \"", parsed.Get("memory"), "\"")));
+    }
+    trials.SetMemoryLimit(*bytes);
+  }
   const absl::StatusOr<chaos::Experiment> all = Explicit(first_run, trials);
   if (!all.ok()) return Usage(all.status());
   const bool tty = isatty(STDERR_FILENO) != 0;

@@ -2,6 +2,7 @@
 
 #include <poll.h>
 #include <signal.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -9,6 +10,8 @@
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
+#include <fstream>
+#include <new>
 #include <system_error>
 #include <utility>
 
@@ -49,10 +52,23 @@ Outcome Understand(const std::string& text) {
   return out;
 }
 
+// Relative to the present size, which under a sanitizer includes terabytes of shadow memory.
+void LimitMemory(uint64_t bytes) {
+  uint64_t pages = 0;
+  std::ifstream sizes("/proc/self/statm");
+  for (int field = 0; field < 6; ++field) sizes >> pages;  // the sixth is data and stack
+  rlimit limit{};
+  getrlimit(RLIMIT_DATA, &limit);
+  limit.rlim_cur = std::min<rlim_t>(limit.rlim_cur, pages * getpagesize() + bytes);
+  setrlimit(RLIMIT_DATA, &limit);
+  std::set_new_handler([] { _exit(kExitUsage); });
+}
+
 }  // namespace
 
 void Trials::Child(const chaos::Experiment& experiment, int pipe) const {
   if (!ActivateMutant(mutant_).ok()) _exit(kExitUsage);
+  LimitMemory(memory_bytes_);
   {
     Scratch scratch(scratch_);
     cluster::RunOptions options;
@@ -99,6 +115,8 @@ void Trials::Wait(const std::vector<Running>& running, std::vector<size_t>& read
 const Outcome& Trials::Finish(const Running& running) {
   close(running.pipe);
   waitpid(running.pid, nullptr, 0);
+  std::error_code error;  // a process that died has left its tables
+  std::filesystem::remove_all(absl::StrCat(scratch_, "/", running.pid), error);
   ++done_;
   if (after) after();
   return known_[running.key] = Understand(running.said);

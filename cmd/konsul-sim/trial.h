@@ -47,6 +47,8 @@ class Trials {
   bool out_of_time() const {
     return deadline_.has_value() && std::chrono::steady_clock::now() >= *deadline_;
   }
+  // A run that needs more than this, beyond what the caller has, ends without a finding.
+  void SetMemoryLimit(uint64_t bytes) { memory_bytes_ = bytes; }
   // After each; for a progress line.
   std::function<void()> after;
 
@@ -73,6 +75,7 @@ class Trials {
   const std::string mutant_;
   const std::string scratch_;
   const uint64_t jobs_;
+  uint64_t memory_bytes_ = 1 << 30;
   uint64_t done_ = 0;
   uint64_t asked_ = 0;
   std::map<Hash128, Outcome> known_;  // by the experiment's text

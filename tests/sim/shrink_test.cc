@@ -79,6 +79,18 @@ class ShrinkTest : public ::testing::Test {
   const std::string scratch_;
 };
 
+TEST_F(ShrinkTest, AnAttemptBeyondTheMemoryLimitIsDiscarded) {
+  chaos::Experiment large = Parse(kDark);
+  large.workloads[0].type = chaos::Workload::Type::kKv;
+  large.workloads[0].value_size = {256 << 10, 256 << 10};
+  const std::vector<Candidate> candidates = {[&] { return large; }};
+  EXPECT_EQ(Trials("", scratch_, 1).All(candidates)[0].oracle, "liveness");
+  Trials limited("", scratch_, 1);
+  limited.SetMemoryLimit(32 << 20);
+  EXPECT_NE(limited.All(candidates)[0].oracle, "liveness");
+  EXPECT_TRUE(std::filesystem::is_empty(scratch_));
+}
+
 TEST_F(ShrinkTest, WhatIsPlantedIsWhatIsLeft) {
   const chaos::Experiment start = Failing(kDark);
   EXPECT_GT(SizeOf(start).faults, 5u);
