@@ -186,6 +186,8 @@ phase_mutants() {
   counted mutants tests/sim/mutants.sh build/mutants/bin/konsul-sim
   counted nondeterminism tests/sim/nondeterminism.sh build/mutants/bin/konsul-sim
   counted planted tests/planted.sh build/mutants
+  build release konsul-sim
+  counted targeted python3 -B tests/mutation/targeted.py --jobs "$jobs"
 }
 
 phase_fuzz() {

@@ -56,6 +56,12 @@ class Costs final : public ServerOracle {
     if (memory.bytes > memory.bytes_max) Report(server, what, memory);
   }
 
+  // Reported as "state-digest": see sim/cluster/measured_tables.h.
+  void OnPartialCommit(const std::string& server) {
+    findings_.Report("state-digest",
+                     server + " committed rows without the applied index and digest");
+  }
+
  private:
   void Report(const std::string& server, const Turn& turn);
   void Report(const std::string& server, const char* what, const ClientMemory& memory);

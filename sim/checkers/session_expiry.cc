@@ -14,6 +14,11 @@ void SessionExpiry::OnGone(const std::string& id, Duration told) {
                    " s was acknowledged, and its TTL is ", ToSeconds(lease.ttl), " s"));
 }
 
+void SessionExpiry::OnLeader(Duration now, Duration doubt) {
+  leaderless_ += std::max(now - led_ - doubt, Duration::zero());
+  led_ = now;
+}
+
 void SessionExpiry::OnAppend(Duration now, absl::Span<const raft::Entry> entries) {
   for (const raft::Entry& entry : entries) {
     if (entry.kind != raft::EntryKind::kCommand) continue;
@@ -34,12 +39,14 @@ void SessionExpiry::OnProposal(Duration now, uint64_t index, const session::Expi
                                     " for its renewal ", each.renewed, ", which never was"));
       continue;
     }
-    if (now - renewed->second >= session->second.ttl) continue;
+    const Duration leaderless = leaderless_ - renewed->second.leaderless;
+    if (now - renewed->second.at - leaderless >= session->second.ttl) continue;
     findings_.Report("session-expiry",
                      absl::StrCat("entry ", index, " of ", ToSeconds(now), " s is to end session ",
                                   each.id, ", which was renewed by entry ", each.renewed, " at ",
-                                  ToSeconds(renewed->second), " s and has a TTL of ",
-                                  ToSeconds(session->second.ttl), " s"));
+                                  ToSeconds(renewed->second.at), " s and has a TTL of ",
+                                  ToSeconds(session->second.ttl), " s; for ", ToSeconds(leaderless),
+                                  " s there was no leader"));
   }
 }
 
@@ -53,10 +60,11 @@ void SessionExpiry::OnCommit(Duration now, absl::Span<const raft::Entry> entries
     if (state::DecodeCommand(*entry.payload, create)) {
       Session& session = sessions_[create.session.id];
       session.ttl = create.session.ttl;
-      session.renewed[entry.index.value] = now;
+      session.renewed[entry.index.value] = {now, leaderless_};
     } else if (state::DecodeCommand(*entry.payload, renew)) {
       const auto session = sessions_.find(renew.id);
-      if (session != sessions_.end()) session->second.renewed[entry.index.value] = now;
+      if (session != sessions_.end())
+        session->second.renewed[entry.index.value] = {now, leaderless_};
     }
   }
 }

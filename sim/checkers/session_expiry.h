@@ -3,7 +3,7 @@
 //   clients  nobody is told that a session is gone less than its TTL after the sending of its last
 //            acknowledged renewal (leases.h)
 //   log      no leader proposes to end a session less than its TTL after the renewal that it means
-//            was committed
+//            was committed, not counting the time in which no server can have known a leader
 //   end      once all is well, what nobody renews ends within a bound, however often the leaders
 //            change; the workload sees to that (sim/workloads/lock_workload.cc)
 //
@@ -40,12 +40,19 @@ class SessionExpiry {
   void OnAppend(Duration now, absl::Span<const raft::Entry> entries);
   void OnCommit(Duration now, absl::Span<const raft::Entry> entries);
 
+  // A server acts as a leader, or has a message from one. For `doubt` after that, it may still
+  // count on that leader.
+  void OnLeader(Duration now, Duration doubt);
+
   uint64_t expiries() const { return expiries_; }  // proposed
 
  private:
+  struct Moment {
+    Duration at, leaderless;
+  };
   struct Session {
     Duration ttl{};
-    std::map<uint64_t, Duration> renewed;  // when committed, by index
+    std::map<uint64_t, Moment> renewed;  // when committed, by index
   };
   void OnProposal(Duration now, uint64_t index, const session::Expire& expire);
 
@@ -53,6 +60,7 @@ class SessionExpiry {
   Findings& findings_;
   std::map<std::string, Session, std::less<>> sessions_;  // by id
   Index committed_;
+  Duration led_{}, leaderless_{};  // when OnLeader was last called; the sum of its gaps
   uint64_t expiries_ = 0;
 };
 

@@ -41,6 +41,18 @@ TEST_F(SessionExpiryTest, AClientIsNotToldThatALivingSessionIsGone) {
   EXPECT_THAT(Found(), HasSubstr("first was told at 14 s"));
 }
 
+TEST_F(SessionExpiryTest, TimeWithoutALeaderDoesNotCount) {
+  session::Create create;
+  create.session.id = kId;
+  create.session.ttl = 10s;
+  oracle_.OnCommit(0s, Entry(1, create));
+  oracle_.OnLeader(5s, 1s);
+  oracle_.OnAppend(14s, Entry(2, Expiry(1)));
+  EXPECT_EQ(Found(), "");
+  oracle_.OnAppend(13s, Entry(2, Expiry(1)));
+  EXPECT_THAT(Found(), HasSubstr("for 4 s there was no leader"));
+}
+
 TEST_F(SessionExpiryTest, WhoEndsItIsToldSo) {
   leases_.OnCreated(kId, {.client = "first", .ttl = 10s});
   leases_.OnGivenUp(kId);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/status.h"
+#include "core/state/meta.h"
 
 namespace konsul::cluster {
 namespace {
@@ -37,17 +38,30 @@ class MeasuredTxn : public Base {
 
 class MeasuredWriteTxn final : public MeasuredTxn<state::WriteTxn> {
  public:
-  using MeasuredTxn::MeasuredTxn;
+  MeasuredWriteTxn(std::unique_ptr<state::WriteTxn> txn, const OnRow& on_row,
+                   const OnPartialCommit& on_partial)
+      : MeasuredTxn(std::move(txn), on_row), on_partial_(on_partial) {}
 
   absl::Status Put(Table table, absl::string_view key, absl::string_view value) override {
     on_row_(value.size());
+    changed_ = true;
+    applied_ |= table == Table::kMeta && key == state::kMetaApplied;
+    digest_ |= table == Table::kMeta && key == state::kMetaDigest;
     return txn_->Put(table, key, value);
   }
   absl::Status Delete(Table table, absl::string_view key) override {
     on_row_(0);
+    changed_ = true;
     return txn_->Delete(table, key);
   }
-  absl::Status Commit() override { return txn_->Commit(); }
+  absl::Status Commit() override {
+    if (changed_ && !(applied_ && digest_)) on_partial_();
+    return txn_->Commit();
+  }
+
+ private:
+  const OnPartialCommit& on_partial_;
+  bool changed_ = false, applied_ = false, digest_ = false;
 };
 
 class MeasuredReplacement final : public state::Replacement {
@@ -68,8 +82,8 @@ class MeasuredReplacement final : public state::Replacement {
 
 class MeasuredTables final : public state::TableStore {
  public:
-  MeasuredTables(state::TableStore& tables, OnRow on_row)
-      : tables_(tables), on_row_(std::move(on_row)) {}
+  MeasuredTables(state::TableStore& tables, OnRow on_row, OnPartialCommit on_partial)
+      : tables_(tables), on_row_(std::move(on_row)), on_partial_(std::move(on_partial)) {}
 
   std::unique_ptr<state::ReadTxn> Read() override {
     return std::make_unique<MeasuredTxn<state::ReadTxn>>(tables_.Read(), on_row_);
@@ -79,7 +93,7 @@ class MeasuredTables final : public state::TableStore {
   }
   uint64_t CountRows(state::Table table) override { return tables_.CountRows(table); }
   std::unique_ptr<state::WriteTxn> Write() override {
-    return std::make_unique<MeasuredWriteTxn>(tables_.Write(), on_row_);
+    return std::make_unique<MeasuredWriteTxn>(tables_.Write(), on_row_, on_partial_);
   }
   absl::StatusOr<std::unique_ptr<state::Replacement>> Replace() override {
     KONSUL_ASSIGN_OR_RETURN(auto replacement, tables_.Replace());
@@ -89,12 +103,14 @@ class MeasuredTables final : public state::TableStore {
  private:
   state::TableStore& tables_;
   const OnRow on_row_;
+  const OnPartialCommit on_partial_;
 };
 
 }  // namespace
 
-std::unique_ptr<state::TableStore> Measured(state::TableStore& tables, OnRow on_row) {
-  return std::make_unique<MeasuredTables>(tables, std::move(on_row));
+std::unique_ptr<state::TableStore> Measured(state::TableStore& tables, OnRow on_row,
+                                            OnPartialCommit on_partial) {
+  return std::make_unique<MeasuredTables>(tables, std::move(on_row), std::move(on_partial));
 }
 
 }  // namespace konsul::cluster

@@ -13,8 +13,14 @@ namespace konsul::cluster {
 // A row was looked at or is changed; one that is missing or deleted has no value.
 using OnRow = std::function<void(size_t value_bytes)>;
 
+// A transaction has committed rows without the index and digest up to which the log is applied. A
+// crash just then, which the simulator cannot inject because nothing suspends, would leave tables
+// that do not match that index.
+using OnPartialCommit = std::function<void()>;
+
 // `tables` outlives what is returned.
-std::unique_ptr<state::TableStore> Measured(state::TableStore& tables, OnRow on_row);
+std::unique_ptr<state::TableStore> Measured(state::TableStore& tables, OnRow on_row,
+                                            OnPartialCommit on_partial);
 
 }  // namespace konsul::cluster
 

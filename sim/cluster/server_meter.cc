@@ -16,9 +16,12 @@ constexpr size_t kAnswerBytes = 1 << 20;
 
 std::unique_ptr<state::TableStore> ServerMeter::Around(state::TableStore& tables,
                                                        const fiber::Scheduler& scheduler) {
-  return Measured(tables, [this, &scheduler](size_t value_bytes) {
-    if (node_ != nullptr) OnRow(scheduler, value_bytes);
-  });
+  return Measured(
+      tables,
+      [this, &scheduler](size_t value_bytes) {
+        if (node_ != nullptr) OnRow(scheduler, value_bytes);
+      },
+      [this] { oracle_.OnPartialCommit(server_); });
 }
 
 void ServerMeter::OnRow(const fiber::Scheduler& scheduler, size_t value_bytes) {

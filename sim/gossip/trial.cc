@@ -1,5 +1,6 @@
 #include "sim/gossip/trial.h"
 
+#include <map>
 #include <optional>
 #include <utility>
 
@@ -19,6 +20,7 @@ class World {
  public:
   explicit World(const PoolOptions& options) : pool(options) {
     pool.SetObserver([this](size_t member, const gossip::Event& event) {
+      events[{member, event.member.profile->name}].push_back(event.kind);
       if (event.kind != gossip::Event::Kind::kFailed || !first_failure.empty()) return;
       first_failure = absl::StrCat("after ", ToMillis(pool.now() - Time{}), " ms ", NameOf(member),
                                    " takes ", event.member.profile->name, " for failed");
@@ -87,6 +89,8 @@ class World {
   GossipPool pool;
   std::vector<bool> is_up;
   std::string first_failure;
+  // By the member that reported them and the name that they concern.
+  std::map<std::pair<size_t, std::string>, std::vector<gossip::Event::Kind>> events;
 };
 
 std::string TryCalm(World& world, env::Random random) {
@@ -205,6 +209,146 @@ std::string TryTwins(World& world, env::Random random) {
   return "";
 }
 
+// One change at a time in a healthy pool. Nearly every other member has to report it in time, by
+// exactly these events, and nobody may report anything else.
+class Steps {
+ public:
+  using Kind = gossip::Event::Kind;
+
+  Steps(World& world, env::Random random) : world_(world), pool_(world.pool), random_(random) {}
+
+  std::string Run() {
+    world_.Add(random_.Between(4, 30));
+    finding_ = world_.AwaitAgreement();
+    pool_.RunFor(1min);
+    world_.events.clear();
+    Idle();
+    constexpr void (Steps::* kAll[])(size_t) = {&Steps::Retag, &Steps::Crash, &Steps::Leave,
+                                                &Steps::Accuse, &Steps::Stall};
+    for (int i = 0; i < 8 && finding_.empty(); ++i)
+      (this->*kAll[random_.Below(std::size(kAll))])(random_.Between(1, pool_.size() - 1));
+    return finding_;
+  }
+
+ private:
+  void Require(bool holds, const char* oracle, absl::string_view otherwise) {
+    if (!holds && finding_.empty()) finding_ = absl::StrCat(oracle, ": ", otherwise);
+  }
+  // Suspicions and refutations may overtake each other, so they are left out unless `quiet`.
+  void Expect(const char* what, size_t of, std::vector<Kind> expected, Duration within,
+              bool quiet = true) {
+    pool_.RunFor(within);
+    size_t missed = 0;
+    for (size_t member = 0; member < pool_.size(); ++member) {
+      for (size_t about = 0; about < pool_.size() && member != of; ++about) {
+        std::vector<Kind> seen = world_.events[{member, World::NameOf(about)}];
+        if (!quiet && about == of)
+          std::erase_if(
+              seen, [](Kind kind) { return kind == Kind::kSuspected || kind == Kind::kRefuted; });
+        // Gossip misses a member now and then, which then learns from an exchange of states.
+        if (about == of && seen.empty() && !expected.empty() && ++missed <= 2) continue;
+        Require(seen == (about == of ? expected : std::vector<Kind>()), "dissemination",
+                absl::StrCat(ToSeconds(within), " s after m", of, " ", what, ", m", member,
+                             " has reported ", seen.size(), " events about m", about,
+                             ", not the expected ones"));
+      }
+    }
+    if (missed > 0) pool_.RunFor(3min);
+    world_.events.clear();
+  }
+
+  // A ping and an acknowledgement per second, good health and usable coordinates.
+  void Idle() {
+    const uint64_t before = pool_.at(0)->counters().packets, exchanged = pool_.exchanged_bytes();
+    Expect("did nothing", 0, {}, 5min);
+    const uint64_t packets = pool_.at(0)->counters().packets - before;
+    Require(packets >= 500 && packets <= 700, "idle-cost",
+            absl::StrCat("m0 sent ", packets, " packets in 300 s"));
+    // Every 30 s, each member exchanges two lists of eight-byte marks, and no state.
+    const uint64_t bytes = pool_.exchanged_bytes() - exchanged,
+                   marks = 10 * pool_.size() * pool_.size() * 16;
+    Require(bytes >= marks / 2 && bytes <= 2 * marks, "idle-cost",
+            absl::StrCat("exchanges took ", bytes, " bytes"));
+    for (size_t member = 1; member < pool_.size(); ++member) {
+      const auto here = pool_.at(0)->CoordinateOf("m0"),
+                 there = pool_.at(0)->CoordinateOf(World::NameOf(member));
+      const Duration estimate = here && there ? gossip::RoundTrip(*here, *there) : Duration::max();
+      Require(estimate > 0us && estimate < 10ms, "coordinates",
+              absl::StrCat("round trips take 0.2 to 4 ms; m0 estimates ", estimate.count(),
+                           " ns to m", member));
+      Require(pool_.at(member)->health() == 0, "false-failure", "a healthy member doubts itself");
+    }
+  }
+
+  void Retag(size_t member) {
+    gossip::Profile profile = pool_.at(member)->self();
+    profile.tags = {{"tag", absl::StrCat(random_.Next())}};
+    Require(pool_.at(member)->Update(pool_.Now(), profile).ok(), "dissemination",
+            "an update is refused");
+    pool_.Pump(member);
+    Expect("changed a tag", member, {Kind::kUpdated}, kSpread);
+  }
+
+  void Crash(size_t member) {
+    world_.Kill(member);
+    Expect("crashed", member, {}, 3s, false);
+    Expect("crashed", member, {Kind::kFailed}, kDetection, false);
+    if (random_.Chance(1, 2)) {
+      ForceLeave(member);
+      Expect("was forced to leave", member, {Kind::kLeft}, kSpread);
+    }
+    Return(member);
+  }
+
+  void Leave(size_t member) {
+    const Time began = pool_.now();
+    world_.Leave(member);
+    Require(pool_.now() - began < 3s, "dissemination", "leaving takes too long");
+    Expect("left", member, {Kind::kLeft}, kSpread, false);
+    Return(member);
+  }
+
+  // A live member objects.
+  void Accuse(size_t member) {
+    ForceLeave(member);
+    pool_.RunFor(2 * kSpread);
+    Require(world_.AwaitAgreement().empty(), "false-failure", "a live member was forced to leave");
+    pool_.RunFor(2min);
+    world_.events.clear();
+  }
+
+  // Shorter than any suspicion. When it resumes, its expired timers accuse nobody.
+  void Stall(size_t member) {
+    pool_.SetCondition(member, Condition::kStopped);
+    pool_.RunFor(std::chrono::milliseconds(random_.Between(500, 3000)));
+    pool_.SetCondition(member, Condition::kWell);
+    Expect("stalled", member, {}, kDetection, false);
+  }
+
+  void ForceLeave(size_t member) {
+    Require(pool_.at(0)->ForceLeave(pool_.Now(), World::NameOf(member)).ok(), "dissemination",
+            "force-leave fails");
+    pool_.Pump(0);
+  }
+
+  void Return(size_t member) {
+    pool_.Restart(member, {});
+    pool_.Join(member, 0);
+    world_.is_up[member] = true;
+    Expect("returned", member, {Kind::kJoined}, kSpread);
+  }
+
+  // Both are less than the interval between exchanges of full states, which would hide lost news.
+  static constexpr Duration kSpread = 5s, kDetection = 20s;
+
+  World& world_;
+  GossipPool& pool_;
+  env::Random random_;
+  std::string finding_;
+};
+
+std::string TrySteps(World& world, env::Random random) { return Steps(world, random).Run(); }
+
 template <std::string (*kTrial)(World&, env::Random)>
 PoolVerdict Run(uint64_t seed) {
   World world({.seed = seed});
@@ -223,6 +367,8 @@ const std::vector<PoolTrial>& PoolTrials() {
        "members die, come back as others, are slow or stopped; partitions, lost packets",
        &Run<&TryFaults>},
       {"gossip-twins", "two nodes claim one name", &Run<&TryTwins>},
+      {"gossip-steps", "single changes reach every member in time; an idle pool is cheap",
+       &Run<&TrySteps>},
   };
   return *all;
 }

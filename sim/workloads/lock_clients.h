@@ -57,6 +57,10 @@ class Backoff {
 // next is the same. On the calling fiber until Context::stop or cancellation.
 void RunLocker(const env::Env& env, uint32_t number, LockClients& shared);
 
+// Takes a lock of its own and destroys the session at once, again and again, so that the lock is
+// nearly always in a lock delay. It must never get the lock during one.
+void RunRetaker(const env::Env& env, uint32_t number, LockClients& shared);
+
 // Writes and reads sets of keys in transactions, likewise. A set is written as a whole, all keys
 // with the same value: as it comes, or only if nobody has changed it since it was read (check-index
 // on every key). It is read as a whole in a transaction, or a single key of it without one. To the

@@ -45,16 +45,23 @@ class LockWorkload final : public Workload, private checkers::ServerOracle {
     context.server_oracles.push_back(this);
   }
 
-  void Configure(node::Options& options) override { options.session_ttl_min = kTtlMin; }
+  void Configure(node::Options& options) override {
+    options.session_ttl_min = kTtlMin;
+    // With clock drift, and two late ticks of the server's renewal clock.
+    doubt_ = std::max(doubt_, options.raft.election_timeout * 11 / 10 + 500ms);
+  }
   void Begin() override {
-    Context::StartClients(host_, "locker", count_, [this](const env::Env& env, size_t i) {
-      const auto number = static_cast<uint32_t>(i);
-      if (i % kThird == kThird - 1) {
-        RunTxnClient(env, number, clients_);
-      } else {
-        RunLocker(env, number, clients_);
-      }
-    });
+    Context::StartClients(host_, "locker", count_ + clients_.context.experiment.Get("retakers"),
+                          [this](const env::Env& env, size_t i) {
+                            const auto number = static_cast<uint32_t>(i);
+                            if (i >= count_) {
+                              RunRetaker(env, number, clients_);
+                            } else if (i % kThird == kThird - 1) {
+                              RunTxnClient(env, number, clients_);
+                            } else {
+                              RunLocker(env, number, clients_);
+                            }
+                          });
   }
 
   void Settle() override {
@@ -80,8 +87,13 @@ class LockWorkload final : public Workload, private checkers::ServerOracle {
   }
 
  private:
+  void Received(const raft::Message& message) override {
+    if (std::holds_alternative<raft::AppendRequest>(message.body))
+      clients_.expiry.OnLeader(clients_.context.Now(), doubt_);
+  }
   void Decided(const Output& output) override {
     const Duration now = clients_.context.Now();
+    if (output.status.role == raft::Role::kLeader) clients_.expiry.OnLeader(now, doubt_);
     clients_.expiry.OnCommit(now, output.ready.committed);
     clients_.expiry.OnAppend(now, output.ready.entries);
   }
@@ -126,13 +138,14 @@ class LockWorkload final : public Workload, private checkers::ServerOracle {
   sim::ClientHost& host_;
   LockClients clients_;
   uint64_t count_ = 0;
+  Duration doubt_{};  // see SessionExpiry::OnLeader
 };
 
 }  // namespace
 
 WorkloadType Locks() {
   return {
-      .settings = {{"lockers"}},
+      .settings = {{"lockers"}, {"retakers"}},
       .invariants = {{"lock-exclusion", true}, {"session-expiry", true}, {"txn-atomicity", true}},
       .make = [](Context& context) -> std::unique_ptr<Workload> {
         if (context.experiment.Get("lockers") == 0) return nullptr;

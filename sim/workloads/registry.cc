@@ -25,13 +25,18 @@ WorkloadType Tokens();
 WorkloadType Certificates();
 WorkloadType Federation();
 WorkloadType Standby();
+WorkloadType CatalogModel();
+WorkloadType AclModel();
+WorkloadType AgentModel();
+WorkloadType ReplicationModel();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
   static const auto* const all = new std::vector<WorkloadType>{
-      KeyValue(), Histories(),    Operators(),     Watches(),      Locks(),      Streams(),
-      Restores(), StaleReaders(), GreedyClients(), Services(),     Agents(),     Members(),
-      Programs(), Upgrades(),     Tokens(),        Certificates(), Federation(), Standby()};
+      KeyValue(),     Histories(),    Operators(),     Watches(),         Locks(),      Streams(),
+      Restores(),     StaleReaders(), GreedyClients(), Services(),        Agents(),     Members(),
+      Programs(),     Upgrades(),     Tokens(),        Certificates(),    Federation(), Standby(),
+      CatalogModel(), AclModel(),     AgentModel(),    ReplicationModel()};
   return *all;
 }
 

@@ -44,7 +44,8 @@ T OneOf(const T (&choices)[N], env::Random& random) {
 
 History DrawHistory(env::Random random) {
   History out;
-  out.changes.changes_max = OneOf<size_t>({20, 200, 2000}, random);
+  out.changes.changes_max =
+      OneOf<size_t>({3, 20, 200, 2000}, random);  // 3: less than one tree deletion
   out.streams.piece_bytes = OneOf<size_t>({1, 100, 64 << 10}, random);
   out.streams.states_max = OneOf<size_t>({1, 16}, random);
   out.streams.progress_interval = OneOf<Duration>({200ms, 1s, 5s}, random);

@@ -151,12 +151,18 @@ class TxnClient {
     }
     const std::string value = absl::StrCat(",\"Value\":\"", absl::Base64Escape(*op.value), "\"");
     for (size_t i = 0; i < kKeys; ++i) ops.push_back(Op("set", Key(i), value));
+    // A condition that fails after some of the writes has to undo them.
+    const bool doomed = seen != nullptr && random_.Chance(1, 4);
+    if (doomed) {
+      ops.insert(ops.end() - static_cast<ptrdiff_t>(random_.Below(kKeys)),
+                 Op("check-not-exists", Key(0)));
+    }
     const auto reply =
         Ask(std::move(op), "PUT", "/v1/txn", absl::StrCat("[", absl::StrJoin(ops, ","), "]"));
     if (!reply) return false;
     const bool failed = reply->status == 409 && seen != nullptr;
-    if (reply->status != 200 && !failed) return Unexpected(*reply);
-    End(failed ? Outcome::kFailed : Outcome::kOk);
+    if (!failed && (doomed || reply->status != 200)) return Unexpected(*reply);
+    End(doomed ? Outcome::kNever : failed ? Outcome::kFailed : Outcome::kOk);
     if (!failed) ++shared_.txns;
     return true;
   }

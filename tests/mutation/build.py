@@ -51,6 +51,11 @@ class Build:
             subprocess.run(words, cwd=self.folder, check=True)
         return output
 
+    def link_tools(self, library: pathlib.Path, into: pathlib.Path) -> None:
+        """The programs that process tests expect beside the agent."""
+        for program in ("bin/konsulctl", "bin/konsul-bench"):
+            self.link(program, [library], into)
+
     def library(self, objects: list[pathlib.Path], output: pathlib.Path) -> pathlib.Path:
         output.unlink(missing_ok=True)
         subprocess.run([shutil.which("ar") or "llvm-ar", "rcs", output, *objects], check=True)

@@ -10,6 +10,7 @@ import json
 import os
 import pathlib
 import shutil
+import signal
 import sys
 import time
 
@@ -40,8 +41,8 @@ class Sample:
         for baseline in self.survey.reaching(site, stage)[:STEPS_MAX[stage]]:
             step = baseline.step
             program = self.build.link(step.program, [work / "mutant.o"], work)
-            if stage == "process" and not (work / "bin/konsulctl").exists():
-                self.build.link("bin/konsulctl", [], work)
+            if stage == "process":
+                self.build.link_tools(self.build.library([work / "mutant.o"], work / "mutant.a"), work)
             timeout = 90 + 2 * baseline.seconds if stage == "process" else 20 + 10 * baseline.seconds
             result.tried[stage] = result.tried.get(stage, 0) + 1
             outcome = steps.run(step, program, ROOT, timeout)
@@ -136,6 +137,8 @@ def parse_arguments() -> argparse.Namespace:
 
 def main() -> None:
     options = parse_arguments()
+    for each in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(each, steps.interrupt)
     out = options.out.resolve()
     if not (options.build / steps.SIMULATOR).exists():
         sys.exit(f"mutation: {options.build} is not a complete build; run make build")

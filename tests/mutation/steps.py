@@ -10,13 +10,14 @@ import shutil
 import signal
 import subprocess
 import tempfile
+import threading
 import time
 
 from build import Build
 
 STAGES = ("simulator", "unit", "process")
 SIMULATOR = "bin/konsul-sim"
-GOSSIP_TRIALS = ("gossip-calm", "gossip-lossy", "gossip-faults", "gossip-twins")
+GOSSIP_TRIALS = ("gossip-calm", "gossip-lossy", "gossip-faults", "gossip-twins", "gossip-steps")
 CRASH_WORKLOADS = ("appends", "truncation", "votes", "compaction", "concurrent", "installation", "restart")
 # The other test programs test the simulator, and some of them compare trace hashes.
 UNIT_FOLDERS = ("core/", "storage/", "net/", "cmd/", "sim/gossip/")
@@ -24,6 +25,8 @@ UNIT_FOLDERS = ("core/", "storage/", "net/", "cmd/", "sim/gossip/")
 SLOW_SCRIPTS = {"addresses", "bench", "cloud", "descriptors", "disk_full", "disk_stall", "greedy_writes",
                 "machine", "overload", "run_federation", "siege", "stress", "upgrade"}
 MEMORY_BYTES = 4 << 30
+running: dict[int, str] = {}  # scratch folders by process group
+ending = threading.RLock()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -100,10 +103,26 @@ def explain(step: Step, output: str) -> str:
     return found[0] if found else output.strip()[-200:]
 
 
+def end(group: int) -> None:
+    with ending:
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(group, signal.SIGKILL)
+        shutil.rmtree(running.pop(group), ignore_errors=True)
+
+
+def interrupt(*_: object) -> None:
+    """Holds the lock to the end, so that no step that it kills counts as failed."""
+    with ending:
+        for group in list(running):
+            end(group)
+        os._exit(130)
+
+
 def run(step: Step, program: pathlib.Path, root: pathlib.Path, timeout: float,
         environment: dict[str, str] | None = None) -> Outcome:
     """Runs a step with this copy of its program, and ends every process that it started."""
     scratch = tempfile.mkdtemp(prefix="mutation-", dir="/dev/shm" if os.access("/dev/shm", os.W_OK) else None)
+    os.chmod(scratch, 0o755)  # a test runs the agent as another user
     variables = {**os.environ, **(environment or {}), "KONSUL_BIN": str(program.parent), "TMPDIR": scratch,
                  "PYTHONPATH": str(root / "tests/cluster"), "PYTHONDONTWRITEBYTECODE": "1",
                  "RC_PARAMS": "seed=1"}
@@ -112,15 +131,14 @@ def run(step: Step, program: pathlib.Path, root: pathlib.Path, timeout: float,
     with tempfile.TemporaryFile() as log:
         process = subprocess.Popen(command, cwd=scratch, env=variables, stdin=subprocess.DEVNULL, stdout=log,
                                    stderr=log, start_new_session=True)
+        running[process.pid] = scratch
         try:
             status = process.wait(timeout)
         except subprocess.TimeoutExpired:
             status = None
         finally:
-            with contextlib.suppress(ProcessLookupError):
-                os.killpg(process.pid, signal.SIGKILL)
+            end(process.pid)
             process.wait()
-            shutil.rmtree(scratch, ignore_errors=True)
         log.seek(max(0, log.seek(0, os.SEEK_END) - (8 << 20)))
         output = log.read().decode(errors="replace")
     seconds = time.monotonic() - began

@@ -63,8 +63,9 @@ class Survey:
                 values = array.array("I", counters.read())
             if outcome.how:
                 print(f"fails without a mutant: {step.name}: {outcome.detail}")
+                return Baseline(step, False, outcome.seconds, {})
             counts = {site.id: n for site, n in zip(self.population, values, strict=True) if n}
-            kept.write_text(json.dumps([not outcome.how, outcome.seconds, counts]))
+            kept.write_text(json.dumps([True, outcome.seconds, counts]))
         return Baseline(step, *json.loads(kept.read_text()))
 
     def take(self, all_steps: list[Step], waiting_jobs: int) -> None:
@@ -79,6 +80,8 @@ class Survey:
             print(f"Surveying {len(listed)} {stage} steps")
             programs = {name: self.build.link(name, [library], self.folder / "programs")
                         for name in {step.program for step in listed}}
+            if stage == "process":
+                self.build.link_tools(library, self.folder / "programs")
             # Real processes do not repeat exactly, so only changed sites make their counts outdated.
             of_sites = sites.digest(" ".join(site.id for site in self.population))
             versions = {name: of_sites if stage == "process" else file_digest(program)

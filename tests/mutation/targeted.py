@@ -1,0 +1,87 @@
+"""Checks that the simulator finds bugs of kinds that it once missed (docs/development/mutation.md).
+
+    targeted.py [--build DIR] [--scenario NAME] [--seeds N] [BUG...]
+"""
+
+import argparse
+import json
+import pathlib
+import subprocess
+import sys
+import tempfile
+
+from build import Build
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+PUT_DIGEST = "Put(Table::kMeta, state::kMetaDigest, state::EncodeHash(digest.value()))"
+# Name: scenario, file, replacements.
+BUGS = {
+    "returning-deposes": ("rejoining", "core/raft/step.cc", {
+        "if (!options.check_quorum) return false;": "return false;"}),
+    "joint-commit": ("membership", "core/raft/replication.cc", {
+        "MajorityOf(log.durable(),": "MajorityIn(configuration().voters, log.durable(),"}),
+    "joint-new-voters": ("membership", "core/raft/quorum.cc", {"!configuration.joint() ||": "true ||"}),
+    "joint-old-voters": ("membership", "core/raft/quorum.cc", {
+        "(configuration.voters)": "(configuration.joint() ? configuration.outgoing : configuration.voters)"}),
+    "two-commits": ("lite", "core/features/table_machine.cc", {
+        f"txn.{PUT_DIGEST}": "absl::OkStatus()",
+        "applied_ = entries[": f"txn.reset(); txn = store_.Write(); (void)txn->{PUT_DIGEST};"
+                               "(void)txn->Commit(); applied_ = entries["}),
+    "lease-from-reply": ("leases", "core/raft/replication.cc", {
+        "std::min(Instant{reply.sent}, moment.now)": "moment.now"}),
+    "promise-forgotten": ("promises", "core/raft/raft.cc", {
+        "promised_until = moment.now + options.lease_promise;": ""}),
+    "failed-txn-applied": ("locks", "core/txn/txn.cc", {"if (outcome.success) {": "if (true) {"}),
+    "ttl-without-leader": ("locks", "core/session/expirer.cc", {"leader_state.leader_known);": "true);"}),
+    "late-delay-expiry": ("retaken", "core/session/rules.cc", {" || delay->since != each.since": ""}),
+    "cut-at-deletion": ("streams", "core/state/change_log.cc", {
+        "floor_ = oldest.": "if (oldest.changes.empty() || oldest.changes.back().row) floor_ = oldest."}),
+    "large-deletion-lost": ("streams", "core/state/change_log.cc", {
+        "if (group.bytes > 0)": "if (kept && group.bytes > 0)"}),
+    "query-outlives-session": ("catalog", "core/query/query.cc", {
+        "KONSUL_RETURN_IF_ERROR(Apply(effects, Remove{id}).status());": ""}),
+    "query-passes-warnings": ("catalog", "core/query/execute.cc", {"query.only_passing ?": "false ?"}),
+}
+
+
+def search(program: pathlib.Path, scenario: str, *more: str) -> dict[str, str]:
+    done = subprocess.run([program, "search", scenario, "--json", "--bundle=", *more],
+                          capture_output=True, text=True, check=False)
+    result: dict[str, str] = json.loads(done.stdout.splitlines()[-1])
+    return result
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("bugs", nargs="*", default=list(BUGS))
+    parser.add_argument("--build", type=pathlib.Path, default=ROOT / "build/release")
+    parser.add_argument("--scenario", help="instead of each bug's own")
+    parser.add_argument("--seeds", default="300")
+    parser.add_argument("--jobs", default="1")
+    options = parser.parse_args()
+    build, missed = Build(options.build.resolve(), ROOT), 0
+    for name in options.bugs:
+        scenario, path, replacements = BUGS[name]
+        scenario = options.scenario or scenario
+        source = (ROOT / path).read_text()
+        for text, replacement in replacements.items():
+            if source.count(text) != 1:
+                sys.exit(f"{name}: {path} has changed; update the bug")
+            source = source.replace(text, replacement)
+        with tempfile.TemporaryDirectory() as folder:
+            compiled = pathlib.Path(folder, "mutant.o")
+            if errors := build.compile(path, source.encode(), compiled):
+                sys.exit(f"{name}: {errors}")
+            result = search(build.link("bin/konsul-sim", [compiled], compiled.parent), scenario,
+                            "--seeds", options.seeds, "--jobs", options.jobs)
+        found = "seed" in result and "seed" not in search(build.folder / "bin/konsul-sim", scenario,
+                                                          "--seeds=1", f"--start={result['seed']}")
+        missed += not found
+        told = f"seed {result['seed']}: {result['finding'][:90]}" if found else "NOT FOUND"
+        print(f"{name}: {scenario} {told}")
+    print(f"{len(options.bugs) - missed} passed, {missed} failed")
+    sys.exit(missed > 0)
+
+
+if __name__ == "__main__":
+    main()
