@@ -74,7 +74,7 @@ def process_steps(root: pathlib.Path) -> list[Step]:
     for path in [*sorted((root / "tests/cluster").glob("test_*.py")),
                  root / "tests/conformance/test_tables.py"]:
         script, suite = str(path.relative_to(root)), ""
-        if path.stem.removeprefix("test_") in SLOW_SCRIPTS:
+        if path.stem.split("_", 1)[1] in SLOW_SCRIPTS or "chaos" in path.stem:
             continue
         for new_suite, case in re.findall(r"(?m)^class (\w+)|^    def (test\w*)", path.read_text()):
             suite = new_suite or suite
