@@ -46,9 +46,9 @@ std::string Objection(const JwtMethod& method, const Json& header, const Json& c
 }
 
 Json ConfigOf(const JwtMethod& method, const std::string& url) {
-  Json json = Make(
-      R"({"BoundIssuer":"$0","ClaimMappings":{"sub":"name"},"ListClaimMappings":{"/groups":"groups"}})",
-      method.issuer);
+  Json json = Make(R"({"BoundIssuer":"$0","ClaimMappings":{"sub":"name"},)"
+                   R"("ListClaimMappings":{"/groups":"groups"}})",
+                   method.issuer);
   boost::json::object& config = json.as_object();
   if (method.keys == "rsa") config["JWTValidationPubKeys"] = JsonList(1, kRsaPublicKey);
   if (method.keys == "both")
@@ -157,13 +157,14 @@ class Logins {
       return binds ? absl::Substitute(format, name) : "";
     };
     const std::string own = e_.prefix() + who;
-    const Json links = Make(
-        R"({"ServiceIdentities":[$0],"NodeIdentities":[$1],"Roles":[$2],"Policies":[$3],"TemplatedPolicies":[$4]})",
-        link("service", R"({"ServiceName":"$0"})", own),
-        link("node", R"({"NodeName":"$0","Datacenter":"dc1"})", own),
-        link("role", R"({"Name":"$0"})", who == "web" ? own : ""),
-        link("policy", R"({"Name":"$0"})", "global-management"),
-        link("templated-policy", R"({"TemplateVariables":{"Name":"$0"}})", who));
+    const Json links =
+        Make(R"({"ServiceIdentities":[$0],"NodeIdentities":[$1],"Roles":[$2],)"
+             R"("Policies":[$3],"TemplatedPolicies":[$4]})",
+             link("service", R"({"ServiceName":"$0"})", own),
+             link("node", R"({"NodeName":"$0","Datacenter":"dc1"})", own),
+             link("role", R"({"Name":"$0"})", who == "web" ? own : ""),
+             link("policy", R"({"Name":"$0"})", "global-management"),
+             link("templated-policy", R"({"TemplateVariables":{"Name":"$0"}})", who));
     return any ? links : Json();
   }
 
@@ -192,11 +193,9 @@ class Logins {
             .json;
     if (!why.empty()) return;
     e_.Expect(token, links);
-    e_.Expect(
-        token,
-        Make(
-            R"({"AuthMethod":"$0","Local":$1,"Description":"token created via login: {\"a\":\"b\"}"})",
-            name_, locality_ != "global"));
+    e_.Expect(token, Make(R"({"AuthMethod":"$0","Local":$1,"Description":)"
+                          R"("token created via login: {\"a\":\"b\"}"})",
+                          name_, locality_ != "global"));
     e_.Expect(Json(TextAt(token, "/ExpirationTime").substr(0, 10)), expires_ ? "2025-01-02" : "");
     e_.Put("/v1/acl/token/" + TextAt(token, "/AccessorID") + "/clone", {}, {500, "Cannot clone"});
     e_.As(TextAt(token, "/SecretID"));
@@ -218,11 +217,9 @@ class Logins {
 
   // The provider takes a bearer token for the name of its user.
   void Kubernetes() {
-    e_.Put(
-        "/v1/acl/auth-method",
-        Make(
-            R"({"Name":"$0","Type":"kubernetes","Config":{"Host":"$1/","ServiceAccountJWT":"reviewer\n"}})",
-            name_, url_));
+    e_.Put("/v1/acl/auth-method", Make(R"({"Name":"$0","Type":"kubernetes","Config":{"Host":"$1/",)"
+                                       R"("ServiceAccountJWT":"reviewer\n"}})",
+                                       name_, url_));
     e_.Put("/v1/acl/binding-rule",
            Make(R"({"AuthMethod":"$0","BindType":"service","BindName":"$1"})", name_,
                 "${serviceaccount.namespace}-${serviceaccount.name}-${serviceaccount.uid}"));

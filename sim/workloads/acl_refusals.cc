@@ -157,7 +157,8 @@ void CheckRefusals(Episode& episode) {
        {400, "Invalid Access"}},
       {"POST",
        "explain",
-       R"({"Resource":"key","Access":"write-prefix","Rules":"key_prefix \"\" {policy=\"write\"} key \"a\" {policy=\"read\"}"})",
+       R"({"Resource":"key","Access":"write-prefix",)"
+       R"("Rules":"key_prefix \"\" {policy=\"write\"} key \"a\" {policy=\"read\"}"})",
        {200, "with that prefix"}},
       {"POST",
        "explain",

@@ -271,11 +271,9 @@ void CheckLimits(Episode& episode) {
     const auto& [members, want] = cases[episode.Below(std::size(cases))];
     episode.Put("/v1/catalog/register", Make(R"({"Node":"$0",$1})", node, members), want);
   }
-  episode.Put(
-      "/v1/catalog/register",
-      Make(
-          R"({"Node":"$0",$1,"Check":{"Name":"d","Definition":{"TCP":"a:1","Interval":5000000000}}})",
-          node, service(R"("Weights":{"Passing":65536})")));
+  episode.Put("/v1/catalog/register", Make(R"({"Node":"$0",$1,"Check":{"Name":"d","Definition":)"
+                                           R"({"TCP":"a:1","Interval":5000000000}}})",
+                                           node, service(R"("Weights":{"Passing":65536})")));
   episode.Expect(episode.Get("/v1/catalog/service/x" + node).json,
                  Make(R"([{"ServiceWeights":{"Passing":1,"Warning":1}}])"));
   episode.Expect(

@@ -14,11 +14,12 @@ void CheckEntries(Episode& e, const Json& peers) {
     ids[TextAt(peers, absl::StrCat("/", i, "/Node"))] = TextAt(peers, absl::StrCat("/", i, "/ID"));
   JsonList expected;
   for (const Site::Node& each : servers) {
-    expected.push_back(Make(
-        R"({"Node":{"Node":"$0","ID":"$1","Address":"$2","TaggedAddresses":{"lan":"$2","wan_ipv4":"$2"},)"
-        R"("Meta":{"consul-raft-id":null}},"Service":{"ID":"consul","Port":8300},)"
-        R"("Checks":[{"CheckID":"serfHealth","Status":"passing"}]})",
-        each.name, ids[each.name], each.http.host));
+    expected.push_back(
+        Make(R"({"Node":{"Node":"$0","ID":"$1","Address":"$2",)"
+             R"("TaggedAddresses":{"lan":"$2","wan_ipv4":"$2"},)"
+             R"("Meta":{"consul-raft-id":null}},"Service":{"ID":"consul","Port":8300},)"
+             R"("Checks":[{"CheckID":"serfHealth","Status":"passing"}]})",
+             each.name, ids[each.name], each.http.host));
   }
   const auto view = [&] { return e.Get("/v1/health/service/consul").json; };
   e.Await(kRepairBound, view, expected);

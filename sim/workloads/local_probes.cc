@@ -21,8 +21,8 @@ std::vector<Probe> HttpProbes(Episode& e, const std::string& target) {
   const auto http = [&](const std::string& path, const char* more = "") {
     return absl::Substitute(R"("HTTP":"http://$0$1"$2)", target, path, more);
   };
-  const char* post =
-      R"(,"Method":"POST","Body":"b","Header":{"Cookie":["c"],"Host":["h"],"Content-Length":["9"]})";
+  const char* post = R"(,"Method":"POST","Body":"b","Header":{"Cookie":["c"],)"
+                     R"("Host":["h"],"Content-Length":["9"]})";
   const std::string keeps = e.Any({"307", "308"}), drops = e.Any({"301", "302", "303"});
   return {{http("/status/" + e.Any({"200", "299"})), "passing", "HTTP GET http://"},
           {http("/status/429"), "warning", ": 429 "},
@@ -103,11 +103,9 @@ void Remove(Episode& e, const std::string& id) { e.Put("/v1/agent/service/deregi
 void CompareKinds(Episode& e, const std::string& node, const std::string& target) {
   for (const char* status : {"passing", "warning", "critical"})
     Add(e, e.Name(status, 0), absl::Substitute(R"("TTL":"24h","Status":"$0")", status));
-  e.Put(
-      "/v1/catalog/register",
-      Make(
-          R"({"Node":"$0","Address":"a","Service":{"Service":"$0"},"Check":{"Name":"c","ServiceID":"$0","Status":"warning"}})",
-          e.Name("remote", 0)));
+  e.Put("/v1/catalog/register", Make(R"({"Node":"$0","Address":"a","Service":{"Service":"$0"},)"
+                                     R"("Check":{"Name":"c","ServiceID":"$0","Status":"warning"}})",
+                                     e.Name("remote", 0)));
   std::vector<Probe> probes = HttpProbes(e, target);
   for (Probe& each : OtherProbes(e, node, target)) probes.push_back(std::move(each));
   std::erase_if(probes, [&](const Probe&) { return e.OneIn(2); });

@@ -34,10 +34,11 @@ class Client {
   void Run() {
     // The token may write one service, may read the other or not, and may write the node or not.
     reads_other_ = e_.OneIn(2), writes_node_ = e_.OneIn(2);
-    secret_ = e_.NewToken(absl::Substitute(
-        R"(service "$0" { policy = "write" } service "$1" { policy = "$2" } node "$3" { policy = "$4" })",
-        e_.Name("s", 0), e_.Name("s", 1), reads_other_ ? "read" : "deny", node_,
-        writes_node_ ? "write" : "deny"));
+    secret_ = e_.NewToken(
+        absl::Substitute(R"(service "$0" { policy = "write" } service "$1" { policy = "$2" } )"
+                         R"(node "$3" { policy = "$4" })",
+                         e_.Name("s", 0), e_.Name("s", 1), reads_other_ ? "read" : "deny", node_,
+                         writes_node_ ? "write" : "deny"));
     // Node checks affect all services, so only the last episode has any.
     constexpr void (Client::* kChange[])() = {
         &Client::Register,        &Client::Register, &Client::AddCheck, &Client::Deregister,
@@ -114,19 +115,18 @@ class Client {
       checks[check] = {id, status.empty() ? "critical" : status};
       allowed = allowed && MayReplace(check);
     }
-    e_.Put(
-        absl::StrCat("/v1/agent/service/register",
-                     replaces
-                         ? e_.Any({"?replace-existing-checks", "?replace-existing-checks=true"})
-                         : e_.Any({"", "?replace-existing-checks=false"})),
-        Make(
-            R"({"ID":"$0","Name":"$1","Address":"$2","Tags":["$3"],"Port":$4,"enable_tag_override":$5,$6})",
-            id, service.name, service.address, service.tag, service.port, service.tag_override,
-            written.size() == 1
-                ? "\"Check\":" + ToText(written[0])
-                : R"("Check":{"TTL":"","Header":{},"Args":[],"Timeout":0},"Checks":)" +
-                      ToText(written)),
-        allowed ? Want{} : kDenied);
+    e_.Put(absl::StrCat("/v1/agent/service/register",
+                        replaces
+                            ? e_.Any({"?replace-existing-checks", "?replace-existing-checks=true"})
+                            : e_.Any({"", "?replace-existing-checks=false"})),
+           Make(R"({"ID":"$0","Name":"$1","Address":"$2","Tags":["$3"],)"
+                R"("Port":$4,"enable_tag_override":$5,$6})",
+                id, service.name, service.address, service.tag, service.port, service.tag_override,
+                written.size() == 1
+                    ? "\"Check\":" + ToText(written[0])
+                    : R"("Check":{"TTL":"","Header":{},"Args":[],"Timeout":0},"Checks":)" +
+                          ToText(written)),
+           allowed ? Want{} : kDenied);
     if (!allowed) return;
     services_[id] = service;
     std::erase_if(checks_, [&](const auto& each) {
@@ -217,10 +217,11 @@ class Client {
   }
 
   static Json ToJson(const std::string& id, const Service& service) {
-    Json json = Make(
-        R"({"ID":"$0","Service":"$1","Address":"$2","Tags":["$3"],"Port":$4,"EnableTagOverride":$5,)"
-        R"("Weights":{"Passing":1,"Warning":1},"TaggedAddresses":null})",
-        id, service.name, service.address, service.tag, service.port, service.tag_override);
+    Json json =
+        Make(R"({"ID":"$0","Service":"$1","Address":"$2","Tags":["$3"],)"
+             R"("Port":$4,"EnableTagOverride":$5,)"
+             R"("Weights":{"Passing":1,"Warning":1},"TaggedAddresses":null})",
+             id, service.name, service.address, service.tag, service.port, service.tag_override);
     if (service.address.empty() || service.address == "host") return json;
     json.at("TaggedAddresses") = Exactly(
         Make(R"({"lan_$0":{"Address":"$1","Port":$2},"wan_$0":{"Address":"$1","Port":$2}})",
@@ -228,10 +229,10 @@ class Client {
     return json;
   }
   Json ToJson(const std::string& id, const Check& check, bool with_output) const {
-    Json json = Make(
-        R"({"Node":"$0","CheckID":"$1","ServiceID":"$2","Type":"$3","Notes":"$4","ServiceName":"$5"})",
-        node_, id, check.service, check.type, check.notes,
-        check.service.empty() ? "" : services_.at(check.service).name);
+    Json json = Make(R"({"Node":"$0","CheckID":"$1","ServiceID":"$2",)"
+                     R"("Type":"$3","Notes":"$4","ServiceName":"$5"})",
+                     node_, id, check.service, check.type, check.notes,
+                     check.service.empty() ? "" : services_.at(check.service).name);
     if (e_.calm()) json.as_object()["Status"] = check.status;
     if (e_.calm() && with_output) json.as_object()["Output"] = check.output;
     return json;

@@ -274,12 +274,12 @@ class Client {
     for (const size_t d : {primary, 1 - primary}) {
       In(d).Await(
           kArrival, [&] { return e_.Get(kDr).json; },
-          Make(
-              R"({"Datacenter":"$0","Role":"$1","Writable":$2,"SplitBrain":[],"LostWrites":0,)"
-              R"("State":{"Primary":"$3","Standby":"$4","Epoch":$5,"Pending":false},"Replication":$6})",
-              Name(d), d == primary ? "primary" : "standby", d == primary, Name(primary),
-              Name(1 - primary), epoch,
-              d == primary ? "null" : R"({"Stream":"dr","State":"replicating"})"));
+          Make(R"({"Datacenter":"$0","Role":"$1","Writable":$2,"SplitBrain":[],"LostWrites":0,)"
+               R"("State":{"Primary":"$3","Standby":"$4","Epoch":$5,)"
+               R"("Pending":false},"Replication":$6})",
+               Name(d), d == primary ? "primary" : "standby", d == primary, Name(primary),
+               Name(1 - primary), epoch,
+               d == primary ? "null" : R"({"Stream":"dr","State":"replicating"})"));
     }
   }
 
