@@ -5,6 +5,8 @@ if(KONSUL_TESTS AND TARGET konsul)
                       divergence dns forwarding gossip lock operations_page released secure snapshot stream stress
                       tls_checks chaos_schema)
   set_tests_properties(cluster.upgrade PROPERTIES LABELS upgrades)
+  # The experiments have objectives for the failover time.
+  set_tests_properties(cluster.chaos_experiments PROPERTIES RUN_SERIAL ON TIMEOUT 1200)
   set_tests_properties(cluster.gossip cluster.divergence PROPERTIES COST 40)
   set_tests_properties(cluster.tls cluster.dr cluster.federation cluster.replication PROPERTIES COST 180)
 endif()
