@@ -173,7 +173,14 @@ const std::vector<std::string>& OutputFormats() {
 }
 
 void DescribeExecution(MapIo& spec, Experiment& e) {
-  spec.Inner("real", [&](MapIo& real) { DescribeReal(real, e.execution.real); });
+  Duration& timeout = e.execution.real.timeout;
+  const bool runs_real = spec.reads() && e.execution.worlds != Worlds::kSim;
+  if (runs_real) timeout = std::clamp<Duration>(e.duration + 5min, timeout, 24h);
+  spec.Inner("real", [&](MapIo& real) {
+    DescribeReal(real, e.execution.real);
+    if (runs_real && real.Has("timeout") && timeout <= e.duration)
+      real.Problem("timeout", "real.timeout must be longer than spec.duration");
+  });
   spec.Inner("steadyState", [&](MapIo& steady) { DescribeProbes(steady, e); });
   spec.Inner("outputs", [&](MapIo& outputs) { DescribeOutputs(outputs, e.execution.outputs); });
 }

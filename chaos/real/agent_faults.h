@@ -26,7 +26,7 @@ inline constexpr Duration kOnceMax = 10min;
 std::vector<AgentFault> AgentFaultsOf(const Injection& injection, const Target& cluster,
                                       Duration left);
 
-// Makes syncs on a tmpfs take as long as the topology says.
+// Makes syncs on a tmpfs take as long as configured in the topology.
 AgentFault SyncLatency(const Member& member, Duration latency);
 
 }  // namespace konsul::chaos::real

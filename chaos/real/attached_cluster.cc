@@ -32,7 +32,7 @@ constexpr const char* kUndoFile = "/undo.json";
 std::string KeyPrefix(const std::string& run) { return absl::StrCat("konsul-chaos/", run, "/"); }
 std::string LeasePrefix(const std::string& run) { return run + "-"; }
 
-// What an agent says about itself.
+// An agent's reported configuration.
 struct Found {
   env::Endpoint http;
   std::string node;
@@ -142,9 +142,18 @@ class AttachedCluster final : public Target {
   }
 
   absl::Status Start() override {
-    const std::vector<std::string>& agents = experiment_.execution.real.agents;
-    const std::string text = json::serialize(
-        json::object{{"Run", run_}, {"Agents", json::array(agents.begin(), agents.end())}});
+    // The keys are in the first datacenter, whose agents, the "Writers", come first.
+    json::array agents;
+    uint64_t writers = 0;
+    for (const Member& member : members_) {
+      if (!member.runs_konsul()) continue;
+      const auto position =
+          std::ranges::find(network_->agents(), member.http) - network_->agents().begin();
+      agents.emplace(member.datacenter == 0 ? agents.begin() + writers++ : agents.end(),
+                     experiment_.execution.real.agents[static_cast<size_t>(position)]);
+    }
+    const std::string text =
+        json::serialize(json::object{{"Run", run_}, {"Agents", agents}, {"Writers", writers}});
     const std::string path = options_.directory + kUndoFile;
     const int file = open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_SYNC, 0644);
     recorded_ = file >= 0 && write(file, text.data(), text.size()) == std::ssize(text);
@@ -240,27 +249,24 @@ absl::Status Undo(const env::Env& env, const std::string& directory,
     return absl::InvalidArgumentError(path + " is not an undo record; remove it");
   }
   KONSUL_ASSIGN_OR_RETURN(const auto network, AgentNetwork::Make(env, addresses));
-  const Instant deadline = env.After(kCleanUpLimit);
-  absl::Status result;
-  // The keys are deleted once all agents are healed, through each, since each datacenter has its
-  // own.
-  for (const bool keys : {false, true}) {
-    for (const env::Endpoint& agent : network->agents()) {
-      AgentApi api(network->env(), agent, network->token(), kTimeout);
-      absl::Status status;
-      do {
-        status =
-            keys ? api.Call("DELETE", absl::StrCat("/v1/kv/", KeyPrefix(run), "?recurse")).status()
-                 : RemoveFaults(api, run, progress);
-      } while (absl::IsUnavailable(status) && env.clock.Now() < deadline && env.Sleep(200ms).ok());
-      result.Update(status);
-    }
+  for (const env::Endpoint& agent : network->agents()) {
+    AgentApi api(network->env(), agent, network->token(), kTimeout);
+    const absl::Status status = RemoveFaults(api, run, progress);
+    if (!absl::IsUnavailable(status)) KONSUL_RETURN_IF_ERROR(status);
+    if (!status.ok()) progress(absl::StrCat(status.message(), "; its faults expire by themselves"));
   }
-  if (!result.ok()) {
-    return absl::UnavailableError(
-        absl::StrCat("cannot clean up: ", result.message(),
-                     "; faults expire by themselves, and `konsulctl chaos recover ", directory,
-                     "` removes the keys"));
+  const size_t writers = std::clamp<uint64_t>(NumberAt(record, "/Writers"), 1, addresses.size());
+  const Instant deadline = env.After(kCleanUpLimit);
+  absl::Status status;
+  for (size_t i = 0; i < writers || env.clock.Now() < deadline; ++i) {
+    AgentApi api(network->env(), network->agents()[i % writers], network->token(), kTimeout);
+    status = api.Call("DELETE", absl::StrCat("/v1/kv/", KeyPrefix(run), "?recurse")).status();
+    if (!absl::IsUnavailable(status) || !env.Sleep(200ms).ok()) break;
+  }
+  if (!status.ok()) {
+    return absl::UnavailableError(absl::StrCat("cannot delete the keys under ", KeyPrefix(run),
+                                               " (", status.message(),
+                                               "); run `konsulctl chaos recover ", directory, "`"));
   }
   progress("deleted the keys under " + KeyPrefix(run));
   unlink(path.c_str());

@@ -19,8 +19,8 @@ std::vector<std::string> AgentCommand(const std::string& konsul, const Target& c
                                       const Member& member, const std::string& data,
                                       bool bootstrap);
 
-// Tells a program or probe in this datacenter where the cluster is. `number`, from 1, spreads
-// replicas over the agents.
+// The variables that locate the cluster for a program or probe in this datacenter. `number`, from
+// 1, spreads replicas over the agents.
 std::map<std::string, std::string> ClientEnvironment(const Target& cluster, size_t datacenter,
                                                      uint32_t number);
 

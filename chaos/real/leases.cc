@@ -10,7 +10,7 @@
 namespace konsul::chaos::real {
 namespace {
 
-// An agent that was restarted has forgotten its faults.
+// An agent that was restarted has lost its faults.
 constexpr Duration kRetryInterval = 100ms;
 constexpr Duration kFirstRenewal = 25ms;
 constexpr Duration kRenewalIntervalMax = 500ms;

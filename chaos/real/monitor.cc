@@ -1,5 +1,7 @@
 #include "chaos/real/monitor.h"
 
+#include <set>
+
 #include "absl/strings/numbers.h"
 #include "chaos/real/agent_api.h"
 
@@ -82,6 +84,17 @@ bool Monitor::Fresh(size_t position) const {
 }
 
 Inventory Monitor::Nodes() const {
+  // Autopilot demotes servers that were down. Until all vote again, the blast radius would count
+  // the wrong majority, so it is told that no server is available.
+  std::set<size_t> reduced;
+  for (size_t i = 0; i < samples_.size(); ++i) {
+    const Member& member = cluster_.members()[i];
+    const bool fewer =
+        samples_[i].voters < cluster_.experiment().datacenters[member.datacenter].servers;
+    if (member.role == Role::kServer && Fresh(i) && samples_[i].has_leader && fewer &&
+        cluster_.experiment().blast_radius.minority_only)
+      reduced.insert(member.datacenter);
+  }
   Inventory inventory;
   for (size_t i = 0; i < samples_.size(); ++i) {
     const Member& member = cluster_.members()[i];
@@ -93,6 +106,7 @@ Inventory Monitor::Nodes() const {
     node.serving = node.serving && samples_[i].has_leader;
     const bool leads = Fresh(i) && samples_[i].status.role == raft::Role::kLeader;
     if (node.running) node.labels["raft"] = leads ? "leader" : "follower";
+    if (reduced.contains(member.datacenter)) node.running = node.serving = false;
   }
   return inventory;
 }

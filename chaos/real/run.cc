@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <csignal>
 #include <cstring>
 #include <filesystem>
 
@@ -83,6 +84,12 @@ absl::Status Run(const Experiment& experiment, const Options& given,
   Options options = given;
   std::error_code error;
   options.directory = std::filesystem::absolute(options.directory, error);
+  // A signal during the preparation stays pending, and then aborts the run.
+  sigset_t signals;
+  sigset_t before;
+  sigemptyset(&signals);
+  for (const int number : {SIGINT, SIGTERM, SIGHUP}) sigaddset(&signals, number);
+  sigprocmask(SIG_BLOCK, &signals, &before);
   absl::Status ready = CheckSupported(experiment);
   if (ready.ok() && !Attaches(experiment)) ready = TryMachine(experiment.execution.real.backend);
   if (ready.ok() && !std::filesystem::create_directories(options.directory + "/logs", error) &&
@@ -95,6 +102,7 @@ absl::Status Run(const Experiment& experiment, const Options& given,
   });
   // The mount point remains if the child was killed.
   rmdir((options.directory + kDataDirectory).c_str());
+  sigprocmask(SIG_SETMASK, &before, nullptr);
   return status;
 }
 

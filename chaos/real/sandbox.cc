@@ -50,13 +50,17 @@ absl::Status Unshare() {
   return absl::OkStatus();
 }
 
-// Returns the child's wait status.
+// Returns the child's wait status. The last signal is also left pending for the caller.
 int PassSignalsOn(pid_t child, const sigset_t& signals) {
+  int last = 0;
   int status = 0;
   while (waitpid(child, &status, WNOHANG) == 0) {
     const int number = sigwaitinfo(&signals, nullptr);
-    if (number > 0 && number != SIGCHLD) kill(child, number);
+    if (number <= 0 || number == SIGCHLD) continue;
+    kill(child, number);
+    last = number;
   }
+  if (last != 0) (void)raise(last);
   return status;
 }
 

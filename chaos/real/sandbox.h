@@ -1,6 +1,6 @@
 // Linux namespaces that confine a run, so that the kernel removes all of it when the run ends.
 //
-// All functions block. Without root they use a user namespace. Errors say what the machine lacks.
+// All functions block. Without root they use a user namespace. Errors name the missing feature.
 #ifndef KONSUL_CHAOS_REAL_SANDBOX_H_
 #define KONSUL_CHAOS_REAL_SANDBOX_H_
 
@@ -15,7 +15,8 @@
 namespace konsul::chaos::real {
 
 // Runs `body` in a child process and returns its status. The caller must have one thread. SIGINT,
-// SIGTERM and SIGHUP are passed on to the child, in which they are blocked.
+// SIGTERM and SIGHUP are passed on to the child, in which they are blocked, and are delivered to
+// the caller afterwards.
 //
 // With `isolate`, the child is the first process of new PID, network and mount namespaces, and is
 // killed with everything in them when the caller dies. Otherwise it then receives SIGTERM.

@@ -91,7 +91,9 @@ void Session::Phase(const char* name) {
   if (options_.progress) options_.progress(name);
 }
 
-void Session::Abort(const std::string& why) { findings_.Report(checkers::kAborted, why); }
+void Session::Abort(const std::string& why) {
+  if (!finished_) findings_.Report(checkers::kAborted, why);
+}
 
 void Session::Drive() {
   fiber::Group supervisor(stage_.control().scheduler);
@@ -108,12 +110,14 @@ void Session::Drive() {
   for (const auto& workload : workloads_) {
     if (!failed()) workload->Inspect();
   }
+  finished_ = true;
+  supervisor.Cancel();
   stage_.KillAll();
   leases_.EndAll();
   // Each lease keeps to its own deadline.
   stage_.RunUntilTrue([this] { return leases_.healed(); }, 1h);
   stage_.Fail(leases_.status());
-  stage_.Fail(cluster_.CleanUp());
+  cleaned_up_ = cluster_.CleanUp();
 }
 
 void Session::Supervise() {
@@ -210,7 +214,13 @@ void Session::FaultPhase() {
   steady_state_->EndWatching();
 }
 
-void Session::Apply(const Injection& injection) {
+void Session::Apply(Injection injection) {
+  // Explicit links may name spares, or nodes that a running cluster does not have.
+  const auto absent = [this](const std::string& name) {
+    return std::ranges::count(cluster_.members(), name, &Member::name) == 0;
+  };
+  std::erase_if(injection.links,
+                [&](const Link& link) { return absent(link.from) || absent(link.to); });
   if (options_.progress)
     options_.progress(std::string(absl::StripAsciiWhitespace(Describe(injection))));
   if (injection.kind == Kind::kSkipped) return;
@@ -284,8 +294,16 @@ RunResult Session::Judge() {
   for (const auto& workload : workloads_) {
     if (!failed()) workload->Judge();
   }
-  if (!failed())
+  workloads::Summary summary;
+  for (const auto& workload : workloads_) workload->Summarize(summary);
+  if (const uint64_t keys = summary.probes["keys-undecided"]; keys > 0) {
+    findings_.Report(checkers::kInconclusive,
+                     absl::StrCat("the linearizability of ", keys,
+                                  " keys could not be decided; use more keys or a lower rate"));
+  }
+  if (!failed()) {
     out.measurements = workloads::JudgeObjectives(context_, director_.record(), faults_began_);
+  }
   out.findings = findings_.list();
   out.checked = workloads::CheckedInvariants(context_);
   for (const char* name : kSimulatorOnly) {
@@ -296,18 +314,19 @@ RunResult Session::Judge() {
   out.effects = effects_;
   out.history = context_.history;
   out.clients = context_.clients();
-  // A node that cannot start says nothing about the experiment.
+  // A node that cannot start is an error of the setup, not a result.
   if (!booted_ && !out.findings.empty() && out.findings[0].oracle == "server-exit") {
     stage_.Fail(absl::FailedPreconditionError(std::exchange(out.findings, {})[0].text));
   }
-  const bool violated = !out.findings.empty() && out.findings[0].oracle != checkers::kAborted &&
-                        out.findings[0].oracle != checkers::kInconclusive;
-  if (!stage_.status().ok() && !violated) {
+  if (!stage_.status().ok() && std::ranges::none_of(out.findings, &IsViolation)) {
     out.verdict = Verdict::kError;
     out.reason = std::string(stage_.status().message());
-    out.findings.clear();
   }
   Conclude(out, /*require_effects=*/true);
+  if (!cleaned_up_.ok()) {
+    if (out.verdict == Verdict::kPass) out.verdict = Verdict::kError;
+    out.reason = absl::StrCat(cleaned_up_.message(), out.reason.empty() ? "" : "; ", out.reason);
+  }
   out.page = MakePage(recorder_, context_, cluster_, options_, out, began_, faults_began_);
   return out;
 }

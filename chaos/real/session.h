@@ -36,7 +36,7 @@ class Session {
   void DescribeSites();
   void Boot();
   void FaultPhase();
-  void Apply(const Injection& injection);
+  void Apply(Injection injection);
   void StartClient(const Member& client);
   void Heal();
   void AwaitRecovery();
@@ -66,6 +66,8 @@ class Session {
   Duration faults_began_{};
   const WallTime began_;
   bool booted_ = false;
+  bool finished_ = false;  // only cleaning up remains
+  absl::Status cleaned_up_;
 };
 
 }  // namespace konsul::chaos::real

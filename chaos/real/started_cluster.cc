@@ -130,6 +130,8 @@ class StartedCluster final : public Target {
     for (const std::string& name : injection.targets) {
       const auto host = hosts_.find(name);
       if (host == hosts_.end()) continue;
+      // Only agents have the disk interface.
+      if (kind == Kind::kIoFault && !host->second.member->runs_konsul()) continue;
       KONSUL_RETURN_IF_ERROR(ends ? End(kind, host->second, effect)
                                   : Begin(injection, host->second, effect));
     }

@@ -12,7 +12,7 @@
 namespace konsul::chaos::real {
 
 // Prepares the machines; Target::Start starts the processes. `env` and `options` must outlive the
-// result. Errors say what the machine lacks.
+// result. Errors name the missing feature.
 absl::StatusOr<std::unique_ptr<Target>> MakeStartedCluster(const env::Env& env,
                                                            const Experiment& experiment,
                                                            const Options& options);

@@ -25,7 +25,7 @@ struct RunResult {
   std::string reason;  // one sentence; empty for kPass
   std::vector<checkers::Finding> findings;
   std::vector<std::string> checked;    // invariants that were evaluated
-  std::vector<std::string> unchecked;  // enabled invariants that this world cannot observe
+  std::vector<std::string> unchecked;  // enabled, but not observable or not reached
   std::string backend;                 // real: "userspace", "netem" or "agents"
   std::vector<Injection> schedule;
   std::vector<Effect> effects;  // in the order of Experiment::faults
@@ -34,14 +34,18 @@ struct RunResult {
   // Keys that must be linearizable, and the name of each client number.
   checkers::History history;
   std::vector<std::string> clients;
-  std::string page;  // the HTML report; empty unless it was asked for
+  std::string page;  // the HTML report; empty unless requested
 };
 
 // "pass", "fail", "error", "aborted" or "inconclusive".
 const char* VerdictWord(Verdict verdict);
 
+// False for a finding that only ends the run.
+bool IsViolation(const checkers::Finding& finding);
+
 // Sets `verdict` and `reason` from findings and effects, unless the verdict is no longer kPass.
-// With `require_effects`, a fault without an effect makes a passing run inconclusive.
+// Afterwards `findings` has only violations, and `checked` only what was evaluated. With
+// `require_effects`, a fault without an effect makes a passing run inconclusive.
 void Conclude(RunResult& result, bool require_effects);
 
 }  // namespace konsul::chaos

@@ -50,7 +50,7 @@ absl::Status SteadyState::Try(const env::Env& env, const chaos::Probe& probe) co
     return context_.execute ? context_.execute(env, probe)
                             : absl::UnimplementedError("the simulator cannot run commands");
   }
-  // All nodes of a datacenter are asked at once, so that one that hangs delays nothing.
+  // All nodes of a datacenter are queried at once, so that one that hangs delays nothing.
   absl::Status result = absl::NotFoundError(absl::StrCat(probe.host, " has no HTTP address"));
   fiber::WaitList answered(env.scheduler);
   fiber::Group group(env.scheduler);

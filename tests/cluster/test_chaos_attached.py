@@ -99,6 +99,16 @@ class Attached(ChaosTest, AclTest, Secured):
         self.finish(process, "aborted")
         self.assertEqual((keys(cluster), active_faults(cluster)), ([], []))
 
+    def test_an_agent_that_dies_fails_the_run_and_the_keys_are_deleted(self):
+        cluster = self.cluster(3, ["-enable-chaos"])
+        experiment = self.experiment(partition(selector={"nodes": ["n1"]}), duration="4s",
+                                     liveness={"within": "3s"})
+        process = self.start(experiment, listed(reversed(cluster.servers)))
+        wait_until("the fault and a key", lambda: active_faults(cluster) and keys(cluster))
+        cluster[2].kill()
+        self.finish(process, "fail", "^liveness.*n1")
+        self.assertEqual(keys(cluster), [])
+
     def test_the_child_cleans_up_after_kill_9(self):
         cluster = self.cluster(3, ["-enable-chaos"])
         self.start_long_run(cluster).kill()

@@ -134,7 +134,7 @@ class Started(ChaosTest):
                                    safety=safety), "aborted", "has failed for 1s")
         self.check(self.experiment(safety={"abortWhen": [{"host": "memory_free_percent", "below": 100}]}),
                    "aborted", "memory_free_percent")
-        self.check(self.experiment(duration="2s", real={"timeout": "2s"}), "aborted", "real.timeout")
+        self.check(self.experiment(duration="2s", real={"timeout": "2001ms"}), "aborted", "real.timeout")
         self.assert_nothing_is_left()
 
     def test_a_missed_objective_fails(self):
@@ -166,6 +166,20 @@ class Started(ChaosTest):
             fault("ProcessChaos", action="no-descriptors", selector=one, at="4s", duration="2s"),
             kill(selector={"nodes": ["c1"]}, at="4100ms"),
             duration="6s"), "pass")
+
+    def test_links_to_a_spare_have_no_effect(self):
+        cut = fault("NetworkChaos", {"links": ["n1->n4"]}, action="partition")
+        self.check(self.experiment(cut, datacenter={"spares": 1}), "inconclusive", "0 packets dropped")
+
+    def test_an_empty_history_is_not_reported_as_checked(self):
+        result = self.check(self.experiment(datacenter={"clients": 0}), "pass")
+        self.assertIn("linearizability", result["unchecked"])
+
+    def test_no_fault_begins_while_servers_are_demoted(self):
+        first = partition(mode="all", selector={"nodes": ["n1", "n2"]}, duration="30s")
+        second = partition(mode="all", selector={"nodes": ["n3", "n4"]}, at="30200ms")
+        self.check(self.experiment(first, second, duration="31s", datacenter={"servers": 5}),
+                   "inconclusive", "partition-30200ms.*skipped")
 
     def test_what_only_the_simulator_has_is_refused(self):
         process = self.start(self.experiment(fault("IOChaos", action="rot")))
