@@ -23,6 +23,8 @@ namespace {
 
 // Fits in a pipe, so the child never waits for its parent.
 constexpr size_t kMessageMax = 4000;
+// For an isolated child to end after a signal.
+constexpr time_t kGraceSeconds = 20;
 
 absl::Status SystemError(absl::string_view what) {
   return absl::FailedPreconditionError(absl::StrCat(what, ": ", std::strerror(errno)));
@@ -51,11 +53,14 @@ absl::Status Unshare() {
 }
 
 // Returns the child's wait status. The last signal is also left pending for the caller.
-int PassSignalsOn(pid_t child, const sigset_t& signals) {
+int PassSignalsOn(pid_t child, const sigset_t& signals, bool isolated) {
   int last = 0;
   int status = 0;
   while (waitpid(child, &status, WNOHANG) == 0) {
-    const int number = sigwaitinfo(&signals, nullptr);
+    const timespec grace{.tv_sec = kGraceSeconds, .tv_nsec = 0};
+    const int number = sigtimedwait(&signals, nullptr, &grace);
+    // Killing an isolated run leaves nothing behind.
+    if (number < 0 && errno == EAGAIN && last != 0 && isolated) kill(child, SIGKILL);
     if (number <= 0 || number == SIGCHLD) continue;
     kill(child, number);
     last = number;
@@ -102,7 +107,7 @@ void FollowParent(int pipe, int signal) {
     (void)mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr);
     Reply(pipe, body());
   }
-  const int status = PassSignalsOn(first, signals);
+  const int status = PassSignalsOn(first, signals, /*isolated=*/true);
   _exit(WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status));
 }
 
@@ -134,7 +139,7 @@ absl::Status InChild(bool isolate, const std::function<absl::Status()>& body) {
   }
   absl::Status result = SystemError("fork");
   if (child > 0) {
-    const int status = PassSignalsOn(child, signals);
+    const int status = PassSignalsOn(child, signals, isolate);
     const int code = WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
     char message[1 + kMessageMax];
     const ssize_t size = read(ends[0], message, sizeof(message));

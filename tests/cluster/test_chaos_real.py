@@ -88,6 +88,14 @@ class Started(ChaosTest):
         self.finish(process, "aborted", "SIGINT")
         self.assert_nothing_is_left()
 
+    def test_a_runner_that_hangs_is_killed_after_a_signal(self):
+        process = self.start_long_run()
+        os.kill(max(pid for pid, words in processes_using(self.directory).items() if "run" in words),
+                signal.SIGSTOP)
+        process.terminate()
+        self.assertNotEqual(process.wait(60), 0)
+        self.assert_nothing_is_left()
+
     def test_kill_9_of_any_process_of_the_runner_leaves_nothing(self):
         for position in range(3):
             self.start_long_run()
