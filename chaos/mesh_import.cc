@@ -80,7 +80,7 @@ class Importer {
     if (kind == "Schedule") return ReadSchedule(name, *spec, "spec");
     if (kind == "Workflow") return ReadWorkflow(*spec, "spec");
     if (!IsMeshFault(kind)) {
-      root.Problem("kind", absl::StrCat(kind, kSupported));
+      root.Problem("kind", kind.empty() ? "kind is missing" : kind + kSupported);
       return {};
     }
     // Chaos Mesh 1.x has the schedule in the spec of the fault.

@@ -183,6 +183,8 @@ TEST(MeshImport, CombinesDocuments) {
 
 TEST(MeshImport, RefusesByName) {
   const std::pair<std::string, const char*> cases[] = {
+      {Mesh("", ""), "x.yaml:1:1: kind is missing"},
+      {"```yaml\n" + Mesh("PodChaos", ""), "Markdown fence"},
       {Mesh("DNSChaos", ""), "x.yaml:2:7: DNSChaos cannot be run by Konsul"},
       {Mesh("Schedule", "schedule: '@hourly', type: JVMChaos, jvmChaos: {}"),
        "JVMChaos cannot be run"},

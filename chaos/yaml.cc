@@ -99,6 +99,9 @@ absl::StatusOr<std::vector<YamlNode>> ParseYamlDocuments(absl::string_view text,
   const auto documents = yaml::Load(text, where);
   if (!documents.ok()) {
     const absl::string_view message = documents.status().message();
+    if (absl::StartsWith(absl::StripLeadingAsciiWhitespace(text), "```")) {
+      return Error(file, where, "the file begins with a Markdown fence (```); remove it");
+    }
     // Messages about a key quote it.
     const absl::string_view key = absl::StartsWith(message, "\"") ? "" : KeyNear(text, where);
     if (key.empty()) return Error(file, where, message);
