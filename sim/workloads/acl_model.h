@@ -13,6 +13,8 @@ namespace konsul::workloads::acl_model {
 void CheckLogins(Episode& episode, const std::string& provider);
 // An OIDC provider and a Kubernetes API server.
 void ServeProvider(const env::Env& env, const std::string& address);
+// Adds, changes, breaks and removes policy files. Only for calm episodes.
+void CheckPolicyFiles(Episode& episode);
 // Objects at and beyond each limit, and malformed ones.
 void CheckRefusals(Episode& episode);
 

@@ -7,6 +7,8 @@ namespace {
 constexpr char kManagementPolicy[] = "00000000-0000-0000-0000-000000000001";
 constexpr char kAnonymousToken[] = "00000000-0000-0000-0000-000000000002";
 
+constexpr Duration kFilesRead = 2s;
+
 struct Case {
   const char* method;
   std::string path;  // below /v1/acl/
@@ -19,6 +21,31 @@ std::string Quoted(const char* member, size_t size, const std::string& start) {
 }
 
 }  // namespace
+
+void CheckPolicyFiles(Episode& episode) {
+  std::map<std::string, std::string> stored;  // rules by name
+  for (int i = 0; i < 8; ++i) {
+    const std::string name = episode.AnyName("file", 2), target = "/v1/acl/policy/name/" + name;
+    const std::string rules = episode.Any({"", "broken {", R"(acl = "read")", R"(acl = "write")"});
+    episode.files().policies[name] = rules;
+    if (rules.empty()) episode.files().policies.erase(name);
+    if (rules != "broken {") stored[name] = rules;
+    episode.Sleep(kFilesRead);
+    for (const auto& [each, wanted] : stored) {
+      episode.Await(
+          kFilesRead,
+          [&, &each = each] {
+            return At(episode.Get("/v1/acl/policy/name/" + each, {0}).json, "/Rules");
+          },
+          Json(wanted));
+    }
+    const Reply reply = episode.Get(target, {stored[name].empty() ? 404 : 200});
+    if (stored[name].empty()) continue;
+    episode.Write(episode.OneIn(2) ? "PUT" : "DELETE",
+                  "/v1/acl/policy/" + TextAt(reply.json, "/ID"), R"({"Name":"a"})",
+                  {500, "change its file"});
+  }
+}
 
 void CheckRefusals(Episode& episode) {
   const std::string name = episode.Name("limit", 0), unknown = episode.NewUuid();
@@ -142,6 +169,11 @@ void CheckRefusals(Episode& episode) {
        "auth-method",
        method(R"("Type":"kubernetes","Config":{"Host":"a","ServiceAccountJWT":"a","CACert":"a"})"),
        {500, "CACert"}},
+      {"PUT",
+       "auth-method",
+       absl::Substitute(R"({"Name":"a","Type":"jwt","Config":{"JWKSURL":"a"},"Description":"$0"})",
+                        std::string(4097, 'x')),
+       {500, "more than 4096"}},
       {"PUT", "binding-rule", R"({"BindType":"role","BindName":"a"})", {500, "no AuthMethod"}},
       {"PUT", "binding-rule", R"({"AuthMethod":"a","BindName":"a"})", {500, "no BindType"}},
       {"PUT", "binding-rule", R"({"AuthMethod":"a","BindType":"role"})", {500, "no BindName"}},
@@ -197,6 +229,8 @@ void CheckRefusals(Episode& episode) {
                                  TextAt(reply.json, "/ID")));
     cases.pop_back();
   }
+  episode.As("anonymous");
+  episode.Get("/v1/kv/a", {403, "lacks permission"});
   episode.As("");
   episode.Put("/v1/agent/token/x", Make("{}"), {404, "is unknown"});
   episode.Put("/v1/agent/token/dns", Make(R"({"Token":"\n"})"), {400, "printable"});

@@ -385,6 +385,7 @@ void Run(Episode& episode, const std::string& provider) {
   if (!episode.calm() && episode.OneIn(3)) return CheckLogins(episode, provider);
   Client(episode).Run();
   CheckRefusals(episode);
+  if (episode.calm()) CheckPolicyFiles(episode);
   CheckLogins(episode, provider);
 }
 

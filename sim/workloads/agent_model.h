@@ -11,6 +11,8 @@ namespace konsul::workloads::agent_model {
 // Runs checks of each kind against ServeTarget, at `target`, and predicts their results and times.
 void CheckProbes(Episode& episode, const std::string& node, const std::string& target);
 void ServeTarget(const env::Env& env, const std::string& address);
+// Changes the definition files and reloads them, beside registrations by the API.
+void CheckFiles(Episode& episode, const std::string& node);
 // Malformed definitions and requests.
 void CheckRefusals(Episode& episode, const env::Endpoint& node);
 

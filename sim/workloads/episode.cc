@@ -1,12 +1,16 @@
 #include "sim/workloads/episode.h"
 
 #include <boost/json.hpp>
+#include <deque>
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "cmd/node/node.h"
+#include "core/acl/runtime.h"
+#include "core/agent/definition.h"
+#include "core/base/status.h"
 #include "core/base/uuid.h"
 #include "sim/workloads/token_admin.h"
 
@@ -33,6 +37,35 @@ bool IsTransient(const http::Response& response) {
       kWords, [&](absl::string_view word) { return absl::StrContains(response.body, word); });
 }
 
+// Reads one node's definition files, as cmd/agent does.
+class Process final : public api::AgentProcess {
+ public:
+  Process(std::string node, const Files::Definitions& files)
+      : node_(std::move(node)), files_(files) {}
+
+  api::HostInfo Host() override { return {}; }
+  const agent::Definitions* definitions() const override { return &read_; }
+  absl::Status Reload() override {
+    agent::Definitions read;
+    for (const std::string& text : files_.services) {
+      KONSUL_ASSIGN_OR_RETURN(read.services.emplace_back(), agent::ReadService(text, node_, true));
+      read.services.back().configured = true;
+      for (agent::CheckDefinition& check : read.services.back().checks) check.configured = true;
+    }
+    for (const std::string& text : files_.checks) {
+      KONSUL_ASSIGN_OR_RETURN(read.checks.emplace_back(), agent::ReadCheck(text, true));
+      read.checks.back().configured = true;
+    }
+    read_ = std::move(read);
+    return absl::OkStatus();
+  }
+
+ private:
+  const std::string node_;
+  const Files::Definitions& files_;
+  agent::Definitions read_;
+};
+
 class ModelWorkload final : public Workload {
  public:
   ModelWorkload(Context& context, const Model& model)
@@ -43,6 +76,12 @@ class ModelWorkload final : public Workload {
 
   // The clients of other workloads have no token.
   void ConfigureEverywhere(node::Options& options, bool /*server*/) override {
+    options.process = &processes_.emplace_back(options.name, files_.definitions[options.name]);
+    options.policy_files = [this] {
+      std::vector<acl::PolicyFile> files;
+      for (const auto& [name, rules] : files_.policies) files.push_back({name, rules});
+      return files;
+    };
     options.acl.enabled = options.acl.default_deny = true;
     if (options.acl.initial_management.empty())
       options.acl.initial_management = options.tokens.fallback = kManagementSecret;
@@ -81,7 +120,7 @@ class ModelWorkload final : public Workload {
 
  private:
   std::string RunEpisode(const env::Env& env, bool calm) {
-    Episode episode(env, context_, model_.oracle, ++episodes_, calm);
+    Episode episode(env, context_, files_, model_.oracle, ++episodes_, calm);
     model_.run(episode, helper_.ip());
     judged_ += episode.judged();
     return episode.ended();
@@ -91,6 +130,8 @@ class ModelWorkload final : public Workload {
   const Model& model_;
   sim::Host& host_;
   sim::Host& helper_;
+  Files files_;
+  std::deque<Process> processes_;
   uint64_t episodes_ = 0, judged_ = 0;
 };
 
@@ -103,10 +144,11 @@ Json ParseJson(absl::string_view text) {
 
 std::string ToText(const Json& value) { return boost::json::serialize(value); }
 
-Episode::Episode(const env::Env& env, Context& context, const char* oracle, uint64_t number,
-                 bool calm)
+Episode::Episode(const env::Env& env, Context& context, Files& files, const char* oracle,
+                 uint64_t number, bool calm)
     : env_(env),
       context_(context),
+      files_(files),
       oracle_(oracle),
       number_(number),
       prefix_(absl::StrCat("e", absl::string_view(oracle, 2), number, "-")),

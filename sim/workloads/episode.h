@@ -56,13 +56,24 @@ struct Reply {
   uint64_t index = 0;
 };
 
+// The configuration files of the nodes, which outlast their restarts.
+struct Files {
+  struct Definitions {
+    std::vector<std::string> services, checks;  // as JSON
+  };
+  std::map<std::string, Definitions> definitions;  // by node
+  std::map<std::string, std::string> policies;     // rules by name, on every server
+};
+
 // Once the episode has ended, no call does anything, so models need no error handling.
 class Episode {
  public:
-  Episode(const env::Env& env, Context& context, const char* oracle, uint64_t number, bool calm);
+  Episode(const env::Env& env, Context& context, Files& files, const char* oracle, uint64_t number,
+          bool calm);
 
   const env::Env& env() const { return env_; }
   Context& context() const { return context_; }
+  Files& files() const { return files_; }
   // Precedes all its names.
   const std::string& prefix() const { return prefix_; }
   std::string Name(const char* kind, uint64_t number) const;
@@ -116,6 +127,7 @@ class Episode {
 
   const env::Env env_;
   Context& context_;
+  Files& files_;
   const char* const oracle_;
   const uint64_t number_;
   const std::string prefix_;

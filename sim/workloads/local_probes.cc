@@ -28,6 +28,7 @@ std::vector<Probe> HttpProbes(Episode& e, const std::string& target) {
           {http("/status/429"), "warning", ": 429 "},
           {http("/status/" + e.Any({"300", "404", "500"})), "critical", "Output: "},
           {http("/status/302"), "critical", ": 302 "},
+          {http("/v1/agent/health/x"), "passing", "200 OK"},
           {http(":82/"), "critical", "refused"},
           {http("/slow", R"(,"Timeout":"1s")"), "critical", ""},
           {http("/slow"), "passing", "200 OK"},

@@ -380,6 +380,7 @@ void Run(Episode& episode, const std::string& target) {
   Client(episode, node.name).Run();
   if (!episode.calm()) return;
   CheckRefusals(episode, node.http);
+  CheckFiles(episode, node.name);
   CheckProbes(episode, node.name, target);
 }
 
