@@ -54,7 +54,7 @@ void CheckSimulated(MapIo& map, const Experiment& e, const SimMapping& mapping) 
 void DescribeCommand(MapIo& map, std::vector<std::string>& command) {
   map.Require("command");
   map.Words("command", command);
-  if (map.Has("command") && (command.empty() || command[0].empty())) {
+  if (map.Has("command") && map.sound() && (command.empty() || command[0].empty())) {
     map.Problem("command", "command is empty");
   }
 }
@@ -80,9 +80,9 @@ void DescribeUrl(MapIo& map, const Experiment& e, Probe& probe) {
   if (!http || !port_ok || !printable) {
     map.Problem("url", absl::StrCat("\"", url, "\" is not a URL like http://dc1/v1/status/leader"));
   } else if (!NamesHost(e, probe.host)) {
-    map.Problem("url",
-                absl::StrCat("the host \"", probe.host,
-                             "\" is no datacenter, server, agent or program of the topology"));
+    map.Problem("url", absl::StrCat("the host \"", probe.host,
+                                    "\" is not a datacenter or node of the topology; replicas of a "
+                                    "program are named NAME-1, NAME-2..."));
   } else if (probe.port == 0 && NamesProgram(e, probe.host)) {
     map.Problem("url", absl::StrCat("the URL needs the port of the program ", probe.host));
   }
@@ -178,7 +178,9 @@ void DescribeExecution(MapIo& spec, Experiment& e) {
   if (runs_real) timeout = std::clamp<Duration>(e.duration + 5min, timeout, 24h);
   spec.Inner("real", [&](MapIo& real) {
     DescribeReal(real, e.execution.real);
-    if (runs_real && real.Has("timeout") && timeout <= e.duration)
+    if (runs_real && e.duration >= 24h)
+      spec.Problem("duration", "a real run must be shorter than 24h");
+    else if (runs_real && real.Has("timeout") && timeout <= e.duration)
       real.Problem("timeout", "real.timeout must be longer than spec.duration");
   });
   spec.Inner("steadyState", [&](MapIo& steady) { DescribeProbes(steady, e); });

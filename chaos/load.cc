@@ -122,7 +122,7 @@ absl::StatusOr<Loaded> LoadExperiment(absl::string_view text, absl::string_view 
   if (documents.experiments.size() > 1) {
     problems.Add(documents.experiments[1], "a second experiment; a file holds one");
   } else if (!documents.experiments.empty() && options.base.has_value()) {
-    problems.Add(documents.experiments[0], "a base experiment goes with Chaos Mesh files only");
+    problems.Add(documents.experiments[0], "-base requires a Chaos Mesh file");
   } else if (!documents.experiments.empty()) {
     MapReader root(&documents.experiments[0], "", problems);
     Describe(root, options.words, e);
@@ -150,6 +150,17 @@ absl::StatusOr<Loaded> LoadExperiment(absl::string_view text, absl::string_view 
   }
   CheckBudget(e, imported, problems, out.notes);
   CheckProtect(e, out.notes);
+  for (const Workload& item : e.workloads) {
+    if (item.type == Workload::Type::kFederation || e.datacenters[0].clients > 0) continue;
+    out.notes.push_back(
+        absl::StrCat("workload \"", item.name,
+                     "\" reads and writes no keys: the first datacenter has no clients"));
+  }
+  for (const Fault& fault : e.faults) {
+    if (fault.trigger.kind != Trigger::Kind::kAt || fault.trigger.at < e.duration) continue;
+    out.notes.push_back(absl::StrCat("fault \"", fault.name,
+                                     "\" never begins: its time is not within spec.duration"));
+  }
   KONSUL_RETURN_IF_ERROR(problems.ToStatus());
   return out;
 }

@@ -87,8 +87,8 @@ class SelectorReader {
     std::string selects = absl::StrJoin(set_.labels, ", ", absl::PairFormatter("="));
     if (selects == "component=server") selects = "the servers";
     if (named_.has_value()) selects = absl::StrJoin(*named_, ", ");
-    context_.Note(absl::StrCat(label_, " selects ", selects,
-                               "; without meaning here: ", absl::StrJoin(unused_, ", ")));
+    context_.Note(
+        absl::StrCat(label_, " selects ", selects, "; ignored: ", absl::StrJoin(unused_, ", ")));
   }
 
   void Apply(const Expression& expression) {

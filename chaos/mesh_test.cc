@@ -54,12 +54,10 @@ TEST(MeshImport, GivesAFaultADefaultExperiment) {
   EXPECT_EQ(e.execution.probes.size(), 1u);
   EXPECT_EQ(std::get<NetworkChaos>(e.faults.at(0).body).rate, 1'000'000u);
   EXPECT_THAT(Begins(e), testing::MatchesRegex("1s netem n. for 30s; "));
-  EXPECT_THAT(
-      loaded.notes,
-      ElementsAre(
-          HasSubstr("default cluster"), "demo: value has no effect here",
-          "demo: device has no effect here",
-          "demo: selector selects the servers; without meaning here: app=cart, namespaces"));
+  EXPECT_THAT(loaded.notes,
+              ElementsAre(HasSubstr("default cluster"), "demo: value has no effect here",
+                          "demo: device has no effect here",
+                          "demo: selector selects the servers; ignored: app=cart, namespaces"));
   EXPECT_EQ(Begins(Good(WriteExperiment(e)).experiment), Begins(e));
 }
 
@@ -177,7 +175,8 @@ TEST(MeshImport, CombinesDocuments) {
               ElementsAre(HasSubstr("skipped the Deployment"), HasSubstr("raised to 1h0m6s")));
   EXPECT_THAT(ErrorOf(File("sim", "") + "---\n" + File("sim", "")),
               HasSubstr("a second experiment"));
-  EXPECT_THAT(ErrorOf(File("sim", ""), {.base = Experiment()}), HasSubstr("Chaos Mesh files only"));
+  EXPECT_THAT(ErrorOf(File("sim", ""), {.base = Experiment()}),
+              HasSubstr("-base requires a Chaos Mesh file"));
   EXPECT_THAT(ErrorOf("apiVersion: v1\nkind: Pod"), HasSubstr("no experiment and no Chaos Mesh"));
 }
 

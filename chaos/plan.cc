@@ -59,7 +59,7 @@ std::string Condition(const Fault& fault, bool swarmed_out) {
   return absl::StrCat(out, ", with a chance of ", FormatPercent(trigger.percent_ppm), "%");
 }
 
-constexpr char kRealOnly[] = " on real clusters only; set spec.mode to real or remove it";
+constexpr char kRealOnly[] = " on real clusters only (spec.mode: real)";
 
 const char* Model(const FaultBody& body) {
   if (const auto* network = std::get_if<NetworkChaos>(&body)) {
@@ -136,7 +136,7 @@ std::string FormatPlan(const Experiment& experiment, const Plan& plan) {
   for (Injection injection : plan.timeline) {
     // The line of the beginning has the links.
     if (injection.kind == Injection::Kind::kEnd) injection.links.clear();
-    absl::StrAppend(&out, Describe(injection), "\n");
+    absl::StrAppend(&out, Summarize(injection), "\n");
   }
   if (plan.timeline.empty()) absl::StrAppend(&out, "  no faults\n");
   if (plan.truncated) absl::StrAppend(&out, "  (only the first ", kPlanEntriesMax, " entries)\n");
@@ -191,6 +191,15 @@ std::vector<SimMapping> MapToSimulator(const Experiment& experiment) {
     out.push_back({"real.agents", true, "not used: the simulator runs the topology"});
   }
   return out;
+}
+
+std::string Summarize(Injection injection) {
+  constexpr size_t kLinksListed = 12;
+  if (injection.links.size() > kLinksListed) {
+    injection.targets.push_back(absl::StrCat("(", injection.links.size(), " links)"));
+    injection.links.clear();
+  }
+  return Describe(injection);
 }
 
 }  // namespace konsul::chaos

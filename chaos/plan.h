@@ -51,6 +51,9 @@ SimMapping MapToSimulator(const Fault& fault);
 SimMapping MapToSimulator(const Probe& probe);
 SimMapping MapToSimulator(const Program& program);
 
+// As Describe, but many links are only counted.
+std::string Summarize(Injection injection);
+
 }  // namespace konsul::chaos
 
 #endif  // KONSUL_CHAOS_PLAN_H_

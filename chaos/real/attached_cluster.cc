@@ -193,7 +193,7 @@ class AttachedCluster final : public Target {
         continue;
       return absl::FailedPreconditionError(absl::StrCat(
           "the cluster of ", found.http.ToString(), " has ", found.servers,
-          " servers; list each of them once, and no server of another cluster, in real.agents"));
+          " servers; list each of them once, and no other server, in -agents or real.agents"));
     }
     return absl::OkStatus();
   }

@@ -96,8 +96,8 @@ Mapping MapWorkload(const Workload& workload, bool attached) {
     return CannotAttached("changing the replication rules");
   for (const auto& [name, value] : workload.settings) {
     if (value.number == 0) continue;
-    if (!kPortable->contains(name)) return Cannot(name);
-    if (attached) return CannotAttached(name);
+    if (!kPortable->contains(name)) return Cannot("the setting " + name);
+    if (attached) return CannotAttached("the setting " + name);
   }
   return {};
 }

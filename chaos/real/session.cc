@@ -4,6 +4,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "chaos/plan.h"
 #include "chaos/real/machine_check.h"
 #include "chaos/real/page.h"
 #include "sim/workloads/runners.h"
@@ -99,6 +100,7 @@ void Session::Drive() {
   fiber::Group supervisor(stage_.control().scheduler);
   supervisor.Spawn("supervisor", [this] { Supervise(); });
   if (!failed()) Boot();
+  if (!failed() && !experiment_.execution.probes.empty()) Phase("steady state");
   steady_state_->CheckBefore();
   if (!failed()) FaultPhase();
   Heal();
@@ -222,7 +224,7 @@ void Session::Apply(Injection injection) {
   std::erase_if(injection.links,
                 [&](const Link& link) { return absent(link.from) || absent(link.to); });
   if (options_.progress)
-    options_.progress(std::string(absl::StripAsciiWhitespace(Describe(injection))));
+    options_.progress(std::string(absl::StripAsciiWhitespace(Summarize(injection))));
   if (injection.kind == Kind::kSkipped) return;
   Effect& effect = effects_[injection.fault_number];
   stage_.Fail(cluster_.Apply(injection, effect));
@@ -315,14 +317,25 @@ RunResult Session::Judge() {
   out.history = context_.history;
   out.clients = context_.clients();
   // A node that cannot start is an error of the setup, not a result.
-  if (!booted_ && !out.findings.empty() && out.findings[0].oracle == "server-exit") {
+  const std::string first = out.findings.empty() ? "" : out.findings[0].oracle;
+  if ((first == "server-exit" && !booted_) || (first == "program-exit" && out.schedule.empty())) {
     stage_.Fail(absl::FailedPreconditionError(std::exchange(out.findings, {})[0].text));
   }
   if (!stage_.status().ok() && std::ranges::none_of(out.findings, &IsViolation)) {
     out.verdict = Verdict::kError;
     out.reason = std::string(stage_.status().message());
   }
+  // The swarm leaves some faults out on purpose, but must leave one in.
+  std::erase_if(out.effects, [&](const Effect& each) {
+    const auto fault = std::ranges::find(experiment_.faults, each.fault, &Fault::name);
+    return director_.swarmed_out(static_cast<size_t>(fault - experiment_.faults.begin()));
+  });
+  if (out.effects.empty() && !effects_.empty()) {
+    out.findings.push_back({checkers::kInconclusive,
+                            "the swarm of this seed leaves out every fault; use another seed"});
+  }
   Conclude(out, /*require_effects=*/true);
+  out.effects = effects_;
   if (!cleaned_up_.ok()) {
     if (out.verdict == Verdict::kPass) out.verdict = Verdict::kError;
     out.reason = absl::StrCat(cleaned_up_.message(), out.reason.empty() ? "" : "; ", out.reason);

@@ -155,7 +155,7 @@ class StartedCluster final : public Target {
         continue;
       }
       findings.Report(host.member->runs_konsul() ? "server-exit" : "program-exit",
-                      absl::StrCat(name, " ended by itself with exit code ", *code, ": ",
+                      absl::StrCat(name, " exited unexpectedly with code ", *code, ": ",
                                    LastLine(host.log), " (see ", host.log, ")"));
     }
     return absl::OkStatus();

@@ -25,7 +25,8 @@ constexpr const char* kKillAll = R"(
 constexpr const char* kLeaderProbe = R"(
   steadyState: {probes: [{name: p, url: "http://dc1/v1/status/leader", contains: ":"}]})";
 
-RunResult Simulate(const std::string& fault, const std::string& more) {
+RunResult Simulate(const std::string& fault, const std::string& more,
+                   const std::string& keys = "keys: 1") {
   const auto experiment = cluster::ParseExperiment(absl::StrCat(R"(
 apiVersion: konsul.io/v1alpha1
 kind: Experiment
@@ -35,7 +36,8 @@ spec:
   duration: 4s
   liveness: {within: 3s}
   topology: {datacenters: [{name: dc1, servers: 3, clients: 2}]}
-  workload: [{name: reg, type: register, keys: 1}]
+  workload: [{name: reg, type: register, )",
+                                                                keys, R"(}]
   faults:)",
                                                                 fault, more),
                                                    "test.yaml");
@@ -79,6 +81,11 @@ TEST(Simulated, AProbeThatKeepsFailingAborts) {
     abortWhen: [{probe: p, failsFor: 1s}])";
   EXPECT_EQ(Simulate(kKillAll, kLeaderProbe + safety).verdict, Verdict::kAborted);
   EXPECT_EQ(Simulate(kKillLeader, kLeaderProbe + safety).verdict, Verdict::kPass);
+}
+
+TEST(Simulated, WatchersOfManyKeysFinishInTime) {
+  const RunResult result = Simulate(kKillLeader, "", "keys: 50000, rate: 10/s, watchers: 3");
+  EXPECT_EQ(result.verdict, Verdict::kPass) << result.reason;
 }
 
 TEST(Simulated, AMissedObjectiveFails) {

@@ -138,6 +138,8 @@ absl::StatusOr<Job> LoadJob(const std::string& name, const flags::Parsed& parsed
   KONSUL_RETURN_IF_ERROR(simulator::CheckMutant(job.mutant));
   if (!job.mutant.empty()) job.arguments += " -mutant " + job.mutant;
   ChooseWorlds(parsed, job);
+  if (job.real && !job.mutant.empty())
+    return absl::InvalidArgumentError("-mutant applies only to the simulator; add -mode sim");
   if (job.real) KONSUL_RETURN_IF_ERROR(job.ForRealCluster().status());
   KONSUL_RETURN_IF_ERROR(ReadNumbers(parsed, job));
 

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <boost/json/serialize.hpp>
 #include <cerrno>
+#include <set>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
@@ -63,6 +64,12 @@ Response List(const std::vector<std::string>& directories, const http::Request& 
                          : kPageDefault;
   if (!offset) return Failure(400, "offset must be a whole number");
   if (!limit) return Failure(400, absl::StrCat("limit must be from 1 to ", kPageMax));
+  const std::set<absl::string_view> verdicts = {"pass",    "fail",         "error",
+                                                "aborted", "inconclusive", "running"};
+  if (!verdicts.contains(request.Query("verdict").value_or("pass")))
+    return Failure(400, "verdict must be pass, fail, error, aborted, inconclusive or running");
+  const auto world = request.Query("world").value_or("sim");
+  if (world != "sim" && world != "real") return Failure(400, "world must be sim or real");
   boost::json::array runs;
   uint64_t total = 0;
   for (const auto& [directory, summary] : ReadAll(directories)) {

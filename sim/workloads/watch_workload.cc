@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -30,6 +31,8 @@ constexpr Duration kAllRounds = 600s;
 constexpr Duration kRestoreEnds = 15s;
 constexpr int kRounds = 6;
 constexpr uint64_t kChangesInARow = 4;
+// Of more keys, only a sample changes in each round, so that the rounds end in time.
+constexpr uint64_t kKeysPerRound = 16;
 constexpr Duration kBetweenRounds = 200ms;
 constexpr Duration kChangeTimeout = 20s;
 
@@ -52,6 +55,8 @@ class WatchedChanges {
 
   absl::Status Run() {
     if (plan_.restores) KONSUL_RETURN_IF_ERROR(EndOtherRestores());
+    std::set<std::string> used;
+    for (const Operation& op : context_.history.operations()) used.insert(op.key);
     for (int round = 0; round < kRounds; ++round) {
       const std::vector<env::Endpoint>& servers = context_.servers;
       http::Client server(env_, servers[random_.Below(servers.size())]);
@@ -60,11 +65,13 @@ class WatchedChanges {
         KONSUL_RETURN_IF_ERROR(Await());
       }
       // What faults left of the keys is unknown, so the first round deletes them.
+      const bool many = plan_.keys.size() > kKeysPerRound;
       for (const std::string& key : plan_.keys) {
         if (round == 0) {
-          KONSUL_RETURN_IF_ERROR(Change(server, key, false));
+          if (!many || used.contains(key)) KONSUL_RETURN_IF_ERROR(Change(server, key, false));
           continue;
         }
+        if (many && !random_.Chance(kKeysPerRound, plan_.keys.size())) continue;
         for (uint64_t n = random_.Between(0, kChangesInARow); n > 0; --n) {
           const bool remove = values_.contains(key) && random_.Chance(1, 3);
           KONSUL_RETURN_IF_ERROR(Change(server, key, !remove));

@@ -111,11 +111,11 @@ class Started(ChaosTest):
         for pid, words in processes_using(self.directory).items():
             if "-node=n2" in words:
                 os.kill(pid, signal.SIGKILL)
-        self.finish(process, "fail", "server-exit: n2 ended by itself with exit code 137")
+        self.finish(process, "fail", "server-exit: n2 exited unexpectedly with code 137")
         self.assert_nothing_is_left()
 
     def test_a_server_that_cannot_start_is_an_error(self):
-        self.check(self.experiment(), "error", "exit code 3: broken", self.wrapper("echo broken; exit 3"))
+        self.check(self.experiment(), "error", "code 3: broken", self.wrapper("echo broken; exit 3"))
         self.check(self.experiment(), "error", "/missing", "-konsul=/missing")
         self.assert_nothing_is_left()
 
@@ -153,8 +153,9 @@ class Started(ChaosTest):
         def program(script):
             return {"programs": [{"name": "app", "command": ["sh", "-c", script, self.directory]}]}
 
-        self.check(self.experiment(datacenter=program("sleep 1; echo oops; exit 1")), "fail",
-                   "program-exit: app-1 .*oops")
+        crashing = program("sleep 1; echo oops; exit 1")
+        self.check(self.experiment(partition(), datacenter=crashing), "fail", "program-exit: app-1 .*oops")
+        self.check(self.experiment(datacenter=crashing), "error", "app-1 .*oops")
         # A daemon that leaves its session still ends with the run.
         daemon = 'setsid sh -c "while sleep 1; do :; done" "$0" & echo "token=$CONSUL_HTTP_TOKEN."; sleep 600'
         self.check(self.experiment(datacenter=program(daemon)), "pass",
@@ -174,6 +175,16 @@ class Started(ChaosTest):
             fault("ProcessChaos", action="no-descriptors", selector=one, at="4s", duration="2s"),
             kill(selector={"nodes": ["c1"]}, at="4100ms"),
             duration="6s"), "pass")
+
+    def test_faults_that_the_swarm_leaves_out_need_no_effect(self):
+        faults = [{**partition(duration="100ms"), "name": f"f{i}", "swarm": {"weight": 1}} for i in range(2)]
+        for each in faults:
+            del each["at"]
+        experiment = self.experiment(partition(duration="100ms"), *faults, sim={"swarm": True})
+        plan = subprocess.run([PROGRAM, "plan", "-seed=1", experiment], capture_output=True, text=True,
+                              check=True)
+        self.assertIn("left out", plan.stdout)
+        self.check(experiment, "pass")
 
     def test_links_to_a_spare_have_no_effect(self):
         cut = fault("NetworkChaos", {"links": ["n1->n4"]}, action="partition")

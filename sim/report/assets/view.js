@@ -63,6 +63,7 @@ function start() {
   $("title").textContent = `${h.scenario} · seed ${h.seed}${real ? " · real cluster" : ""}`;
   $("verdict").textContent = h.verdict;
   $("verdict").classList.toggle("bad", h.verdict !== "pass");
+  $("verdict").classList.toggle("open", ["inconclusive", "aborted"].includes(h.verdict));
   if (findings.length) $("headline").textContent = `${findings[0].oracle}: ${findings[0].text}` + (findings.length > 1 ? ` (and ${findings.length - 1} more)` : "");
   $("headline").onclick = () => jumpTo(rowOf.finding(0));
   for (const [name, value] of [[real ? "elapsed" : "simulated", seconds(end, 1e3)], ["events", h.events.toLocaleString("en")],
