@@ -79,7 +79,8 @@ class Started(ChaosTest):
         experiment = self.experiment(partition())
         self.check(experiment, "error", "cannot create namespaces.*run as root", prefix=confined)
         self.assert_nothing_is_left()
-        said = subprocess.run([*confined, "validate", experiment], capture_output=True, text=True, check=False)
+        said = subprocess.run([*confined, "validate", experiment], capture_output=True, text=True,
+                              check=False)
         self.assertRegex(said.stdout + said.stderr, "partition-200ms.*this machine cannot")
 
     def test_ctrl_c_aborts(self):
