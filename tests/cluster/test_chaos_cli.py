@@ -255,6 +255,8 @@ class Serving(ChaosTest):
         for name in ("shrunk.yaml", "notes.txt", "../../../../../a.yaml", "%2e%2e/sim/result.json", ""):
             self.assertEqual(api.request("GET", f"{run}/files/{name}").status, 404, name)
         self.assertEqual(api.request("DELETE", run).status, 405)
+        for query in ("verdict=failed", "world=mars", "limit=0"):
+            self.assertEqual(api.request("GET", f"/v1/chaos/runs?{query}").status, 400, query)
         metrics = api.request("GET", "/metrics").body
         self.assertIn(b'konsul_chaos_verdict{experiment="b",world="sim"} 0\n', metrics)
         idle = [self.enterContext(socket.create_connection((api.host, api.port))) for _ in range(64)]

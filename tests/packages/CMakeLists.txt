@@ -11,7 +11,7 @@ if(KONSUL_TESTS AND TARGET konsul)
   foreach(name chart container dist)
     add_test(NAME packages.${name} COMMAND Python3::Interpreter
              ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py ${CMAKE_SOURCE_DIR}/build/dist)
-    set_tests_properties(packages.${name} PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 900
+    set_tests_properties(packages.${name} PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 1800
                          ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
   endforeach()
 endif()

@@ -143,7 +143,7 @@ spec:
     return std::string(cluster::ParseExperiment(text, "x.yaml").status().message());
   };
   EXPECT_EQ(with("", "n1, n3", "100, -5"), "");
-  EXPECT_THAT(with("", "n4", "1"), HasSubstr(":8:1: fault \"f\": the topology has no node \"n4\""));
+  EXPECT_THAT(with("", "n4", "1"), HasSubstr(":8:7: fault \"f\": the topology has no node \"n4\""));
   EXPECT_THAT(with("", "n1", "1, 2"), HasSubstr("one number for each of selector.nodes"));
   EXPECT_THAT(with(", steps: [{at: 1s, client: c2, do: read, key: 0, server: n1}]", "n1", "1"),
               HasSubstr("the topology has no client \"c2\""));

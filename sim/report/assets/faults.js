@@ -4,7 +4,7 @@
 const FAULT_GROUPS = [
   {color: "cut", name: "partition", kinds: ["cut"]},
   {color: "stream", name: "connections: reset, half-open, clogged", kinds: ["reset", "half-open", "clog"]},
-  {color: "slow", name: "slow: link, processor, pause", kinds: ["netem", "slow", "pause"]},
+  {color: "slow", name: "slow: link, processor, pause", kinds: ["netem", "slow", "pause", "stress"]},
   {color: "stop", name: "kill, power loss, restart", kinds: ["kill", "power-loss", "restart"]},
   {color: "wipe", name: "disk emptied", kinds: ["wipe"]},
   {color: "disk", name: "disk: errors, latency, stalls, rot", kinds: ["io-fault", "io-latency", "io-stall", "io-rot", "io-misdirect",
