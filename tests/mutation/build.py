@@ -5,7 +5,6 @@ import json
 import os
 import pathlib
 import shlex
-import shutil
 import subprocess
 
 
@@ -40,26 +39,27 @@ class Build:
         done = subprocess.run(command, cwd=self.folder, capture_output=True, text=True, check=False)
         return "" if done.returncode == 0 else done.stderr or "the compiler failed"
 
-    def link(self, program: str, objects: list[pathlib.Path], into: pathlib.Path) -> pathlib.Path:
-        """The objects define all symbols of their originals, so the linker leaves those out."""
+    def link(self, program: str, objects: dict[str, pathlib.Path], into: pathlib.Path) -> pathlib.Path:
+        """Links the objects in place of those of their source files, where the program has these."""
         output = into / program
         if not output.exists():
             output.parent.mkdir(parents=True, exist_ok=True)
             words = list(self.link_command(program))
+            # Each folder is a library. The linker takes each symbol from the first one that has it.
+            folders = {os.path.dirname(word) for word in words if word.endswith(".a")}
+            used = [each for path, each in objects.items() if os.path.dirname(path) in folders]
+            library = output.with_suffix(".a")
+            subprocess.run(["ar", "rcs", library, *used], check=True)
             at = words.index("-o")
-            words[at + 1:at + 2] = [str(output), *map(str, objects)]
+            words[at + 1:at + 2] = [str(output), str(library)]
             subprocess.run(words, cwd=self.folder, check=True)
+            library.unlink()
         return output
 
-    def link_tools(self, library: pathlib.Path, into: pathlib.Path) -> None:
+    def link_tools(self, objects: dict[str, pathlib.Path], into: pathlib.Path) -> None:
         """The programs that process tests expect beside the agent."""
         for program in ("bin/konsulctl", "bin/konsul-bench"):
-            self.link(program, [library], into)
-
-    def library(self, objects: list[pathlib.Path], output: pathlib.Path) -> pathlib.Path:
-        output.unlink(missing_ok=True)
-        subprocess.run([shutil.which("ar") or "llvm-ar", "rcs", output, *objects], check=True)
-        return output
+            self.link(program, objects, into)
 
     def is_unchanged(self, path: str, compiled: pathlib.Path) -> bool:
         """True if the optimiser made the same machine code of the copy as of the original."""

@@ -37,12 +37,13 @@ class Sample:
 
     def kills(self, site: Site, stage: str, result: Result) -> bool:
         work = self.folder / site.id
+        objects = {site.path: work / "mutant.o"}
         began = time.monotonic()
         for baseline in self.survey.reaching(site, stage)[:STEPS_MAX[stage]]:
             step = baseline.step
-            program = self.build.link(step.program, [work / "mutant.o"], work)
+            program = self.build.link(step.program, objects, work)
             if stage == "process":
-                self.build.link_tools(self.build.library([work / "mutant.o"], work / "mutant.a"), work)
+                self.build.link_tools(objects, work)
             timeout = 90 + 2 * baseline.seconds if stage == "process" else 20 + 10 * baseline.seconds
             result.tried[stage] = result.tried.get(stage, 0) + 1
             outcome = steps.run(step, program, ROOT, timeout)

@@ -70,18 +70,17 @@ class Survey:
 
     def take(self, all_steps: list[Step], waiting_jobs: int) -> None:
         with concurrent.futures.ThreadPoolExecutor(self.jobs) as pool:
-            compiled = pool.map(self.compile, sorted({site.path for site in self.population}))
-            objects = [each for each in compiled if each]
-        # As a library, because a test program has only some of the files.
-        library = self.build.library(objects, self.folder / "libcounted.a")
+            paths = sorted({site.path for site in self.population})
+            compiled = zip(paths, pool.map(self.compile, paths), strict=True)
+            objects = {path: each for path, each in compiled if each}
         shutil.rmtree(self.folder / "programs", ignore_errors=True)
         for stage, group in itertools.groupby(all_steps, lambda step: step.stage):
             listed = list(group)
             print(f"Surveying {len(listed)} {stage} steps")
-            programs = {name: self.build.link(name, [library], self.folder / "programs")
+            programs = {name: self.build.link(name, objects, self.folder / "programs")
                         for name in {step.program for step in listed}}
             if stage == "process":
-                self.build.link_tools(library, self.folder / "programs")
+                self.build.link_tools(objects, self.folder / "programs")
             # Real processes do not repeat exactly, so only changed sites make their counts outdated.
             of_sites = sites.digest(" ".join(site.id for site in self.population))
             versions = {name: of_sites if stage == "process" else file_digest(program)

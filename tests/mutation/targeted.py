@@ -72,7 +72,7 @@ def main() -> None:
             compiled = pathlib.Path(folder, "mutant.o")
             if errors := build.compile(path, source.encode(), compiled):
                 sys.exit(f"{name}: {errors}")
-            result = search(build.link("bin/konsul-sim", [compiled], compiled.parent), scenario,
+            result = search(build.link("bin/konsul-sim", {path: compiled}, compiled.parent), scenario,
                             "--seeds", options.seeds, "--jobs", options.jobs)
         found = "seed" in result and "seed" not in search(build.folder / "bin/konsul-sim", scenario,
                                                           "--seeds=1", f"--start={result['seed']}")
