@@ -174,7 +174,8 @@ void CheckDependencies(Episode& episode, const Catalog& catalog, const Rights& r
 void CheckQueries(Episode& episode, const Catalog& catalog, const Rights& rights) {
   // A template takes the service from the rest of the name.
   const std::string asked = episode.AnyName("s", kServices);
-  const std::string name = episode.AnyName("q", 2) + (episode.OneIn(2) ? asked : "");
+  std::string name = episode.AnyName("q", 2);
+  if (episode.OneIn(2)) name += asked;
   const Query* query = nullptr;
   for (const auto& [id, each] : catalog.queries) {
     if (each.is_template ? absl::StartsWith(name, each.name) : name == each.name) query = &each;

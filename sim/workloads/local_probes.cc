@@ -135,8 +135,10 @@ void CompareKinds(Episode& e, const std::string& node, const std::string& target
 void CompareThresholds(Episode& e, const std::string& target) {
   const uint64_t to_pass = e.Below(4), to_fail = e.Below(4), to_warn = e.Below(to_fail + 1);
   std::string pattern;
-  while (pattern.size() < 10)
-    pattern.append(1 + e.Below(3), pattern.ends_with('p') || e.OneIn(3) ? 'f' : 'p');
+  while (pattern.size() < 10) {
+ const size_t length = 1 + e.Below(3);
+ pattern.append(length, pattern.ends_with('p') || e.OneIn(3) ? 'f' : 'p');
+}
   const std::string id = e.Name("pattern", 0);
   const Duration began = e.context().Now();
   Add(e, id,
@@ -246,6 +248,7 @@ void ServeTarget(const env::Env& env, const std::string& address) {
 }
 
 void CheckRefusals(Episode& episode, const env::Endpoint& node) {
+  const std::string kind = episode.Any({"HTTP", "TCP", "UDP", "GRPC", "H2PING"});
   const std::pair<std::string, const char*> checks[] = {
       {R"("Notes":"a")", "TTL must be > 0"},
       {R"("TTL":"1s","TCP":"a:1")", "cannot both"},
@@ -253,7 +256,7 @@ void CheckRefusals(Episode& episode, const env::Endpoint& node) {
       {R"("TTL":"1s","Interval":"1s")", "Interval and TTL"},
       {R"("TCP":"a:1")", "Interval must be > 0"},
       {absl::Substitute(R"("$0":"$1","Interval":"1s")",
-                        episode.Any({"HTTP", "TCP", "UDP", "GRPC", "H2PING"}),
+                        kind,
                         episode.Any({"a", "a b:1"})),
        "Invalid check"},
       {absl::Substitute(R"("HTTP":"$0","Interval":"1s")",

@@ -306,10 +306,8 @@ class Client {
     e_.Await(
         bound,
         [&] {
-          return Make(
-              R"({"Services":$0,"Checks":$1})",
-              ToText(At(e_.Get(absl::StrCat("/v1/catalog/node/", node_, "?filter=ID!=consul")).json,
-                        "/Services")),
+          const Reply node = e_.Get(absl::StrCat("/v1/catalog/node/", node_, "?filter=ID!=consul"));
+ return Make(R"({"Services":$0,"Checks":$1})", ToText(At(node.json, "/Services")),
               ToText(e_.Get(absl::StrCat("/v1/health/node/", node_, "?filter=CheckID!=serfHealth"))
                          .json));
         },
