@@ -45,7 +45,8 @@ class Client {
         &Client::DeregisterCheck, &Client::Report,   &Client::Report,   &Client::Maintain};
     if (e_.calm()) RemoveAll();
     for (int i = 0; i < kChanges && e_.alive(); ++i) {
-      DrawToken();
+      // A registration is synced with its token, which may not suffice after a change of owner.
+      DrawToken(/*may_limit=*/!e_.calm());
       (this->*kChange[e_.Below(std::size(kChange))])();
       DrawToken();
       CompareLists();
@@ -59,7 +60,9 @@ class Client {
   }
 
  private:
-  void DrawToken() { limited_ = e_.OneIn(4), e_.As(limited_ ? secret_ : ""); }
+  void DrawToken(bool may_limit = true) {
+    limited_ = e_.OneIn(4) && may_limit, e_.As(limited_ ? secret_ : "");
+  }
   // Of a service by its ID, or else of the node.
   bool May(const std::string& id, bool write) const {
     if (!limited_) return true;
@@ -307,7 +310,8 @@ class Client {
         bound,
         [&] {
           const Reply node = e_.Get(absl::StrCat("/v1/catalog/node/", node_, "?filter=ID!=consul"));
- return Make(R"({"Services":$0,"Checks":$1})", ToText(At(node.json, "/Services")),
+          return Make(
+              R"({"Services":$0,"Checks":$1})", ToText(At(node.json, "/Services")),
               ToText(e_.Get(absl::StrCat("/v1/health/node/", node_, "?filter=CheckID!=serfHealth"))
                          .json));
         },
