@@ -1,5 +1,5 @@
 // A machine on which a workload runs its clients: a simulated host, or fibers of a real runner.
-// Owned by its world. Called by whoever drives that world, never by the clients themselves.
+// Owned by its world. Called by the runner, never by the clients.
 #ifndef KONSUL_SIM_CLIENT_HOST_H_
 #define KONSUL_SIM_CLIENT_HOST_H_
 
