@@ -136,9 +136,9 @@ void CompareThresholds(Episode& e, const std::string& target) {
   const uint64_t to_pass = e.Below(4), to_fail = e.Below(4), to_warn = e.Below(to_fail + 1);
   std::string pattern;
   while (pattern.size() < 10) {
- const size_t length = 1 + e.Below(3);
- pattern.append(length, pattern.ends_with('p') || e.OneIn(3) ? 'f' : 'p');
-}
+    const size_t length = 1 + e.Below(3);
+    pattern.append(length, pattern.ends_with('p') || e.OneIn(3) ? 'f' : 'p');
+  }
   const std::string id = e.Name("pattern", 0);
   const Duration began = e.context().Now();
   Add(e, id,
@@ -255,9 +255,7 @@ void CheckRefusals(Episode& episode, const env::Endpoint& node) {
       {R"("TCP":"a:1","AliasService":"a","Interval":"1s")", "cannot both"},
       {R"("TTL":"1s","Interval":"1s")", "Interval and TTL"},
       {R"("TCP":"a:1")", "Interval must be > 0"},
-      {absl::Substitute(R"("$0":"$1","Interval":"1s")",
-                        kind,
-                        episode.Any({"a", "a b:1"})),
+      {absl::Substitute(R"("$0":"$1","Interval":"1s")", kind, episode.Any({"a", "a b:1"})),
        "Invalid check"},
       {absl::Substitute(R"("HTTP":"$0","Interval":"1s")",
                         episode.Any({"ftp://a/", "http://a/\\n", "http://a:x/", "http://a%20b/"})),
