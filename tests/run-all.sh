@@ -118,6 +118,7 @@ phase_unit() {
 phase_seeds() {
   build release konsul-sim
   counted seeds build/release/bin/konsul-sim search all --seeds 3 --bundle "$logs/seeds.bundle.yaml"
+  counted trials build/release/bin/konsul-sim trials --seeds 2
 }
 
 phase_corpora() { labelled corpora; }
@@ -172,6 +173,7 @@ phase_search() {
   counted search build/release/bin/konsul-sim search all --seeds "${KONSUL_SEARCH_SEEDS:-50}" \
     --coverage --cover --bundle "$logs/search.bundle.yaml"
   grep -E '^(seeds|simulated|never|verdict|finding|repeat|[0-9]+ cells)' "$logs/search.log"
+  counted trials build/release/bin/konsul-sim trials --seeds "${KONSUL_SEARCH_SEEDS:-50}"
 }
 
 phase_determinism() {

@@ -75,6 +75,7 @@ int SearchCommand(const flags::Parsed& parsed);
 int MutantsCommand(const flags::Parsed& parsed);
 int CrashImagesCommand(const flags::Parsed& parsed);
 int GossipCommand(const flags::Parsed& parsed);
+int TrialsCommand(const flags::Parsed& parsed);
 
 }  // namespace konsul::simulator
 

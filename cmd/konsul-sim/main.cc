@@ -30,6 +30,8 @@ checks the results. A seed produces the same events on every machine and build.
                               power failure could leave; --bound N, --json
   gossip [TRIAL]              simulate gossip-only pools, --seeds N per trial;
                               --experiment: tables of the Lifeguard paper's experiments
+  trials [TRIAL|AREA]         check single components against models, --seeds N per
+                              trial; --list
   scenarios                   list the built-in scenarios
   mutants [NAME]              list the planted bugs; --search tests all (or NAME) and
                               reports what detected each
@@ -180,6 +182,16 @@ const std::vector<flags::Flag>& GossipFlags() {
   return *all;
 }
 
+const std::vector<flags::Flag>& TrialsFlags() {
+  using flags::Kind;
+  static const auto* const all = new std::vector<flags::Flag>{
+      {"seeds", Kind::kString, "N", "Runs per trial. Default: 100."},
+      {"start", Kind::kString, "N", "First seed. Default: 1."},
+      {"list", Kind::kBool, "", "List the trials instead of running them."},
+  };
+  return *all;
+}
+
 int WithFlags(const std::vector<flags::Flag>& known, const std::vector<std::string>& args,
               int (*command)(const flags::Parsed&)) {
   const absl::StatusOr<flags::Parsed> parsed = flags::Parse(known, args);
@@ -208,6 +220,7 @@ int Main(const std::vector<std::string>& args) {
   if (command == "shrink") return WithFlags(ShrinkFlags(), rest, &ShrinkCommand);
   if (command == "crash-images") return WithFlags(CrashImagesFlags(), rest, &CrashImagesCommand);
   if (command == "gossip") return WithFlags(GossipFlags(), rest, &GossipCommand);
+  if (command == "trials") return WithFlags(TrialsFlags(), rest, &TrialsCommand);
   if (command == "scenarios") return ListScenarios();
   if (command == "mutants") return WithFlags(MutantsFlags(), rest, &MutantsCommand);
   const bool help =
@@ -216,9 +229,9 @@ int Main(const std::vector<std::string>& args) {
     std::printf("%s", kUsage);
     return 0;
   }
-  const std::vector<std::string> commands = {"run",       "search",       "replay",
-                                             "shrink",    "crash-images", "gossip",
-                                             "scenarios", "mutants",      "help"};
+  const std::vector<std::string> commands = {"run",          "search", "replay",    "shrink",
+                                             "crash-images", "gossip", "scenarios", "mutants",
+                                             "trials",       "help"};
   const std::string problem = command.empty()
                                   ? ""
                                   : absl::StrCat("konsul-sim: unknown command \"", command, "\"",
