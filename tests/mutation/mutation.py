@@ -149,7 +149,7 @@ def main() -> None:
     if unknown := set(options.only or []) - set(by_id):
         sys.exit(f"mutation: no such mutant: {' '.join(sorted(unknown))}")
     stages = [stage for stage in steps.STAGES if stage in options.stages]
-    listed = steps.simulator_steps(ROOT, options.sim_seeds) + steps.process_steps(ROOT)
+    listed = steps.simulator_steps(build, options.sim_seeds) + steps.process_steps(ROOT)
     if "unit" in stages:
         listed += steps.unit_steps(build)
     survey = Survey(build, population, out / "survey", options.jobs)

@@ -1,6 +1,6 @@
 // Counters for copies of source files (sites.py). Each counts how often one mutation would have
 // changed a value or the control flow. They live in the file $KONSUL_REACH, so they include forked
-// and killed processes.
+// and killed processes. $KONSUL_MUTANT names a site whose mutation is applied (explore.py).
 #ifndef KONSUL_TESTS_MUTATION_REACH_H_
 #define KONSUL_TESTS_MUTATION_REACH_H_
 
@@ -25,8 +25,22 @@ inline uint32_t* Map() {
 
 inline uint32_t* const kCounters = Map();
 
+inline int Selected() {
+  const char* number = std::getenv("KONSUL_MUTANT");
+  return number == nullptr ? -1 : static_cast<int>(std::strtol(number, nullptr, 10));
+}
+
+inline const int kSelected = Selected();
+
+constexpr bool On(int site) { return !__builtin_is_constant_evaluated() && site == kSelected; }
+
 constexpr void Hit(int site) {
   if (!__builtin_is_constant_evaluated() && kCounters != nullptr) ++kCounters[site];
+}
+
+constexpr bool Negated(int site, bool value) {
+  Hit(site);
+  return value != On(site);
 }
 
 // A dropped condition matters only when it has the other value.
@@ -42,14 +56,15 @@ struct Side {
   const Left& left;
 
   constexpr bool Counted(const auto& right, bool result) const {
-    if ((left < right) != (left <= right)) Hit(site);
-    return result;
+    return (left < right) == (left <= right) ? result : Negated(site, result);
   }
   constexpr bool operator<(const auto& right) const { return Counted(right, left < right); }
   constexpr bool operator<=(const auto& right) const { return Counted(right, left <= right); }
   constexpr bool operator>(const auto& right) const { return Counted(right, left > right); }
   constexpr bool operator>=(const auto& right) const { return Counted(right, left >= right); }
 };
+
+constexpr int Sign(auto ordering) { return ordering < 0 ? -1 : static_cast<int>(ordering > 0); }
 
 template <typename Left>
 constexpr Side<Left> Edge(int site, const Left& left) {

@@ -8,7 +8,7 @@ import dataclasses
 import hashlib
 import pathlib
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 import tree_sitter
 import tree_sitter_cpp
@@ -39,8 +39,8 @@ class Site:
     end: int
     original: str
     replacement: str
-    # Text to insert, by offset, to count how often the mutation would change what this code does.
-    # `@` stands for the number of the counter.
+    # Text to insert, by offset, to count how often the mutation would change what this code does,
+    # and to apply it at run time. `@` stands for the number of the counter.
     counter: tuple[tuple[int, str], tuple[int, str]]
     id: str = ""  # stays the same when other lines of the file change
 
@@ -109,8 +109,9 @@ class Finder:
                     ((counted.start_byte, before), (counted.end_byte, after)))
 
     def dropped(self, node: Node, value: bool) -> Site:
-        other = str(not value).lower()
-        return self.site(node, "drop", str(value).lower(), f"::reach::If(@, {other}, bool(", "))")
+        fixed, other = str(value).lower(), str(not value).lower()
+        return self.site(node, "drop", fixed, f"(::reach::On(@) ? {fixed} : ::reach::If(@, {other}, bool(",
+                         ")))")
 
     def own(self, node: Node) -> Iterator[Site]:
         """The mutations of this node, without those of its children."""
@@ -118,7 +119,7 @@ class Finder:
         if node.type in ("if_statement", "while_statement", "conditional_expression"):
             condition = condition_of(node)
             if condition is not None and not HOOK.search(text(condition)):
-                yield self.site(condition, "negate", "!($)", "(::reach::Hit(@), ", ")")
+                yield self.site(condition, "negate", "!($)", "::reach::Negated(@, bool(", "))")
                 guard = node.type == "if_statement" and node.child_by_field_name("alternative") is None
                 if guard and operator_of(condition) not in ("&&", "||"):
                     yield self.dropped(condition, False)
@@ -130,16 +131,16 @@ class Finder:
             left, sign = field(node, "left"), field(node, "operator")
             moved = (self.source[node.start_byte:sign.start_byte] + MOVED[operator].encode()
                      + self.source[sign.end_byte:node.end_byte])
-            counter = "::reach::Edge(@, "
-            if re.search(rb"\b%s =[^;]*<=>" % re.escape(text(left)), self.source):
-                # An ordering compares only with a literal.
-                counter = f"(::reach::If(@, true, {text(left).decode()} == 0), "
-            yield self.site(node, "boundary", moved.decode(), counter, ")", left)
+            # An ordering compares only with a literal.
+            ordering = re.search(rb"\b%s =[^;]*<=>" % re.escape(text(left)), self.source)
+            yield self.site(node, "boundary", moved.decode(),
+                            "::reach::Edge(@, ::reach::Sign(" if ordering else "::reach::Edge(@, ",
+                            "))" if ordering else ")", left)
         elif node.type in ("expression_statement", "break_statement", "continue_statement"):
             declares = text(node).startswith((b"KONSUL_ASSIGN_OR_RETURN", b";"))
             in_header = node.parent is not None and node.parent.type == "init_statement"
             if not declares and not in_header and not HOOK.search(text(node)):
-                yield self.site(node, "remove", ";", "{ ::reach::Hit(@); ", " }")
+                yield self.site(node, "remove", ";", "{ ::reach::Hit(@); if (!::reach::On(@)) { ", " } }")
 
     def walk(self, node: Node, in_body: bool) -> Iterator[Site]:
         if node.type in ("static_assert_declaration", "template_argument_list") or only_observes(node):
@@ -179,9 +180,9 @@ def digest(words: str) -> str:
     return hashlib.sha256(words.encode()).hexdigest()
 
 
-def population(root: pathlib.Path) -> list[Site]:
-    paths = [str(path.relative_to(root)) for folder in AREAS.values()
-             for path in sorted((root / folder).rglob("*.cc"))]
+def population(root: pathlib.Path, areas: Iterable[str] = tuple(AREAS)) -> list[Site]:
+    paths = [str(path.relative_to(root)) for area in areas
+             for path in sorted((root / AREAS[area]).rglob("*.cc"))]
     return [site for path in paths if not path.endswith("_test.cc") and path not in EXCLUDED_FILES
             for site in sites_of(path, (root / path).read_bytes())]
 

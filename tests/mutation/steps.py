@@ -45,16 +45,20 @@ class Outcome:
     seconds: float
 
 
-def simulator_steps(root: pathlib.Path, seeds: int) -> list[Step]:
+def simulator_steps(build: Build, seeds: int) -> list[Step]:
     def step(group: str, *arguments: str) -> Step:
         return Step("simulator", group, " ".join(arguments), SIMULATOR, arguments)
 
-    scenarios = [path.stem for path in sorted((root / "sim/scenarios").glob("*.yaml"))
+    scenarios = [path.stem for path in sorted((build.root / "sim/scenarios").glob("*.yaml"))
                  if "suite: search" in path.read_text()]
+    listed = subprocess.check_output([build.folder / SIMULATOR, "trials", "--list"], text=True)
+    trials = [line.split()[0] for line in listed.splitlines()]
     numbers = [str(seed) for seed in range(1, seeds + 1)]
     return [*(step(name, "run", name, "--seed", seed) for seed in numbers for name in scenarios),
             *(step(name, "gossip", name, "--start", seed, "--seeds", "1")
               for seed in numbers for name in GOSSIP_TRIALS),
+            *(step(name, "trials", name, "--start", seed, "--seeds", "1")
+              for seed in numbers for name in trials),
             *(step(name, "crash-images", name, "--bound", "16") for name in CRASH_WORKLOADS)]
 
 
@@ -119,14 +123,15 @@ def interrupt(*_: object) -> None:
 
 
 def run(step: Step, program: pathlib.Path, root: pathlib.Path, timeout: float,
-        environment: dict[str, str] | None = None) -> Outcome:
+        environment: dict[str, str] | None = None, cpu_seconds: int = 0) -> Outcome:
     """Runs a step with this copy of its program, and ends every process that it started."""
     scratch = tempfile.mkdtemp(prefix="mutation-", dir="/dev/shm" if os.access("/dev/shm", os.W_OK) else None)
     os.chmod(scratch, 0o755)  # a test runs the agent as another user
     variables = {**os.environ, **(environment or {}), "KONSUL_BIN": str(program.parent), "TMPDIR": scratch,
                  "PYTHONPATH": str(root / "tests/cluster"), "PYTHONDONTWRITEBYTECODE": "1",
                  "RC_PARAMS": "seed=1"}
-    command = ["prlimit", f"--data={MEMORY_BYTES}", "--core=0", *command_of(step, program, root)]
+    command = ["prlimit", f"--data={MEMORY_BYTES}", "--core=0", f"--cpu={cpu_seconds or 'unlimited'}",
+               *command_of(step, program, root)]
     began = time.monotonic()
     with tempfile.TemporaryFile() as log:
         process = subprocess.Popen(command, cwd=scratch, env=variables, stdin=subprocess.DEVNULL, stdout=log,

@@ -50,7 +50,7 @@ class Sites(unittest.TestCase):
             self.assertEqual(first, sites.shuffled(population[::-1], 1, area)[:10])
             self.assertNotEqual(first, sites.shuffled(population, 2, area)[:10])
 
-    def test_counters_count_only_differences(self) -> None:
+    def test_counters_count_only_differences_and_switches_apply_them(self) -> None:
         source = b"int main() { int n = 0; for (int i = 0; i < 5; ++i) if (i > 0 && i != 3) ++n; return n; }"
         found = sites.sites_of("core/raft/f.cc", source)
         with tempfile.TemporaryDirectory() as folder:
@@ -60,6 +60,9 @@ class Sites(unittest.TestCase):
                            input=sites.with_counters(source, list(enumerate(found))), check=True)
             done = subprocess.run([f"{folder}/a"], env={"KONSUL_REACH": str(counters)}, check=False)
             counts = counters.read_bytes()[::4]
+            mutated = [subprocess.run([f"{folder}/a"], env={"KONSUL_MUTANT": str(n)}, check=False).returncode
+                       for n in range(len(found))]
+        self.assertEqual(mutated, [4, 2, 4, 4, 4, 0])
         self.assertEqual(done.returncode, 3)
         self.assertEqual([(site.kind, site.original, n) for site, n in zip(found, counts, strict=True)],
                          [("boundary", "i < 5", 1), ("negate", "i > 0 && i != 3", 5), ("drop", "i > 0", 1),

@@ -1,0 +1,107 @@
+"""Lists the mutations of some files that the simulator misses, to guide work on its oracles.
+
+One simulator contains all mutations of an area, and KONSUL_MUTANT selects one. This needs no compiler
+per mutant. It is not the measurement; see docs/development/mutation.md.
+"""
+
+import argparse
+import collections
+import pathlib
+import re
+import signal
+import time
+
+import sites
+import steps
+from build import Build
+from report import Result
+from sites import Site
+from survey import Survey
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+HELD_OUT_PER_AREA = 14  # a sample of 100 takes 12, and redraws those that do not compile
+
+
+def parse_arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("paths", nargs="+", metavar="PATH", help="start of the paths of files in one area")
+    parser.add_argument("--steps", default="", metavar="REGEX", help="only steps that match: 'trials raft'")
+    parser.add_argument("--seeds", type=int, default=4, help="seeds of each scenario to choose from")
+    parser.add_argument("--most", type=int, default=4, help="steps per mutant")
+    parser.add_argument("--for", dest="seconds", type=float, default=60, help="stop trying after this time")
+    parser.add_argument("--hold-out", type=int, nargs="*", default=[], metavar="SEED",
+                        help="ignore the mutants of these samples, to measure with them later")
+    parser.add_argument("--forget", action="store_true", help="try mutants again that were killed before")
+    parser.add_argument("--build", type=pathlib.Path, default=ROOT / "build/release")
+    parser.add_argument("--out", type=pathlib.Path, default=ROOT / "out/mutation/explore")
+    return parser.parse_args()
+
+
+def killer(survey: Survey, site: Site, most: int) -> str:
+    """The first of the most affected steps that fails with this mutant, if any."""
+    number = str(survey.population.index(site))
+    for baseline in survey.reaching(site, "simulator")[:most]:
+        outcome = steps.run(baseline.step, survey.folder / "programs" / steps.SIMULATOR, ROOT, 60,
+                            {"KONSUL_MUTANT": number}, cpu_seconds=1 + round(2 * baseline.seconds))
+        if outcome.how:
+            return baseline.step.group
+    return ""
+
+
+def show(title: str, listed: list[Site]) -> None:
+    path = ""
+    for site in sorted(listed, key=lambda each: (each.path, each.line)):
+        if site.path != path:
+            path = site.path
+            print(f"{title} in {path}")
+        print(f"  {site.line} {site.kind} {Result.of(site).original[:70]}")
+
+
+def main() -> None:
+    options = parse_arguments()
+    for each in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(each, steps.interrupt)
+    areas = [area for area, folder in sites.AREAS.items()
+             if any(path.startswith(folder) for path in options.paths)]
+    if len(areas) != 1:
+        raise SystemExit(f"explore: give paths in exactly one of {', '.join(sites.AREAS.values())}")
+    population = sites.population(ROOT, areas)
+    hidden = {site.id for seed in options.hold_out
+              for site in sites.shuffled(population, seed, areas[0])[:HELD_OUT_PER_AREA]}
+    chosen = [site for site in sites.shuffled(population, 0, areas[0])
+              if site.path.startswith(tuple(options.paths)) and site.id not in hidden]
+
+    build = Build(options.build.resolve(), ROOT)
+    survey = Survey(build, population, options.out.resolve(), jobs=1)
+    survey.take([step for step in steps.simulator_steps(build, options.seeds)
+                 if re.search(options.steps, step.name)], 1)
+    ledger = survey.folder / "killed.txt"
+    ledger.touch()
+    killed = dict(line.split() for line in ledger.read_text().splitlines())
+    if options.forget:
+        for site in chosen:
+            killed.pop(site.id, None)
+
+    reached = survey.reached("simulator")
+    remaining = [site for site in chosen if site.id not in killed]
+    unreached = [site for site in remaining if site.id not in reached]
+    survivors = []
+    end = time.monotonic() + options.seconds
+    for site in remaining:
+        if site.id in reached and time.monotonic() < end:
+            if group := killer(survey, site, options.most):
+                killed[site.id] = group
+            else:
+                survivors.append(site)
+    ledger.write_text("".join(f"{name} {group}\n" for name, group in killed.items()))
+
+    show("Unreached", unreached)
+    show("Survived", survivors)
+    by = collections.Counter(killed[site.id] for site in chosen if site.id in killed)
+    print(f"Of {len(chosen)}: {by.total()} killed, {len(survivors)} survived, {len(unreached)} unreached, "
+          f"{len(chosen) - by.total() - len(survivors) - len(unreached)} not tried")
+    print("Killed by", ", ".join(f"{group} {count}" for group, count in by.most_common(12)))
+
+
+if __name__ == "__main__":
+    main()
