@@ -62,6 +62,8 @@ void Raft::Core::Persisted(const Moment& moment, Index last_index, Term last_ter
   if (role == Role::kCandidate && HardStateIsDurable()) OwnVoteIsDurable(moment);
   if (role != Role::kLeader) return;
   AdvanceCommit(moment);
+  // Leaving a joint configuration can complete a read's quorum, and no further reply may come.
+  if (role == Role::kLeader) ConfirmReads();
 }
 
 }  // namespace konsul::raft

@@ -152,6 +152,21 @@ TEST_F(ThesisTest, ALeaderOfItselfStaysForEver) {
   EXPECT_THAT(server().reads, SizeIs(1));
 }
 
+TEST_F(ThesisTest, ReadIsConfirmedWhenTheLeadersWriteMakesItTheOnlyVoter) {
+  Start(2, {1}, 1);
+  Lead(2);
+  Acknowledge(2, 2);
+  slow_disk_ = true;
+  ASSERT_TRUE(raft().ProposeConfiguration(cluster_->Now(), MakeConfiguration(1)).ok());
+  cluster_->Pump(server());
+  Acknowledge(2, 3);
+  ASSERT_TRUE(raft().ReadIndex(cluster_->Now(), 7).ok());
+  cluster_->Pump(server());
+  ASSERT_THAT(server().reads, SizeIs(0));
+  cluster_->PersistAll(server());
+  EXPECT_THAT(server().reads, SizeIs(1));
+}
+
 // ---- Pipelining and parallel writes (10.2.1) ----------------------------------------------------
 
 class PipelineTest : public OneServerTest {
