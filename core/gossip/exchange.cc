@@ -72,6 +72,8 @@ bool Gossip::Core::IsUnknownPast(const News& news) const {
   if (IsUp(news.state)) return false;
   const Entry* entry = Find(news.name);
   if (entry == nullptr) return true;
+  // A leaving member must not schedule its own entry for reaping.
+  if (entry == own) return false;
   const Member& known = entry->member;
   return !IsUp(known.state) && known.incarnation < news.incarnation;
 }

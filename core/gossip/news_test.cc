@@ -206,6 +206,19 @@ TEST_F(NewsTest, APrunedMemberIsNotShownAndSoonForgotten) {
   EXPECT_EQ(shown(), 3u);
 }
 
+// After a clock rollback, an earlier process of this node has the greater incarnation.
+TEST_F(NewsTest, ALeavingMemberIgnoresTheFailureOfItsEarlierProcess) {
+  StartWith(3);
+  News earlier = MakeAlive(gossip_->self(), gossip_->Find("self")->incarnation + 1);
+  earlier.state = State::kFailed;
+  earlier.age = options_.reap_failed - 1s;
+  gossip_->Leave(now_);
+  gossip_->Merge(now_, {earlier});
+  Pass(2s);
+  ASSERT_TRUE(gossip_->Find("self").has_value());
+  EXPECT_EQ(StateOf("self"), State::kLeft);
+}
+
 TEST_F(NewsTest, NewTagsReachTheOthersInANewIncarnation) {
   StartWith(2);
   Profile profile = gossip_->self();
