@@ -53,11 +53,13 @@ def markdown(results: list[Result], seed: int) -> str:
     survivors = [each for each in valid if each not in killed and each not in equivalent]
     total = max(1, len(killed) + len(survivors))
     simulated = sum(each.verdict == "simulator" for each in killed)
+    by_trial = sum(each.step.startswith("trials ") for each in killed)
     hows = collections.Counter(each.how for each in killed)
     lines = [f"# Mutation sample {seed}", "",
              f"Of {len(valid)} mutants, {len(equivalent)} are equivalent. Of the others, {len(killed)} "
              f"({len(killed) / total:.0%}) were killed, "
              f"{simulated} ({simulated / total:.0%}) by the simulator.",
+             f"For {by_trial} of these, the first step to fail was a component trial.",
              f"Kills by kind: {', '.join(f'{n} {how}' for how, n in hows.most_common())}. "
              f"Mutations that did not compile and were redrawn: {len(results) - len(valid)}.", "",
              "| Area | Mutants | Simulator | Unit tests | Process tests | Survived | Equivalent |",
