@@ -79,7 +79,11 @@ absl::StatusOr<Index> SnapshotTaker::Take(Instant deadline) {
   KONSUL_RETURN_IF_ERROR(applier_.AwaitRestored(deadline));
   if (!IsCovered(applier_.applied())) {
     const Instant begin = env_.clock.Now();
-    KONSUL_RETURN_IF_ERROR(Write());
+    const uint64_t bytes_before = std::exchange(bytes_at_last_, applier_.bytes_applied());
+    if (const absl::Status status = Write(); !status.ok()) {
+      bytes_at_last_ = bytes_before;  // the snapshot is still due
+      return status;
+    }
     time_.Add(begin, env_.clock.Now());
   }
   KONSUL_RETURN_IF_ERROR(CompactLog());
@@ -87,7 +91,6 @@ absl::StatusOr<Index> SnapshotTaker::Take(Instant deadline) {
 }
 
 absl::Status SnapshotTaker::Write() {
-  bytes_at_last_ = applier_.bytes_applied();
   KONSUL_ASSIGN_OR_RETURN(const state::StateMachine::Frozen frozen, machine_.Freeze());
   SnapshotMeta meta;
   meta.point = driver_.raft().PointAt(frozen.applied);
