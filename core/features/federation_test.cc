@@ -10,6 +10,7 @@
 #include "core/federation/streams.h"
 #include "core/query/query.h"
 #include "core/session/session.h"
+#include "core/snapshot/staging.h"
 #include "core/state/meta.h"
 #include "core/state/rows.h"
 #include "core/txn/txn.h"
@@ -166,6 +167,21 @@ TEST(Federation, WritesThatChangeNothingLocallyStillWin) {
   EXPECT_EQ(b.Value("s/same"), "v");
   EXPECT_EQ(b.Value("s/absent"), "missing");
   EXPECT_THAT(b.Conflicts(), ElementsAre("conflict s/same=other", "conflict s/absent=created"));
+}
+
+TEST(Federation, FirstSyncListsConflictsInADatacenterThatWasOnceRestored) {
+  Site a({.self = "a"}), b({.self = "b", .rules = {kShared}});
+  a.Say(snapshot::Restore{"id", snapshot::Step::kBegin});
+  ASSERT_EQ(a.Say(snapshot::Restore{"id", snapshot::Step::kCommit}), "ok");
+  a.Say(kv::Put{"s/k", "own"});
+  Settings settings = a.settings();
+  settings.rules = {kShared};
+  a.Say(Configure{settings});
+  b.Say(At(1s, "s/k", "theirs"));
+  Replicate last = a.Batch(b, "kv:s/");
+  last.cursor.verified = "2030-01-01T00:00:00Z";
+  ASSERT_EQ(a.Say(last), "ok");
+  EXPECT_THAT(a.Conflicts(), ElementsAre("conflict s/k=own"));
 }
 
 RC_GTEST_PROP(Federation, SharedPrefixesConvergeInAnyOrder, ()) {

@@ -88,7 +88,8 @@ absl::Status ChangeRole(Effects& effects, const std::string& stream, const std::
   return absl::OkStatus();
 }
 
-// Last writer wins. Returns whether the change is to be stored.
+// Last writer wins. Returns whether the change is to be stored. `cursor` is the one from before the
+// batch, because the last batch of the first sync already carries the time of its verification.
 absl::StatusOr<bool> Resolve(Effects& effects, const Cursor& cursor, const std::string& self,
                              const Change& change, const std::string& present) {
   KONSUL_ASSIGN_OR_RETURN(Mark local, MarkOf(effects.read(), change.row, self));
@@ -200,7 +201,7 @@ state::OutcomeOr Apply(Effects& effects, const Replicate& replicate) {
     KONSUL_ASSIGN_OR_RETURN(const std::string present, PortableOf(effects.read(), change.row));
     if (inflow->shared) {
       KONSUL_ASSIGN_OR_RETURN(const bool wins,
-                              Resolve(effects, cursor, settings.self, change, present));
+                              Resolve(effects, stored, settings.self, change, present));
       if (!wins) continue;
     }
     std::string why;
