@@ -219,7 +219,7 @@ void CheckRefusals(Episode& episode) {
        {200, "web-sidecar-proxy"}},
       {"POST", "templated-policy/preview/builtin/service", "", {400, "invalid name"}}};
   episode.As(secret);
-  for (int i = 0; i < 40; ++i) {
+  for (size_t left = episode.calm() ? cases.size() : 40; left > 0; --left) {
     std::swap(cases[episode.Below(cases.size())], cases.back());
     const Case& each = cases.back();
     const Reply reply = episode.Write(each.method, "/v1/acl/" + each.path, each.body, each.want);
