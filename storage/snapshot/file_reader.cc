@@ -52,11 +52,13 @@ absl::Status FileReader::Open() {
   KONSUL_ASSIGN_OR_RETURN(header_.meta.bytes, file_->Size());
   KONSUL_ASSIGN_OR_RETURN(const absl::string_view fixed, Peek(kHeaderFixedBytes));
   const absl::StatusOr<size_t> size = HeaderBytes(fixed);
-  if (absl::IsDataLoss(size.status())) return Damaged(0, size.status().message());
-  if (!size.ok()) return Annotate(size.status(), absl::StrCat(place_.disk.root(), "/", path_));
+  if (!size.ok()) return Damaged(0, size.status().message());
   if (*size > header_.meta.bytes) return Damaged(0, "cut short within the header");
   KONSUL_ASSIGN_OR_RETURN(const absl::string_view bytes, Peek(*size));
   absl::StatusOr<Header> header = DecodeHeader(bytes);
+  if (absl::IsFailedPrecondition(header.status())) {
+    return Annotate(header.status(), absl::StrCat(place_.disk.root(), "/", path_));
+  }
   if (!header.ok()) return Damaged(0, header.status().message());
   header->meta.bytes = header_.meta.bytes;
   header_ = *std::move(header);

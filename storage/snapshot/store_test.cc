@@ -6,6 +6,7 @@
 #include <string>
 
 #include "absl/strings/match.h"
+#include "core/base/crc32c.h"
 #include "core/base/fixed.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
@@ -255,6 +256,17 @@ TEST_F(StoreTest, NoChangedByteAndNoCutGoesUnnoticed) {
   }
   expect_refused(good + "x", "longer");
   expect_refused(good + good, "twice");
+}
+
+TEST_F(StoreTest, AnotherFormatVersionIsNotReportedAsDamage) {
+  std::string bytes = world.Remote(10, rows).second;
+  std::string header = bytes.substr(0, 64 + GetFixed32(bytes.data() + 12));
+  header[8] = 2;
+  PutFixed32(header, Crc32c(header));
+  disk.Put(PathAt(10), bytes.replace(0, header.size(), header));
+  const absl::Status status = world.WithStore(disk, [](SnapshotStore&) {});
+  EXPECT_TRUE(absl::IsFailedPrecondition(status)) << status;
+  EXPECT_THAT(std::string(status.message()), HasSubstr("/memory/" + PathAt(10)));
 }
 
 TEST_F(StoreTest, ABlockIsValidInItsPlaceOnly) {
