@@ -57,7 +57,11 @@ absl::Status FileReceiver::CheckTurn() const {
 absl::Status FileReceiver::Sync() {
   error_ = file_->Sync();
   // After an error it is unknown what is on the disk, so nothing counts as having arrived.
-  if (!error_.ok() && !absl::IsCancelled(error_)) directory_.Discard(name_);
+  if (!error_.ok() && !absl::IsCancelled(error_)) {
+    directory_.Discard(name_);
+    // At once: the next process would resume from cached pages that no sync writes any more.
+    directory_.Sweep().IgnoreError();
+  }
   return error_;
 }
 

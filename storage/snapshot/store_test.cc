@@ -269,6 +269,19 @@ TEST_F(StoreTest, AnotherFormatVersionIsNotReportedAsDamage) {
   EXPECT_THAT(std::string(status.message()), HasSubstr("/memory/" + PathAt(10)));
 }
 
+TEST_F(StoreTest, ATransferWhoseSyncFailedIsNotLeftForTheNextProcess) {
+  const auto remote = world.Remote(10, rows);
+  disk.before = [](MemoryDisk::Call call, const std::string&) {
+    return call == MemoryDisk::Call::kSync ? absl::UnavailableError("EIO") : absl::OkStatus();
+  };
+  WithStore([&](SnapshotStore& store) {
+    const auto receiver = store.Receive(remote.first).value();
+    ASSERT_TRUE(receiver->Write(0, remote.second).ok());
+    EXPECT_TRUE(absl::IsUnavailable(receiver->Finish().status()));
+  });
+  EXPECT_THAT(Names(), ElementsAre());
+}
+
 TEST_F(StoreTest, ABlockIsValidInItsPlaceOnly) {
   // Two blocks with the same rows, but for the key, change places.
   const std::string value(290, 'v');
