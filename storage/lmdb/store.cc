@@ -117,8 +117,11 @@ absl::Status Store::OpenExisting(absl::string_view boot_id, std::string& unfit) 
     unfit = "no graceful shutdown, or a reboot or copy since";
   } else if (absl::Status status = OpenDatabases(txn.get(), 0); !status.ok()) {
     unfit = std::string(status.message());
+  } else if (const std::string current = OwnValue(txn.get(), own_, kCurrentKey);
+             current != kSetNames[0] && current != kSetNames[1]) {
+    unfit = "no active set of tables";
   } else {
-    current_ = OwnValue(txn.get(), own_, kCurrentKey) == kSetNames[0] ? 0 : 1;
+    current_ = current == kSetNames[0] ? 0 : 1;
     // A handle opened in a transaction is for all when it commits.
     const int rc = mdb_txn_commit(txn.release());
     if (rc != 0) unfit = mdb_strerror(rc);

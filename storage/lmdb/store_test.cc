@@ -323,6 +323,21 @@ TEST_P(StoreTest, ADamagedFileIsReplaced) {
   }
 }
 
+TEST_P(StoreTest, TablesWithoutAnActiveSetAreReplaced) {
+  Put(*Open(), "a", "1");
+  {
+    const Env env = OpenEnv(directory.tables(), 16 << 20, 1, MDB_NOSYNC).value();
+    Txn txn = BeginTxn(env.get(), "", 0).value();
+    MDB_dbi own = 0;
+    MDB_val key = ToVal("current");
+    ASSERT_EQ(mdb_dbi_open(txn.get(), "store", 0, &own), 0);
+    ASSERT_EQ(mdb_del(txn.get(), own, &key, nullptr), 0);
+    ASSERT_EQ(mdb_txn_commit(txn.release()), 0);
+  }
+  EXPECT_NE(Open(), nullptr);
+  EXPECT_THAT(log.text, HasSubstr("no active set"));
+}
+
 // It must end neither by SIGBUS, nor with tables that are found damaged at every start.
 TEST(StoreDeathTest, AFileThatIsCutShortIsReplacedAtTheNextStart) {
   Directory directory(false);
