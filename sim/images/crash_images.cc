@@ -111,6 +111,7 @@ ImageState CrashImages::Build(const Frame& frame, const std::vector<FileImage>& 
     node.current = std::move(bytes);
     node.versions.clear();
     node.sizes.clear();
+    node.skipped.clear();
   }
   // Nothing but what is decided may be left open: files without a name are of no interest.
   return image.WithoutPending();
@@ -201,19 +202,23 @@ bool CrashImages::ForEach(uint64_t bound, env::Random& random,
     }
   }
   for (; tried < bound; ++tried) {
-    const Frame& frame = frames_[random.Below(frames_.size())];
-    const uint64_t kept_of_8 = random.Below(9);
-    std::vector<FileImage> files;
-    for (const FileChoices& file : frame.files) {
-      FileImage image{.size = random.Below(file.sizes.size()), .picks = {}};
-      for (const auto& [sector, versions] : file.versions) {
-        image.picks.push_back(random.Chance(kept_of_8, 8) ? 1 + random.Below(versions) : 0);
-      }
-      files.push_back(std::move(image));
-    }
-    if (!look(Build(frame, files))) return false;
+    if (!look(Draw(random))) return false;
   }
   return false;
+}
+
+ImageState CrashImages::Draw(env::Random& random) const {
+  const Frame& frame = frames_[random.Below(frames_.size())];
+  const uint64_t kept_of_8 = random.Below(9);
+  std::vector<FileImage> files;
+  for (const FileChoices& file : frame.files) {
+    FileImage image{.size = random.Below(file.sizes.size()), .picks = {}};
+    for (const auto& [sector, versions] : file.versions) {
+      image.picks.push_back(random.Chance(kept_of_8, 8) ? 1 + random.Below(versions) : 0);
+    }
+    files.push_back(std::move(image));
+  }
+  return Build(frame, files);
 }
 
 }  // namespace konsul::images

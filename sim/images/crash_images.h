@@ -31,6 +31,8 @@ class CrashImages {
   // `look` returns whether to go on.
   bool ForEach(uint64_t bound, env::Random& random,
                absl::FunctionRef<bool(const ImageState&)> look) const;
+  // One image, at random.
+  ImageState Draw(env::Random& random) const;
 
  private:
   using Picks = std::vector<size_t>;  // by sector of FileChoices: 0 old, else the version

@@ -18,7 +18,8 @@ absl::Status Missing(absl::string_view path) {
 
 absl::string_view DiskCallName(DiskCall call) {
   constexpr absl::string_view kNames[] = {"write",  "sync",   "allocate",  "truncate", "rename",
-                                          "remove", "create", "createdir", "syncdir"};
+                                          "remove", "create", "createdir", "syncdir",  "open",
+                                          "read",   "size",   "list",      "exists",   "freebytes"};
   return kNames[static_cast<size_t>(call)];
 }
 
@@ -28,36 +29,43 @@ class ImageFile final : public env::File {
       : disk_(disk), path_(std::move(path)), node_(node) {}
 
   absl::StatusOr<size_t> ReadAt(uint64_t offset, absl::Span<char> buffer) override {
-    KONSUL_RETURN_IF_ERROR(disk_.Yield());
+    KONSUL_ASSIGN_OR_RETURN(const size_t size,
+                            disk_.Enter({DiskCall::kRead, path_, offset, buffer.size()}));
     const std::string& bytes = disk_.state_.node(node_).current;
     if (offset >= bytes.size()) return size_t{0};
-    return bytes.copy(buffer.data(), buffer.size(), offset);
+    return bytes.copy(buffer.data(), size, offset);
   }
   absl::Status WriteAt(uint64_t offset, absl::string_view data) override {
-    KONSUL_RETURN_IF_ERROR(disk_.Begin(DiskCall::kWrite, path_));
-    disk_.state_.Write(node_, offset, data);
-    return absl::OkStatus();
+    KONSUL_RETURN_IF_ERROR(disk_.Yield());
+    DiskRequest request{DiskCall::kWrite, path_, offset, data.size()};
+    absl::Status status = disk_.Intercept(request);
+    disk_.OnCall(DiskCall::kWrite, path_);
+    disk_.state_.Write(node_, offset, data.substr(0, request.size));
+    return status;
   }
   absl::Status Sync() override {
-    KONSUL_RETURN_IF_ERROR(disk_.Begin(DiskCall::kSync, path_));
-    disk_.state_.Sync(node_);
-    return absl::OkStatus();
+    absl::Status status = disk_.Begin(DiskCall::kSync, path_);
+    if (status.ok()) {
+      disk_.state_.Sync(node_);
+    } else if (!absl::IsCancelled(status)) {
+      disk_.state_.FailSync(node_);
+    }
+    return status;
   }
   absl::Status Allocate(uint64_t size) override {
-    KONSUL_RETURN_IF_ERROR(disk_.Begin(DiskCall::kAllocate, path_));
+    KONSUL_RETURN_IF_ERROR(disk_.Begin(DiskCall::kAllocate, path_, size));
     if (size > disk_.state_.node(node_).current.size()) disk_.state_.Resize(node_, size);
     disk_.OnCall(DiskCall::kAllocate, path_);
     disk_.state_.Sync(node_);
     return absl::OkStatus();
   }
   absl::Status Truncate(uint64_t size) override {
-    KONSUL_RETURN_IF_ERROR(disk_.Begin(DiskCall::kTruncate, path_));
+    KONSUL_RETURN_IF_ERROR(disk_.Begin(DiskCall::kTruncate, path_, size));
     disk_.state_.Resize(node_, size);
     return absl::OkStatus();
   }
   absl::StatusOr<uint64_t> Size() override {
-    KONSUL_RETURN_IF_ERROR(disk_.Yield());
-    return disk_.state_.node(node_).current.size();
+    return disk_.Enter({DiskCall::kSize, path_, 0, disk_.state_.node(node_).current.size()});
   }
 
  private:
@@ -70,12 +78,22 @@ absl::Status ImageDisk::Yield() {
   return scheduler_ == nullptr ? absl::OkStatus() : scheduler_->Yield();
 }
 
+absl::Status ImageDisk::Intercept(DiskRequest& request) const {
+  return intercept ? intercept(request) : absl::OkStatus();
+}
+
+absl::StatusOr<uint64_t> ImageDisk::Enter(DiskRequest request) {
+  KONSUL_RETURN_IF_ERROR(Yield());
+  KONSUL_RETURN_IF_ERROR(Intercept(request));
+  return request.size;
+}
+
 void ImageDisk::OnCall(DiskCall call, const std::string& path) {
   if (before) before(call, path);
 }
 
-absl::Status ImageDisk::Begin(DiskCall call, const std::string& path) {
-  KONSUL_RETURN_IF_ERROR(Yield());
+absl::Status ImageDisk::Begin(DiskCall call, const std::string& path, uint64_t size) {
+  KONSUL_RETURN_IF_ERROR(Enter({call, path, 0, size}).status());
   OnCall(call, path);
   return absl::OkStatus();
 }
@@ -90,7 +108,7 @@ absl::StatusOr<ImageDisk::Place> ImageDisk::Locate(absl::string_view path) const
 
 absl::StatusOr<std::unique_ptr<env::File>> ImageDisk::Open(absl::string_view path,
                                                            env::OpenMode mode) {
-  KONSUL_RETURN_IF_ERROR(Yield());
+  KONSUL_RETURN_IF_ERROR(Enter({DiskCall::kOpen, path}).status());
   std::optional<size_t> number = state_.Find(path);
   if (number && mode == env::OpenMode::kCreateNew) {
     return absl::AlreadyExistsError(absl::StrCat(path, ": already exists"));
@@ -106,7 +124,7 @@ absl::StatusOr<std::unique_ptr<env::File>> ImageDisk::Open(absl::string_view pat
 }
 
 absl::Status ImageDisk::Rename(absl::string_view from, absl::string_view to) {
-  KONSUL_RETURN_IF_ERROR(Yield());
+  KONSUL_RETURN_IF_ERROR(Enter({DiskCall::kRename, from}).status());
   const std::optional<size_t> number = state_.Find(from);
   if (!number) return Missing(from);
   KONSUL_ASSIGN_OR_RETURN(const Place source, Locate(from));
@@ -118,7 +136,7 @@ absl::Status ImageDisk::Rename(absl::string_view from, absl::string_view to) {
 }
 
 absl::Status ImageDisk::Remove(absl::string_view path) {
-  KONSUL_RETURN_IF_ERROR(Yield());
+  KONSUL_RETURN_IF_ERROR(Enter({DiskCall::kRemove, path}).status());
   if (!state_.Find(path)) return Missing(path);
   KONSUL_ASSIGN_OR_RETURN(const Place place, Locate(path));
   OnCall(DiskCall::kRemove, std::string(path));
@@ -127,7 +145,7 @@ absl::Status ImageDisk::Remove(absl::string_view path) {
 }
 
 absl::StatusOr<std::vector<std::string>> ImageDisk::List(absl::string_view directory) {
-  KONSUL_RETURN_IF_ERROR(Yield());
+  KONSUL_RETURN_IF_ERROR(Enter({DiskCall::kList, directory}).status());
   const std::optional<size_t> number = state_.Find(directory);
   if (!number) return Missing(directory);
   std::vector<std::string> names;
@@ -136,12 +154,12 @@ absl::StatusOr<std::vector<std::string>> ImageDisk::List(absl::string_view direc
 }
 
 absl::StatusOr<bool> ImageDisk::Exists(absl::string_view path) {
-  KONSUL_RETURN_IF_ERROR(Yield());
+  KONSUL_RETURN_IF_ERROR(Enter({DiskCall::kExists, path}).status());
   return state_.Find(path).has_value();
 }
 
 absl::Status ImageDisk::CreateDir(absl::string_view directory) {
-  KONSUL_RETURN_IF_ERROR(Yield());
+  KONSUL_RETURN_IF_ERROR(Enter({DiskCall::kCreateDir, directory}).status());
   size_t at = 0;
   for (const absl::string_view part : absl::StrSplit(directory, '/', absl::SkipEmpty())) {
     const auto& names = state_.node(at).names;
@@ -164,6 +182,13 @@ absl::Status ImageDisk::SyncDir(absl::string_view directory) {
   if (!number) return Missing(directory);
   state_.SyncDir(*number);
   return absl::OkStatus();
+}
+
+absl::StatusOr<uint64_t> ImageDisk::FreeBytes() {
+  // Does not yield.
+  DiskRequest request{DiskCall::kFreeBytes, "", 0, UINT64_MAX};
+  KONSUL_RETURN_IF_ERROR(Intercept(request));
+  return request.size;
 }
 
 }  // namespace konsul::images

@@ -10,10 +10,12 @@
 //            between; in a part that was kept, sectors that were not are zeros
 //   names    of the creations, renames and removals of a directory since its last SyncDir a prefix
 //            is kept; directories are independent
+//   errors   a failed write has stored a prefix; after a failed Sync, later ones skip its sectors
+//            until these are written again
 // Sync, SyncDir and Allocate take no time: a fiber that gives way does so before each of them.
 //
-// Not modelled: errors, renames between directories, removed directories, sectors that become
-// garbage. One thread; calls suspend when there is a scheduler.
+// Not modelled: renames between directories, removed directories, sectors that become garbage.
+// One thread; calls suspend when there is a scheduler.
 #ifndef KONSUL_SIM_IMAGES_IMAGE_DISK_H_
 #define KONSUL_SIM_IMAGES_IMAGE_DISK_H_
 
@@ -23,6 +25,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -50,6 +53,7 @@ class ImageState {
     std::string current;
     std::map<uint64_t, std::vector<std::string>> versions;
     std::vector<uint64_t> sizes;  // since the last Sync, other than that of `durable`
+    std::set<uint64_t> skipped;   // sectors of a failed Sync
     // Of a directory.
     Names names;
     Names durable_names;
@@ -73,6 +77,7 @@ class ImageState {
   void Write(size_t file, uint64_t offset, absl::string_view data);
   void Resize(size_t file, uint64_t size);
   void Sync(size_t file);
+  void FailSync(size_t file);
   void SyncDir(size_t directory);
 
   // Whether a power loss could take anything.
@@ -99,9 +104,22 @@ enum class DiskCall : uint8_t {
   kRemove,
   kCreate,
   kCreateDir,
-  kSyncDir
+  kSyncDir,
+  kOpen,
+  kRead,
+  kSize,
+  kList,
+  kExists,
+  kFreeBytes
 };
 absl::string_view DiskCallName(DiskCall call);
+
+struct DiskRequest {
+  DiskCall call;
+  absl::string_view path;
+  uint64_t offset = 0;
+  uint64_t size = 0;  // to read, write or allocate; the result of Size and FreeBytes
+};
 
 class ImageDisk final : public env::Disk {
  public:
@@ -112,8 +130,11 @@ class ImageDisk final : public env::Disk {
   // Called right before a call changes anything, and once more inside an Allocate, when the file
   // has grown and is not synced.
   std::function<void(DiskCall, const std::string& path)> before;
+  // Sees every call first. It may suspend, change `size`, or return an error, which fails the call.
+  std::function<absl::Status(DiskRequest&)> intercept;
 
   const ImageState& state() const { return state_; }
+  ImageState& state() { return state_; }
 
   absl::StatusOr<std::unique_ptr<env::File>> Open(absl::string_view path,
                                                   env::OpenMode mode) override;
@@ -123,14 +144,18 @@ class ImageDisk final : public env::Disk {
   absl::StatusOr<bool> Exists(absl::string_view path) override;
   absl::Status CreateDir(absl::string_view directory) override;
   absl::Status SyncDir(absl::string_view directory) override;
+  absl::StatusOr<uint64_t> FreeBytes() override;
   std::string root() const override { return "/image"; }
 
  private:
   friend class ImageFile;
 
+  // Yields, then calls `intercept`. Returns the size that it leaves.
+  absl::StatusOr<uint64_t> Enter(DiskRequest request);
   absl::Status Yield();
-  // Gives way, then tells `before`.
-  absl::Status Begin(DiskCall call, const std::string& path);
+  absl::Status Intercept(DiskRequest& request) const;
+  // Enter, then `before`.
+  absl::Status Begin(DiskCall call, const std::string& path, uint64_t size = 0);
   void OnCall(DiskCall call, const std::string& path);
   struct Place {
     size_t directory = 0;

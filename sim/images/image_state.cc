@@ -58,6 +58,7 @@ void ImageState::Rename(size_t directory, Change change) {
 }
 
 void ImageState::NoteSector(Node& file, uint64_t sector) {
+  file.skipped.erase(sector);
   std::string now = SectorOf(file.current, sector);
   std::vector<std::string>& versions = file.versions[sector];
   if (now == SectorOf(file.durable, sector) ||
@@ -91,9 +92,20 @@ void ImageState::Resize(size_t number, uint64_t size) {
 
 void ImageState::Sync(size_t number) {
   Node& file = Mutable(number);
-  file.durable = file.current;
-  file.versions.clear();
+  std::string synced = file.current;
+  for (const uint64_t sector : file.skipped) {
+    const uint64_t at = std::min<uint64_t>(sector * kSector, synced.size());
+    SectorOf(file.durable, sector).copy(synced.data() + at, synced.size() - at);
+  }
+  file.durable = std::move(synced);
+  std::erase_if(file.versions,
+                [&](const auto& each) { return !file.skipped.contains(each.first); });
   file.sizes.clear();
+}
+
+void ImageState::FailSync(size_t number) {
+  Node& file = Mutable(number);
+  for (const auto& [sector, versions] : file.versions) file.skipped.insert(sector);
 }
 
 void ImageState::SyncDir(size_t number) {
