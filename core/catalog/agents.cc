@@ -195,7 +195,7 @@ absl::StatusOr<Agents::Finding> Agents::ForMember(Instant now, const state::Read
 }
 
 Instant Agents::SeenSince(Instant now, const std::string& node, const std::string& what) {
-  Oddity& odd = odd_[state::NodeKey(node)];
+  Oddity& odd = odd_.try_emplace(state::NodeKey(node), Oddity{what, now, now}).first->second;
   if (odd.what != what) odd = {what, now, now};
   odd.last = now;
   return odd.since;

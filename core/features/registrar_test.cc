@@ -368,6 +368,17 @@ TEST_F(AgentsTest, WhomNobodyRemembersGetsTheTimeToComeBack) {
   EXPECT_EQ(Nodes(), "n1 1");
 }
 
+TEST_F(AgentsTest, AnUnknownAgentWithoutAnIdGetsTheSameTime) {
+  clock.now = clock.now + 2 * kReap;
+  EXPECT_EQ(world_.Say(catalog::Register{.node = {.name = "a"},
+                                         .checks = {catalog::AliveCheck("a", true)}}),
+            "ok");
+  LookFor(kTrusted);
+  EXPECT_EQ(StatusOf("a"), "passing");
+  LookFor(kTrusted + catalog::Agents::kReunion);
+  EXPECT_EQ(StatusOf("a"), "critical");
+}
+
 TEST_F(AgentsTest, AnAgentWithAnEmptyDiskReplacesItself) {
   Say(gossip::State::kAlive, "a", 10);
   Look();
