@@ -48,6 +48,11 @@ TEST(HttpCall, ResolvesAnyReference) {
   }
 }
 
+TEST(Url, RefusesALocationWhosePortIsNoNumber) {
+  for (const char* location : {"//a:x/", "http://a:x/"})
+    EXPECT_FALSE(Url::Parse("http://h/")->Resolve(location).ok()) << location;
+}
+
 TEST(HttpCall, CredentialsStayWithTheirServer) {
   const CheckDefinition check{.http = "https://u:p@h/",
                               .header = {{"cookie", "c"}, {"Host", "shop"}}};

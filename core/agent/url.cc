@@ -119,6 +119,11 @@ absl::StatusOr<Url> Url::Resolve(absl::string_view location) const {
   if (!base || !reference || !urls::resolve(*base, *reference, resolved)) {
     return Invalid(absl::CEscape(location), " is not a URL reference");
   }
+  // Boost would take a port that is no number for the beginning of the path.
+  if (reference->has_authority()) {
+    KONSUL_RETURN_IF_ERROR(
+        Parse((reference->has_scheme() ? "" : "http:") + Escape(location)).status());
+  }
   KONSUL_ASSIGN_OR_RETURN(Url url, Parse(absl::StrReplaceAll(resolved.c_str(), {{"%25", "%"}})));
   // Boost keeps segments that lead above the root; RFC 3986, 5.4.2, drops them.
   while (url.target.starts_with("/../")) url.target.erase(0, 3);
