@@ -86,6 +86,12 @@ absl::Status Agent::Load(const Definitions* definitions) {
   for (const Registration& registration : all) state_.Put(registration, true);
   KONSUL_RETURN_IF_ERROR(changing_.Lock());
   const fiber::MutexLock lock(changing_);
+  // A crash while a check moved to another service leaves it in both files. The older copy would
+  // bring it back once it is deregistered.
+  for (const Registration& stored : all) {
+    Registration kept = state_.RegistrationOf(stored.service.id);
+    if (kept.checks.size() < stored.checks.size()) KONSUL_RETURN_IF_ERROR(Save(std::move(kept)));
+  }
   KONSUL_RETURN_IF_ERROR(Adopt(definitions == nullptr ? Definitions() : *definitions, true));
   KONSUL_ASSIGN_OR_RETURN(const TtlStates ttls, files_.TakeTtls());
   checker_.RestoreTtls(ttls);
@@ -132,14 +138,15 @@ absl::Status Agent::Store(Registration registration, bool loaded) {
   }
   KONSUL_RETURN_IF_ERROR(Save(registration));
   // A check that belonged to another service belongs to this one from now on.
+  std::set<std::string> owners;
   for (const CheckDefinition& check : registration.checks) {
     const LocalCheck* before = state_.FindCheck(check.id);
-    if (before == nullptr ||
-        absl::EqualsIgnoreCase(before->row.service_id, registration.service.id)) {
-      continue;
-    }
-    Registration other = state_.RegistrationOf(before->row.service_id);
-    Drop(other.checks, check.id);
+    if (before != nullptr) owners.insert(absl::AsciiStrToLower(before->row.service_id));
+  }
+  owners.erase(absl::AsciiStrToLower(registration.service.id));
+  for (const std::string& owner : owners) {
+    Registration other = state_.RegistrationOf(owner);
+    for (const CheckDefinition& check : registration.checks) Drop(other.checks, check.id);
     KONSUL_RETURN_IF_ERROR(Save(other));
   }
   state_.Put(registration, loaded);
@@ -245,6 +252,10 @@ absl::StatusOr<Agent::Wanted> Agent::Sort(const Definitions& definitions) const 
 
 absl::Status Agent::Adopt(const Definitions& definitions, bool loaded) {
   KONSUL_ASSIGN_OR_RETURN(Wanted wanted, Sort(definitions));
+  std::set<std::string> defined;  // IDs of checks
+  for (const auto& [key, registration] : wanted) {
+    for (const CheckDefinition& check : registration.checks) defined.insert(check.id);
+  }
   std::vector<std::string> keys = {""};
   for (const auto& [key, service] : state_.services()) keys.push_back(key);
   for (const std::string& key : keys) {
@@ -261,7 +272,7 @@ absl::Status Agent::Adopt(const Definitions& definitions, bool loaded) {
     }
     std::vector<CheckDefinition>& checks = it->second.checks;
     for (CheckDefinition& each : before.checks) {
-      if (!Has(checks, each.id)) checks.push_back(std::move(each));
+      if (!defined.contains(each.id)) checks.push_back(std::move(each));
     }
   }
   const auto tags_before = std::exchange(configured_tags_, {});

@@ -493,6 +493,38 @@ TEST_F(AgentTest, ACheckHasOneOwner) {
   EXPECT_EQ(agent_->state().ChecksOf("b").size(), 1);
 }
 
+TEST_F(AgentTest, SeveralChecksMoveToAnotherServiceForGood) {
+  for (const char* name : {"a", "b"}) {
+    Register(absl::Substitute(
+        R"({"Name":"$0","Checks":[{"CheckID":"x","TTL":"1h"},{"CheckID":"y","TTL":"1h"}]})", name));
+  }
+  Stop();
+  Start();
+  EXPECT_EQ(agent_->state().ChecksOf("b").size(), 2);
+}
+
+TEST_F(AgentTest, ACheckThatMovedDuringACrashStaysDeregistered) {
+  Register(R"({"Name":"a","Check":{"CheckID":"c","TTL":"1h"}})");
+  const std::string before = disk_->Files().at("agent/1");
+  Register(R"({"Name":"b","Check":{"CheckID":"c","TTL":"1h"}})");
+  Stop();
+  disk_->Put("agent/1", before);
+  Start();
+  EXPECT_EQ(Do([&] { return agent_->DeregisterCheck("c"); }), "");
+  Stop();
+  Start();
+  EXPECT_EQ(catalog_.Show(), "a b");
+}
+
+TEST_F(AgentTest, AConfiguredCheckReplacesAClientsCheckOfAnotherService) {
+  definitions_ = DefinitionsOf(R"({"Name":"web"})");
+  EXPECT_EQ(Do([&] { return agent_->Configure(definitions_); }), "");
+  Do([&] { return agent_->RegisterCheck({.id = "c", .service_id = "web", .ttl = 1h}); });
+  definitions_.checks.push_back({.id = "c", .ttl = 1h, .configured = true});
+  EXPECT_EQ(Do([&] { return agent_->Configure(definitions_); }), "");
+  EXPECT_EQ(catalog_.checks["c"].service_id, "");
+}
+
 TEST_F(AgentTest, ChecksStayUnlessTheyAreReplaced) {
   Register(R"({"Name":"web","Checks":[{"TTL":"10s"},{"CheckID":"x","TTL":"10s"}]})");
   EXPECT_EQ(catalog_.Show(), "web service:web:1:critical x:critical");
