@@ -474,6 +474,19 @@ TEST_F(AgentTest, AServiceThatIsCriticalForTooLongGoes) {
   EXPECT_EQ(agent_->state().services().size(), 0);
 }
 
+TEST_F(AgentTest, AFailedDeregistrationIsRetriedForAnotherCriticalCheck) {
+  Register(R"({"Name":"web","Checks":[{"TTL":"1h","DeregisterCriticalServiceAfter":"1m"},
+                                      {"TTL":"1h","DeregisterCriticalServiceAfter":"1m"}]})");
+  disk_->before = [](wal::MemoryDisk::Call, const std::string&) {
+    return absl::UnavailableError("I/O error");
+  };
+  Pass(61s);
+  disk_->before = [](wal::MemoryDisk::Call, const std::string&) { return absl::OkStatus(); };
+  Hear("service:web:1", "passing");
+  Pass(5s);
+  EXPECT_EQ(catalog_.Show(), "");
+}
+
 TEST_F(AgentTest, WhatNoPathCanNameIsRefused) {
   const std::string why = "the id \"web\\n\" has an unprintable character";
   EXPECT_EQ(Register(R"({"Name":"web\n"})"), why);

@@ -170,7 +170,7 @@ void Checker::RemoveServiceOf(const std::string& id, const LocalCheck& check) {
     remove_(service);
     if (state_.FindCheck(id) != nullptr) (void)env_.Sleep(kRemovePause);
     leaving_.erase(service);
-    Note(id);
+    for (const LocalCheck* each : state_.ChecksOf(service)) Note(each->row.id);
   });
 }
 
