@@ -10,6 +10,7 @@ namespace konsul::chaos {
 namespace {
 
 constexpr uint64_t kValueMax = 512 * 1024;
+constexpr uint64_t kTxnValueMax = 256 * 1024;  // as base64, it fits into one transaction
 constexpr uint64_t kWeightMax = 1'000'000;
 
 // 3 of "c3" when there are so many; 0 otherwise.
@@ -35,7 +36,7 @@ void Mix(MapIo& map, std::initializer_list<Weight> weights, absl::string_view em
       mix.Number(key, value, 0, kWeightMax);
       total += value;
     }
-    mix.Refuse("txn", "is not supported; a workload of type lock runs transactions");
+
     if (total == 0) mix.Problem("", empty);
   });
 }
@@ -61,7 +62,7 @@ void Describe(MapIo& map, const Datacenter& dc, uint32_t keys, Step& step) {
   if (step.client == 0) {
     map.Problem("client", absl::StrCat("the topology has no client \"", client, "\""));
   }
-  map.Choice("do", step.kind, {"read", "write", "cas", "delete"});
+  map.Choice("do", step.kind, {"read", "write", "cas", "delete", "txn"});
   map.Number("key", step.key, 0, keys - 1);
   map.Word("server", step.server);
   if (NumberOf(step.server, 'n', dc.servers + dc.spares) == 0 &&
@@ -70,7 +71,8 @@ void Describe(MapIo& map, const Datacenter& dc, uint32_t keys, Step& step) {
   }
   map.Flag("dials", step.dials);
   map.Flag("consistent", step.consistent);
-  map.Number("valueSize", step.value_size, 0, kValueMax);
+  map.Number("valueSize", step.value_size, 0,
+             step.kind == Step::Kind::kTxn ? kTxnValueMax : kValueMax);
 }
 
 Workload Usual(const Workload& like) {
@@ -93,11 +95,18 @@ void DescribeItem(MapIo& map, const Datacenter& dc, const Vocabulary& words, Wor
   map.Rate("rate", w.interval);
   map.Sizes("valueSize", w.value_size, kValueMax);
   map.Choice("reads", w.reads, {"mixed", "default", "consistent"});
-  if (w.type != Workload::Type::kRegister) {
+  if (w.type == Workload::Type::kKv && (map.reads() || w.txn > 0)) {
+    Mix(map,
+        {{"get", w.read}, {"put", w.write}, {"cas", w.cas}, {"delete", w.remove}, {"txn", w.txn}},
+        "the mix is empty");
+  } else if (w.type != Workload::Type::kRegister) {
     Mix(map, {{"get", w.read}, {"put", w.write}, {"cas", w.cas}, {"delete", w.remove}},
         "the mix is empty");
   } else {
     Mix(map, {{"read", w.read}, {"write", w.write}, {"cas", w.cas}}, "the mix is empty");
+  }
+  if (w.txn > 0 && w.value_size.high > kTxnValueMax) {
+    map.Problem("valueSize", "valueSize is at most 256KiB when the mix has txn");
   }
   for (const Setting& setting : words.settings) {
     if (map.Has(setting.name)) w.settings[setting.name] = {setting, 0};
@@ -165,10 +174,12 @@ std::set<std::string> DescribeWorkloads(MapIo& spec, const Vocabulary& words, Ex
     if (type == Type::kWatch && map.Has("of")) return DescribeWatchOf(map, read, w);
     DescribeItem(map, e.datacenters[0], words, w);
     if (type == Type::kWatch) DescribeShorthand(map, "watchers", "watchers", w);
-    if (type == Type::kLock) {
-      DescribeShorthand(map, "sessions", "lockers", w);
-      for (const char* key : {"ttl", "hold"}) {
-        map.Refuse(key, "cannot be set: the seed draws TTLs (1s to 3s) and hold times; remove it");
+    if (type == Type::kLock) DescribeShorthand(map, "sessions", "lockers", w);
+    map.Time("ttl", w.ttl, 1s, 60s);
+    map.Time("hold", w.hold, 1ms, 60s);
+    for (const char* key : {"ttl", "hold"}) {
+      if (map.Has(key) && w.Get("lockers") == 0) {
+        map.Problem(key, absl::StrCat(key, " needs a workload of type lock"));
       }
     }
     if (map.reads()) read.push_back(w);

@@ -100,6 +100,15 @@ TEST(Execution, ReadsShorthandsAndAliases) {
   EXPECT_THAT(*e.invariants, ElementsAre("lock-exclusion", "watch-completeness"));
 }
 
+TEST(Execution, KeepsTransactionsAndLockTimes) {
+  const Experiment e = Again(Good(File("both", R"(workload: [{name: a, type: kv, mix: {txn: 2}},
+      {name: locks, type: lock, ttl: 10s, hold: 500ms}])"))
+                                 .experiment);
+  EXPECT_EQ(e.workloads[0].txn, 2u);
+  EXPECT_EQ(e.workloads[1].ttl, 10s);
+  EXPECT_EQ(e.workloads[1].hold, 500ms);
+}
+
 TEST(Execution, RefusesWhatCannotBeHonoured) {
   const std::string stress =
       "faults: [{name: f, at: 1s, type: StressChaos, stressChaos: {mode: one, selector: {}, "
@@ -113,7 +122,10 @@ TEST(Execution, RefusesWhatCannotBeHonoured) {
       {"steadyState: {probes: [{name: p, url: 'http://elsewhere/'}]}",
        "is not a datacenter or node"},
       {"safety: {abortWhen: [{probe: p, failsFor: 1s}]}", "no probe named \"p\""},
-      {"workload: [{name: l, type: lock, ttl: 10s}]", "ttl cannot be set"},
+      {"workload: [{name: l, type: kv, ttl: 10s}]", "ttl needs a workload of type lock"},
+      {"workload: [{name: k, type: kv, valueSize: 262145, mix: {txn: 1}}]", "at most 256KiB"},
+      {"workload: [{name: l, type: lock, ttl: 10ms}]", "must be from 1s to 1m0s"},
+      {"workload: [{name: r, type: register, mix: {txn: 1}}]", "unknown key \"txn\""},
       {"workload: [{name: w, type: watch, of: [x]}]", "no earlier workload is named \"x\""},
       {"invariants: [{type: linearizability, timeout: 60s}]", "timeout cannot be set"},
       {"liveness: {require: [watches-caught-up]}", "needs a workload with watchers"},
@@ -187,7 +199,7 @@ TEST(Schema, HasKeysThatDependOnOtherValues) {
                            R"("required": ["apiVersion", "kind", "metadata", "spec"])"}) {
     EXPECT_THAT(schema, HasSubstr(part));
   }
-  for (const char* refused : {"\"txn\"", "\"options\"", "KernelChaos"}) {
+  for (const char* refused : {"\"options\"", "KernelChaos"}) {
     EXPECT_THAT(schema, testing::Not(HasSubstr(refused)));
   }
 }

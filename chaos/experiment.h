@@ -229,7 +229,7 @@ struct Pins {
 
 // One operation of a client, as it was drawn.
 struct Step {
-  enum class Kind { kRead, kWrite, kCas, kDelete };
+  enum class Kind { kRead, kWrite, kCas, kDelete, kTxn };
   Duration at{};        // since the start of the run
   uint32_t client = 0;  // 1 is c1
   Kind kind = Kind::kRead;
@@ -256,7 +256,11 @@ struct Workload {
   uint32_t write = 3;
   uint32_t cas = 0;
   uint32_t remove = 0;
+  uint32_t txn = 0;
   Reads reads = Reads::kMixed;
+  // Of lockers: the session TTL, and how long a lock is held. Zero: drawn from the seed.
+  Duration ttl{};
+  Duration hold{};
   // What the vocabulary adds (vocabulary.h), as far as the file says it.
   struct Value {
     Setting setting;

@@ -10,7 +10,8 @@ spec:
     datacenters:
       - {name: dc1, servers: 3, clients: 3}
   workload:
-    - {name: reg, type: register, keys: 4, rate: 100/s, lockers: 6}
+    - {name: locks, type: lock, keys: 4, rate: 100/s, sessions: 6, ttl: 2s, hold: 300ms}
+    - {name: kv, type: kv, keys: 10, rate: 30/s, mix: {get: 2, txn: 1}}
   steadyState:
     probes:
       - {name: has-leader, type: http, url: "http://dc1/v1/status/leader", contains: ":"}

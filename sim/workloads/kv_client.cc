@@ -5,8 +5,10 @@
 #include <optional>
 #include <utility>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "boost/json/serialize.hpp"
 #include "net/http/client.h"
 #include "sim/workloads/kv_reply.h"
 
@@ -73,9 +75,10 @@ class Client {
     const std::pair<uint32_t, Step::Kind> weights[] = {{workload_.read, Step::Kind::kRead},
                                                        {workload_.write, Step::Kind::kWrite},
                                                        {workload_.cas, Step::Kind::kCas},
-                                                       {workload_.remove, Step::Kind::kDelete}};
-    uint64_t draw =
-        random_.Below(workload_.read + workload_.write + workload_.cas + workload_.remove);
+                                                       {workload_.remove, Step::Kind::kDelete},
+                                                       {workload_.txn, Step::Kind::kTxn}};
+    uint64_t draw = random_.Below(workload_.read + workload_.write + workload_.cas +
+                                  workload_.remove + workload_.txn);
     for (const auto& [weight, kind] : weights) {
       step.kind = kind;
       if (draw < weight) break;
@@ -85,7 +88,7 @@ class Client {
     const bool reads = step.kind == Step::Kind::kRead || step.kind == Step::Kind::kCas;
     step.consistent = reads && (workload_.reads == Reads::kConsistent ||
                                 (workload_.reads == Reads::kMixed && random_.Chance(1, 2)));
-    if (step.kind == Step::Kind::kWrite || step.kind == Step::Kind::kCas) {
+    if (step.kind != Step::Kind::kRead && step.kind != Step::Kind::kDelete) {
       step.value_size = random_.Between(workload_.value_size.low, workload_.value_size.high);
     }
     return step;
@@ -125,6 +128,8 @@ class Client {
         return Cas(key, step);
       case Step::Kind::kDelete:
         return Delete(key);
+      case Step::Kind::kTxn:
+        return Txn(key, step.value_size);
     }
     return false;
   }
@@ -177,6 +182,24 @@ class Client {
       return Unexpected(*reply);
     }
     EndWrite(reply->body == "true" ? Outcome::kOk : Outcome::kFailed);
+    return true;
+  }
+
+  // A transaction that sets the key and must read its own write.
+  bool Txn(const std::string& key, uint64_t size) {
+    const std::string value = NewValue(size);
+    Begin(OpKind::kPut, key, value);
+    const boost::json::array operations = {
+        {{"KV", {{"Verb", "set"}, {"Key", key}, {"Value", absl::Base64Escape(value)}}}},
+        {{"KV", {{"Verb", "get"}, {"Key", key}}}}};
+    const std::optional<http::Response> reply =
+        Ask("PUT", "/v1/txn", boost::json::serialize(operations));
+    if (!reply.has_value()) return false;
+    const absl::StatusOr<std::vector<KvItem>> items = ParseTxnReply(reply->body);
+    if (reply->status != 200 || !items.ok() || items->size() != 2 || items->back().value != value) {
+      return Unexpected(*reply);
+    }
+    EndWrite(Outcome::kOk);
     return true;
   }
 

@@ -26,8 +26,10 @@ struct LockClients {
   checkers::LockExclusion exclusion{leases, context.findings};
   checkers::SessionExpiry expiry{leases, context.findings};
   checkers::TxnAtomicity atomicity{context.findings};
-  uint32_t first_client = 0;   // their numbers in the history
-  std::string prefix;          // of all keys
+  uint32_t first_client = 0;  // their numbers in the history
+  std::string prefix;         // of all keys
+  Duration ttl{};             // chaos::Workload
+  Duration hold{};
   uint32_t locks = 3;          // how many there are
   uint64_t sessions = 0;       // that were created
   uint64_t abandoned = 0;      // whose clients just stopped

@@ -16,9 +16,9 @@ namespace {
 
 // Sessions of seconds, since runs are short.
 constexpr Duration kTtlMin = 1s;
-// The longest TTL of any session, here and in locker.cc, and until when a session must have ended.
+// The longest TTL that locker.cc draws.
 constexpr Duration kTtlMax = 3s;
-constexpr Duration kGoneWithin = 2 * kTtlMax + 10s;
+
 constexpr Duration kHandOverEvery = 2s;
 constexpr Duration kTimeout = 5s;
 constexpr int kTries = 5;
@@ -35,6 +35,8 @@ class LockWorkload final : public Workload, private checkers::ServerOracle {
     for (const chaos::Workload& item : context.experiment.workloads) {
       if (item.Get("lockers") == 0) continue;
       clients_.prefix = item.name;
+      clients_.ttl = item.ttl;
+      clients_.hold = item.hold;
       count_ = item.Get("lockers");
     }
     context.AddClient("the end of sessions");
@@ -70,7 +72,7 @@ class LockWorkload final : public Workload, private checkers::ServerOracle {
     if (context.may_be_ruined()) return;
     context.Phase("sessions end");
     context.Checks("session-expiry");
-    context.WhenAllIsWell("the sessions", kSessionsLimit,
+    context.WhenAllIsWell("the sessions", kSessionsLimit + 2 * clients_.ttl,
                           [this](const env::Env& env) { return SessionsEnd(env); });
   }
 
@@ -118,14 +120,15 @@ class LockWorkload final : public Workload, private checkers::ServerOracle {
       if (tries == kTries) return absl::UnavailableError(created->body);
       KONSUL_RETURN_IF_ERROR(env.Sleep(kComeLater));
     }
-    const Instant end = env.After(kGoneWithin);
+    const Duration gone_within = 2 * std::max(kTtlMax, clients_.ttl) + 10s;
+    const Instant end = env.After(gone_within);
     while (true) {
       const auto left = ask("GET", "/v1/session/list?consistent", "");
       if (left.ok() && left->status == 200 && left->body == "[]") return absl::OkStatus();
       if (env.clock.Now() >= end) {
         clients_.context.findings.Report(
             "session-expiry",
-            absl::StrCat("nobody has renewed a session for ", ToSeconds(kGoneWithin),
+            absl::StrCat("nobody has renewed a session for ", ToSeconds(gone_within),
                          " s, and these are there: ", left.ok() ? left->body.substr(0, 400) : ""));
         return absl::OkStatus();
       }

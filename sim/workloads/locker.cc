@@ -96,7 +96,7 @@ class Locker {
   bool Create() {
     checkers::Lease lease;
     lease.client = name_;
-    lease.ttl = kTtls[random_.Below(std::size(kTtls))];
+    lease.ttl = shared_.ttl > 0s ? shared_.ttl : kTtls[random_.Below(std::size(kTtls))];
     lease.lock_delay = kLockDelays[random_.Below(std::size(kLockDelays))];
     // The others depend on the health of the server that creates them.
     lease.ttl_only = !random_.Chance(1, 6);
@@ -135,13 +135,14 @@ class Locker {
 
   // Until the session is gone, or it has been enough.
   void Live() {
-    const Duration until = Now() + Between(kLifeMin, kLifeMax);
+    Duration until = Now() + Between(kLifeMin, kLifeMax);
     lock_ = absl::StrCat(shared_.prefix, "/lock/", random_.Below(shared_.locks));
     while (!Over() && !gone_ && Now() < until) {
       if (Now() >= renew_at_) {
         Renew();
       } else if (!held_) {
         Acquire();
+        if (held_ && shared_.hold > 0s) until = Now() + shared_.hold;
       } else if (!token_ || random_.Chance(1, 3)) {
         Look();
       } else {
