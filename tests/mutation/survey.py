@@ -101,7 +101,8 @@ class Survey:
         found = [each for each in self.baselines if each.step.stage == stage and each.passed
                  and (site.id in each.counts or site.path in self.uncounted)]
         groups: dict[str, list[Baseline]] = {}
-        for each in sorted(found, key=weight, reverse=True):
+        # A cluster passes a hot site far more often than the trial that is written to check it.
+        for each in sorted(found, key=lambda b: (b.step.arguments[0] == "trials", weight(b)), reverse=True):
             groups.setdefault(each.step.group, []).append(each)
         # The Nth most affected group gets a share of 1/N.
         ranked = [((place + 1) * (turn + 1), place, each) for place, group in enumerate(groups.values())
