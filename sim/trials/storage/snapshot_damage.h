@@ -20,7 +20,7 @@ inline std::string WrapperKey(uint64_t number) { return "\xff" + ToHex(number); 
 // A snapshot, and what its readers should make of it.
 struct Specimen : SnapshotModel {
   explicit Specimen(env::Random& source)
-      : SnapshotModel(source.Between(1, 9), DrawRows(source, source.Between(1, 6)), 150),
+      : SnapshotModel{source.Between(1, 9), DrawRows(source, source.Between(1, 6)), 150},
         random(source) {}
 
   size_t AnyBlock() { return random.Between(1, blocks.size()); }

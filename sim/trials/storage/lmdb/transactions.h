@@ -42,8 +42,8 @@ class Transactions {
 
   TableRows::key_type DrawKey() {
     const Table table = kTablesUsed[random_.Below(3)];
-    return {table,
-            std::string(random_.Chance(1, 8) ? 511 : 1, static_cast<char>('a' + random_.Below(5)))};
+    const size_t bytes = random_.Chance(1, 8) ? 511 : 1;
+    return {table, std::string(bytes, static_cast<char>('a' + random_.Below(5)))};
   }
   std::string DrawValue(size_t key_bytes) {
     const size_t sizes[] = {0, 9, 2000 - key_bytes, 2001 - key_bytes, 4000, 4001};
