@@ -16,8 +16,9 @@ using Verified = absl::StatusOr<acl::Claims>;
 constexpr char kUnknownKey[] = "no known key";
 
 absl::StatusOr<std::unique_ptr<acl::Provider>> JwtMethod(const std::string& members,
-                                                         uint64_t index = 1) {
-  acl::AuthMethod method{{.modify_index = index}, "method", "jwt"};
+                                                         uint64_t index = 1,
+                                                         const char* name = "method") {
+  acl::AuthMethod method{{.modify_index = index}, name, "jwt"};
   method.config.assign(absl::StrCat(R"({"JWTSupportedAlgs":["ES256","ES512"],)", members, "}"));
   return acl::MakeProvider(method);
 }
@@ -171,6 +172,11 @@ class KeyServer {
         copy_ = {}, stale_at_ = pause_until_ = Instant::Past();
       }
       if (OneIn(run_, 3)) Publish();
+      if (OneIn(run_, 10)) {  // another method has keys of its own
+        const std::string token = signers_[0].Sign(R"({"alg":"ES256"})", "{}");
+        const auto other = JwtMethod(R"("JWKSURL":"https://other","JWKSCACert":"ca")", 0, "other");
+        ExpectVerdict(run_, other.value()->Verify(bench.node(), token).status(), "not a list");
+      }
       const bool ages = stale_at_ > bench.Now() + 1s && OneIn(run_, 4);
       bench.Sleep(ages ? stale_at_ - bench.Now() - Any(run_, {0us, 1us})
                        : Any(run_, {1ms, 1500ms}));
@@ -278,6 +284,14 @@ absl::StatusOr<http::Response> ServeKubernetes(TrialRun& run, const std::string&
       201, review ? TextAt(checkers::MustParse(request.body), "/spec/token") : "{}");
 }
 
+constexpr char kAccepted[] = R"("authenticated":true,)";
+
+std::string Login(const std::string& user, absl::string_view verdict) {
+  const std::string review = absl::Substitute(
+      R"({"status":{$0"user":{"username":"system:serviceaccount:n:$1","uid":1}}})", verdict, user);
+  return ToText({{"AuthMethod", "K8S"}, {"BearerToken", review}});
+}
+
 // Each rule that selects a login adds its link once, or the login fails as a whole.
 void CheckBindings(Bench& bench) {
   TrialRun& run = bench.run;
@@ -313,16 +327,7 @@ void CheckBindings(Bench& bench) {
         services.as_array().push_back(service);
       want = At(service, "/ServiceName") == "no.1" ? Want{500, "invalid name"} : Want{};
     }
-    const auto body = [&](absl::string_view authenticated) {
-      return ToText(
-          {{"AuthMethod", "K8S"},
-           {"BearerToken",
-            absl::Substitute(
-                R"({"status":{$0"user":{"username":"system:serviceaccount:n:$1","uid":1}}})",
-                authenticated, user)}});
-    };
-    const Json token =
-        bench.SendWhileBusy("POST login", body(R"("authenticated":true,)"), want).json;
+    const Json token = bench.SendWhileBusy("POST login", Login(user, kAccepted), want).json;
     if (want.status == 200) {
       bench.Match("binding", token,
                   {{"ServiceIdentities", services}, {"Description", "token created via login"}});
@@ -332,12 +337,20 @@ void CheckBindings(Bench& bench) {
       bench.Match("update", bench.Send("PUT token/" + id, ToText(update)).json,
                   {{"AuthMethod", "K8s"}});
     }
-    bench.Send("POST login", body(AnyText(run, {"", R"("authenticated":"true",)"})),
+    bench.Send("POST login", Login(user, AnyText(run, {"", R"("authenticated":"true",)"})),
                {403, "does not accept"});
     bench.script.damaged = acl::BindingRule::kTable;
-    bench.Send("POST login", body(R"("authenticated":true,)"), {500});
+    bench.Send("POST login", Login(user, kAccepted), {500});
     bench.script.damaged = state::Table::kCount;
   }
+  // A role alone is enough, and the method takes its rules with it.
+  bench.Remove(acl::AuthMethod::kTable, "k8s");
+  config.as_object().erase("Other");
+  method(config, {});
+  bench.Store(acl::Role{{}, Uuid(0), "r"});
+  bench.Store(acl::BindingRule{{}, Uuid(9), "k8s", "", "role", "r"});
+  const Json token = bench.Send("POST login", Login("web", kAccepted)).json;
+  bench.Match("binding", token, Make(R"({"Roles":[{"Name":"r"}],"ServiceIdentities":[]})"));
   bench.Send("POST login", R"({"AuthMethod":"k8s","Meta":1})", {400, "Meta"});
   bench.node().audit = nullptr;
 }

@@ -83,7 +83,12 @@ void CheckLifeCycle(Bench& bench, const Kind& kind, const std::string& name) {
   exported.as_object()["Hash"] = "?";
   bench.Send("PUT import/" + path, ToText(exported));
   bench.Match("import", bench.Send("GET " + own).json, stored);
-  bench.Send("PUT " + path + "/" + absl::AsciiStrToUpper(id), ToText(stored));
+  const std::string upper = absl::StrCat("PUT ", path, "/", absl::AsciiStrToUpper(id));
+  bench.Match("update", bench.Send(upper, ToText(stored)).json, stored);
+  bench.Send(absl::StrCat("GET ", kind.list), "", {200, id});
+  if (targets.size() > 2)
+    bench.Send("PUT " + path, ToText(body),
+               {500, path == "role" ? "A Role with Name" : "A Policy with Name"});
 }
 
 void CheckLimits(Bench& bench) {
@@ -91,7 +96,11 @@ void CheckLimits(Bench& bench) {
   for (const size_t over : {0, 1}) {
     const auto limit = [&](absl::string_view line, absl::string_view format,
                            const std::string& text, const Want& beyond, const Want& within = {}) {
-      return bench.Send(line, absl::Substitute(format, text), over == 0 ? within : beyond).json;
+      bench.script.commands = 0;
+      const Reply reply =
+          bench.Send(line, absl::Substitute(format, text), over == 0 ? within : beyond);
+      run.Expect(over == 0 || bench.script.commands == 0, "commands", "a refusal was replicated");
+      return reply.json;
     };
     const auto letters = [&](size_t most) { return std::string(most + over, 'a'); };
     const std::string identities = R"({"ServiceIdentities":[$0]})";
@@ -125,6 +134,12 @@ void CheckLimits(Bench& bench) {
                  absl::StrContains(TextAt(builtin, "/Rules"),
                                    "service_prefix \"\" {\n  policy = \"write\"\n  intentions"),
              "built-in", ToText(builtin));
+  run.Expect(!absl::StrContains(TextAt(builtin, "/Rules"), "intention_prefix") &&
+                 !TextAt(builtin, "/Description").empty(),
+             "built-in", ToText(builtin));
+  const Json templates = bench.Send("GET templated-policies").json;
+  for (const char* member : {"/builtin~1dns/Description", "/builtin~1node/Template"})
+    run.Expect(!TextAt(templates, member).empty(), "built-in", "the templates lack ", member);
   builtin.as_object()["Description"] = "changed";
   bench.Send(management, ToText(builtin));
   bench.Send("PUT import/policy", ToText(builtin), {200, "true"});
@@ -143,6 +158,11 @@ void CheckLimits(Bench& bench) {
       {"PUT token", R"({"AccessorID":"AAAAAAAA-0000-0000-0000-000000000000"})", {200, "aaaaaaaa-"}},
       {"PUT token/aaaaaaaa-0000-0000-0000-000000000000/clone", R"({"Description":1})", {400}},
       {"PUT token/none/clone", "", {403, "not found"}},
+      {"PUT token", R"({"Policies":[{"ID":"a","Name":"b"}]})", {500, R"(with ID "a")"}},
+      {"PUT token", R"({"ServiceIdentities":[{"ServiceName":"a-"}]})", {500, "invalid name"}},
+      {"PUT auth-method", R"({"Name":"untyped"})", {500, "Type should be"}},
+      {"POST explain", R"({"Resource":"node","Access":"list"})", {400, "Invalid Access"}},
+      {"POST explain", R"({"Resource":"node","Access":"write-prefix"})", {400, "Invalid Access"}},
       {"PUT auth-method",
        R"({"Name":"m","Config":{"JWKSURL":"a"},"MaxTokenTTL":60000000000})",
        {200, R"("1m0s")"}},
@@ -216,7 +236,10 @@ void CheckToken(Bench& bench) {
   bench.secret.clear();
   bench.Send("GET token/self", "", {403, "not found"});
   bench.secret = kManagement;
-  bench.Send("DELETE role/" + role);
+  // Only tokens are protected from deletion by their secret or by themselves.
+  for (const std::string& other :
+       {role, bench.secret, TextAt(bench.Send("GET token/self").json, "/AccessorID")})
+    bench.Send("DELETE role/" + other);
   for (const Duration wait : {59s - 1us, 1us}) {
     bench.Sleep(wait);
     const bool live = wait > 1us;

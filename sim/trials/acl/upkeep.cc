@@ -52,7 +52,7 @@ void CheckObstructedStart(Bench& bench, bool upgraded) {
   const api::AclOptions& options = bench.node().options.acl;
   script.writable = !upgraded;
   script.old_servers = {"old"};
-  for (const std::string secret : {"", "other", kManagement, kJoin}) {
+  for (const std::string secret : {"", "anonymous", "other", kManagement, kJoin}) {
     const bool configured =
         !secret.empty() && (secret == options.initial_management || secret == options.join_secret);
     const bool arrives = configured && upgraded && OneIn(run, 3);  // from another server
@@ -70,9 +70,9 @@ void CheckObstructedStart(Bench& bench, bool upgraded) {
             .access->Resolve(secret, refreshes ? Freshness::kRefreshed : Freshness::kLatest)
             .status();
     const Duration waited = bench.Now() - begun;
-    run.Expect(secret.empty() || arrives ? status.ok()
-               : configured              ? absl::IsUnavailable(status)
-                                         : api::IsDenial(status),
+    run.Expect(secret.empty() || secret == "anonymous" || arrives ? status.ok()
+               : configured                                       ? absl::IsUnavailable(status)
+                                                                  : api::IsDenial(status),
                "start", "'", secret, "' resolves to ", status.ToString());
     run.Expect((arrives ? waited < 1s : waited == (configured ? 2s : 0s)) &&
                    (configured || script.barriers == 1),
@@ -144,6 +144,12 @@ void CheckBootstrap(Bench& bench) {
   TrialRun& run = bench.run;
   bench.script.latency = 1ms;
   bool open = bench.node().options.acl.initial_management.empty();
+  if (open) {  // a reset file from before the first bootstrap changes nothing
+    WriteResetFile(bench, "0");
+    run.Expect(
+        acl::ApplyBootstrapReset(bench.node()).ok() && bench.env.disk.Remove(kResetFile).ok(),
+        "bootstrap", "an early reset file was used");
+  }
   for (uint64_t round = 0; round < 8; ++round) {
     const std::string given = OneIn(run, 2) ? Uuid(round) : "";
     const std::string body = absl::Substitute(R"({"BootstrapSecret":"$0"})", given);
@@ -171,6 +177,8 @@ void CheckBootstrap(Bench& bench) {
       bench.secret = given.empty() ? TextAt(reply.json, "/SecretID") : given;
       bench.Match("bootstrap", reply.json, Make(R"({"ID":"$0","SecretID":"$0"})", bench.secret));
       bench.Send("PUT token");
+      run.Expect(TextAt(reply.json, "/CreateTime").starts_with("2025-"), "bootstrap",
+                 "no CreateTime");
       run.Expect(!bench.env.disk.Exists(kResetFile).value(), "bootstrap", "the reset file remains");
     }
     run.Expect(granted == (open ? 1 : 0), "bootstrap", granted, " succeeded; allowed: ", open);
