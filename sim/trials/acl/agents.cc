@@ -178,11 +178,10 @@ void CheckSigning(Bench& bench, ScriptedTls& tls) {
     run.Expect(want.status == 200 || bench.script.commands == 0, "commands",
                "a refusal was replicated");
     if (want.status != 200) continue;
-    bench.Match(
-        "certificate", reply,
-        Make(
-            R"({"Lifetime":$3,"Certificate":"csr client.dc1.consul client.dc1.consul,localhost,$0 127.0.0.1,::1,$1 $2-key $2"})",
-            host, Repeat("10.0.0.$0", addresses), authority, Duration(72h).count()));
+    bench.Match("certificate", reply,
+                Make(R"({"Lifetime":$3,"Certificate":"csr client.dc1.consul )"
+                     R"(client.dc1.consul,localhost,$0 127.0.0.1,::1,$1 $2-key $2"})",
+                     host, Repeat("10.0.0.$0", addresses), authority, Duration(72h).count()));
     run.Expect(tls.trusted == authority && tls.authorities == 1, "certificate",
                "the CA is not trusted, or was created twice");
     const std::string secret = TextAt(reply, "/Token");

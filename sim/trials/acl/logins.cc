@@ -53,9 +53,10 @@ void CheckStaticKey(Bench& bench, const Signer& signer) {
   bench.Sleep(1s - Duration(bench.WallNow()) % 1s);
   const int64_t now = Duration(bench.WallNow()) / 1s;
   acl::Expectations leeways;
-  std::string config = absl::Substitute(
-      R"("JWTValidationPubKeys":[$0],"ClaimMappings":{"a/b":"one"},"ListClaimMappings":{"/a/b":"many"})",
-      ToText(Json(signer.PublicPem(OneIn(run, 2)))));
+  std::string config =
+      absl::Substitute(R"("JWTValidationPubKeys":[$0],"ClaimMappings":{"a/b":"one"},)"
+                       R"("ListClaimMappings":{"/a/b":"many"})",
+                       ToText(Json(signer.PublicPem(OneIn(run, 2)))));
   for (const auto& [name, leeway] : {std::pair("ClockSkew", &leeways.clock_skew),
                                      {"Expiration", &leeways.expiration_leeway},
                                      {"NotBefore", &leeways.not_before_leeway}}) {

@@ -22,8 +22,10 @@ constexpr Kind kKinds[] = {
     {"policy", "policies", "/ID", R"({"Name":"$0","Rules":"acl = \"read\"","Datacenters":["dc1"]})",
      100'000},
     {"role", "roles", "/ID",
-     R"({"Name":"$0","Policies":[{"Name":"global-management"}],"ServiceIdentities":[{"ServiceName":"s_1"}],)"
-     R"("NodeIdentities":[{"NodeName":"N.1","Datacenter":"dc1"}],"TemplatedPolicies":[{"TemplateName":"builtin/dns"}]})",
+     R"({"Name":"$0","Policies":[{"Name":"global-management"}],)"
+     R"("ServiceIdentities":[{"ServiceName":"s_1"}],)"
+     R"("NodeIdentities":[{"NodeName":"N.1","Datacenter":"dc1"}],)"
+     R"("TemplatedPolicies":[{"TemplateName":"builtin/dns"}]})",
      100'000},
     {"token", "tokens", "/AccessorID",
      R"({"Local":true,"Roles":[],"ServiceIdentities":[{"ServiceName":"$0"}]})", 1'000'000},
@@ -171,7 +173,8 @@ void CheckLimits(Bench& bench) {
        {200, R"("Name":"New")"}},
       {"PUT auth-method", R"({"Type":"jwt","Config":{"JWKSURL":"a"}})", {500, "no Name"}},
       {"PUT import/token",
-       R"({"AccessorID":"22222222-0000-0000-0000-000000000000","SecretID":"s","ExpirationTime":"$0"})",
+       R"({"AccessorID":"22222222-0000-0000-0000-000000000000","SecretID":"s",)"
+       R"("ExpirationTime":"$0"})",
        {200, "true"}},
       {"GET tokens?authmethod=m&servicename=a", "", {500, "only filter by one"}},
       {"GET roles?policy=a&servicename=a", "", {200, "[]"}},
@@ -224,12 +227,13 @@ void CheckToken(Bench& bench) {
               {{"Source", R"(template builtin/service "s" of role "r")"}});
   bench.secret = TextAt(token, "/SecretID");
   const Reply self = bench.Send("GET token/self?expanded");
-  bench.Match(
-      "expanded", self.json,
-      Make(
-          R"({"ResolvedByAgent":"Node1","ExpandedRoles":[{$0}],"ExpandedPolicies":[{"Name":"builtin/global-read-only"},)"
-          R"({"Name":"synthetic-policy-$1","Datacenters":["dc1"],"Description":"synthetic policy generated from templated policy: builtin/service"}]})",
-          links, TextAt(self.json, "/ExpandedPolicies/1/ID")));
+  bench.Match("expanded", self.json,
+              Make(R"({"ResolvedByAgent":"Node1","ExpandedRoles":[{$0}],)"
+                   R"("ExpandedPolicies":[{"Name":"builtin/global-read-only"},)"
+                   R"({"Name":"synthetic-policy-$1","Datacenters":["dc1"],)"
+                   R"("Description":"synthetic policy generated from templated )"
+                   R"(policy: builtin/service"}]})",
+                   links, TextAt(self.json, "/ExpandedPolicies/1/ID")));
   run.Expect(TextAt(self.json, "/ExpandedPolicies/1/ID").size() == 32, "expanded",
              "a synthetic policy has no ID");
   bench.Match("self", bench.Send("GET token/self").json, {{"ExpandedRoles", nullptr}});
