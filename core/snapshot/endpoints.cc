@@ -106,8 +106,12 @@ absl::StatusOr<std::unique_ptr<server::SnapshotFile>> Receive(const Call& call,
                               {{"skipped", of_consul->Skipped()}});
     return of_consul;
   }
-  KONSUL_ASSIGN_OR_RETURN(auto file, spool->Finish());
-  KONSUL_RETURN_IF_ERROR(archive::CheckFits(meta, file->meta().point));
+  auto file = spool->Finish();
+  // Another format version is the client's error.
+  if (absl::IsFailedPrecondition(file.status()))
+    return absl::InvalidArgumentError(file.status().message());
+  KONSUL_RETURN_IF_ERROR(file.status());
+  KONSUL_RETURN_IF_ERROR(archive::CheckFits(meta, (*file)->meta().point));
   return file;
 }
 

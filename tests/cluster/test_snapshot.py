@@ -1,13 +1,15 @@
 """Saving and restoring on real servers: under load, over the loss of servers, and of damaged files."""
 
+import hashlib
 import io
 import os
+import struct
 import tarfile
 import threading
 import time
 import unittest
 
-from harness import HTTP_PORT, Api, ClusterTest, wait_until
+from harness import HTTP_PORT, Api, ClusterTest, crc32c, wait_until
 
 
 class Writer(threading.Thread):
@@ -95,6 +97,28 @@ class Snapshot(ClusterTest):
         cluster[0].kill()
         cluster[0].start()
         wait_until("it to answer", lambda: cluster[0].api.get("k/5") == b"x" * 1000)
+
+    def test_another_format_version_is_a_bad_request(self):
+        server = self.single()
+        server.api.put("k", "v")
+        with tarfile.open(fileobj=io.BytesIO(self.save(server))) as tar:
+            files = {name: bytearray(tar.extractfile(name).read()) for name in ("meta.json", "state.bin")}
+        state = files["state.bin"]
+        end = 64 + struct.unpack_from("<I", state, 12)[0]
+        state[8] = 2
+        struct.pack_into("<I", state, end, crc32c(state[:end]))
+        files["SHA256SUMS"] = "".join(f"{hashlib.sha256(data).hexdigest()}  {name}\n"
+                                      for name, data in files.items()).encode()
+        archive = io.BytesIO()
+        with tarfile.open(fileobj=archive, mode="w:gz", format=tarfile.USTAR_FORMAT) as tar:
+            for name, data in files.items():
+                member = tarfile.TarInfo(name)
+                member.size = len(data)
+                tar.addfile(member, io.BytesIO(data))
+        reply = self.restore(server, archive.getvalue())
+        self.assertEqual(reply.status, 400, reply.body)
+        self.assertIn(b"format version 2", reply.body)
+        self.assertEqual(server.api.get("k"), b"v")
 
     def test_clients_of_the_old_cluster_go_on_in_a_new_one(self):
         """They have seen higher indexes than the new log has, also after the snapshot was taken."""
