@@ -137,7 +137,9 @@ void Founding(Episode& e) {
             "warnings about an address");
     e.Equal(server.Introduce().view, MembersOf(1, 2), "announced view");
   } else if (obstacle == 3) {  // one server too many appears once; a foreign one does not count
-    greet(Founder(9, count));
+    Introduction extra = Founder(9, count);
+    extra.view = {MemberOf(9)};
+    greet(extra);
     Introduction foreign = rig.peers[8].introduction;
     foreign.view = {MemberOf(8)};
     greet(foreign);
@@ -176,9 +178,14 @@ void Founding(Episode& e) {
     moved.address = MemberOf(9).address;
     if (restarted) greet(moved);
     e.Equal(server.Introduce().view, first.voters, "announced first configuration");
-    e.Wait(obstacle == 6 ? kElection - 51ms : e.Pick({400ms, 1200ms}));
-    if (obstacle != 6)
+    if (obstacle != 6) {
+      rig.peers[2].connected = false;
+      rig.peers[9].handshakes.clear();
+      e.Wait(6 * kRound);
+      rig.peers[2].connected = true;
+      e.Equal(rig.peers[9].handshakes.size(), 6, "handshakes while founders have no log");
       e.Equal(rig.peers[2].vote_requests, 0, "votes requested before all founders have a log");
+    }
     announce(true);
   }
   rig.Elect(ahead || obstacle == 6 ? 3 * kElection : kRound);
@@ -237,12 +244,16 @@ void Joining(Episode& e) {
   e.Equal(rig.rpcs.size(), answer < 2 ? retries + 1 : 5, "join requests");
   e.Equal(e.Logged("warn: scripted"), answer == 1, "warnings about a refusal");
   if (answer == 0 && !by_hand && e.OneIn(2)) {
-    e.Wait(5s);
+    rig.peers[contact].handshake.Fail(Code::kUnavailable, 15);
+    e.Wait(3s);
+    e.Expect(rig.peers[contact].dialled.has_value(), "the contact was dropped before the log came");
+    e.Wait(2s);
     e.Equal(e.Logged("waiting for the leader"), 1, "log lines about the missing log");
   } else if (answer == 2) {  // the attempt ends after 5 s, and the other addresses get their turn
     e.Wait(5s - 91ms);
     e.Equal(rig.peers[7].handshakes.size(), 1, "handshakes at the next address");
   }
+  if (answer == 3 && e.OneIn(3)) return;
   const size_t later = rig.peers[7].handshakes.size();
   for (const Rpc& rpc : rig.rpcs) {
     e.Equal(rpc.request, "add 1 " + MemberOf(1).address, "join request");
@@ -266,6 +277,7 @@ void Joining(Episode& e) {
   if (!committed) {  // s1 asks again, since nobody else may know of it
     const bool waits = e.OneIn(2);
     rig.responses = {{.delay = waits ? 3s : 0s}};
+    for (const uint64_t n : {2u, 3u}) rig.peers[n].handshake.Fail(Code::kUnavailable, n != contact);
     e.Await([&] { return !rig.rpcs.empty(); }, 3s, "an uncommitted member did not ask again");
     if (!e.run.ok()) return;
     e.Within(e.now() - rig.contact, 10 * kRound, 12 * kRound, "wait for the commit");
@@ -296,6 +308,13 @@ void Joining(Episode& e) {
 void Searching(Episode& e) {
   Rig rig(e, false);
   rig.options.retry_join = {EndpointOf(7), EndpointOf(8)};
+  if (e.OneIn(5)) {  // a removed server neither searches nor asks to join again
+    rig.peers[3].connected = false;
+    rig.expected.removed = true;
+    rig.Start({.voters = MembersOf(2, 3), .retired = {kSelf}});
+    e.Wait(3s);
+    return e.Equal(rig.peers[7].handshakes.size(), 0, "handshakes of a removed server");
+  }
   rig.Start({MembersOf(1, 3)});
   Peer &seed = rig.peers[7], &lost = rig.peers[3];
   Duration pause = 1s;
@@ -318,6 +337,8 @@ void Searching(Episode& e) {
     if (answer == 6 && step > 6) seed.handshake.Fail(Code::kNotFound);
     const bool refuses = seed.handshake.failures > 0 && answer != 5;
     const bool informs = seed.handshake.failures == 0 && answer != 1 && answer != 2;
+    rig.peers[8].handshake = {
+        .code = Code::kFailedPrecondition, .message = "second refusal", .failures = refuses};
     lost.dialled = EndpointOf(3);
     seed.handshakes.clear();
     e.Wait(pause);

@@ -123,8 +123,11 @@ void Transfer(Episode& e, Rig& rig, Roster& roster, Duration trip) {
   for (Peer& peer : rig.peers) told += std::exchange(peer.transfers, 0);
   e.Equal(told, 1, "servers told to campaign");
   if (e.OneIn(2)) {
+    const NodeId successor(to == 0 ? *roster.voters.rbegin() : to);
+    server.OnRaftMessage(
+        {successor, kSelf, rig.status().term + 1, raft::VoteRequest{.transfer = true}});
     e.Wait(9ms);
-    rig.Follow(to == 0 ? *roster.voters.rbegin() : to);
+    rig.Follow(successor.value);
     ends(Code::kOk, 9ms);
     return rig.Elect();
   }
@@ -310,7 +313,14 @@ void Promoting(Episode& e) {
   // A demoted voter starts over.
   e.Equal(server.Prune({rig.status().configuration_index, {NodeId(5)}}, e.env.After(1s)), Code::kOk,
           "demotion");
-  promotes(stable, stable + 2 * kHeartbeat);
+  if (e.OneIn(2)) return promotes(stable, stable + 2 * kHeartbeat);
+  // A removal overtakes a promotion that still waits for a majority.
+  e.Await([&] { return e.Logged("becomes a voter") == 3; }, 1s, "no second promotion");
+  e.Equal(server.RemoveServer(NodeId(5), e.env.After(1s)), Code::kOk, "removal of a learner");
+  e.Wait(2 * kHeartbeat);
+  expected.pop_back();
+  e.Equal(voters(), expected, "voters after the removal");
+  e.Equal(e.Logged("becomes a voter"), 3, "promotions logged");
 }
 
 struct OneTable final : state::WriteTxn {

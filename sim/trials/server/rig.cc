@@ -158,6 +158,7 @@ Rig::~Rig() {
   fibers_.Join();
   e.Equal(e.now() - begin, 0ns, "duration of the shutdown");
   e.Equal(e.Logged("error: ") + e.Logged("warn: "), complaints, "warnings after the shutdown");
+  e.Equal(std::count(e.log.begin(), e.log.end(), "error: "), 0, "errors logged without a text");
   server.reset();
   e.Expect(raft_ == nullptr, "the observer was not told of the shutdown");
 }

@@ -115,6 +115,14 @@ void Taking(Episode& e) {
     e.Equal(rig.status().log_base, base, "log base");
     e.Equal(rig.log.compacted, base, "compacted index of the stored log");
   }
+  if (latest < rig.machine.at && e.OneIn(3)) {  // cancellation ends a long snapshot early
+    rig.machine.rows = 2000;
+    Call request(e, take);
+    while (!store.writing && !request.done && e.env.scheduler.Yield().ok()) continue;
+    if (!store.writing || store.rows_written > 1800) return;
+    request.Cancel();
+    return request.Expect(Code::kCancelled, 0ms, "cancelled snapshot");
+  }
   // A snapshot of the leader's overtakes the one being written, or the server shuts down.
   store.add.delay = 1ms;
   rig.machine.rows = 4;
@@ -223,7 +231,7 @@ void Sending(Episode& e) {
     kLaterTerm,
     kNotInstalled,
     kTruncated,
-    kDeposed,
+    kIsolated,
     kReelected,
     kNoEntries,
     kSlow,
@@ -234,7 +242,7 @@ void Sending(Episode& e) {
   limits = {.entries_max = 1'000'000,
             .bytes_min = 100,
             .bytes_max = 100,
-            .trailing_entries = 0,
+            .trailing_entries = e.Pick({0u, 2u}),
             .chunk_bytes = e.Pick({20u, 80u}),
             .send_bytes_per_second = 1000};
   const bool learner = e.OneIn(2);
@@ -253,13 +261,23 @@ void Sending(Episode& e) {
   e.Wait(kHeartbeat);
   WriteAndCompact(e, rig, 2, 10);
   e.Equal(rig.status().log_base, match, "log base with a lagging follower");
+  if (e.OneIn(16)) {  // unless it lags by more than twice the threshold, plus 1000 entries
+    limits.entries_max = 2;
+    rig.server->Configure(limits);
+    const Index last = WriteAndCompact(e, rig, 1003, 1);
+    peer.answers = false;
+    e.Wait(kHeartbeat);
+    return e.Equal(rig.status().log_base, last - limits.trailing_entries,
+                   "log base with a follower far behind");
+  }
   peer.answers = false;
   e.WaitUntil(peer.answered + 1s);
   WriteAndCompact(e, rig, 1, 10);
   e.Equal(rig.status().log_base, match, "log base with a follower that just fell silent");
   e.Wait(1ns);
   const Index index = WriteAndCompact(e, rig, 1, 10);
-  e.Equal(rig.status().log_base, index, "log base with a silent follower");
+  e.Equal(rig.status().log_base, index - limits.trailing_entries,
+          "log base with a silent follower");
 
   const uint64_t fault = e.Note("fault", e.Draw(kNone, kShutdown));
   const Code error = e.Pick({Code::kUnavailable, Code::kDataLoss, Code::kFailedPrecondition});
@@ -287,9 +305,9 @@ void Sending(Episode& e) {
     starts += std::exchange(fresh, false);
     next = e.env.After(1ms * static_cast<int>(size));
     const uint64_t now = ++chunks == 2 ? fault : kNone;
-    if (now >= kDeposed && now != kNoEntries) {
+    if (now >= kIsolated && now != kNoEntries) {
       next = Instant::Never();
-      KONSUL_RETURN_IF_ERROR(e.env.Sleep(now == kDeposed ? 1ms : 400ms));
+      KONSUL_RETURN_IF_ERROR(e.env.Sleep(400ms));
     }
     busy = false;
     fresh = now >= kError && now <= kReelected;
@@ -313,17 +331,21 @@ void Sending(Episode& e) {
   peer.answers = peer.stores = true;
   e.Await([&] { return chunks >= 2; }, 2 * kHeartbeat, "no snapshot was sent");
   if (fault == kShutdown) return;
-  if (fault == kDeposed || fault == kReelected) {
-    rig.Follow(2);
-    rig.Elect();
+  if (fault == kIsolated) {  // s1 steps down within its term
+    peer.answers = rig.peers[2].answers = false;
+    e.Wait(450ms);
+    peer.answers = rig.peers[2].answers = true;
   }
+  if (fault == kReelected) rig.Follow(2);
+  if (fault == kIsolated || fault == kReelected) rig.Elect();
   if (fault == kSlow) {  // the log behind the snapshot is kept, up to twice the thresholds
     const bool by_entries = e.OneIn(4), beyond = e.OneIn(2);
     if (by_entries) limits.entries_max = 2;
     rig.server->Configure(limits);
     const Index last =
         WriteAndCompact(e, rig, by_entries ? 1004 + beyond : 1, by_entries ? 1 : 200 + beyond);
-    e.Equal(rig.status().log_base, beyond ? last : index, "log base during a transfer");
+    e.Equal(rig.status().log_base, std::min(last - limits.trailing_entries, beyond ? last : index),
+            "log base during a transfer");
     if (beyond) return;
   }
   e.Await([&] { return installed; }, 2s, "the snapshot did not arrive");

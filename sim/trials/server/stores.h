@@ -35,7 +35,7 @@ struct Gate {
     if (delay > 0ms) KONSUL_RETURN_IF_ERROR(e.env.Sleep(delay));
     if (failures > 0) {
       --failures;
-      return absl::Status(code, "injected error");
+      return absl::Status(code, message);
     }
     ++passed;
     return absl::OkStatus();
@@ -43,6 +43,7 @@ struct Gate {
 
   Duration delay{};
   Code code = Code::kOk;
+  const char* message = "injected error";
   uint64_t failures = 0;  // still to come
   uint64_t calls = 0, passed = 0;
 };
