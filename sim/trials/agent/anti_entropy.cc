@@ -18,6 +18,7 @@ class Episode : SyncMonitor {
     catalog_.nodes[0].meta = {{"consul-version", "1"}, {"old", "1"}};
     catalog_.services["consul"] = {.id = "consul"};
     catalog_.SetPresence(presence_);
+    SetCheck("ttl", "");
     Start([this] { SetService("b", ""); });
     Sleep(Syncer::kLate);
     constexpr void (Episode::* kAll[])() = {
@@ -196,11 +197,12 @@ class Episode : SyncMonitor {
     };
     const uint64_t reads = reads_, writes = writes_;
     OneIn(2) ? RemoveService("b") : RemoveCheck("ttl2");
+    early_reads_ = true;
+    if (OneIn(2)) syncer_->CompareAgain();
     Within(0s);
     run_.Expect(reads != reads_ || writes_ - writes == (revoked ? 2 : 1), "sync-cost",
                 writes_ - writes, " writes for a removal");
     // Without a token of its own there is one attempt; a later full sync repeats it.
-    early_reads_ = true;
     failure_ = [](auto*, auto* remove, auto&) {
       return remove != nullptr ? Denied() : absl::OkStatus();
     };

@@ -91,12 +91,16 @@ class Episode final : Generator, api::AgentProcess {
     if (!alternative_ && OneIn(2)) DrawFiles(false);
     run_.Note("start");
     file_tags_.clear();
+    const bool settled = !alternative_ && !files_ && !absl::StrContains(model_.Show(), "file");
+    const uint64_t writes = host_.disk().counters().writes;
     for (Model* model : {&model_, alternative_ ? &*alternative_ : &model_}) {
       Follow(*model);
       if (model->services.contains("c") && catalog_.services.contains("c"))
         model->services["c"].service.tags = catalog_.services["c"].tags;
     }
     Judge(agent.Load(definitions()), "");
+    run_.Expect(!settled || host_.disk().counters().writes == writes, "registry-cost",
+                "a start rewrites files");
 
     fiber::Group fibers(env.scheduler);
     fibers.Spawn("agent", [&] { agent.Run(); });
@@ -293,7 +297,7 @@ class Episode final : Generator, api::AgentProcess {
       error = "servers themselves";
     }
     files_ = files;
-    if (files == agent::Definitions() && !may_be_invalid) files_.reset();
+    if (!may_be_invalid && OneIn(3)) files_.reset();
     return error;
   }
   // The files replace what they defined before, and what clients have registered under their IDs.
@@ -314,6 +318,8 @@ class Episode final : Generator, api::AgentProcess {
     for (const CheckDefinition& check : files.checks) model.checks[check.id] = check;
   }
   void ReloadFiles() {
+    unreadable_ = false;
+    if (!files_ && OneIn(2)) return Judge(agent_->Reload(*this), "");
     const auto before = files_;
     std::string error = DrawFiles(true);
     unreadable_ = OneIn(15);

@@ -73,6 +73,13 @@ class Episode final : Generator, env::Programs {
       Drop(std::string(id));  // it waits
       break;
     }
+    for (const auto& [id, check] : checks_) {
+      if (check.earliest != kNever || id == "grpc") continue;
+      Drop(std::string(id));  // it runs
+      break;
+    }
+    Sleep(kGrain);
+    run_.Expect(scripts_ == Checker::kScriptsMax, "check-limit", "a free slot is not used");
     Sleep(5s);
     Compare();
     for (const auto& [id, check] : checks_)

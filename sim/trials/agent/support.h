@@ -83,7 +83,9 @@ class ScriptedCatalog final : public agent::Catalog {
     for (const catalog::Check& row : command.checks) {
       if (!row.service_id.empty() && !services.contains(absl::AsciiStrToLower(row.service_id)))
         return absl::FailedPreconditionError("Unknown service ID");
-      checks[row.id] = row;
+      catalog::Check& stored = checks[row.id] = row;
+      if (!row.service_id.empty())
+        stored.service_tags = services[absl::AsciiStrToLower(row.service_id)].tags;
     }
     return absl::OkStatus();
   }

@@ -69,6 +69,11 @@ class SyncMonitor : public SyncedModel {
       run_.Expect(presence != remembered_, "sync-presence", "the same index is saved again");
       if (remembered_ != 0) Same("sync-presence", Actual(false), Wanted(false));
       if (std::exchange(disk_fails_, false)) return absl::UnavailableError("disk");
+      // A change may come while the disk is busy.
+      if (remembered_ != 0 && OneIn(2)) {
+        SetCheck("fixed", "");
+        Put("");
+      }
       remembered_ = presence;
       return absl::OkStatus();
     });
