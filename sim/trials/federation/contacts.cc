@@ -125,7 +125,9 @@ void Leases(Lab& lab) {
     lab.Contains("a write", site.Set(Key("k"), "v"), leased ? "ok" : "has no lease");
     const uint64_t wait = leased || count(kDown) == 2 ? 0 : 2000;
     lab.Within("milliseconds until the response", lab.MillisSince(begun), wait, wait + 30);
+    site.barriers = 0;
     lab.Equal("a local write", site.Set(Object(Table::kAclTokens, 1), "v", true), "ok");
+    lab.Within("read barriers of a later write", site.barriers, 0, 0);
     lab.Sleep(1100ms);
     expect_lease(leased);
     const uint64_t splits = count(kOtherSetup) + count(kRival);
@@ -167,6 +169,7 @@ void Lag(Lab& lab) {
     next.rules = {{"m/", "mirrored", "a", {"a", "b", "c"}}, {"s/", "shared", "", {"a", "b", "c"}}};
   });
   lab.latency = {};
+  site.quorum = false;  // lag is known without a leader
   Instant contacted;
   lab.on_request = [&](Message& message) {
     contacted = lab.now();
@@ -257,6 +260,24 @@ void Rates(Lab& lab) {
   site.Reconfigure([](Settings& next) { next.acl = {}; });
   lab.Sleep(200ms);
   expect(2s, {});
+}
+
+// A leader that has no role to take over does nothing while its peers are down.
+void Rest(Lab& lab) {
+  const Role automatic = {2, "a", "b", "c", "", true, 5s, false, true, "b"};
+  const Role moving = {.epoch = 2, .primary = "b", .standby = "a", .pending = true, .forced = true};
+  const Role uncopied = {.epoch = 2, .primary = "a", .pending = true, .previous = "b"};
+  for (const auto& roles :
+       {std::pair(Role{.epoch = 2, .primary = "a", .forced = true}, automatic),
+        {moving, moving},
+        {Role(), Role{.epoch = 2, .primary = "a", .standby = "b", .forced = true}},
+        {uncopied, automatic},
+        {Role(), Role{2, "b", "c", "a", "", true, 5s}}}) {
+    Site& site = lab.Add("a");
+    site.Reconfigure([&](Settings& next) { std::tie(next.acl, next.dr) = roles; });
+    lab.Sleep(6s);
+    lab.Within("attempts to change a role", site.barriers + site.CountLog("failover"), 0, 0);
+  }
 }
 
 void ExpectOwner(Lab& lab, Site& site, const std::string& primary) {
@@ -357,7 +378,7 @@ void CatchUp(Lab& lab) {
 }  // namespace
 
 void TryContacts(sim::TrialRun& run) {
-  Lab::Run(run, "contact", {Adoption, Adoption, Leases, Lag, Rates, Routing, CatchUp});
+  Lab::Run(run, "contact", {Adoption, Adoption, Leases, Lag, Rates, Rest, Routing, CatchUp});
 }
 
 }  // namespace konsul::federation::trial

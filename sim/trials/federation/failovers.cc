@@ -45,7 +45,8 @@ class Pair {
   }
 
   void Switch() {
-    c_.Expect(kDr, Substitute("{'Role':'$0','Writable':true}", witnessed_ ? "witness" : "none"));
+    c_.Expect(kDr, Substitute("{'Datacenter':'c','Role':'$0','Writable':true}",
+                              witnessed_ ? "witness" : "none"));
     c_.Put(lab_.Any({kPromote, kDemote}), "", 409, "not part of a DR pair");
     lab_.Require(c_.Metric("dr_writable") < 0, "no DR metric outside the pair");
     Site *from = &a_, *to = &b_;
@@ -144,7 +145,9 @@ class Pair {
     for (Site* site : {&a_, &b_}) {
       site->Expect(
           kDr, Substitute("{'Role':'$0','Writable':false}", site == &a_ ? "demoted" : "promoting"));
+      const uint64_t index = site->index();
       lab_.Contains("a write during a handover", site->Set(Key("k"), "v"), "is moving");
+      if (witnessed_) lab_.Within("commands proposed without a lease", site->index() - index, 0, 0);
       lab_.Require(!site->replication().CheckRestore().ok(), "no restore during a handover");
     }
     lab_.Require(c_.replication().CheckRestore().ok(), "restores outside the pair");
@@ -209,6 +212,15 @@ class Pair {
     c_.Expect(kStatus, "{'SplitBrain':[],'Streams':[{'State':'held'}],'Conflicts':1}", 3s);
     c_.Put(StrCat(kStatus, "/accept?stream=acl"));
     lab_.AwaitRows(2s, c_, "acl", b_.Read("acl"));
+  }
+
+  // Both members were set up as the primary.
+  void SplitPair() {
+    b_.Reconfigure([](Settings& next) { next.dr.primary = "b", next.dr.standby = "a"; });
+    Write(b_, 1);
+    lab_.Sleep(1200ms);
+    a_.Put(kForce, "", 200, "'Epoch':2");
+    b_.Expect(kDr, "{'Role':'standby','Replication':{'State':'held'},'LostWrites':1}", 3s);
   }
 
  private:
@@ -337,6 +349,7 @@ void TryFailovers(sim::TrialRun& run) {
   std::vector<std::function<void(Lab&)>> episodes = {
       HandOver,
       Succeed,
+      [](Lab& lab) { Pair(lab, kManual, "").SplitPair(); },
       [](Lab& lab) { Pair(lab, kManual, "a").Split(); },
       [](Lab& lab) { Pair(lab, lab.OneIn(2) ? kManual : kWitnessed, "a").Refuse(); },
       [](Lab& lab) { Pair(lab, lab.OneIn(2) ? kManual : kAutomatic, "a").StallAcls(); },

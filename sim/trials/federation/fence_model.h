@@ -80,6 +80,7 @@ inline void TryWrite(Lab& lab, Site& site, const Refusals& refusals) {
   if (refusal.empty() && absl::StrContains(result, "atacenter")) lab.Equal(what, result, "ok");
   const Content after = site.Read("kv:");
   if (result != "ok") lab.Equal("after a refusal, key", after, before);
+  if (result != "ok") lab.Within("journal entries of a refusal", journaled() - sequence, 0, 0);
   // The journal has each change once, and of shared keys also the writes that change nothing.
   if (!refusals.rules || kind > 1 || absl::StartsWith(key, "m")) return;
   uint64_t changes = tree && kind == 1 ? before.size() - after.size() : before != after;
@@ -109,7 +110,10 @@ inline void Fence(Lab& lab) {
                         {"s/", "shared", "", {"a", "b"}},
                         {"w/", "mirrored", "a", {"a", "b"}}};
     }
+    for (const char* key : {"m/xl", "s/l", "w/l"}) site.Lock(key);
     site.Reconfigure([&](Settings& next) { next = settings; });
+    const size_t locks = refusals.rules ? 1 : 3;
+    lab.Within("locks, which a rule leaves only to its writer", site.locks(), locks, locks);
     lab.Require(site.tables[Table::kMeta].contains(acl::kMetaReplica) != refusals.acl.empty(),
                 "the ACL tables to be marked as a replica exactly in a secondary datacenter");
     if (refusals.rules) site.Apply(kv::Delete{"s/" + std::string(Tables::kMaxKeySize, 'k')});

@@ -74,7 +74,7 @@ class Site {
     bool acls = false;
     std::string primary;  // primary_datacenter
     Options limits;
-    bool wan = true, replicates = true;
+    bool wan = true, replicates = true, upgraded = true;
   };
 
   Site(Lab& lab, std::string name_in, Config config_in);
@@ -133,7 +133,7 @@ class Site {
   Config config;
   Tables tables;
   bool leads = true, quorum = true;
-  uint64_t term = 1;
+  uint64_t term = 1, barriers = 0;
   Duration commit_time = 1ms;
   std::function<void(Text command)> before_commit, after_commit;
   std::vector<std::string> log;

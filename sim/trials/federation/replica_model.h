@@ -125,6 +125,7 @@ class ReplicaModel {
     b_.Put(kVerify + lab_.Any({"", "?source=A", "?stream=" + stream_}), "", 200,
            Substitute("[{'Stream':'$0','Source':'a','Equal':$1,'Repairs':$2", stream_, equal,
                       equal ? "0}]" : ""));
+    b_.Call("GET", kStatus, "", 200, "'Verified':'202");
     lab_.Equal("after a verification", b_.Read(stream_), truth_);
     const uint64_t repairs = b_.Number(kStatus, "/Streams/0/Repairs");
     lab_.Require((repairs == repairs_) == equal, "Repairs to rise exactly with a difference");

@@ -49,15 +49,16 @@ class Replication : public ReplicaModel {
     lab_.Within("commands while the stream is held", b_.index() - index, 0, 0);
     lab_.Equal("while the stream is held", b_.Read(stream_), before);
     const std::string accept = "/v1/operator/replication/accept?stream=" + stream_;
-    lab_.Cut("a", "b");
+    b_.leads = false;
+    lab_.Sleep(1100ms);
     b_.before_commit = [&](Text) { b_.Apply(Replicate{b_.cursor()}); };
     b_.Put(accept, "", 409, "has changed meanwhile");
     b_.before_commit = nullptr;
     b_.Put(accept + "x", "", 409, "no such stream");
     b_.Put(accept);
     b_.Put(accept, "", 409, "not held");
-    b_.Expect(kStatus, "{'Streams':[{'ReplicatedIndex':0}]}");
-    lab_.cut.clear();
+    b_.Expect(kStatus, "{'Streams':[{'State':'syncing','LastError':'','ReplicatedIndex':0}]}");
+    b_.leads = true, ++b_.term;
     lab_.Sleep(1100ms);
   }
 
@@ -67,13 +68,14 @@ class Replication : public ReplicaModel {
       // Neither built-in nor local rows are data that a first sync would destroy.
       site->Apply(acl::Store{.rows = {acl::Bootstrap(), acl::BuiltinPolicies().front()}});
       const uint64_t own = site == a_ ? 200 : 300;
-      for (uint64_t n = own; n < own + 3; ++n) {
+      for (uint64_t n = own; n < own + 8; ++n) {
         site->Set(Object(Table::kAclTokens, n), "local", true);
         site->Set(Object(Table::kQueries, n), "local", true);
         if (stream_ != "dr") site->Lock(StrCat(lab_.Any({"l", "m", "n"}), n));
       }
     }
-    for (uint64_t n = 0; occupied && n < 4; ++n) b_.Set(Row(lab_.Below(2 * kRows)), "own");
+    // Row 402 follows the local ones, so a scan that ends early misses it.
+    if (occupied) b_.Set(Row(lab_.OneIn(2) ? 402 : lab_.Below(kRows)), "own");
     WriteAll();
     local_ = b_.Read(stream_, true);
     snapshot_ = b_.Snapshot();
@@ -82,7 +84,10 @@ class Replication : public ReplicaModel {
     Watch();
     SetUp("");
     if (stream_ == "acl") a_->config.primary = b_.config.primary = "a", a_->Restart(), b_.Restart();
-    if (occupied) lab_.Sleep(1s), ExpectHeld("has data of its own");
+    b_.SetBusy(true);
+    lab_.Sleep(1s);
+    b_.SetBusy(false);
+    if (occupied) ExpectHeld("has data of its own");
     Settle();
     lab_.Within("locks outside the stream", b_.locks(), locks, locks);
   }

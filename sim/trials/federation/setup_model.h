@@ -59,6 +59,8 @@ class SetupModel {
     rule("more", "'b'", 409, "the limit of 64 rules");
     rule("name", "'c'", 200);
     Site& alone = lab.Add("b", {.wan = false});
+    alone.Set(Key("k"), "v");
+    lab.Within("read barriers of a write outside a federation", alone.barriers, 0, 0);
     alone.Put(kDr, "{'Standby':'a'}", 409, "No path to datacenter");
     alone.Put(StrCat(kDr, "?local"), "{'Standby':'a'}");
     alone.Put(StrCat(kDr, "/demote"), "", 409, "No path to datacenter");
@@ -73,6 +75,20 @@ class SetupModel {
     plain.Expect("/v1/acl/replication",
                  "{'Enabled':false,'Running':false,'LastSuccess':'0001-01-01T00:00:00Z'}");
     plain.Call("DELETE", StrCat(kRules, "?prefix=p"), "", 403, "", R"(operator="write")");
+    lab.Add("c", {.upgraded = false})
+        .Put(StrCat(kDr, "?local&dry-run"), "{'Standby':'a'}", 409, "needs feature level");
+    // A repeated setup succeeds even if a restore has brought a lock.
+    for (const auto& [path, body] :
+         {std::pair(kDr, "{'Primary':'A','Standby':'c'}"),
+          {kRules, "{'Prefix':'k','Mode':'mirrored','Writer':'A','Datacenters':['c']}"}}) {
+      Site& replica = lab.Add("c");
+      replica.leads = false;
+      replica.Put(StrCat(path, "?local"), body);
+      plain.Lock("k");
+      replica.Restore(plain.Snapshot());
+      replica.Put(StrCat(path, "?local"), body);
+      replica.Expect(kStatus, "{'Streams':[{'Source':'a'}]}");
+    }
   }
 
  private:
@@ -131,9 +147,12 @@ class SetupModel {
                   {at.pair.primary, at.pair.standby, at.pair.witness},
                   [](Copy& copy) { return copy.pair = {}, ""; });
     }
-    std::string order = lab_.Any({"acb", "acb", "cab", "bac", "abc", "bca"});
+    const std::string order = lab_.Any({"acb", "acb", "cab", "bac", "abc", "bca"});
     Role role{1, order.substr(0, 1), order.substr(1, 1), order.substr(2, lab_.Below(2)),
               lab_.Any({"", "", "id"})};
+    if (at.pair.epoch > 0 && lab_.OneIn(2))
+      role.primary = at.pair.primary, role.standby = at.pair.standby,
+      role.witness = at.pair.witness;
     role.automatic = !role.witness.empty() && lab_.OneIn(2);
     role.failover_after = seconds(lab_.Between(5, 6));
     const std::string body = Substitute(

@@ -73,6 +73,22 @@ class Sharing {
     Converge();
   }
 
+  // A verification repairs a version even if the values are equal.
+  void Repair() {
+    Site& site = sites_[0].site;
+    WriteEverywhere(sites_[1], "s/0", "versioned", 25h);
+    lab_.Sleep(200ms);
+    const auto mark = [&] { return *MarkOf(*site.tables.Read(), Key("s/0"), ""); };
+    for (const bool by_time : {true, false}) {
+      const Mark good = mark();
+      Mark bad = good;
+      bad.version.stamp = {good.version.stamp.time - by_time, by_time ? "b" : "a"};
+      site.tables.Edit(Table::kJournal)["r" + Key("s/0")] = record::Encode(bad);
+      site.Put(StrCat(kStatus, "/verify"));
+      lab_.Require(mark().version == good.version, "a repaired version");
+    }
+  }
+
   void Restore() {
     Site& restored = sites_[lab_.Below(3)].site;
     const std::string snapshot = restored.Snapshot();
@@ -223,6 +239,7 @@ void Share(Lab& lab) {
   sharing.Merge();
   sharing.Echo();
   sharing.Damage();
+  sharing.Repair();
   sharing.Restore();
   sharing.Trim();
 }

@@ -22,6 +22,8 @@
 namespace konsul::federation::trial {
 namespace {
 
+constexpr Duration kAdminTimeout = 20s;
+
 struct Rights final : api::Identity {
   bool IsCurrent() const override { return true; }
   Instant Watch(fiber::Continuation&) const override { return Instant::Never(); }
@@ -68,7 +70,7 @@ class Site::Server final : server::Consensus,
   Server(Site& site, const env::Env& env)
       : node({env.clock, env.network, env.disk, env.random, env.secrets, env.scheduler, *this},
              {*this, *this, site.tables, site.machine_->watches, site.machine_->changes, process},
-             {.admin_timeout = 20s,
+             {.admin_timeout = kAdminTimeout,
               .datacenter = site.name,
               .long_reads = {.most = 8, .waiting_time_max = 50ms, .piece_bytes = 2048},
               .acl = {.enabled = site.config.acls, .primary_datacenter = site.config.primary}}),
@@ -96,6 +98,7 @@ class Site::Server final : server::Consensus,
     return site_.Commit(command);
   }
   absl::StatusOr<server::ReadPoint> ReadBarrier(server::Consistency, Instant) override {
+    ++site_.barriers;
     if (!site_.quorum) return NoLeader();
     return server::ReadPoint{.known_leader = true};
   }
@@ -104,6 +107,8 @@ class Site::Server final : server::Consensus,
             .role = site_.leads ? raft::Role::kLeader : raft::Role::kFollower,
             .term = Term(site_.term)};
   }
+
+  std::vector<std::string> ServersBelow(uint64_t) const override { return {"old"}; }
 
   std::vector<std::string> Others() const override {
     std::vector<std::string> others(site_.lab_.names.begin(), site_.lab_.names.end());
@@ -160,7 +165,7 @@ Site::Site(Lab& lab, std::string name_in, Config config_in)
       lab_(lab),
       cluster_(lab.run.random().Next()),
       machine_(std::make_unique<Machine>(lab.env.scheduler, tables)) {
-  Apply(state::RaiseLevel{state::kLevelMax});
+  if (config.upgraded) Apply(state::RaiseLevel{state::kLevelMax});
   Restart();
 }
 
@@ -199,7 +204,10 @@ http::Response Site::Call(Text method, Text target, Text body, int status, Text 
   request.headers.Set("X-Consul-Token", token);
   const std::string what = StrCat(name, ": ", method, " ", target, " ", body);
   if (method != "GET") lab_.Note(what);
+  const Instant begun = lab_.now();
   http::Response response = Serve(request);
+  if (!absl::StrContains(response.body, "continues in the background"))
+    lab_.Require(lab_.now() < begun + kAdminTimeout, "a response before the timeout: " + what);
   if (status != 0 && response.status != status)
     lab_.Equal(what, StrCat(response.status, " ", response.body), StrCat(status, " ", part));
   lab_.Contains(what, response.body, Quoted(part));
