@@ -43,6 +43,13 @@ void Ask(Server& s, const Rows& rows, Query& q) {
     run.Expect(shown == expected, "result", q.target, " lists ", Joined(shown), " instead of ",
                Joined(expected));
   }
+  if (q.Has(kOfNode) && q.Has(kServices)) {
+    const bool visible =
+        absl::c_any_of(rows.nodes, [&](const auto& n) { return q.Lists(n.second); });
+    run.Expect(At(now.json, "/Node").is_object() == visible &&
+                   now.json.is_null() == (!visible && q.Is("node/")),
+               "result", q.target, " returns ", now.body);
+  }
   if (q.Is("prometheus") || q.Is("explain")) {
     const Texts expected = {absl::StrCat("service:read ", q.name.empty() ? "*" : q.name,
                                          q.name.empty() || q.rights.Reads(q.name) ? "" : " denied"),
@@ -334,7 +341,7 @@ void QueryTrial(TrialRun& run) {
         .asked = s.WallNow()});
     Rows rows = s.ReadRows();
     for (int i = 0; i < 20; ++i) s.Change(rows);
-    s.node().catalog_index->Update().IgnoreError();
+    s.Ask("GET", "/v1/catalog/connect/s0");  // builds the secondary index
     std::unique_ptr<Query> queries[8];
     for (int step = 0; step < 90 && run.ok(); ++step) {
       s.Change(rows);

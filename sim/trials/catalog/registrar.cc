@@ -23,6 +23,13 @@ class Script final : private Disturbances, private Logger {
   }
 
   void Run() {
+    // Agents from before the start, which gossip never hears of.
+    for (const std::string name : {"u0", "u1"}) {
+      if (episode_.length < 60s) break;
+      s_.Apply(Register{.node = {s_.OneIn(2) ? "" : Uuid(++last_id_ + 80), name},
+                        .checks = {{name, "serfHealth", "", "passing", "", kAliveText}}});
+    }
+    Reload();
     api::Node& node = s_.node();
     catalog::Registrar registrar({s_.env.clock, s_.env.scheduler, *this, node.consensus,
                                   node.cluster, node.store, s_.watches()},
@@ -52,7 +59,7 @@ class Script final : private Disturbances, private Logger {
     Instant time = Instant::Past();
     bool planned = false, may_act = false, hindered = false, looked = false;
     bool servers_done = false, must_warn = false, may_warn = false, warned = false;
-    size_t agent_commands = 0, calls = 0;
+    size_t read_before = 0, agent_commands = 0, calls = 0;
     std::set<Duties::Key> done = {};
   };
 
@@ -69,7 +76,7 @@ class Script final : private Disturbances, private Logger {
     KONSUL_CHECK(++tick_.calls < 10'000, "the registrar never sleeps");
     if (Now() == tick_.time) return;
     s_.meter.lens = nullptr;
-    if (tick_.time != Instant::Past()) JudgeTick();
+    if (tick_.planned) JudgeTick();
     tick_ = {.time = Now()};
     if (stopping_) return;
     if (Now() >= role_until_) ChangeRole();
@@ -131,6 +138,7 @@ class Script final : private Disturbances, private Logger {
     if (std::exchange(tick_.planned, true)) return absl::OkStatus();
     if (!cut_) contact_ = Now();
     tick_.may_act = MayAct();
+    tick_.read_before = s_.meter.read;
     model_.peers = s_.cluster.members.peers;
     for (const server::Peer& peer : model_.peers) {
       int& ticks = model_.silent_ticks[peer.member.id];
@@ -154,10 +162,14 @@ class Script final : private Disturbances, private Logger {
   void NoteLook(const std::string& name) {
     if (model_.PeerNamed(name) != nullptr) return;
     run_.Expect(doubts_[name] > 0, "needless-read", name, " is read although it is settled");
+    CountLook();
+  }
+
+  void CountLook() {
     if (std::exchange(tick_.looked, true)) return;
-    run_.Expect(Now() >= next_look_ && Now() < contact_ + 3s, "needless-read",
+    run_.Expect(tick_.time >= next_look_ && tick_.time < contact_ + 3s, "needless-read",
                 "agents are examined within a second of the last time, or without contact");
-    next_look_ = Now() + 1s;
+    next_look_ = tick_.time + 1s;
   }
 
   std::optional<absl::StatusOr<std::string>> OnExecute(const std::string& command) {
@@ -178,6 +190,9 @@ class Script final : private Disturbances, private Logger {
     run_.Expect(MayAct() && !lost_, "leader-only", "a command without a confirmed leadership");
     run_.Expect(of_server || (duty != model_.of_agents.end() && duty->second.earliest <= Now()),
                 "unjustified", "action ", key.second, " for ", name, " is not due");
+    run_.Expect(
+        (of_server && removes) || s_.WallNow() - (removes ? removal.asked : entry.asked) <= 4s,
+        "entry", "a command has no time for the health history");
     if (!run_.ok()) return absl::CancelledError("shutting down");
     if (!of_server) ++tick_.agent_commands;
     tick_.done.insert(key);
@@ -236,6 +251,7 @@ class Script final : private Disturbances, private Logger {
 
   void JudgeTick() {
     const bool able = tick_.may_act && !tick_.hindered, full = tick_.agent_commands == kBatch;
+    if (!Leads() && !tick_.may_act && s_.meter.read > tick_.read_before) CountLook();
     run_.Expect(tick_.warned || !tick_.must_warn, "warning", "a failure is not logged");
     run_.Expect(!able || tick_.servers_done, "overdue", "a server's entry is not corrected");
     run_.Expect(tick_.agent_commands <= kBatch && (!backlog_ || tick_.agent_commands > 0), "batch",

@@ -123,7 +123,7 @@ class Disturbances {
     const Node* row = model_.rows.FindNode(name);
     Register command{.node = {s_.OneIn(4) ? "" : id, name, "192.0.2.1"}};
     if (row != nullptr && !s_.OneIn(4)) command.node = *row;
-    const uint64_t what = s_.Below(13);
+    const uint64_t what = s_.OneIn(8) ? 5 : s_.Below(13);
     if (what == 0) command.node.address = "192.0.2.9";
     if (what == 1) command.node.meta[s_.Any({"rack", "consul-version"})] = "r";
     if (what == 2) command.node.tagged_addresses["wan"] = "203.0.113.1";

@@ -33,9 +33,11 @@ class History {
     s_.Apply(Register{.node = {.name = "n0", .address = "192.0.2.1"}});
     if (preloads) Preload();
     for (int step = 0; step < 130 && run_.ok(); ++step) {
-      s_.env.Sleep(s_.OneIn(20) ? 30min : 0min).IgnoreError();
+      s_.env.Sleep(s_.OneIn(15) ? 30min : 0min).IgnoreError();
       asked_ = s_.OneIn(10) ? Duration::zero() : s_.WallNow();
       Change(churns ? absl::StrCat("i", step / 2) : "i0", churns && step % 2 == 1);
+      run_.Expect(s_.node().store.CountRows(Table::kHistory) == kept_.size(), "history",
+                  "it has more or fewer rows than there were changes");
       CheckRecent();
       if (s_.OneIn(8) || step > 125) CheckExplanation();
     }
@@ -63,9 +65,8 @@ class History {
     const HealthChange& expected = kept_[count_] = change;
     const auto row =
         state::FindRow<HealthChange>(*s_.node().store.Read(), state::EncodeU64(count_));
-    run_.Expect(row.ok() && *row && record::Encode(**row) == record::Encode(expected) &&
-                    s_.node().store.CountRows(Table::kHistory) == kept_.size(),
-                "history", "change ", count_, " (", change.status, ") is not stored as expected");
+    run_.Expect(row.ok() && *row && record::Encode(**row) == record::Encode(expected), "history",
+                "change ", count_, " (", change.status, ") is not stored as expected");
   }
 
   void Change(const std::string& id, bool removes) {
@@ -88,6 +89,12 @@ class History {
         change.lease = rows.FindCheck("n0", lease) == nullptr ? "" : "notes";
       }
       return Remember(change);
+    }
+    if (s_.OneIn(8)) {
+      command.services = {*service};
+      command.services[0].tags.emplace_back("t");
+      s_.Apply(command);
+      return;
     }
     const std::string owner = s_.OneIn(2) ? id : "", check = owner.empty() ? "disk" : lease;
     const Check* before = rows.FindCheck("n0", check);

@@ -266,7 +266,10 @@ class Streams {
   // A progress event, a comment, or nothing.
   void TakeSilence(Client& client, const Event& event, bool full, bool lost) {
     const bool behind = client.needs_state || !Changed(client).empty();
-    run_.Expect(!client.in_event && (!behind || full), "missed-change", "a stream stalls");
+    // Only an event of several chunks may have to wait for others.
+    const bool is_short = !client.needs_state && !lost && Changed(client).size() == 1;
+    run_.Expect(!client.in_event && (!behind || (full && !is_short)), "missed-change",
+                "a stream stalls");
     // After a loss of history, a stream without changes may be queued for a state, too.
     const bool may_queue = full && (behind || lost);
     client.queued = behind ? Client::kYes : may_queue ? Client::kMaybe : Client::kNo;
@@ -275,7 +278,8 @@ class Streams {
                              : s_.env.clock.Now() >= due,
                 "keep-alive", "it is not sent after exactly 10 s of silence");
     if (client.waits) return;
-    run_.Expect(event.name == "progress" ? !behind && client.id < s_.applied()
+    run_.Expect(event.name == "progress" ? !behind && client.id < s_.applied() &&
+                                               NumberAt(event.data, "/Index") == s_.applied()
                                          : may_queue || client.id == s_.applied(),
                 "progress", "unexpected keep-alive at index ", client.id);
     if (event.name == "progress") Advance(client, NumberAt(event.data, "/Index"));

@@ -168,6 +168,7 @@ Register Server::DrawRegister(const Rows& rows) {
     Service service{.node = name, .id = AnyInstance(), .name = AnyName('s'), .port = 1};
     service.address = Any({"", "198.51.100.0", "198.51.100.1"});
     for (uint64_t n = Below(3); n > 0; --n) service.tags.push_back(Any({"t0", "t1", "T0"}));
+    if (OneIn(2)) service.meta["depends-on"] = AnyName('s');
     if (OneIn(4)) {
       service.kind = std::string(catalog::kConnectProxy);
       service.proxy.assign(absl::StrCat(R"({"DestinationServiceName":")", AnyName('s'), "\"}"));
