@@ -161,6 +161,21 @@ TEST_F(AgentTest, TellsAnotherCatalogEverything) {
   EXPECT_EQ(catalog_.Show(), "web service:web:critical");
 }
 
+TEST_F(AgentTest, AClientDoesNotWaitForWhatAFullSyncHasRepaired) {
+  Register(kWeb);
+  catalog_.services["web"].port = 81;
+  Do([&] { return agent_->TellAgain(), absl::OkStatus(); });
+  bool returned = false;
+  fiber::Group client(scheduler_);
+  client.Spawn("client", [&] {
+    agent_->AwaitCatalog();
+    returned = true;
+  });
+  Pass(1s);
+  EXPECT_TRUE(returned);
+  Pass(2s);
+}
+
 TEST_F(AgentTest, TellsSoonWhatARestoreHasTaken) {
   Register(kWeb);
   Pass(Syncer::kInterval / 4);

@@ -250,7 +250,7 @@ void Syncer::KeepTelling() {
   Duration retry = kRetryMin, denied_retry = kRetryMin;
   Instant late = Instant::Past();  // until then, a command that has failed may still be done
   while (true) {
-    const uint64_t count = state_.change_count();
+    uint64_t count = state_.change_count();
     absl::Status status;
     const std::string restored = catalog_.restored();
     if (!compared_ || restored != restored_ || env_.clock.Now() >= compare_at) {
@@ -266,6 +266,8 @@ void Syncer::KeepTelling() {
     // Before anything is told, since a restart would take all that is found for what is so now.
     if (status.ok() && told_presence_ == 0) RememberPresence();
     if (status.ok()) status = Tell();
+    // What the comparison has noted counts as changes, and was sent too.
+    if (status.ok()) count = state_.change_count();
     // The token may be about to be created, or the node to be registered.
     if (std::exchange(denied_, false) && env_.After(denied_retry) < compare_at) {
       compare_at = env_.After(denied_retry);
