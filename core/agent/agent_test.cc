@@ -28,6 +28,18 @@ TEST_F(AgentTest, TellsTheCatalogAtOnce) {
   EXPECT_EQ(catalog_.Show(), "");
 }
 
+TEST_F(AgentTest, AServiceThatReturnsBeforeItsRemovalIsSentLosesItsOldChecks) {
+  Register(kWeb);
+  fiber::WaitList stall(scheduler_);
+  catalog_.stall = &stall;
+  Register(R"({"Name":"db"})");
+  EXPECT_EQ(Do([&] { return agent_->DeregisterService("web"); }), "");
+  Register(R"({"Name":"web"})");
+  stall.WakeAll();
+  Pass(1s);
+  EXPECT_EQ(catalog_.Show(), "db web");
+}
+
 TEST_F(AgentTest, WhatIsSaidAgainCostsNoWrite) {
   Register(kWeb);
   Hear("service:web", "passing");

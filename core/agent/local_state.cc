@@ -90,6 +90,10 @@ void LocalState::Put(const Registration& registration, bool loaded) {
     if (before == services_.end() || before->second != service ||
         tokens_[key] != registration.token)
       NoteService(key);
+    // If its removal was never sent, the catalog still has its old checks.
+    if (const auto old = changes.removed_with.extract(key)) {
+      for (const std::string& check : old.mapped()) NoteCheck(check);
+    }
     tokens_[key] = registration.token;
     services_[key] = service;
     if (registration.configured) {
@@ -164,6 +168,7 @@ void LocalState::RemoveService(absl::string_view id) {
     const bool noted = changes.checks.count(check) > 0;
     RemoveCheck(check);
     if (!noted) changes.checks.erase(check);
+    changes.removed_with[KeyOf(id)].push_back(check);
   }
   configured_.erase(KeyOf(id));
   tokens_.erase(KeyOf(id));

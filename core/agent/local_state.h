@@ -116,6 +116,8 @@ class LocalState {
   // What the catalog has to be told: ids of services, in lower case, and of checks.
   struct Changes {
     std::set<std::string> services, checks;
+    // The checks of removed services, by service, until the removal is sent.
+    std::map<std::string, std::vector<std::string>> removed_with;
     bool empty() const { return services.empty() && checks.empty(); }
   };
   Changes changes;

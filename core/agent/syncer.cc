@@ -186,6 +186,7 @@ absl::Status Syncer::Written(const absl::Status& status, absl::string_view what,
 absl::Status Syncer::TellService(const std::string& key) {
   const catalog::Service* service = state_.FindService(key);
   if (service == nullptr) {
+    state_.changes.removed_with.erase(key);
     const catalog::Deregister command{.node = state_.node(), .service = key};
     return Remove(command, "s" + key);
   }

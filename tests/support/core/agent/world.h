@@ -73,13 +73,15 @@ class FakeCatalog final : public Catalog {
   std::map<std::string, catalog::Check> checks;
   catalog::Node node{
       .name = "n1", .address = "10.0.0.1", .tagged_addresses = catalog::AddressesOf("10.0.0.1")};
-  absl::Status failure;  // of all calls
+  absl::Status failure;              // of all calls
+  fiber::WaitList* stall = nullptr;  // the next write waits in it
   std::function<void()> before_write = [] {};
   std::string restore;  // the last one
   int writes = 0;
 
  private:
   absl::Status Begin() {
+    if (stall != nullptr) (void)std::exchange(stall, nullptr)->Wait(Instant::Never());
     if (absl::Status status = scheduler_.Yield(); !status.ok()) return status;
     before_write();
     if (failure.ok()) ++writes;
