@@ -179,8 +179,11 @@ void ServerImpl::OnRaftMessage(raft::Message message) {
   if (Refuses(driver_.raft().Check(message), message.from)) return;
   const NodeId from = message.from;
   if (const auto address = known_peers_.OnMessage(from, env_.clock.Now())) Dial(from, *address);
+  const NodeId before = raft_status().leader;
   driver_.Step(std::move(message));
   if (from != raft_status().leader) return;
+  // Judge the old leader's silence now, before the new leader's contact replaces it.
+  if (before != from) LeaderChanged(before);
   leader_contact_ = env_.clock.Now();
   UpdateStateAge();
 }

@@ -204,6 +204,18 @@ void Forwarding(Episode& e) {
   e.Equal(rig.peers[3].handshakes.size(), 0, "handshakes of a removed server");
 }
 
+// A learner may hear of a new leader from its first append, without any election message.
+void ReplacedLeader(Episode& e) {
+  Rig rig(e, true);
+  rig.Start({.voters = MembersOf(2, 3), .learners = {MemberOf(1)}});
+  rig.Follow(2);
+  const Duration silence = e.Pick({kElection - 1ns, kElection});
+  e.Wait(silence);
+  rig.Follow(3);
+  e.Wait();
+  e.Equal(rig.peers[2].abandoned, silence >= kElection, "abandoned requests to the old leader");
+}
+
 // A learner never campaigns, so only the leader's silence tells it that the leader is gone.
 void SilentLeader(Episode& e) {
   Rig rig(e, true);
@@ -363,6 +375,7 @@ void RunRequests(TrialRun& run) {
   RunEpisodes(run, "forwarding", 16, Forwarding);
   RunEpisodes(run, "silent-leader", 6, SilentLeader);
   RunEpisodes(run, "leading", 16, Leading);
+  RunEpisodes(run, "replaced-leader", 4, ReplacedLeader);
 }
 
 }  // namespace konsul::sim::server_trials
