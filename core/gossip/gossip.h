@@ -59,9 +59,9 @@ class Gossip {
   // Says good-bye. Tick and Receive go on until has_left(); then the process may end.
   void Leave(Instant now);
   bool has_left(Instant now) const;
-  // Declares another member to have left, so that nobody waits for it any more. One that is alive
-  // objects, and stays. `prune`: nobody shows it any more, and it is soon forgotten. NotFound when
-  // there is no such member; InvalidArgument for this node.
+  // Declares another member to have left, so that nobody waits for it any more. One that is alive,
+  // such as this node, stays. `prune`: nobody shows it any more, and it is soon forgotten. NotFound
+  // when there is no such member.
   absl::Status ForceLeave(Instant now, absl::string_view name, bool prune = false);
   // This node knows nothing any more of the others for whom `is_stranger`, which never counted as
   // members of its pool. They are not told.
