@@ -1,10 +1,12 @@
 // konsul-sim trials: runs seeds of the component trials (sim/trials/trial.h).
 #include <cstdio>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "cmd/konsul-sim/common.h"
 #include "sim/trials/trial.h"
 
@@ -30,11 +32,17 @@ std::vector<sim::Trial> Select(const std::string& name) {
   return found;
 }
 
+struct Checked {
+  uint64_t checks = 0;
+  std::set<std::string> oracles;
+};
+
 // Prints a failure and returns its exit code, or returns 0.
-int RunSeed(const sim::Trial& trial, uint64_t seed, Scratch& scratch, uint64_t& checks) {
+int RunSeed(const sim::Trial& trial, uint64_t seed, Scratch& scratch, Checked& checked) {
   sim::TrialRun run(seed, scratch.Fresh());
   trial.run(run);
-  checks += run.checks();
+  checked.checks += run.checks();
+  checked.oracles.insert(run.oracles().begin(), run.oracles().end());
   int code = kExitFinding;
   std::string finding = run.checks() == 0 ? "trial: nothing was checked" : run.finding();
   if (finding.empty() && seed % kTwiceEvery == 2) {
@@ -71,19 +79,21 @@ int TrialsCommand(const flags::Parsed& parsed) {
     return kExitUsage;
   }
   if (parsed.GetBool("list")) {
-    for (const sim::Trial& trial : trials) std::printf("%-22s %s\n", trial.name, trial.what);
+    for (const sim::Trial& trial : trials) std::printf("%-24s %s\n", trial.name, trial.what);
     return 0;
   }
   Scratch scratch;
   for (const sim::Trial& trial : trials) {
     // Named first, since a failed assertion ends the process.
-    std::printf("%-22s ", trial.name);
+    std::printf("%-24s ", trial.name);
     std::fflush(stdout);
-    uint64_t checks = 0;
+    Checked checked;
     for (uint64_t done = 0; done < seeds; ++done) {
-      if (const int code = RunSeed(trial, start + done, scratch, checks); code != 0) return code;
+      if (const int code = RunSeed(trial, start + done, scratch, checked); code != 0) return code;
     }
-    std::puts(absl::StrCat(seeds, " seeds, ", checks, " checks").c_str());
+    std::puts(absl::StrCat(seeds, " seeds, ", checked.checks,
+                           " checks: ", absl::StrJoin(checked.oracles, ", "))
+                  .c_str());
   }
   std::puts(absl::StrCat(trials.size() * seeds, " passed, 0 failed").c_str());
   return 0;

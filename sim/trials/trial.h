@@ -6,6 +6,7 @@
 #ifndef KONSUL_SIM_TRIALS_TRIAL_H_
 #define KONSUL_SIM_TRIALS_TRIAL_H_
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <string>
@@ -34,6 +35,7 @@ class TrialRun {
   template <typename... Text>
   bool Expect(bool holds, absl::string_view oracle, const Text&... text) {
     ++checks_;
+    if (std::ranges::find(oracles_, oracle) == oracles_.end()) oracles_.emplace_back(oracle);
     if (!holds && ok()) finding_ = absl::StrCat(oracle, ": ", text...);
     return holds;
   }
@@ -49,12 +51,15 @@ class TrialRun {
   const std::string& finding() const { return finding_; }
   const std::deque<std::string>& notes() const { return notes_; }
   uint64_t checks() const { return checks_; }
+  // Those that were asked, in the order of their first check.
+  const std::vector<std::string>& oracles() const { return oracles_; }
 
  private:
   uint64_t seed_;
   std::string folder_;
   env::Random random_{seed_};
   uint64_t checks_ = 0;
+  std::vector<std::string> oracles_;
   std::string finding_;
   std::deque<std::string> notes_;
 };

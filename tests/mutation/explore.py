@@ -38,13 +38,14 @@ def parse_arguments() -> argparse.Namespace:
 
 
 def killer(survey: Survey, site: Site, most: int) -> str:
-    """The first of the most affected steps that fails with this mutant, if any."""
+    """The scenario or trial that kills this mutant, and its oracle; empty if none does."""
     number = str(survey.population.index(site))
     for baseline in survey.reaching(site, "simulator")[:most]:
         outcome = steps.run(baseline.step, survey.folder / "programs" / steps.SIMULATOR, ROOT, 60,
                             {"KONSUL_MUTANT": number}, cpu_seconds=1 + round(2 * baseline.seconds))
         if outcome.how:
-            return baseline.step.group
+            named = outcome.how == "finding" and re.match(r"(?:finding )?([\w-]+): ", outcome.detail)
+            return f"{baseline.step.group}/{named[1] if named else outcome.how}"
     return ""
 
 
@@ -100,7 +101,7 @@ def main() -> None:
     by = collections.Counter(killed[site.id] for site in chosen if site.id in killed)
     print(f"Of {len(chosen)}: {by.total()} killed, {len(survivors)} survived, {len(unreached)} unreached, "
           f"{len(chosen) - by.total() - len(survivors) - len(unreached)} not tried")
-    print("Killed by", ", ".join(f"{group} {count}" for group, count in by.most_common(12)))
+    print("Killed by", ", ".join(f"{group} {count}" for group, count in sorted(by.items())))
 
 
 if __name__ == "__main__":

@@ -286,7 +286,8 @@ class Episode {
     if (random_.Chance(1, 25)) Audit(step);
 
     over_ = step.ambiguous;
-    if (!over_) run_.Expect(step.oracle == nullptr, step.oracle ? step.oracle : "", step.finding);
+    if (!over_)
+      run_.Expect(step.oracle == nullptr, step.oracle ? step.oracle : "step", step.finding);
     for (const gossip::Outgoing& sent : step.ready.packets) Respond(sent);
   }
 
