@@ -9,6 +9,7 @@ std::vector<Command> Commands() {
                               KvPut(),
                               KvDelete(),
                               KvList(),
+                              KvSearch(),
                               KvExport(),
                               KvImport(),
                               SessionCreate(),

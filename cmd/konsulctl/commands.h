@@ -12,6 +12,7 @@ Command KvGet();
 Command KvPut();
 Command KvDelete();
 Command KvList();
+Command KvSearch();
 Command KvExport();
 Command KvImport();
 Command SessionCreate();

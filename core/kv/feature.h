@@ -10,11 +10,12 @@ namespace konsul::kv {
 
 api::Endpoints MakeEndpoints();
 api::Endpoints StreamEndpoints();
+api::Endpoints SearchEndpoints();
 
 struct Feature : api::Feature {
   using Commands = std::tuple<Put, Delete, Op>;
   using Records = std::tuple<EntryView>;
-  static constexpr std::array kEndpoints = {&MakeEndpoints, &StreamEndpoints};
+  static constexpr std::array kEndpoints = {&MakeEndpoints, &StreamEndpoints, &SearchEndpoints};
 };
 
 }  // namespace konsul::kv

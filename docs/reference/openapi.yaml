@@ -216,6 +216,43 @@ paths:
         - {step: 802, name: no key, target: /v1/kv/, status: 400}
         - {step: 803, name: all, target: '/v1/kv/?recurse', status: 200}
 
+  /v1/search/kv:
+    get:
+      tags: [kv]
+      operationId: kvSearch
+      summary: 'Find text in keys and values, page by page.'
+      x-permission: key:read
+      parameters:
+        - {name: q, in: query, required: true, description: 'The literal text: 1 to 256 bytes of UTF-8.', schema: {type: string}, example: needle}
+        - {name: prefix, in: query, description: Search only keys with this prefix., schema: {type: string}, example: search/}
+        - {name: in, in: query, description: Where to search., schema: {type: string, enum: [keys, values, both], default: both}, example: values}
+        - {name: case, in: query, description: Match case., allowEmptyValue: true, schema: {type: string}, example: ''}
+        - {name: limit, in: query, description: Matches per page., schema: {type: integer, minimum: 1, maximum: 1000, default: 100}, example: 10}
+        - {name: cursor, in: query, description: '`Next` of the previous page.', schema: {type: string}, example: c2VhcmNoL2E}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: One page of matches, by key. It may be empty before the last page.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [Items, Next]
+                properties:
+                  Items: {type: array, items: {$ref: '#/components/schemas/KvMatch'}}
+                  Next: {type: string, description: The cursor of the next page; empty after the last.}
+              examples:
+                none:
+                  value: {Items: [], Next: ''}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1740, name: none, target: '/v1/search/kv?q=needle&prefix=search/', status: 200}
+
   /v1/txn:
     put:
       tags: [txn]
@@ -5121,6 +5158,17 @@ components:
         Session: {type: string, description: The session holding the lock. Missing when empty.}
         CreateIndex: {type: integer}
         ModifyIndex: {type: integer}
+    KvMatch:
+      type: object
+      properties:
+        Key: {type: string}
+        Size: {type: integer, description: Bytes of the value.}
+        ModifyIndex: {type: integer}
+        InKey: {type: boolean}
+        InValue: {type: boolean}
+        Before: {type: string, description: Up to 40 bytes before the match.}
+        Match: {type: string, description: The first match in the value; empty without one.}
+        After: {type: string, description: Up to 40 bytes after the match.}
     Node:
       type: object
       properties:

@@ -75,6 +75,17 @@ class AclTest : public RoutesTest {
   std::string policy_id_;
 };
 
+TEST_F(AclTest, SearchRevealsHiddenKeysNeitherAsMatchesNorInItsCursor) {
+  for (const std::string key : {"a/1", "hidden", "z/1"}) Ask("PUT /v1/kv/" + key, "needle");
+  As(NewToken(R"(key_prefix "a/" { policy = "read" } key_prefix "z/" { policy = "read" })"));
+  const http::Response first = Ask("GET /v1/search/kv?q=needle&limit=1");
+  EXPECT_EQ(boost::json::parse(first.body).at("Next"), "ei8x") << "z/1 in base64";
+  EXPECT_EQ(first.headers.Get("X-Consul-Results-Filtered-By-ACLs"), "true");
+  EXPECT_EQ(Brief("GET /v1/search/kv?q=hidden"), R"(200 {"Items":[],"Next":""})");
+  node_.options.acl.key_list_policy = true;
+  EXPECT_THAT(Brief("GET /v1/search/kv?q=needle&prefix=a/"), StartsWith("403"));
+}
+
 TEST_F(AclTest, ATokenEndsAtItsExpirationTimeEvenWhenCached) {
   As(NewToken(R"(key "a" { policy = "write" })", "10s"));
   EXPECT_EQ(Brief("PUT /v1/kv/a", "1"), "200 true");

@@ -81,6 +81,7 @@ ROWS = [
     Row("kvGet", "GET /v1/kv/$x/$x-key?raw", "$x-value"),
     filtered("kvGet", "GET /v1/kv/$x/?recurse", "$x-key", denied=404),
     filtered("kvGet", "GET /v1/kv/$x?keys&separator=/", '"$x/"', denied=404),
+    *extension(filtered("kvSearch", "GET /v1/search/kv?q=$x-value", "$x-key")),
     Row("kvPut", "PUT /v1/kv/$x/new v"),
     Row("kvPut", "PUT /v1/kv/$x/lock?acquire=$session v"),
     Row("kvDelete", "DELETE /v1/kv/$x/new"),

@@ -104,6 +104,20 @@ class Konsulctl(ClusterTest):
         self.assertEqual(self.ctl("kv", "delete", "a/b c"), "Success! Deleted key: a/b c\n")
         self.assertEqual(self.ctl("kv", "get", "a/b c", code=1), "Error! No key exists at: a/b c\n")
 
+    def test_search(self):
+        self.ctl("kv", "put", "find/db/url", "line one\nNeedle \x1b[2J")
+        self.ctl("kv", "put", "find/needle", "")
+        self.assertEqual(self.ctl("kv", "search", "needle", "/find/"),
+                         "find/db/url: line one\\nNeedle \\u001b[2J\nfind/needle\n")
+        self.assertEqual(self.ctl("kv", "search", "-case", "needle", "find/"), "find/needle\n")
+        self.assertIn("No key or value matches", self.ctl("kv", "search", "-in=keys", "one", "find/", code=1))
+        self.assertIn("Invalid in", self.ctl("kv", "search", "-in=all", "x", code=1))
+        for i in range(1001):
+            self.server.put(f"pages/{i}", "x")
+        self.assertIn("More than 1000 keys", self.ctl("kv", "search", "x", "pages/", code=1))
+        found = self.ctl("kv", "search", "-format=json", "-limit=1001", "x", "pages/")
+        self.assertEqual(len({match["Key"] for match in json.loads(found)}), 1001)
+
     def test_keys_with_every_kind_of_character(self):
         for key in ("?q=1&r", "100%", "ü/ß", "a+b", "a//b", "#x"):
             self.ctl("kv", "put", key, key)
