@@ -304,7 +304,7 @@ void Sending(Episode& e) {
       e.Equal(rig.snapshot_progress, have, "observed progress");
     starts += std::exchange(fresh, false);
     next = e.env.After(1ms * static_cast<int>(size));
-    const uint64_t now = ++chunks == 2 ? fault : kNone;
+    const uint64_t now = ++chunks == 2 ? fault : uint64_t{kNone};
     if (now >= kIsolated && now != kNoEntries) {
       next = Instant::Never();
       KONSUL_RETURN_IF_ERROR(e.env.Sleep(400ms));
