@@ -4,6 +4,7 @@
 // interval. Settled nodes must not be read again.
 #include "core/catalog/registrar.h"
 
+#include "core/base/check.h"
 #include "sim/trials/catalog/registrar_inputs.h"
 
 namespace konsul::sim::catalog_trials {

@@ -4,6 +4,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/strip.h"
+#include "core/base/status.h"
 #include "core/catalog/secondary_index.h"
 #include "core/features/endpoints.h"
 #include "core/features/table_machine.h"
