@@ -281,7 +281,7 @@ class Maintenance {
       bench.Store(tokens_[token.id] = token);
     }
     if (action != 13) return;
-    // A token is imported anew between the scan and the deletion.
+    // A token is imported again between the scan and the deletion.
     bench.script.before_command = [this, &bench] {
       renewed_ = tokens_.begin()->second;
       renewed_->expires.clear();
