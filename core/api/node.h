@@ -38,6 +38,12 @@ class Agent;
 namespace konsul::catalog {
 class SecondaryIndex;
 }
+namespace konsul::browse {
+class Summaries;
+}
+namespace konsul::cluster {
+class MetricHistory;
+}
 namespace konsul::gossip {
 class Pool;
 }
@@ -74,6 +80,7 @@ struct Options {
   bool gossip_encrypted = false;
   std::string name;  // of the node
   AclOptions acl = {};
+  Duration event_retention{};  // 0: user events are bounded by count only
 };
 
 // Makes names that nobody else has made.
@@ -176,10 +183,12 @@ struct Node {
   std::function<void(std::string)> audit;
   // Null: all rows are looked at.
   catalog::SecondaryIndex* catalog_index = nullptr;
-  gossip::Pool* pool = nullptr;        // null: this node does not gossip
-  Datacenters* datacenters = nullptr;  // null: not a server, or no WAN port
-  Replication* replication = nullptr;  // null: not a server
-  std::function<void()> stop = [] {};  // asks the process to end in good order
+  browse::Summaries* summaries = nullptr;            // null: not a server
+  cluster::MetricHistory* metric_history = nullptr;  // null: disabled
+  gossip::Pool* pool = nullptr;                      // null: this node does not gossip
+  Datacenters* datacenters = nullptr;                // null: not a server, or no WAN port
+  Replication* replication = nullptr;                // null: not a server
+  std::function<void()> stop = [] {};                // asks the process to end in good order
   // Keeps on the disk whether this server is about to leave its cluster: if it is ended before it
   // knows that it has, it finds out when it is started again. And that it has left: it comes back
   // as a new one.

@@ -58,13 +58,14 @@ struct Put {
   absl::string_view value;
   uint64_t flags = 0;
   Condition cas = std::nullopt;
-  Duration asked = {};  // state::Effects::asked; only where keys are replicated
+  Duration asked = {};  // state::Effects::asked; only where keys are replicated or versioned
+  absl::string_view author = {};  // state::Effects::author; only where keys are versioned
 
   static constexpr uint8_t kCommand = 1;
   static constexpr auto Fields() {
     return record::List(record::Bytes("", &Put::key, 0), record::Bytes("", &Put::value, 1),
                         record::Field("", &Put::flags, 2), record::Field("", &Put::cas, 3),
-                        record::Field("", &Put::asked, 4));
+                        record::Field("", &Put::asked, 4), record::Bytes("", &Put::author, 5));
   }
   friend bool operator==(const Put&, const Put&) = default;
 };
@@ -72,13 +73,15 @@ struct Put {
 struct Delete {
   absl::string_view key;  // with `recurse` a prefix, which may be empty
   bool recurse = false;
-  Condition cas = std::nullopt;  // not with `recurse`
-  Duration asked = {};           // as in Put
+  Condition cas = std::nullopt;   // not with `recurse`
+  Duration asked = {};            // as in Put
+  absl::string_view author = {};  // as in Put
 
   static constexpr uint8_t kCommand = 2;
   static constexpr auto Fields() {
     return record::List(record::Bytes("", &Delete::key, 0), record::Field("", &Delete::recurse, 1),
-                        record::Field("", &Delete::cas, 2), record::Field("", &Delete::asked, 3));
+                        record::Field("", &Delete::cas, 2), record::Field("", &Delete::asked, 3),
+                        record::Bytes("", &Delete::author, 4));
   }
   friend bool operator==(const Delete&, const Delete&) = default;
 };
@@ -109,6 +112,8 @@ struct Op {
   uint64_t flags = 0;
   uint64_t index = 0;  // what CAS verbs and kCheckIndex compare with
   std::string session = {};
+  Duration asked = {};      // as in Put; unused in a transaction
+  std::string author = {};  // likewise
 
   static constexpr uint8_t kCommand = 3;
   static constexpr auto Fields() {
@@ -116,7 +121,8 @@ struct Op {
         record::Hidden(&Op::verb, 0), record::Field("Key", &Op::key, 1),
         record::Bytes("Value", &Op::value, 2), record::Field("Flags", &Op::flags, 3),
         record::Field("Index", &Op::index, 4), record::Field("Session", &Op::session, 5),
-        record::Unused{"Verb"}, record::Unused{"Namespace"}, record::Unused{"Partition"});
+        record::Hidden(&Op::asked, 6), record::Hidden(&Op::author, 7), record::Unused{"Verb"},
+        record::Unused{"Namespace"}, record::Unused{"Partition"});
   }
   bool IsValid() const { return verb >= Verb::kSet && verb <= Verb::kDeleteCas; }
   friend bool operator==(const Op&, const Op&) = default;

@@ -6,6 +6,7 @@
 #include "core/catalog/feature.h"
 #include "core/event/feature.h"
 #include "core/federation/feature.h"
+#include "core/history/feature.h"
 #include "core/kv/feature.h"
 #include "core/query/feature.h"
 #include "core/session/feature.h"
@@ -15,7 +16,7 @@ namespace konsul::registry {
 
 using Features =
     api::FeatureList<kv::Feature, txn::Feature, session::Feature, event::Feature, catalog::Feature,
-                     query::Feature, acl::Feature, federation::Feature>;
+                     query::Feature, acl::Feature, federation::Feature, history::Feature>;
 
 }  // namespace konsul::registry
 

@@ -23,16 +23,18 @@ absl::Status Effects::Replay(Table table, absl::string_view key,
 }
 
 absl::Status Effects::Put(Table table, absl::string_view key, absl::string_view value) {
+  KONSUL_RETURN_IF_ERROR(Pull(table, key, value, /*before=*/true));
   KONSUL_RETURN_IF_ERROR(Replay(table, key, value));
   KONSUL_RETURN_IF_ERROR(PutIndex(InfoOf(table).changed));
-  return Pull(table, key, value);
+  return Pull(table, key, value, /*before=*/false);
 }
 
 absl::Status Effects::Delete(Table table, absl::string_view key) {
+  KONSUL_RETURN_IF_ERROR(Pull(table, key, std::nullopt, /*before=*/true));
   KONSUL_RETURN_IF_ERROR(Replay(table, key, std::nullopt));
   KONSUL_RETURN_IF_ERROR(PutIndex(InfoOf(table).changed));
   KONSUL_RETURN_IF_ERROR(PutIndex(InfoOf(table).removed));
-  return Pull(table, key, std::nullopt);
+  return Pull(table, key, std::nullopt, /*before=*/false);
 }
 
 absl::Status Effects::PutIndex(absl::string_view name) {
@@ -40,9 +42,10 @@ absl::Status Effects::PutIndex(absl::string_view name) {
 }
 
 absl::Status Effects::Pull(Table table, absl::string_view key,
-                           std::optional<absl::string_view> value) {
+                           std::optional<absl::string_view> value, bool before) {
   for (const Trigger& trigger : triggers_) {
-    if (trigger.table == table) KONSUL_RETURN_IF_ERROR(trigger.run(*this, key, value));
+    if (trigger.table != table || trigger.before != before) continue;
+    KONSUL_RETURN_IF_ERROR(trigger.run(*this, key, value));
   }
   return absl::OkStatus();
 }

@@ -31,6 +31,7 @@ struct Trigger {
   Table table;
   absl::Status (*run)(Effects& effects, absl::string_view key,
                       std::optional<absl::string_view> value);
+  bool before = false;  // runs while the row still has its previous value
 };
 
 // Rows that a trial has mentioned (Effects::Mention), for whoever does then what was tried.
@@ -58,8 +59,10 @@ class Effects {
         pace_(pace) {}
   // The same command, tried on other tables: nobody is told, and the digest is not the command's.
   Effects On(WriteTxn& trial, RollingHash& digest, Mentions& mentions) const {
-    return Effects(trial, index_, tombstones_, triggers_, digest, {.mentions = &mentions}, pace_,
-                   asked_);
+    Effects effects(trial, index_, tombstones_, triggers_, digest, {.mentions = &mentions}, pace_,
+                    asked_);
+    effects.author_ = author_;
+    return effects;
   }
 
   // The tables as the command has left them so far. What is read from them is gone with the next
@@ -71,6 +74,9 @@ class Effects {
   // say. It may be wrong by any amount.
   Duration asked() const { return asked_; }
   void SetAsked(Duration asked) { asked_ = asked; }
+  // The caller that sent the command, for KV history; empty: unknown. Points into the command.
+  absl::string_view author() const { return author_; }
+  void SetAuthor(absl::string_view author) { author_ = author; }
   Tombstones& tombstones() { return tombstones_; }
   Pace& pace() const { return pace_; }
 
@@ -89,11 +95,13 @@ class Effects {
 
  private:
   absl::Status PutIndex(absl::string_view name);
-  absl::Status Pull(Table table, absl::string_view key, std::optional<absl::string_view> value);
+  absl::Status Pull(Table table, absl::string_view key, std::optional<absl::string_view> value,
+                    bool before);
 
   PacedTxn txn_;
   const Index index_;
   Duration asked_;
+  absl::string_view author_;
   Tombstones& tombstones_;
   const absl::Span<const Trigger> triggers_;
   RollingHash& digest_;

@@ -23,8 +23,10 @@ inline constexpr uint64_t kLevelConsulParity = 1;
 inline constexpr uint64_t kLevelSecurity = 2;
 // Replication between datacenters.
 inline constexpr uint64_t kLevelFederation = 3;
+// KV history, and time-based retention of events.
+inline constexpr uint64_t kLevelHistory = 4;
 // The highest that this version supports.
-inline constexpr uint64_t kLevelMax = kLevelFederation;
+inline constexpr uint64_t kLevelMax = kLevelHistory;
 
 inline constexpr absl::string_view kMetaLevel = "level";  // u64, in Table::kMeta
 

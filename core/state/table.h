@@ -51,6 +51,9 @@ enum class Table : uint8_t {
   kConflicts = 33,        // number -> federation::Conflict
   kRoots = 34,            // id -> federation::Root
   kJournal = 35,          // the latest change of each replicated row: federation/journal.h
+  kKvHistoryRules = 36,   // prefix, zero byte -> history::Rule
+  kKvVersions = 37,       // rule, index, hash of the key -> history::Version
+  kKvVersionKeys = 38,    // hash of a key, index -> reference to its row in kKvVersions
   kCount,
 };
 inline constexpr int kTableCount = static_cast<int>(Table::kCount);
@@ -167,6 +170,17 @@ inline constexpr std::array<TableInfo, kTableCount> kTables = {{
     {.table = Table::kConflicts, .type = "ReplicationConflict"},
     {.table = Table::kRoots, .type = "CARoot"},
     {.table = Table::kJournal, .type = "ReplicationJournal"},
+    {.table = Table::kKvHistoryRules,
+     .type = "KVHistoryRule",
+     .noun = "KV history rule",
+     .nouns = "HistoryRules",
+     .restored = true},
+    {.table = Table::kKvVersions,
+     .type = "KVVersion",
+     .noun = "KV version",
+     .nouns = "Versions",
+     .restored = true},
+    {.table = Table::kKvVersionKeys, .type = "KVVersionKey"},
 }};
 
 constexpr const TableInfo& InfoOf(Table table) { return kTables[static_cast<size_t>(table)]; }

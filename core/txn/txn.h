@@ -32,11 +32,13 @@ using Op =
 
 struct Txn {
   std::vector<Op> ops;
-  Duration asked = {};  // state::Effects::asked
+  Duration asked = {};      // state::Effects::asked
+  std::string author = {};  // state::Effects::author
 
   static constexpr uint8_t kCommand = 4;
   static constexpr auto Fields() {
-    return record::List(record::Field("", &Txn::ops, 0), record::Field("", &Txn::asked, 1));
+    return record::List(record::Field("", &Txn::ops, 0), record::Field("", &Txn::asked, 1),
+                        record::Bytes("", &Txn::author, 2));
   }
   friend bool operator==(const Txn&, const Txn&) = default;
 };
