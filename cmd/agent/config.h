@@ -92,6 +92,11 @@ struct Config {
   bool enable_script_checks = false;        // for all
   bool enable_local_script_checks = false;  // for those of configuration files
   bool enable_chaos = false;
+  std::string chaos_results_dir;   // empty: none are served
+  std::optional<bool> ui_enabled;  // not given: with -dev
+  std::string ui_dir;
+  std::string ui_content_path = "/ui/";
+  record::Texts ui_dashboard_url_templates;
   std::vector<std::string> dns_addrs;  // empty: client_addrs
   dns::Options dns;
   int32_t https_port = 0;                // 0: not given; -1: none

@@ -43,7 +43,8 @@ std::optional<std::string> Scalar(const json::value& value) {
 // Its keys are the user's own.
 bool IsMap(absl::string_view key) {
   return key == "node_meta" || key == "dns_config.service_ttl" ||
-         key == "http_config.response_headers" || key == "tagged_addresses";
+         key == "http_config.response_headers" || key == "tagged_addresses" ||
+         key == "ui_config.dashboard_url_templates";
 }
 
 absl::Status FlattenMap(const json::object& map, absl::string_view key, FileItems& items) {

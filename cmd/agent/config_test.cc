@@ -211,7 +211,7 @@ disable_update_check = true
 acl { enabled = false default_policy = "allow" }
 ports { grpc = -1 http = 8600 }
 connect { enabled = true }
-ui_config { enabled = true }
+ui_config { enabled = true metrics_provider = "prometheus" }
 telemetry { statsd_address = "127.0.0.1:8125" prometheus_retention_time = "60s" }
 )");
   const auto config = Load({"-data-dir=D", "-bind=127.0.0.1", "-config-file", file, "-config-file",

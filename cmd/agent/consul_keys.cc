@@ -21,7 +21,6 @@ struct Keys {
 };
 
 constexpr absl::string_view kNoMesh = "there is no service mesh yet";
-constexpr absl::string_view kNoUi = "there is no web interface yet";
 constexpr absl::string_view kNoPush =
     "metrics are not sent to anybody; /v1/agent/metrics?format=prometheus has them";
 constexpr absl::string_view kEnterprise = "only Consul Enterprise has this";
@@ -123,9 +122,9 @@ constexpr Keys kKeys[] = {
      "circonus_submission_url dogstatsd_addr dogstatsd_tags statsd_address statsite_address",
      "", kNoPush},
     {"tls", "grpc.*", "false", kNoMesh},
-    {"", "ui", "false", kNoUi},
-    {"", "ui_content_path ui_dir", "", kNoUi},
-    {"ui_config", "*", "false", kNoUi},
+    {"ui_config",
+     "metrics_provider metrics_provider_files metrics_provider_options_json metrics_proxy.*", "",
+     "the web UI charts the agent's built-in metric history"},
     {"xds", "*", "", kNoMesh},
     {"", "snapshot_agent.*", "", kEnterprise},
     {"audit", "rpc_enabled", "*", ""},
@@ -182,13 +181,12 @@ const std::vector<ConsulFlag>& ConsulFlags() {
     const std::pair<Kind, absl::string_view> lists[] = {
         {Kind::kBool,
          "auto-reload-config disable-host-node-id disable-keyring-file rejoin:rejoin_after_leave "
-         "non-voting-server:read_replica read-replica syslog:enable_syslog ui"},
+         "non-voting-server:read_replica read-replica syslog:enable_syslog"},
         {Kind::kString,
          "default-query-time "
          "grpc-port:ports.grpc grpc-tls-port:ports.grpc_tls "
          "max-query-time protocol raft-protocol retry-interval "
-         "retry-max retry-max-wan segment serf-lan-bind:serf_lan "
-         "ui-content-path ui-dir"},
+         "retry-max retry-max-wan segment serf-lan-bind:serf_lan"},
         {Kind::kList,
 
          "serf-lan-allowed-cidrs serf-wan-allowed-cidrs"}};

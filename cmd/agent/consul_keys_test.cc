@@ -106,7 +106,7 @@ constexpr std::pair<absl::string_view, absl::string_view> kDocumented[] = {
     {"tls.https", "ca_file cert_file verify_incoming"},
     {"tls.internal_rpc", "ca_file cert_file verify_incoming verify_server_hostname"},
     {"ui_config",
-     "content_path dashboard_url_templates.service dir enabled metrics_provider "
+     "content_path dashboard_url_templates dir enabled metrics_provider "
      "metrics_provider_files metrics_provider_options_json metrics_proxy.base_url"},
     {"unix_sockets", "group mode user"},
     {"xds", "update_max_per_second"},

@@ -91,6 +91,11 @@ std::string DebugConfig(const Config& config) {
       {"ServerMode", config.server},
       {"ServerPort", config.server_port},
       {"SkipLeaveOnInt", !config.leaves_on_interrupt()},
+      {"UIConfig",
+       json::object{{"ContentPath", config.ui_content_path},
+                    {"DashboardURLTemplates", json::value_from(config.ui_dashboard_url_templates)},
+                    {"Dir", config.ui_dir},
+                    {"Enabled", config.ui_enabled.value_or(config.dev)}}},
   });
 }
 

@@ -39,7 +39,7 @@ constexpr Deployment kDeployments[] = {
      "connect.enabled ports.grpc_tls"},
     {"chart: web interface", "json", R"({"ui_config": {"enabled": true, "metrics_provider": "p",
   "metrics_proxy": {"base_url": "http://prometheus", "path_allowlist": ["/a"]}}})",
-     "ui_config.enabled ui_config.metrics_provider ui_config.metrics_proxy.base_url "
+     "ui_config.metrics_provider ui_config.metrics_proxy.base_url "
      "ui_config.metrics_proxy.path_allowlist"},
     {"chart: access control", "json", R"({"acl": {"enabled": true, "default_policy": "deny",
   "down_policy": "extend-cache", "enable_token_persistence": true,
@@ -76,7 +76,7 @@ constexpr Deployment kDeployments[] = {
   "translate_wan_addrs": false, "ui_config": {"enabled": true}})",
      "addresses.grpc "
      "performance.leave_drain_time performance.rpc_hold_timeout "
-     "retry_interval ui_config.enabled"},
+     "retry_interval"},
     {"role: agent", "json", R"({"bind_addr": "0.0.0.0", "client_addr": "127.0.0.1",
   "data_dir": "/var/consul", "datacenter": "dc1", "enable_syslog": true, "syslog_facility": "LOCAL0",
   "leave_on_terminate": true, "skip_leave_on_interrupt": false, "rejoin_after_leave": true,
@@ -86,15 +86,14 @@ constexpr Deployment kDeployments[] = {
   "acl_down_policy": "extend-cache", "acl_master_token": "x", "ui": true, "ca_file": "/a",
   "cert_file": "/b", "key_file": "/c", "verify_incoming": true, "verify_outgoing": true,
   "verify_server_hostname": false, "server": true, "start_join": ["10.0.0.1"]})",
-     "ui"},
+     ""},
     {"module: Amazon", "json", R"({"advertise_addr": "10.0.1.5", "bind_addr": "10.0.1.5",
   "bootstrap_expect": 3, "client_addr": "0.0.0.0", "datacenter": "us-east-1", "node_name": "i-0a1b",
   "retry_join": ["provider=aws region=us-east-1 tag_key=consul-cluster tag_value=consul"],
   "server": true, "ui": true, "autopilot": {"cleanup_dead_servers": true,
   "last_contact_threshold": "200ms", "max_trailing_logs": 250, "server_stabilization_time": "10s",
   "redundancy_zone_tag": "az", "disable_upgrade_migration": false, "upgrade_version_tag": ""}})",
-     ""
-     "autopilot.redundancy_zone_tag ui"},
+     "autopilot.redundancy_zone_tag"},
     {"module: Azure", "hcl",
      R"(retry_join = ["provider=azure tag_name=consul tag_value=server subscription_id=1"])", "",
      "machines of \"azure\" cannot be looked up: provider=aws can"},
@@ -120,7 +119,7 @@ advertise_addr   = "127.0.0.1"
 bootstrap_expect = 3
 encrypt          = "MTIzNDU2Nzg5MDEyMzQ1Ng=="
 retry_join       = ["consul.domain.internal", "10.0.4.67", "[::1]:8301"])",
-     "ui_config.enabled"},
+     ""},
     {"guide: all nodes", "hcl", R"(
 datacenter = "dc1"
 data_dir   = "/opt/consul"
@@ -154,7 +153,7 @@ connect { enabled = true }
 addresses { grpc = "127.0.0.1" }
 ports { grpc = 8502, grpc_tls = 8503 }
 ui_config { enabled = true })",
-     "addresses.grpc connect.enabled ports.grpc ports.grpc_tls ui_config.enabled"},
+     "addresses.grpc connect.enabled ports.grpc ports.grpc_tls"},
     {"guide: agent beside Nomad", "hcl", R"(
 datacenter = "dc1"
 data_dir = "/opt/consul"
@@ -173,7 +172,7 @@ service { name = "nomad-client" port = 4646 check { http = "http://127.0.0.1:464
   "only_passing": true}, "domain": "consul", "recursors": ["8.8.8.8"], "raft_protocol": 3,
   "server": true, "ui_config": {"enabled": true}, "verify_incoming": false,
   "performance": {"raft_multiplier": 1}})",
-     "ui_config.enabled"},
+     ""},
     {"service with checks", "json",
      R"({"enable_local_script_checks": true, "service": {"id": "redis1",
   "name": "redis", "tags": ["primary"], "port": 6379, "meta": {"version": "7"},

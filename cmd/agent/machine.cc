@@ -268,6 +268,13 @@ std::optional<api::ProcessUse> ReadProcess(const std::string& root) {
   return use;
 }
 
+std::optional<uint64_t> ReadResidentBytes(const std::string& root) {
+  const std::vector<std::string> pages =
+      absl::StrSplit(ReadLine(absl::StrCat(root, "/proc/self/statm")), ' ');
+  if (pages.size() < 2) return std::nullopt;
+  return NumberOf(pages[1]) * static_cast<uint64_t>(sysconf(_SC_PAGESIZE));
+}
+
 uint64_t MemoryLimit(const std::string& root) {
   const absl::StatusOr<HostMemory> memory = ReadMemory(root);
   uint64_t limit = memory.ok() && memory->total > 0 ? memory->total : UINT64_MAX;

@@ -16,6 +16,8 @@ api::HostInfo ReadMachine(const std::string& root, const std::string& disk_path)
 
 // This process. Reads ROOT/proc; nothing when something is missing there.
 std::optional<api::ProcessUse> ReadProcess(const std::string& root);
+// Only its resident memory, without the cost of counting descriptors.
+std::optional<uint64_t> ReadResidentBytes(const std::string& root);
 
 // How many bytes of memory this process may use: what the machine has, or less where a control
 // group (cgroups(7), version 1 or 2) has a limit, as in a container. 0 when the kernel does not

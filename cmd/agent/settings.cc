@@ -9,6 +9,7 @@
 #include "cmd/agent/dns_settings.h"
 #include "cmd/agent/http_settings.h"
 #include "cmd/agent/security_settings.h"
+#include "cmd/agent/ui_settings.h"
 
 namespace konsul::agent {
 namespace {
@@ -272,6 +273,7 @@ const std::vector<Setting>& Settings() {
     std::vector<Setting> all = MakeSettings();
     for (Setting& each : DnsSettings()) all.push_back(std::move(each));
     for (Setting& each : HttpSettings()) all.push_back(std::move(each));
+    for (Setting& each : UiSettings()) all.push_back(std::move(each));
     for (Setting& each : SecuritySettings()) all.push_back(std::move(each));
     return all;
   }();

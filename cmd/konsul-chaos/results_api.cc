@@ -4,13 +4,10 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <boost/json/serialize.hpp>
 #include <cerrno>
-#include <set>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "chaos/results/formats.h"
@@ -19,7 +16,7 @@
 #include "cmd/konsul-chaos/store.h"
 #include "cmd/konsul-chaos/text.h"
 #include "cmd/konsulctl/until_signal.h"
-#include "core/base/hash.h"
+#include "cmd/results/runs.h"
 #include "core/base/status.h"
 #include "net/http/server.h"
 
@@ -28,68 +25,30 @@ namespace {
 
 using http::Response;
 
-constexpr absl::string_view kRuns = "/v1/chaos/runs";
-
-std::string IdOf(const std::string& directory) {
-  return absl::StrFormat("%016x", HashContent(directory));
-}
+constexpr absl::string_view kRuns = results::kRunsPath;
 
 Response Failure(int status, absl::string_view text) {
   return Response::Text(status, absl::StrCat(text, "\n"));
 }
 
-Response Json(const boost::json::value& json) {
-  return Response::Json(200, boost::json::serialize(json) + "\n");
+absl::StatusOr<boost::json::object> ReadValidated(const std::string& directory) {
+  KONSUL_ASSIGN_OR_RETURN(const Summary summary, ReadSummary(directory));
+  return chaos::ToJson(summary).as_object();
 }
 
 // Newest first. Unreadable results are left out; `chaos report` names them.
 std::vector<Stored> ReadAll(const std::vector<std::string>& directories) {
-  std::vector<Stored> results;
+  std::vector<Stored> all;
   for (const std::string& directory : directories) {
     absl::StatusOr<Summary> summary = ReadSummary(directory);
     if (!summary.ok()) continue;
     summary->findings.clear();
-    results.push_back({directory, *std::move(summary)});
+    all.push_back({directory, *std::move(summary)});
   }
-  std::stable_sort(results.begin(), results.end(), [](const Stored& a, const Stored& b) {
+  std::stable_sort(all.begin(), all.end(), [](const Stored& a, const Stored& b) {
     return a.summary.started > b.summary.started;
   });
-  return results;
-}
-
-Response List(const std::vector<std::string>& directories, const http::Request& request) {
-  const auto offset = flags::ParseNumber(request.Query("offset").value_or("0"), 0, UINT64_MAX);
-  const auto limit = request.HasQuery("limit")
-                         ? flags::ParseNumber(*request.Query("limit"), 1, kPageMax)
-                         : kPageDefault;
-  if (!offset) return Failure(400, "offset must be a whole number");
-  if (!limit) return Failure(400, absl::StrCat("limit must be from 1 to ", kPageMax));
-  const std::set<absl::string_view> verdicts = {"pass",    "fail",         "error",
-                                                "aborted", "inconclusive", "running"};
-  if (!verdicts.contains(request.Query("verdict").value_or("pass")))
-    return Failure(400, "verdict must be pass, fail, error, aborted, inconclusive or running");
-  const auto world = request.Query("world").value_or("sim");
-  if (world != "sim" && world != "real") return Failure(400, "world must be sim or real");
-  boost::json::array runs;
-  uint64_t total = 0;
-  for (const auto& [directory, summary] : ReadAll(directories)) {
-    const auto differs = [&](const char* key, absl::string_view value) {
-      return request.Query(key).value_or(value) != value;
-    };
-    if (differs("experiment", summary.experiment) || differs("world", WorldName(summary.world)) ||
-        differs("verdict", VerdictName(summary.verdict))) {
-      continue;
-    }
-    if (total++ < *offset || runs.size() == *limit) continue;
-    const boost::json::value all = chaos::ToJson(summary);
-    boost::json::object brief = {{"id", IdOf(directory)}};
-    for (const char* key :
-         {"experiment", "world", "verdict", "reason", "seed", "runs", "started"}) {
-      brief[key] = all.at(key);
-    }
-    runs.push_back(std::move(brief));
-  }
-  return Json({{"total", total}, {"runs", std::move(runs)}});
+  return all;
 }
 
 Response Metrics(const std::vector<std::string>& directories) {
@@ -139,14 +98,9 @@ Response File(const std::string& directory, absl::string_view wanted) {
 // `rest` is "ID" or "ID/files/NAME".
 Response OneRun(const std::vector<std::string>& directories, absl::string_view rest) {
   const std::vector<std::string> parts = absl::StrSplit(rest, absl::MaxSplits("/files/", 1));
-  const auto directory = std::ranges::find(directories, parts[0], IdOf);
-  if (directory == directories.end()) return Failure(404, "no such run");
-  if (parts.size() == 2) return File(*directory, parts[1]);
-  const absl::StatusOr<Summary> summary = ReadSummary(*directory);
-  if (!summary.ok()) return Failure(500, summary.status().message());
-  boost::json::object json = ToJson(Stored{*directory, *summary});
-  json["id"] = parts[0];
-  return Json(json);
+  if (parts.size() == 1) return results::ShowRun(directories, rest, &ReadValidated);
+  const auto directory = std::ranges::find(directories, parts[0], results::IdOf);
+  return directory == directories.end() ? Failure(404, "no such run") : File(*directory, parts[1]);
 }
 
 absl::StatusOr<env::Endpoint> ListenAddress(const std::string& text) {
@@ -174,7 +128,8 @@ Response Respond(const std::vector<std::string>& roots, const http::Request& req
   const absl::StatusOr<std::vector<std::string>> directories = FindResults(roots);
   if (!directories.ok()) return Failure(500, directories.status().message());
   if (one) return OneRun(*directories, rest);
-  return request.path == kRuns ? List(*directories, request) : Metrics(*directories);
+  if (request.path == kRuns) return results::ListRuns(*directories, request, &ReadValidated);
+  return Metrics(*directories);
 }
 
 absl::Status Serve(const std::string& address, const std::vector<std::string>& roots,

@@ -15,8 +15,6 @@
 
 namespace konsul::chaos::cli {
 
-inline constexpr uint64_t kPageDefault = 100;
-inline constexpr uint64_t kPageMax = 1000;
 inline constexpr size_t kConnectionsMax = 64;
 
 // Reads `roots` again for each request. Blocks.

@@ -96,7 +96,7 @@ TEST_F(StoreTest, SearchHasADepthLimitAndFollowsNoLinks) {
 
 TEST_F(StoreTest, SearchHasALimitOfEntries) {
   for (size_t i = 0; i < 1000; ++i) std::ofstream(absl::StrCat(root_, "/", i)).close();
-  std::vector<std::string> roots(kEntriesMax / 1000, root_);
+  std::vector<std::string> roots(results::kEntriesMax / 1000, root_);
   EXPECT_TRUE(FindResults(roots).ok());
   roots.push_back(root_);
   EXPECT_TRUE(absl::IsResourceExhausted(FindResults(roots).status()));
@@ -113,13 +113,14 @@ TEST_F(StoreTest, SearchHasALimitOfResults) {
 TEST_F(StoreTest, AResultHasASizeLimit) {
   const std::string directory = Add("a");
   EXPECT_TRUE(ReadSummary(directory).ok());
-  std::ofstream(directory + "/result.json", std::ios::app) << std::string(kResultBytesMax, ' ');
+  std::ofstream(directory + "/result.json", std::ios::app)
+      << std::string(results::kResultBytesMax, ' ');
   EXPECT_FALSE(ReadSummary(directory).ok());
 }
 
 TEST_F(StoreTest, ListIsPagedAndFiltered) {
-  for (size_t i = 0; i <= kPageDefault; ++i) Add(absl::StrCat(i), absl::StrCat(1000 + i));
-  EXPECT_EQ(boost::json::parse(List({}).body).at("runs").as_array().size(), kPageDefault);
+  for (size_t i = 0; i <= results::kPageDefault; ++i) Add(absl::StrCat(i), absl::StrCat(1000 + i));
+  EXPECT_EQ(boost::json::parse(List({}).body).at("runs").as_array().size(), results::kPageDefault);
   const boost::json::value page = boost::json::parse(List({{"offset", "2"}, {"limit", "1"}}).body);
   EXPECT_EQ(page.at("total"), 101);
   ASSERT_EQ(page.at("runs").as_array().size(), 1);

@@ -10,16 +10,16 @@
 #include "absl/status/statusor.h"
 #include "chaos/execution.h"
 #include "chaos/results/summary.h"
+#include "cmd/results/directory.h"
 
 namespace konsul::chaos::cli {
 
-inline constexpr size_t kResultBytesMax = 4 << 20;  // of result.json
-inline constexpr size_t kResultsMax = 10'000;       // of one search of directories
-inline constexpr size_t kEntriesMax = 500'000;      // directory entries, likewise
-inline constexpr int kDepthMax = 8;
+using results::FindResults;
+using results::kResultsMax;
+using results::kShrunkFile;
+using results::ResultFiles;
 
 inline constexpr char kUndoFile[] = "undo.json";
-inline constexpr char kShrunkFile[] = "shrunk.yaml";
 
 struct Stored {
   std::string directory;
@@ -41,9 +41,6 @@ class Claim {
   int fd_;
 };
 
-// The result files that exist, relative to `directory`: regular files with the names that runs
-// write, and no symbolic links.
-std::vector<std::string> ResultFiles(const std::string& directory);
 // Leaves other files alone. FailedPrecondition while the directory has an undo record.
 absl::Status RemoveResultFiles(const std::string& directory);
 
@@ -56,9 +53,6 @@ absl::Status WriteSummary(const std::string& directory, const Outputs& outputs,
 
 // An unfinished result whose runner has died gets a reason that says so.
 absl::StatusOr<Summary> ReadSummary(const std::string& directory);
-// The directories at or below `roots` that have a result.json, sorted. Does not follow symbolic
-// links below a root. ResourceExhausted beyond the limits.
-absl::StatusOr<std::vector<std::string>> FindResults(const std::vector<std::string>& roots);
 
 // result.json with the keys "directory" and "files".
 boost::json::object ToJson(const Stored& stored);

@@ -279,11 +279,13 @@ absl::Status Start(const Config& config, const ConfigLoader& reload, reactor::Re
     options.programs = &programs;
     options.programs_of_clients = config.enable_script_checks;
   }
-  Process process(world.io_pool(), logger, config, reload,
+  Process process(world.scheduler(), world.io_pool(), logger, config, reload,
                   config.data_dir.empty() ? "/" : env.disk.root(), faulty);
   process.prepare = [&](const Config& next) { return security->Reload(next); };
   options.reloaded = [&] { return NodeOptions(process.config(), env); };
   options.watch_programs = &programs;
+  options.ui = [&](const http::Request& request) { return process.Ui(request); };
+  options.sample_memory = [&] { return world.io_pool().Run([] { return ReadResidentBytes(""); }); };
   absl::Status result;
   const bool has_tables = config.server && !options.tables_path.empty();
   if (has_tables) options.boot_id = UnsealTables(options.tables_path, env.random.Fork("tables"));

@@ -3,19 +3,26 @@
 #include <utility>
 
 #include "absl/algorithm/container.h"
+#include "absl/strings/match.h"
 #include "cmd/agent/machine.h"
 #include "cmd/agent/reload.h"
+#include "cmd/agent/ui_settings.h"
+#include "cmd/results/runs.h"
 
 namespace konsul::agent {
 
-Process::Process(reactor::IoPool& pool, FollowedLog& log, const Config& config, ConfigLoader load,
-                 std::string data_dir, env::FaultControl* faults)
+Process::Process(fiber::Scheduler& scheduler, reactor::IoPool& pool, FollowedLog& log,
+                 const Config& config, ConfigLoader load, std::string data_dir,
+                 env::FaultControl* faults)
     : pool_(pool),
       log_(log),
       config_(config),
       load_(std::move(load)),
       data_dir_(std::move(data_dir)),
-      faults_(faults) {
+      faults_(faults),
+      site_(UiOptionsOf(config), ui::Bundle()),
+      ui_turn_(scheduler),
+      results_turn_(scheduler) {
   Apply();
 }
 
@@ -30,6 +37,28 @@ api::HostInfo Process::Host() {
 
 std::optional<api::ProcessUse> Process::Use() {
   return pool_.Run([&] { return ReadProcess(""); });
+}
+
+http::Response Process::FromDisk(fiber::Mutex& turn, absl::FunctionRef<http::Response()> work) {
+  if (!turn.Lock().ok()) return http::Response::Text(503, "The agent is shutting down");
+  const fiber::MutexLock lock(turn);
+  return pool_.Run(work);
+}
+
+http::Response Process::ChaosResults(const http::Request& request) {
+  const std::string root = config_.chaos_results_dir;  // a reload may change it meanwhile
+  return FromDisk(results_turn_, [&] { return results::RespondFrom(root, request); });
+}
+
+std::optional<http::Response> Process::Ui(const http::Request& request) {
+  if (!site_.Serves(request.path)) return std::nullopt;
+  const auto respond = [&] { return site_.Respond(request); };
+  http::Response response = site_.reads_disk() ? FromDisk(ui_turn_, respond) : respond();
+  // The operator's policy replaces ours, which a third-party UI may not run under.
+  for (const auto& [name, value] : config_.http_policy.response_headers) {
+    if (absl::EqualsIgnoreCase(name, ui::kPolicyHeader)) response.headers.Remove(name);
+  }
+  return response;
 }
 
 absl::Status Process::Reload() {

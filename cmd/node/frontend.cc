@@ -3,9 +3,12 @@
 #include "cmd/node/common.h"
 #include "cmd/node/security.h"
 #include "core/agent/agent.h"
+#include "core/api/reply.h"
 #include "core/base/check.h"
 #include "core/base/status.h"
+#include "core/cluster/metric_sampler.h"
 #include "core/watch/plan.h"
+#include "net/api/browser.h"
 #include "net/wan/translate.h"
 
 namespace konsul::node {
@@ -54,8 +57,9 @@ Frontend::Frontend(api::Node& node, const Options& options, const net_api::Route
       access_log_(node.env, options.access_log == nullptr ? access_defaults_ : *options.access_log),
       http_(node.env, HttpOptions(node, options, router, descriptors_max),
             access_log_.Around(
-                [this](const http::Request& request) { return policy_.Handle(request, for_clients_); })),
+                [this](const http::Request& request) { return policy_.Handle(request, [this](const http::Request& each) { return Serve(each); }); })),
       fibers_(node.env.scheduler) {
+  if (options.sample_memory) node.metric_history = &metric_history_.emplace(node.env.clock);
   node.http_load = [this] { return load(); };
   node.dns_load = [this] { return dns_ ? dns_->load() : api::DnsLoad(); };
   node.reload = [this] { return Reload(); };
@@ -65,6 +69,21 @@ Frontend::Frontend(api::Node& node, const Options& options, const net_api::Route
     node_.agent->TellAgain();
     if (dns_) dns_->Flush();
   };
+}
+
+http::Response Frontend::Serve(const http::Request& request) {
+  std::optional<http::Response> page = options_.ui ? options_.ui(request) : std::nullopt;
+  if (!page) return cluster::Measured(node_, request, for_clients_);
+  // A UI whose every API call would be refused is of less use than the reason.
+  const absl::Status allowed = net_api::CheckBrowser(request, node_.options.hosts);
+  if (!allowed.ok()) return http::Response::Text(403, allowed.message());
+  const absl::Status room = node_.replies.Check(page->body.size(), /*operators=*/true);
+  return room.ok() ? *std::move(page) : api::ErrorReply(room);
+}
+
+http::Handler Frontend::Logged() {
+  return access_log_.Around(
+      [this](const http::Request& request) { return cluster::Measured(node_, request, api_); });
 }
 
 api::HttpLoad Frontend::load() const { return LoadOf(http_); }
@@ -81,6 +100,10 @@ void Frontend::Start(ClientPorts ports, std::function<void(const Options&)> on_r
     return WithToken(node_.tokens.dns, request, for_clients_);
   });
   Watch(options_.watches);
+  if (metric_history_) {
+    fibers_.Spawn("metric-history",
+                  [this] { cluster::SampleMetrics(node_, {store_bytes, options_.sample_memory}); });
+  }
   if (options_.reload == nullptr) return;
   fibers_.Spawn("reload", [this] {
     while (options_.reload->Await().ok()) Reload().IgnoreError();  // it is logged

@@ -16,6 +16,7 @@
 #include "cmd/node/dns.h"
 #include "cmd/node/node.h"
 #include "core/api/node.h"
+#include "core/cluster/metric_history.h"
 #include "net/api/routes.h"
 #include "net/http/access_log.h"
 #include "net/http/server.h"
@@ -47,10 +48,15 @@ class Frontend {
   void Close();
 
   // `api` with the access log, for requests that client agents forward.
-  http::Handler Logged() { return access_log_.Around(api_); }
+  http::Handler Logged();
   api::HttpLoad load() const;
 
+  // For the metric history of a server; set it before Start.
+  std::function<uint64_t()> store_bytes;
+
  private:
+  // A request from the listeners that `http_config` has admitted.
+  http::Response Serve(const http::Request& request);
   absl::Status Reload();
   // Watches that stay the same keep running, so a reload neither repeats nor interrupts a handler.
   void Watch(const std::vector<std::string>& definitions);
@@ -59,6 +65,7 @@ class Frontend {
   const Options& options_;
   const http::Handler api_;
   const http::Handler for_clients_;  // the same with translate_wan_addrs
+  std::optional<cluster::MetricHistory> metric_history_;
   net_api::Policy policy_;
   const http::AccessLogOptions access_defaults_;
   http::AccessLog access_log_;

@@ -265,6 +265,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
                     [&, local = routes.handler()](const http::Request& request) {
                       return federation.Handle(request, local);
                     });
+  frontend.store_bytes = [&] { return storage.TableBytes(); };
   http2::ServerOptions agent_options;
   agent_options.uploads = [&](const http::Request& request) { return routes.Uploads(request); };
   agent_options.replies = &node.replies;

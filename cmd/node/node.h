@@ -144,6 +144,10 @@ struct Options {
   uint64_t level_max = state::kLevelMax;  // feature_level_max
   std::string debug_config = "{}";        // api::Options
   record::Texts runtime;                  // api::Options
+  // The web UI's response, or nothing for a path that is not its own. May suspend; null: no UI.
+  std::function<std::optional<http::Response>(const http::Request&)> ui;
+  // Enables the metric history, and reads the process's resident memory for it. May suspend.
+  std::function<std::optional<uint64_t>()> sample_memory;
   // The options after `process` has reloaded. Only those count that may change; null: none do.
   std::function<Options()> reloaded;
   // Called once both ports are bound and the log is recovered.

@@ -133,6 +133,8 @@ absl::Status Storage::OpenLog(const env::Env& env, const StorageOptions& options
       "as a new server"));
 }
 
+uint64_t Storage::TableBytes() { return static_cast<lmdb::Store&>(*tables_).UsedBytes(); }
+
 absl::Status Storage::OpenTables(const env::Env& env, const StorageOptions& options) {
   const lmdb::Options table_options = TableOptions(options);
   if (options.tables_path.empty()) {

@@ -65,6 +65,7 @@ class Storage {
   raft::LogStorage& log() { return *log_; }
   server::SnapshotStore& snapshots() { return *snapshots_; }
   state::TableStore& tables() { return measured_ == nullptr ? *tables_ : *measured_; }
+  uint64_t TableBytes();
   features::TableMachine& machine() { return *machine_; }
   // What consensus begins with; once.
   raft::Recovered TakeRecovered() { return std::move(recovered_); }

@@ -16,13 +16,15 @@ api::Endpoints OperatorEndpoints();
 api::Endpoints PoolEndpoints();
 api::Endpoints KeyringEndpoints();
 api::Endpoints CoordinateEndpoints();
+api::Endpoints UiEndpoints();
 void RunAutopilot(const api::TaskContext& context);
 
 struct Feature : api::Feature {
   using Commands = std::tuple<server::ConfigureAutopilot, state::RaiseLevel>;
   static constexpr std::array kEndpoints = {
-      &AgentEndpoints, &AutopilotEndpoints, &ClusterEndpoints,    &OperatorEndpoints,
-      &PoolEndpoints,  &KeyringEndpoints,   &CoordinateEndpoints, &ChaosEndpoints};
+      &AgentEndpoints,      &AutopilotEndpoints, &ClusterEndpoints,
+      &OperatorEndpoints,   &PoolEndpoints,      &KeyringEndpoints,
+      &CoordinateEndpoints, &ChaosEndpoints,     &UiEndpoints};
   static constexpr std::array kTasks = {api::Task{"autopilot", &RunAutopilot}};
 };
 

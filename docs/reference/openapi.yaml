@@ -1884,6 +1884,120 @@ paths:
       x-tried:
         - {step: 735, name: unnamed, target: /v1/agent/version, status: 200}
 
+  /v1/agent/ui:
+    get:
+      tags: [agent]
+      operationId: agentUi
+      summary: Read the settings that the web UI needs before login.
+      x-permission: anyone
+      parameters: *plain
+      responses:
+        '200':
+          description: The settings of this agent.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [Node, Datacenter, PrimaryDatacenter, Server, Version, ACLsEnabled, DashboardURLTemplates, ChaosResults]
+                properties:
+                  Node: {type: string}
+                  Datacenter: {type: string}
+                  PrimaryDatacenter: {type: string}
+                  Server: {type: boolean}
+                  Version: {type: string}
+                  ACLsEnabled: {type: boolean}
+                  DashboardURLTemplates: {type: object, description: 'From `ui_config.dashboard_url_templates`.', additionalProperties: {type: string}}
+                  ChaosResults: {type: boolean, description: Whether `chaos_results_dir` is set.}
+              examples:
+                defaults: {value: {Node: n1, Datacenter: dc1, PrimaryDatacenter: dc1, Server: true, Version: '', ACLsEnabled: false, DashboardURLTemplates: {}, ChaosResults: false}}
+      x-tried:
+        - {step: 2100, name: defaults, target: /v1/agent/ui, status: 200}
+
+  /v1/agent/metrics/history:
+    get:
+      tags: [agent]
+      operationId: agentMetricsHistory
+      summary: 'Read the agent''s recent latency, throughput and size as time series.'
+      x-permission: agent:read
+      parameters:
+        - {name: range, in: query, description: 'How far back to go, as a Go duration up to 24h. Default: 5m.', schema: {type: string}, example: 15m}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+      responses:
+        '200':
+          description: One value per time and series, oldest first. docs/reference/api/ui.md lists the series.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [Node, Interval, Times, Series]
+                properties:
+                  Node: {type: string}
+                  Interval: {type: integer, description: Seconds between samples.}
+                  Times: {type: array, items: {type: integer}, description: Unix time at the end of each interval.}
+                  Series: {type: object, additionalProperties: {type: array, items: {type: [number, 'null']}}}
+        '400': {description: Invalid range., content: {text/plain: {schema: {type: string}}}}
+      x-untried: tests/cluster/test_ui_serving.py
+
+  /v1/chaos/runs:
+    get:
+      tags: [agent]
+      operationId: chaosRunList
+      summary: List the chaos experiment results in the agent's results directory.
+      x-permission: operator:read
+      parameters:
+        - {name: experiment, in: query, description: Only results of this experiment., schema: {type: string}, example: leader-kill}
+        - {name: world, in: query, description: Only simulated or only real runs., schema: {type: string, enum: [sim, real]}, example: sim}
+        - {name: verdict, in: query, description: Only results with this verdict., schema: {type: string, enum: [pass, fail, error, aborted, inconclusive, running]}, example: fail}
+        - {name: offset, in: query, description: Number of results to skip., schema: {type: integer}, example: 0}
+        - {name: limit, in: query, description: 'Page size, up to 1000. Default: 100.', schema: {type: integer}, example: 10}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+      responses:
+        '200':
+          description: Newest first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [total, runs]
+                properties:
+                  total: {type: integer, description: Matching results on all pages.}
+                  runs:
+                    type: array
+                    items: &chaosRun
+                      type: object
+                      required: [id, experiment, world, verdict, reason, seed, runs, started]
+                      properties:
+                        id: {type: string}
+                        experiment: {type: string}
+                        world: {type: string}
+                        verdict: {type: string}
+                        reason: {type: string}
+                        seed: {type: integer}
+                        runs: {type: integer}
+                        started: {type: string}
+                      additionalProperties: true
+        '400': {description: Invalid parameter., content: {text/plain: {schema: {type: string}}}}
+        '404': {description: '`chaos_results_dir` is not set.', content: {text/plain: {schema: {type: string}}}}
+      x-untried: tests/cluster/test_ui_serving.py
+
+  /v1/chaos/runs/{id}:
+    parameters:
+      - {name: id, in: path, required: true, description: An `id` from the list of results., schema: {type: string}}
+    get:
+      tags: [agent]
+      operationId: chaosRunRead
+      summary: Read one chaos experiment result.
+      x-permission: operator:read
+      parameters: *plain
+      responses:
+        '200':
+          description: The run's result.json (docs/reference/chaos-results.md) with `id`, `directory` and `files`.
+          content: {application/json: {schema: *chaosRun}}
+        '404': {description: 'No such run, or `chaos_results_dir` is not set.', content: {text/plain: {schema: {type: string}}}}
+      x-untried: tests/cluster/test_ui_serving.py
+
   /v1/agent/reload:
     put:
       tags: [agent]

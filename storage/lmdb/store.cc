@@ -188,6 +188,19 @@ uint64_t Store::CountRows(state::Table table) {
   return stat.ms_entries;
 }
 
+uint64_t Store::UsedBytes() {
+  Txn txn = BeginRead();
+  uint64_t bytes = 0;
+  for (const MDB_dbi database : databases()) {
+    MDB_stat stat;
+    const int rc = mdb_stat(txn.get(), database, &stat);
+    if (rc != 0) Damaged(rc);
+    bytes += stat.ms_psize * (stat.ms_branch_pages + stat.ms_leaf_pages + stat.ms_overflow_pages);
+  }
+  EndRead(std::move(txn));
+  return bytes;
+}
+
 void Store::EndRead(Txn txn) {
   --open_reads_;
   if (idle_read_ != nullptr) return;

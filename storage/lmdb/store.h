@@ -62,6 +62,8 @@ class Store final : public state::TableStore {
 
   // The size of the file, which only grows.
   uint64_t file_bytes() const;
+  // The pages that the tables occupy now. Costs one lookup per table.
+  uint64_t UsedBytes();
 
  private:
   friend class Rows;
