@@ -1,0 +1,75 @@
+import { Keyboard, Monitor, Moon, Sun } from 'lucide-preact';
+import { Button, Segmented } from '../components';
+import { href, useAgent, useRoute } from '../lib';
+import { useStore } from '../lib/store';
+import { setTheme, themeChoice } from '../lib/theme';
+import mark from './mark.svg';
+import { GROUPS } from './sections';
+import type { Overlay } from './Shortcuts';
+
+const THEMES = [
+  { value: 'light', label: 'Light theme', icon: Sun },
+  { value: 'dark', label: 'Dark theme', icon: Moon },
+  { value: 'system', label: 'System theme', icon: Monitor },
+] as const;
+
+interface Props {
+  open: (overlay: Overlay) => void;
+}
+
+export function Brand() {
+  return (
+    <span class="brand">
+      <img src={mark} alt="" width={26} height={26} />
+      Konsul
+    </span>
+  );
+}
+
+export function Navigation({ open }: Props) {
+  const { section } = useRoute();
+  const agent = useAgent();
+  const theme = useStore(themeChoice);
+  return (
+    <>
+      <nav class="nav" aria-label="Main">
+        {Object.entries(GROUPS).map(([group, sections]) => (
+          <div key={group}>
+            {group && <div class="nav-group">{group}</div>}
+            {sections.map(({ id, label, icon: Icon }) => (
+              <a key={id} href={href([id])} aria-current={id === section ? 'page' : undefined}>
+                <Icon size={16} aria-hidden />
+                {label}
+              </a>
+            ))}
+          </div>
+        ))}
+      </nav>
+      <div class="nav-footer">
+        <div class="row spread">
+          <Segmented label="Theme" options={THEMES} value={theme} onChange={setTheme} iconsOnly />
+          <Button
+            variant="ghost"
+            icon={Keyboard}
+            label="Keyboard shortcuts"
+            onClick={() => open('help')}
+          />
+        </div>
+        <div class="muted small truncate" title={`${agent.Node}, version ${agent.Version}`}>
+          {agent.Node} · {agent.Version}
+        </div>
+      </div>
+    </>
+  );
+}
+
+export function Sidebar({ open }: Props) {
+  return (
+    <aside class="sidebar" aria-label="Sidebar">
+      <a class="sidebar-home" href={href(['overview'])}>
+        <Brand />
+      </a>
+      <Navigation open={open} />
+    </aside>
+  );
+}

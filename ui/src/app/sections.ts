@@ -1,0 +1,60 @@
+import {
+  Activity,
+  Boxes,
+  Braces,
+  FlaskConical,
+  FolderTree,
+  Globe,
+  LayoutDashboard,
+  LockKeyhole,
+  Radio,
+  Server,
+  ShieldCheck,
+  TextSearch,
+  Workflow,
+  type LucideIcon,
+} from 'lucide-preact';
+import type { ComponentType } from 'preact';
+import { lazy } from '../components/lazy';
+
+export interface Section {
+  /** The URL segment after the datacenter. */
+  id: string;
+  label: string;
+  icon: LucideIcon;
+  /** The key that opens the section after `g`. */
+  key: string;
+  Page: ComponentType;
+}
+
+const section = (
+  id: string,
+  label: string,
+  icon: LucideIcon,
+  key: string,
+  load: () => Promise<{ default: ComponentType }>,
+): Section => ({ id, label, icon, key, Page: lazy(load) });
+
+export const GROUPS: Record<string, Section[]> = {
+  '': [section('overview', 'Overview', LayoutDashboard, 'o', () => import('../pages/overview'))],
+  Catalog: [
+    section('services', 'Services', Boxes, 's', () => import('../pages/services')),
+    section('nodes', 'Nodes', Server, 'n', () => import('../pages/nodes')),
+    section('dependencies', 'Dependencies', Workflow, 'd', () => import('../pages/dependencies')),
+  ],
+  Data: [
+    section('kv', 'Key/Value', FolderTree, 'k', () => import('../pages/kv')),
+    section('search', 'Key search', TextSearch, 'q', () => import('../pages/kv')),
+    section('sessions', 'Sessions', LockKeyhole, 'l', () => import('../pages/sessions')),
+    section('events', 'Events', Radio, 'e', () => import('../pages/events')),
+  ],
+  Operations: [
+    section('metrics', 'Metrics', Activity, 'm', () => import('../pages/metrics')),
+    section('federation', 'Federation', Globe, 'f', () => import('../pages/federation')),
+    section('acls', 'Access control', ShieldCheck, 'a', () => import('../pages/acls')),
+    section('chaos', 'Chaos results', FlaskConical, 'c', () => import('../pages/chaos')),
+    section('api', 'API explorer', Braces, 'x', () => import('../pages/api')),
+  ],
+};
+
+export const SECTIONS = Object.values(GROUPS).flat();

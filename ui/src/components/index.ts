@@ -1,0 +1,15 @@
+import { lazy } from './lazy';
+
+export * from './Button';
+export * from './Form';
+export * from './Layout';
+export * from './Modal';
+export * from './States';
+export * from './Status';
+export * from './Table';
+export { ErrorBoundary, lazy } from './lazy';
+export { toast } from './Toast';
+export type { Diagnostic, Language } from '../editor/types';
+
+export const Editor = lazy(() => import('../editor/Editor'));
+export const Diff = lazy(() => import('../editor/Diff'));

@@ -1,0 +1,119 @@
+import { currentDc, queryString, type Query } from './router';
+import { agentInfo, token } from './session';
+
+/** A failed request. The message is the response body; status 0 means that no response arrived. */
+export class ApiError extends Error {
+  constructor(
+    readonly status: number,
+    text: string,
+    readonly index = 0,
+  ) {
+    super(text || `The agent responded with status ${status}.`);
+  }
+
+  get forbidden(): boolean {
+    return this.status === 403;
+  }
+
+  get noLeader(): boolean {
+    return this.status >= 500 && this.message.includes('No cluster leader');
+  }
+
+  /** Whether the same request may succeed later. */
+  get transient(): boolean {
+    return this.status === 0 || this.status === 429 || this.status >= 500;
+  }
+}
+
+export const errorText = (error: unknown) =>
+  error instanceof Error ? error.message : String(error);
+
+export interface RequestOptions {
+  method?: string;
+  /** Sent unchanged. */
+  body?: BodyInit;
+  /** Sent as JSON. */
+  json?: unknown;
+  /** How to read the response body. The default is JSON; an empty body is null. */
+  as?: 'json' | 'text' | 'bytes';
+  signal?: AbortSignal;
+  /** Replaces the login's token; '' sends none. */
+  token?: string;
+  /** Does not add the selected datacenter. */
+  local?: boolean;
+}
+
+export interface ApiResponse<T> {
+  data: T;
+  status: number;
+  /** X-Consul-Index, or 0. */
+  index: number;
+  /** Whether ACLs removed results. */
+  filtered: boolean;
+  headers: Headers;
+}
+
+/** `apiPath('/v1/browse/nodes', { q, status: ['critical'] })`; see queryString. */
+export function apiPath(path: string, query?: Query): string {
+  const text = queryString(query);
+  return path + (text && path.includes('?') ? `&${text.slice(1)}` : text);
+}
+
+const AGENT_LOCAL = /^\/v1\/(agent\/|chaos\/|catalog\/datacenters)|[?&]dc=/;
+
+/** Adds the selected datacenter, unless it is the agent's own or the route has no use for it. */
+export function withDc(path: string): string {
+  const dc = currentDc();
+  return dc === agentInfo.get()?.Datacenter || AGENT_LOCAL.test(path)
+    ? path
+    : apiPath(path, { dc });
+}
+
+/** Rejects with ApiError unless the status is 2xx, or with the signal's reason when aborted. */
+export async function request<T>(
+  path: string,
+  options: RequestOptions = {},
+): Promise<ApiResponse<T>> {
+  const { method = 'GET', json, signal, as = 'json' } = options;
+  const secret = options.token ?? token.get();
+  let response: Response;
+  let bytes: ArrayBuffer;
+  try {
+    response = await fetch(options.local ? path : withDc(path), {
+      method,
+      headers: secret ? { 'X-Consul-Token': secret } : {},
+      body: json === undefined ? options.body : JSON.stringify(json),
+      cache: 'no-store',
+      signal,
+    });
+    bytes = await response.arrayBuffer();
+  } catch (error) {
+    throw signal?.aborted ? error : new ApiError(0, 'Cannot reach the Konsul agent.');
+  }
+  const { status, headers } = response;
+  const index = Number(headers.get('X-Consul-Index')) || 0;
+  const text = () => new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes);
+  if (!response.ok) throw new ApiError(status, text().trim(), index);
+  let data: unknown;
+  try {
+    if (as === 'json') data = JSON.parse(text() || 'null');
+    else data = as === 'text' ? text() : new Uint8Array(bytes);
+  } catch {
+    throw new ApiError(502, 'The response is not JSON. Check any proxy in front of the agent.');
+  }
+  const filtered = headers.get('X-Consul-Results-Filtered-By-ACLs') === 'true';
+  return { data: data as T, status, index, filtered, headers };
+}
+
+const call =
+  (method: string) =>
+  async <T = unknown>(path: string, options?: RequestOptions) =>
+    (await request<T>(path, { ...options, method })).data;
+
+/** Shorthands for `request` that return only the body. */
+export const api = {
+  get: call('GET'),
+  put: call('PUT'),
+  post: call('POST'),
+  delete: call('DELETE'),
+};

@@ -1,0 +1,7 @@
+export * from './api';
+export * from './download';
+export * from './format';
+export * from './hooks';
+export * from './router';
+export { openLogin, setToken, useAgent, useToken, type AgentInfo } from './session';
+export { cssToken, useTheme } from './theme';

@@ -1,0 +1,5 @@
+import { PageHeader } from '../../components';
+
+export default function Page() {
+  return <PageHeader title="Services" />;
+}
