@@ -2,7 +2,7 @@ import {
   CircleCheck,
   CircleDashed,
   Info,
-  OctagonX,
+  SquareX,
   TriangleAlert,
   Wrench,
   type LucideIcon,
@@ -17,7 +17,7 @@ export type Tone = Health | 'maintenance' | 'info' | 'neutral';
 const TONES: Record<Tone, [LucideIcon, string]> = {
   passing: [CircleCheck, 'Passing'],
   warning: [TriangleAlert, 'Warning'],
-  critical: [OctagonX, 'Critical'],
+  critical: [SquareX, 'Critical'],
   maintenance: [Wrench, 'Maintenance'],
   info: [Info, 'Info'],
   neutral: [CircleDashed, 'Unknown'],

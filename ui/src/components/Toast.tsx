@@ -1,4 +1,4 @@
-import { CircleCheck, OctagonX, X } from 'lucide-preact';
+import { CircleCheck, SquareX, X } from 'lucide-preact';
 import { Store, useStore } from '../lib/store';
 
 interface Message {
@@ -30,7 +30,7 @@ export function Toasts() {
     <div class="toasts" role="log" aria-label="Notifications">
       {useStore(toasts).map(({ id, text, failed }) => (
         <div key={id} class={`toast tone-${failed ? 'critical' : 'passing'}`}>
-          {failed ? <OctagonX size={17} aria-hidden /> : <CircleCheck size={17} aria-hidden />}
+          {failed ? <SquareX size={17} aria-hidden /> : <CircleCheck size={17} aria-hidden />}
           <span class="grow">{text}</span>
           <button
             type="button"

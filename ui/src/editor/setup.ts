@@ -32,6 +32,7 @@ const theme = EditorView.theme({
     color: 'var(--text-muted)',
     borderColor: 'var(--border)',
   },
+  '.cm-gutter': { minHeight: 'var(--editor-min-height, 0)' },
   '.cm-lineNumbers .cm-gutterElement': { padding: '0 8px 0 12px' },
   '.cm-placeholder': { color: 'var(--text-muted)' },
   '.cm-specialChar': { color: 'var(--critical)' },
