@@ -108,6 +108,7 @@ struct Config {
   net_api::Policy http_policy;
   uint32_t http_max_header_bytes = 0;  // 0: the default
   Duration session_ttl_min{};          // likewise
+  Duration event_retention{};          // 0: the last 256 events
   uint32_t check_output_max_size = 4096;
   bool discard_check_output = false;
   uint64_t feature_level_max = UINT64_MAX;

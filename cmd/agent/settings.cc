@@ -211,6 +211,7 @@ std::vector<Setting> MakeSettings() {
                    "limits.http_max_conns_per_client")),
       Of({.name = ""}, "http_config.max_header_bytes",
          Clamped(&Config::http_max_header_bytes, 1 << 20, "http_config.max_header_bytes")),
+      Of({.name = ""}, "event_retention", Time(&Config::event_retention, 0s, "a time such as 24h")),
       Of({.name = ""}, "session_ttl_min", Time(&Config::session_ttl_min, 0s, "a time such as 10s")),
       Live(&Config::check_output_max_size,
            {"check_output_max_size", Kind::kString, "N",

@@ -83,6 +83,7 @@ node::Options NodeOptions(const Config& config, const env::Env& env) {
   options.watches = config.watches;
   options.http_policy = config.http_policy;
   options.http_header_bytes_max = config.http_max_header_bytes;
+  options.event_retention = config.event_retention;
   if (config.session_ttl_min > 0s) options.session_ttl_min = config.session_ttl_min;
   options.check_output_max = config.discard_check_output ? 0 : config.check_output_max_size;
   options.level_max = std::min(options.level_max, config.feature_level_max);

@@ -56,6 +56,7 @@ api::Options ApiOptionsOf(const Options& options) {
   out.hosts.push_back(options.name);
   out.prometheus_retention_time = options.prometheus_retention_time;
   out.restore_piece_bytes = options.restore_piece_bytes;
+  out.event_retention = options.event_retention;
   out.session_ttl_min = options.session_ttl_min;
   out.streams = options.streams;
   out.reply_bytes_max = options.reply_bytes_max;

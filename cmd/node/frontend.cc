@@ -30,6 +30,11 @@ http::ServerOptions HttpOptions(api::Node& node, const Options& options,
   return out;
 }
 
+bool Blocks(const net_api::Router& router, const http::Request& request) {
+  const api::Endpoint* endpoint = router.Find(request);
+  return endpoint != nullptr && endpoint->reads == api::Reads::kBlocking;
+}
+
 }  // namespace
 
 absl::StatusOr<ClientPorts> ClientPorts::Listen(const env::Env& env, const Options& options) {
@@ -55,6 +60,13 @@ Frontend::Frontend(api::Node& node, const Options& options, const net_api::Route
       for_clients_(!options.wan.translates ? api_ : [this](const http::Request& request) { return wan::Translated(node_.env, node_.options.datacenter, request, api_); }),
       policy_(options.http_policy),
       access_log_(node.env, options.access_log == nullptr ? access_defaults_ : *options.access_log),
+      websockets_({.env = node.env,
+                   .handler = access_log_.Around([this](const http::Request& request) {
+                     return policy_.Handle(request, for_clients_);
+                   }),
+                   .blocks = [&router](const http::Request& request) { return Blocks(router, request); },
+                   .replies = node.replies},
+                  node.options.hosts),
       http_(node.env, HttpOptions(node, options, router, descriptors_max),
             access_log_.Around(
                 [this](const http::Request& request) { return policy_.Handle(request, [this](const http::Request& each) { return Serve(each); }); })),
@@ -73,7 +85,11 @@ Frontend::Frontend(api::Node& node, const Options& options, const net_api::Route
 
 http::Response Frontend::Serve(const http::Request& request) {
   std::optional<http::Response> page = options_.ui ? options_.ui(request) : std::nullopt;
-  if (!page) return cluster::Measured(node_, request, for_clients_);
+  if (!page) {
+    return websockets_.Handle(request, [this](const http::Request& other) {
+      return cluster::Measured(node_, other, for_clients_);
+    });
+  }
   // A UI whose every API call would be refused is of less use than the reason.
   const absl::Status allowed = net_api::CheckBrowser(request, node_.options.hosts);
   if (!allowed.ok()) return http::Response::Text(403, allowed.message());

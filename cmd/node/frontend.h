@@ -20,6 +20,7 @@
 #include "net/api/routes.h"
 #include "net/http/access_log.h"
 #include "net/http/server.h"
+#include "net/websocket/gateway.h"
 
 namespace konsul::node {
 
@@ -69,6 +70,7 @@ class Frontend {
   net_api::Policy policy_;
   const http::AccessLogOptions access_defaults_;
   http::AccessLog access_log_;
+  websocket::Gateway websockets_;
   http::Server http_;
   DnsPorts dns_ports_;
   std::optional<Dns> dns_;

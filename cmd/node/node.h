@@ -99,6 +99,7 @@ struct Options {
   Duration prometheus_retention_time{};                 // api::Options
   server::AutopilotConfig autopilot;                    // api::Options
   size_t restore_piece_bytes = 256 << 10;               // api::Options
+  Duration event_retention{};                           // api::Options
   Duration session_ttl_min = std::chrono::seconds(10);  // api::Options
 
   size_t reply_bytes_max = http::ReplyMemory::kDefaultBytes;  // api::Options

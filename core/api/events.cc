@@ -36,6 +36,7 @@ namespace {
 class EventStream : public http::BodyStream {
  public:
   explicit EventStream(std::unique_ptr<EventSource> source) : source_(std::move(source)) {}
+  ~EventStream() override { wakes.reset(); }  // it may wait in a list that the source owns
 
   absl::StatusOr<Step> Next(std::string& out) override {
     // Whoever streams goes on elsewhere from where he is.

@@ -16,6 +16,7 @@ api::Endpoints HealthEndpoints();
 api::Endpoints ExplainEndpoints();
 api::Endpoints DependencyEndpoints();
 api::Endpoints StreamEndpoints();
+api::Endpoints HealthStreamEndpoints();
 api::Endpoints DiscoveryEndpoints();
 api::Endpoints UsageEndpoints();
 void RunRegistrar(const api::TaskContext& context);
@@ -24,8 +25,9 @@ struct Feature : api::Feature {
   using Commands = std::tuple<Register, Deregister, StoredCoordinate>;
   using Records = std::tuple<Node, Check, Service>;
   static constexpr std::array kEndpoints = {
-      &MakeEndpoints,       &ServiceEndpoints, &HealthEndpoints,    &ExplainEndpoints,
-      &DependencyEndpoints, &StreamEndpoints,  &DiscoveryEndpoints, &UsageEndpoints};
+      &MakeEndpoints,      &ServiceEndpoints,    &HealthEndpoints,
+      &ExplainEndpoints,   &DependencyEndpoints, &StreamEndpoints,
+      &DiscoveryEndpoints, &UsageEndpoints,      &HealthStreamEndpoints};
   static constexpr std::array kTasks = {api::Task{"registrar", &RunRegistrar}};
 };
 

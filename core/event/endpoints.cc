@@ -37,7 +37,9 @@ Answer Fire(Call& call) {
               .payload = call.request.body,
               .node_filter = parameter("node"),
               .service_filter = parameter("service"),
-              .tag_filter = parameter("tag")};
+              .tag_filter = parameter("tag"),
+              .time = Duration(call.node.env.clock.WallNow().ns),
+              .retained = call.node.options.event_retention > Duration::zero()};
   if (event.name.empty()) return absl::InvalidArgumentError("Missing name");
   if (!event.tag_filter.empty() && event.service_filter.empty()) {
     return absl::FailedPreconditionError("Cannot provide tag filter without service filter");
@@ -72,11 +74,11 @@ Answer ListEvents(Call& call) {
   };
   KONSUL_ASSIGN_OR_RETURN(auto tables, api::Freeze(call, query));
   const auto named = [name, node](const Event& event) {
-    return (name.empty() || event.name == name) && IsFor(event, node);
+    return !event.expired && (name.empty() || event.name == name) && IsFor(event, node);
   };
-  return api::ListReply(
-      call, std::move(tables),
-      api::AllRows<Event>(api::VisibleBy(api::Resource::kEvent, &Event::name), named));
+  api::Rows rows = api::AllRows<Event>(api::VisibleBy(api::Resource::kEvent, &Event::name), named);
+  KONSUL_ASSIGN_OR_RETURN(rows.keys, NewestKeys(*tables));
+  return api::ListReply(call, std::move(tables), std::move(rows));
 }
 
 }  // namespace

@@ -5,11 +5,13 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "core/base/ids.h"
+#include "core/base/time.h"
 #include "core/record/field.h"
 #include "core/state/effects.h"
 #include "core/state/outcome.h"
@@ -17,7 +19,7 @@
 
 namespace konsul::event {
 
-// Older ones are forgotten.
+// How many /v1/event/list returns. Without event_retention, older ones are deleted.
 inline constexpr uint64_t kEventsKept = 256;
 
 // Also the command that fires it: without its times then, and with 16 hexadecimal digits as id.
@@ -31,6 +33,9 @@ struct Event {
   uint64_t ltime = 0;           // counts all events of the cluster
   uint64_t index = 0;           // of the command that fired it
   std::string recipients = {};  // recipients.h; empty: they were not determined
+  Duration time = {};           // since the Unix epoch; 0: fired below state::kLevelHistory
+  bool retained = false;        // in the command only: its server has event_retention
+  bool expired = false;         // retention.h
 
   static constexpr state::Table kTable = state::Table::kEvents;
   static constexpr absl::string_view kNoun = "event";
@@ -45,7 +50,8 @@ struct Event {
                         Field("ServiceFilter", &Event::service_filter, 4),
                         Field("TagFilter", &Event::tag_filter, 5), record::Constant("Version", 1),
                         Field("LTime", &Event::ltime, 6), record::Hidden(&Event::index, 7),
-                        record::Bytes("", &Event::recipients, 8));
+                        record::Bytes("", &Event::recipients, 8), record::Hidden(&Event::time, 9),
+                        record::Hidden(&Event::retained, 10), record::Hidden(&Event::expired, 11));
   }
   friend bool operator==(const Event&, const Event&) = default;
 };
@@ -55,6 +61,9 @@ struct Event {
 std::string EventId(uint64_t random, Index index);
 
 state::OutcomeOr Apply(state::Effects& effects, const Event& fire);
+
+// The keys of the newest kEventsKept events, oldest first.
+absl::StatusOr<std::vector<std::string>> NewestKeys(const state::ReadTxn& txn);
 
 // The index of a query for the events of a name; with an empty one, for all.
 // Only those count that are for `node`.

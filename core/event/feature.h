@@ -4,15 +4,19 @@
 
 #include "core/api/feature.h"
 #include "core/event/event.h"
+#include "core/event/retention.h"
 
 namespace konsul::event {
 
 api::Endpoints MakeEndpoints();
+api::Endpoints LiveEndpoints();
+void RunExpirer(const api::TaskContext& context);
 
 struct Feature : api::Feature {
-  using Commands = std::tuple<Event>;
+  using Commands = std::tuple<Event, Expire>;
   using Records = std::tuple<Event>;
-  static constexpr std::array kEndpoints = {&MakeEndpoints};
+  static constexpr std::array kEndpoints = {&MakeEndpoints, &LiveEndpoints};
+  static constexpr std::array kTasks = {api::Task{"event-expirer", &RunExpirer}};
 };
 
 }  // namespace konsul::event

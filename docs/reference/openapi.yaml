@@ -423,6 +423,90 @@ paths:
         - {step: 1040, name: events, target: '/v1/stream/services?service=web', status: 200, content: text/event-stream, headers: {Cache-Control: no-store}}
         - {step: 1041, name: no name, target: '/v1/stream/services?service=', status: 400}
 
+  /v1/stream/health:
+    get:
+      tags: [health]
+      operationId: streamHealth
+      summary: Stream health check status changes as server-sent events.
+      x-permission: service:read
+      parameters:
+        - {name: service, in: query, description: 'Service name; repeatable. Excludes node checks.', schema: {type: array, items: {type: string}}, example: web}
+        - {name: node, in: query, description: Node name; repeatable., schema: {type: array, items: {type: string}}, example: n1}
+        - {name: state, in: query, description: The new status; repeatable., schema: {type: array, items: {type: string, enum: [passing, warning, critical, unknown, registered, deregistered]}}, example: critical}
+        - {name: index, in: query, description: 'Resume after this index. If omitted or 0, start now.', schema: {$ref: '#/components/schemas/Unsigned'}, example: '0'}
+        - {name: Last-Event-ID, in: header, description: Equivalent to `index`; takes precedence., schema: {$ref: '#/components/schemas/Unsigned'}}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: '`change` and `progress` events until the client disconnects; docs/reference/api/stream.md.'
+          content:
+            text/event-stream:
+              schema: {type: string}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '410':
+          description: The stream cannot resume from this index.
+          content:
+            text/plain:
+              schema: {type: string}
+        '429': {$ref: '#/components/responses/Overloaded'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2000, name: events, target: /v1/stream/health, status: 200, content: text/event-stream}
+
+  /v1/stream/events:
+    get:
+      tags: [event]
+      operationId: streamEvents
+      summary: Stream new user events as server-sent events.
+      x-permission: event:read
+      parameters:
+        - {name: name, in: query, description: Event name; repeatable., schema: {type: array, items: {type: string}}, example: deploy}
+        - {name: index, in: query, description: 'Resume after this index. If omitted or 0, start now.', schema: {$ref: '#/components/schemas/Unsigned'}, example: '0'}
+        - {name: Last-Event-ID, in: header, description: Equivalent to `index`; takes precedence., schema: {$ref: '#/components/schemas/Unsigned'}}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: '`change` and `progress` events until the client disconnects; docs/reference/api/stream.md.'
+          content:
+            text/event-stream:
+              schema: {type: string}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '410':
+          description: The stream cannot resume from this index.
+          content:
+            text/plain:
+              schema: {type: string}
+        '429': {$ref: '#/components/responses/Overloaded'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2001, name: events, target: /v1/stream/events, status: 200, content: text/event-stream}
+
+  /v1/ws:
+    get:
+      tags: [agent]
+      operationId: webSocket
+      summary: 'Open a WebSocket for subscriptions to keys, services, health, events and queries.'
+      x-permission: anyone
+      responses:
+        '101':
+          description: The connection is now a WebSocket; docs/reference/api/websocket.md.
+        '403':
+          description: The Origin is not allowed.
+        '426':
+          description: The request is not a WebSocket handshake.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples:
+                no handshake: {value: /v1/ws needs a WebSocket handshake over HTTP/1.1; HTTP/2 is not supported. A proxy must pass on the Upgrade and Connection headers.}
+        '429': {$ref: '#/components/responses/Overloaded'}
+      x-tried:
+        - {step: 2002, name: no handshake, target: /v1/ws, status: 426}
+
   /v1/snapshot:
     parameters:
       - $ref: '#/components/parameters/dc'
@@ -789,6 +873,44 @@ paths:
       x-tried:
         - {step: 410, name: deploys, target: '/v1/event/list?name=deploy', status: 200}
         - {step: 411, name: others, target: '/v1/event/list?name=other', status: 200}
+
+  /v1/browse/events:
+    get:
+      tags: [event]
+      operationId: browseEvents
+      summary: 'Page through the retained user events, newest first.'
+      x-permission: event:read
+      parameters:
+        - {name: name, in: query, description: Filter by event name., schema: {type: string}, example: deploy}
+        - {name: limit, in: query, description: Events per page., schema: {type: integer, minimum: 1, maximum: 1000, default: 100}, example: 10}
+        - {name: cursor, in: query, description: '`Next` of the previous page.', schema: {type: string}, example: AAAAAAAAAAE}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: One page of events, regardless of their node, service and tag filters.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [Items, Next]
+                properties:
+                  Items: {type: array, items: {$ref: '#/components/schemas/TimedEvent'}}
+                  Next: {type: string, description: The cursor of the next page; empty after the last.}
+              examples:
+                none:
+                  value: {Items: [], Next: ''}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2003, name: none, target: '/v1/browse/events?name=other', status: 200}
 
   /v1/catalog/datacenters:
     get:

@@ -74,4 +74,19 @@ absl::Status CheckBrowser(const http::Request& request, const std::vector<std::s
       "permits one");
 }
 
+absl::Status CheckOrigin(const http::Request& request, const std::vector<std::string>& hosts) {
+  const http::Headers& headers = request.headers;
+  const auto origin = headers.Get("Origin");
+  if (!origin) return absl::OkStatus();
+  if (absl::Status status = CheckBrowser(request, hosts); !status.ok()) return status;
+  // Sandboxed frames and local files send "null".
+  if (absl::StrContains(*origin, "://") &&
+      IsFromOwnPage(headers, headers.Get("Host").value_or(""), hosts)) {
+    return absl::OkStatus();
+  }
+  return absl::PermissionDeniedError(
+      "Permission denied: cross-origin WebSocket connections are refused; -http-allowed-host "
+      "permits a host");
+}
+
 }  // namespace konsul::net_api

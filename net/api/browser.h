@@ -21,6 +21,10 @@ namespace konsul::net_api {
 // browsers may call this server, and whose pages may change things on it.
 absl::Status CheckBrowser(const http::Request& request, const std::vector<std::string>& hosts);
 
+// For a WebSocket handshake, whose responses any page could read: a request with an Origin must
+// come from a page that may also change things. PermissionDenied as above.
+absl::Status CheckOrigin(const http::Request& request, const std::vector<std::string>& hosts);
+
 }  // namespace konsul::net_api
 
 #endif  // KONSUL_NET_API_BROWSER_H_

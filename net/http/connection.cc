@@ -70,6 +70,7 @@ Connection::Outcome Connection::Run() {
 void Connection::Drain() {
   // An idle connection waits for its stream, with or without a fiber, so closing that ends it.
   if (reading_idle_ || idle_parked_) stream_->Close();
+  if (upgrade_ != nullptr) upgrade_->Drain();
 }
 
 Instant Connection::ReadDeadline() {
@@ -218,7 +219,28 @@ bool Connection::Unpark() {
   return true;
 }
 
+Connection::Next Connection::SwitchProtocols(const Response& response, Upgrade& upgrade) {
+  if (parser_.minor_version() == 0) {
+    AnswerLast(Response::Text(400, "Protocol upgrades need HTTP/1.1"));
+    return Next::kDone;
+  }
+  AppendResponse(response, {.date = server_.Date()}, writer_.pending());
+  std::string received(parser_.buffered());
+  parser_.Abandon();
+  Account();
+  if (!writer_.Flush().ok()) return Next::kDone;
+  upgrade_ = &upgrade;
+  if (server_.stopping_) upgrade.Drain();
+  upgrade.Run(*stream_, std::move(received));
+  upgrade_ = nullptr;
+  return Next::kDone;
+}
+
 Connection::Next Connection::Reply(const Response& response) {
+  if (response.status == 101) {
+    auto* upgrade = dynamic_cast<Upgrade*>(response.stream.get());
+    if (upgrade != nullptr) return SwitchProtocols(response, *upgrade);
+  }
   ResponseFraming framing;
   framing.head_request = parser_.request().method == "HEAD";
   const bool streams = response.stream != nullptr;

@@ -15,6 +15,7 @@
 #include "net/http/parser.h"
 #include "net/http/reply_writer.h"
 #include "net/http/server.h"
+#include "net/http/upgrade.h"
 
 namespace konsul::http {
 
@@ -57,6 +58,8 @@ class Connection : private BodyReader {
   // Takes in what has come for the connection while its request was parked. False: it is over.
   bool Unpark();
   Next Reply(const Response& response);
+  // Sends 101 and leaves the connection to `upgrade`.
+  Next SwitchProtocols(const Response& response, Upgrade& upgrade);
   // Goes on with a body that is made while it is sent.
   Next SendBody();
   // The reply is complete.
@@ -87,6 +90,7 @@ class Connection : private BodyReader {
   bool chunked_ = false;              // body_ goes out in chunks
   bool closes_ = false;               // the reply is the last one
   std::string piece_;
+  Upgrade* upgrade_ = nullptr;  // while it runs
 
   bool request_parked_ = false;   // the request is given to the handler again
   bool parks_when_idle_ = false;  // a request of this connection has waited

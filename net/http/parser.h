@@ -40,6 +40,8 @@ class RequestParser : public MessageParser {
   void ReleaseBody() { std::string().swap(request_.body); }
   // As far as nothing is buffered, frees what reading needs. Also after kMessage.
   void ReleaseInput() { input().Release(); }
+  // After kMessage: the bytes that followed the request.
+  absl::string_view buffered() const { return input().data(); }
   // Forgets all that has come. Nothing may be parsed any more.
   void Abandon() {
     ReleaseBody();

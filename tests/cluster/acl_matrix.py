@@ -207,6 +207,11 @@ ROWS = [
         filtered("stream", "GET /v1/stream?prefix=$x/", "$x-key"),
         filtered("streamServices", "GET /v1/stream/services", "$x-meta"),
         filtered("streamServices", "GET /v1/stream/services?service=$x-svc", "$x-meta"),
+        # test_websocket.py checks what these two streams hide.
+        filtered("streamHealth", "GET /v1/stream/health", ""),
+        filtered("streamEvents", "GET /v1/stream/events", ""),
+        filtered("browseEvents", "GET /v1/browse/events", "$x-event"),
+        Row("webSocket", "GET /v1/ws", allowed=426),
         filtered("catalogDependencies", "GET /v1/catalog/dependencies", "$x-db"),
         filtered("healthExplain", "GET /v1/health/explain/$x-svc", "$x-node"),
         filtered("discoveryPrometheus", "GET /v1/discovery/prometheus", "$x-meta"),
