@@ -21,6 +21,7 @@
 #include "core/agent/server_catalog.h"
 #include "core/api/node.h"
 #include "core/base/status.h"
+#include "core/browse/summaries.h"
 #include "core/catalog/secondary_index.h"
 #include "core/cluster/membership.h"
 #include "core/features/endpoints.h"
@@ -248,6 +249,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
   const api::TaskContext tasks{node, *server, watches, options.raft, options.reconnect_timeout};
   catalog::SecondaryIndex catalog_index(node, watches);
   node.catalog_index = &catalog_index;
+  browse::Summaries summaries(node, watches);
   agent::ServerCatalog catalog(node);
   Federation federation(node, options, watches, pool.get(), std::move(wan_ports));
   acl::Runtime security(node, RuntimeOptionsOf(env, options),

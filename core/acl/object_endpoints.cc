@@ -7,6 +7,7 @@
 #include "core/acl/endpoints.h"
 #include "core/acl/grants.h"
 #include "core/acl/import.h"
+#include "core/acl/listing.h"
 #include "core/api/execute.h"
 #include "core/api/list.h"
 #include "core/api/reply.h"
@@ -20,10 +21,6 @@ using api::Call;
 using Mode = Store::Mode;
 
 constexpr size_t kBodyBytesMax = 512 << 10;
-constexpr absl::string_view kHidden = "<hidden>";
-
-template <typename Record>
-constexpr bool kIsToken = std::is_same_v<Record, Token>;
 
 template <typename Record>
 constexpr uint64_t kRowsMax = kIsToken<Record>                     ? 1'000'000
@@ -34,28 +31,12 @@ bool Manages(const Call& call) {
   return call.caller.Allows(api::Resource::kAcl, "", api::Access::kWrite);
 }
 
-// An expired token is gone, even before the leader has deleted it.
-template <typename Record>
-bool IsLive(const Record& object, WallTime now) {
-  if constexpr (kIsToken<Record>) return object.Expiry() > now;
-  return true;
-}
-
 template <typename Record>
 absl::StatusOr<std::optional<Record>> FindLive(const Call& call, const state::ReadTxn& txn) {
   KONSUL_ASSIGN_OR_RETURN(auto object,
                           state::FindRow<Record>(txn, absl::AsciiStrToLower(call.rest)));
   if (object && !IsLive(*object, call.node.env.clock.WallNow())) object.reset();
   return object;
-}
-
-template <typename Record>
-absl::Status Present(const state::ReadTxn& txn, bool with_secret, Record& object) {
-  if constexpr (kIsToken<Record>) {
-    if (!with_secret) object.secret = std::string(kHidden);
-  }
-  if constexpr (std::is_base_of_v<Grantor, Record>) return NameLinks(txn, object);
-  return absl::OkStatus();
 }
 
 template <typename Record>
@@ -166,34 +147,6 @@ Answer Delete(Call& call) {
   return api::BoolReply(call.request, true);
 }
 
-// What a list's parameters select.
-struct Selection {
-  explicit Selection(const http::Request& request)
-      : policy(request.Query("policy").value_or("")),
-        role(request.Query("role").value_or("")),
-        method(request.Query("authmethod").value_or("")),
-        service(request.Query("servicename").value_or("")) {}
-
-  template <typename Record>
-  bool Has(const Record& object) const {
-    bool kept = true;
-    if constexpr (std::is_base_of_v<Grantor, Record>) {
-      kept = (policy.empty() || absl::c_linear_search(object.policies, Link{policy})) &&
-             (service.empty() || absl::c_any_of(object.services, [&](const auto& each) {
-                return each.name == service;
-              }));
-    }
-    if constexpr (kIsToken<Record>)
-      kept = kept && (role.empty() || absl::c_linear_search(object.roles, Link{role}));
-    if constexpr (requires { object.auth_method; }) {
-      kept = kept && (method.empty() || absl::EqualsIgnoreCase(object.auth_method, method));
-    }
-    return kept;
-  }
-
-  std::string policy, role, method, service;
-};
-
 template <typename Record>
 Answer List(Call& call) {
   if (const Selection by(call.request);
@@ -213,9 +166,7 @@ Answer List(Call& call) {
                          record::JsonWriter& json) -> absl::Status {
     KONSUL_ASSIGN_OR_RETURN(Record object, record::Decode<Record>(value));
     if (!IsLive(object, now) || !selection.Has(object)) return absl::OkStatus();
-    if constexpr (std::is_same_v<Record, Policy>) object.rules.clear();
-    if constexpr (std::is_same_v<Record, AuthMethod>) object.config.clear();
-    KONSUL_RETURN_IF_ERROR(Present(txn, manages, object));
+    KONSUL_RETURN_IF_ERROR(PresentInList(txn, manages, object));
     record::WriteJson(object, json);
     return absl::OkStatus();
   };

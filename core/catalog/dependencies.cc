@@ -38,54 +38,72 @@ void ForEachArrow(const std::vector<Dependent>& services,
 
 }  // namespace
 
+Dependencies::Builder::Named& Dependencies::Builder::Find(absl::string_view name) {
+  Named& service = all_[ServiceNameKey(name)];
+  if (service.name.empty()) service.name = std::string(name);
+  return service;
+}
+
+absl::Status Dependencies::Builder::Add(absl::string_view service, absl::string_view depends_on) {
+  for (const absl::string_view each : absl::StrSplit(depends_on, ',')) {
+    const absl::string_view need = absl::StripAsciiWhitespace(each);
+    if (need.empty()) continue;
+    Find(need);
+    count_ += Find(service).needs.insert(ServiceNameKey(need)).second;
+  }
+  if (count_ <= kMost) return absl::OkStatus();
+  return absl::OutOfRangeError(
+      absl::StrCat("Services have more than ", kMost, " dependencies on each other"));
+}
+
+absl::StatusOr<Dependencies> Dependencies::Builder::Build(
+    absl::FunctionRef<absl::Status()> pace) const {
+  Dependencies out;
+  for (const auto& [key, named] : all_) {
+    KONSUL_RETURN_IF_ERROR(pace());
+    out.places_.emplace_hint(out.places_.end(), key, out.places_.size());
+    out.services_.emplace_back().name = named.name;
+  }
+  size_t place = 0;
+  for (const auto& [key, named] : all_) {
+    KONSUL_RETURN_IF_ERROR(pace());
+    Service& service = out.services_[place];
+    for (const std::string& need : named.needs) {
+      service.needs.push_back(out.places_.at(need));
+      out.services_[service.needs.back()].needed_by.push_back(place);
+    }
+    ++place;
+  }
+  return out;
+}
+
 absl::StatusOr<Dependencies> Dependencies::Read(const state::ReadTxn& tables,
                                                 const api::Caller& caller) {
-  struct Named {
-    std::string name;
-    std::set<std::string> needs;  // in lower case, as the keys
-  };
-  std::map<std::string, Named> all;
-  size_t count = 0;
-  const auto find = [&](absl::string_view name) -> Named& {
-    Named& service = all[ServiceNameKey(name)];
-    if (service.name.empty()) service.name = std::string(name);
-    return service;
-  };
+  Builder builder;
+  absl::Status added;
   const auto add = [&](const catalog::Service& instance) {
     const auto needs = instance.meta.find(kDependsOn);
     if (needs == instance.meta.end()) return true;
     if (!caller.Sees(api::Resource::kService, instance.name) ||
         !caller.Sees(api::Resource::kNode, instance.node))
       return true;
-    for (const absl::string_view each : absl::StrSplit(needs->second, ',')) {
-      const absl::string_view need = absl::StripAsciiWhitespace(each);
-      if (need.empty()) continue;
-      find(need);
-      count += find(instance.name).needs.insert(ServiceNameKey(need)).second;
-    }
-    return count <= kMost;
+    added = builder.Add(instance.name, needs->second);
+    return added.ok();
   };
   KONSUL_RETURN_IF_ERROR(state::ScanRows<catalog::Service>(tables, "", add));
-  if (count > kMost) {
-    return absl::OutOfRangeError(
-        absl::StrCat("Services have more than ", kMost, " dependencies on each other"));
-  }
-  Dependencies out;
-  for (const auto& [key, service] : all) out.places_.emplace(key, out.places_.size());
-  out.services_.resize(all.size());
-  for (const auto& [key, named] : all) {
-    const size_t place = out.places_.at(key);
-    Service& service = out.services_[place];
-    service.name = named.name;
-    service.registered = caller.Sees(api::Resource::kService, key) &&
-                         key.size() <= state::TableStore::kMaxKeySize &&
-                         tables.Get(Table::kServiceChanges, key).has_value();
-    for (const std::string& need : named.needs) {
-      service.needs.push_back(out.places_.at(need));
-      out.services_[service.needs.back()].needed_by.push_back(place);
-    }
+  KONSUL_RETURN_IF_ERROR(added);
+  KONSUL_ASSIGN_OR_RETURN(Dependencies out, builder.Build([] { return absl::OkStatus(); }));
+  for (const auto& [key, place] : out.places_) {
+    out.services_[place].registered = caller.Sees(api::Resource::kService, key) &&
+                                      key.size() <= state::TableStore::kMaxKeySize &&
+                                      tables.Get(Table::kServiceChanges, key).has_value();
   }
   return out;
+}
+
+std::optional<size_t> Dependencies::PlaceOf(absl::string_view service) const {
+  const auto found = places_.find(ServiceNameKey(service));
+  return found == places_.end() ? std::nullopt : std::optional(found->second);
 }
 
 std::vector<Dependent> Dependencies::All() const {

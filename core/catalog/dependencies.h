@@ -5,9 +5,12 @@
 
 #include <cstddef>
 #include <map>
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "core/api/caller.h"
@@ -45,6 +48,35 @@ class Dependencies {
   // They are ordered in one turn, and nobody could read a picture of more.
   static constexpr size_t kMost = 10'000;
 
+  static constexpr size_t kNone = static_cast<size_t>(-1);
+
+  // Places in services(), ascending.
+  using Places = std::vector<size_t>;
+  struct Service {
+    std::string name;
+    bool registered = false;
+    Places needs, needed_by;
+  };
+
+  // Collects the declarations of instances.
+  class Builder {
+   public:
+    // `depends_on` is the Meta value. OutOfRange when there are more than kMost dependencies.
+    absl::Status Add(absl::string_view service, absl::string_view depends_on);
+    // Leaves `registered` false. Calls `pace` for each service, and returns its error.
+    absl::StatusOr<Dependencies> Build(absl::FunctionRef<absl::Status()> pace) const;
+
+   private:
+    struct Named {
+      std::string name;
+      std::set<std::string> needs;  // in lower case, as the keys
+    };
+    Named& Find(absl::string_view name);
+
+    std::map<std::string, Named> all_;
+    size_t count_ = 0;
+  };
+
   // Looks at every instance that the caller may read. OutOfRange when there are more than kMost
   // dependencies.
   static absl::StatusOr<Dependencies> Read(const state::ReadTxn& tables,
@@ -56,22 +88,16 @@ class Dependencies {
   // The service with all that need it, and that need these.
   std::vector<Dependent> On(absl::string_view service) const;
 
- private:
-  // Places in services_, ascending.
-  using Places = std::vector<size_t>;
-  struct Service {
-    std::string name;
-    bool registered = false;
-    Places needs, needed_by;
-  };
-
-  // What can be reached from the service along these lists, itself included.
-  Places Reach(absl::string_view service, Places Service::* along) const;
-  std::vector<Dependent> List(const Places& shown) const;
+  const std::vector<Service>& services() const { return services_; }
+  std::optional<size_t> PlaceOf(absl::string_view service) const;
   // For each service the first one of its circle, or kNone.
   Places FindCircles() const;
 
-  static constexpr size_t kNone = static_cast<size_t>(-1);
+ private:
+  // What can be reached from the service along these lists, itself included.
+  Places Reach(absl::string_view service, Places Service::* along) const;
+  std::vector<Dependent> List(const Places& shown) const;
+
   std::vector<Service> services_;
   std::map<std::string, size_t> places_;  // by name in lower case
 };

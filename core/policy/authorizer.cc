@@ -23,6 +23,11 @@ size_t Specificity(Match match, absl::string_view pattern) {
   return pattern.size() - static_cast<size_t>(stars);
 }
 
+// Wanting kDeny inverts the question: a decision is then "allowed" if access is denied (denial.h).
+bool Meets(Access rule, Access wanted) {
+  return wanted == Access::kDeny ? rule == Access::kDeny : Grants(rule, wanted);
+}
+
 std::pair<size_t, Access> Rank(const Decision& rule) {
   return {Specificity(rule.match, rule.pattern), rule.access};
 }
@@ -70,11 +75,13 @@ Authorizer::Authorizer(std::vector<Source> sources, bool default_allow)
 
 Decision Authorizer::Find(Resource resource, absl::string_view name, Access wanted,
                           bool below) const {
-  Decision best{.allowed = default_allow_ && resource != Resource::kAcl, .resource = resource};
+  const bool by_default = default_allow_ && resource != Resource::kAcl;
+  Decision best{.allowed = Meets(by_default ? Access::kWrite : Access::kDeny, wanted),
+                .resource = resource};
   for (const Source& source : sources_) {
     const auto offer = [&](Match match, const Rules::ByName::value_type& rule) {
       const Decision next{
-          Grants(rule.second, wanted), &source, resource, match, rule.first, rule.second};
+          Meets(rule.second, wanted), &source, resource, match, rule.first, rule.second};
       if (best.source == nullptr || Rank(next) > Rank(best)) best = next;
     };
     const Rules::OfResource& rules = source.rules->of(resource);
@@ -118,7 +125,7 @@ Decision Authorizer::DecidePrefix(Resource resource, absl::string_view prefix,
       const Rules::ByName& named = match == Match::kExact ? rules.exact : rules.prefix;
       for (auto rule = named.lower_bound(prefix);
            rule != named.end() && absl::StartsWith(rule->first, prefix); ++rule) {
-        if (Grants(rule->second, wanted)) continue;
+        if (Meets(rule->second, wanted)) continue;
         // Another policy may have a stronger rule for the same name.
         const Decision merged = Find(resource, rule->first, wanted, match == Match::kPrefix);
         if (!merged.allowed) return merged;
@@ -126,7 +133,7 @@ Decision Authorizer::DecidePrefix(Resource resource, absl::string_view prefix,
     }
     for (const auto& [pattern, access] : rules.glob) {
       const Decision glob{false, &source, resource, Match::kGlob, pattern, access};
-      if (!Grants(access, wanted) && (base.source == nullptr || Rank(glob) > Rank(base)) &&
+      if (!Meets(access, wanted) && (base.source == nullptr || Rank(glob) > Rank(base)) &&
           MatchGlob(pattern, prefix).some_below) {
         return glob;
       }

@@ -9,6 +9,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "core/policy/denial.h"
 #include "core/policy/rules.h"
 #include "gtest/gtest.h"
 #include "rapidcheck/gtest.h"
@@ -114,6 +115,18 @@ RC_GTEST_PROP(Authorizer, AllowsAPrefixOnlyIfEveryNameBelowIsAllowed, (bool glob
     const bool allowed = test.authorizer.DecidePrefix(Resource::kKey, prefix, test.wanted).allowed;
     // With globs it may deny more than it has to.
     if (allowed || !globs) RC_ASSERT(allowed == test.AllowsAllBelow(prefix));
+  }
+}
+
+RC_GTEST_PROP(Authorizer, DeniesAPrefixOnlyIfEveryNameBelowIsDenied, (bool globs)) {
+  const Case test(globs);
+  const std::vector<std::string> rests = Texts("abc/*", 4);
+  for (const std::string& prefix : Texts("ab/", 2)) {
+    const bool denied = DeniesPrefix(test.authorizer, Resource::kKey, prefix);
+    if (!denied && globs) continue;
+    RC_ASSERT(denied == std::ranges::none_of(rests, [&](const std::string& rest) {
+                return test.authorizer.Reads(Resource::kKey, prefix + rest);
+              }));
   }
 }
 

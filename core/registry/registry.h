@@ -3,6 +3,7 @@
 #define KONSUL_CORE_REGISTRY_REGISTRY_H_
 
 #include "core/acl/feature.h"
+#include "core/browse/feature.h"
 #include "core/catalog/feature.h"
 #include "core/event/feature.h"
 #include "core/federation/feature.h"
@@ -14,9 +15,9 @@
 
 namespace konsul::registry {
 
-using Features =
-    api::FeatureList<kv::Feature, txn::Feature, session::Feature, event::Feature, catalog::Feature,
-                     query::Feature, acl::Feature, federation::Feature, history::Feature>;
+using Features = api::FeatureList<kv::Feature, txn::Feature, session::Feature, event::Feature,
+                                  catalog::Feature, query::Feature, acl::Feature,
+                                  federation::Feature, history::Feature, browse::Feature>;
 
 }  // namespace konsul::registry
 

@@ -29,6 +29,7 @@ tags:
   - {name: event, description: User events; docs/reference/api/event.md.}
   - {name: catalog, description: Node and service catalog; docs/reference/api/catalog.md.}
   - {name: health, description: Node and service health; docs/reference/api/health.md.}
+  - {name: browse, description: Paged lists for user interfaces; docs/reference/api/browse.md.}
   - {name: coordinate, description: Network coordinates; docs/reference/api/coordinate.md.}
   - {name: query, description: Prepared queries; docs/reference/api/query.md.}
   - {name: eureka, description: Eureka-compatible API; docs/reference/api/eureka.md.}
@@ -3953,6 +3954,397 @@ paths:
       x-tried:
         - {step: 1723, name: all, target: /eureka/svips/web, status: 200, content: application/xml}
 
+  /v1/browse/summary:
+    get:
+      tags: [browse]
+      operationId: browseSummary
+      summary: 'Count services, instances and nodes by health.'
+      x-permission: service:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The readable services, instances and nodes, counted by status.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/BrowseSummary'}
+              examples:
+                browseSummary:
+                  value: {"Services":{"Total":1,"Passing":1,"Warning":0,"Critical":0},"Instances":{"Total":1,"Passing":1,"Warning":0,"Critical":0},"Nodes":{"Total":2,"Passing":2,"Warning":0,"Critical":0}}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1900, name: browseSummary, target: '/v1/browse/summary', status: 200}
+
+  /v1/browse/services:
+    get:
+      tags: [browse]
+      operationId: browseServices
+      summary: 'List services with their health, page by page.'
+      x-permission: service:read
+      parameters:
+        - {name: q, in: query, description: 'Case-insensitive substring of the name or a tag.', schema: {type: string}, example: web}
+        - &browse_status {name: status, in: query, description: 'Only this status. Repeatable.', schema: {type: string, enum: [passing, warning, critical]}, example: critical}
+        - &browse_tag {name: tag, in: query, description: 'Filter by tag (case-insensitive). If repeated, all must match.', schema: {type: string}, example: v1}
+        - &browse_name {name: name, in: query, description: 'Exact name (case-insensitive). Repeatable.', schema: {type: string}, example: web}
+        - &browse_sort {name: sort, in: query, description: '`health` puts critical before warning before passing.', schema: {type: string, enum: [health, name], default: health}, example: name}
+        - &browse_limit {name: limit, in: query, description: 'Items per page.', schema: {type: integer, minimum: 1, maximum: 1000, default: 100}, example: 10}
+        - &browse_cursor {name: cursor, in: query, description: '`Next` of the previous page.', schema: {type: string}, example: ''}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: One page of services.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object, required: [Items, Next], properties: {Items: {type: array, items: {$ref: '#/components/schemas/BrowseService'}}, Next: &browse_next {type: string, description: The cursor of the next page; empty after the last.}}}
+              examples:
+                browseServices:
+                  value: {"Items":[{"Name":"shop","Kind":"","Tags":[],"Status":"passing","Instances":1,"Passing":1,"Warning":0,"Critical":0,"Maintenance":0}],"Next":""}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1901, name: browseServices, target: '/v1/browse/services?name=shop', status: 200}
+
+  /v1/browse/instances:
+    get:
+      tags: [browse]
+      operationId: browseInstances
+      summary: 'List the instances of a service or node with their health, page by page.'
+      x-permission: service:read
+      parameters:
+        - {name: service, in: query, description: 'The service. Required without `node`.', schema: {type: string}, example: shop}
+        - {name: node, in: query, description: 'The node. Required without `service`.', schema: {type: string}, example: w2}
+        - {name: id, in: query, description: 'The ID of an instance.', schema: {type: string}, example: shop}
+        - {name: q, in: query, description: 'Case-insensitive substring of the ID, service, node, address or a tag.', schema: {type: string}, example: web}
+        - *browse_status
+        - *browse_tag
+        - $ref: '#/components/parameters/filter'
+        - *browse_sort
+        - *browse_limit
+        - *browse_cursor
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: One page of instances. It may be empty before the last page.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object, required: [Items, Next], properties: {Items: {type: array, items: {$ref: '#/components/schemas/BrowseInstance'}}, Next: *browse_next}}
+              examples:
+                browseInstances:
+                  value: {"Items":[{"Node":{"ID":"","Node":"w2","Address":"10.0.0.8","Datacenter":"dc1","TaggedAddresses":null,"Meta":null,"CreateIndex":27,"ModifyIndex":27},"Service":{"ID":"shop","Service":"shop","Tags":[],"Address":"","Meta":{"depends-on":"db"},"Port":0,"Weights":{"Passing":1,"Warning":1},"EnableTagOverride":false,"Proxy":{"Mode":"","MeshGateway":{},"Expose":{}},"Connect":{},"CreateIndex":27,"ModifyIndex":27},"Checks":[],"Status":"passing","Maintenance":false}],"Next":""}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1902, name: browseInstances, target: '/v1/browse/instances?service=shop', status: 200}
+
+  /v1/browse/nodes:
+    get:
+      tags: [browse]
+      operationId: browseNodes
+      summary: 'List nodes with their health, page by page.'
+      x-permission: node:read
+      parameters:
+        - {name: q, in: query, description: 'Case-insensitive substring of the name, address or a metadata value.', schema: {type: string}, example: web}
+        - *browse_status
+        - *browse_name
+        - $ref: '#/components/parameters/node_meta'
+        - *browse_sort
+        - *browse_limit
+        - *browse_cursor
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: One page of nodes. It may be empty before the last page.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object, required: [Items, Next], properties: {Items: {type: array, items: {$ref: '#/components/schemas/BrowseNode'}}, Next: *browse_next}}
+              examples:
+                browseNodes:
+                  value: {"Items":[{"Node":"w2","ID":"","Address":"10.0.0.8","Meta":{},"Status":"passing","Maintenance":false,"Agent":false,"Services":1,"Checks":[]}],"Next":""}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1903, name: browseNodes, target: '/v1/browse/nodes?name=w2', status: 200}
+
+  /v1/browse/dependencies:
+    get:
+      tags: [browse]
+      operationId: browseDependencies
+      summary: 'Read part of the service dependency graph, with health and impact.'
+      x-permission: service:read
+      parameters:
+        - {name: service, in: query, description: 'Only this service, its dependencies and its dependents.', schema: {type: string}, example: shop}
+        - {name: depth, in: query, description: 'With `service`, the most edges between it and another service.', schema: {type: integer, minimum: 0}, example: 2}
+        - {name: limit, in: query, description: 'The most services to return.', schema: {type: integer, minimum: 1, maximum: 1000, default: 100}, example: 10}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The nearest services first, or without `service` the failing ones.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/BrowseGraph'}
+              examples:
+                browseDependencies:
+                  value: {"Services":[{"Name":"db","Status":"","Impacted":false},{"Name":"shop","Status":"passing","Impacted":true}],"Edges":[{"From":"shop","To":"db","Cycle":false}],"Impacted":1,"Truncated":false}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1904, name: browseDependencies, target: '/v1/browse/dependencies?service=db', status: 200}
+
+  /v1/browse/kv:
+    get:
+      tags: [browse]
+      operationId: browseKv
+      summary: 'List the keys and folders of one level, page by page.'
+      x-permission: key:read
+      parameters:
+        - {name: prefix, in: query, description: 'The folder, with its trailing slash.', schema: {type: string}, example: app/}
+        - *browse_limit
+        - *browse_cursor
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: One page of keys and folders.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object, required: [Items, Next], properties: {Items: {type: array, items: {$ref: '#/components/schemas/BrowseKey'}}, Next: *browse_next}}
+              examples:
+                browseKv:
+                  value: {"Items":[],"Next":""}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1905, name: browseKv, target: '/v1/browse/kv?prefix=app/', status: 200}
+
+  /v1/browse/kv-usage:
+    get:
+      tags: [browse]
+      operationId: browseKvUsage
+      summary: 'Count the keys, bytes and locks below a prefix.'
+      x-permission: key:read
+      parameters:
+        - {name: prefix, in: query, description: 'As for a recursive delete.', schema: {type: string}, example: app/}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The totals of the readable keys.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/BrowseKvUsage'}
+              examples:
+                browseKvUsage:
+                  value: {"Keys":0,"Bytes":0,"Locked":0}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1906, name: browseKvUsage, target: '/v1/browse/kv-usage?prefix=app/', status: 200}
+
+  /v1/browse/sessions:
+    get:
+      tags: [browse]
+      operationId: browseSessions
+      summary: 'List sessions with their number of locks, page by page.'
+      x-permission: session:read
+      parameters:
+        - {name: node, in: query, description: 'Only sessions of this node.', schema: {type: string}, example: n1}
+        - {name: q, in: query, description: 'Case-insensitive substring of the ID, name or node.', schema: {type: string}, example: web}
+        - *browse_limit
+        - *browse_cursor
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: One page of sessions, by ID. It may be empty before the last page.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object, required: [Items, Next], properties: {Items: {type: array, items: {$ref: '#/components/schemas/BrowseSession'}}, Next: *browse_next}}
+              examples:
+                browseSessions:
+                  value: {"Items":[],"Next":""}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1907, name: browseSessions, target: '/v1/browse/sessions?node=w2', status: 200}
+
+  /v1/browse/locks:
+    get:
+      tags: [browse]
+      operationId: browseLocks
+      summary: 'List locked keys, page by page.'
+      x-permission: key:read
+      parameters:
+        - {name: session, in: query, description: 'Only keys held by this session.', schema: {type: string}, example: 912fba0b-dc0d-41ee-9fcf-9a39c997f0ad}
+        - *browse_limit
+        - *browse_cursor
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: One page of locks, by session.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object, required: [Items, Next], properties: {Items: {type: array, items: {$ref: '#/components/schemas/BrowseLock'}}, Next: *browse_next}}
+              examples:
+                browseLocks:
+                  value: {"Items":[],"Next":""}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 1908, name: browseLocks, target: '/v1/browse/locks', status: 200}
+
+  /v1/browse/tokens:
+    get:
+      tags: [browse]
+      operationId: browseTokens
+      summary: 'List ACL tokens without their secrets, page by page.'
+      x-permission: acl:read
+      parameters:
+        - {name: q, in: query, description: 'Case-insensitive substring of the accessor ID, description, or name of a policy, role or identity.', schema: {type: string}, example: web}
+        - &browse_policy {name: policy, in: query, description: 'Only those linked to the policy with this ID.', schema: {type: string}, example: ''}
+        - {name: role, in: query, description: 'Only those linked to the role with this ID.', schema: {type: string}, example: ''}
+        - *browse_limit
+        - *browse_cursor
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: One page of tokens, by accessor ID. It may be empty before the last page.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object, required: [Items, Next], properties: {Items: {type: array, items: {$ref: '#/components/schemas/AclToken'}}, Next: *browse_next}}
+        default: {$ref: '#/components/responses/AclError'}
+      x-untried: net/api/browse_test.cc
+
+  /v1/browse/policies:
+    get:
+      tags: [browse]
+      operationId: browsePolicies
+      summary: 'List ACL policies without their rules, page by page.'
+      x-permission: acl:read
+      parameters:
+        - {name: q, in: query, description: 'Case-insensitive substring of the ID, name or description.', schema: {type: string}, example: web}
+        - *browse_limit
+        - *browse_cursor
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: One page of policies, by name. It may be empty before the last page.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object, required: [Items, Next], properties: {Items: {type: array, items: {$ref: '#/components/schemas/AclPolicy'}}, Next: *browse_next}}
+        default: {$ref: '#/components/responses/AclError'}
+      x-untried: net/api/browse_test.cc
+
+  /v1/browse/roles:
+    get:
+      tags: [browse]
+      operationId: browseRoles
+      summary: 'List ACL roles, page by page.'
+      x-permission: acl:read
+      parameters:
+        - {name: q, in: query, description: 'Case-insensitive substring of the ID, name, description, or name of a policy or identity.', schema: {type: string}, example: web}
+        - *browse_policy
+        - *browse_limit
+        - *browse_cursor
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: One page of roles, by name. It may be empty before the last page.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object, required: [Items, Next], properties: {Items: {type: array, items: {$ref: '#/components/schemas/AclRole'}}, Next: *browse_next}}
+        default: {$ref: '#/components/responses/AclError'}
+      x-untried: net/api/browse_test.cc
+
   /v1/acl/bootstrap:
     put:
       tags: [acl]
@@ -5294,6 +5686,87 @@ components:
         UpgradeVersionTag: {type: string}
         CreateIndex: {type: integer}
         ModifyIndex: {type: integer}
+    BrowseGraph:
+      type: object
+      properties:
+        Services: {type: array, items: {type: object, properties: {Name: {type: string}, Status: {type: string}, Impacted: {type: boolean}}}}
+        Edges: {type: array, items: {type: object, properties: {From: {type: string}, To: {type: string}, Cycle: {type: boolean}}}}
+        Impacted: {type: integer, description: Includes omitted services.}
+        Truncated: {type: boolean}
+    BrowseInstance:
+      type: object
+      properties:
+        Node: {type: object, properties: {ID: {type: string}, Node: {type: string}, Address: {type: string}, Datacenter: {type: string}, TaggedAddresses: {type: [object, 'null'], additionalProperties: {type: string}}, Meta: {type: [object, 'null'], additionalProperties: {type: string}}, CreateIndex: {type: integer}, ModifyIndex: {type: integer}}}
+        Service: {type: object, properties: {Kind: {type: string}, ID: {type: string}, Service: {type: string}, Tags: {type: array, items: {type: string}}, Address: {type: string}, TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}}, Meta: {type: object, additionalProperties: {type: string}}, Port: {type: integer}, SocketPath: {type: string}, Weights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}, EnableTagOverride: {type: boolean}, Proxy: {type: object, additionalProperties: {}}, Connect: {type: object, properties: {Native: {type: boolean}}}, Locality: {type: object, additionalProperties: {}}, CreateIndex: {type: integer}, ModifyIndex: {type: integer}}}
+        Checks: {type: array, items: {type: object, properties: {Node: {type: string}, CheckID: {type: string}, Name: {type: string}, Status: {type: string}, Notes: {type: string}, Output: {type: string}, ServiceID: {type: string}, ServiceName: {type: string}, ServiceTags: {type: array, items: {type: string}}, Type: {type: string}, Interval: {type: string}, Timeout: {type: string}, ExposedPort: {type: integer}, Definition: {type: object, additionalProperties: {}}, CreateIndex: {type: integer}, ModifyIndex: {type: integer}}}}
+        Status: {type: string}
+        Maintenance: {type: boolean}
+    BrowseKey:
+      type: object
+      properties:
+        Key: {type: string}
+        Folder: {type: boolean, description: 'If true, the other fields are empty.'}
+        Size: {type: integer, description: Bytes of the value.}
+        Flags: {type: integer}
+        ModifyIndex: {type: integer}
+        Session: {type: string, description: 'The lock holder, or empty.'}
+    BrowseKvUsage:
+      type: object
+      properties:
+        Keys: {type: integer}
+        Bytes: {type: integer, description: Of the values.}
+        Locked: {type: integer, description: Keys with a lock.}
+    BrowseLock:
+      type: object
+      properties:
+        Key: {type: string}
+        Session: {type: string}
+        LockIndex: {type: integer}
+    BrowseNode:
+      type: object
+      properties:
+        Node: {type: string}
+        ID: {type: string}
+        Address: {type: string}
+        Meta: {type: object, additionalProperties: {type: string}}
+        Status: {type: string, description: That of the worst node-level check.}
+        Maintenance: {type: boolean}
+        Agent: {type: boolean, description: Whether it has a serfHealth check.}
+        Services: {type: integer, description: Readable instances on the node.}
+        Checks: {type: array, items: {type: object, properties: {Node: {type: string}, CheckID: {type: string}, Name: {type: string}, Status: {type: string}, Notes: {type: string}, Output: {type: string}, ServiceID: {type: string}, ServiceName: {type: string}, ServiceTags: {type: array, items: {type: string}}, Type: {type: string}, Interval: {type: string}, Timeout: {type: string}, ExposedPort: {type: integer}, Definition: {type: object, additionalProperties: {}}, CreateIndex: {type: integer}, ModifyIndex: {type: integer}}}, description: Node-level checks.}
+    BrowseService:
+      type: object
+      properties:
+        Name: {type: string}
+        Kind: {type: string}
+        Tags: {type: array, items: {type: string}, description: The first 16 in sorted order.}
+        Status: {type: string, description: That of the worst instance.}
+        Instances: {type: integer}
+        Passing: {type: integer}
+        Warning: {type: integer}
+        Critical: {type: integer}
+        Maintenance: {type: integer, description: Instances in maintenance; also counted as critical.}
+    BrowseSession:
+      type: object
+      properties:
+        ID: {type: string}
+        Name: {type: string}
+        Node: {type: string}
+        LockDelay: {type: integer, description: Nanoseconds.}
+        Behavior: {type: string}
+        TTL: {type: string}
+        NodeChecks: {type: array, items: {type: string}}
+        ServiceChecks: {type: [array, 'null'], items: {type: object, properties: {ID: {type: string}, Namespace: {type: string}}}}
+        Checks: {type: array, items: {type: string}, description: Missing when empty.}
+        CreateIndex: {type: integer}
+        ModifyIndex: {type: integer}
+        Locks: {type: integer, description: Readable keys that it holds.}
+    BrowseSummary:
+      type: object
+      properties:
+        Services: {type: object, properties: {Total: {type: integer}, Passing: {type: integer}, Warning: {type: integer}, Critical: {type: integer}}}
+        Instances: {type: object, properties: {Total: {type: integer}, Passing: {type: integer}, Warning: {type: integer}, Critical: {type: integer}}}
+        Nodes: {type: object, properties: {Total: {type: integer}, Passing: {type: integer}, Warning: {type: integer}, Critical: {type: integer}}}
     Check:
       type: object
       properties:
@@ -5526,4 +5999,16 @@ components:
         Checks: {type: array, items: {type: string}, description: Missing when empty.}
         CreateIndex: {type: integer}
         ModifyIndex: {type: integer}
+    TimedEvent:
+      type: object
+      properties:
+        ID: {type: string}
+        Name: {type: string}
+        Payload: {type: [string, 'null'], contentEncoding: base64}
+        NodeFilter: {type: string}
+        ServiceFilter: {type: string}
+        TagFilter: {type: string}
+        Version: {type: integer}
+        LTime: {type: integer}
+        Time: {type: string, description: RFC 3339; empty below feature level 4.}
     # End of the records.

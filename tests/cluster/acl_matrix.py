@@ -213,6 +213,19 @@ ROWS = [
         filtered("browseEvents", "GET /v1/browse/events", "$x-event"),
         Row("webSocket", "GET /v1/ws", allowed=426),
         filtered("catalogDependencies", "GET /v1/catalog/dependencies", "$x-db"),
+        Row("browseSummary", "GET /v1/browse/summary", denied=200),
+        filtered("browseServices", "GET /v1/browse/services", "$x-tag"),
+        filtered("browseInstances", "GET /v1/browse/instances?service=$x-svc", "$x-output"),
+        filtered("browseInstances", "GET /v1/browse/instances?node=$x-node", "$x-output"),
+        filtered("browseNodes", "GET /v1/browse/nodes", "$x-meta"),
+        filtered("browseDependencies", "GET /v1/browse/dependencies", "$x-db"),
+        filtered("browseKv", "GET /v1/browse/kv", '"$x/"'),
+        filtered("browseKvUsage", "GET /v1/browse/kv-usage?prefix=$x/$x-key", '"Keys":1'),
+        filtered("browseSessions", "GET /v1/browse/sessions", "$x-session"),
+        filtered("browseLocks", "GET /v1/browse/locks", "$x-held"),
+        Row("browseTokens", "GET /v1/browse/tokens", "hush-acl"),
+        Row("browsePolicies", "GET /v1/browse/policies", "hush-acl"),
+        Row("browseRoles", "GET /v1/browse/roles", "hush-acl"),
         filtered("healthExplain", "GET /v1/health/explain/$x-svc", "$x-node"),
         filtered("discoveryPrometheus", "GET /v1/discovery/prometheus", "$x-meta"),
         Row("agentCheckResults", "GET /v1/agent/check/results/service:$x-local"),
@@ -377,6 +390,8 @@ class Fixture:
                 "Name": f"{x}-session", "Node": f"{x}-node", "Checks": [], "TTL": "1h"})["ID"],
             "query": root.call("POST", "/v1/query", {
                 "Name": f"{x}-query", "Service": {"Service": f"{x}-svc"}})["ID"]}
+        if not is_consul:
+            root.put(f"/v1/kv/{x}-held?acquire={self.ids[x]['session']}")
 
     def expand(self, text, variant):
         return string.Template(text).substitute(self.names, x=variant, **self.ids[variant])

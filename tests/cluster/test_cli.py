@@ -117,6 +117,9 @@ class Konsulctl(ClusterTest):
         self.assertIn("More than 1000 keys", self.ctl("kv", "search", "x", "pages/", code=1))
         found = self.ctl("kv", "search", "-format=json", "-limit=1001", "x", "pages/")
         self.assertEqual(len({match["Key"] for match in json.loads(found)}), 1001)
+        self.assertEqual(self.ctl("kv", "search", "-limit=100000", "x", "pages/").count("\n"), 1001)
+        for limit in (0, 100_001):
+            self.assertIn("from 1 to 100000", self.ctl("kv", "search", f"-limit={limit}", "x", code=1))
 
     def test_keys_with_every_kind_of_character(self):
         for key in ("?q=1&r", "100%", "ü/ß", "a+b", "a//b", "#x"):

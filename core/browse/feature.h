@@ -1,0 +1,28 @@
+// The descriptor of /v1/browse: paged, ACL-filtered reads for user interfaces
+// (docs/reference/api/browse.md). It has no commands and no tables.
+#ifndef KONSUL_CORE_BROWSE_FEATURE_H_
+#define KONSUL_CORE_BROWSE_FEATURE_H_
+
+#include <array>
+
+#include "core/api/endpoint.h"
+#include "core/api/feature.h"
+
+namespace konsul::browse {
+
+api::Endpoints ServiceEndpoints();
+api::Endpoints InstanceEndpoints();
+api::Endpoints DependencyEndpoints();
+api::Endpoints KvEndpoints();
+api::Endpoints SessionEndpoints();
+api::Endpoints AclEndpoints();
+
+struct Feature : api::Feature {
+  static constexpr std::array kEndpoints = {&ServiceEndpoints,    &InstanceEndpoints,
+                                            &DependencyEndpoints, &KvEndpoints,
+                                            &SessionEndpoints,    &AclEndpoints};
+};
+
+}  // namespace konsul::browse
+
+#endif  // KONSUL_CORE_BROWSE_FEATURE_H_

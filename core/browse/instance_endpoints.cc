@@ -1,0 +1,195 @@
+// GET /v1/browse/instances and /v1/browse/nodes (docs/reference/api/browse.md). The model orders
+// the rows; their contents come from the tables, after the model is released.
+#include <cstdint>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/algorithm/container.h"
+#include "absl/strings/match.h"
+#include "core/api/filtering.h"
+#include "core/base/status.h"
+#include "core/browse/feature.h"
+#include "core/browse/paging.h"
+#include "core/browse/view.h"
+#include "core/catalog/instances.h"
+#include "core/catalog/reader.h"
+#include "core/record/json_impl.h"
+#include "core/state/keys.h"
+#include "core/state/rows.h"
+
+namespace konsul::browse {
+namespace {
+
+using record::Field;
+using record::kNotStored;
+using state::Table;
+
+struct InstanceItem : catalog::Instance {
+  std::string status;
+  bool maintenance = false;
+
+  static constexpr auto Fields() {
+    return catalog::Instance::Fields()([](auto... inherited) {
+      return record::List(inherited..., Field("Status", &InstanceItem::status, kNotStored),
+                          Field("Maintenance", &InstanceItem::maintenance, kNotStored));
+    });
+  }
+};
+
+struct NodeItem : catalog::Node {
+  std::string status;
+  bool maintenance = false, agent = false;
+  uint64_t services = 0;
+  std::vector<catalog::Check> checks;
+
+  static constexpr auto Fields() {
+    return record::List(
+        Field("Node", &Node::name, kNotStored), Field("ID", &Node::id, kNotStored),
+        Field("Address", &Node::address, kNotStored),
+        Field("Meta", &Node::meta, kNotStored).WhenEmpty(record::Empty::kShown),
+        Field("Status", &NodeItem::status, kNotStored).About("That of the worst node-level check."),
+        Field("Maintenance", &NodeItem::maintenance, kNotStored),
+        Field("Agent", &NodeItem::agent, kNotStored).About("Whether it has a serfHealth check."),
+        Field("Services", &NodeItem::services, kNotStored).About("Readable instances on the node."),
+        Field("Checks", &NodeItem::checks, kNotStored).About("Node-level checks."));
+  }
+};
+
+absl::StatusOr<Index> WatchNode(const state::ReadTxn& txn, state::WatchSet& watches,
+                                absl::string_view node) {
+  return catalog::WatchTables(txn, watches, {Table::kNodes, Table::kServices, Table::kChecks},
+                              state::NodeKey(node));
+}
+
+template <typename Record>
+absl::StatusOr<Record> GetRow(const state::ReadTxn& txn, absl::string_view key) {
+  KONSUL_ASSIGN_OR_RETURN(auto row, state::FindRow<Record>(txn, key));
+  if (!row) return absl::InternalError("the browse cache has a row that the catalog lacks");
+  return *std::move(row);
+}
+
+api::Answer ListInstances(api::Call& call) {
+  const http::Request& request = call.request;
+  const absl::string_view name = request.Query("service").value_or("");
+  const absl::string_view node_name = request.Query("node").value_or("");
+  const absl::string_view id = request.Query("id").value_or("");
+  if (name.empty() && node_name.empty()) {
+    return absl::InvalidArgumentError("Missing service or node: give at least one of them");
+  }
+  KONSUL_ASSIGN_OR_RETURN(Selection selection, Selection::Parse(request));
+  KONSUL_ASSIGN_OR_RETURN(const Search search, Search::Parse(request));
+  KONSUL_ASSIGN_OR_RETURN(const auto filter, api::RecordFilter::Make<catalog::Instance>(request));
+  catalog::Wanted wanted;
+  KONSUL_ASSIGN_OR_RETURN(wanted.tags, ParseTags(request));
+  if (!search.empty() || !wanted.tags.empty() || !request.Query("filter").value_or("").empty()) {
+    selection.ExpectMisses();
+  }
+  View view(call);
+  KONSUL_RETURN_IF_ERROR(view.Open([&](const state::ReadTxn& txn, state::WatchSet& watches) {
+    return name.empty() ? WatchNode(txn, watches, node_name)
+                        : catalog::WatchHealth(txn, watches, name);
+  }));
+  KONSUL_RETURN_IF_ERROR(view.Instances(name, node_name, [&](absl::string_view key, Health health) {
+    if (id.empty() || absl::EqualsIgnoreCase(key.substr(NodeOf(key).size() + 1), id)) {
+      selection.Offer(key, health);
+    }
+  }));
+  view.Release();
+  const api::FrozenTables& tables = view.tables();
+  const auto write = [&](const Selection::Row& row, PageWriter& writer) -> absl::Status {
+    KONSUL_ASSIGN_OR_RETURN(auto service, GetRow<catalog::Service>(tables, row.key));
+    KONSUL_ASSIGN_OR_RETURN(auto node, GetRow<catalog::Node>(tables, NodeOf(row.key)));
+    const bool found = search.In(service.id) || search.In(service.name) || search.In(node.name) ||
+                       search.In(service.address.empty() ? node.address : service.address) ||
+                       search.InAny(service.tags);
+    if (!found) return absl::OkStatus();
+    KONSUL_ASSIGN_OR_RETURN(auto instance,
+                            wanted.Pick(tables, std::move(node), std::move(service)));
+    if (!instance) return absl::OkStatus();
+    KONSUL_ASSIGN_OR_RETURN(const bool kept, filter.Keeps(tables, *instance));
+    if (!kept) return absl::OkStatus();
+    return writer.Add(
+        InstanceItem{*std::move(instance), NameOf(row.health.status), row.health.maintenance});
+  };
+  return selection.Reply(call, tables, write);
+}
+
+absl::StatusOr<uint64_t> CountInstances(const api::Caller& caller, const state::ReadTxn& txn,
+                                        absl::string_view node) {
+  uint64_t count = 0;
+  absl::Status status;
+  txn.ScanPrefix(Table::kServices, state::NodePrefix(node), [&](auto, absl::string_view row) {
+    if (caller.filter() == nullptr) {
+      ++count;
+      return true;
+    }
+    const auto service = record::Decode<catalog::Service>(row);
+    status = service.status();
+    count += service.ok() && caller.Sees(api::Resource::kService, service->name);
+    return service.ok();
+  });
+  KONSUL_RETURN_IF_ERROR(status);
+  return count;
+}
+
+api::Answer ListNodes(api::Call& call) {
+  KONSUL_ASSIGN_OR_RETURN(Selection selection, Selection::Parse(call.request));
+  KONSUL_ASSIGN_OR_RETURN(const Search search, Search::Parse(call.request));
+  const record::Texts meta = api::ParseNodeMeta(call.request);
+  if (!search.empty() || !meta.empty()) selection.ExpectMisses();
+  std::set<std::string, std::less<>> names;
+  for (const absl::string_view name : call.request.QueryAll("name")) {
+    if (!name.empty()) names.insert(state::NodeKey(name));
+  }
+  View view(call);
+  KONSUL_RETURN_IF_ERROR(view.Open([&](const state::ReadTxn& txn, state::WatchSet& watches) {
+    return names.size() == 1 ? WatchNode(txn, watches, *names.begin()) : WatchCatalog(txn, watches);
+  }));
+  KONSUL_RETURN_IF_ERROR(view.Nodes([&](absl::string_view key, Health health) {
+    if (names.empty() || names.contains(key)) selection.Offer(key, health);
+  }));
+  view.Release();
+  const api::FrozenTables& tables = view.tables();
+  const auto write = [&](const Selection::Row& row, PageWriter& writer) -> absl::Status {
+    KONSUL_ASSIGN_OR_RETURN(auto node, GetRow<catalog::Node>(tables, row.key));
+    const bool found =
+        search.In(node.name) || search.In(node.address) ||
+        absl::c_any_of(node.meta, [&](auto& pair) { return search.In(pair.second); });
+    if (!found || !catalog::HasMeta(node, meta)) return absl::OkStatus();
+    NodeItem item{std::move(node), NameOf(row.health.status), row.health.maintenance};
+    KONSUL_ASSIGN_OR_RETURN(item.checks, catalog::ListChecks(tables, row.key, ""));
+    item.agent =
+        absl::c_any_of(item.checks, [](auto& check) { return check.id == state::kAliveCheck; });
+    KONSUL_ASSIGN_OR_RETURN(item.services, CountInstances(call.caller, tables, row.key));
+    return writer.Add(item);
+  };
+  return selection.Reply(call, tables, write);
+}
+
+}  // namespace
+
+api::Endpoints InstanceEndpoints() {
+  return {{.method = "GET",
+           .path = "/v1/browse/instances",
+           .name = "browseInstances",
+           .about = "List the instances of a service or node with their health, page by page.",
+           .needs = api::kServiceRead.Rows(api::Resource::kNode),
+           .handler = &ListInstances,
+           .reads = api::Reads::kBlocking,
+           .parameters = {"service", "node", "id", "q", "status", "tag", "filter", "sort", "limit",
+                          "cursor"},
+           .records = {{"BrowseInstance", &record::Describe<InstanceItem>}}},
+          {.method = "GET",
+           .path = "/v1/browse/nodes",
+           .name = "browseNodes",
+           .about = "List nodes with their health, page by page.",
+           .needs = api::kNodeRead.Rows(api::Resource::kService),
+           .handler = &ListNodes,
+           .reads = api::Reads::kBlocking,
+           .parameters = {"q", "status", "name", "node-meta", "sort", "limit", "cursor"},
+           .records = {{"BrowseNode", &record::Describe<NodeItem>}}}};
+}
+
+}  // namespace konsul::browse

@@ -1,0 +1,204 @@
+#include "core/browse/model.h"
+
+#include <set>
+#include <utility>
+
+#include "absl/functional/function_ref.h"
+#include "absl/status/statusor.h"
+#include "core/base/status.h"
+#include "core/catalog/dependencies.h"
+#include "core/catalog/instances.h"
+#include "core/catalog/reader.h"
+#include "core/record/codec_impl.h"
+#include "core/state/keys.h"
+#include "core/state/rows.h"
+
+namespace konsul::browse {
+namespace {
+
+using api::FrozenTables;
+using record::Hidden;
+using state::Table;
+
+// The fields of catalog::Service and catalog::Check that the model needs, by their stored slots.
+struct ServiceRow {
+  absl::string_view name, kind;
+  std::vector<std::string> tags;
+  record::Texts meta;
+
+  static constexpr auto Fields() {
+    return record::List(Hidden(&ServiceRow::name, 2), Hidden(&ServiceRow::tags, 3),
+                        Hidden(&ServiceRow::meta, 6), Hidden(&ServiceRow::kind, 13));
+  }
+};
+struct CheckRow {
+  absl::string_view id, status, service_id;
+
+  static constexpr Table kTable = Table::kChecks;
+  static constexpr auto Fields() {
+    return record::List(Hidden(&CheckRow::id, 1), Hidden(&CheckRow::status, 3),
+                        Hidden(&CheckRow::service_id, 9));
+  }
+};
+
+Health HealthOf(absl::string_view check, absl::string_view status) {
+  if (catalog::IsMaintenance(check)) return {Status::kCritical, true};
+  return {status == catalog::kCritical  ? Status::kCritical
+          : status == catalog::kWarning ? Status::kWarning
+                                        : Status::kPassing};
+}
+
+// Of the instance's own checks, or with an empty id of the node's.
+absl::StatusOr<Health> ReadHealth(const FrozenTables& tables, absl::string_view node,
+                                  absl::string_view id) {
+  KONSUL_ASSIGN_OR_RETURN(const auto checks, catalog::ListChecks(tables, node, id));
+  Health health;
+  for (const catalog::Check& check : checks) health = health.With(HealthOf(check.id, check.status));
+  return health;
+}
+
+absl::Status ScanAll(const FrozenTables& tables, Table table,
+                     absl::FunctionRef<absl::Status(absl::string_view, absl::string_view)> visit) {
+  absl::Status status;
+  tables.Scan(table, "", [&](absl::string_view key, absl::string_view value) {
+    status = visit(key, value);
+    return status.ok();
+  });
+  return status.ok() ? tables.status() : status;
+}
+
+}  // namespace
+
+absl::Status Model::Clear(const FrozenTables& tables) {
+  while (!instances.empty()) {
+    KONSUL_RETURN_IF_ERROR(tables.Work(api::LongReads::kRowBytes));
+    Remove(instances.begin());
+  }
+  while (!nodes.empty()) {
+    KONSUL_RETURN_IF_ERROR(tables.Work(kEntryWork));
+    nodes.erase(nodes.begin());
+  }
+  return absl::OkStatus();
+}
+
+absl::Status Model::Load(const FrozenTables& tables) {
+  KONSUL_RETURN_IF_ERROR(Clear(tables));
+  KONSUL_RETURN_IF_ERROR(ScanAll(tables, Table::kNodes, [&](absl::string_view key, auto) {
+    nodes.emplace_hint(nodes.end(), key, Node());
+    return absl::OkStatus();
+  }));
+  KONSUL_RETURN_IF_ERROR(ScanAll(tables, Table::kServices,
+                                 [&](auto key, auto row) { return Add(key, row, Health()); }));
+  return ScanAll(tables, Table::kChecks, [&](auto key, auto row) -> absl::Status {
+    KONSUL_ASSIGN_OR_RETURN(const CheckRow check, record::Decode<CheckRow>(row));
+    const Health health = HealthOf(check.id, check.status);
+    if (health.status == Status::kPassing) return absl::OkStatus();
+    if (check.service_id.empty()) {
+      const auto node = nodes.find(NodeOf(key));
+      if (node != nodes.end()) node->second.health = node->second.health.With(health);
+    } else {
+      const auto instance = instances.find(state::ServiceKey(NodeOf(key), check.service_id));
+      if (instance != instances.end()) instance->second.own = instance->second.own.With(health);
+    }
+    return absl::OkStatus();
+  });
+}
+
+absl::Status Model::Update(const FrozenTables& tables, const std::vector<Change>& changes) {
+  // Keys of instances. An empty id stands for the node, which thus precedes its instances.
+  std::set<std::string> outdated;
+  for (const auto& [table, key] : changes) {
+    KONSUL_RETURN_IF_ERROR(tables.Work(api::LongReads::kRowBytes));
+    if (table == Table::kNodes) outdated.insert(state::NodePrefix(key));
+    if (table == Table::kServices) outdated.insert(key);
+    // This names the previous owner of a check that was removed or has moved.
+    if (table == Table::kServiceChecks) outdated.insert(key.substr(0, key.rfind('\0')));
+    if (table == Table::kChecks) {
+      KONSUL_ASSIGN_OR_RETURN(const auto check, state::FindRow<CheckRow>(tables, key));
+      if (check) outdated.insert(state::ServiceKey(NodeOf(key), check->service_id));
+    }
+  }
+  for (; !outdated.empty(); outdated.erase(outdated.begin())) {
+    const std::string& key = *outdated.begin();
+    KONSUL_RETURN_IF_ERROR(key.back() == '\0' ? UpdateNode(tables, NodeOf(key))
+                                              : UpdateInstance(tables, key));
+  }
+  return tables.status();
+}
+
+absl::Status Model::UpdateNode(const FrozenTables& tables, absl::string_view key) {
+  const bool exists = tables.Get(Table::kNodes, key).has_value();
+  KONSUL_ASSIGN_OR_RETURN(const Health health, ReadHealth(tables, key, ""));
+  const auto node = nodes.try_emplace(std::string(key)).first;
+  const Health before = std::exchange(node->second.health, health);
+  if (exists && before.status == health.status && before.maintenance == health.maintenance) {
+    return absl::OkStatus();
+  }
+  auto next = instances.lower_bound(state::NodePrefix(key));
+  while (next != instances.end() && next->second.node == &node->second) {
+    KONSUL_RETURN_IF_ERROR(tables.Work(api::LongReads::kRowBytes));
+    const auto instance = next++;
+    instance->second.service->second.all.reset();
+    if (!exists) Remove(instance);
+  }
+  if (!exists) nodes.erase(node);
+  return absl::OkStatus();
+}
+
+absl::Status Model::UpdateInstance(const FrozenTables& tables, absl::string_view key) {
+  if (const auto before = instances.find(key); before != instances.end()) Remove(before);
+  const absl::string_view node = NodeOf(key);
+  KONSUL_ASSIGN_OR_RETURN(const Health own, ReadHealth(tables, node, key.substr(node.size() + 1)));
+  const auto row = tables.Get(Table::kServices, key);
+  return row ? Add(key, *row, own) : tables.status();
+}
+
+absl::Status Model::Add(absl::string_view key, absl::string_view bytes, Health own) {
+  KONSUL_ASSIGN_OR_RETURN(ServiceRow row, record::Decode<ServiceRow>(bytes));
+  const auto node = nodes.find(NodeOf(key));
+  if (node == nodes.end()) return absl::DataLossError("the node of a service is missing");
+  Labels labels{std::string(row.name), std::string(row.kind), {}, std::move(row.tags)};
+  if (const auto found = row.meta.find(catalog::kDependsOn); found != row.meta.end()) {
+    labels.depends_on = std::move(found->second);
+  }
+  const auto entry = services.try_emplace(state::ServiceNameKey(row.name)).first;
+  Service& service = entry->second;
+  const auto shared = service.labels.try_emplace(std::move(labels)).first;
+  ++shared->second.instances;
+  const auto instance =
+      instances.emplace_hint(instances.end(), key, Instance{&node->second, entry, shared, own});
+  service.instances.emplace_hint(service.instances.end(), instance->first, &instance->second);
+  service.all.reset();
+  return absl::OkStatus();
+}
+
+void Model::Remove(Map<Instance>::iterator entry) {
+  const Instance& instance = entry->second;
+  Service& service = instance.service->second;
+  service.all.reset();
+  service.instances.erase(entry->first);
+  if (--instance.labels->second.instances == 0) service.labels.erase(instance.labels);
+  if (service.instances.empty()) services.erase(instance.service);
+  instances.erase(entry);
+}
+
+absl::Status Model::Count(const FrozenTables& tables, const Service& service, bool visible_only,
+                          Rollup& rollup) {
+  rollup.counts = {};
+  rollup.maintenance = 0;
+  rollup.labels.clear();
+  ++rollups_;
+  for (const auto& [key, instance] : service.instances) {
+    KONSUL_RETURN_IF_ERROR(tables.Work(kEntryWork));
+    if (visible_only && !instance->node->visible) continue;
+    const Health health = instance->health();
+    ++rollup.counts[static_cast<size_t>(health.status)];
+    rollup.maintenance += health.maintenance;
+    auto& [labels, use] = *instance->labels;
+    rollup.last = &labels;
+    if (std::exchange(use.counted_in, rollups_) != rollups_) rollup.labels.push_back(&labels);
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace konsul::browse

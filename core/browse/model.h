@@ -1,0 +1,132 @@
+// An in-memory digest of the catalog: the health and labels of every node, service and instance.
+// It knows nothing of ACLs; View (view.h) applies them. Owned by Summaries, which serializes
+// access.
+#ifndef KONSUL_CORE_BROWSE_MODEL_H_
+#define KONSUL_CORE_BROWSE_MODEL_H_
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/strings/string_view.h"
+#include "core/api/long_reads.h"
+#include "core/state/table.h"
+
+namespace konsul::browse {
+
+// In the order of sort=health.
+enum class Status : uint8_t { kCritical, kWarning, kPassing };
+inline constexpr std::array<absl::string_view, 3> kStatusNames = {"critical", "warning", "passing"};
+inline std::string NameOf(Status status) {
+  return std::string(kStatusNames[static_cast<size_t>(status)]);
+}
+
+// The worst of some checks.
+struct Health {
+  Health With(Health other) const {
+    return {std::min(status, other.status), maintenance || other.maintenance};
+  }
+
+  Status status = Status::kPassing;
+  bool maintenance = false;  // implies kCritical
+};
+
+// Indexed by Status.
+using Counts = std::array<uint64_t, kStatusNames.size()>;
+
+// The cost of visiting an entry of the model, in terms of api::FrozenTables::Work.
+inline constexpr size_t kEntryWork = 32;
+
+// Stored once for all instances of a service that have the same.
+struct Labels {
+  std::string name, kind, depends_on;
+  std::vector<std::string> tags;
+
+  friend auto operator<=>(const Labels&, const Labels&) = default;
+};
+
+// The totals of some instances of one service.
+struct Rollup {
+  uint64_t instances() const { return counts[0] + counts[1] + counts[2]; }
+  Status status() const {
+    return counts[0] > 0 ? Status::kCritical : counts[1] > 0 ? Status::kWarning : Status::kPassing;
+  }
+
+  Counts counts = {};
+  uint64_t maintenance = 0;
+  std::vector<const Labels*> labels;  // each once
+  // Of the last instance, whose spelling of the name /v1/catalog/services also uses.
+  const Labels* last = nullptr;
+};
+
+// The methods suspend as api::FrozenTables does. After an error, only Load may be called.
+class Model {
+ public:
+  template <typename T>
+  using Map = std::map<std::string, T, std::less<>>;
+
+  struct Node {
+    Health health;        // of node-level checks
+    bool visible = true;  // to the current View
+  };
+  struct LabelUse {
+    size_t instances = 0;
+    uint64_t counted_in = 0;  // the last rollup that listed these labels
+  };
+  struct Instance;
+  struct Service {
+    std::map<absl::string_view, const Instance*> instances;  // by the keys of Model::instances
+    std::map<Labels, LabelUse> labels;
+    std::optional<Rollup> all;  // of all instances; reset by any change
+  };
+  struct Instance {
+    Health health() const { return own.With(node->health); }
+
+    const Node* node = nullptr;
+    Map<Service>::iterator service;
+    std::map<Labels, LabelUse>::iterator labels;
+    Health own;
+  };
+  struct Change {
+    state::Table table;
+    std::string key;
+  };
+  static constexpr std::array kTables = {state::Table::kNodes, state::Table::kServices,
+                                         state::Table::kChecks, state::Table::kServiceChecks};
+
+  // Replaces the contents with those of `tables`.
+  absl::Status Load(const api::FrozenTables& tables);
+  // `changes`: the keys of kTables that changed between the previous tables and these.
+  absl::Status Update(const api::FrozenTables& tables, const std::vector<Change>& changes);
+  // Counts the instances of `service`; with `visible_only`, those on visible nodes.
+  absl::Status Count(const api::FrozenTables& tables, const Service& service, bool visible_only,
+                     Rollup& rollup);
+
+  // By the keys of kNodes, kServiceChanges and kServices.
+  Map<Node> nodes;
+  Map<Service> services;
+  Map<Instance> instances;
+
+ private:
+  absl::Status Clear(const api::FrozenTables& tables);
+  absl::Status UpdateNode(const api::FrozenTables& tables, absl::string_view key);
+  absl::Status UpdateInstance(const api::FrozenTables& tables, absl::string_view key);
+  absl::Status Add(absl::string_view key, absl::string_view row, Health own);
+  void Remove(Map<Instance>::iterator instance);
+
+  uint64_t rollups_ = 0;
+};
+
+// The node's part of a key in kServices or kChecks.
+inline absl::string_view NodeOf(absl::string_view key) { return key.substr(0, key.find('\0')); }
+
+}  // namespace konsul::browse
+
+#endif  // KONSUL_CORE_BROWSE_MODEL_H_

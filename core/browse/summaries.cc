@@ -1,0 +1,34 @@
+#include "core/browse/summaries.h"
+
+#include <utility>
+
+namespace konsul::browse {
+
+Summaries::Summaries(api::Node& node, state::WatchIndex& watches) : Summaries(node) {
+  for (const state::Table table : Model::kTables) {
+    watches.Follow(
+        table, [=, this](std::vector<std::string> keys) { Note(table, std::move(keys)); },
+        [this] { Invalidate(); });
+  }
+  const auto locks_changed = [this](auto&&...) { locks_index_.reset(); };
+  watches.Follow(state::Table::kSessionKeys, locks_changed, locks_changed);
+  node.summaries = this;
+}
+
+Index Summaries::LocksIndex() {
+  if (!locks_index_) locks_index_ = node_.streams.changes.end();
+  return *locks_index_;
+}
+
+void Summaries::Note(state::Table table, std::vector<std::string> keys) {
+  if (!loaded_) return;
+  if (changes_.size() + keys.size() > kChangesMax) return Invalidate();
+  for (std::string& key : keys) changes_.push_back({table, std::move(key)});
+}
+
+void Summaries::Invalidate() {
+  loaded_ = false;
+  changes_.clear();
+}
+
+}  // namespace konsul::browse

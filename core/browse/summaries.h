@@ -1,0 +1,53 @@
+// A server's cache for /v1/browse. The model is loaded by the first request; later requests apply
+// only the keys that have changed since. Nothing here is replicated or stored.
+#ifndef KONSUL_CORE_BROWSE_SUMMARIES_H_
+#define KONSUL_CORE_BROWSE_SUMMARIES_H_
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/api/node.h"
+#include "core/base/ids.h"
+#include "core/browse/model.h"
+#include "core/fiber/mutex.h"
+#include "core/state/table.h"
+#include "core/state/watch_index.h"
+
+namespace konsul::browse {
+
+// Owned by the composition root; outlives every request and the state machine's last change.
+// Fibers of the node's scheduler only. Nothing suspends; View (view.h) reads the model.
+class Summaries {
+ public:
+  // Changed keys that no request has applied yet. With more, the next request reloads the model.
+  static constexpr size_t kChangesMax = 16'384;
+
+  // Follows no changes, so it is valid for one request only.
+  explicit Summaries(api::Node& node) : node_(node), mutex_(node.env.scheduler) {}
+  // Follows the changes, and sets node.summaries.
+  Summaries(api::Node& node, state::WatchIndex& watches);
+  Summaries(const Summaries&) = delete;
+  Summaries& operator=(const Summaries&) = delete;
+
+  // At least the index at which a lock was last acquired or released, which no table records.
+  Index LocksIndex();
+
+ private:
+  friend class View;
+
+  void Note(state::Table table, std::vector<std::string> keys);
+  void Invalidate();
+
+  api::Node& node_;
+  fiber::Mutex mutex_;  // guards model_
+  Model model_;
+  bool loaded_ = false;  // model_ and changes_ together equal the tables
+  std::vector<Model::Change> changes_;
+  std::optional<Index> locks_index_;
+};
+
+}  // namespace konsul::browse
+
+#endif  // KONSUL_CORE_BROWSE_SUMMARIES_H_

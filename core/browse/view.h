@@ -1,0 +1,68 @@
+// The catalog as one request may read it: the cached model (model.h) and the tables of the same
+// moment, filtered by the caller's ACLs. An instance is visible if its service and its node are.
+#ifndef KONSUL_CORE_BROWSE_VIEW_H_
+#define KONSUL_CORE_BROWSE_VIEW_H_
+
+#include <memory>
+#include <optional>
+
+#include "absl/functional/function_ref.h"
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "absl/strings/string_view.h"
+#include "core/api/endpoint.h"
+#include "core/base/ids.h"
+#include "core/browse/model.h"
+#include "core/browse/summaries.h"
+#include "core/fiber/mutex.h"
+
+namespace konsul::browse {
+
+// An api::Query that any change to a node, instance or check wakes.
+absl::StatusOr<Index> WatchCatalog(const state::ReadTxn& txn, state::WatchSet& watches);
+
+// Lives on the stack of a handler, and keeps other requests from the model until Release. All
+// methods that return a status may suspend, and return the errors of api::FrozenTables.
+class View {
+ public:
+  // The rollup is valid during the call; the key and the labels until Release.
+  using VisitService = absl::FunctionRef<absl::Status(absl::string_view key, const Rollup&)>;
+  // The key is valid until Release.
+  using VisitEntry = absl::FunctionRef<void(absl::string_view key, Health health)>;
+
+  explicit View(api::Call& call) : call_(call) {}
+
+  // Call first. As api::Freeze; a query that has to wait does not touch the model.
+  absl::Status Open(api::Query query);
+  // Only tables() may be used afterwards.
+  void Release() { lock_.reset(); }
+  const api::FrozenTables& tables() const { return *tables_; }
+
+  // Each visits in ascending order of keys. A service without visible instances is skipped.
+  absl::Status Services(VisitService visit);
+  absl::Status Service(absl::string_view name, VisitService visit);
+  absl::Status Nodes(VisitEntry visit);
+  // Of the service and the node; one of them may be empty.
+  absl::Status Instances(absl::string_view service, absl::string_view node, VisitEntry visit);
+
+ private:
+  absl::Status Refresh(api::Query query);
+  absl::Status Visit(Model::Map<Model::Service>::value_type& entry, VisitService visit);
+  absl::Status MarkVisibleNodes();
+  bool SeesService(absl::string_view name) const;
+  bool SeesNode(absl::string_view name) const;
+
+  api::Call& call_;
+  std::optional<Summaries> uncached_;  // for a node without api::Node::summaries
+  Summaries* summaries_ = nullptr;
+  Model* model_ = nullptr;
+  std::optional<fiber::MutexLock> lock_;
+  std::unique_ptr<api::FrozenTables> tables_;
+  bool all_services_ = true, all_nodes_ = true;  // are readable
+  bool marked_ = false;                          // Model::Node::visible is set for this caller
+  Rollup partial_;
+};
+
+}  // namespace konsul::browse
+
+#endif  // KONSUL_CORE_BROWSE_VIEW_H_
