@@ -2,6 +2,9 @@
 .DEFAULT_GOAL := help
 .PHONY: help run run-federation chaos test test-full build programs chaos-program dist install asan mutation format clean
 PREFIX ?= /usr/local
+# UI=OFF builds without the web UI, and so without Node.js.
+UI = ON
+PACKAGES = UI=$(UI) .ci/install-packages
 
 help:
 	@echo "make run        install dependencies, build, and run a local cluster until Ctrl-C"
@@ -17,11 +20,12 @@ help:
 	@echo "make format     run clang-format on every source file"
 	@echo "make clean      remove build/ (data of 'make run' stays in run/)"
 
-# A tree that is configured already is taken as it is; a fresh one is configured without the tests,
+# A tree that is configured already keeps its other options; a fresh one is configured without the tests,
 # whose packages 'make run' does not install.
 programs:
-	@.ci/install-packages --run
-	@[ -f build/release/build.ninja ] || cmake --preset release -DKONSUL_TESTS=OFF >/dev/null
+	@$(PACKAGES) --run
+	@[ -f build/release/build.ninja ] || cmake --preset release -DKONSUL_TESTS=OFF -DKONSUL_UI=$(UI) >/dev/null
+	@grep -qx 'KONSUL_UI:BOOL=$(UI)' build/release/CMakeCache.txt || cmake --preset release -DKONSUL_UI=$(UI) >/dev/null
 	@cmake/build.sh build/release konsul konsulctl
 
 chaos-program: programs
@@ -43,13 +47,13 @@ test-full:
 	@exec tests/run-all.sh $(or $(PHASES),full)
 
 build:
-	@.ci/install-packages --test
-	@cmake --preset release -DKONSUL_TESTS=ON >/dev/null
+	@$(PACKAGES) --test
+	@cmake --preset release -DKONSUL_TESTS=ON -DKONSUL_UI=$(UI) >/dev/null
 	@cmake/build.sh build/release
 
 dist:
-	@.ci/install-packages --dist
-	@cmake --preset dist >/dev/null
+	@$(PACKAGES) --dist
+	@cmake --preset dist -DKONSUL_UI=$(UI) >/dev/null
 	@cmake/build.sh build/dist konsul konsulctl konsul-chaos
 	@python3 cmd/packages/dist.py build/dist out/dist
 

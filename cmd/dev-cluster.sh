@@ -14,6 +14,7 @@ addresses=("${hosts[@]}" 127.0.0.4 127.0.0.5 127.0.0.4 127.0.0.5)
 http_port=8500
 server_port=8300
 program_port=8080
+ui=(-ui -chaos-results-dir=out/chaos)
 
 # shellcheck source=cmd/dev-common.sh
 . "$(dirname "$0")/dev-common.sh"
@@ -24,7 +25,7 @@ start_server() {
     [ "$host" = "$2" ] || others+=("-retry-join=$host")
   done
   "$bin/konsul" agent -server -node="$1" -bind="$2" -client="$2" -http-port=$http_port \
-    -server-port=$server_port -bootstrap-expect=${#hosts[@]} "${others[@]}" \
+    -server-port=$server_port -bootstrap-expect=${#hosts[@]} "${others[@]}" "${ui[@]}" \
     -data-dir="$data/$1/data" -pid-file="$data/$1/pid" >>"$data/$1/log" 2>&1 &
 }
 
@@ -38,7 +39,7 @@ service:
   check: {http: "http://$2:$program_port/", interval: 1s}
 END
   "$bin/konsul" agent -node="$1" -bind="$2" -client="$2" -http-port=$http_port \
-    "${hosts[@]/#/-retry-join=}" -config-file="$data/$1/service.yaml" \
+    "${hosts[@]/#/-retry-join=}" -config-file="$data/$1/service.yaml" "${ui[@]}" \
     -data-dir="$data/$1/data" -pid-file="$data/$1/pid" >>"$data/$1/log" 2>&1 &
 }
 
@@ -80,6 +81,8 @@ Three Konsul servers are running; the leader is ${leader//\"/}. Two agents look 
   n1  http://127.0.0.1:$http_port      a1  http://127.0.0.4:$http_port    web at 127.0.0.4:$program_port
   n2  http://127.0.0.2:$http_port      a2  http://127.0.0.5:$http_port    db at 127.0.0.5:$program_port
   n3  http://127.0.0.3:$http_port      data and logs of all in $data/
+
+Web UI: http://127.0.0.1:$http_port/ui/
 
 Try, in another terminal:
 

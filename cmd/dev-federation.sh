@@ -27,6 +27,7 @@ start() {
   "$bin/konsul" agent -server -datacenter="${name%/*}" -node="${name#*/}" -bind="$host" \
     -client="$host" -bootstrap-expect=3 "${own[@]/#/-retry-join=}" \
     -retry-join-wan="$dc1" -retry-join-wan="$dc2" -retry-interval-wan=1s \
+    -ui -chaos-results-dir=out/chaos \
     -data-dir="$data/$name/data" -pid-file="$data/$name/pid" >>"$data/$name/log" 2>&1 &
   pids[$1]=$!
 }
@@ -60,6 +61,8 @@ Two federated datacenters are running. Data and logs are in $data/.
 
   dc1  http://$dc1:$http_port  (and .12, .13), with the service web
   dc2  http://$dc2:$http_port  (and .22, .23)
+
+Web UI: http://$dc1:$http_port/ui/
 
 Try, in another terminal:
 

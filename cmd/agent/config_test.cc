@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "cmd/agent/config_file.h"
+#include "cmd/agent/ui_settings.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
@@ -227,6 +228,21 @@ telemetry { statsd_address = "127.0.0.1:8125" prometheus_retention_time = "60s" 
   EXPECT_EQ(config->warnings[0], "telemetry.statsd_address (config file " + file +
                                      ", line 10) has no effect: metrics are not sent to "
                                      "anybody; /v1/agent/metrics?format=prometheus has them");
+}
+
+TEST_F(ConfigTest, UiConfigOverridesTheOlderKeysAndDev) {
+  const auto ui = [&](const std::string& hcl) {
+    return UiOptionsOf(Load({"-dev", "-hcl", hcl}).value());
+  };
+  EXPECT_TRUE(ui("").enabled);
+  EXPECT_FALSE(ui("ui = false").enabled);
+  EXPECT_FALSE(ui("ui_config { enabled = false } ui = true").enabled);
+  EXPECT_TRUE(ui(R"(ui = false ui_dir = "a")").enabled);
+  EXPECT_EQ(ui(R"(ui_config { dir = "b" } ui_dir = "a")").dir, "b");
+  EXPECT_EQ(ui(R"(ui_config { content_path = "b" } ui_content_path = "a")").content_path, "/b/");
+  EXPECT_FALSE(Load({"-dev", "-ui", "-ui-dir=a"}).ok());
+  EXPECT_FALSE(
+      Load({"-dev", "-hcl", R"(ui_config { dashboard_url_templates { A = "http://a" } })"}).ok());
 }
 
 TEST_F(ConfigTest, WhoeverHasToDoWithOthersListensEverywhere) {

@@ -6,10 +6,12 @@
 #include <fstream>
 
 #include "absl/strings/str_cat.h"
+#include "chaos/describe.h"
 #include "cmd/konsul-chaos/job.h"
 #include "cmd/konsul-chaos/results_api.h"
 #include "cmd/konsul-chaos/store.h"
 #include "cmd/konsul-chaos/tally.h"
+#include "cmd/results/runs.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
@@ -108,6 +110,11 @@ TEST_F(StoreTest, SearchHasALimitOfResults) {
   Add("more");
   EXPECT_EQ(List({}).status, 500);
   EXPECT_THAT(List({}).body, HasSubstr("more than 10000 results"));
+}
+
+TEST_F(StoreTest, EveryOutputFormatIsAResultFile) {
+  for (const std::string& name : OutputFormats()) std::ofstream(root_ + "/" + name).close();
+  EXPECT_THAT(ResultFiles(root_), testing::UnorderedElementsAreArray(OutputFormats()));
 }
 
 TEST_F(StoreTest, AResultHasASizeLimit) {

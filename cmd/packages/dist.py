@@ -2,7 +2,8 @@
 
     dist.py BUILD OUTPUT
 
-The SBOM and the license texts come from the Debian packages that own the linked archives.
+The SBOM and the license texts come from the Debian packages that own the linked archives, and
+from the npm packages of the web UI.
 """
 
 import hashlib
@@ -39,16 +40,56 @@ def component(package: str) -> dict[str, str]:
             "purl": f"{purl}?arch={arch}&distro={distro}&upstream={quote(source)}"}
 
 
+def npm_packages(build: Path) -> list[Path]:
+    """The directories of the packages that the embedded UI depends on."""
+    if "\nKONSUL_UI:BOOL=OFF" in (build / "CMakeCache.txt").read_text():
+        return []
+    root = build / "ui-build/ui"
+    found: set[Path] = set()
+
+    def visit(package: Path) -> None:
+        for name in json.loads((package / "package.json").read_text()).get("dependencies", {}):
+            candidates = (each / "node_modules" / name for each in (package, *package.parents))
+            directory = next(each for each in candidates if each.is_dir())
+            if directory not in found:
+                found.add(directory)
+                # Vite adds a module loader to the bundle; its dependencies only run during the build.
+                if name != "vite":
+                    visit(directory)
+
+    visit(root)
+    return sorted(found)
+
+
+def npm_component(directory: Path) -> dict:
+    package = json.loads((directory / "package.json").read_text())
+    return {"type": "library", "name": package["name"], "version": package["version"],
+            "purl": f"pkg:npm/{quote(package['name'])}@{quote(package['version'])}",
+            "licenses": [{"expression": package["license"]}]}
+
+
+def npm_license(directory: Path) -> bytes:
+    files = sorted(directory.glob("[Ll][Ii][Cc][Ee][Nn][CcSs][Ee]*"))
+    if not files:
+        sys.exit(f"dist.py: {directory} has no license file, so it cannot be distributed")
+    return b"\n".join(each.read_bytes() for each in files)
+
+
 def describe(build: Path, version: str) -> None:
     components = [component(package) for package in linked_packages(build)]
+    bundled = {each: npm_component(each) for each in npm_packages(build)}
     konsul = {"type": "application", "name": "konsul", "version": version,
               "licenses": [{"license": {"id": "Apache-2.0"}}]}
     (build / "sbom.cdx.json").write_text(json.dumps({
         "bomFormat": "CycloneDX", "specVersion": "1.5", "version": 1,
-        "metadata": {"component": konsul}, "components": components}, indent=2) + "\n")
+        "metadata": {"component": konsul}, "components": [*components, *bundled.values()]},
+        indent=2) + "\n")
     # Packages from one source have the same text.
     texts = {Path("/usr/share/doc", each["name"], "copyright").read_bytes(): each["name"]
              for each in components}
+    for directory, each in bundled.items():
+        text = npm_license(directory)
+        texts[text] = f"{texts[text]}, {each['name']}" if text in texts else each["name"]
     (build / "third-party-licenses.txt").write_bytes(
         b"".join(f"\n==== {name} ====\n\n".encode() + text for text, name in texts.items()))
 

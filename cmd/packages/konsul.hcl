@@ -13,6 +13,9 @@ bootstrap_expect = 1
 # bind_addr = "{{ GetPrivateIP }}"
 # retry_join = ["db1.example", "10.0.0.3"]
 
+# The web UI, at http://127.0.0.1:8500/ui/.
+# ui_config { enabled = true }
+
 # To federate, name servers of another datacenter. Servers of all datacenters must reach each other on
 # ports 8300 (TCP) and 8302 (UDP and TCP). `ports { serf_wan = -1 }` closes 8302.
 # datacenter     = "dc2"

@@ -125,9 +125,8 @@ Response Site::Route(const http::Request& request) const {
   if (request.path == "/") return Redirect(home);
   if (IsDocs(request.path) && home != "/api/docs/") return Redirect(home + "api");
   absl::string_view name = request.path;
-  if (!absl::ConsumePrefix(&name, home) || name == kIndex) {
-    return Redirect(http::BuildTarget(home, request.query));
-  }
+  if (!absl::ConsumePrefix(&name, home)) return Redirect(http::BuildTarget(home, request.query));
+  if (name == kIndex) return Redirect(http::BuildTarget("./", request.query));
 
   absl::StatusOr<Response> response = File(request, name);
   // Other paths are the UI's own routes. A missing script must not come back as HTML.

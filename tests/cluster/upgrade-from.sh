@@ -17,7 +17,7 @@ earlier=$build/earlier/$commit
 if [ ! -x "$earlier/build/release/bin/konsulctl" ]; then
   mkdir -p "$earlier"
   git -C "$here/../.." archive "$commit" | tar -x -C "$earlier"
-  (cd "$earlier" && cmake --preset release -DKONSUL_TESTS=OFF >/dev/null &&
+  (cd "$earlier" && cmake --preset release -DKONSUL_TESTS=OFF -DKONSUL_UI=OFF --no-warn-unused-cli >/dev/null &&
     ninja -C build/release konsul konsulctl)
 fi
 KONSUL_BIN=$build/bin KONSUL_PREVIOUS=$earlier/build/release/bin/konsul \

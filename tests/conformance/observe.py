@@ -120,6 +120,13 @@ class Subject:
         self.start()
         return {row: self._send(row) for row in rows("requests.txt")}
 
+    def ui(self):
+        self._file("index.html", "page")
+        self._file("app.js", "script")
+        self.start({**CONFIG, "ui_dir": self.server.directory, "ui_content_path": "a/b",
+                    "http_config": {"block_endpoints": ["/a/b/blocked"], "response_headers": {"X-A": "b"}}})
+        return {row: self._send(row) for row in rows("ui.txt")}
+
     def _acl_result(self, reply):
         """Without hashes, times, the order of random IDs, and the details that follow a denial."""
         text = reply.body.decode()

@@ -50,6 +50,9 @@ class Tables(ClusterTest):
     def test_requests(self):
         self.compare("requests")
 
+    def test_ui(self):
+        self.compare("ui")
+
     def test_acl(self):
         self.compare("acl")
 
