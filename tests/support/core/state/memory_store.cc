@@ -139,11 +139,13 @@ class MemoryReplacement : public Replacement {
     if (error_.ok()) error_ = std::exchange(store_.next_commit_, absl::OkStatus());
     for (const Row& row : rows) {
       CheckKey(row.key);
-      const std::pair place(static_cast<int>(row.table), row.key);
-      if (error_.ok() && place <= last_) error_ = absl::InvalidArgumentError("rows out of order");
+      // Within each table, as in LMDB: a restore adds derived tables last.
+      auto& table = (*tables_)[static_cast<size_t>(row.table)];
+      if (error_.ok() && !table.empty() && row.key <= table.rbegin()->first) {
+        error_ = absl::InvalidArgumentError("rows out of order");
+      }
       if (!error_.ok()) break;
-      last_ = place;
-      (*tables_)[static_cast<size_t>(row.table)][row.key] = row.value;
+      table[row.key] = row.value;
     }
     return error_;
   }
@@ -158,7 +160,6 @@ class MemoryReplacement : public Replacement {
  private:
   MemoryStore& store_;
   std::shared_ptr<MemoryStore::Tables> tables_ = std::make_shared<MemoryStore::Tables>();
-  std::pair<int, std::string> last_;
   absl::Status error_;
 };
 
