@@ -138,7 +138,7 @@ absl::Status Model::UpdateNode(const FrozenTables& tables, absl::string_view key
   while (next != instances.end() && next->second.node == &node->second) {
     KONSUL_RETURN_IF_ERROR(tables.Work(api::LongReads::kRowBytes));
     const auto instance = next++;
-    instance->second.service->second.all.reset();
+    instance->second.service->second.rollups.clear();
     if (!exists) Remove(instance);
   }
   if (!exists) nodes.erase(node);
@@ -168,29 +168,38 @@ absl::Status Model::Add(absl::string_view key, absl::string_view bytes, Health o
   const auto instance =
       instances.emplace_hint(instances.end(), key, Instance{&node->second, entry, shared, own});
   service.instances.emplace_hint(service.instances.end(), instance->first, &instance->second);
-  service.all.reset();
+  service.rollups.clear();
   return absl::OkStatus();
 }
 
 void Model::Remove(Map<Instance>::iterator entry) {
   const Instance& instance = entry->second;
   Service& service = instance.service->second;
-  service.all.reset();
+  service.rollups.clear();
   service.instances.erase(entry->first);
   if (--instance.labels->second.instances == 0) service.labels.erase(instance.labels);
   if (service.instances.empty()) services.erase(instance.service);
   instances.erase(entry);
 }
 
-absl::Status Model::Count(const FrozenTables& tables, const Service& service, bool visible_only,
-                          Rollup& rollup) {
-  rollup.counts = {};
-  rollup.maintenance = 0;
-  rollup.labels.clear();
+uint64_t Model::AudienceOf(const std::string& fingerprint) {
+  if (const auto known = audiences_.find(fingerprint); known != audiences_.end())
+    return known->second;
+  if (audiences_.size() == kAudiencesMax) audiences_.clear();
+  return audiences_[fingerprint] = ++last_audience_;
+}
+
+absl::StatusOr<const Rollup*> Model::RollupOf(const FrozenTables& tables, Service& service,
+                                              uint64_t audience) {
+  for (const Rollup& cached : service.rollups) {
+    if (cached.audience == audience) return &cached;
+  }
+  Rollup rollup;
+  rollup.audience = audience;
   ++rollups_;
   for (const auto& [key, instance] : service.instances) {
     KONSUL_RETURN_IF_ERROR(tables.Work(kEntryWork));
-    if (visible_only && !instance->node->visible) continue;
+    if (audience != kAllNodes && !instance->node->visible) continue;
     const Health health = instance->health();
     ++rollup.counts[static_cast<size_t>(health.status)];
     rollup.maintenance += health.maintenance;
@@ -198,7 +207,8 @@ absl::Status Model::Count(const FrozenTables& tables, const Service& service, bo
     rollup.last = &labels;
     if (std::exchange(use.counted_in, rollups_) != rollups_) rollup.labels.push_back(&labels);
   }
-  return absl::OkStatus();
+  if (service.rollups.size() > kAudiencesMax) service.rollups.erase(service.rollups.begin());
+  return &service.rollups.emplace_back(std::move(rollup));
 }
 
 }  // namespace konsul::browse

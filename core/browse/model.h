@@ -10,11 +10,11 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "core/api/long_reads.h"
 #include "core/state/table.h"
@@ -59,6 +59,7 @@ struct Rollup {
     return counts[0] > 0 ? Status::kCritical : counts[1] > 0 ? Status::kWarning : Status::kPassing;
   }
 
+  uint64_t audience = 0;  // Model::AudienceOf
   Counts counts = {};
   uint64_t maintenance = 0;
   std::vector<const Labels*> labels;  // each once
@@ -84,7 +85,7 @@ class Model {
   struct Service {
     std::map<absl::string_view, const Instance*> instances;  // by the keys of Model::instances
     std::map<Labels, LabelUse> labels;
-    std::optional<Rollup> all;  // of all instances; reset by any change
+    std::vector<Rollup> rollups;  // cached, oldest first; cleared by any change
   };
   struct Instance {
     Health health() const { return own.With(node->health); }
@@ -101,13 +102,20 @@ class Model {
   static constexpr std::array kTables = {state::Table::kNodes, state::Table::kServices,
                                          state::Table::kChecks, state::Table::kServiceChecks};
 
+  static constexpr uint64_t kAllNodes = 0;
+  static constexpr size_t kAudiencesMax = 8;  // that are cached
+
   // Replaces the contents with those of `tables`.
   absl::Status Load(const api::FrozenTables& tables);
   // `changes`: the keys of kTables that changed between the previous tables and these.
   absl::Status Update(const api::FrozenTables& tables, const std::vector<Change>& changes);
-  // Counts the instances of `service`; with `visible_only`, those on visible nodes.
-  absl::Status Count(const api::FrozenTables& tables, const Service& service, bool visible_only,
-                     Rollup& rollup);
+  // Callers that see the same nodes share cached rollups. This numbers them by the fingerprint of
+  // their rights, and never reuses a number. Does not suspend.
+  uint64_t AudienceOf(const std::string& fingerprint);
+  // Of the instances that the audience sees; valid until the next call. Unless it is kAllNodes,
+  // Node::visible must be set for the audience.
+  absl::StatusOr<const Rollup*> RollupOf(const api::FrozenTables& tables, Service& service,
+                                         uint64_t audience);
 
   // By the keys of kNodes, kServiceChanges and kServices.
   Map<Node> nodes;
@@ -122,6 +130,8 @@ class Model {
   void Remove(Map<Instance>::iterator instance);
 
   uint64_t rollups_ = 0;
+  uint64_t last_audience_ = kAllNodes;
+  Map<uint64_t> audiences_;
 };
 
 // The node's part of a key in kServices or kChecks.

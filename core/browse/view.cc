@@ -75,24 +75,16 @@ absl::Status View::MarkVisibleNodes() {
     KONSUL_RETURN_IF_ERROR(tables_->Work(kEntryWork));
     node.visible = SeesNode(key);
   }
-  marked_ = true;
+  audience_ = model_->AudienceOf(call_.caller.identity->fingerprint);
   return absl::OkStatus();
 }
 
 absl::Status View::Visit(Model::Map<Model::Service>::value_type& entry, VisitService visit) {
   auto& [key, service] = entry;
   if (!SeesService(key)) return absl::OkStatus();
-  if (all_nodes_) {
-    if (!service.all) {
-      Rollup all;
-      KONSUL_RETURN_IF_ERROR(model_->Count(*tables_, service, false, all));
-      service.all = std::move(all);
-    }
-    return visit(key, *service.all);
-  }
-  if (!marked_) KONSUL_RETURN_IF_ERROR(MarkVisibleNodes());
-  KONSUL_RETURN_IF_ERROR(model_->Count(*tables_, service, true, partial_));
-  return partial_.instances() > 0 ? visit(key, partial_) : absl::OkStatus();
+  if (!all_nodes_ && audience_ == Model::kAllNodes) KONSUL_RETURN_IF_ERROR(MarkVisibleNodes());
+  KONSUL_ASSIGN_OR_RETURN(const Rollup* rollup, model_->RollupOf(*tables_, service, audience_));
+  return rollup->instances() > 0 ? visit(key, *rollup) : absl::OkStatus();
 }
 
 absl::Status View::Services(VisitService visit) {

@@ -3,6 +3,7 @@
 #ifndef KONSUL_CORE_BROWSE_VIEW_H_
 #define KONSUL_CORE_BROWSE_VIEW_H_
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 
@@ -59,8 +60,7 @@ class View {
   std::optional<fiber::MutexLock> lock_;
   std::unique_ptr<api::FrozenTables> tables_;
   bool all_services_ = true, all_nodes_ = true;  // are readable
-  bool marked_ = false;                          // Model::Node::visible is set for this caller
-  Rollup partial_;
+  uint64_t audience_ = Model::kAllNodes;         // set by MarkVisibleNodes
 };
 
 }  // namespace konsul::browse

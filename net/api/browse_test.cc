@@ -157,7 +157,29 @@ TEST_F(BrowseTest, ReadsOnlyWhatHasChangedUpToItsLimit) {
   EXPECT_GE(after_changes(browse::Summaries::kChangesMax + 1), 500u);
 }
 
-TEST_F(BrowseTest, AnInterruptedLoadIsRepeated) {
+TEST_F(BrowseTest, CachesCountsForEightRestrictedTokens) {
+  std::vector<std::string> tokens;
+  for (int i = 0; i < 40; ++i)
+    Register(absl::StrCat("n", i), "web", i == 8 ? "critical" : "passing");
+  for (int i = 0; i < 9; ++i) {
+    tokens.push_back(NewToken(
+        absl::StrFormat(R"(service "web" { policy = "read" } node "n%d" { policy = "read" })", i)));
+  }
+  // Counting 40 instances takes about 20 time slices.
+  const auto slices = [&](size_t token) {
+    As(tokens[token]);
+    const uint64_t before = scheduler_.switches();
+    EXPECT_THAT(Page("services?", "Status"), ElementsAre(token == 8 ? "critical" : "passing"));
+    return scheduler_.switches() - before;
+  };
+  for (size_t i = 0; i < 8; ++i) slices(i);
+  const uint64_t cached = slices(0);
+  slices(8);
+  EXPECT_GT(slices(0), cached + 10);
+  EXPECT_EQ(slices(0), cached);
+}
+
+TEST_F(BrowseTest, AFailedLoadIsRepeated) {
   Install(Table::kNodes, Nodes(50));
   Install(Table::kServices, {{std::string("n00001\0a", 8), "damaged"}});
   EXPECT_THAT(Brief("GET /v1/browse/summary"), StartsWith("500 damaged"));
