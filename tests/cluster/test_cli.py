@@ -119,7 +119,7 @@ class Konsulctl(ClusterTest):
         self.assertEqual(len({match["Key"] for match in json.loads(found)}), 1001)
         self.assertEqual(self.ctl("kv", "search", "-limit=100000", "x", "pages/").count("\n"), 1001)
         for limit in (0, 100_001):
-            self.assertIn("from 1 to 100000", self.ctl("kv", "search", f"-limit={limit}", "x", code=1))
+            self.assertIn("from 1 to 100000", self.ctl("kv", "search", f"-limit={limit}", "x", code=2))
 
     def test_keys_with_every_kind_of_character(self):
         for key in ("?q=1&r", "100%", "ü/ß", "a+b", "a//b", "#x"):
