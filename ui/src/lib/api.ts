@@ -36,6 +36,8 @@ export interface RequestOptions {
   json?: unknown;
   /** How to read the response body. The default is JSON; an empty body is null. */
   as?: 'json' | 'text' | 'bytes';
+  /** Replaces JSON.parse, for example to keep 64-bit integers exact. */
+  parse?: (text: string) => unknown;
   signal?: AbortSignal;
   /** Replaces the login's token; '' sends none. */
   token?: string;
@@ -74,7 +76,7 @@ export async function request<T>(
   path: string,
   options: RequestOptions = {},
 ): Promise<ApiResponse<T>> {
-  const { method = 'GET', json, signal, as = 'json' } = options;
+  const { method = 'GET', json, signal, as = 'json', parse = JSON.parse } = options;
   const secret = options.token ?? token.get();
   let response: Response;
   let bytes: ArrayBuffer;
@@ -96,7 +98,7 @@ export async function request<T>(
   if (!response.ok) throw new ApiError(status, text().trim(), index);
   let data: unknown;
   try {
-    if (as === 'json') data = JSON.parse(text() || 'null');
+    if (as === 'json') data = parse(text() || 'null');
     else data = as === 'text' ? text() : new Uint8Array(bytes);
   } catch {
     throw new ApiError(502, 'The response is not JSON. Check any proxy in front of the agent.');

@@ -1,4 +1,6 @@
 export * from './api';
+export * from './base64';
+export * from './csv';
 export * from './download';
 export * from './format';
 export * from './hooks';

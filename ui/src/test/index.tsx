@@ -6,6 +6,7 @@ import { syncRoute } from '../lib/router';
 import { agentInfo, setToken, type AgentInfo } from '../lib/session';
 
 export { act, fireEvent, screen, waitFor, within } from '@testing-library/preact';
+export * from './downloads';
 export * from './fakes';
 
 /** Renders a page, with toasts, at a URL such as `/ui/dc1/services?q=web`. */
