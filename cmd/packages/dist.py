@@ -61,7 +61,7 @@ def npm_packages(build: Path) -> list[Path]:
     return sorted(found)
 
 
-def npm_component(directory: Path) -> dict:
+def npm_component(directory: Path) -> dict[str, object]:
     package = json.loads((directory / "package.json").read_text())
     return {"type": "library", "name": package["name"], "version": package["version"],
             "purl": f"pkg:npm/{quote(package['name'])}@{quote(package['version'])}",
@@ -87,9 +87,9 @@ def describe(build: Path, version: str) -> None:
     # Packages from one source have the same text.
     texts = {Path("/usr/share/doc", each["name"], "copyright").read_bytes(): each["name"]
              for each in components}
-    for directory, each in bundled.items():
+    for directory, package in bundled.items():
         text = npm_license(directory)
-        texts[text] = f"{texts[text]}, {each['name']}" if text in texts else each["name"]
+        texts[text] = f"{texts[text]}, {package['name']}" if text in texts else str(package["name"])
     (build / "third-party-licenses.txt").write_bytes(
         b"".join(f"\n==== {name} ====\n\n".encode() + text for text, name in texts.items()))
 
