@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/api/blocking.h"
 #include "core/api/events.h"
+#include "core/api/long_reads.h"
 #include "core/api/node.h"
 #include "core/base/status.h"
 #include "core/base/time.h"
@@ -175,10 +176,9 @@ Answer LogReply(Call& call, Log log) {
     KONSUL_RETURN_IF_ERROR(
         node.consensus.ReadBarrier(call.read.consistency, node.ReadDeadline()).status());
   }
-  KONSUL_RETURN_IF_ERROR(node.streams.Check(log.names));
   const Index applied = std::max(node.streams.changes.end(), Index(1));
   const Index after = resume.value_or(applied);
-  const std::unique_ptr<state::ReadTxn> txn = node.store.Read();
+  const FrozenTables tables(node.long_reads, node.store);
   if (resume) {
     if (after > applied && call.read.consistency != server::Consistency::kStale) {
       return Gone(absl::StrCat("Index ", after.value, " is ahead of this cluster, which is at ",
@@ -187,16 +187,20 @@ Answer LogReply(Call& call, Log log) {
     if (call.caller.identity != nullptr && after < call.caller.identity->changed) {
       return Gone("The token's permissions have changed since that index.");
     }
-    KONSUL_ASSIGN_OR_RETURN(const Index floor, log.floor(*txn));
+    KONSUL_ASSIGN_OR_RETURN(const Index floor, log.floor(tables));
+    KONSUL_RETURN_IF_ERROR(tables.status());
     if (after < floor) {
       return Gone(absl::StrCat("The changes after index ", after.value,
                                " are no longer known: this server can resume from index ",
                                floor.value, "."));
     }
   }
-  KONSUL_ASSIGN_OR_RETURN(const uint64_t next, FirstAfter(*txn, log, after));
+  KONSUL_ASSIGN_OR_RETURN(const uint64_t next, FirstAfter(tables, log, after));
+  std::string restore = RestoreOf(tables);
+  KONSUL_RETURN_IF_ERROR(tables.status());
+  KONSUL_RETURN_IF_ERROR(node.streams.Check(log.names));
   return EventReply(std::make_unique<LogStream>(node, std::move(log), after, resume.has_value(),
-                                                next, RestoreOf(*txn)));
+                                                next, std::move(restore)));
 }
 
 }  // namespace konsul::api

@@ -64,8 +64,11 @@ class OpenApiTest : public RoutesTest {
   void Drain(const std::string& name, http::BodyStream& stream) {
     std::string& bytes = streamed_[name];
     bytes.clear();
-    auto step = http::BodyStream::Step::kMore;
-    while (step == http::BodyStream::Step::kMore) step = stream.Next(bytes).value();
+    group_.Spawn("drain", [&] {
+      auto step = http::BodyStream::Step::kMore;
+      while (step == http::BodyStream::Step::kMore) step = stream.Next(bytes).value();
+    });
+    scheduler_.Run(clock_.Now());
   }
 
   gossip::testing::FakePool pool_;

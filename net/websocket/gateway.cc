@@ -143,8 +143,7 @@ void Gateway::Session::Subscribe(Command command) {
     active->fiber = backend_.env.scheduler.current();
     if (!active->ended) socket_->Send(Follow(backend_, command, *socket_)).IgnoreError();
     // Send does not suspend after queueing, so the ID is free before the client sees the message.
-    if (!active->ended) active_.erase(command.id);
-    --gateway_.subscriptions_;
+    if (!active->ended) Unsubscribe(command.id);
   });
 }
 
@@ -153,6 +152,7 @@ void Gateway::Session::Unsubscribe(const std::string& id) {
   if (entry.empty()) return;
   Active& active = *entry.mapped();
   active.ended = true;
+  --gateway_.subscriptions_;
   if (active.fiber != nullptr) fibers_.Cancel(active.fiber);
 }
 

@@ -75,6 +75,7 @@ class StreamWorkload final : public Workload, private checkers::ServerOracle {
     for (uint64_t i = 0; i < service_streamers_; ++i) oracle_.Add(services[i % 3], true);
     oracle_.SetKept(history_.changes.changes_max);
     streamers_.patience = 3 * history_.streams.progress_interval + 2s;
+    streamers_.websocket = context.experiment.Get("streamOverWebSocket") != 0;
     context.server_oracles.push_back(this);
   }
 
@@ -213,7 +214,9 @@ class StreamWorkload final : public Workload, private checkers::ServerOracle {
 }  // namespace
 
 WorkloadType Streams() {
-  return {.settings = {{"streamers"}, {"serviceStreamers"}},
+  return {.settings = {{"streamers"},
+                       {"serviceStreamers"},
+                       {"streamOverWebSocket", chaos::Setting::Kind::kFlag}},
           .invariants = {{"stream-completeness", true}},
           .make = [](Context& context) -> std::unique_ptr<Workload> {
             const chaos::Experiment& experiment = context.experiment;

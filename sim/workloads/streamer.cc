@@ -1,6 +1,7 @@
 #include "sim/workloads/streamer.h"
 
 #include <algorithm>
+#include <boost/json/object.hpp>
 #include <iterator>
 #include <optional>
 #include <utility>
@@ -10,8 +11,10 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
+#include "core/http/uri.h"
 #include "net/http/client.h"
 #include "sim/workloads/kv_reply.h"
+#include "sim/workloads/subscriber.h"
 
 namespace konsul::workloads {
 namespace {
@@ -32,7 +35,7 @@ class Streamer {
 
   void Run() {
     while (!env_.scheduler.cancelled()) {
-      Follow();
+      shared_.websocket ? Subscribe() : Follow();
       if (!env_.Sleep(kPauseAfterError).ok()) return;
     }
   }
@@ -63,6 +66,35 @@ class Streamer {
     }
   }
 
+  // The same over /v1/ws.
+  void Subscribe() {
+    const std::vector<env::Endpoint>& servers = shared_.context.servers;
+    const env::Endpoint server = servers[random_.Below(servers.size())];
+    server_ = server.host;
+    const uint64_t position = oracle_.position(number_);
+    boost::json::object parameters;
+    const std::string target = Target();
+    const auto query = http::ParseQuery(target.substr(target.find('?') + 1));
+    for (const http::QueryParameter& each : query.value()) {
+      boost::json::value& values = parameters[each.key];
+      (values.is_array() ? values.get_array() : values.emplace_array()).emplace_back(each.value);
+    }
+    if (position != 0 && random_.Chance(1, 2)) parameters["stale"] = "";
+    Subscriber subscriber(env_, shared_.patience);
+    const char* topic = FollowsServices() ? "services" : "kv";
+    if (!subscriber.Open(server, topic, std::move(parameters), position).ok()) return;
+    if (position != 0) ++shared_.resumed;
+    whole_ = StreamData();
+    while (!random_.Chance(1, kStay)) {
+      const absl::StatusOr<Subscriber::Message> message = subscriber.Next();
+      if (!message.ok() || message->status >= 500 || message->status == 429) return;
+      if (message->status == 410) return Refused(message->text);
+      if (message->event == "error") return Unexpected(message->text);
+      const std::string id = message->index == 0 ? "" : absl::StrCat(message->index);
+      if (!Dispatch({message->event, message->text, id})) return;
+    }
+  }
+
   bool FollowsServices() const {
     return absl::StartsWith(oracle_.prefixes(number_).front(), kServices);
   }
@@ -85,8 +117,11 @@ class Streamer {
     while (true) {
       const auto more = client.ReadBody(text, env_.After(shared_.patience));
       if (!more.ok()) return;
-      if (!*more) break;
+      if (!*more) return Refused(text);
     }
+  }
+
+  void Refused(const std::string& text) {
     const size_t at = text.find("can resume from index ");
     uint64_t oldest = 0;
     const std::string rest = at == std::string::npos ? "" : text.substr(at + 22);

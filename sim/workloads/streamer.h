@@ -20,8 +20,9 @@ namespace konsul::workloads {
 struct Streamers {
   Context& context;
   checkers::StreamCompleteness& oracle;
-  Duration patience{};  // longer than a stream that works is silent
-  uint64_t states = 0;  // events of each kind
+  Duration patience{};     // longer than a stream that works is silent
+  bool websocket = false;  // instead of server-sent events
+  uint64_t states = 0;     // events of each kind
   uint64_t changes = 0;
   uint64_t progress = 0;
   uint64_t too_late = 0;

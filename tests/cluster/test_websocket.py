@@ -167,7 +167,7 @@ class WebSockets(AclTest):
         for status, headers in ((101, {}), (101, {"Origin": f"http://{own}"}), (403, {"Origin": "null"}),
                                 (403, {"Origin": "http://other.example"}),
                                 (403, {"Origin": f"http://{server.host}:8080"}),
-                                (403, {"Origin": "http://rebound.example:8500", "Host": "rebound.example:8500"}),
+                                (403, {"Origin": "http://rebound.example", "Host": "rebound.example"}),
                                 (426, {"Upgrade": "h2c"})):
             self.assertEqual(self.connect(server, **headers).status, status, headers)
         websocket = self.connect(server, **self.root.headers)
