@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { defineConfig, type Plugin } from 'vite';
+import { openapi } from './src/pages/api/openapi-plugin';
 
 // The policy that the agent sends with the UI.
 const CSP =
@@ -31,7 +32,7 @@ function themeScript(): Plugin {
 export default defineConfig(({ command }) => ({
   base: command === 'build' ? './' : '/ui/',
   cacheDir: '.cache/vite',
-  plugins: [themeScript()],
+  plugins: [themeScript(), openapi()],
   build: {
     target: 'es2022',
     assetsInlineLimit: 0,

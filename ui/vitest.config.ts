@@ -1,7 +1,9 @@
 import { defineConfig } from 'vitest/config';
+import { openapi } from './src/pages/api/openapi-plugin';
 
 export default defineConfig({
   cacheDir: '.cache/vite',
+  plugins: [openapi()],
   test: {
     include: ['src/**/*.test.{ts,tsx}'],
     environment: 'happy-dom',

@@ -1,0 +1,4 @@
+declare module 'virtual:openapi' {
+  const json: string;
+  export default json;
+}
