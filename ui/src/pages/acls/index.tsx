@@ -1,5 +1,62 @@
-import { PageHeader } from '../../components';
+import { ShieldOff } from 'lucide-preact';
+import { useLayoutEffect } from 'preact/hooks';
+import { Card, CodeBlock, Empty, NotFound, PageHeader } from '../../components';
+import { navigate, useAgent, useRoute } from '../../lib';
+import './acls.css';
+import { AuthMethods, ObjectList } from './Lists';
+import { KINDS, pageHref, type Kind } from './model';
+import { ObjectPage } from './ObjectPage';
 
-export default function Page() {
-  return <PageHeader title="Access control" />;
+const CONFIG = `acl {
+  enabled                  = true
+  default_policy           = "deny"
+  enable_token_persistence = true
+}`;
+
+function Disabled() {
+  return (
+    <>
+      <PageHeader title="Access control" />
+      <Card>
+        <Empty icon={ShieldOff} tone="warning" title="ACLs are disabled">
+          Anyone who can reach this agent can read and change everything.
+        </Empty>
+        <ol class="acl-steps">
+          <li>
+            Add this to the configuration of every agent, and restart them.
+            <CodeBlock label="ACL configuration" text={CONFIG} />
+          </li>
+          <li>
+            Create the first management token.
+            <CodeBlock label="bootstrap command" text="konsulctl acl bootstrap" />
+          </li>
+          <li>
+            Reload this page, log in with the token's SecretID, and create tokens for your agents
+            and services. Their requests are denied until they have one.
+          </li>
+        </ol>
+      </Card>
+    </>
+  );
+}
+
+export default function Acls() {
+  const { params, query } = useRoute();
+  const { ACLsEnabled } = useAgent();
+  const [section, id] = params;
+  useLayoutEffect(() => {
+    if (section === undefined) navigate(pageHref('tokens'), { replace: true });
+  }, [section]);
+
+  if (!ACLsEnabled) return <Disabled />;
+  if (section === undefined) return null;
+  if (section === 'auth-methods' && id === undefined) return <AuthMethods />;
+  if (!Object.hasOwn(KINDS, section) || params.length > 2) return <NotFound />;
+  const kind = section as Kind;
+  if (id === undefined) return <ObjectList key={kind} kind={kind} />;
+  const creating = id === 'create';
+  const source = creating ? (query.get('from') ?? '') : id;
+  // Only IDs go into request paths: `..` or `self` would select something else.
+  if ((source || !creating) && !/^[0-9a-f-]{36}$/i.test(source)) return <NotFound />;
+  return <ObjectPage key={`${kind} ${id} ${source}`} kind={kind} id={source} creating={creating} />;
 }
