@@ -1,5 +1,6 @@
 import { ChevronLeft, ChevronRight } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
 import { cx } from '../lib/format';
 import type { Paged } from '../lib/hooks';
 import { Button } from './Button';
@@ -74,4 +75,17 @@ export function Pager({ paged: { page, previous, next }, label = 'Pagination' }:
       </Button>
     </nav>
   );
+}
+
+/** Pages, for `Pager`, over rows that are already loaded. */
+export function useLocalPages<T>(all: readonly T[], size = 25) {
+  const [wanted, setPage] = useState(1);
+  const last = Math.max(1, Math.ceil(all.length / size));
+  const page = Math.min(wanted, last);
+  return {
+    rows: all.slice((page - 1) * size, page * size),
+    page,
+    previous: page > 1 ? () => setPage(page - 1) : undefined,
+    next: page < last ? () => setPage(page + 1) : undefined,
+  };
 }
