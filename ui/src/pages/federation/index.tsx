@@ -1,5 +1,91 @@
-import { PageHeader } from '../../components';
+import { CloudOff, Globe } from 'lucide-preact';
+import { Async, Card, Empty, LinkButton, Notice, PageHeader } from '../../components';
+import { href, useAgent, useDc, usePolled, type Resource } from '../../lib';
+import { Conflicts } from './Conflicts';
+import { Datacenters } from './Datacenters';
+import './federation.css';
+import { POLL_MS, type Replication } from './model';
+import { NoRecovery, Recovery } from './Recovery';
+import { Rules, Streams } from './Streams';
 
-export default function Page() {
-  return <PageHeader title="Federation" />;
+function SingleDatacenter() {
+  return (
+    <Card>
+      <Empty icon={Globe} title={`${useDc()} is not federated`}>
+        Federation adds service discovery across datacenters, KV replication and disaster recovery.
+        To join another datacenter, run <code class="nowrap">konsulctl join -wan ADDRESS</code> with
+        one of its servers.
+      </Empty>
+    </Card>
+  );
+}
+
+function Details({ status }: { status: Resource<Replication> }) {
+  const dc = useDc();
+  const local = useAgent().Datacenter;
+  const { error } = status;
+  // A last known lag would look healthy while the datacenter is down, so it is not shown.
+  if (dc !== local && error?.status === 500 && !error.noLeader) {
+    const back = (
+      <LinkButton href={href(['federation'], undefined, { dc: local })}>
+        Switch to {local}
+      </LinkButton>
+    );
+    return (
+      <Card>
+        <Empty icon={CloudOff} tone="warning" title={`Cannot reach ${dc}`} action={back}>
+          Its replication status is unknown. Retrying automatically.
+          <div class="small">{error.message}</div>
+        </Empty>
+      </Card>
+    );
+  }
+  const content = (
+    <Async resource={status} requires="operator:read">
+      {({ DR, Streams: streams, Conflicts: count }) => (
+        <>
+          {DR && <Recovery pair={DR} />}
+          <Streams streams={streams} />
+          <Rules />
+          <Conflicts count={count} />
+          {!DR && <NoRecovery />}
+        </>
+      )}
+    </Async>
+  );
+  return status.data ? content : <Card flush>{content}</Card>;
+}
+
+export default function Federation() {
+  const dc = useDc();
+  const names = usePolled<string[]>('/v1/catalog/datacenters', 10_000);
+  const status = usePolled<Replication>('/v1/operator/replication', POLL_MS);
+  const { data } = status;
+  // Streams and roles outlive a datacenter that has left the federation.
+  const replicates = data && (data.DR || data.Streams.length > 0 || data.Conflicts > 0);
+  const single = names.data?.length === 1 && names.data[0] === dc && !replicates;
+  return (
+    <>
+      <PageHeader
+        title="Federation"
+        description="Datacenters, replication and disaster recovery."
+      />
+      {data?.SplitBrain.map((message) => (
+        <Notice key={message} tone="critical" title="Split brain.">
+          {message}
+        </Notice>
+      ))}
+      <Datacenters names={names} aclPrimary={data?.Primary?.Primary} />
+      {single ? (
+        <SingleDatacenter />
+      ) : (
+        !names.loading && (
+          <>
+            <h2 class="federation-heading">Replication in {dc}</h2>
+            <Details status={status} />
+          </>
+        )
+      )}
+    </>
+  );
 }

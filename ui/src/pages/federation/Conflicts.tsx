@@ -1,0 +1,143 @@
+import { Download } from 'lucide-preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import {
+  Async,
+  Button,
+  Card,
+  Empty,
+  Pager,
+  RelativeTime,
+  StatusBadge,
+  Table,
+  useLocalPages,
+  type Column,
+} from '../../components';
+import {
+  downloadCsv,
+  formatBytes,
+  formatCount,
+  fromBase64,
+  kvHref,
+  plural,
+  printableText,
+  useDc,
+  useFetch,
+} from '../../lib';
+import type { Conflict } from './model';
+
+/** The route has no paging, so a longer list is loaded only on request. */
+const AUTO_LOAD_LIMIT = 100;
+const PREVIEW_LENGTH = 120;
+
+function Value({ conflict: { Deleted, Type, Value } }: { conflict: Conflict }) {
+  if (Deleted || Type !== 'key') return <span class="muted">{Deleted ? 'Deletion' : '–'}</span>;
+  const bytes = fromBase64(Value ?? '');
+  const text = printableText(bytes);
+  if (!text)
+    return (
+      <span class="muted">{text === '' ? 'Empty' : `Binary, ${formatBytes(bytes.length)}`}</span>
+    );
+  return (
+    <span class="mono">
+      {text.length > PREVIEW_LENGTH ? `${text.slice(0, PREVIEW_LENGTH)}…` : text}
+    </span>
+  );
+}
+
+const COLUMNS: Column<Conflict>[] = [
+  {
+    header: 'Key',
+    width: '24%',
+    cell: ({ Type, Key }) => (Type === 'key' ? <a href={kvHref(Key)}>{Key}</a> : `${Type} ${Key}`),
+  },
+  {
+    header: 'Kind',
+    cell: ({ Kind }) =>
+      Kind === 'lost' ? (
+        <StatusBadge status="critical">Lost write</StatusBadge>
+      ) : (
+        <StatusBadge status="warning">Conflict</StatusBadge>
+      ),
+  },
+  { header: 'Losing value', cell: (conflict) => <Value conflict={conflict} /> },
+  { header: 'Winner', cell: ({ Winner }) => Winner },
+  { header: 'Written', align: 'right', cell: ({ Time }) => <RelativeTime time={Time} /> },
+];
+
+const csvRows = (conflicts: Conflict[]) => [
+  ['ID', 'Kind', 'Type', 'Key', 'Time', 'Winner', 'Deleted', 'Value', 'Encoding'],
+  ...conflicts.map(({ ID, Kind, Type, Key, Time, Winner, Deleted, Value }) => {
+    const text = printableText(fromBase64(Value ?? ''));
+    const value = text === undefined ? [Value, 'base64'] : [text, 'text'];
+    return [ID, Kind, Type, Key, Time, Winner, String(Deleted), ...value];
+  }),
+];
+
+/** `count` comes from the replication status. */
+export function Conflicts({ count }: { count: number }) {
+  const dc = useDc();
+  const short = count <= AUTO_LOAD_LIMIT;
+  const [requested, setRequested] = useState(false);
+  const wanted = count > 0 && (short || requested);
+  const list = useFetch<Conflict[]>(wanted ? '/v1/operator/replication/conflicts' : null);
+  const { data, refresh } = list;
+  const seen = useRef(count);
+  useEffect(() => {
+    if (short && seen.current !== count) refresh();
+    seen.current = count;
+  }, [count, short, refresh]);
+  const paged = useLocalPages([...(data ?? [])].reverse());
+
+  const actions = (
+    <>
+      {!short && requested && (
+        <Button small onClick={refresh}>
+          Reload
+        </Button>
+      )}
+      {!!data?.length && (
+        <Button
+          small
+          icon={Download}
+          onClick={() => downloadCsv(`conflicts-${dc}.csv`, csvRows(data))}
+        >
+          Export CSV
+        </Button>
+      )}
+    </>
+  );
+  const load = (
+    <Button onClick={() => setRequested(true)}>Load {formatCount(count)} entries</Button>
+  );
+  const hidden = (
+    <Empty title="No entries that you may read">
+      Listing a conflict requires read access to its key or object.
+    </Empty>
+  );
+  return (
+    <Card
+      title="Conflicts and lost writes"
+      description={`Writes that ${dc} accepted and another datacenter overruled.`}
+      actions={actions}
+      flush
+    >
+      {count === 0 && <p class="muted federation-none">None.</p>}
+      {count > 0 && !wanted && (
+        <Empty tone="warning" title={plural(count, 'overruled write')} action={load}>
+          The list includes all values and may be large.
+        </Empty>
+      )}
+      <Async resource={list} empty={hidden} requires="operator:read">
+        {() => (
+          <Table
+            label="Conflicts and lost writes"
+            columns={COLUMNS}
+            rows={paged.rows}
+            rowKey={(c) => c.ID}
+          />
+        )}
+      </Async>
+      <Pager paged={paged} label="Conflict pages" />
+    </Card>
+  );
+}

@@ -1,0 +1,93 @@
+import { Card, Notice, Stat, type Tone } from '../../components';
+import { apiPath, useDc, usePolled } from '../../lib';
+import { POLL_MS, type DrStatus, type Role } from './model';
+import { lagOf, stateOf } from './Streams';
+
+const ROLES: Record<string, string | undefined> = {
+  primary: 'Primary',
+  standby: 'Standby',
+  witness: 'Witness',
+  promoting: 'Promoting',
+  demoted: 'Demoted',
+};
+
+const useDr = (dc: string | null) =>
+  usePolled<DrStatus>(dc && apiPath('/v1/operator/dr', { dc }), POLL_MS);
+
+/** The disaster recovery pair that the selected datacenter belongs to. */
+export function Recovery({ pair }: { pair: Role }) {
+  const dc = useDc();
+  const own = useDr(dc);
+  // Only the standby knows its lag.
+  const remote = useDr(dc === pair.Standby ? null : pair.Standby);
+  const standby = dc === pair.Standby ? own : remote;
+  const stream = standby.error ? undefined : standby.data?.Replication;
+  let state: [Tone | undefined, string] = stream
+    ? stateOf(stream)
+    : [undefined, standby.loading ? 'Loading' : 'No stream'];
+  if (standby.error) {
+    state = standby.error.forbidden
+      ? [undefined, `Requires operator:read in ${pair.Standby}`]
+      : ['critical', `Cannot query ${pair.Standby}`];
+  }
+  const status = own.data;
+  const access =
+    status?.Role === 'witness'
+      ? 'Votes on failover'
+      : status?.Writable
+        ? 'Accepts writes'
+        : 'Read-only';
+  return (
+    <section class="stack" aria-label="Disaster recovery">
+      {pair.Pending && (
+        <Notice tone="warning" title="A promotion is in progress.">
+          Neither {pair.Previous} nor {pair.Primary} accepts writes until it completes.
+        </Notice>
+      )}
+      {pair.Forced && (
+        <Notice title={`${pair.Primary} was promoted without draining ${pair.Previous}.`}>
+          Writes that had not been replicated are listed as lost writes in {pair.Previous} after it
+          reconnects.
+        </Notice>
+      )}
+      <div class="stats">
+        <Stat
+          label={`DR role of ${dc}`}
+          value={status ? (ROLES[status.Role] ?? status.Role) : '–'}
+          detail={status && access}
+        />
+        <Stat
+          label="Primary → standby"
+          value={`${pair.Primary} → ${pair.Standby}`}
+          detail={`Epoch ${pair.Epoch}`}
+        />
+        <Stat
+          label="Standby lag"
+          value={stream ? lagOf(stream) : '–'}
+          tone={state[0]}
+          detail={state[1]}
+        />
+        <Stat
+          label="Failover"
+          value={pair.Automatic ? 'Automatic' : 'Manual'}
+          detail={[
+            pair.Automatic && `After ${pair.FailoverAfter}`,
+            pair.Witness ? `Witness: ${pair.Witness}` : 'No witness',
+          ]
+            .filter(Boolean)
+            .join(' · ')}
+        />
+      </div>
+    </section>
+  );
+}
+
+export function NoRecovery() {
+  return (
+    <Card title="Disaster recovery">
+      <p class="muted">
+        {useDc()} is not part of a DR pair. Create one with <code>konsulctl dr setup</code>.
+      </p>
+    </Card>
+  );
+}
