@@ -1,5 +1,10 @@
-import { PageHeader } from '../../components';
+import { NotFound } from '../../components';
+import { useRoute } from '../../lib';
+import { NodeList } from './NodeList';
+import { NodePage } from './NodePage';
 
-export default function Page() {
-  return <PageHeader title="Nodes" />;
+export default function Nodes() {
+  const [name] = useRoute().params;
+  if (name === undefined) return <NodeList />;
+  return name ? <NodePage key={name} name={name} /> : <NotFound />;
 }

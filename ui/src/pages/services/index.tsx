@@ -1,5 +1,18 @@
-import { PageHeader } from '../../components';
+import { NotFound } from '../../components';
+import { useRoute } from '../../lib';
+import { InstancePage } from './InstancePage';
+import { ServiceList } from './ServiceList';
+import { ServicePage } from './ServicePage';
 
-export default function Page() {
-  return <PageHeader title="Services" />;
+// The names of Consul's tabs are accepted too, so that bookmarks keep working.
+export default function Services() {
+  const [name, tab, node, id] = useRoute().params;
+  if (name === undefined) return <ServiceList />;
+  if (name === '' || node === '' || id === '') return <NotFound />;
+  if (node === undefined) {
+    const graph = tab === 'dependencies' || tab === 'topology';
+    return <ServicePage key={name} name={name} tab={graph ? 'dependencies' : 'instances'} />;
+  }
+  if (tab !== 'instances' || id === undefined) return <NotFound />;
+  return <InstancePage key={JSON.stringify([name, node, id])} service={name} node={node} id={id} />;
 }

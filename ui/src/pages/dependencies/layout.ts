@@ -1,0 +1,87 @@
+import dagre from '@dagrejs/dagre';
+import type { Graph } from './graph';
+
+export const BOX = { width: 156, height: 42 };
+
+export interface Point {
+  x: number;
+  y: number;
+}
+
+export interface Layout {
+  width: number;
+  height: number;
+  /** Centres by name, in reading order. */
+  boxes: Map<string, Point>;
+  /** SVG paths by `edgeKey`. */
+  paths: Map<string, string>;
+}
+
+export const edgeKey = (from: string, to: string) => JSON.stringify([from, to]);
+
+/** Everything that the layout depends on. Health, and the order of the response, are left out. */
+export const shapeOf = ({ Services, Edges }: Graph) =>
+  JSON.stringify([Services.map((s) => s.Name).sort(), Edges.map((e) => [e.From, e.To]).sort()]);
+
+/** A curve through the points that leaves and reaches each of them horizontally. */
+const curve = (points: Point[]) =>
+  points
+    .map(({ x, y }, i) => {
+      const from = points[i - 1];
+      if (!from) return `M${x},${y}`;
+      const middle = (from.x + x) / 2;
+      return `C${middle},${from.y} ${middle},${y} ${x},${y}`;
+    })
+    .join('');
+
+function route(from: Point, to: Point, via: Point[]): string {
+  if (from === to) {
+    const top = from.y - BOX.height / 2;
+    return `M${from.x + 14},${top}c8,-20 -36,-20 -28,0`;
+  }
+  // Edges that point left run below the centre, so both directions of a cycle stay visible.
+  const side = (Math.sign(to.x - from.x) * BOX.width) / 2;
+  const drop = side < 0 ? 12 : 0;
+  // Dagre has a point in every column and every gap that an edge crosses. Keep the columns.
+  const crossings = via
+    .slice(1, -1)
+    .filter((_, i) => i % 2 === 1)
+    .flatMap(({ x, y }) => [
+      { x: x - side, y },
+      { x: x + side, y },
+    ]);
+  return curve([
+    { x: from.x + side, y: from.y + drop },
+    ...crossings,
+    { x: to.x - side * 1.09, y: to.y + drop },
+  ]).concat(`H${to.x - side}`);
+}
+
+/** Places dependents to the left of their dependencies. */
+export function layOut(shape: string): Layout {
+  const [names, edges] = JSON.parse(shape) as [string[], [string, string][]];
+  // Dagre keeps IDs in plain objects, where a name such as `constructor` is not safe.
+  const ids = new Map(names.map((name, i) => [name, `n${i}`]));
+  const graph = new dagre.graphlib.Graph();
+  graph.setGraph({
+    rankdir: 'LR',
+    nodesep: 20,
+    edgesep: 10,
+    ranksep: 56,
+    marginx: 20,
+    marginy: 24,
+  });
+  for (const id of ids.values()) graph.setNode(id, { ...BOX });
+  for (const [from, to] of edges) if (from !== to) graph.setEdge(ids.get(from)!, ids.get(to)!, {});
+  dagre.layout(graph);
+
+  const at = (name: string): Point => graph.node(ids.get(name)!);
+  const paths = edges.map(([from, to]) => {
+    const via = from === to ? [] : graph.edge(ids.get(from)!, ids.get(to)!).points;
+    return [edgeKey(from, to), route(at(from), at(to), via)] as const;
+  });
+  const boxes = names.map((name) => [name, at(name)] as const);
+  boxes.sort(([, a], [, b]) => a.x - b.x || a.y - b.y);
+  const { width = 0, height = 0 } = graph.graph();
+  return { width, height, boxes: new Map(boxes), paths: new Map(paths) };
+}

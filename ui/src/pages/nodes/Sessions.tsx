@@ -1,0 +1,35 @@
+import { Async, Card, Pager, Table, type Column } from '../../components';
+import { apiPath, formatCount, href, usePaged } from '../../lib';
+
+interface Session {
+  ID: string;
+  Name: string;
+  TTL: string;
+  Behavior: string;
+  Locks: number;
+}
+
+export function Sessions({ node }: { node: string }) {
+  const sessions = usePaged<Session>(apiPath('/v1/browse/sessions', { node }), { limit: 10 });
+  const columns: Column<Session>[] = [
+    {
+      header: 'Session',
+      cell: ({ ID, Name }) => <a href={href(['sessions'], { node, q: ID })}>{Name || ID}</a>,
+    },
+    { header: 'TTL', cell: (session) => session.TTL || 'None' },
+    { header: 'Behavior', cell: (session) => session.Behavior },
+    { header: 'Locks', align: 'right', cell: (session) => formatCount(session.Locks) },
+  ];
+  const manage = <a href={href(['sessions'], { node })}>Manage sessions</a>;
+  const empty = <p class="card-body muted">This node has no sessions.</p>;
+  return (
+    <Card title="Lock sessions" actions={!!sessions.data?.length && manage} flush>
+      <Async resource={sessions} empty={empty} requires="session:read" skeletonRows={1}>
+        {(rows) => (
+          <Table label="Lock sessions" columns={columns} rows={rows} rowKey={(s) => s.ID} />
+        )}
+      </Async>
+      <Pager paged={sessions} label="Pages of sessions" />
+    </Card>
+  );
+}

@@ -1,0 +1,112 @@
+import { useLayoutEffect, useState } from 'preact/hooks';
+import {
+  Async,
+  Button,
+  Card,
+  Empty,
+  FilterBar,
+  Form,
+  Pager,
+  StatusBadge,
+  Table,
+  Tags,
+  TextField,
+  type Column,
+} from '../../components';
+import { apiPath, href, usePaged, useQueryParam, type ApiError } from '../../lib';
+import { CheckSummary } from './Checks';
+import { addressOf, instanceHref, toneOf, type Instance } from './model';
+import { ActiveFilters, ListControls, NoMatches, useListQuery, withValue } from './parts';
+
+/** The message of a failure that a filter expression caused. */
+export const filterError = (filter: string, error: ApiError | undefined) =>
+  filter && error && (error.status === 400 || /filter|expression/i.test(error.message))
+    ? error.message
+    : undefined;
+
+export const FILTER_EXAMPLE = 'Service.Meta.version == "2"';
+
+function Expression(props: { value: string; onChange: (value: string) => void; error?: string }) {
+  const { value, onChange, error } = props;
+  const [text, setText] = useState(value);
+  useLayoutEffect(() => setText(value), [value]);
+  return (
+    <Form class="catalog-expression" onSubmit={() => onChange(text.trim())}>
+      <TextField
+        label="Filter expression"
+        hideLabel
+        mono
+        placeholder={`Filter expression, such as ${FILTER_EXAMPLE}`}
+        value={text}
+        onChange={setText}
+        error={error}
+      />
+      <Button type="submit">Apply</Button>
+    </Form>
+  );
+}
+
+const columns = (onNode: boolean): Column<Instance>[] => [
+  {
+    header: 'Instance',
+    width: '24%',
+    cell: (i) => (
+      <>
+        <a href={instanceHref(i)}>{i.Service.ID}</a>
+        <div class="muted mono">{addressOf(i)}</div>
+      </>
+    ),
+  },
+  { header: 'Status', cell: (i) => <StatusBadge status={toneOf(i)} /> },
+  {
+    header: onNode ? 'Service' : 'Node',
+    width: '16%',
+    cell: ({ Node: { Node }, Service: { Service } }) => (
+      <a href={href(onNode ? ['services', Service] : ['nodes', Node])}>{onNode ? Service : Node}</a>
+    ),
+  },
+  { header: 'Checks', width: '30%', cell: (i) => <CheckSummary checks={i.Checks} /> },
+  {
+    header: 'Tags',
+    width: '17%',
+    optional: true,
+    cell: (i) => <Tags tags={i.Service.Tags} max={3} href={(tag) => withValue('tag', tag)} />,
+  },
+];
+
+/** The instances of one service or one node, with filters. */
+export function InstanceList({ service, node }: { service?: string; node?: string }) {
+  const { query, filtered } = useListQuery('tag', 'filter');
+  const [filter, setFilter] = useQueryParam('filter');
+  const instances = usePaged<Instance>(
+    apiPath('/v1/browse/instances', { service, node, ...query }),
+  );
+  const invalid = filterError(filter, instances.error);
+  const empty = filtered ? <NoMatches noun="instances" /> : <Empty title="No service instances" />;
+  return (
+    <>
+      <FilterBar>
+        <ListControls noun="instances" placeholder="Search by ID, name, address or tag" />
+      </FilterBar>
+      <Expression value={filter} onChange={setFilter} error={invalid} />
+      <ActiveFilters name="tag" label="tag" />
+      <Card flush>
+        {invalid ? (
+          <Empty title="The filter expression is not valid" />
+        ) : (
+          <Async resource={instances} empty={empty} requires="service:read">
+            {(rows) => (
+              <Table
+                label="Instances"
+                columns={columns(node !== undefined)}
+                rows={rows}
+                rowKey={instanceHref}
+              />
+            )}
+          </Async>
+        )}
+        <Pager paged={instances} />
+      </Card>
+    </>
+  );
+}
