@@ -1,3 +1,4 @@
+import { parseJson } from './json';
 import { currentDc, queryString, type Query } from './router';
 import { agentInfo, token } from './session';
 

@@ -1,3 +1,4 @@
+import { parseJson } from './json';
 import { Store } from './store';
 
 export interface Frame {
@@ -48,7 +49,7 @@ function reconnect() {
 function receive({ data }: MessageEvent<string>) {
   let frame: Frame;
   try {
-    frame = JSON.parse(data) as Frame;
+    frame = parseJson(data) as Frame;
   } catch {
     return reconnect();
   }
