@@ -1,5 +1,7 @@
 #include "cmd/konsulctl/commands.h"
 
+#include <algorithm>
+
 #include "cmd/konsulctl/chaos.h"
 
 namespace konsul::ctl {
@@ -65,6 +67,9 @@ std::vector<Command> Commands() {
   const auto add = [&](const std::vector<Command>& more) {
     all.insert(all.end(), more.begin(), more.end());
   };
+  const std::vector<Command> history = KvHistoryCommands();
+  const auto is_kv = [](const Command& command) { return command.words.starts_with("kv "); };
+  all.insert(std::find_if_not(all.begin(), all.end(), is_kv), history.begin(), history.end());
   add({BackupRun()});
   add(BackupReadCommands());
   add(ReplicationCommands());

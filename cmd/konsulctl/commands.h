@@ -15,6 +15,7 @@ Command KvList();
 Command KvSearch();
 Command KvExport();
 Command KvImport();
+std::vector<Command> KvHistoryCommands();
 Command SessionCreate();
 Command SessionRenew();
 Command SessionDestroy();

@@ -7,6 +7,7 @@
 #include "absl/strings/str_format.h"
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/common_flags.h"
+#include "cmd/konsulctl/kv_history.h"
 #include "core/base/status.h"
 
 namespace konsul::ctl {
@@ -41,12 +42,18 @@ absl::StatusOr<Outcome> Keys(Api& api, const flags::Parsed& parsed, const std::s
   return Outcome::Ok(Lines(keys));
 }
 
-absl::StatusOr<Outcome> Recurse(Api& api, const flags::Parsed& parsed, const std::string& prefix) {
-  KONSUL_ASSIGN_OR_RETURN(std::vector<http::QueryParameter> query,
-                          WithMode(parsed, {{"recurse", ""}}));
+// The JSON array of the entries; "[]" without any.
+absl::StatusOr<std::string> Entries(Api& api, const flags::Parsed& parsed, const std::string& key,
+                                    std::vector<http::QueryParameter> query) {
+  if (parsed.Has("at")) return EntriesAt(api, parsed);
+  KONSUL_ASSIGN_OR_RETURN(query, WithMode(parsed, std::move(query)));
   KONSUL_ASSIGN_OR_RETURN(http::Response reply,
-                          api.Call("GET", absl::StrCat("/v1/kv/", prefix), std::move(query)));
-  std::string body = reply.status == 404 ? "[]" : std::move(reply.body);
+                          api.Call("GET", absl::StrCat("/v1/kv/", key), std::move(query)));
+  return reply.status == 404 ? "[]" : std::move(reply.body);
+}
+
+absl::StatusOr<Outcome> Recurse(Api& api, const flags::Parsed& parsed, const std::string& prefix) {
+  KONSUL_ASSIGN_OR_RETURN(const std::string body, Entries(api, parsed, prefix, {{"recurse", ""}}));
   if (WantsJson(parsed)) return Outcome::Ok(absl::StrCat(body, "\n"));
   KONSUL_ASSIGN_OR_RETURN(std::vector<KvPair> pairs, ParsePairs(body));
   std::string out;
@@ -63,18 +70,17 @@ absl::StatusOr<Outcome> Recurse(Api& api, const flags::Parsed& parsed, const std
 
 absl::StatusOr<Outcome> RunGet(Api& api, const flags::Parsed& parsed) {
   const std::string key = KeyOf(parsed);
+  if (parsed.GetBool("keys") && parsed.Has("at")) {
+    return absl::InvalidArgumentError("-at cannot be combined with -keys; use -recurse");
+  }
   if (parsed.GetBool("keys")) return Keys(api, parsed, key, parsed.Get("separator", "/"));
   if (parsed.GetBool("recurse")) return Recurse(api, parsed, key);
   if (key.empty()) return absl::InvalidArgumentError("the KEY is missing");
 
-  KONSUL_ASSIGN_OR_RETURN(std::vector<http::QueryParameter> query, WithMode(parsed, {}));
-  KONSUL_ASSIGN_OR_RETURN(http::Response reply,
-                          api.Call("GET", absl::StrCat("/v1/kv/", key), std::move(query)));
-  if (reply.status == 404) {
-    return Outcome::Failed(absl::StrCat("Error! No key exists at: ", key));
-  }
-  if (WantsJson(parsed)) return Outcome::Ok(absl::StrCat(reply.body, "\n"));
-  KONSUL_ASSIGN_OR_RETURN(std::vector<KvPair> pairs, ParsePairs(reply.body));
+  KONSUL_ASSIGN_OR_RETURN(const std::string body, Entries(api, parsed, key, {}));
+  if (body == "[]") return Outcome::Failed(absl::StrCat("Error! No key exists at: ", key));
+  if (WantsJson(parsed)) return Outcome::Ok(absl::StrCat(body, "\n"));
+  KONSUL_ASSIGN_OR_RETURN(std::vector<KvPair> pairs, ParsePairs(body));
   if (pairs.size() != 1) return absl::InternalError("Error! The server sent more than one key");
   const bool base64 = parsed.GetBool("base64");
   if (base64) pairs[0].value = absl::Base64Escape(pairs[0].value);
@@ -99,7 +105,8 @@ Command KvGet() {
                      {"recurse", Kind::kBool, "", "Print all keys with PREFIX as KEY:VALUE lines."},
                      {"keys", Kind::kBool, "",
                       "Print only key names, up to the first separator after PREFIX."},
-                     {"separator", Kind::kString, "TEXT", "Separator for -keys. Default: \"/\"."}}),
+                     {"separator", Kind::kString, "TEXT", "Separator for -keys. Default: \"/\"."},
+                     AtFlag()}),
       0,
       1,
       RunGet};

@@ -68,8 +68,9 @@ absl::StatusOr<http::Response> Upload(Api& api, const std::string& path, bool dr
 // The reply to a dry run (docs/reference/api/snapshot.md) as text.
 std::string DiffText(const object& diff, uint64_t lines) {
   std::vector<std::vector<std::string>> rows = {{"", "Added", "Changed", "Removed", "Unchanged"}};
-  for (const char* kind : {"Keys", "Sessions", "Nodes", "Checks", "Services", "Queries", "Policies",
-                           "Roles", "AuthMethods", "BindingRules", "Tokens"}) {
+  for (const char* kind :
+       {"Keys", "Sessions", "Nodes", "Checks", "Services", "Queries", "Policies", "Roles",
+        "AuthMethods", "BindingRules", "Tokens", "HistoryRules", "Versions"}) {
     const boost::json::value* value = diff.if_contains(kind);
     if (value == nullptr || !value->is_object()) continue;
     const object& counts = value->get_object();
@@ -77,9 +78,9 @@ std::string DiffText(const object& diff, uint64_t lines) {
     for (const char* field : {"Added", "Changed", "Removed", "Unchanged"}) {
       row.push_back(absl::StrCat(Number(counts, field)));
     }
-    // Clusters without ACLs need no rows for them.
-    const bool is_acl = rows.size() > 6;
-    if (!is_acl || std::count(row.begin(), row.end(), "0") < 4) rows.push_back(std::move(row));
+    // Clusters without ACLs or history need no rows for them.
+    const bool is_optional = rows.size() > 6;
+    if (!is_optional || std::count(row.begin(), row.end(), "0") < 4) rows.push_back(std::move(row));
   }
   std::string out = absl::StrCat("A restore would go to index ", Number(diff, "SnapshotIndex"),
                                  " of the snapshot. Nothing was changed.\n\n", Table(rows));

@@ -16,6 +16,7 @@
 #include "core/base/status.h"
 #include "core/features/features.h"
 #include "core/federation/fence.h"
+#include "core/history/recorder.h"
 #include "core/snapshot/restoration.h"
 #include "core/state/command.h"
 #include "core/state/meta.h"
@@ -53,6 +54,7 @@ state::OutcomeOr DecodeAndApply(Effects& effects, absl::string_view bytes) {
   Command command;
   if (!state::DecodeCommand(bytes, command)) return Outcome::Refused("malformed command");
   if constexpr (requires { command.asked; }) effects.SetAsked(command.asked);
+  if constexpr (requires { command.author; }) effects.SetAuthor(command.author);
   return federation::ApplyFenced(effects, bytes, [&] { return Apply(effects, command); });
 }
 
@@ -283,6 +285,7 @@ absl::StatusOr<std::vector<std::string>> TableMachine::ApplyIn(state::WriteTxn& 
       if (listeners_.changes != nullptr) listeners_.changes->Begin(index);
       Effects effects(txn, index, tombstones_, triggers, digest, listeners_, pace);
       KONSUL_ASSIGN_OR_RETURN(Outcome outcome, ApplyCommand(effects, entry.command));
+      KONSUL_RETURN_IF_ERROR(history::FinishCommand(effects));
       if (listeners_.changes != nullptr) listeners_.changes->End(pace);
       // It may have gone on with half of what it wanted to read.
       KONSUL_RETURN_IF_ERROR(pace.status());
@@ -324,6 +327,8 @@ bool TableMachine::AddsNothing(absl::string_view command) const {
     case session::Renew::kCommand:
     case session::Expire::kCommand:
     case catalog::Deregister::kCommand:
+    case history::DeleteRule::kCommand:
+    case history::Upkeep::kCommand:
       return true;
     case kv::Op::kCommand: {
       kv::Op op;

@@ -7,6 +7,7 @@
 #include "core/base/status.h"
 #include "core/federation/journal.h"
 #include "core/federation/streams.h"
+#include "core/history/commands.h"
 #include "core/kv/entry.h"
 #include "core/query/query.h"
 #include "core/state/command.h"
@@ -96,6 +97,9 @@ absl::StatusOr<Writes> WritesOf(const state::ReadTxn& txn, absl::string_view com
     Add(op, writes);
   } else if (txn::Txn ops; is(ops)) {
     Add(ops, writes);
+  } else if (history::Rollback rollback; is(rollback)) {
+    writes.push_back(
+        {Table::kKv, rollback.scope.key, rollback.scope.prefix, rollback.cas.has_value()});
   } else if (acl::Store store; is(store)) {
     Add(store, writes);
   } else if (acl::Remove remove; is(remove)) {

@@ -2,13 +2,29 @@
 #ifndef KONSUL_CORE_HISTORY_FEATURE_H_
 #define KONSUL_CORE_HISTORY_FEATURE_H_
 
+#include <array>
+#include <tuple>
+
 #include "core/api/feature.h"
+#include "core/history/commands.h"
+#include "core/history/recorder.h"
 #include "core/history/records.h"
 
 namespace konsul::history {
 
+api::Endpoints RuleEndpoints();
+api::Endpoints VersionEndpoints();
+// Proposes Upkeep while this server leads.
+void RunUpkeepTask(const api::TaskContext& context);
+
+inline constexpr state::Trigger kRecorder = {state::Table::kKv, &RecordChange, /*before=*/true};
+
 struct Feature : api::Feature {
+  using Commands = std::tuple<SetRule, DeleteRule, Upkeep, Rollback>;
   using Records = std::tuple<Rule, Version>;
+  static constexpr std::array kEndpoints = {&RuleEndpoints, &VersionEndpoints};
+  static constexpr std::array kTriggers = {&kRecorder};
+  static constexpr std::array kTasks = {api::Task{"kv-history", &RunUpkeepTask}};
 };
 
 }  // namespace konsul::history

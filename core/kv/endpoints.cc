@@ -13,6 +13,7 @@
 #include "core/api/reply.h"
 #include "core/base/status.h"
 #include "core/kv/access.h"
+#include "core/kv/origin.h"
 #include "core/kv/reader.h"
 #include "core/kv/rules.h"
 #include "core/state/keys.h"
@@ -137,10 +138,14 @@ absl::Status CheckValueSize(const api::Node& node, absl::string_view value) {
       absl::StrCat("Request body(", value.size(), " bytes) too large, max size: ", max, " bytes."));
 }
 
-// For the clocks of replicated keys.
-Duration TimeOfWrite(const api::Node& node) {
-  const bool needed = node.replication != nullptr && node.replication->IsConfigured();
-  return Duration(needed ? node.env.clock.WallNow().ns : 0);
+// The clocks of replicated keys need the time even without history.
+Origin OriginOfWrite(const Call& call) {
+  const api::Node& node = call.node;
+  Origin origin = OriginOf(call);
+  if (node.replication != nullptr && node.replication->IsConfigured()) {
+    origin.time = Duration(node.env.clock.WallNow().ns);
+  }
+  return origin;
 }
 
 // Whether its condition held.
@@ -159,11 +164,14 @@ Answer ChangeLock(const Call& call, Verb verb, absl::string_view session, uint64
   }
   KONSUL_RETURN_IF_ERROR(ValidateKey(call.rest));
   KONSUL_RETURN_IF_ERROR(CheckValueSize(call.node, call.request.body));
+  const Origin origin = OriginOf(call);
   return Change(call, Op{.verb = verb,
                          .key = std::string(call.rest),
                          .value = call.request.body,
                          .flags = flags,
-                         .session = std::string(session)});
+                         .session = std::string(session),
+                         .asked = origin.time,
+                         .author = origin.author});
 }
 
 Answer PutOne(Call& call) {
@@ -180,7 +188,9 @@ Answer PutOne(Call& call) {
   }
   KONSUL_RETURN_IF_ERROR(ValidateKey(call.rest));
   KONSUL_RETURN_IF_ERROR(CheckValueSize(call.node, request.body));
-  return Change(call, Put{call.rest, request.body, flags.value_or(0), cas, TimeOfWrite(call.node)});
+  const Origin origin = OriginOfWrite(call);
+  return Change(call,
+                Put{call.rest, request.body, flags.value_or(0), cas, origin.time, origin.author});
 }
 
 Answer DeleteSome(Call& call) {
@@ -188,7 +198,8 @@ Answer DeleteSome(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const auto cas, api::ParseNumber(call.request, "cas"));
   const bool recurse = call.request.HasQuery("recurse");
   if (!recurse) KONSUL_RETURN_IF_ERROR(ValidateKey(call.rest));
-  return Change(call, Delete{call.rest, recurse, cas, TimeOfWrite(call.node)});
+  const Origin origin = OriginOfWrite(call);
+  return Change(call, Delete{call.rest, recurse, cas, origin.time, origin.author});
 }
 
 }  // namespace

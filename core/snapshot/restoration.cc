@@ -3,6 +3,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
 #include "core/catalog/tables.h"
+#include "core/history/records.h"
 #include "core/query/query.h"
 #include "core/snapshot/incoming.h"
 #include "core/state/keys.h"
@@ -99,7 +100,14 @@ void Restoration::NoteDerived(const Row& row) {
   if constexpr (requires(api::Restored restored) { OnRestore(row, restored); }) {
     api::Restored restored;
     OnRestore(row, restored);
-    for (const auto& [id, value] : restored.derived) derived_[id] = value;
+    for (const auto& [id, value] : restored.derived) {
+      // Each version of a key contributes a part of that key's row.
+      if (id.first == Table::kKvVersionKeys) {
+        derived_[id] += value;
+      } else {
+        derived_[id] = value;
+      }
+    }
     for (const auto& [table, key] : restored.needed) {
       if (table != Table::kSessions || !sessions_.contains(key)) needed_.emplace(table, key);
     }
@@ -134,10 +142,17 @@ absl::Status Restoration::MergeRows(Incoming& incoming, Emit emit, Yield yield) 
         return InvalidRow(Row::kTable, key, "its node is missing");
       }
     }
-    const bool same = before && state::SameRow(row, *before);
+    bool same = before == row;
+    if constexpr (requires { row.modify_index; }) {
+      same = before && state::SameRow(row, *before);
+      const uint64_t modified = same ? Kept(before->modify_index) : index_;
+      if constexpr (requires { row.RestoredAt(index_); }) {
+        if (!same || modified == index_) row.RestoredAt(index_);
+      }
+      row.create_index = before ? Kept(before->create_index) : index_;
+      row.modify_index = modified;
+    }
     Note(Row::kTable, key, now.has_value(), true, same);
-    row.create_index = before ? Kept(before->create_index) : index_;
-    row.modify_index = same ? Kept(before->modify_index) : index_;
     needed_.erase({Row::kTable, std::string(key)});
     NoteDerived(row);
     return emit(Row::kTable, key, record::Encode(row));
@@ -238,6 +253,9 @@ std::map<std::string, std::string> Restoration::MetaRows() const {
     for (const absl::string_view name : {info.changed, info.removed}) {
       if (!name.empty()) rows[std::string(name)] = EncodeU64(index_);
     }
+  }
+  if (summary_.of(Table::kKvHistoryRules).all() > 0) {
+    rows[std::string(history::kMetaRules)] = EncodeU64(index_);
   }
   if (tombstones_dropped_ > 0) {
     rows[std::string(state::kMetaKvDropped)] = EncodeU64(tombstones_dropped_);

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/api/execute.h"
 #include "core/base/status.h"
+#include "core/history/records.h"
 #include "core/snapshot/row_bytes.h"
 #include "core/snapshot/staging.h"
 #include "core/state/command.h"
@@ -114,7 +115,7 @@ absl::StatusOr<Preview> PreviewFile(api::Node& node, server::SnapshotFile& file,
   Restoration restoration(*present, Index(1), 0, 1);
   restoration.OnEachChange([&](Change change, state::Table table, absl::string_view key) {
     if (preview.first.size() < changes_max) {
-      preview.first.push_back({change, table, std::string(key)});
+      preview.first.push_back({change, table, history::NameOfRow(table, key)});
     }
   });
   const std::unique_ptr<state::RowSource> rows = file.Rows();

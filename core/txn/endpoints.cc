@@ -12,6 +12,7 @@
 #include "core/api/reply.h"
 #include "core/base/status.h"
 #include "core/http/reply_memory.h"
+#include "core/kv/origin.h"
 #include "core/record/json.h"
 #include "core/txn/access.h"
 #include "core/txn/body.h"
@@ -86,6 +87,7 @@ absl::StatusOr<Outcome> RunTxn(Call& call, Txn& txn) {
     KONSUL_RETURN_IF_ERROR(call.node.replies.Check(bytes));
     // Once it is done its client must be told, so there has to be room.
     const http::ReplyMemory::Part results(call.node.replies, bytes);
+    txn.author = kv::OriginOf(call).author;
     return api::ExecuteAsServer(call.node, txn);
   }
   Outcome outcome;

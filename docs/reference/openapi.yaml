@@ -23,6 +23,7 @@ servers:
 security: [{token: []}, {bearer: []}, {}]
 tags:
   - {name: kv, description: Key/value store; docs/reference/api/kv.md.}
+  - {name: history, description: KV history and rollback; docs/reference/api/history.md.}
   - {name: txn, description: Atomic transactions; docs/reference/api/txn.md.}
   - {name: snapshot, description: Backup and restore; docs/reference/api/snapshot.md.}
   - {name: session, description: Sessions for locks; docs/reference/api/session.md.}
@@ -253,6 +254,228 @@ paths:
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
         - {step: 1740, name: none, target: '/v1/search/kv?q=needle&prefix=search/', status: 200}
+
+  /v1/history/rules:
+    get:
+      tags: [history]
+      operationId: historyRuleList
+      summary: 'List the prefixes with KV history, their limits and their usage.'
+      x-permission: key:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The rules, by prefix.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/HistoryRule'}}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: net/api/history_test.cc
+    put:
+      tags: [history]
+      operationId: historyRulePut
+      summary: 'Enable KV history for a prefix, or change its limits.'
+      x-permission: operator:write
+      parameters:
+        - {name: prefix, in: query, required: true, description: The prefix; empty for all keys. It may not overlap another rule's., schema: {type: string}, example: versioned/}
+        - $ref: '#/components/parameters/dc'
+      requestBody:
+        description: An omitted limit keeps its current or default value.
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                MaxVersions: {type: integer, minimum: 1, maximum: 1000, default: 100, description: Changes retained per key.}
+                MaxAge: {type: string, default: 720h, description: How long a change is retained.}
+                MaxBytes: {type: integer, minimum: 1024, maximum: 1073741824, default: 67108864, description: The size of the prefix's history.}
+            example: {MaxVersions: 20, MaxAge: 168h}
+      responses:
+        '200':
+          description: The rule is stored.
+          content:
+            application/json:
+              schema: {type: boolean}
+        '400': {$ref: '#/components/responses/BadBody'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: net/api/history_test.cc
+    delete:
+      tags: [history]
+      operationId: historyRuleDelete
+      summary: Disable KV history for a prefix and delete its history.
+      x-permission: operator:write
+      parameters:
+        - {name: prefix, in: query, required: true, description: The rule's exact prefix., schema: {type: string}, example: scratch/}
+        - $ref: '#/components/parameters/dc'
+      responses:
+        '200':
+          description: The rule and its history are deleted. The keys stay.
+          content:
+            application/json:
+              schema: {type: boolean}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404': {$ref: '#/components/responses/NoHistory'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: net/api/history_test.cc
+
+  /v1/history/changes:
+    get:
+      tags: [history]
+      operationId: historyChanges
+      summary: 'List the changes of a key or prefix, newest first.'
+      x-permission: key:read
+      parameters:
+        - $ref: '#/components/parameters/history_key'
+        - $ref: '#/components/parameters/history_prefix'
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+        - {name: limit, in: query, description: Items per page., schema: {type: integer, minimum: 1, maximum: 1000, default: 100}, example: 10}
+        - {name: cursor, in: query, description: '`Next` of the previous page.', schema: {type: string}, example: dmVyc2lvbmVk}
+      responses:
+        '200':
+          description: One page of changes, newest first. Empty if no rule covers the key or prefix.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [Items, Next]
+                properties:
+                  Items:
+                    type: array
+                    items: {$ref: '#/components/schemas/HistoryChange'}
+                  Next: {type: string, description: The cursor of the next page; empty after the last.}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: net/api/history_test.cc
+
+  /v1/history/kv:
+    get:
+      tags: [history]
+      operationId: historyGet
+      summary: Read a key or prefix as of an earlier index or time.
+      x-permission: key:read
+      parameters:
+        - $ref: '#/components/parameters/history_key'
+        - $ref: '#/components/parameters/history_prefix'
+        - $ref: '#/components/parameters/history_at'
+        - $ref: '#/components/parameters/history_time'
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - {name: limit, in: query, description: Items per page., schema: {type: integer, minimum: 1, maximum: 1000, default: 100}, example: 10}
+        - {name: cursor, in: query, description: '`Next` of the previous page.', schema: {type: string}, example: dmVyc2lvbmVk}
+      responses:
+        '200':
+          description: One page of the entries at that point, by key.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [Items, Next]
+                properties:
+                  Items:
+                    type: array
+                    items: {$ref: '#/components/schemas/KvEntry'}
+                  Next: {type: string, description: The cursor of the next page; empty after the last.}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '404': {$ref: '#/components/responses/NoHistory'}
+        '410': {$ref: '#/components/responses/HistoryGone'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: net/api/history_test.cc
+
+  /v1/history/diff:
+    get:
+      tags: [history]
+      operationId: historyDiff
+      summary: Compare a key or prefix at two indexes or times.
+      x-permission: key:read
+      parameters:
+        - $ref: '#/components/parameters/history_key'
+        - $ref: '#/components/parameters/history_prefix'
+        - {name: from, in: query, required: true, description: An index or an RFC 3339 time., schema: {type: string}, example: '42'}
+        - {name: to, in: query, description: An index or an RFC 3339 time. Defaults to now., schema: {type: string}, example: '57'}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - {name: limit, in: query, description: Items per page., schema: {type: integer, minimum: 1, maximum: 1000, default: 100}, example: 10}
+        - {name: cursor, in: query, description: '`Next` of the previous page.', schema: {type: string}, example: dmVyc2lvbmVk}
+      responses:
+        '200':
+          description: One page of the keys whose value, flags or session differ.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [Items, Next]
+                properties:
+                  Items:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        Key: {type: string}
+                        Before: {oneOf: [{$ref: '#/components/schemas/KvEntry'}, {type: 'null'}]}
+                        After: {oneOf: [{$ref: '#/components/schemas/KvEntry'}, {type: 'null'}]}
+                  Next: {type: string, description: The cursor of the next page; empty after the last.}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '404': {$ref: '#/components/responses/NoHistory'}
+        '410': {$ref: '#/components/responses/HistoryGone'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: net/api/history_test.cc
+
+  /v1/history/rollback:
+    put:
+      tags: [history]
+      operationId: historyRollback
+      summary: Atomically restore a key or prefix to an earlier index or time.
+      x-permission: key:write
+      parameters:
+        - $ref: '#/components/parameters/history_key'
+        - $ref: '#/components/parameters/history_prefix'
+        - $ref: '#/components/parameters/history_at'
+        - $ref: '#/components/parameters/history_time'
+        - {name: cas, in: query, description: Roll back only if no key in scope changed after this index., schema: {type: integer}, example: 57}
+        - {name: dry-run, in: query, description: Count the changes without making them., allowEmptyValue: true, schema: {type: string}}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+      responses:
+        '200':
+          description: The numbers of keys that the rollback changed, or would change.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/HistoryRollback'}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404': {$ref: '#/components/responses/NoHistory'}
+        '409':
+          description: A key changed after `cas`, is locked, or belongs to another datacenter.
+          content: {text/plain: {schema: {type: string}}}
+        '410': {$ref: '#/components/responses/HistoryGone'}
+        '413':
+          description: The rollback exceeds its size limit.
+          content: {text/plain: {schema: {type: string}}}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: net/api/history_test.cc
 
   /v1/txn:
     put:
@@ -553,7 +776,7 @@ paths:
               examples:
                 would-change:
                   value:
-                    {"SnapshotIndex":19,"Keys":{"Added":0,"Changed":0,"Removed":1,"Unchanged":0},"Sessions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Nodes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Checks":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Services":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Queries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Policies":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Roles":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AuthMethods":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"BindingRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Tokens":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"LocksLost":0,"Changes":[{"Change":"removed","Kind":"key","Key":"since"}]}
+                    {"SnapshotIndex":19,"Keys":{"Added":0,"Changed":0,"Removed":1,"Unchanged":0},"Sessions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Nodes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Checks":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Services":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Queries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Policies":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Roles":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AuthMethods":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"BindingRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Tokens":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"HistoryRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Versions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"LocksLost":0,"Changes":[{"Change":"removed","Kind":"key","Key":"since"}]}
         '400':
           description: The body is not an archive.
           content:
@@ -4999,6 +5222,10 @@ components:
     local: {name: local, in: query, description: Change only the datacenter that serves the request., allowEmptyValue: true, schema: {type: string}}
     dry_run: {name: dry-run, in: query, description: Check the request in all its datacenters and change nothing., allowEmptyValue: true, schema: {type: string}}
     force: {name: force, in: query, description: Promote without the old primary; its unreplicated writes are lost., allowEmptyValue: true, schema: {type: string}}
+    history_key: {name: key, in: query, description: One key. Conflicts with `prefix`., schema: {type: string}, example: versioned/port}
+    history_prefix: {name: prefix, in: query, description: All keys with this prefix. One history rule must cover it., schema: {type: string}}
+    history_at: {name: at, in: query, description: 'The index, inclusive. Conflicts with `time`.', schema: {type: integer}, example: 42}
+    history_time: {name: time, in: query, description: 'The time, inclusive.', schema: {type: string, format: date-time}}
     service_id: {name: id, in: path, required: true, description: Local service ID., schema: {type: string}}
     check_id: {name: id, in: path, required: true, description: Local check ID., schema: {type: string}}
     session: {name: id, in: path, required: true, description: Session ID., schema: {type: string, format: uuid}}
@@ -5023,6 +5250,12 @@ components:
       content: {text/plain: {schema: {type: string}}}
     Conflict:
       description: The request conflicts with the cluster's state.
+      content: {text/plain: {schema: {type: string}}}
+    NoHistory:
+      description: No history rule covers the key or prefix.
+      content: {text/plain: {schema: {type: string}}}
+    HistoryGone:
+      description: The point is outside the retained history. The text names a usable index.
       content: {text/plain: {schema: {type: string}}}
     Overloaded:
       description: The cluster is overloaded. Nothing was changed.
@@ -5166,6 +5399,8 @@ components:
         AuthMethods: {$ref: '#/components/schemas/SnapshotCounts'}
         BindingRules: {$ref: '#/components/schemas/SnapshotCounts'}
         Tokens: {$ref: '#/components/schemas/SnapshotCounts'}
+        HistoryRules: {$ref: '#/components/schemas/SnapshotCounts'}
+        Versions: {$ref: '#/components/schemas/SnapshotCounts'}
         LocksLost: {type: integer}
         Changes:
           type: array
@@ -5851,6 +6086,33 @@ components:
         Why: {type: array, items: {type: string}}
         Checks: {type: array, items: {type: object, properties: {CheckID: {type: string}, Name: {type: string}, OfNode: {type: boolean}, Status: {type: string}, Since: {type: string}, Output: {type: string}}}}
         History: {type: array, items: {type: object, properties: {Time: {type: string}, Index: {type: integer}, CheckID: {type: string}, Status: {type: string}, Output: {type: string}}}, description: Changes in the last hour (oldest first).}
+    HistoryChange:
+      type: object
+      properties:
+        Key: {type: string}
+        Index: {type: integer}
+        Time: {type: string, description: Briefly empty for a change without a caller.}
+        Op: {type: string, description: '`create`, `update` or `delete`.'}
+        Size: {type: integer, description: Bytes of the new value.}
+        Author: {type: object, properties: {AccessorID: {type: string}, Description: {type: string}, Address: {type: string}}}
+    HistoryRollback:
+      type: object
+      properties:
+        Index: {type: integer, description: 'The index of the rollback; after a dry run, the value to pass as `cas`.'}
+        Created: {type: integer}
+        Updated: {type: integer}
+        Deleted: {type: integer}
+    HistoryRule:
+      type: object
+      properties:
+        Prefix: {type: string}
+        MaxVersions: {type: integer, description: Changes retained per key.}
+        MaxAge: {type: string}
+        MaxBytes: {type: integer}
+        Changes: {type: integer, description: This and the following fields need `key:read` on the whole prefix.}
+        Bytes: {type: integer}
+        OldestIndex: {type: integer, description: No earlier index can be read.}
+        OldestTime: {type: string}
     Instance:
       type: object
       properties:

@@ -30,14 +30,16 @@ WorkloadType AclModel();
 WorkloadType AgentModel();
 WorkloadType ReplicationModel();
 WorkloadType Events();
+WorkloadType VersionedKeys();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
   static const auto* const all = new std::vector<WorkloadType>{
-      KeyValue(),     Histories(),    Operators(),     Watches(),          Locks(),      Streams(),
-      Restores(),     StaleReaders(), GreedyClients(), Services(),         Agents(),     Members(),
-      Programs(),     Upgrades(),     Tokens(),        Certificates(),     Federation(), Standby(),
-      CatalogModel(), AclModel(),     AgentModel(),    ReplicationModel(), Events()};
+      KeyValue(),     Histories(),        Operators(),    Watches(),       Locks(),
+      Streams(),      Restores(),         StaleReaders(), GreedyClients(), Services(),
+      Agents(),       Members(),          Programs(),     Upgrades(),      Tokens(),
+      Certificates(), Federation(),       Standby(),      CatalogModel(),  AclModel(),
+      AgentModel(),   ReplicationModel(), Events(),       VersionedKeys()};
   return *all;
 }
 

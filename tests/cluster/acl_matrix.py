@@ -82,6 +82,17 @@ ROWS = [
     filtered("kvGet", "GET /v1/kv/$x/?recurse", "$x-key", denied=404),
     filtered("kvGet", "GET /v1/kv/$x?keys&separator=/", '"$x/"', denied=404),
     *extension(filtered("kvSearch", "GET /v1/search/kv?q=$x-value", "$x-key")),
+    *extension(
+        filtered("historyRuleList", "GET /v1/history/rules", '"$x/"'),
+        filtered("historyChanges", "GET /v1/history/changes?prefix=$x/", "$x-key"),
+        Row("historyChanges", "GET /v1/history/changes?key=$x/$x-key", "create"),
+        filtered("historyGet", "GET /v1/history/kv?prefix=$x/&time=2200-01-01T00:00:00Z", "$x-key"),
+        Row("historyGet", "GET /v1/history/kv?key=$x/$x-key&time=2200-01-01T00:00:00Z", "Value"),
+        filtered("historyDiff", "GET /v1/history/diff?prefix=$x/&from=$history", "$x-key"),
+        Row("historyRollback", "PUT /v1/history/rollback?prefix=$x/&at=$history&dry-run", "Deleted"),
+        Row("historyRollback", "PUT /v1/history/rollback?key=$x/$x-key&at=$history", "Deleted"),
+        Row("historyRulePut", "PUT /v1/history/rules?prefix=more/ {}"),
+        Row("historyRuleDelete", "DELETE /v1/history/rules?prefix=more/")),
     Row("kvPut", "PUT /v1/kv/$x/new v"),
     Row("kvPut", "PUT /v1/kv/$x/lock?acquire=$session v"),
     Row("kvDelete", "DELETE /v1/kv/$x/new"),
@@ -334,6 +345,10 @@ class Fixture:
         self.ids = {"": {}}
         self._add_acl_objects()
         self._add_catalog()
+        if not is_consul:
+            for x in ("app", "hush"):
+                root.put(f"/v1/history/rules?prefix={x}/", {})
+            self.names["history"] = root.get("/v1/history/rules")[-1]["OldestIndex"]
         for x in ("app", "hush"):
             self._add_data(x, is_consul)
         root.call("POST", "/v1/operator/keyring", {"Key": SPARE_KEY})

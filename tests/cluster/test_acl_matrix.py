@@ -14,7 +14,8 @@ STATE = ("kv/?recurse", "session/list", "event/list", "query", "catalog/nodes", 
          "catalog/node/hush-node", "catalog/services", "health/state/any", "coordinate/node/app-node",
          "coordinate/node/hush-node", "agent/services", "agent/checks", "operator/keyring",
          "operator/autopilot/configuration", "acl/policies", "acl/roles", "acl/auth-methods",
-         "acl/binding-rules", "operator/replication/kv", "operator/dr", "agent/chaos/faults")
+         "acl/binding-rules", "operator/replication/kv", "operator/dr", "agent/chaos/faults",
+         "history/rules")
 A, PTR, SRV = 1, 12, 33
 
 
