@@ -152,12 +152,14 @@ class History {
 // One question: which instances, and what a reader of them has asked for.
 struct Question {
   std::string service, instance;  // empty: all instances
+  std::string node;               // empty: all nodes
   Wanted wanted;
   api::RecordFilter filter;
   History history = {};
 
-  bool IsAbout(absl::string_view id) const {
-    return instance.empty() || absl::EqualsIgnoreCase(id, instance);
+  bool IsAbout(absl::string_view node_name, absl::string_view id) const {
+    return (node.empty() || absl::EqualsIgnoreCase(node_name, node)) &&
+           (instance.empty() || absl::EqualsIgnoreCase(id, instance));
   }
 };
 
@@ -243,7 +245,7 @@ absl::StatusOr<Explanation> Explain(const api::FrozenTables& tables, const Quest
 void ExplainGone(const Question& question, record::JsonWriter& json) {
   size_t count = 0;
   for (const HealthChange* last : question.history.Gone()) {
-    if (!question.IsAbout(last->service_id)) continue;
+    if (!question.IsAbout(last->node, last->service_id)) continue;
     if (++count > kGoneMax) return;
     const std::string when = Format(last->time);
     record::WriteJson(
@@ -282,6 +284,7 @@ api::Answer ExplainService(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(auto filter, api::RecordFilter::Make<Instance>(call.request));
   const auto question = std::make_shared<Question>(
       Question{.wanted = std::move(wanted), .filter = std::move(filter)});
+  question->node = std::string(call.request.Query("node").value_or(""));
   KONSUL_RETURN_IF_ERROR(Split(call, *question));
   NoteInstanceRead(call.caller, question->service);
   const auto query = [&](const state::ReadTxn& txn, state::WatchSet& watches) {
@@ -294,7 +297,7 @@ api::Answer ExplainService(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(question->history, std::move(history));
   const auto write = [question](const api::FrozenTables& frozen, const Node& node,
                                 const Service& service, record::JsonWriter& json) -> absl::Status {
-    if (!question->IsAbout(service.id)) return absl::OkStatus();
+    if (!question->IsAbout(node.name, service.id)) return absl::OkStatus();
     KONSUL_ASSIGN_OR_RETURN(const Instance instance, WithChecks(frozen, node, service));
     KONSUL_ASSIGN_OR_RETURN(const Explanation out, Explain(frozen, *question, instance));
     record::WriteJson(out, json);
@@ -326,7 +329,7 @@ api::Endpoints ExplainEndpoints() {
            .needs = api::kServiceRead,
            .handler = &ExplainService,
            .reads = api::Reads::kBlocking,
-           .parameters = {"passing", "tag", "filter", "node-meta"},
+           .parameters = {"node", "passing", "tag", "filter", "node-meta"},
            .records = {{"Explanation", &record::Describe<Explanation>}}}};
 }
 

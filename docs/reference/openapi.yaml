@@ -1646,6 +1646,7 @@ paths:
       x-permission: service:read
       description: Takes the parameters of `/v1/health/service` and reports what they exclude.
       parameters:
+        - {name: node, in: query, description: Only instances on this node., schema: {type: string}, example: w1}
         - {name: passing, in: query, description: Only instances whose service and node checks all pass., allowEmptyValue: true, schema: {type: string}, example: '1'}
         - {name: tag, in: query, description: 'Filter by tag (case-insensitive). If repeated, all must match.', schema: {type: string}, example: v1}
         - $ref: '#/components/parameters/filter'

@@ -71,6 +71,20 @@ TEST_F(ExplainTest, WhatKeepsAnInstanceOut) {
   EXPECT_EQ(Why("web?passing=perhaps"), "400 Invalid value for ?passing");
 }
 
+TEST_F(ExplainTest, SelectsOneNode) {
+  EXPECT_EQ(Brief("PUT /v1/catalog/register",
+                  R"({"Node":"n2","Address":"10.0.0.2","Service":{"Service":"web","ID":"web1"}})"),
+            "200 true");
+  const std::string first = "web1 returned: all of its checks pass (2);";
+  const std::string second = "web1 left out: it has no tag \"v1\";";
+  EXPECT_EQ(Why("web/web1?passing&tag=v1"), absl::StrCat(first, "\n", second));
+  EXPECT_EQ(Why("web/web1?passing&tag=v1&node=N2"), second);
+  EXPECT_EQ(Why("web?node=n3"), "");
+  EXPECT_EQ(Brief("PUT /v1/catalog/deregister", R"({"Node":"n2"})"), "200 true");
+  EXPECT_EQ(Why("web?passing&node=n1"), first);
+  EXPECT_THAT(Why("web?node=n2"), HasSubstr("deregistered"));
+}
+
 TEST_F(ExplainTest, SaysTheSameAsHealth) {
   for (const char* status : {"passing", "warning", "critical"}) {
     SetPing(status);
