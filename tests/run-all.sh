@@ -9,8 +9,8 @@
 # shellcheck disable=SC2317,SC2329  # phases are called by name
 set -u
 cd "$(dirname "$0")/.." || exit 1
-quick="lint unit seeds corpora smoke"
-full="$quick cluster netem timing conformance clients upgrades packages search determinism mutants fuzz asan tsan"
+quick="lint ui unit seeds corpora smoke"
+full="$quick cluster browser netem timing conformance clients upgrades packages search determinism mutants fuzz asan tsan"
 PATH=$PWD/build/tools/bin:$PATH:/usr/sbin:/sbin
 jobs=$(nproc)
 logs=build/test-logs
@@ -97,6 +97,16 @@ isolated() {
   unshare "$flags" sh -c 'ip link set lo up && exec "$@"' - "$@"
 }
 
+# npm_tests NAME SCRIPT: a script of ui/package.json that ends with the summary of Vitest or Playwright.
+npm_tests() {
+  local ok=1 kind counts=()
+  NO_COLOR=1 step "$1" npm --prefix ui run "$2" || ok=0
+  for kind in passed failed skipped; do
+    counts+=("$(grep -E '^ +(Tests  )?[0-9]+ [a-z]+' "$logs/$1.log" | grep -oP "\d+(?= $kind)" | tail -n 1)")
+  done
+  count "$1" "${counts[0]:-0}" "${counts[1]:-$((1 - ok))}" "${counts[2]:-0}"
+}
+
 phase_lint() {
   # Configuration and the first steps of a cold build leave a core idle.
   step install-lint .ci/install-tools lint &
@@ -108,6 +118,15 @@ phase_lint() {
   counted linters python3 tests/lint/lint.py build/release
   must step install-mutation .ci/install-tools mutation
   counted mutation-sites mutation-python -B tests/mutation/test_sites.py
+}
+
+phase_ui() {
+  must step install-ui .ci/install-tools ui
+  step ui-types npm --prefix ui run typecheck &
+  local types=$!
+  counted ui-lint npm --prefix ui run lint
+  if wait "$types"; then count ui-types 1 0; else count ui-types 0 1; fi
+  npm_tests ui test
 }
 
 phase_unit() {
@@ -129,6 +148,12 @@ phase_smoke() { jobs=$((2 * jobs)) labelled smoke; }
 phase_cluster() {
   must .ci/install-tools cluster
   labelled cluster
+}
+
+phase_browser() {
+  must step install-ui .ci/install-tools ui
+  build release konsul konsulctl konsul-chaos
+  KONSUL_BIN=$PWD/build/release/bin npm_tests browser e2e
 }
 
 phase_netem() {
