@@ -1,0 +1,30 @@
+import { useState } from 'preact/hooks';
+import { Button, Card } from '../../components';
+import { href, useLive } from '../../lib';
+import { InvalidateDialog } from './InvalidateDialog';
+import { infoPath, SessionFacts, sessionName, type Session } from './session';
+
+/** The card that a locked key shows about its session. */
+export function LockHolder({ id }: { id: string }) {
+  const session = useLive<Session[]>(infoPath(id)).data?.[0];
+  const [ending, setEnding] = useState<Session>();
+  return (
+    <Card
+      title="Lock"
+      actions={
+        session && (
+          <Button small onClick={() => setEnding(session)}>
+            Invalidate session
+          </Button>
+        )
+      }
+    >
+      <p>
+        Held by <a href={href(['sessions', id])}>{session ? sessionName(session) : id}</a>. Saving
+        keeps the lock.
+      </p>
+      {session && <SessionFacts session={session} />}
+      {ending && <InvalidateDialog session={ending} onClose={() => setEnding(undefined)} />}
+    </Card>
+  );
+}
