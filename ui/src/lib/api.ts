@@ -37,7 +37,7 @@ export interface RequestOptions {
   json?: unknown;
   /** How to read the response body. The default is JSON; an empty body is null. */
   as?: 'json' | 'text' | 'bytes';
-  /** Replaces JSON.parse, for example to keep 64-bit integers exact. */
+  /** Replaces parseJson, for example to keep 64-bit integers exact. */
   parse?: (text: string) => unknown;
   signal?: AbortSignal;
   /** Replaces the login's token; '' sends none. */
@@ -77,7 +77,7 @@ export async function request<T>(
   path: string,
   options: RequestOptions = {},
 ): Promise<ApiResponse<T>> {
-  const { method = 'GET', json, signal, as = 'json', parse = JSON.parse } = options;
+  const { method = 'GET', json, signal, as = 'json', parse = parseJson } = options;
   const secret = options.token ?? token.get();
   let response: Response;
   let bytes: ArrayBuffer;
