@@ -1,9 +1,9 @@
 // Reads and writes of keys. Writes use /v1/txn, which has the key in the body: browsers and proxies
 // normalise paths, and could redirect a write to another key.
 import { useCallback, useLayoutEffect, useState } from 'preact/hooks';
-import { api, ApiError, apiPath, useLive, type Resource } from '../../lib';
+import { api, ApiError, apiPath, fromBase64, useLive, type Resource } from '../../lib';
 import { AMBIGUOUS, isAmbiguous } from './keys';
-import { fromBase64, toBase64, type Bytes } from './value';
+import { toBase64, type Bytes } from './value';
 
 /** An entry as the API returns it. */
 export interface RawEntry {

@@ -1,4 +1,5 @@
 // Converts between a value's bytes and the text in the editor. Every conversion is lossless.
+import { fromBase64 } from '../../lib';
 
 export type Encoding = 'text' | 'base64' | 'hex';
 
@@ -14,13 +15,6 @@ export interface ValueText {
 export type Bytes = Uint8Array<ArrayBuffer>;
 
 const BOM = '\ufeff';
-
-export function fromBase64(text: string): Bytes {
-  const binary = atob(text);
-  const bytes = new Uint8Array(binary.length);
-  for (let i = 0; i < bytes.length; i++) bytes[i] = binary.charCodeAt(i);
-  return bytes;
-}
 
 export function toBase64(bytes: Bytes): string {
   let binary = '';

@@ -10,12 +10,12 @@ import {
   Table,
   type Column,
 } from '../../../components';
-import { download, formatBytes, usePaged, withQuery } from '../../../lib';
+import { download, formatBytes, fromBase64, usePaged, withQuery } from '../../../lib';
 import { detectFormat } from '../format';
 import { editHref } from '../keys';
 import { KeyLink } from '../parts';
 import { toEntry, type RawEntry } from '../store';
-import { decode, fromBase64 } from '../value';
+import { decode } from '../value';
 import { fileName } from '../ValueForm';
 import { describePoint, historyPath, pointQuery } from './api';
 import { Retained } from './Retained';
