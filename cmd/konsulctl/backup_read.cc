@@ -84,6 +84,12 @@ class Digests {
       // A restore reassigns these.
       if constexpr (requires { row.create_index; }) row.create_index = row.modify_index = 0;
       if constexpr (requires { row.lock_slot; }) row.lock_index = row.lock_slot = 0;
+      if constexpr (requires { row.RestoredAt(0); }) {
+        row.gaps.clear();
+        row.oldest = {};
+        row.undated = false;
+        row.revised = 0;
+      }
       digest.hash.Add(record::Encode(row));
       return absl::OkStatus();
     });

@@ -48,6 +48,7 @@ std::optional<Value> Lookup(const State& state, const std::string& key) {
 class World : public MachineWorld {
  public:
   World() {
+    EXPECT_EQ(Say(history::SetRule{}), "unknown command");
     Apply(state::RaiseLevel{state::kLevelHistory});
     Apply(catalog::Register{.node = {.name = "n"}});
   }
@@ -278,7 +279,7 @@ class Trial {
   }
 
   static constexpr uint64_t kCountOnly = 5;
-  static constexpr uint64_t kRulesCreated = 5;  // the index of the second rule
+  static constexpr uint64_t kRulesCreated = 6;  // the index of the second rule
   const std::string long_ = "b" + std::string(509, 'x');
   const std::vector<std::string> keys_ = {"a/",    "a/1",       "a/12",      "a",
                                           "b\xff", long_ + "1", long_ + "2", std::string("b\0", 2)};
@@ -391,12 +392,6 @@ TEST(HistoryTest, RollbackHasASizeLimit) {
     EXPECT_EQ(world.Rows(Table::kKv), 0u);
     EXPECT_EQ(roll_back("a").value().created, count);
   }
-}
-
-TEST(HistoryTest, NeedsItsFeatureLevel) {
-  MachineWorld world;
-  world.Apply(state::RaiseLevel{state::kLevelHistory - 1});
-  EXPECT_EQ(world.Say(history::SetRule{""}), "unknown command");
 }
 
 }  // namespace

@@ -67,6 +67,7 @@ checkers::ResourceLimits LimitsOf(const chaos::Experiment& experiment, const Tun
                           "gossip-peers",
                           "gossip-servers",
                           "http-server",
+                          "kv-history",
                           "log-writer",
                           "main",
                           "membership",

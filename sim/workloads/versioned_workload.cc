@@ -24,7 +24,7 @@ namespace {
 constexpr const char* kInvariant = "kv-history";
 constexpr const char* kRule = R"({"MaxVersions":6,"MaxAge":"3s","MaxBytes":4096})";
 constexpr uint64_t kKeys = 5;
-constexpr uint64_t kRecent = 24;  // states that clients choose from
+constexpr uint64_t kRecent = 12;  // states that clients choose from
 constexpr uint64_t kPauseMaxMs = 60;
 
 using Keys = std::map<std::string, std::string>;
