@@ -137,7 +137,9 @@ function Impact({ selected, impact }: { selected?: string; impact: Resource<Grap
                   {listed.map(({ Name, Status }) => (
                     <li key={Name}>
                       <StatusIcon status={Status} size={14} />
-                      <a href={href(['services', Name])}>{Name}</a>
+                      <a class="truncate" title={Name} href={href(['services', Name])}>
+                        {Name}
+                      </a>
                     </li>
                   ))}
                 </ul>

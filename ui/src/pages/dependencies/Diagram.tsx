@@ -1,4 +1,4 @@
-import { CircleCheck, CircleDashed, CircleX, TriangleAlert } from 'lucide-preact';
+import { CircleCheck, CircleDashed, SquareX, TriangleAlert } from 'lucide-preact';
 import { useMemo } from 'preact/hooks';
 import { cx } from '../../lib';
 import { statusText, type Graph } from './graph';
@@ -8,7 +8,7 @@ import { Viewport } from './Viewport';
 const ICONS = new Map([
   ['passing', CircleCheck],
   ['warning', TriangleAlert],
-  ['critical', CircleX],
+  ['critical', SquareX],
 ]);
 const LINES = { plain: 'Depends on', impact: 'Impact', cycle: 'Cycle' };
 const NAME_LENGTH = 17;

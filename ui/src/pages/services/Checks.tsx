@@ -1,4 +1,4 @@
-import { Card, CodeBlock, Empty, StatusBadge, StatusIcon, Tag } from '../../components';
+import { Card, CodeBlock, Empty, StatusBadge, Tag } from '../../components';
 import { plural } from '../../lib';
 import { checkTone, failingChecks, isMaintenance, worstFirst, type Check } from './model';
 import './catalog.css';
@@ -40,7 +40,6 @@ export function ChecksCard({ checks }: { checks: Check[] }) {
             return (
               <li key={check.CheckID} class="catalog-check">
                 <div class="row">
-                  <StatusIcon status={checkTone(check)} decorative />
                   <h3 class="grow">{name}</h3>
                   <StatusBadge status={checkTone(check)} />
                 </div>

@@ -13,7 +13,7 @@ import {
   type Column,
 } from '../../components';
 import { apiPath, setQuery, useLive, useQueryList, useQueryParam } from '../../lib';
-import { FILTER_EXAMPLE, filterError } from './InstanceList';
+import { filterError } from './InstanceList';
 import { AGENT_CHECK, checkTone, sameName } from './model';
 
 interface Change {
@@ -53,14 +53,14 @@ function QueryForm({ error }: { error?: string }) {
     <Form class="catalog-query" onSubmit={submit}>
       <TextField
         label="Required tags"
-        placeholder="v2, canary"
+        placeholder="None; separate with commas"
         value={draft.tags}
         onChange={(tags) => setDraft({ ...draft, tags })}
       />
       <TextField
         label="Filter expression"
         mono
-        placeholder={FILTER_EXAMPLE}
+        placeholder="None"
         value={draft.filter}
         onChange={(filter) => setDraft({ ...draft, filter })}
         error={error}

@@ -24,7 +24,7 @@ export const filterError = (filter: string, error: ApiError | undefined) =>
     ? error.message
     : undefined;
 
-export const FILTER_EXAMPLE = 'Service.Meta.version == "2"';
+const FILTER_EXAMPLE = 'Service.Meta.version == "2"';
 
 function Expression(props: { value: string; onChange: (value: string) => void; error?: string }) {
   const { value, onChange, error } = props;
@@ -49,7 +49,7 @@ function Expression(props: { value: string; onChange: (value: string) => void; e
 const columns = (onNode: boolean): Column<Instance>[] => [
   {
     header: 'Instance',
-    width: '24%',
+    width: '22%',
     cell: (i) => (
       <>
         <a href={instanceHref(i)}>{i.Service.ID}</a>
@@ -60,15 +60,15 @@ const columns = (onNode: boolean): Column<Instance>[] => [
   { header: 'Status', cell: (i) => <StatusBadge status={toneOf(i)} /> },
   {
     header: onNode ? 'Service' : 'Node',
-    width: '16%',
+    width: '15%',
     cell: ({ Node: { Node }, Service: { Service } }) => (
       <a href={href(onNode ? ['services', Service] : ['nodes', Node])}>{onNode ? Service : Node}</a>
     ),
   },
-  { header: 'Checks', width: '30%', cell: (i) => <CheckSummary checks={i.Checks} /> },
+  { header: 'Checks', width: '34%', cell: (i) => <CheckSummary checks={i.Checks} /> },
   {
     header: 'Tags',
-    width: '17%',
+    width: '16%',
     optional: true,
     cell: (i) => <Tags tags={i.Service.Tags} max={3} href={(tag) => withValue('tag', tag)} />,
   },
