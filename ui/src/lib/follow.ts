@@ -134,9 +134,15 @@ export function follow<T>(
     else void load();
   }
 
+  function onLeader() {
+    // A pending request would wait for an election, and occupy one of the browser's connections.
+    if (inFlight && leaderless.get()) void load();
+    else if (mode === 'live') onConnection();
+  }
+
   document.addEventListener('visibilitychange', onVisibility);
-  const listeners =
-    mode === 'live' ? [socketOpen.subscribe(onConnection), leaderless.subscribe(onConnection)] : [];
+  const listeners = [leaderless.subscribe(onLeader)];
+  if (mode === 'live') listeners.push(socketOpen.subscribe(onConnection));
   void load();
   if (mode === 'live') startSocket();
 

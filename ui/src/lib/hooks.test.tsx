@@ -11,7 +11,7 @@ import {
   socket,
   subscriptions,
 } from '../test';
-import { FALLBACK_POLL_MS } from './follow';
+import { FALLBACK_POLL_MS, leaderless } from './follow';
 import { useLive, usePaged, usePolled } from './hooks';
 import { navigate } from './router';
 import { setToken } from './session';
@@ -89,6 +89,14 @@ it('reads stale data without a leader, and recovers', async () => {
   mockApi({ '/v1/x': [2] });
   await advance(FALLBACK_POLL_MS);
   expect(result.current).toMatchObject({ data: [2], stale: false });
+});
+
+it('stops waiting for a leader once it is known that there is none', async () => {
+  mockApi({ '/v1/x': ({ query }) => (query.has('stale') ? [1] : new Promise(() => {})) });
+  const { result } = await mount(useLive);
+  leaderless.set(true);
+  await advance(0);
+  expect(result.current).toMatchObject({ data: [1], stale: true });
 });
 
 it('drops the data when access is revoked', async () => {
