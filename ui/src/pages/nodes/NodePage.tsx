@@ -26,16 +26,21 @@ function Consequences({ node }: { node: Node }) {
   const { data } = useLive<Page<unknown>>(path);
   const sessions = data
     ? `${data.Next && 'at least '}${plural(data.Items.length, 'session')}`
-    : 'its sessions';
+    : 'all sessions';
   const alive = node.Checks.some((c) => c.CheckID === AGENT_CHECK && c.Status === 'passing');
   return (
     <>
       <p>
-        This removes <strong>{node.Node}</strong> from the catalog, with{' '}
-        {plural(node.Services, 'service instance')}, their checks and{' '}
-        {plural(node.Checks.length, 'node check')}. It invalidates {sessions}, which releases their
-        locks or deletes the locked keys.
+        This removes <strong>{node.Node}</strong> from the catalog, together with:
       </p>
+      <ul class="catalog-reasons">
+        <li>{plural(node.Services, 'service instance')} and all service checks</li>
+        <li>{plural(node.Checks.length, 'node check')}</li>
+        <li>
+          {sessions}
+          {data?.Items.length !== 0 && '; locked keys are released or deleted'}
+        </li>
+      </ul>
       {useAgent().ACLsEnabled && (
         <p class="muted">Instances and sessions that your token cannot read are removed too.</p>
       )}

@@ -14,7 +14,7 @@ export function Sessions({ node }: { node: string }) {
   const columns: Column<Session>[] = [
     {
       header: 'Session',
-      cell: ({ ID, Name }) => <a href={href(['sessions'], { node, q: ID })}>{Name || ID}</a>,
+      cell: ({ ID, Name }) => <a href={href(['sessions', ID])}>{Name || ID}</a>,
     },
     { header: 'TTL', cell: (session) => session.TTL || 'None' },
     { header: 'Behavior', cell: (session) => session.Behavior },

@@ -58,9 +58,9 @@ describe('nodes', () => {
     const { user } = show(node('w1', { Agent: true, Services: 3, Checks: [agentCheck()] }));
     await user.click(await screen.findByRole('button', { name: 'Deregister' }));
     const dialog = within(screen.getByRole('dialog'));
-    await dialog.findByText(
-      /3 service instances, their checks and 1 node check. It invalidates 1 session,/,
-    );
+    await dialog.findByText(/^1 session; locked keys/);
+    dialog.getByText(/^3 service instances/);
+    dialog.getByText('1 node check');
     dialog.getByText(/is running and will register the node again/);
     await user.click(dialog.getByRole('button', { name: 'Deregister node' }));
     expect(requestsTo('/v1/catalog/deregister', 'PUT')).toEqual([]);
