@@ -12,6 +12,7 @@ import {
   RelativeTime,
   Stat,
   StatusBadge,
+  StatusIcon,
   Table,
   Tags,
   type Column,
@@ -36,11 +37,11 @@ const EFFECTS: Column<Effect>[] = [
   { header: 'Injections', align: 'right', cell: (effect) => formatCount(effect.injections) },
   {
     header: 'Effect',
-    cell: ({ count, unit }) =>
+    cell: ({ injections, count, unit }) =>
       count ? (
         `${formatCount(count)} ${unit}`
       ) : (
-        <StatusBadge status="warning">No effect</StatusBadge>
+        <StatusBadge status="warning">{injections ? 'No effect' : 'Not injected'}</StatusBadge>
       ),
   },
 ];
@@ -90,23 +91,27 @@ function Result({ run }: { run: Run }) {
   );
   return (
     <>
-      {run.reason && <Notice tone={verdictOf(run).tone}>{run.reason}</Notice>}
+      {run.reason && findings.length === 0 && (
+        <Notice tone={verdictOf(run).tone}>{run.reason}</Notice>
+      )}
+      {findings.length > 0 && (
+        <Card title="Findings">
+          {findings.map(({ invariant, text }, i) => (
+            <div key={i} class="chaos-group">
+              <h3>
+                <StatusIcon status="critical" decorative /> {invariant}
+              </h3>
+              <CodeBlock label={`finding ${i + 1}`} text={text} />
+            </div>
+          ))}
+        </Card>
+      )}
       <div class="stats">
         <Stat label="Runs" value={run.runs} detail={runs} />
         <Measurement label="Failover" of={run.failover} />
         <Measurement label="Write latency" of={run.write_latency} />
         <Measurement label="Read latency" of={run.read_latency} />
       </div>
-      {findings.length > 0 && (
-        <Card title="Findings">
-          {findings.map(({ invariant, text }, i) => (
-            <div key={i} class="chaos-group">
-              <h3>{invariant}</h3>
-              <CodeBlock label={`finding ${i + 1}`} text={text} />
-            </div>
-          ))}
-        </Card>
-      )}
       {run.repeat && (
         <Card
           title="Repeat this run"
@@ -121,7 +126,6 @@ function Result({ run }: { run: Run }) {
       )}
       <div class="columns">
         <div class="stack">
-          <Invariants run={run} />
           <Card title="Faults" flush>
             {effects.length ? (
               <Table label="Faults" columns={EFFECTS} rows={effects} rowKey={(e) => e.fault} />
@@ -129,6 +133,7 @@ function Result({ run }: { run: Run }) {
               <Empty title="No faults were injected" />
             )}
           </Card>
+          <Invariants run={run} />
         </div>
         <Card title="Details">
           <KeyValues

@@ -121,7 +121,7 @@ export function Conflicts({ count }: { count: number }) {
       actions={actions}
       flush
     >
-      {count === 0 && <p class="muted federation-none">None.</p>}
+      {count === 0 && <p class="muted federation-none">No conflicts or lost writes.</p>}
       {count > 0 && !wanted && (
         <Empty tone="warning" title={plural(count, 'overruled write')} action={load}>
           The list includes all values and may be large.

@@ -1,8 +1,6 @@
-import { ArrowLeftRight, FolderSync } from 'lucide-preact';
 import {
   Async,
   Card,
-  Empty,
   Pager,
   RelativeTime,
   StatusBadge,
@@ -99,9 +97,9 @@ export function Streams({ streams }: { streams: Stream[] }) {
           rowKey={(s) => `${s.Source} ${s.Stream}`}
         />
       ) : (
-        <Empty icon={ArrowLeftRight} title="No incoming streams">
-          Select another datacenter to see what it receives from {dc}.
-        </Empty>
+        <p class="muted federation-none">
+          No incoming streams. Select another datacenter to see what it receives from {dc}.
+        </p>
       )}
       <Pager paged={paged} label="Stream pages" />
     </Card>
@@ -125,9 +123,9 @@ export function Rules() {
   const rules = usePolled<Rule[]>('/v1/operator/replication/kv', 10_000);
   const paged = useLocalPages(rules.data ?? []);
   const empty = (
-    <Empty icon={FolderSync} title="No replicated prefixes">
-      Add one with <code>konsulctl replication kv add</code>.
-    </Empty>
+    <p class="muted federation-none">
+      No replicated prefixes. Add one with <code>konsulctl replication kv add</code>.
+    </p>
   );
   return (
     <Card title="Replicated KV prefixes" flush>

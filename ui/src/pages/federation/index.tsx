@@ -46,7 +46,8 @@ function Details({ status }: { status: Resource<Replication> }) {
         <>
           {DR && <Recovery pair={DR} />}
           <Streams streams={streams} />
-          <Rules />
+          {/* The members of a DR pair cannot have KV rules. */}
+          {DR?.Primary !== dc && DR?.Standby !== dc && <Rules />}
           <Conflicts count={count} />
           {!DR && <NoRecovery />}
         </>

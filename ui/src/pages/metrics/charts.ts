@@ -60,12 +60,15 @@ const CHARTS: [title: string, description: string, Unit, labels: Record<string, 
   ],
 ];
 
+// The first two stay distinct with colour blindness.
+const COLORS = ['--chart-1', '--chart-3', '--chart-2', '--chart-4'];
+
 /** Omits the series that the agent lacks, and charts that have none. */
 export const chartsOf = ({ Times: times, Series }: History): ChartData[] =>
   CHARTS.map(([title, description, unit, labels]) => {
     const lines = Object.entries(labels).flatMap(([name, label], i) => {
       const values = Series[name];
-      return values ? [{ label, color: `--chart-${i + 1}`, values }] : [];
+      return values ? [{ label, color: COLORS[i]!, values }] : [];
     });
     return { title, description, unit, times, lines };
   }).filter((chart) => chart.lines.length > 0);
