@@ -37,8 +37,6 @@ export interface RequestOptions {
   json?: unknown;
   /** How to read the response body. The default is JSON; an empty body is null. */
   as?: 'json' | 'text' | 'bytes';
-  /** Replaces parseJson, for example to keep 64-bit integers exact. */
-  parse?: (text: string) => unknown;
   signal?: AbortSignal;
   /** Replaces the login's token; '' sends none. */
   token?: string;
@@ -77,7 +75,7 @@ export async function request<T>(
   path: string,
   options: RequestOptions = {},
 ): Promise<ApiResponse<T>> {
-  const { method = 'GET', json, signal, as = 'json', parse = parseJson } = options;
+  const { method = 'GET', json, signal, as = 'json' } = options;
   const secret = options.token ?? token.get();
   let response: Response;
   let bytes: ArrayBuffer;
@@ -99,7 +97,7 @@ export async function request<T>(
   if (!response.ok) throw new ApiError(status, text().trim(), index);
   let data: unknown;
   try {
-    if (as === 'json') data = parse(text() || 'null');
+    if (as === 'json') data = parseJson(text() || 'null');
     else data = as === 'text' ? text() : new Uint8Array(bytes);
   } catch {
     throw new ApiError(502, 'The response is not JSON. Check any proxy in front of the agent.');

@@ -41,7 +41,6 @@ export function follow<T>(
   token: string,
   mode: 'live' | number,
   onChange: (snapshot: Snapshot<T>) => void,
-  parse?: (text: string) => unknown,
 ): { refresh: () => void; stop: () => void } {
   let state: Snapshot<T> = EMPTY;
   let cancel = () => {};
@@ -89,7 +88,7 @@ export function follow<T>(
 
   async function read(signal: AbortSignal) {
     const get = async (stale: boolean) => {
-      const options = { signal, token, local: true, parse };
+      const options = { signal, token, local: true };
       const { data, index, filtered } = await request<T>(apiPath(path, { stale }), options);
       return { data, index, filtered, stale };
     };

@@ -14,14 +14,12 @@ export interface ResourceOptions {
   local?: boolean;
   /** Keeps the previous path's data while `loading`, but never another token's or datacenter's. */
   keepPrevious?: boolean;
-  /** Replaces JSON.parse for HTTP responses, so not for live updates. Must be a stable function. */
-  parse?: (text: string) => unknown;
 }
 
 function useResource<T>(
   path: string | null,
   mode: 'live' | number,
-  { local, keepPrevious, parse }: ResourceOptions = {},
+  { local, keepPrevious }: ResourceOptions = {},
 ): Resource<T> {
   const token = useToken();
   const dc = useDc();
@@ -32,14 +30,13 @@ function useResource<T>(
 
   useLayoutEffect(() => {
     if (url === null) return;
-    const onChange = (snapshot: Snapshot<T>) => setLast({ scope, url, snapshot });
-    const current = follow<T>(url, token, mode, onChange, parse);
+    const current = follow<T>(url, token, mode, (snapshot) => setLast({ scope, url, snapshot }));
     follower.current = current;
     return () => {
       follower.current = undefined;
       current.stop();
     };
-  }, [url, token, scope, mode, parse]);
+  }, [url, token, scope, mode]);
 
   const refresh = useCallback(() => follower.current?.refresh(), []);
   if (url === null) return { ...EMPTY, loading: false, refresh };

@@ -18,15 +18,7 @@ import {
   type Column,
 } from '../../components';
 import { formatCount, formatDuration, href, plural, usePolled } from '../../lib';
-import {
-  parseRuns,
-  Verdict,
-  verdictOf,
-  worldOf,
-  type Distribution,
-  type Effect,
-  type Run,
-} from './run';
+import { Verdict, verdictOf, worldOf, type Distribution, type Effect, type Run } from './run';
 
 const POLL_MS = 10_000;
 
@@ -86,7 +78,7 @@ function Result({ run }: { run: Run }) {
   const runs = `${inconclusive ? `${formatCount(inconclusive)} inconclusive · ` : ''}${duration(run.elapsed_ns)} of cluster time`;
   const seed = (
     <>
-      <span class="mono">{run.seed}</span> <CopyButton text={run.seed} label="Copy seed" />
+      <span class="mono">{run.seed}</span> <CopyButton text={String(run.seed)} label="Copy seed" />
     </>
   );
   return (
@@ -158,7 +150,7 @@ function Result({ run }: { run: Run }) {
 
 export function RunDetail({ id }: { id: string }) {
   const path = `/v1/chaos/runs/${encodeURIComponent(id)}`;
-  const resource = usePolled<Run>(path, POLL_MS, { parse: parseRuns });
+  const resource = usePolled<Run>(path, POLL_MS);
   const run = resource.data;
   const list = href(['chaos']);
   const title = run?.experiment ?? 'Chaos result';

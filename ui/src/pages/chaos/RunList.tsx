@@ -24,7 +24,7 @@ import {
   usePolled,
   useRoute,
 } from '../../lib';
-import { parseRuns, Verdict, VERDICTS, worldOf, WORLDS, type RunSummary } from './run';
+import { Verdict, VERDICTS, worldOf, WORLDS, type RunSummary } from './run';
 
 const PAGE_SIZE = 50;
 const POLL_MS = 5000;
@@ -66,7 +66,7 @@ export function RunList() {
   const list = usePolled<{ total: number; runs: RunSummary[] }>(
     apiPath('/v1/chaos/runs', { ...filters, offset, limit: PAGE_SIZE }),
     POLL_MS,
-    { parse: parseRuns, keepPrevious: true },
+    { keepPrevious: true },
   );
   const total = list.data?.total ?? 0;
   const filter = (name: keyof typeof filters) => ({

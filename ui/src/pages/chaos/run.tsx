@@ -7,8 +7,8 @@ export interface RunSummary {
   world: string;
   verdict: string;
   reason: string;
-  /** Decimal digits; see parseRuns. */
-  seed: string;
+  /** A string if a number cannot hold it exactly. */
+  seed: number | string;
   runs: number;
   started: string;
 }
@@ -43,10 +43,6 @@ export interface Run extends RunSummary {
   directory: string;
   files: string[];
 }
-
-/** Reads seeds as strings: they have 64 bits, and a rounded seed would repeat a different run. */
-export const parseRuns = (text: string): unknown =>
-  JSON.parse(text.replace(/([{,]\s*"seed"\s*:\s*)(\d+)/g, '$1"$2"'));
 
 export const VERDICTS: { value: string; label: string; tone: Tone }[] = [
   { value: 'pass', label: 'Pass', tone: 'passing' },
