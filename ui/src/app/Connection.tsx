@@ -1,7 +1,7 @@
 import { CloudOff, Radio, RefreshCw, TriangleAlert } from 'lucide-preact';
 import { useLayoutEffect } from 'preact/hooks';
 import { Notice } from '../components';
-import { useDc, usePolled } from '../lib';
+import { currentDc, route, useDc, usePolled } from '../lib';
 import { FALLBACK_POLL_MS, leaderless } from '../lib/follow';
 import { socketOpen, startSocket } from '../lib/socket';
 import { useStore } from '../lib/store';
@@ -41,6 +41,9 @@ export function useConnection(): Connection {
     return socketOpen.subscribe(refresh);
   }, [refresh]);
   useLayoutEffect(() => leaderless.set(noLeader), [noLeader]);
+  // The next datacenter's page sends its requests before the effect above runs again.
+  const dc = useDc();
+  useLayoutEffect(() => route.subscribe(() => currentDc() === dc || leaderless.set(false)), [dc]);
   if (noLeader) return 'leaderless';
   if (error?.status === 500) return 'unreachable';
   if (error?.transient && error.status !== 429) return 'offline';

@@ -13,8 +13,8 @@ import {
 import type { ComponentChildren } from 'preact';
 import type { ApiError } from '../lib/api';
 import type { Resource } from '../lib/hooks';
-import { href } from '../lib/router';
-import { openLogin, useToken } from '../lib/session';
+import { currentDc, href, route } from '../lib/router';
+import { agentInfo, openLogin, useToken } from '../lib/session';
 import { Button, LinkButton } from './Button';
 import { PageHeader } from './Layout';
 import type { Tone } from './Status';
@@ -79,10 +79,24 @@ export function Forbidden({ requires, error }: { requires?: string; error?: ApiE
   );
 }
 
+function Unreachable({ error }: { error: ApiError }) {
+  const dc = currentDc();
+  const local = agentInfo.get()?.Datacenter ?? dc;
+  const target = href([route.get().section], undefined, { dc: local });
+  const action = dc !== local && <LinkButton href={target}>Switch to {local}</LinkButton>;
+  const unknown = error.message.startsWith('No path');
+  return (
+    <Empty icon={CloudOff} tone="warning" title={`Cannot reach ${dc}`} action={action}>
+      {unknown ? 'No datacenter of this name has joined the federation.' : error.message}
+    </Empty>
+  );
+}
+
 export function ErrorState(props: { error: ApiError; retry?: () => void; requires?: string }) {
   const { error, retry, requires } = props;
   const action = retry && <Button onClick={retry}>Retry</Button>;
   if (error.forbidden) return <Forbidden error={error} requires={requires} />;
+  if (error.unreachable) return <Unreachable error={error} />;
   if (error.status === 404) return <Empty icon={SearchX} title="Not found" />;
   if (error.message.includes('ACL support disabled')) {
     return (

@@ -20,6 +20,14 @@ export class ApiError extends Error {
     return this.status >= 500 && this.message.includes('No cluster leader');
   }
 
+  /** The agent responded, but reaches no server of the datacenter. */
+  get unreachable(): boolean {
+    return (
+      this.status >= 500 &&
+      /^(No path to datacenter|Remote DC has no server|No server of the cluster)/.test(this.message)
+    );
+  }
+
   /** Whether the same request may succeed later. */
   get transient(): boolean {
     return this.status === 0 || this.status === 429 || this.status >= 500;

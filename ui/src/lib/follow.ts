@@ -1,4 +1,6 @@
 import { ApiError, apiPath, request } from './api';
+import { currentDc } from './router';
+import { agentInfo } from './session';
 import { socketOpen, startSocket, subscribe, type Frame } from './socket';
 import { Store } from './store';
 
@@ -30,6 +32,12 @@ const REQUEST_TIMEOUT_MS = 20_000;
 
 /** Set while the selected datacenter has no leader, so that reads do not wait for an election. */
 export const leaderless = new Store(false);
+
+const NEEDS_NO_LEADER = /^\/v1\/((agent|chaos|status)\/|(catalog|coordinate)\/datacenters)/;
+
+const targetsSelectedDc = (path: string) =>
+  (new URLSearchParams(path.split('?')[1]).get('dc') ?? agentInfo.get()?.Datacenter) ===
+  currentDc();
 
 /**
  * Keeps the result of one GET request current until `stop` is called. At most one request or
@@ -92,8 +100,8 @@ export function follow<T>(
       const { data, index, filtered } = await request<T>(apiPath(path, { stale }), options);
       return { data, index, filtered, stale };
     };
-    if (/^\/v1\/(agent|chaos|status)\/|[?&](consistent|stale)\b/.test(path)) return get(false);
-    if (leaderless.get()) return get(true);
+    if (NEEDS_NO_LEADER.test(path) || /[?&](consistent|stale)\b/.test(path)) return get(false);
+    if (leaderless.get() && targetsSelectedDc(path)) return get(true);
     return get(false).catch((error: unknown) => {
       if (error instanceof ApiError && error.noLeader) return get(true);
       throw error;
