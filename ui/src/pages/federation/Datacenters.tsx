@@ -17,7 +17,7 @@ import {
   usePolled,
   type Resource,
 } from '../../lib';
-import { POLL_MS, roundTrip, type DatacenterCoordinates, type Member } from './model';
+import { POLL_MS, reasonOf, roundTrip, type DatacenterCoordinates, type Member } from './model';
 
 const ALIVE = 1;
 const LEFT = 3;
@@ -40,7 +40,7 @@ function Reachability({ dc, servers }: { dc: string; servers: Member[] }) {
     return (
       <>
         <StatusBadge status="critical">Unreachable</StatusBadge>
-        <div class="muted small federation-note">{error.message}</div>
+        <div class="muted small federation-note">{reasonOf(error.message)}</div>
       </>
     );
   }
@@ -105,7 +105,7 @@ export function Datacenters({
     },
     {
       header: 'Status',
-      width: '28%',
+      width: '32%',
       cell: (dc) => <Reachability dc={dc} servers={serversOf(dc)} />,
     },
     {

@@ -11,7 +11,7 @@ import {
   type Tone,
 } from '../../components';
 import { formatCount, formatDuration, kvHref, plural, useDc, usePolled } from '../../lib';
-import type { Rule, Stream } from './model';
+import { reasonOf, type Rule, type Stream } from './model';
 
 const STATES: Record<string, [Tone, string] | undefined> = {
   failing: ['critical', 'Failing'],
@@ -38,7 +38,7 @@ function State({ stream }: { stream: Stream }) {
   const [tone, label] = stateOf(stream);
   const { LastError, Skipped, Repairs } = stream;
   const notes = [
-    LastError,
+    reasonOf(LastError),
     ...Skipped.map((row) => `Skipped: ${row}`),
     Repairs > 0 && plural(Repairs, 'repair'),
   ];
@@ -57,7 +57,7 @@ function State({ stream }: { stream: Stream }) {
 const STREAM_COLUMNS: Column<Stream>[] = [
   { header: 'Stream', width: '24%', cell: (s) => <strong>{nameOf(s)}</strong> },
   { header: 'Source', cell: (s) => s.Source },
-  { header: 'State', width: '30%', cell: (s) => <State stream={s} /> },
+  { header: 'State', width: '34%', cell: (s) => <State stream={s} /> },
   {
     header: 'Lag',
     align: 'right',

@@ -1,6 +1,6 @@
-import { CloudOff, Globe } from 'lucide-preact';
-import { Async, Card, Empty, LinkButton, Notice, PageHeader } from '../../components';
-import { href, useAgent, useDc, usePolled, type Resource } from '../../lib';
+import { Globe } from 'lucide-preact';
+import { Async, Card, Empty, Notice, PageHeader } from '../../components';
+import { useDc, usePolled, type Resource } from '../../lib';
 import { Conflicts } from './Conflicts';
 import { Datacenters } from './Datacenters';
 import './federation.css';
@@ -22,26 +22,10 @@ function SingleDatacenter() {
 
 function Details({ status }: { status: Resource<Replication> }) {
   const dc = useDc();
-  const local = useAgent().Datacenter;
-  const { error } = status;
-  // A last known lag would look healthy while the datacenter is down, so it is not shown.
-  if (dc !== local && error?.status === 500 && !error.noLeader) {
-    const back = (
-      <LinkButton href={href(['federation'], undefined, { dc: local })}>
-        Switch to {local}
-      </LinkButton>
-    );
-    return (
-      <Card>
-        <Empty icon={CloudOff} tone="warning" title={`Cannot reach ${dc}`} action={back}>
-          Its replication status is unknown. Retrying automatically.
-          <div class="small">{error.message}</div>
-        </Empty>
-      </Card>
-    );
-  }
+  // The last known lag would look healthy while the datacenter is down, so it is not shown.
+  const resource = status.error?.unreachable ? { ...status, data: undefined } : status;
   const content = (
-    <Async resource={status} requires="operator:read">
+    <Async resource={resource} requires="operator:read">
       {({ DR, Streams: streams, Conflicts: count }) => (
         <>
           {DR && <Recovery pair={DR} />}
@@ -54,7 +38,7 @@ function Details({ status }: { status: Resource<Replication> }) {
       )}
     </Async>
   );
-  return status.data ? content : <Card flush>{content}</Card>;
+  return resource.data ? content : <Card flush>{content}</Card>;
 }
 
 export default function Federation() {

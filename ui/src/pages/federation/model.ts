@@ -81,6 +81,13 @@ export interface Conflict {
 
 export const POLL_MS = 3000;
 
+/** A forwarding error without its preamble, which the status badge beside it replaces. */
+export const reasonOf = (error: string) =>
+  error.replace(
+    /^Remote DC has no server currently reachable: (no connection to server \S+ (?=connect))?/,
+    '',
+  );
+
 function distance(a: Coordinate, b: Coordinate): number {
   const raw = Math.hypot(...a.Vec.map((x, i) => x - b.Vec[i]!)) + a.Height + b.Height;
   const adjusted = raw + a.Adjustment + b.Adjustment;

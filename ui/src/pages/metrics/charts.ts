@@ -96,13 +96,13 @@ export const isoTime = (time: number) => new Date(time * 1000).toISOString().rep
 
 /** Round axis values from zero to just above `max`. */
 export function ticks(max: number | null, unit: Unit): number[] {
-  const top = max || (unit === 'seconds' ? 0.001 : 1);
-  const least = (top * 1.05) / 5;
+  if (!max) return unit === 'seconds' ? [0, 0.0005, 0.001] : [0, 1];
+  const least = (max * 1.05) / 5;
   const decade = 10 ** Math.floor(Math.log10(least));
   let step = [1, 2, 5, 10].find((factor) => factor * decade >= least)! * decade;
   if (unit === 'bytes') step = 2 ** Math.ceil(Math.log2(least));
   if (unit !== 'seconds' && unit !== 'per second') step = Math.max(1, step);
-  return Array.from({ length: Math.floor(top / step + 1e-9) + 2 }, (_, i) => i * step);
+  return Array.from({ length: Math.floor(max / step + 1e-9) + 2 }, (_, i) => i * step);
 }
 
 /** Samples between two gaps. No line reaches them, so they are drawn as points. */
