@@ -1,8 +1,19 @@
 import { beforeEach, expect, it } from 'vitest';
 import { PageHeader } from '../components';
 import { agentInfo } from '../lib/session';
-import { mockApi, page, renderAt, reply, screen, socket, within } from '../test';
+import {
+  mockApi,
+  page,
+  renderAt,
+  reply,
+  screen,
+  socket,
+  subscriptions,
+  waitFor,
+  within,
+} from '../test';
 import { App } from './App';
+import { Account } from './Login';
 import { SECTIONS } from './sections';
 
 const open = (url = '/ui/dc1/overview') => renderAt(url, <App />, { toasts: false });
@@ -49,6 +60,16 @@ it('stores only a verified token, for this tab, until logout', async () => {
   expect(localStorage.getItem('konsul.token')).toBeNull();
   await user.click(screen.getByLabelText('Log out'));
   expect(sessionStorage.getItem('konsul.token')).toBeNull();
+});
+
+it('reports a revoked token without waiting for a poll', async () => {
+  mockApi({ '/v1/acl/token/self': { AccessorID: 'a', Description: 'Operator' } });
+  renderAt('/ui/dc1/overview', <Account />, { token: 'good' });
+  await screen.findByText('Operator');
+  await waitFor(() => expect(subscriptions('/v1/acl/token/self')).toHaveLength(1));
+  mockApi({ '/v1/acl/token/self': reply(403, 'ACL not found') });
+  socket().emit({ ID: subscriptions()[0]!.ID, Event: 'error', Status: 403 });
+  await screen.findByText('Token not valid');
 });
 
 it('finds a service from the palette', async () => {

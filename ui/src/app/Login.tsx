@@ -1,16 +1,7 @@
 import { KeyRound, LogOut, TriangleAlert } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { Button, Checkbox, Form, Modal, TextField, toast } from '../components';
-import {
-  api,
-  ApiError,
-  openLogin,
-  setToken,
-  useAction,
-  useAgent,
-  usePolled,
-  useToken,
-} from '../lib';
+import { api, ApiError, openLogin, setToken, useAction, useAgent, useLive, useToken } from '../lib';
 
 const SELF = '/v1/acl/token/self';
 
@@ -57,7 +48,9 @@ export function LoginDialog({ onClose }: { onClose: () => void }) {
 export function Account() {
   const token = useToken();
   const { ACLsEnabled } = useAgent();
-  const self = usePolled<{ AccessorID: string; Description: string }>(token ? SELF : null, 30_000);
+  const self = useLive<{ AccessorID: string; Description: string }>(
+    token && ACLsEnabled ? SELF : null,
+  );
   if (!token) {
     return ACLsEnabled ? (
       <Button variant="primary" onClick={openLogin}>
