@@ -1,5 +1,5 @@
 import { useMemo } from 'preact/hooks';
-import { Checkbox, Editor, StatusIcon, TextField } from '../../components';
+import { Checkbox, Editor, StatusIcon, TextArea, TextField } from '../../components';
 import { useDc } from '../../lib';
 import { isSyntaxError, useDecision } from './checks';
 import { Datacenters, Identities } from './Identities';
@@ -93,8 +93,9 @@ export function Fields(props: Props) {
             hint="Letters, digits, hyphens and underscores."
           />
         )}
-        <TextField
+        <TextArea
           label="Description"
+          rows={2}
           value={value.Description ?? ''}
           onChange={(Description) => onChange({ Description })}
         />

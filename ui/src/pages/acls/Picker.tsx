@@ -1,4 +1,4 @@
-import { X } from 'lucide-preact';
+import { ExternalLink, X } from 'lucide-preact';
 import { useId, useState } from 'preact/hooks';
 import { Button, TextField } from '../../components';
 import { apiPath, useDebounced, usePaged } from '../../lib';
@@ -63,7 +63,13 @@ export function Picker({ kind, links, onChange }: Props) {
       (options.length === 0 ? `No other ${kind} match.` : more && 'Type to narrow the results.'));
   return (
     <div class="acl-group" role="group" aria-label={title}>
-      <h2 class="acl-label">{title}</h2>
+      <div class="row spread">
+        <h2 class="acl-label">{title}</h2>
+        {/* A new tab keeps the draft; with an opener, it inherits the login. */}
+        <a class="acl-new small" href={pageHref(kind, 'create')} target="_blank" rel="opener">
+          New {noun} <ExternalLink size={12} role="img" aria-label="(opens in a new tab)" />
+        </a>
+      </div>
       {links.length > 0 && (
         <ul class="acl-links">
           {links.map((link) => (

@@ -16,10 +16,10 @@ import {
 } from '../../components';
 import { apiPath, errorText, formatBytes, plural, useAgent, useFetch, useToken } from '../../lib';
 import { send, type Exchange } from './exchange';
-import { typeName } from './Reference';
+import { Disclosure, typeName } from './Reference';
 import { bodyType, curl, fieldOf, isList, prepare, type Prepared } from './request';
 import { ResponseView } from './ResponseView';
-import { exampleText, resolve, type Operation, type Parameter } from './spec';
+import { exampleText, isCommon, resolve, type Operation, type Parameter } from './spec';
 import { Text } from './Text';
 
 function Input(props: { parameter: Parameter; value: string; onChange: (value: string) => void }) {
@@ -33,7 +33,8 @@ function Input(props: { parameter: Parameter; value: string; onChange: (value: s
   ];
   const hint = (
     <>
-      <Text text={description} /> <span class="api-type">{facts.filter(Boolean).join(', ')}</span>
+      <div class="api-type">{facts.filter(Boolean).join(' · ')}</div>
+      <Text text={description} />
     </>
   );
   if (flag) {
@@ -120,23 +121,38 @@ export function Console({ op }: { op: Operation }) {
   }
   const submit = () => request && !running && (writes ? setConfirming(true) : start());
 
+  const common = op.parameters.filter(isCommon);
+  const specific = op.parameters.filter((parameter) => !isCommon(parameter));
+  const inputs = (parameters: Parameter[]) => (
+    <div class="api-parameters">
+      {parameters.map((parameter) => (
+        <Input
+          key={fieldOf(parameter)}
+          parameter={parameter}
+          value={values[fieldOf(parameter)] ?? ''}
+          onChange={(value) => setValues({ ...values, [fieldOf(parameter)]: value })}
+        />
+      ))}
+    </div>
+  );
   const type = bodyType(op);
   const description = `Sent to ${agent.Node} ${token ? 'with your token' : 'without a token'}.`;
   return (
     <div class="stack">
       <Card title="Request" description={description}>
         <Form onSubmit={submit}>
-          {op.parameters.length > 0 && (
-            <div class="api-parameters">
-              {op.parameters.map((parameter) => (
-                <Input
-                  key={fieldOf(parameter)}
-                  parameter={parameter}
-                  value={values[fieldOf(parameter)] ?? ''}
-                  onChange={(value) => setValues({ ...values, [fieldOf(parameter)]: value })}
-                />
-              ))}
-            </div>
+          {specific.length > 0 && inputs(specific)}
+          {common.length > 0 && (
+            <Disclosure
+              summary={
+                <>
+                  Common parameters{' '}
+                  <span class="muted small">{common.map((p) => p.name).join(', ')}</span>
+                </>
+              }
+            >
+              {inputs(common)}
+            </Disclosure>
           )}
           {type && !type.includes('gzip') && !file && (
             <div class="field">

@@ -116,5 +116,11 @@ export function groups(q: string) {
     .filter((group) => group.operations.length > 0);
 }
 
+const COMMON = ['dc', 'pretty', 'stale', 'consistent', 'max_stale', 'index', 'wait', 'cached'];
+
+/** Whether a parameter selects the datacenter, consistency, blocking or formatting. */
+export const isCommon = (parameter: Parameter) =>
+  !parameter.required && COMMON.includes(parameter.name);
+
 export const exampleText = (value: unknown) =>
   typeof value === 'string' ? value : JSON.stringify(value, null, 2);
