@@ -1,6 +1,7 @@
 // Clients of KV history. Each list of their keys shows the state at its X-Consul-Index. A later
 // read of the history at that index, on any server, must return that state or 410, and a rollback
 // to it must recreate it. Limits are small, so that versions are evicted by count, size and age.
+#include <algorithm>
 #include <boost/json.hpp>
 #include <map>
 #include <memory>
@@ -10,6 +11,7 @@
 #include <vector>
 
 #include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -73,10 +75,12 @@ class HistoryClient {
     KONSUL_RETURN_IF_ERROR(Put());
     const uint64_t before = oracle_.reads;
     KONSUL_RETURN_IF_ERROR(Read(index, ""));
-    if (oracle_.reads == before) {
-      oracle_.context.findings.Report(kInvariant,
-                                      absl::StrCat("index ", index, " is not retained"));
+    if (oracle_.reads > before) return absl::OkStatus();
+    // A restore may commit after its client was stopped.
+    if (refusal_.status == 404 || absl::StrContains(refusal_.body, "snapshot restore")) {
+      return absl::AbortedError(refusal_.body);
     }
+    oracle_.context.findings.Report(kInvariant, absl::StrCat("index ", index, ": ", refusal_.body));
     return absl::OkStatus();
   }
 
@@ -164,9 +168,11 @@ class HistoryClient {
     if (response.status == 410) ++oracle_.gone;
     const bool lags = response.status == 400 && target.ends_with("&stale");
     const bool lacks_level =
-        response.status == 409 && response.body.find("feature level") != std::string::npos;
-    if (response.status == 404 || response.status == 410 || lags || lacks_level)
+        response.status == 409 && absl::StrContains(response.body, "feature level");
+    if (response.status == 404 || response.status == 410 || lags || lacks_level) {
+      refusal_ = response;
       return std::nullopt;
+    }
     boost::system::error_code error;
     const boost::json::value body = boost::json::parse(response.body, error);
     if (response.status != 200 || !body.is_object()) return Unexpected(response);
@@ -201,6 +207,7 @@ class HistoryClient {
   Oracle& oracle_;
   env::Random random_;
   std::unique_ptr<http::Client> server_;
+  http::Response refusal_;  // the latest
 };
 
 class VersionedWorkload final : public Workload {
