@@ -32,6 +32,9 @@ const theme = EditorView.theme({
   '.cm-deletedLine::before': sign('−', 'var(--critical)'),
   '&.cm-merge-b .cm-content .cm-changedText': { background: 'var(--diff-added)' },
   '&.cm-merge-b .cm-deletedChunk .cm-deletedText': { background: 'var(--diff-removed)' },
+  '.cm-content .cm-collapsedLines::before, .cm-content .cm-collapsedLines::after': {
+    display: 'none',
+  },
   '.cm-content .cm-collapsedLines': { background: 'var(--surface-2)', color: 'var(--text-muted)' },
 });
 
