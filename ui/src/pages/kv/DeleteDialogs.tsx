@@ -20,7 +20,11 @@ function Recoverable({ name, keys, bytes }: { name: string; keys: number; bytes:
   if (rules.loading) return null;
   const rule = ruleFor(rules.data, name);
   let text = 'History is enabled, so you can restore this until the change expires.';
-  if (!rule) text = 'No history rule that you can see covers this, so it cannot be undone.';
+  if (!rule)
+    text =
+      rules.filtered || !rules.data
+        ? 'This cannot be undone unless history is enabled for it.'
+        : 'History is not enabled here, so this cannot be undone.';
   else if (bytes >= rule.MaxBytes)
     text =
       'This exceeds the history size limit, so it cannot be undone and evicts all earlier history.';

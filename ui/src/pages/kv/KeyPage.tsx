@@ -22,7 +22,6 @@ import { useEdit } from './draft';
 import { LastChange } from './history/Author';
 import { History } from './history/History';
 import { crumbsTo, editHref, parentOf, showName } from './keys';
-import { Name } from './parts';
 import { useEntry, type Entry } from './store';
 import { ValueForm } from './ValueForm';
 
@@ -32,12 +31,6 @@ function Details({ entry }: { entry: Entry }) {
       <Card title="Details">
         <KeyValues
           items={[
-            [
-              'Key',
-              <>
-                <Name name={entry.Key} /> <CopyButton text={entry.Key} label="Copy key" />
-              </>,
-            ],
             ['Size', formatBytes(entry.bytes.length)],
             ['Create index', entry.CreateIndex],
             ['Modify index', entry.ModifyIndex],
@@ -140,6 +133,7 @@ export function KeyPage({ name }: { name: string }) {
         crumbs={crumbsTo(folder)}
         badge={
           <>
+            <CopyButton text={name} label="Copy full key" />
             {entry?.Session && <StatusBadge status="info">Locked</StatusBadge>}
             {edit.dirty && <StatusBadge status="warning">Unsaved changes</StatusBadge>}
           </>

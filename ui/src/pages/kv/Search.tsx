@@ -195,12 +195,14 @@ export function SearchPage() {
           value={typedPrefix}
           onChange={setPrefix}
         />
-        <Segmented label="Search in" value={place} options={PLACES} onChange={setPlace} />
-        <Checkbox
-          label="Match case"
-          checked={!!matchCase}
-          onChange={(on) => setMatchCase(on ? '1' : '')}
-        />
+        <div class="row">
+          <Segmented label="Search in" value={place} options={PLACES} onChange={setPlace} />
+          <Checkbox
+            label="Match case"
+            checked={!!matchCase}
+            onChange={(on) => setMatchCase(on ? '1' : '')}
+          />
+        </div>
       </FilterBar>
       {q ? (
         <SearchResults query={{ q, prefix, in: place, case: !!matchCase }} />

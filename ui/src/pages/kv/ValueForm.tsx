@@ -165,6 +165,7 @@ export function ValueForm(props: ValueFormProps) {
         </span>
       </div>
       <Editor
+        key={value.encoding} // Undo must not bring back text in another encoding.
         label="Value"
         value={value.text}
         language={format}

@@ -12,8 +12,11 @@ interface Found {
 /** The library's check for duplicate keys takes quadratic time. */
 const MAX_UNIQUE_KEYS_TEXT = 64 * 1024;
 
-function firstError(parser: Parser, text: string): Found | undefined {
-  const cursor = parser.parse(text).cursor();
+/** Masks valid HCL that the grammar rejects, such as empty labels, without moving any offset. */
+const filler = (character: string) => (match: string) => character.repeat(match.length);
+
+function firstError(parser: Parser, text: string, masked = text): Found | undefined {
+  const cursor = parser.parse(`${masked}\n`).cursor();
   while (!cursor.type.isError) if (!cursor.next()) return undefined;
   const skipped = text.slice(cursor.from).search(/\S/);
   if (skipped < 0) return { offset: text.trimEnd().length, message: 'Unexpected end of the text' };
@@ -39,5 +42,17 @@ export const findError = {
     const [error] = parseAllDocuments(text, options).flatMap((document) => document.errors);
     return error && { offset: error.pos[0], message: error.message };
   },
-  hcl: (text: string) => firstError(hclLanguage.parser, `${text.replaceAll('\r', ' ')}\n`),
+  hcl(text: string): Found | undefined {
+    const hcl2 = text
+      .replace(/(?<=[\s=,:([])""|(?![a-zA-Z])\p{L}/gu, filler('_'))
+      .replace(/\b\d+[eE][+-]?\d+\b/g, filler('0'));
+    const error = firstError(hclLanguage.parser, text, hcl2);
+    if (!error) return undefined;
+    // HCL 1, which Consul uses, also allows quoted names and blocks inside objects.
+    const hcl1 = hcl2
+      .replace(/(?<=^[ \t]*)"[^"\n]*"(?= *[={])/gm, filler('_'))
+      .replace(/=(?= *\{)/g, ' ');
+    const other = firstError(hclLanguage.parser, text, hcl1);
+    return other && (other.offset > error.offset ? other : error);
+  },
 };

@@ -68,6 +68,8 @@ function unexpected(text: string, pattern: RegExp, expected: string): Error | un
   return new Error(`Line ${line}: "${match[0]}" is not ${expected}.`);
 }
 
+const nibble = (code: number) => (code <= 0x39 ? code - 0x30 : (code | 0x20) - 0x57);
+
 /** Returns an Error if the text is not valid in its encoding. */
 export function encode({ text, encoding, bom, crlf }: ValueText): Bytes | Error {
   if (encoding === 'text') {
@@ -78,9 +80,11 @@ export function encode({ text, encoding, bom, crlf }: ValueText): Bytes | Error 
     const error = unexpected(text, /[^\da-fA-F\s]/u, 'a hex digit');
     if (error) return error;
     if (digits.length % 2) return new Error('Each byte needs two hex digits; one is missing.');
-    return new Uint8Array(digits.length / 2).map((_, i) =>
-      parseInt(digits.slice(2 * i, 2 * i + 2), 16),
-    );
+    const bytes = new Uint8Array(digits.length / 2);
+    for (let i = 0; i < bytes.length; i++) {
+      bytes[i] = nibble(digits.charCodeAt(2 * i)) * 16 + nibble(digits.charCodeAt(2 * i + 1));
+    }
+    return bytes;
   }
   try {
     return fromBase64(digits);

@@ -9,21 +9,13 @@ export function LockHolder({ id }: { id: string }) {
   const session = useLive<Session[]>(infoPath(id)).data?.[0];
   const [ending, setEnding] = useState<Session>();
   return (
-    <Card
-      title="Lock"
-      actions={
-        session && (
-          <Button small onClick={() => setEnding(session)}>
-            Invalidate session
-          </Button>
-        )
-      }
-    >
+    <Card title="Lock">
       <p>
         Held by <a href={href(['sessions', id])}>{session ? sessionName(session) : id}</a>. Saving
         keeps the lock.
       </p>
       {session && <SessionFacts session={session} />}
+      {session && <Button onClick={() => setEnding(session)}>Invalidate session</Button>}
       {ending && <InvalidateDialog session={ending} onClose={() => setEnding(undefined)} />}
     </Card>
   );

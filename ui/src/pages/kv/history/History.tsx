@@ -66,7 +66,12 @@ function PointForm() {
   );
 }
 
-function columnsFor(scope: Scope, onRollback: (target: Target) => void): Column<Change>[] {
+/** `latest` is the index of the current state, to which there is nothing to roll back. */
+function columnsFor(
+  scope: Scope,
+  latest: number,
+  onRollback: (target: Target) => void,
+): Column<Change>[] {
   const key: Column<Change> = {
     header: 'Key',
     cell: (c) => <KeyLink name={c.Key} href={editHref(c.Key, { tab: 'history' })} />,
@@ -86,14 +91,16 @@ function columnsFor(scope: Scope, onRollback: (target: Target) => void): Column<
             Restore
           </Button>
         ) : (
-          <Button
-            small
-            icon={Undo2}
-            label={`Roll back to index ${Index}`}
-            onClick={() => onRollback({ scope, point: String(Index) })}
-          >
-            Roll back
-          </Button>
+          Index !== latest && (
+            <Button
+              small
+              icon={Undo2}
+              label={`Roll back to index ${Index}`}
+              onClick={() => onRollback({ scope, point: String(Index) })}
+            >
+              Roll back
+            </Button>
+          )
         )}
         <LinkButton
           small
@@ -197,7 +204,7 @@ export function History({ scope }: { scope: Scope }) {
             {(rows) => (
               <Table
                 label="Changes"
-                columns={columnsFor(scope, setTarget)}
+                columns={columnsFor(scope, changes.page === 1 ? rows[0]!.Index : 0, setTarget)}
                 rows={rows}
                 rowKey={(c) => `${c.Index} ${c.Key}`}
               />
@@ -214,7 +221,13 @@ export function History({ scope }: { scope: Scope }) {
           onRollback={(next) => (closeChange(), setTarget(next))}
         />
       )}
-      {target && <RollbackDialog {...target} onClose={() => setTarget(undefined)} />}
+      {target && (
+        <RollbackDialog
+          {...target}
+          folder={scope.key === undefined ? scope : undefined}
+          onClose={() => setTarget(undefined)}
+        />
+      )}
     </>
   );
 }

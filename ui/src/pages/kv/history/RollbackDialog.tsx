@@ -4,6 +4,7 @@ import {
   Modal,
   Notice,
   Pager,
+  Segmented,
   Skeleton,
   Table,
   toast,
@@ -83,8 +84,20 @@ function Preview({ scope, point }: Target) {
   );
 }
 
+interface RollbackProps extends Target {
+  /** Offered as an alternative to a key, for example to undo a recursive delete. */
+  folder?: Scope;
+  onClose: () => void;
+}
+
+const SCOPES = [
+  { value: 'key', label: 'This key' },
+  { value: 'folder', label: 'Whole folder' },
+];
+
 /** Shows a dry run, and applies it only if nothing in scope has changed since. */
-export function RollbackDialog({ scope, point, onClose }: Target & { onClose: () => void }) {
+export function RollbackDialog({ point, folder, onClose, ...initial }: RollbackProps) {
+  const [scope, setScope] = useState(initial.scope);
   const path = historyPath('rollback', scope, pointQuery(point));
   const [attempt, setAttempt] = useState(0);
   const [plan, setPlan] = useState<{ counts?: Counts; error?: string }>({});
@@ -115,6 +128,16 @@ export function RollbackDialog({ scope, point, onClose }: Target & { onClose: ()
   return (
     <Modal title={`Roll back to ${describePoint(point)}`} wide onClose={onClose}>
       <div class="stack">
+        {folder && initial.scope.key !== undefined && (
+          <div class="row">
+            <Segmented
+              label="Scope"
+              options={SCOPES}
+              value={scope.key === undefined ? 'folder' : 'key'}
+              onChange={(value) => setScope(value === 'key' ? initial.scope : folder)}
+            />
+          </div>
+        )}
         {!counts && !plan.error && <Skeleton rows={2} />}
         {counts && changes === 0 && (
           <Notice>Nothing to roll back: the values are the same now.</Notice>
