@@ -24,6 +24,18 @@ export interface EditorProps {
 const fromProps = Annotation.define<boolean>();
 const settings = new Compartment();
 
+// When typing replaces highlighted text, Chromium copies its colour into a style attribute, which
+// violates the CSP. The editor makes that change itself instead.
+const replaceSelection = EditorView.domEventHandlers({
+  beforeinput({ inputType, data, cancelable }, view) {
+    const { state } = view;
+    if (inputType !== 'insertText' || !data || !cancelable) return false;
+    if (state.readOnly || state.selection.main.empty) return false;
+    view.dispatch(state.replaceSelection(data), { userEvent: 'input.type', scrollIntoView: true });
+    return true;
+  },
+});
+
 function locate(doc: Text, { message, severity = 'error', ...at }: Diagnostic) {
   const line = doc.line(Math.max(1, Math.min(at.line ?? 1, doc.lines)));
   const clamp = (offset: number, min: number) => Math.max(min, Math.min(offset, doc.length));
@@ -48,6 +60,7 @@ export default function Editor(props: EditorProps) {
         EditorState.lineSeparator.of('\n'),
         settings.of([]),
         history(),
+        replaceSelection,
         indentOnInput(),
         bracketMatching(),
         lintGutter(),
