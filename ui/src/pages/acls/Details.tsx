@@ -20,7 +20,7 @@ function Secret({ secret }: { secret: string }) {
   if (secret === HIDDEN) return <span class="muted">Requires acl:write</span>;
   return (
     <span class="acl-value">
-      <span class="mono grow">{shown ? secret : '•'.repeat(20)}</span>
+      <span class="mono grow">{shown ? secret : '•'.repeat(14)}</span>
       <Button
         variant="ghost"
         small

@@ -119,6 +119,9 @@ export function ObjectPage({ kind, id, creating }: { kind: Kind; id: string; cre
                   You are logged in with this token. Removing permissions can lock you out.
                 </Notice>
               )}
+              {conflict && (
+                <Notice tone="warning">To save, first resolve the conflict shown above.</Notice>
+              )}
               {save.error && (
                 <Notice tone="critical" title="Not saved.">
                   {save.error}

@@ -8,8 +8,8 @@ import { KINDS, pageHref, type Kind } from './model';
 import { ObjectPage } from './ObjectPage';
 
 const CONFIG = `acl {
-  enabled                  = true
-  default_policy           = "deny"
+  enabled = true
+  default_policy = "deny"
   enable_token_persistence = true
 }`;
 
