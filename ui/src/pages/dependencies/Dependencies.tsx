@@ -177,9 +177,9 @@ export default function Dependencies({ service }: { service?: string }) {
     <>
       {graph?.Truncated && (
         <Notice title="The graph is truncated.">
-          It shows the {plural(graph.Services.length, 'service')}{' '}
-          {service ? `nearest to ${service}` : 'that matter most, failing ones first'}. Focus on a
-          service to see its surroundings.
+          It shows {plural(graph.Services.length, 'service')},{' '}
+          {service ? `those nearest to ${service}` : 'failing ones'} first, and only the
+          dependencies between them. Focus on a service to see its surroundings.
         </Notice>
       )}
       {dense && (

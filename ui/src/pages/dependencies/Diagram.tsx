@@ -112,7 +112,13 @@ export default function Diagram({ graph, selected, impacted, onSelect }: Props) 
   });
 
   return (
-    <Viewport label="Dependency graph" width={layout.width} height={layout.height} legend={legend}>
+    <Viewport
+      label="Dependency graph"
+      width={layout.width}
+      height={layout.height}
+      start={selected === undefined ? undefined : layout.boxes.get(selected)}
+      legend={legend}
+    >
       <defs>
         {Object.keys(LINES).map((kind) => (
           <marker

@@ -12,13 +12,15 @@ interface Props {
   label: string;
   width: number;
   height: number;
+  /** The point to show first if the drawing does not fit. */
+  start?: { x: number; y: number };
   legend: ComponentChildren;
   /** SVG content. */
   children: ComponentChildren;
 }
 
 /** A drawing that can be zoomed, scrolled and dragged. */
-export function Viewport({ label, width, height, legend, children }: Props) {
+export function Viewport({ label, width, height, start, legend, children }: Props) {
   const frame = useRef<HTMLDivElement>(null);
   const [room, setRoom] = useState({ width, height });
   const [zoom, setZoom] = useState<number | 'fit'>();
@@ -40,7 +42,7 @@ export function Viewport({ label, width, height, legend, children }: Props) {
     setZoom(Math.max(Math.min(fit, 0.5), Math.min(MAX_SCALE, scale * factor)));
 
   // Zooming keeps the centre of the view in place.
-  const centre = useRef<{ x: number; y: number }>();
+  const centre = useRef(start && { x: start.x / width, y: start.y / height });
   const remember = () => {
     const { scrollLeft, scrollTop, clientWidth, clientHeight, scrollWidth, scrollHeight } =
       frame.current!;
@@ -52,7 +54,7 @@ export function Viewport({ label, width, height, legend, children }: Props) {
     if (!centre.current) return;
     element.scrollLeft = centre.current.x * element.scrollWidth - element.clientWidth / 2;
     element.scrollTop = centre.current.y * element.scrollHeight - element.clientHeight / 2;
-  }, [zoom]);
+  }, [zoom, room.width]);
 
   function drag(event: PointerEvent) {
     if (event.pointerType !== 'mouse' || event.buttons !== 1) return;
@@ -64,6 +66,7 @@ export function Viewport({ label, width, height, legend, children }: Props) {
         class="deps-frame"
         ref={frame}
         style={{ maxHeight: room.height + 1 }}
+        onScroll={remember}
         onPointerMove={drag}
       >
         <svg

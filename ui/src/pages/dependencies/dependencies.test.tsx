@@ -37,6 +37,16 @@ describe('dependency layout', () => {
     expect([...dependents(graphOf('a>b b@c c@b c>d d>e').Edges, 'c')]).toEqual(['b', 'a']);
   });
 
+  it.each(['a>b', ''])('puts services without a drawn edge in a grid (edges: "%s")', (text) => {
+    const loose = Array.from({ length: 70 }, (_, i) => `s${i}`);
+    const edges = text ? [text.split('>')] : [];
+    const { boxes, width, height } = layOut(JSON.stringify([[...edges.flat(), ...loose], edges]));
+    const points = [...boxes.values()];
+    expect(new Set(points.map(({ x, y }) => `${x} ${y}`)).size).toBe(70 + 2 * edges.length);
+    expect(points.every(({ x, y }) => x < width && y < height)).toBe(true);
+    expect(height).toBeLessThan(width);
+  });
+
   it('handles loops and names of object properties', () => {
     const layout = layOut(shapeOf(graphOf('__proto__>constructor constructor@constructor')));
     const [left, right] = [...layout.boxes.values()];

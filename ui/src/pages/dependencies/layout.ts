@@ -3,6 +3,9 @@ import type { Graph } from './graph';
 
 export const BOX = { width: 156, height: 42 };
 
+const MARGIN = 20;
+const GRID_COLUMNS = 7;
+
 export interface Point {
   x: number;
   y: number;
@@ -61,14 +64,15 @@ function route(from: Point, to: Point, via: Point[]): string {
 export function layOut(shape: string): Layout {
   const [names, edges] = JSON.parse(shape) as [string[], [string, string][]];
   // Dagre keeps IDs in plain objects, where a name such as `constructor` is not safe.
-  const ids = new Map(names.map((name, i) => [name, `n${i}`]));
+  const linked = new Set(edges.flat());
+  const ids = new Map([...linked].map((name, i) => [name, `n${i}`]));
   const graph = new dagre.graphlib.Graph();
   graph.setGraph({
     rankdir: 'LR',
     nodesep: 20,
     edgesep: 10,
     ranksep: 56,
-    marginx: 20,
+    marginx: MARGIN,
     marginy: 24,
   });
   for (const id of ids.values()) graph.setNode(id, { ...BOX });
@@ -80,8 +84,20 @@ export function layOut(shape: string): Layout {
     const via = from === to ? [] : graph.edge(ids.get(from)!, ids.get(to)!).points;
     return [edgeKey(from, to), route(at(from), at(to), via)] as const;
   });
-  const boxes = names.map((name) => [name, at(name)] as const);
+  const boxes = [...linked].map((name) => [name, at(name)] as const);
   boxes.sort(([, a], [, b]) => a.x - b.x || a.y - b.y);
-  const { width = 0, height = 0 } = graph.graph();
+  let { width = 0, height = 0 } = linked.size ? graph.graph() : {};
+
+  // In a truncated graph, many services have no drawn edge. They go in a grid below the others.
+  const top = Math.max(height, MARGIN);
+  names
+    .filter((name) => !linked.has(name))
+    .forEach((name, i) => {
+      const x = MARGIN + (i % GRID_COLUMNS) * (BOX.width + MARGIN) + BOX.width / 2;
+      const y = top + Math.floor(i / GRID_COLUMNS) * (BOX.height + MARGIN) + BOX.height / 2;
+      boxes.push([name, { x, y }]);
+      width = Math.max(width, x + BOX.width / 2 + MARGIN);
+      height = y + BOX.height / 2 + MARGIN;
+    });
   return { width, height, boxes: new Map(boxes), paths: new Map(paths) };
 }

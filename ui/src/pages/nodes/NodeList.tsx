@@ -2,7 +2,6 @@ import { Server } from 'lucide-preact';
 import {
   Async,
   Card,
-  Empty,
   FilterBar,
   PageHeader,
   Pager,
@@ -15,7 +14,13 @@ import { apiPath, formatCount, href, usePaged } from '../../lib';
 import { useLeader } from '../overview/leader';
 import { CheckSummary } from '../services/Checks';
 import { toneOf, type Node } from '../services/model';
-import { ActiveFilters, ListControls, NoMatches, useListQuery } from '../services/parts';
+import {
+  ActiveFilters,
+  ListControls,
+  NoMatches,
+  NoneVisible,
+  useListQuery,
+} from '../services/parts';
 
 export function NodeList() {
   const { query, filtered } = useListQuery('node-meta');
@@ -38,7 +43,7 @@ export function NodeList() {
     { header: 'Checks', width: '32%', cell: (node) => <CheckSummary checks={node.Checks} /> },
     { header: 'Instances', align: 'right', cell: (node) => formatCount(node.Services) },
   ];
-  const empty = filtered ? <NoMatches noun="nodes" /> : <Empty icon={Server} title="No nodes" />;
+  const empty = filtered ? <NoMatches noun="nodes" /> : <NoneVisible icon={Server} noun="nodes" />;
   return (
     <>
       <PageHeader title="Nodes" />

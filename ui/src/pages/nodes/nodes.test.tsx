@@ -49,6 +49,13 @@ describe('nodes', () => {
     expect(roundTrip(coordinate([0], -1), coordinate([0]))).toBeCloseTo(0.002, 6);
   });
 
+  it('suggests logging in when ACLs may hide every node', async () => {
+    mockApi({ '/v1/browse/*': page([]) });
+    renderAt('/ui/dc1/nodes', <Nodes />, { agent: { ACLsEnabled: true } });
+    await screen.findByText(/hidden until you log in/);
+    screen.getByRole('button', { name: 'Log in' });
+  });
+
   it('reports a missing node', async () => {
     show(undefined);
     await screen.findByText('Node not found');

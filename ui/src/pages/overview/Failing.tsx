@@ -1,9 +1,9 @@
 import { Boxes, ShieldCheck } from 'lucide-preact';
 import { Async, Card, Empty, StatusBadge, Table, type Column } from '../../components';
-import { apiPath, formatCount, href, plural, usePaged } from '../../lib';
+import { apiPath, formatCount, href, plural, useAgent, usePaged } from '../../lib';
 import { CheckSummary } from '../services/Checks';
 import { serviceTone, toneOf, type Instance, type Node, type Service } from '../services/model';
-import { Counts } from '../services/parts';
+import { Counts, NoneVisible } from '../services/parts';
 
 export interface Totals {
   Total: number;
@@ -63,19 +63,15 @@ function ViewAll(props: { section: string; shown: number; totals?: Totals }) {
 }
 
 function NoneFailing({ totals, partial }: { totals?: Totals; partial: boolean }) {
-  if (totals?.Total === 0) {
-    return (
-      <Empty icon={Boxes} title="No services to show">
-        None are registered, or your token cannot read them.
-      </Empty>
-    );
-  }
+  const acls = useAgent().ACLsEnabled;
+  if (totals?.Total === 0) return <NoneVisible icon={Boxes} noun="services" />;
   // Without the totals, an empty list may only mean that ACLs hide everything.
   if (!totals || failing(totals) > 0) return <Empty title="No failing services to show" />;
   const title = partial ? 'All visible services are healthy' : 'All services are healthy';
   return (
     <Empty icon={ShieldCheck} tone="passing" title={title}>
-      {plural(totals.Total, 'service')} with no failing checks.
+      No check fails for the {plural(totals.Total, 'service')}{' '}
+      {acls ? 'that you can read' : 'in the catalog'}.
     </Empty>
   );
 }

@@ -2,7 +2,6 @@ import { Boxes } from 'lucide-preact';
 import {
   Async,
   Card,
-  Empty,
   FilterBar,
   PageHeader,
   Pager,
@@ -13,7 +12,15 @@ import {
 } from '../../components';
 import { apiPath, href, usePaged } from '../../lib';
 import { serviceTone, type Service } from './model';
-import { ActiveFilters, Counts, ListControls, NoMatches, useListQuery, withValue } from './parts';
+import {
+  ActiveFilters,
+  Counts,
+  ListControls,
+  NoMatches,
+  NoneVisible,
+  useListQuery,
+  withValue,
+} from './parts';
 
 const COLUMNS: Column<Service>[] = [
   {
@@ -41,9 +48,7 @@ export function ServiceList() {
   const empty = filtered ? (
     <NoMatches noun="services" />
   ) : (
-    <Empty icon={Boxes} title="No services">
-      Register one with <code>konsulctl services register</code>.
-    </Empty>
+    <NoneVisible icon={Boxes} noun="services" />
   );
   return (
     <>

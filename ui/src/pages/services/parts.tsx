@@ -1,5 +1,5 @@
 // Small pieces that the service and node pages share.
-import { SearchX, X } from 'lucide-preact';
+import { SearchX, X, type LucideIcon } from 'lucide-preact';
 import {
   Button,
   Card,
@@ -11,7 +11,16 @@ import {
   Select,
   StatusFilter,
 } from '../../components';
-import { setQuery, useQueryList, useQueryParam, useRoute, withQuery } from '../../lib';
+import {
+  openLogin,
+  setQuery,
+  useAgent,
+  useQueryList,
+  useQueryParam,
+  useRoute,
+  useToken,
+  withQuery,
+} from '../../lib';
 import type { Meta } from './model';
 import './catalog.css';
 
@@ -74,6 +83,24 @@ export function ActiveFilters({ name, label }: { name: string; label: string }) 
 export function NoMatches({ noun }: { noun: string }) {
   const action = <Button onClick={() => setQuery(NO_FILTERS)}>Clear filters</Button>;
   return <Empty icon={SearchX} title={`No ${noun} match the filters`} action={action} />;
+}
+
+/** An unfiltered list without rows. Anonymous callers are not told that ACLs removed rows. */
+export function NoneVisible({ noun, icon }: { noun: string; icon: LucideIcon }) {
+  const acls = useAgent().ACLsEnabled;
+  const anonymous = useToken() === '';
+  const login = acls && anonymous && (
+    <Button variant="primary" onClick={openLogin}>
+      Log in
+    </Button>
+  );
+  return (
+    <Empty icon={icon} title={`No ${noun} to show`} action={login}>
+      {acls
+        ? `None are registered, or ${anonymous ? 'they are hidden until you log in' : 'your token cannot read them'}.`
+        : 'None are registered.'}
+    </Empty>
+  );
 }
 
 export function Counts({ of }: { of: { Passing: number; Warning: number; Critical: number } }) {
