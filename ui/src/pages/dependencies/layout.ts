@@ -1,7 +1,7 @@
 import dagre from '@dagrejs/dagre';
 import type { Graph } from './graph';
 
-export const BOX = { width: 156, height: 42 };
+export const BOX = { width: 168, height: 42 };
 
 const MARGIN = 20;
 const GRID_COLUMNS = 7;
