@@ -133,7 +133,7 @@ api::Answer ListKeys(api::Call& call) {
   };
   KONSUL_ASSIGN_OR_RETURN(const auto tables, api::Freeze(call, query));
   const auto fill = [&](PageWriter& writer) -> absl::StatusOr<std::string> {
-    std::string cursor;
+    absl::StatusOr<std::string> cursor = std::string();
     const auto visit = [&](absl::string_view key, const kv::EntryView& entry) -> Skip {
       const size_t slash = key.find('/', prefix.size());
       const Skip folder = slash == absl::string_view::npos ? Skip() : key.substr(0, slash + 1);
@@ -145,7 +145,8 @@ api::Answer ListKeys(api::Call& call) {
                                   : KeyItem{std::string(key),   false,
                                             entry.value.size(), entry.flags,
                                             entry.modify_index, std::string(entry.session)};
-      return writer.Add(item).ok() ? folder : kStop;
+      if (absl::Status added = writer.Add(item); !added.ok()) cursor = std::move(added);
+      return cursor.ok() ? folder : kStop;
     };
     KONSUL_RETURN_IF_ERROR(
         ScanVisible(call.caller, *tables, prefix, std::max(prefix, page.from), visit));

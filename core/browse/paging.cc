@@ -51,7 +51,7 @@ api::Answer PageWriter::Reply(const api::Call& call, const api::FrozenTables& ta
     json.BeginObject();
     json.Key("Items");
     json.BeginArray();
-    PageWriter writer(tables, json, page.limit);
+    PageWriter writer(tables, json, page.limit, call.node.replies);
     next = fill(writer);
     json.EndArray();
     json.Add("Next", absl::WebSafeBase64Escape(next.value_or("")));

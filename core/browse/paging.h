@@ -18,6 +18,7 @@
 #include "core/api/page.h"
 #include "core/base/status.h"
 #include "core/browse/model.h"
+#include "core/http/growing_reply.h"
 #include "core/http/message.h"
 #include "core/record/json.h"
 
@@ -51,6 +52,7 @@ inline constexpr size_t kWantedTagsMax = 16;
 absl::StatusOr<std::vector<std::string>> ParseTags(const http::Request& request);
 
 // Writes the items of a page as they are found. Suspends as api::FrozenTables::Work does.
+// ResourceExhausted also when the server's reply memory is full.
 class PageWriter {
  public:
   // Returns the cursor of the next page, which must name a visible row; empty after the last.
@@ -65,16 +67,19 @@ class PageWriter {
     const size_t before = json_.size();
     record::WriteJson(item, json_);
     ++items_;
+    KONSUL_RETURN_IF_ERROR(memory_.Add(json_.size() - before));
     return tables_.Work(json_.size() - before);
   }
 
  private:
-  PageWriter(const api::FrozenTables& tables, record::JsonWriter& json, size_t limit)
-      : tables_(tables), json_(json), limit_(limit) {}
+  PageWriter(const api::FrozenTables& tables, record::JsonWriter& json, size_t limit,
+             http::ReplyMemory& memory)
+      : tables_(tables), json_(json), limit_(limit), memory_(memory) {}
 
   const api::FrozenTables& tables_;
   record::JsonWriter& json_;
   const size_t limit_;
+  http::GrowingReply memory_;
   size_t items_ = 0, rows_ = 0;
 };
 

@@ -1,30 +1,39 @@
 #include "core/http/await.h"
 
+#include <optional>
+
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
 #include "core/fiber/mutex.h"
+#include "core/http/growing_reply.h"
 
 namespace konsul::http {
+
+absl::Status AwaitWake(const env::Env& env, Parked& parked) {
+  bool woken = false;
+  fiber::Condition wakes(env.scheduler);
+  fiber::Group waits(env.scheduler);
+  waits.Park(std::move(parked.wakes), "own-request", parked.deadline, [&] {
+    woken = true;
+    wakes.NotifyAll();
+  });
+  return wakes.Await([&] { return woken; });
+}
 
 absl::StatusOr<Response> Await(const env::Env& env, const Handler& handler, Request request) {
   while (true) {
     Response response = handler(request);
     if (response.parked == nullptr) return response;
     request.parked = std::move(response.parked);
-    const Instant deadline = request.parked->deadline;
-    bool woken = false;
-    fiber::Condition wakes(env.scheduler);
-    fiber::Group waits(env.scheduler);
-    waits.Park(std::move(request.parked->wakes), "own-request", deadline, [&] {
-      woken = true;
-      wakes.NotifyAll();
-    });
-    KONSUL_RETURN_IF_ERROR(wakes.Await([&] { return woken; }));
-    if (env.clock.Now() >= deadline) request.parked->answer_now = true;
+    KONSUL_RETURN_IF_ERROR(AwaitWake(env, *request.parked));
+    if (env.clock.Now() >= request.parked->deadline) request.parked->answer_now = true;
   }
 }
 
-absl::Status GatherBody(const env::Env& env, Response& response, size_t bytes_max) {
+absl::Status GatherBody(const env::Env& env, Response& response, size_t bytes_max,
+                        ReplyMemory* memory) {
+  std::optional<GrowingReply> gathered;
+  if (memory != nullptr) gathered.emplace(*memory);
   const std::shared_ptr<BodyStream> stream = std::move(response.stream);
   for (bool more = stream != nullptr; more;) {
     stream->answer_now = true;  // it suspends this fiber instead of parking
@@ -35,6 +44,7 @@ absl::Status GatherBody(const env::Env& env, Response& response, size_t bytes_ma
       return absl::OutOfRangeError(
           absl::StrCat("the response has more than ", bytes_max, " bytes"));
     }
+    if (gathered) KONSUL_RETURN_IF_ERROR(gathered->Add(chunk.size()));
     more = step == BodyStream::Step::kMore;
     KONSUL_RETURN_IF_ERROR(env.scheduler.YieldInBackground());
   }

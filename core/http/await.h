@@ -6,15 +6,21 @@
 #include "absl/status/statusor.h"
 #include "core/env/env.h"
 #include "core/http/message.h"
+#include "core/http/reply_memory.h"
 
 namespace konsul::http {
+
+// Suspends until `parked.wakes`, which it takes, is woken or its deadline has come. Cancelled.
+absl::Status AwaitWake(const env::Env& env, Parked& parked);
 
 // Suspends while the request is parked. The response's body may be a stream. Cancelled.
 absl::StatusOr<Response> Await(const env::Env& env, const Handler& handler, Request request);
 
 // Reads the stream of a response, if it has one, into its body. Suspends. OutOfRange beyond
-// `bytes_max`.
-absl::Status GatherBody(const env::Env& env, Response& response, size_t bytes_max);
+// `bytes_max`. For a client's request, pass `memory`: the body counts towards it while it grows,
+// and the result is ResourceExhausted once it is full.
+absl::Status GatherBody(const env::Env& env, Response& response, size_t bytes_max,
+                        ReplyMemory* memory = nullptr);
 
 }  // namespace konsul::http
 

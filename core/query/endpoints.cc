@@ -277,7 +277,8 @@ absl::StatusOr<Result> RunWhole(Call& call, Resolved resolved, uint64_t failover
   const auto listed = std::make_shared<uint64_t>();
   KONSUL_ASSIGN_OR_RETURN(http::Response response,
                           Run(call, std::move(resolved), failovers, listed));
-  KONSUL_RETURN_IF_ERROR(http::GatherBody(call.node.env, response, kResultBytesMax));
+  KONSUL_RETURN_IF_ERROR(
+      http::GatherBody(call.node.env, response, kResultBytesMax, &call.node.replies));
   return Result{std::move(response), *listed > 0};
 }
 

@@ -329,6 +329,20 @@ TEST_F(LongReadsTest, ASlowClientDoesNotKeepTheTablesForEver) {
   EXPECT_EQ(node.replies.used(), 0u);
 }
 
+// Otherwise all long reads together could hold many times the limit.
+TEST_F(LongReadsTest, PagesCountAsReplyMemoryWhileTheyAreRead) {
+  Fill(200);
+  const std::vector<std::string> asks = {"GET /v1/browse/kv?prefix=n1/&limit=200",
+                                         "GET /v1/browse/nodes", "GET /v1/browse/sessions"};
+  for (const std::string& ask : asks) {
+    EXPECT_EQ(Ask(ask).status, 200) << ask;
+    const http::ReplyMemory::Part others(
+        node_.replies, http::ReplyMemory::kDefaultBytes - http::ReplyMemory::kSmall);
+    EXPECT_EQ(Ask(ask).status, 429) << ask;
+  }
+  EXPECT_EQ(node_.replies.used(), 0u);
+}
+
 TEST_F(LongReadsTest, LargeAnswersAreRefusedWhileClientsTakeNone) {
   PutMany(100);
   Brief("PUT /v1/kv/large", std::string(100'000, 'x'));
