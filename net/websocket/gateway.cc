@@ -64,8 +64,8 @@ class Gateway::Session final : public http::Upgrade {
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;
 
-  void Run(env::Stream& stream, std::string received) override {
-    Socket socket(backend_.env, stream, received, kHeartbeat, backend_.limits, backend_.replies);
+  void Run(env::Stream& stream, std::string early) override {
+    Socket socket(backend_.env, stream, early, kHeartbeat, backend_.limits, backend_.replies);
     socket_ = &socket;
     if (draining_) Drain();
     while (const std::optional<std::string> text = socket.Receive()) Execute(*text);

@@ -9,13 +9,16 @@ import socket
 import struct
 import unittest
 
-from acl_support import ROOT, AclTest, Client
+from acl_support import ROOT, Client
+from federated import FederationTest
 from harness import DEADLINE, HTTP_PORT, wait_until
+from secured import Authority, connect, context
 
 
 class WebSocket:
-    def __init__(self, node, target="/v1/ws", **headers):
-        self.socket = socket.create_connection((node.host, HTTP_PORT), timeout=DEADLINE)
+    def __init__(self, node, target="/v1/ws", tls=None, **headers):
+        self.socket = (connect(node.host, tls) if tls
+                       else socket.create_connection((node.host, HTTP_PORT), timeout=DEADLINE))
         self.file = self.socket.makefile("rb")
         headers = {"Host": node.http_address(), "Upgrade": "websocket", "Connection": "Upgrade",
                    "Sec-WebSocket-Version": "13", "Sec-WebSocket-Key": "dGhlIHNhbXBsZSBub25jZQ==", **headers}
@@ -53,7 +56,7 @@ class WebSocket:
         raise AssertionError(f"no message for {name}: {self.pending}")
 
 
-class WebSockets(AclTest):
+class WebSockets(FederationTest):
     def connect(self, node, target="/v1/ws", **headers):
         websocket = WebSocket(node, target, **headers)
         self.addCleanup(websocket.close)
@@ -79,7 +82,9 @@ class WebSockets(AclTest):
                            node_prefix={"": "read"}, event={"app": "read"})
 
     def subscribe_to_all(self, websocket, indexes=None):
-        for topic, fields in (("kv", {}), ("services", {}), ("events", {}),
+        # Not the service "consul", which the leader may register at any time.
+        for topic, fields in (("kv", {}), ("events", {}),
+                              ("services", {"Params": {"service": ["app", "hush"]}}),
                               ("health", {"Params": {"state": ["warning", "critical"]}}),
                               ("query", {"Path": "/v1/kv/app/key"})):
             websocket.subscribe(topic, topic, Index=(indexes or {}).get(topic, 0), **fields)
@@ -160,6 +165,49 @@ class WebSockets(AclTest):
         close = wait_until("a close frame", lambda: (frame := websocket.frame())[0] == 8 and frame[1])
         self.assertEqual(close[:2], struct.pack(">H", 1001))
         self.assertEqual(agent.wait_exit(), 0)
+
+    def test_tls(self):
+        authority = Authority(self.directory)
+        server = self.tls_cluster(authority, 1, ["-raft-multiplier=1"])[0]
+        self.root = Client(server)
+        websocket = self.connect(server, tls=context(authority.file))
+        self.subscribe_to_all(websocket)
+        self.assert_start(websocket)
+        self.change("app", "warning")
+        self.assert_change(websocket, "warning")
+
+    def test_another_datacenter(self):
+        here, self.root = self.federation()
+        websocket = self.connect(here.node, "/v1/ws?dc=dc2")
+        self.subscribe_to_all(websocket)
+        self.assert_start(websocket)
+        self.change("app", "warning")
+        self.assert_change(websocket, "warning")
+
+    def test_large_health_changes_are_split_and_a_restore_ends_the_stream(self):
+        websocket = self.connect(self.secured(), **self.root.headers)
+        snapshot = self.root.request("GET", "/v1/snapshot").body
+        websocket.subscribe("a", "health", Params={"node": "HOST"})
+        self.assertEqual(websocket.next("a", skip=())["Event"], "progress")
+        names = [f"check-{number}" for number in range(1000)]
+        self.root.put("/v1/catalog/register", {
+            "Node": "host", "Address": "127.0.0.9", "Checks": [{"CheckID": name} for name in names]})
+        first, last = websocket.next("a"), websocket.next("a")
+        self.assertEqual([("Index" in part, "More" in part["Data"]) for part in (first, last)],
+                         [(False, True), (True, False)])
+        changes = first["Data"]["Changes"] + last["Data"]["Changes"]
+        self.assertEqual([each["CheckID"] for each in changes], names)
+
+        self.root.put("/v1/snapshot", snapshot)
+        self.assertEqual(websocket.next("a")["Event"], "too-late")
+        websocket.subscribe("a", "health", Index=last["Index"])
+        self.assert_error(websocket.next("a"), 410)
+        websocket.subscribe("a", "health")
+        now = websocket.next("a", skip=())["Index"]
+        websocket.subscribe("b", "health", Index=now, Params={"service": "app"})
+        self.register("app", "critical")
+        self.assertEqual([each["Status"] for each in websocket.next("b")["Data"]["Changes"]],
+                         ["registered", "critical"])
 
     def test_refusals(self):
         server = self.secured(http_config={"block_endpoints": ["/v1/catalog/nodes"]})
