@@ -20,7 +20,7 @@ export default defineConfig({
     },
     coverage: {
       include: ['src/**/*.{ts,tsx}'],
-      exclude: ['src/**/*.test.*', 'src/test/**'],
+      exclude: ['src/**/*.test.*', 'src/**/test/**'],
       reporter: ['text-summary', 'json-summary'],
       thresholds: { lines: 80, statements: 80, functions: 80, branches: 80 },
     },
