@@ -42,7 +42,7 @@ function Measurement({ label, of }: { label: string; of: Distribution }) {
   if (of.count === 0) return <Stat label={label} value="–" detail="Not measured" />;
   const detail = (
     <>
-      p99 {duration(of.p99_ns)} · max {duration(of.max_ns)}
+      p99 {duration(of.p99_ns)} · <span class="nowrap">max {duration(of.max_ns)}</span>
       <br />
       {plural(of.count, 'sample')}
     </>

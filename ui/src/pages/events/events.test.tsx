@@ -129,5 +129,6 @@ it('has nothing to export without events', async () => {
   mockApi({ [PATH]: page([]) });
   open();
   await screen.findByText('No events');
+  screen.getByText('event:read');
   expect(screen.getByText<HTMLButtonElement>('Export CSV').disabled).toBe(true);
 });

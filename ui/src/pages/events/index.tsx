@@ -18,6 +18,7 @@ import {
   apiPath,
   downloadCsv,
   formatBytes,
+  useAgent,
   useDc,
   usePaged,
   useQueryParam,
@@ -43,6 +44,7 @@ function Recipients({ event }: { event: UserEvent }) {
 
 export default function Events() {
   const dc = useDc();
+  const { ACLsEnabled } = useAgent();
   const [name, setName] = useQueryParam('name');
   const events = usePaged<UserEvent>(apiPath('/v1/browse/events', { name }), { limit: 25 });
   const [selected, setSelected] = useState<UserEvent>();
@@ -91,6 +93,12 @@ export default function Events() {
   ) : (
     <Empty icon={Radio} title="No events">
       Events appear here as they are fired, for example with <code>konsulctl event</code>.
+      {ACLsEnabled && (
+        <>
+          {' '}
+          Listing an event requires <code>event:read</code> on its name.
+        </>
+      )}
     </Empty>
   );
   const actions = (

@@ -78,7 +78,7 @@ export function Datacenters({
   names: Resource<string[]>;
   aclPrimary?: string;
 }) {
-  const local = useAgent().Datacenter;
+  const { Datacenter: local, ACLsEnabled } = useAgent();
   const selected = useDc();
   const members = usePolled<Member[]>('/v1/agent/members?wan=1', POLL_MS);
   const coordinates = usePolled<DatacenterCoordinates[]>('/v1/coordinate/datacenters', 10_000, {
@@ -113,7 +113,10 @@ export function Datacenters({
       cell(dc) {
         const servers = serversOf(dc);
         if (servers.length === 0) {
-          const hidden = members.filtered || members.error?.forbidden;
+          // Anonymous callers are not told that results were filtered.
+          const hidden =
+            ACLsEnabled &&
+            (members.data?.length === 0 || members.filtered || members.error?.forbidden);
           return <span class="muted">{hidden ? 'Requires node:read' : '–'}</span>;
         }
         return (

@@ -1,6 +1,6 @@
 import { Card, Notice, Stat, type Tone } from '../../components';
 import { apiPath, useDc, usePolled } from '../../lib';
-import { POLL_MS, type DrStatus, type Role } from './model';
+import { POLL_MS, type DrStatus, type Role, type Stream } from './model';
 import { lagOf, stateOf } from './Streams';
 
 const ROLES: Record<string, string | undefined> = {
@@ -15,13 +15,14 @@ const useDr = (dc: string | null) =>
   usePolled<DrStatus>(dc && apiPath('/v1/operator/dr', { dc }), POLL_MS);
 
 /** The disaster recovery pair that the selected datacenter belongs to. */
-export function Recovery({ pair }: { pair: Role }) {
+export function Recovery({ pair, streams }: { pair: Role; streams: Stream[] }) {
   const dc = useDc();
   const own = useDr(dc);
   // Only the standby knows its lag.
-  const remote = useDr(dc === pair.Standby ? null : pair.Standby);
-  const standby = dc === pair.Standby ? own : remote;
-  const stream = standby.error ? undefined : standby.data?.Replication;
+  const standby = useDr(dc === pair.Standby ? null : pair.Standby);
+  const reported =
+    dc === pair.Standby ? streams.find(({ Stream }) => Stream === 'dr') : standby.data?.Replication;
+  const stream = standby.error ? undefined : reported;
   let state: [Tone | undefined, string] = stream
     ? stateOf(stream)
     : [undefined, standby.loading ? 'Loading' : 'No stream'];

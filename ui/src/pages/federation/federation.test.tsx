@@ -247,7 +247,7 @@ it('explains a single datacenter, unless it still has streams', async () => {
 it('lists the datacenters without permissions', async () => {
   mockApi({
     [STATUS]: reply(403, 'Permission denied'),
-    '/v1/agent/members': reply(200, [], { 'X-Consul-Results-Filtered-By-ACLs': 'true' }),
+    '/v1/agent/members': [],
   });
   open();
   await screen.findByText('operator:read');

@@ -28,7 +28,7 @@ function Details({ status }: { status: Resource<Replication> }) {
     <Async resource={resource} requires="operator:read">
       {({ DR, Streams: streams, Conflicts: count }) => (
         <>
-          {DR && <Recovery pair={DR} />}
+          {DR && <Recovery pair={DR} streams={streams} />}
           <Streams streams={streams} />
           {/* The members of a DR pair cannot have KV rules. */}
           {DR?.Primary !== dc && DR?.Standby !== dc && <Rules />}
