@@ -26,12 +26,18 @@ const NAMES = [
   '...',
   '日本',
   'a\\b',
+  'a\u00a0%\n',
+  '~:%41',
 ];
 
 it.each(NAMES)('keeps the name %j through a URL', (name) => {
   navigate(href(['services', name, 'instances', name], { q: name }));
   expect(route.get().params).toEqual([name, 'instances', name]);
   expect(route.get().query.get('q') ?? '').toBe(name);
+});
+
+it('keeps unprintable characters, which the agent rejects, out of the decoded path', () => {
+  expect(decodeURIComponent(kvHref('a b/\u00a0\t'))).toBe('/ui/dc1/kv/a b/~:%C2%A0%09/edit');
 });
 
 it('distinguishes keys from folders', () => {

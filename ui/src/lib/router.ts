@@ -31,12 +31,17 @@ export function queryString(query: Query = {}): string {
 
 // Browsers remove `.` and `..` segments even when percent-encoded, and proxies merge empty ones.
 // These names get a leading `~`, as do names that would look like the result.
-const encodeSegment = (name: string) =>
-  /^~*\.{0,2}$/.test(name) ? `~${name}` : encodeURIComponent(name);
+// The agent rejects unprintable characters in a path, so those names get `~:` and are encoded twice.
+function encodeSegment(name: string): string {
+  if (/^~*\.{0,2}$/.test(name)) return `~${name}`;
+  const encoded = encodeURIComponent(name);
+  return /^~:|(?! )[\p{C}\p{Z}]/u.test(name) ? `~:${encodeURIComponent(encoded)}` : encoded;
+}
 
 function decodeSegment(segment: string): string {
   try {
     const name = decodeURIComponent(segment);
+    if (name.startsWith('~:')) return decodeURIComponent(name.slice(2));
     return /^~+\.{0,2}$/.test(name) ? name.slice(1) : name;
   } catch {
     return segment; // A typed URL with a stray `%`.
