@@ -163,6 +163,7 @@ struct ChangePage {
   const api::Page& page;
   std::vector<Change> items = {};
   std::string next = {};
+  uint64_t index = 0;  // of the last readable row
   size_t rows = 0;
   size_t bytes = 0;
   absl::Status status = {};
@@ -177,11 +178,15 @@ struct ChangePage {
                : !caller.Allows(Resource::kKey, version->key, api::Access::kRead)) {
       return true;
     }
-    if ((wanted && items.size() == page.limit) || rows == kRowsPerPage ||
-        bytes >= kScannedBytesPerPage) {
-      next = std::string(cursor);
+    const bool exhausted = rows >= kRowsPerPage || bytes >= kScannedBytesPerPage;
+    // The caller may not be allowed to list keys outside the scope, so the cursor names only their
+    // index, and the page can end only where that index begins.
+    if (wanted ? exhausted || items.size() == page.limit
+               : exhausted && version->stamp.index != index) {
+      next = std::string(wanted ? cursor : cursor.substr(0, sizeof(index)));
       return false;
     }
+    index = version->stamp.index;
     ++rows;
     bytes += row.size();
     if (wanted) items.push_back(Show(caller, *version));

@@ -163,6 +163,18 @@ TEST_F(HistoryTest, PagesEndAfterFourMebibytesOfValues) {
   EXPECT_EQ(pages_, 2);
 }
 
+TEST_F(HistoryTest, ACursorNamesNoKeyOutsideTheScope) {
+  Put("a/x", "v");
+  for (int i = 0; i < 66; ++i) Put("a/other", absl::StrCat(i % 2, std::string(511 << 10, 'v')));
+  Put("a/other", "");
+  const auto page = boost::json::parse(Ask("GET /v1/history/changes?prefix=a/x").body);
+  std::string cursor;
+  ASSERT_TRUE(absl::WebSafeBase64Unescape(page.at("Next").as_string().c_str(), &cursor));
+  EXPECT_EQ(cursor.size(), sizeof(uint64_t));
+  EXPECT_EQ(Changes("prefix=a/x"), "4 create a/x 1");
+  EXPECT_EQ(pages_, 2);
+}
+
 TEST_F(HistoryTest, ManagesRules) {
   const std::string put = "PUT /v1/history/rules?prefix=";
   EXPECT_EQ(Brief(put + "a/", R"({"MaxVersions":1000,"MaxBytes":1073741824})"), "200 true");
