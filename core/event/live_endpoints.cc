@@ -19,6 +19,7 @@
 #include "core/event/feature.h"
 #include "core/event/recipients.h"
 #include "core/event/retention.h"
+#include "core/http/growing_reply.h"
 #include "core/record/json_impl.h"
 #include "core/record/text.h"
 #include "core/state/meta.h"
@@ -79,19 +80,20 @@ api::Answer Browse(api::Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const uint64_t count, ReadMetaU64(*tables, state::kMetaEventCount));
   std::vector<TimedEvent> items;
   std::string next;
-  size_t bytes = 0;
+  http::GrowingReply bytes(call.node.replies);
   for (uint64_t ltime = std::min(*from, count); ltime > 0; --ltime) {
     KONSUL_ASSIGN_OR_RETURN(const auto event,
                             state::FindRow<Event>(*tables, state::EncodeU64(ltime)));
     if (!event || event->expired) break;
     if (!name.empty() && event->name != name) continue;
     if (!call.caller.Sees(api::Resource::kEvent, event->name)) continue;
-    if (items.size() == page.limit || bytes >= kPageBytes) {
+    if (items.size() == page.limit || bytes.size() >= kPageBytes) {
       next = state::EncodeU64(ltime);
       break;
     }
-    bytes += event->name.size() + event->payload.size() + event->node_filter.size() +
-             event->service_filter.size() + event->tag_filter.size();
+    KONSUL_RETURN_IF_ERROR(bytes.Add(event->name.size() + event->payload.size() +
+                                     event->node_filter.size() + event->service_filter.size() +
+                                     event->tag_filter.size()));
     items.push_back(WithTime(*event));
   }
   KONSUL_RETURN_IF_ERROR(tables->status());

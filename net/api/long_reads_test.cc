@@ -332,8 +332,10 @@ TEST_F(LongReadsTest, ASlowClientDoesNotKeepTheTablesForEver) {
 // Otherwise all long reads together could hold many times the limit.
 TEST_F(LongReadsTest, PagesCountAsReplyMemoryWhileTheyAreRead) {
   Fill(200);
+  for (int i = 0; i < 20; ++i) Brief("PUT /v1/event/fire/e", std::string(1000, 'x'));
   const std::vector<std::string> asks = {"GET /v1/browse/kv?prefix=n1/&limit=200",
-                                         "GET /v1/browse/nodes", "GET /v1/browse/sessions"};
+                                         "GET /v1/browse/nodes", "GET /v1/browse/sessions",
+                                         "GET /v1/browse/events"};
   for (const std::string& ask : asks) {
     EXPECT_EQ(Ask(ask).status, 200) << ask;
     const http::ReplyMemory::Part others(

@@ -1,6 +1,7 @@
 // /v1/ws on an HTTP server in memory, in front of a scripted API.
 #include "net/websocket/gateway.h"
 
+#include <algorithm>
 #include <deque>
 #include <memory>
 #include <optional>
@@ -40,6 +41,23 @@ class GatewayTest : public ::testing::Test {
     GatewayTest& test;
   };
 
+  // A long list: 16 chunks of 64 KiB, a millisecond apart.
+  struct Chunks : http::BodyStream {
+    explicit Chunks(GatewayTest& owner) : test(owner) {}
+    ~Chunks() override { test.gathered -= bytes; }
+    absl::StatusOr<Step> Next(std::string& out) override {
+      if (absl::Status slept = test.world.env.Sleep(1ms); !slept.ok()) return slept;
+      out.append(kChunk, '1');
+      bytes += kChunk;
+      test.gathered += kChunk;
+      test.gathered_max = std::max(test.gathered_max, test.gathered);
+      return bytes < 16 * kChunk ? Step::kMore : Step::kEnd;
+    }
+    GatewayTest& test;
+    size_t bytes = 0;
+  };
+  static constexpr size_t kChunk = 64 << 10;
+
   std::unique_ptr<fiber::Continuation> Waiter() {
     auto continuation = std::make_unique<fiber::Continuation>(world.scheduler);
     continuation->WaitIn(changed);
@@ -54,6 +72,9 @@ class GatewayTest : public ::testing::Test {
     if (request.Query("index") == absl::StrCat(index)) {
       response.parked = std::make_shared<http::Parked>();
       response.parked->wakes = Waiter();
+    } else if (request.HasQuery("long")) {
+      response.body.clear();
+      response.stream = std::make_shared<Chunks>(*this);
     }
     return response;
   }
@@ -124,6 +145,7 @@ class GatewayTest : public ::testing::Test {
   Client client;
   std::deque<api::Event> events;
   size_t streams = 0;
+  size_t gathered = 0, gathered_max = 0;  // bytes taken from all open Chunks
   std::string result = "1";
   uint64_t index = 1;
   std::vector<std::string> requests;
@@ -307,6 +329,28 @@ TEST_F(GatewayTest, LargeMessagesAreRefusedWhileReplyMemoryIsFull) {
     Change(std::string(http::ReplyMemory::kSmall, '1'));
     Send(Subscription("a", kQuery));
     EXPECT_THAT(Next(), HasSubstr(R"("Status":429)"));
+  });
+}
+
+TEST_F(GatewayTest, ResultsCountAsReplyMemoryWhileTheyAreRead) {
+  constexpr size_t kRoom = 4 << 20;
+  constexpr int kQueries = 32;
+  Run([&] {
+    const http::ReplyMemory::Part others(replies, http::ReplyMemory::kDefaultBytes - kRoom);
+    for (int i = 0; i < kQueries; ++i) {
+      Send(Subscription(absl::StrCat(i), R"("query","Path":"/q?long")"));
+    }
+    int results = 0;
+    for (int i = 0; i < kQueries; ++i) {
+      const std::string next = Next();
+      if (next.size() > 16 * kChunk) {
+        ++results;
+      } else {
+        EXPECT_THAT(next, HasSubstr(R"("Status":429)"));
+      }
+    }
+    EXPECT_GT(results, 0);
+    EXPECT_LE(gathered_max, kRoom + 2 * kChunk);
   });
 }
 

@@ -15,8 +15,6 @@
 #include "core/base/hash.h"
 #include "core/base/status.h"
 #include "core/base/time.h"
-#include "core/fiber/mutex.h"
-#include "core/fiber/scheduler.h"
 #include "core/http/await.h"
 #include "core/http/uri.h"
 
@@ -36,7 +34,6 @@ class Subscription {
 
  private:
   absl::StatusOr<http::Response> Get(uint64_t index);
-  absl::Status AwaitMore(http::BodyStream& stream);
   absl::Status Send(const std::string& message);
   absl::Status TooLarge() const;
   std::string Refusal(const http::Response& response) const {
@@ -54,17 +51,6 @@ absl::StatusOr<http::Response> Subscription::Get(uint64_t index) {
   if (index != 0) request.query.push_back({"index", absl::StrCat(index)});
   request.target = http::BuildTarget(request.path, request.query);
   return http::Await(env_, backend_.handler, std::move(request));
-}
-
-absl::Status Subscription::AwaitMore(http::BodyStream& stream) {
-  bool woken = false;
-  fiber::Condition wakes(env_.scheduler);
-  fiber::Group parked(env_.scheduler);
-  parked.Park(std::move(stream.wakes), "websocket-wake", stream.deadline, [&] {
-    woken = true;
-    wakes.NotifyAll();
-  });
-  return wakes.Await([&] { return woken; });
 }
 
 absl::Status Subscription::Send(const std::string& message) {
@@ -92,7 +78,7 @@ absl::StatusOr<std::string> Subscription::FollowStream() {
     }
     if (reader.buffered() > backend_.limits.result_bytes_max) return TooLarge();
     if (step == Step::kEnd) break;
-    if (step == Step::kWaits) KONSUL_RETURN_IF_ERROR(AwaitMore(*response.stream));
+    if (step == Step::kWaits) KONSUL_RETURN_IF_ERROR(http::AwaitWake(env_, *response.stream));
     std::string chunk;
     const absl::StatusOr<Step> next = response.stream->Next(chunk);
     if (!next.ok()) break;
@@ -113,7 +99,8 @@ absl::StatusOr<std::string> Subscription::FollowQuery() {
   std::optional<uint64_t> known;  // hash of the client's result
   while (true) {
     KONSUL_ASSIGN_OR_RETURN(http::Response response, Get(index));
-    const absl::Status read = http::GatherBody(env_, response, backend_.limits.result_bytes_max);
+    const absl::Status read =
+        http::GatherBody(env_, response, backend_.limits.result_bytes_max, &backend_.replies);
     if (absl::IsOutOfRange(read) || response.body.size() > backend_.limits.result_bytes_max) {
       return TooLarge();
     }
@@ -130,8 +117,9 @@ absl::StatusOr<std::string> Subscription::FollowQuery() {
     known = hash;
     std::string message;
     if (changed) message = EventMessage(command_.id, "result", index, response.status, data);
-    std::string().swap(response.body);  // not counted in the reply memory, so not kept waiting
-    if (changed) KONSUL_RETURN_IF_ERROR(Send(message));
+    // The body and the sent message do not count as reply memory, so they are freed at once.
+    std::string().swap(response.body);
+    if (changed) KONSUL_RETURN_IF_ERROR(Send(std::exchange(message, {})));
     KONSUL_RETURN_IF_ERROR(
         env_.Sleep(index == 0 ? backend_.limits.poll_interval : backend_.limits.query_interval));
   }
