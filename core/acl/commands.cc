@@ -57,6 +57,16 @@ std::string Objection(const state::ReadTxn& txn, Mode mode, const Record& row) {
   return "";
 }
 
+template <typename Record>
+absl::StatusOr<bool> HasHash(const state::ReadTxn& txn, const Record& row, absl::string_view hash) {
+  if constexpr (requires { row.hash; }) {
+    KONSUL_ASSIGN_OR_RETURN(const auto stored, state::FindRow<Record>(txn, row.Key()));
+    return stored && stored->hash == hash;
+  } else {
+    return false;
+  }
+}
+
 // Unless another row has taken it over (StoreReplica).
 absl::Status Unindex(Effects& effects, const std::string& index_key, absl::string_view key) {
   if (effects.read().Get(Table::kAclIndex, index_key).value_or(key) != key) return absl::OkStatus();
@@ -159,6 +169,13 @@ std::vector<std::string> IndexKeysOf(const Row& any) {
 state::OutcomeOr Apply(Effects& effects, const Store& store) {
   std::vector<const Row*> accepted;
   for (const Row& row : store.rows) {
+    if (!store.if_hash.empty()) {
+      const auto has_hash = [&](const auto& each) {
+        return HasHash(effects.read(), each, store.if_hash);
+      };
+      KONSUL_ASSIGN_OR_RETURN(const bool unchanged, std::visit(has_hash, row));
+      if (!unchanged) return Outcome::Refused(std::string(Store::kChanged));
+    }
     std::string objection = std::visit(
         [&](const auto& each) { return Objection(effects.read(), store.mode, each); }, row);
     if (objection.empty()) {

@@ -30,11 +30,17 @@ struct Store {
   Mode mode = Mode::kCreate;
   // Stored together or not at all. They must not depend on or conflict with each other.
   std::vector<Row> rows = {};
+  // Not empty: only if the stored policy, role or token has this hash. Needs kLevelHistory.
+  std::string if_hash = {};
+
+  static constexpr absl::string_view kChanged =
+      "The object has changed: read it again, and retry with its new Hash";
 
   static constexpr uint8_t kCommand = 18;
   static constexpr uint64_t kLevel = state::kLevelSecurity;
   static constexpr auto Fields() {
-    return record::List(record::Hidden(&Store::mode, 0), record::Hidden(&Store::rows, 1));
+    return record::List(record::Hidden(&Store::mode, 0), record::Hidden(&Store::rows, 1),
+                        record::Bytes("", &Store::if_hash, 2));
   }
   bool IsValid() const { return mode <= Mode::kIfMissing; }
   friend bool operator==(const Store&, const Store&) = default;

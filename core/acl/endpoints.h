@@ -22,6 +22,7 @@ absl::StatusOr<boost::json::value> ReadBody(const api::Call& call);
 
 // Stores a Policy, Role, Token, AuthMethod or BindingRule, and responds with it as it is stored,
 // with its secret. The caller has been authorized. `with`: rows to store in the same command.
+// An update honours ?if-hash, and responds with 409 if it does not match.
 template <typename Record>
 api::Answer StoreAndReply(api::Call& call, Store::Mode mode, Record object,
                           std::vector<Row> with = {});

@@ -1,6 +1,7 @@
 // Create, read, update, delete, list and import, the same for each kind of ACL object.
 #include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
+#include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/acl/builtin.h"
@@ -52,6 +53,18 @@ template <typename Record>
 absl::Status NeedsId(const Call& call) {
   if (!call.rest.empty()) return absl::OkStatus();
   return absl::InvalidArgumentError(absl::StrCat("Missing ", Record::kNoun, " ID"));
+}
+
+// The decoded ?if-hash, or empty. May suspend.
+absl::StatusOr<std::string> ExpectedHash(Call& call) {
+  std::string hash;
+  const auto text = call.request.Query("if-hash");
+  if (!text) return hash;
+  if (!absl::Base64Unescape(*text, &hash) || hash.empty() || absl::StrContains(*text, ' ')) {
+    return absl::InvalidArgumentError("Invalid if-hash: pass the object's Hash, URL-encoded");
+  }
+  KONSUL_RETURN_IF_ERROR(api::RequireLevel(call.node, state::kLevelHistory));
+  return hash;
 }
 
 // Without an ID in the path it creates.
@@ -207,6 +220,8 @@ void Add(const Routes& routes, api::Endpoints& all) {
   constexpr auto kNothing = api::Reads::kNothing, kBlocking = api::Reads::kBlocking;
   std::vector<absl::string_view> read_parameters;
   if (kIsToken<Record>) read_parameters = {"expanded"};
+  std::vector<absl::string_view> update_parameters;
+  if (requires(Record record) { record.hash; }) update_parameters = {"if-hash"};
   all.insert(all.end(), {{"PUT",
                           routes.create,
                           name("Create"),
@@ -232,7 +247,7 @@ void Add(const Routes& routes, api::Endpoints& all) {
                           api::kAclWrite,
                           &IfEnabled<Write<Record>>,
                           kNothing,
-                          {},
+                          update_parameters,
                           {schema}},
                          {"DELETE", routes.one, name("Delete"), routes.about[3], api::kAclWrite,
                           &IfEnabled<Delete<Record>>},
@@ -264,7 +279,13 @@ absl::StatusOr<boost::json::value> ReadBody(const Call& call) {
 template <typename Record>
 Answer StoreAndReply(Call& call, Mode mode, Record object, std::vector<Row> with) {
   KONSUL_RETURN_IF_ERROR(object.Validate());
-  if constexpr (requires { object.hash; }) SetHash(object);
+  std::string if_hash;
+  if constexpr (requires { object.hash; }) {
+    SetHash(object);
+    if (mode == Mode::kUpdate) {
+      KONSUL_ASSIGN_OR_RETURN(if_hash, ExpectedHash(call));
+    }
+  }
   KONSUL_ASSIGN_OR_RETURN(const auto before,
                           state::FindRow<Record>(*call.node.store.Read(), object.Key()));
   if (!before && call.node.store.CountRows(Record::kTable) >= kRowsMax<Record>) {
@@ -273,8 +294,10 @@ Answer StoreAndReply(Call& call, Mode mode, Record object, std::vector<Row> with
                                                       " is reached: delete some"));
   }
   with.emplace_back(object);
-  KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome,
-                          api::ExecuteAsServer(call.node, Store{mode, std::move(with)}));
+  const auto stored = api::ExecuteAsServer(call.node, Store{mode, std::move(with), if_hash});
+  if (stored.status().message() == Store::kChanged)
+    return http::Response::Text(409, Store::kChanged);
+  KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, stored);
   object.modify_index =
       before && state::SameRow(object, *before) ? before->modify_index : outcome.index.value;
   object.create_index = before ? before->create_index : outcome.index.value;

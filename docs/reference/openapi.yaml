@@ -4604,6 +4604,7 @@ paths:
       operationId: aclPolicyUpdate
       summary: Replace an ACL policy.
       x-permission: acl:write
+      parameters: &ifHash [{name: if-hash, in: query, description: 'Update only if the object still has this Hash; otherwise 409.', schema: {type: string}, example: AAAA}]
       requestBody: *newAclPolicy
       responses: *isAclPolicy
       x-untried: tests/cluster/test_acl.py
@@ -4661,6 +4662,7 @@ paths:
       operationId: aclRoleUpdate
       summary: Replace an ACL role.
       x-permission: acl:write
+      parameters: *ifHash
       requestBody: *newAclRole
       responses: *isAclRole
       x-untried: tests/cluster/test_acl.py
@@ -4718,6 +4720,7 @@ paths:
       operationId: aclTokenUpdate
       summary: Replace an ACL token's description and links.
       x-permission: acl:write
+      parameters: *ifHash
       requestBody: *newAclToken
       responses: *isAclToken
       x-untried: tests/cluster/test_acl.py

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "core/acl/resolver.h"
 #include "core/acl/runtime.h"
 #include "core/agent/remote_catalog.h"
@@ -84,6 +85,29 @@ TEST_F(AclTest, SearchRevealsHiddenKeysNeitherAsMatchesNorInItsCursor) {
   EXPECT_EQ(Brief("GET /v1/search/kv?q=hidden"), R"(200 {"Items":[],"Next":""})");
   node_.options.acl.key_list_policy = true;
   EXPECT_THAT(Brief("GET /v1/search/kv?q=needle&prefix=a/"), StartsWith("403"));
+}
+
+TEST_F(AclTest, OnlyOneOfTwoUpdatesWithTheSameHashSucceeds) {
+  const std::string raise = state::EncodeCommand(state::RaiseLevel{state::kLevelHistory});
+  ASSERT_TRUE(consensus_.machine().Apply({{consensus_.applied() + 1, raise}}).ok());
+  for (const std::string kind : {"policy", "role", "token"}) {
+    const auto body = [&](const char* description) {
+      boost::json::object object = {{"Description", description}};
+      if (kind != "token") object["Name"] = "a";
+      return serialize(object);
+    };
+    const auto made = boost::json::parse(Ask("PUT /v1/acl/" + kind, body("made")).body);
+    const std::string path = absl::StrCat(
+        "/v1/acl/", kind, "/", made.at(kind == "token" ? "AccessorID" : "ID").as_string().c_str());
+    const std::string put = absl::StrCat("PUT ", path, "?if-hash=");
+    const std::string hash =
+        absl::StrReplaceAll(made.at("Hash").as_string().c_str(), {{"+", "%2B"}});
+    EXPECT_EQ(Ask(put + hash, body("first")).status, 200) << kind;
+    EXPECT_EQ(Ask(put + hash, body("second")).status, 409) << kind;
+    EXPECT_EQ(Ask(put, body("empty")).status, 400) << kind;
+    EXPECT_EQ(Ask(put + "AA+AA", body("not encoded")).status, 400) << kind;
+    EXPECT_THAT(Ask("GET " + path).body, HasSubstr("first"));
+  }
 }
 
 TEST_F(AclTest, ATokenEndsAtItsExpirationTimeEvenWhenCached) {

@@ -204,10 +204,12 @@ describe('concurrent edits', () => {
   it('does not overwrite a change that it learns of only when saving', async () => {
     const user = open(`/tokens/${ID}`);
     await user.click(await button('Remove policy web'));
-    mockApi({ [TOKEN_PATH]: theirs });
+    mockApi({
+      [TOKEN_PATH]: theirs,
+      [`PUT ${TOKEN_PATH}`]: ({ query }) => query.get('if-hash') === 'v2' ? theirs : reply(409, 'The object has changed'),
+    });
     await user.click(await button('Save'));
     await screen.findByText('Someone else changed this token');
-    expect(requestsTo(TOKEN_PATH, 'PUT')).toEqual([]);
     await user.click(await button('Keep my edits'));
     await user.click(await button('Save'));
     await screen.findByText('Saved the token.');

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import { toast } from '../../components';
-import { api, apiPath, navigate, useAction, useLeaveGuard, useLive } from '../../lib';
+import { api, ApiError, apiPath, navigate, useAction, useLeaveGuard, useLive } from '../../lib';
 import {
   bodyOf,
   changesOf,
@@ -46,14 +46,17 @@ export function useDraft(kind: Kind, id: string, creating: boolean) {
       toast.success(`Created the ${noun}.`);
       return navigate(pageHref(kind, idOf(object)), { force: true, replace: true });
     }
-    // The ACL API has no check-and-set, so compare with the latest version just before writing.
     const path = objectPath(kind, id);
-    const latest = await api.get<AclObject>(apiPath(path, { consistent: true }));
-    if (latest.Hash !== (draft ? draft.hash : stored?.Hash)) {
+    const hash = draft ? draft.hash : stored?.Hash;
+    let object: AclObject;
+    try {
+      object = await api.put<AclObject>(apiPath(path, { 'if-hash': hash }), { body });
+    } catch (error) {
+      if (!(error instanceof ApiError) || error.status !== 409) throw error;
+      const latest = await api.get<AclObject>(apiPath(path, { consistent: true }));
       setSaved({ object: latest, replaces: resource.data });
-      throw new Error(`The ${noun} has changed since you started editing.`);
+      throw new Error(`The ${noun} has changed since you started editing.`, { cause: error });
     }
-    const object = await api.put<AclObject>(path, { body });
     setSaved({ object, replaces: resource.data });
     // Keeps anything that was typed during the request.
     setDraft((now) =>
