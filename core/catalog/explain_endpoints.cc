@@ -190,7 +190,7 @@ absl::StatusOr<std::vector<std::string>> WhyNot(const api::FrozenTables& tables,
   }
   for (const auto& [name, text] : wanted.node_meta) {
     if (HasMeta(instance.node, {{name, text}})) continue;
-    why.push_back(absl::StrCat("the Meta of its node has no \"", name, "\": \"", text, "\""));
+    why.push_back(absl::StrCat("its node has no metadata \"", name, "\": \"", text, "\""));
   }
   for (size_t i = 0; wanted.passing && i < checks.size(); ++i) {
     if (Passes(instance.checks[i])) continue;
@@ -200,7 +200,7 @@ absl::StatusOr<std::vector<std::string>> WhyNot(const api::FrozenTables& tables,
                                check.since.empty() ? "" : absl::StrCat(" since ", check.since)));
   }
   KONSUL_ASSIGN_OR_RETURN(const bool kept, question.filter.Keeps(tables, instance));
-  if (!kept) why.emplace_back("the filter is not true of it");
+  if (!kept) why.emplace_back("it does not match the filter");
   return why;
 }
 
@@ -212,8 +212,8 @@ std::string OutputOf(const Check& check) {
 }
 
 std::string WhyYes(const Question& question, const Instance& instance) {
-  if (!question.wanted.passing) return "it is registered, and nobody asked how it is";
-  if (instance.checks.empty()) return "neither it nor its node has a check that could fail";
+  if (!question.wanted.passing) return "it is registered, and the query does not filter by health";
+  if (instance.checks.empty()) return "neither it nor its node has a health check";
   return absl::StrCat("all of its checks pass (", instance.checks.size(), ")");
 }
 
@@ -235,7 +235,7 @@ absl::StatusOr<Explanation> Explain(const api::FrozenTables& tables, const Quest
   out.returned = out.why.empty();
   if (out.returned) {
     out.why.push_back(WhyYes(question, instance));
-    if (!watched) out.why.emplace_back("nobody looks whether its node is alive");
+    if (!watched) out.why.emplace_back("its node is not monitored for liveness");
   }
   out.history = Shown(question, changes);
   return out;

@@ -49,12 +49,13 @@ class ExplainTest : public RoutesTest {
 };
 
 TEST_F(ExplainTest, WhatKeepsAnInstanceOut) {
-  EXPECT_EQ(Why("web"), "web1 returned: it is registered, and nobody asked how it is;");
+  EXPECT_EQ(Why("web"),
+            "web1 returned: it is registered, and the query does not filter by health;");
   EXPECT_EQ(Why("WEB?passing"), "web1 returned: all of its checks pass (2);");
   EXPECT_EQ(Why("web?tag=v1&tag=v2"), "web1 left out: it has no tag \"v2\";");
   EXPECT_EQ(Why("web?node-meta=rack:r2"),
-            "web1 left out: the Meta of its node has no \"rack\": \"r2\";");
-  EXPECT_EQ(Why("web?filter=Service.Port==80"), "web1 left out: the filter is not true of it;");
+            "web1 left out: its node has no metadata \"rack\": \"r2\";");
+  EXPECT_EQ(Why("web?filter=Service.Port==80"), "web1 left out: it does not match the filter;");
   Wait(10s);
   SetPing("warning");
   EXPECT_EQ(Why("web?passing&tag=x"),
@@ -131,7 +132,8 @@ TEST_F(ExplainTest, ACheckWithoutOutput) {
 
 TEST_F(ExplainTest, InstancesThatAreGone) {
   Register(R"("Service":{"Service":"a/b","ID":"c/d"})");
-  EXPECT_EQ(Why("a/b/c/d"), "c/d returned: it is registered, and nobody asked how it is;");
+  EXPECT_EQ(Why("a/b/c/d"),
+            "c/d returned: it is registered, and the query does not filter by health;");
   EXPECT_EQ(Why("a/b/c"), "");
   Wait(5s);
   EXPECT_EQ(Brief("PUT /v1/catalog/deregister", R"({"Node":"n1","ServiceID":"web1"})"), "200 true");
@@ -140,7 +142,8 @@ TEST_F(ExplainTest, InstancesThatAreGone) {
   EXPECT_EQ(Why("web/web1"), gone);
   Register(R"("Service":{"Service":"www","ID":"web1"})");
   EXPECT_EQ(Why("web"), gone) << "by another name it is another one";
-  EXPECT_EQ(Why("www"), "web1 returned: it is registered, and nobody asked how it is;");
+  EXPECT_EQ(Why("www"),
+            "web1 returned: it is registered, and the query does not filter by health;");
   EXPECT_EQ(Brief("PUT /v1/catalog/deregister", R"({"Node":"n1"})"), "200 true");
   EXPECT_EQ(Why("www"), "web1 left out: it was deregistered at 2017-08-08T02:55:15Z;");
 }
@@ -150,8 +153,8 @@ TEST_F(ExplainTest, ANodeThatNobodyWatches) {
                   R"({"Node":"n2","Address":"1","Service":{"Service":"db"}})"),
             "200 true");
   EXPECT_EQ(Why("db?passing"),
-            "db returned: neither it nor its node has a check that could fail; "
-            "nobody looks whether its node is alive;");
+            "db returned: neither it nor its node has a health check; "
+            "its node is not monitored for liveness;");
 }
 
 TEST_F(ExplainTest, WaitsAsHealthDoes) {
