@@ -16,11 +16,12 @@ api::Endpoints DependencyEndpoints();
 api::Endpoints KvEndpoints();
 api::Endpoints SessionEndpoints();
 api::Endpoints AclEndpoints();
+api::Endpoints ConflictEndpoints();
 
 struct Feature : api::Feature {
-  static constexpr std::array kEndpoints = {&ServiceEndpoints,    &InstanceEndpoints,
-                                            &DependencyEndpoints, &KvEndpoints,
-                                            &SessionEndpoints,    &AclEndpoints};
+  static constexpr std::array kEndpoints = {
+      &ServiceEndpoints, &InstanceEndpoints, &DependencyEndpoints, &KvEndpoints,
+      &SessionEndpoints, &AclEndpoints,      &ConflictEndpoints};
 };
 
 }  // namespace konsul::browse

@@ -7,6 +7,7 @@
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
+#include "core/federation/conflict_access.h"
 #include "core/federation/feature.h"
 #include "core/federation/runtime.h"
 #include "core/record/json.h"
@@ -136,17 +137,15 @@ Answer ListRoots(Call& call) {
 absl::StatusOr<bool> IsVisible(const policy::Authorizer& rights, absl::string_view,
                                absl::string_view value) {
   KONSUL_ASSIGN_OR_RETURN(const Conflict conflict, record::Decode<Conflict>(value));
-  return conflict.type == "key" ? rights.Reads(api::Resource::kKey, conflict.key)
-                                : rights.Reads(api::Resource::kAcl, "");
+  return MayRead(rights, conflict);
 }
 
 Answer ListConflicts(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(auto tables, api::Freeze(call, NoIndex));
   KONSUL_ASSIGN_OR_RETURN(const uint64_t dropped,
                           state::ReadMetaU64(*tables, kMetaConflictsDropped));
-  // The ID of a prepared query can be its secret.
   const auto shown = [manages = call.caller.Allows(api::Resource::kAcl, "", api::Access::kWrite)](
-                         const Conflict& each) { return manages || each.type != "prepared query"; };
+                         const Conflict& each) { return manages || !NeedsAclWrite(each); };
   KONSUL_ASSIGN_OR_RETURN(
       http::Response response,
       api::ListReply(call, std::move(tables), api::AllRows<Conflict>(&IsVisible, shown)));

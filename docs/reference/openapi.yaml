@@ -4569,6 +4569,28 @@ paths:
         default: {$ref: '#/components/responses/AclError'}
       x-untried: net/api/browse_test.cc
 
+  /v1/browse/conflicts:
+    get:
+      tags: [browse]
+      operationId: browseConflicts
+      summary: 'List replication conflicts and lost writes, page by page.'
+      x-permission: operator:read
+      parameters:
+        - *browse_limit
+        - *browse_cursor
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: One page of the entries that the token may read, oldest first.
+          content:
+            application/json:
+              schema: {type: object, required: [Items, Next], properties: {Items: {type: array, items: {$ref: '#/components/schemas/ReplicationConflict'}}, Next: *browse_next}}
+        default: {$ref: '#/components/responses/AclError'}
+      x-untried: tests/cluster/test_replication.py
+
   /v1/acl/bootstrap:
     put:
       tags: [acl]

@@ -270,6 +270,7 @@ ROWS = [
         Row("replicationRuleDelete", "DELETE /v1/operator/replication/kv?local&prefix=app/r/"),
         Row("replicationRootList", "GET /v1/operator/replication/roots"),
         Row("replicationConflictList", "GET /v1/operator/replication/conflicts"),
+        Row("browseConflicts", "GET /v1/browse/conflicts"),
         Row("replicationConflictClear", "DELETE /v1/operator/replication/conflicts"),
         Row("replicationVerify", "PUT /v1/operator/replication/verify", allowed=409),
         Row("replicationAccept", "PUT /v1/operator/replication/accept?stream=acl", allowed=409),

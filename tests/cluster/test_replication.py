@@ -542,6 +542,11 @@ class Shared(KvTest):
             {("conflict", "key", "dc1", "dc2")})
         self.assertEqual(two.conflicts(), [])
         self.assertEqual([each["Key"] for each in reader.conflicts()], ["s/a"])
+        first = one.get("/v1/browse/conflicts?limit=2")
+        rest = one.get("/v1/browse/conflicts?limit=2&cursor=" + first["Next"])
+        self.assertEqual((first["Items"], rest["Items"], rest["Next"]), (listed[:2], listed[2:], ""))
+        self.assertEqual(reader.get("/v1/browse/conflicts?limit=1"),
+                         {"Items": reader.conflicts(), "Next": ""})
         self.assertEqual(one.metric("konsul_replication_conflicts"), 3)
         self.assertEqual(one.get(REPLICATION)["Conflicts"], 3)
         one.call("DELETE", f"{REPLICATION}/conflicts?until=0")

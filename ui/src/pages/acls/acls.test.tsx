@@ -206,7 +206,8 @@ describe('concurrent edits', () => {
     await user.click(await button('Remove policy web'));
     mockApi({
       [TOKEN_PATH]: theirs,
-      [`PUT ${TOKEN_PATH}`]: ({ query }) => query.get('if-hash') === 'v2' ? theirs : reply(409, 'The object has changed'),
+      [`PUT ${TOKEN_PATH}`]: ({ query }) =>
+        query.get('if-hash') === 'v2' ? theirs : reply(409, 'The object has changed'),
     });
     await user.click(await button('Save'));
     await screen.findByText('Someone else changed this token');

@@ -1,5 +1,5 @@
 import { Download } from 'lucide-preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useRef } from 'preact/hooks';
 import {
   Async,
   Button,
@@ -9,24 +9,20 @@ import {
   RelativeTime,
   StatusBadge,
   Table,
-  useLocalPages,
   type Column,
 } from '../../components';
 import {
   downloadCsv,
   formatBytes,
-  formatCount,
   fromBase64,
   kvHref,
-  plural,
   printableText,
   useDc,
-  useFetch,
+  usePaged,
 } from '../../lib';
 import type { Conflict } from './model';
 
-/** The route has no paging, so a longer list is loaded only on request. */
-const AUTO_LOAD_LIMIT = 100;
+const PAGE_SIZE = 25;
 const PREVIEW_LENGTH = 120;
 
 function Value({ conflict: { Deleted, Type, Value } }: { conflict: Conflict }) {
@@ -76,38 +72,19 @@ const csvRows = (conflicts: Conflict[]) => [
 /** `count` comes from the replication status. */
 export function Conflicts({ count }: { count: number }) {
   const dc = useDc();
-  const short = count <= AUTO_LOAD_LIMIT;
-  const [requested, setRequested] = useState(false);
-  const wanted = count > 0 && (short || requested);
-  const list = useFetch<Conflict[]>(wanted ? '/v1/operator/replication/conflicts' : null);
+  const path = count > 0 ? '/v1/browse/conflicts' : null;
+  const list = usePaged<Conflict>(path, { limit: PAGE_SIZE, mode: 0 });
   const { data, refresh } = list;
   const seen = useRef(count);
   useEffect(() => {
-    if (short && seen.current !== count) refresh();
+    if (seen.current !== count) refresh();
     seen.current = count;
-  }, [count, short, refresh]);
-  const paged = useLocalPages([...(data ?? [])].reverse());
+  }, [count, refresh]);
 
-  const actions = (
-    <>
-      {!short && requested && (
-        <Button small onClick={refresh}>
-          Reload
-        </Button>
-      )}
-      {!!data?.length && (
-        <Button
-          small
-          icon={Download}
-          onClick={() => downloadCsv(`conflicts-${dc}.csv`, csvRows(data))}
-        >
-          Export CSV
-        </Button>
-      )}
-    </>
-  );
-  const load = (
-    <Button onClick={() => setRequested(true)}>Load {formatCount(count)} entries</Button>
+  const actions = !!data?.length && (
+    <Button small icon={Download} onClick={() => downloadCsv(`conflicts-${dc}.csv`, csvRows(data))}>
+      Export page
+    </Button>
   );
   const hidden = (
     <Empty title="No entries that you may read">
@@ -117,27 +94,22 @@ export function Conflicts({ count }: { count: number }) {
   return (
     <Card
       title="Conflicts and lost writes"
-      description={`Writes that ${dc} accepted and another datacenter overruled.`}
+      description={`Writes that ${dc} accepted and another datacenter overruled, oldest first.`}
       actions={actions}
       flush
     >
       {count === 0 && <p class="muted federation-none">No conflicts or lost writes.</p>}
-      {count > 0 && !wanted && (
-        <Empty tone="warning" title={plural(count, 'overruled write')} action={load}>
-          The list includes all values and may be large.
-        </Empty>
-      )}
       <Async resource={list} empty={hidden} requires="operator:read">
-        {() => (
+        {(rows) => (
           <Table
             label="Conflicts and lost writes"
             columns={COLUMNS}
-            rows={paged.rows}
+            rows={rows}
             rowKey={(c) => c.ID}
           />
         )}
       </Async>
-      <Pager paged={paged} label="Conflict pages" />
+      <Pager paged={list} label="Conflict pages" />
     </Card>
   );
 }

@@ -13,7 +13,7 @@ import {
 import { POLL_MS, roundTrip } from './model';
 
 const STATUS = '/v1/operator/replication';
-const CONFLICTS = `${STATUS}/conflicts`;
+const CONFLICTS = '/v1/browse/conflicts';
 const DOWN = reply(500, 'Remote DC has no server currently reachable: refused');
 
 const member = (node: string, dc: string, Status = 1) => ({
@@ -183,7 +183,10 @@ it('describes a pending automatic failover', async () => {
 
 it('loads conflicts again only when their count changes', async () => {
   const list = [conflict(1, { Value: btoa('=1') })];
-  mockApi({ [STATUS]: () => status({ Conflicts: list.length }), [CONFLICTS]: list });
+  mockApi({
+    [STATUS]: () => status({ Conflicts: list.length }),
+    [CONFLICTS]: () => ({ Items: list, Next: '' }),
+  });
   const files = captureDownloads();
   const { user } = open();
   await screen.findByText('=1');
@@ -195,30 +198,29 @@ it('loads conflicts again only when their count changes', async () => {
   );
   await poll();
   await expectRows('Conflicts and lost writes', [
-    'policy k3|Lost write|Deletion|dc2|–',
-    'k2|Conflict|Binary, 3 B|dc2|–',
     'k1|Conflict|=1|dc2|–',
+    'k2|Conflict|Binary, 3 B|dc2|–',
+    'policy k3|Lost write|Deletion|dc2|–',
   ]);
-  await user.click(screen.getByText('Export CSV'));
+  await user.click(screen.getByText('Export page'));
   expect(await files[0]!.blob.text()).toContain(
     "false,'=1,text\r\n2,conflict,key,k2,,dc2,false,/wAB,base64",
   );
 });
 
-it.each([
-  [100, false],
-  [101, true],
-])('with %i conflicts, asks before loading: %s', async (count, asks) => {
-  const list = Array.from({ length: count }, (_, i) => conflict(i + 1));
-  mockApi({ [STATUS]: status({ Conflicts: count }), [CONFLICTS]: list });
+it('loads conflicts page by page', async () => {
+  mockApi({
+    [STATUS]: status({ Conflicts: 26 }),
+    [CONFLICTS]: ({ query }) =>
+      query.get('cursor')
+        ? { Items: [conflict(26)], Next: '' }
+        : { Items: [conflict(1)], Next: 'c' },
+  });
   const { user } = open();
-  if (asks) {
-    const load = await screen.findByText('Load 101 entries');
-    expect(requestsTo(CONFLICTS)).toHaveLength(0);
-    await user.click(load);
-  }
-  await screen.findByText(`k${count}`);
-  expect(screen.getAllByText('Conflict')).toHaveLength(25);
+  await screen.findByText('k1');
+  await user.click(screen.getByText('Next'));
+  await screen.findByText('k26');
+  expect(requestsTo(CONFLICTS).map(({ query }) => query.get('limit'))).toEqual(['25', '25']);
 });
 
 it('replaces the last known lag while the selected datacenter is down', async () => {
