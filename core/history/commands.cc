@@ -89,6 +89,8 @@ absl::StatusOr<Plan> MakePlan(const ReadTxn& txn, const Rollback& rollback, uint
   if (rollback.cas) KONSUL_RETURN_IF_ERROR(CheckUnchanged(txn, rollback.scope, *rollback.cas));
   Plan plan{.result = {.index = now}};
   const auto add = [&](const std::string& key) -> absl::StatusOr<bool> {
+    // All writes wait for a rollback, so it reads no value that it cannot change.
+    if (!reader.ChangedBetween(key, rollback.point, Point::Now())) return true;
     KONSUL_ASSIGN_OR_RETURN(auto wanted, reader.EntryAt(key, rollback.point));
     KONSUL_RETURN_IF_ERROR(AddToPlan(txn, key, std::move(wanted), plan));
     return true;

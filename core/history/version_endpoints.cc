@@ -17,6 +17,7 @@
 #include "core/api/reply.h"
 #include "core/base/status.h"
 #include "core/history/feature.h"
+#include "core/http/growing_reply.h"
 #include "core/kv/access.h"
 #include "core/kv/origin.h"
 #include "core/kv/reader.h"
@@ -193,31 +194,32 @@ struct ChangePage {
     return true;
   }
 
-  // Returns the index of the last change to the list.
-  uint64_t Fill(const ReadTxn& txn, const Rule& rule) {
+  void Fill(const ReadTxn& txn, const Rule& rule) {
     const std::string prefix = VersionPrefix(rule.id);
     const std::string from = prefix + page.from;
     const auto add = [&](absl::string_view key, absl::string_view row) {
       return absl::StartsWith(key, prefix) && Add(key.substr(prefix.size()), row);
     };
-    if (scope.prefix) {
-      txn.Scan(Version::kTable, from, add);
-      return rule.modify_index;
-    }
-    const std::vector<Stamp> stamps = StampsOf(txn, scope.key);
-    for (const Stamp& stamp : stamps) {
+    if (scope.prefix) return txn.Scan(Version::kTable, from, add);
+    for (const Stamp& stamp : StampsOf(txn, scope.key)) {
       const std::string key = VersionKey(rule.id, stamp.index, scope.key);
       const auto row = key < from ? std::nullopt : txn.Get(Version::kTable, key);
       if (row && !add(key, *row)) break;
     }
-    return std::max(rule.revised, stamps.empty() ? 0 : stamps.front().index);
   }
 };
+
+// The index of the last change to the scope's list of changes, or a later one.
+uint64_t IndexOfChanges(const ReadTxn& txn, const Scope& scope, const Rule& rule) {
+  if (scope.prefix) return rule.modify_index;
+  const std::vector<Stamp> stamps = StampsOf(txn, scope.key);
+  return std::max(rule.revised, stamps.empty() ? 0 : stamps.front().index);
+}
 
 Answer GetChanges(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const Scope scope, ParseReadableScope(call));
   KONSUL_ASSIGN_OR_RETURN(const api::Page page, api::Page::Parse(call.request));
-  ChangePage changes{call.caller, scope, page};
+  std::optional<Rule> rule;
   const auto query = [&](const ReadTxn& txn, WatchSet& watches) -> absl::StatusOr<Index> {
     watches.Key(state::Table::kMeta, kMetaRules);
     if (scope.prefix) {
@@ -225,13 +227,15 @@ Answer GetChanges(Call& call) {
     } else {
       watches.Key(state::Table::kKvVersionKeys, scope.key);
     }
-    KONSUL_ASSIGN_OR_RETURN(uint64_t index, state::ReadMetaU64(txn, kMetaRules));
-    KONSUL_ASSIGN_OR_RETURN(const auto rule, FindRule(txn, scope.key));
-    if (rule) index = std::max(index, changes.Fill(txn, *rule));
-    KONSUL_RETURN_IF_ERROR(changes.status);
-    return Index(index);
+    KONSUL_ASSIGN_OR_RETURN(const uint64_t index, state::ReadMetaU64(txn, kMetaRules));
+    KONSUL_ASSIGN_OR_RETURN(rule, FindRule(txn, scope.key));
+    return Index(std::max(index, rule ? IndexOfChanges(txn, scope, *rule) : 0));
   };
-  KONSUL_RETURN_IF_ERROR(api::Freeze(call, query).status());
+  KONSUL_ASSIGN_OR_RETURN(const auto tables, api::Freeze(call, query));
+  ChangePage changes{call.caller, scope, page};
+  if (rule) changes.Fill(*tables, *rule);
+  KONSUL_RETURN_IF_ERROR(tables->status());
+  KONSUL_RETURN_IF_ERROR(changes.status);
   return api::PageReply(call.request, changes.items, changes.next);
 }
 
@@ -257,13 +261,14 @@ Answer PageByKey(Call& call, const std::vector<Point>& points, bool unchanged,
       KONSUL_RETURN_IF_ERROR(reader.Check(point));
     }
     size_t rows = 0;
-    size_t bytes = 0;
+    http::GrowingReply bytes(call.node.replies);
     const auto visit = [&](const std::string& key) -> absl::StatusOr<bool> {
-      if (items.size() == page.limit || rows++ == kRowsPerPage || bytes >= kValueBytesPerPage) {
+      if (items.size() == page.limit || rows++ == kRowsPerPage ||
+          bytes.size() >= kValueBytesPerPage) {
         return false;
       }
       KONSUL_ASSIGN_OR_RETURN(const size_t read, add(reader, key, items));
-      bytes += read;
+      KONSUL_RETURN_IF_ERROR(bytes.Add(read));
       return true;
     };
     KONSUL_ASSIGN_OR_RETURN(next, reader.ForEachKey(page.from, unchanged, visit));

@@ -175,6 +175,15 @@ TEST_F(HistoryTest, ACursorNamesNoKeyOutsideTheScope) {
   EXPECT_EQ(pages_, 2);
 }
 
+TEST_F(HistoryTest, PagesCountAsReplyMemoryWhileTheyAreRead) {
+  for (const std::string key : {"a/1", "a/2"}) Put(key, std::string(10'000, 'v'));
+  for (const std::string query : {"kv?prefix=a/&at=5", "diff?prefix=a/&from=3"}) {
+    EXPECT_EQ(Ask("GET /v1/history/" + query).status, 200);
+    const http::ReplyMemory::Part others(node_.replies, http::ReplyMemory::kDefaultBytes - 10'000);
+    EXPECT_EQ(Ask("GET /v1/history/" + query).status, 429) << query;
+  }
+}
+
 TEST_F(HistoryTest, ManagesRules) {
   const std::string put = "PUT /v1/history/rules?prefix=";
   EXPECT_EQ(Brief(put + "a/", R"({"MaxVersions":1000,"MaxBytes":1073741824})"), "200 true");
