@@ -223,3 +223,32 @@ test('a missing key can be created with an empty value', async () => {
   await saved();
   expect(store.value('a')).toBe('');
 });
+
+test('a shared key is saved without CAS only after a confirmation', async () => {
+  const store = fakeStore({ 'shared/a': '1' });
+  const confirm = vi.spyOn(window, 'confirm').mockReturnValue(false);
+  const { editor, click } = await open('shared/a');
+  await editor.replace('mine');
+  await click('Save');
+  await screen.findByText(/shared between datacenters.*Nothing was changed/);
+  expect([editor.text(), store.value('shared/a')]).toEqual(['mine', '1']);
+
+  confirm.mockImplementationOnce(() => (store.set('shared/a', '2'), true)).mockReturnValue(true);
+  await click('Save');
+  await findEditor('Conflict');
+  expect(store.value('shared/a')).toBe('2');
+  await click('Keep mine');
+  await saved();
+  expect(store.value('shared/a')).toBe('mine');
+  expect(confirm).toHaveBeenLastCalledWith(expect.stringMatching(/Save without a conflict check/));
+});
+
+test('a shared key is deleted without CAS after a confirmation', async () => {
+  const store = fakeStore({ 'shared/a': '1' });
+  const confirm = vi.spyOn(window, 'confirm').mockReturnValue(true);
+  const { click } = await open('shared/a');
+  await click('Delete key');
+  await click('Delete 1 key');
+  await screen.findByText(/^Deleted /);
+  expect([confirm.mock.calls.length, store.entries.size]).toEqual([1, 0]);
+});

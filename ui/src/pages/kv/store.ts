@@ -78,16 +78,52 @@ export async function readKey(key: string): Promise<Entry | null> {
   return raw.ModifyIndex ? toEntry(raw) : null;
 }
 
+/** The error for a CAS below a prefix that is shared between datacenters. */
+export const refusesCas = (error: unknown) =>
+  error instanceof ApiError && error.message.includes('locks and check-and-set cannot hold');
+
+/** Throws unless the user agrees to do without CAS. */
+export function confirmUnchecked(verb: string) {
+  const reason = 'This prefix is shared between datacenters, so conflicts cannot be detected.';
+  if (!confirm(`${reason} The last write wins.\n\n${verb} without a conflict check?`)) {
+    throw new Error(`${reason} Nothing was changed.`);
+  }
+}
+
+/** Runs `write` with `cas`. Where that is refused, compares the index here, which is not atomic. */
+async function checked(
+  verb: string,
+  key: string,
+  cas: number,
+  write: (cas?: number) => Promise<boolean>,
+) {
+  try {
+    return await write(cas);
+  } catch (error) {
+    if (!refusesCas(error)) throw error;
+  }
+  const unchanged = async () => ((await readKey(key))?.ModifyIndex ?? 0) === cas;
+  if (!(await unchanged())) return false;
+  confirmUnchecked(verb);
+  return (await unchanged()) && write(); // The question may have been open for long.
+}
+
 /** Resolves to false unless the key's ModifyIndex is `cas`; 0 requires a missing key. */
-export async function writeKey(key: string, { bytes, flags }: Content, cas: number) {
+export function writeKey(key: string, { bytes, flags }: Content, cas: number) {
   const path = bytes.length > MAX_TXN_VALUE && pathOf(key);
-  if (path) return api.put<boolean>(apiPath(path, { cas, flags }), { body: bytes });
-  return (await txn('cas', key, { Index: cas, Value: toBase64(bytes) }, flags)) !== undefined;
+  return checked('Save', key, cas, async (Index) => {
+    if (path) return api.put<boolean>(apiPath(path, { cas: Index, flags }), { body: bytes });
+    const verb = Index === undefined ? 'set' : 'cas';
+    return (await txn(verb, key, { Index, Value: toBase64(bytes) }, flags)) !== undefined;
+  });
 }
 
 /** Resolves to false if the key has changed. */
-export const deleteKey = async (key: string, cas: number) =>
-  (await txn('delete-cas', key, { Index: cas })) !== undefined;
+export const deleteKey = (key: string, cas: number) =>
+  checked('Delete', key, cas, async (Index) => {
+    const verb = Index === undefined ? 'delete' : 'delete-cas';
+    return (await txn(verb, key, { Index })) !== undefined;
+  });
 
 export async function deleteFolder(prefix: string) {
   if (!prefix.endsWith('/')) throw new Error('A folder name must end in a slash.');

@@ -1,7 +1,7 @@
-import { beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test, vi } from 'vitest';
 import Kv from '..';
 import { findEditor, mockApi, page, renderAt, reply, requestsTo, screen } from '../../../test';
-import { fakeStore, rawEntry } from '../test/fakeStore';
+import { CAS_REFUSED, fakeStore, rawEntry } from '../test/fakeStore';
 
 const rule = {
   Prefix: 'app/',
@@ -101,6 +101,26 @@ test('a refused rollback is previewed again', async () => {
   await screen.findByText(/Nothing was rolled back/);
   await click('Roll back 3 keys');
   await screen.findByText('Rolled back 3 keys to index 5.');
+});
+
+test('a shared prefix is rolled back without CAS only after a confirmation', async () => {
+  mockApi({
+    'PUT /v1/history/rollback': ({ query }) =>
+      query.has('cas') ? reply(409, CAS_REFUSED) : { Index: 9, Created: 0, Updated: 2, Deleted: 0 },
+  });
+  vi.spyOn(window, 'confirm').mockReturnValueOnce(false).mockReturnValue(true);
+  const { click } = open('app/?tab=history');
+  await click('Roll back to index 5');
+  await click('Roll back 2 keys');
+  await screen.findByText(/Nothing was changed/);
+  await click('Roll back 2 keys');
+  await screen.findByText('Rolled back 2 keys to index 5.');
+  expect(queries('rollback', 'PUT').map(({ cas }) => cas)).toEqual([
+    undefined,
+    '9',
+    '9',
+    undefined,
+  ]);
 });
 
 test('shows a folder and a key at an earlier time', async () => {

@@ -13,7 +13,7 @@ import {
 import { api, ApiError, errorText, formatCount, plural, useAction, usePaged } from '../../../lib';
 import { showName } from '../keys';
 import { ContentDiff, Name } from '../parts';
-import { toEntry } from '../store';
+import { confirmUnchecked, refusesCas, toEntry } from '../store';
 import {
   describePoint,
   historyPath,
@@ -114,7 +114,11 @@ export function RollbackDialog({ point, folder, onClose, ...initial }: RollbackP
   const { counts } = plan;
   const apply = useAction(async () => {
     try {
-      const done = await api.put<Counts>(`${path}&cas=${counts!.Index}`);
+      const done = await api.put<Counts>(`${path}&cas=${counts!.Index}`).catch((error: unknown) => {
+        if (!refusesCas(error)) throw error;
+        confirmUnchecked('Roll back');
+        return api.put<Counts>(path);
+      });
       toast.success(`Rolled back ${plural(total(done), 'key')} to ${describePoint(point)}.`);
       onClose();
     } catch (error) {

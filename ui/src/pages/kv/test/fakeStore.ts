@@ -20,6 +20,9 @@ export const rawEntry = (Key: string, value: string, extra: Partial<RawEntry> = 
   ...extra,
 });
 
+export const CAS_REFUSED =
+  'Keys below "shared/" are shared between datacenters, where locks and check-and-set cannot hold';
+
 const toJson = (data: unknown) => JSON.stringify(data).replace(/"Flags":"(\d+)"/g, '"Flags":$1');
 
 /** Mocks the KV routes over a map. Values are strings with one character per byte. */
@@ -36,11 +39,13 @@ export function fakeStore(initial: Record<string, string> = {}) {
 
   function txn({ body }: FakeRequest) {
     const { Verb, Key, Index, Value } = JSON.parse(body)[0].KV;
+    if (Index !== undefined && Key.startsWith('shared/')) return reply(500, CAS_REFUSED);
     if (Index !== undefined && Index !== (entries.get(Key)?.ModifyIndex ?? 0)) {
       return reply(409, { Errors: [{ What: 'failed to set key, index is stale' }] });
     }
-    if (Verb === 'cas') set(Key, atob(Value), { Flags: /"Flags":(\d+)/.exec(body)![1] });
-    if (Verb === 'delete-cas') entries.delete(Key);
+    if (Verb === 'cas' || Verb === 'set')
+      set(Key, atob(Value), { Flags: /"Flags":(\d+)/.exec(body)![1] });
+    if (Verb === 'delete-cas' || Verb === 'delete') entries.delete(Key);
     if (Verb === 'delete-tree') below(Key).forEach((key) => entries.delete(key));
     const KV = entries.get(Key) ?? rawEntry(Key, '', { ModifyIndex: 0 });
     return reply(200, toJson({ Results: [{ KV }] }));
