@@ -12,6 +12,14 @@ function findChromium(): string {
   return path;
 }
 
+// Unless disabled, the address bar's popups take a second of CPU time in every new context.
+// The flag replaces Playwright's own, so the last two lines repeat the relevant part of that.
+const DISABLED_FEATURES = [
+  'WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,InitialWebUI,PreloadTopChromeWebUI',
+  'AvoidUnnecessaryBeforeUnloadCheckSync,DestroyProfileOnBrowserClose,DialMediaRouteProvider',
+  'HttpsUpgrades,MediaRouter,OptimizationHints,PaintHolding,RenderDocument,Translate',
+];
+
 export default defineConfig({
   testDir: 'e2e',
   snapshotPathTemplate: '{testDir}/screenshots/{arg}{ext}',
@@ -32,7 +40,12 @@ export default defineConfig({
     screenshot: 'only-on-failure',
     launchOptions: {
       executablePath: findChromium(),
-      args: ['--disable-gpu', '--disable-lcd-text', '--font-render-hinting=none'],
+      args: [
+        '--disable-gpu',
+        '--disable-lcd-text',
+        '--font-render-hinting=none',
+        `--disable-features=${DISABLED_FEATURES.join()}`,
+      ],
       env: {
         ...process.env,
         FONTCONFIG_FILE: fileURLToPath(new URL('e2e/support/fonts.conf', import.meta.url)),

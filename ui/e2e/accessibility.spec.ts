@@ -1,0 +1,150 @@
+// Every page and the main dialogs: WCAG A and AA in both themes, and the layout at 375 px.
+import { AxeBuilder } from '@axe-core/playwright';
+import type { Page } from '@playwright/test';
+import { expect, test } from './support/fixtures';
+import { LONG_NAME } from './support/seed';
+import { button, dialog, edit, expectDiff, link, settle, textbox } from './support/ui';
+
+const TAGS = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa'];
+const SETTINGS = 'kv/shop/settings.json/edit';
+const INSTANCE = 'services/shop-payments/instances/shop-host-2/shop-payments-2';
+
+/** A path, text that shows that its data has loaded, and a link to follow first. */
+const PAGES: [path: string, text: string, link?: string | RegExp][] = [
+  ['overview', 'connection refused'],
+  ['services', 'shop-web'],
+  ['services/shop-payments', 'shop-payments-2'],
+  ['services/shop-payments/dependencies', 'shop-db'],
+  [`services/${LONG_NAME}`, 'shop-host-1'],
+  [INSTANCE, 'Health history'],
+  ['nodes', 'shop-host-1'],
+  ['nodes/shop-host-1', 'shop-leader'],
+  ['dependencies', 'shop-db'],
+  ['kv/shop/', 'settings.json'],
+  ['kv/shop/create', 'Empty value'],
+  ['kv/shop/?tab=history', 'shop/db/url'],
+  ['kv/?tab=rules', 'shop/'],
+  [SETTINGS, 'Valid JSON'],
+  ['kv/shop/leader/edit', 'shop-leader'],
+  ['search?q=shop', 'shop/db/url'],
+  ['sessions', 'shop-leader'],
+  ['sessions', 'shop/leader', 'shop-leader'],
+  ['sessions', 'shop/leader', 'Locks'],
+  ['events', 'shop-deploy'],
+  ['metrics', 'Throughput'],
+  ['federation', 'is not federated'],
+  ['acls/tokens', 'shop-reader'],
+  ['acls/tokens', 'Denied', /^shop-reader/],
+  ['acls/roles', 'shop-support'],
+  ['acls/roles', 'Details', 'shop-support'],
+  ['acls/policies', 'shop-reader'],
+  ['acls/policies', 'key_prefix', 'shop-reader'],
+  ['acls/auth-methods', 'No auth methods'],
+  ['chaos', 'leader-kill'],
+  ['chaos', 'kill-leader', 'leader-kill'],
+  ['../api', 'Conventions'],
+  ['../api?op=kvPut', 'Send request'],
+  ['missing', 'There is no page'],
+];
+
+/** A path, and the button that opens the dialog. */
+const DIALOGS: [path: string, button: string | RegExp][] = [
+  ['nodes', /^Go to a service/],
+  ['nodes', 'Keyboard shortcuts'],
+  [INSTANCE, 'Start maintenance'],
+  ['nodes/shop-host-1', 'Deregister'],
+  ['kv/shop/', 'Delete folder'],
+  [`${SETTINGS}?tab=history`, /^Roll back to index/],
+  ['sessions', 'Invalidate shop-leader'],
+  ['events', 'Fire an event'],
+];
+
+async function audit(page: Page) {
+  await settle(page);
+  for (const [colorScheme, width] of [
+    ['light', 1280],
+    ['dark', 1280],
+    ['dark', 375],
+  ] as const) {
+    await page.setViewportSize({ width, height: 800 });
+    await page.emulateMedia({ colorScheme });
+    await expect(page.locator('html')).toHaveAttribute('data-theme', colorScheme);
+    const overflow = () =>
+      [...document.querySelectorAll('html, dialog[open], .modal-body')]
+        .filter((element) => element.scrollWidth > element.clientWidth)
+        .map((element) => `${element.tagName} is ${element.scrollWidth} px wide`);
+    await expect.poll(() => page.evaluate(overflow), `overflow at ${width} px`).toEqual([]);
+
+    // The legacy mode saves opening a second page for each run.
+    const axe = new AxeBuilder({ page }).setLegacyMode();
+    axe.options({ runOnly: TAGS, resultTypes: ['violations'] });
+    const violations = (await axe.analyze()).violations.flatMap(({ id, nodes }) =>
+      nodes.map(({ target, failureSummary }) => `${id}: ${target}: ${failureSummary}`),
+    );
+    expect.soft(violations, `${colorScheme} theme at ${width} px`).toEqual([]);
+  }
+}
+
+for (const [path, text, name] of PAGES) {
+  test(`page ${path.slice(0, 40)}${name ? `, link ${name}` : ''}`, async ({ page }) => {
+    const main = page.getByRole('main');
+    await page.goto(path);
+    if (name) await link(main, name).first().click();
+    await expect(main.getByText(text).filter({ visible: true }).first()).toBeVisible();
+    await audit(page);
+  });
+}
+
+test('the pages above include every section', async ({ page }) => {
+  await page.goto('overview');
+  await settle(page);
+  const links = await link(page.getByRole('navigation', { name: 'Main' })).all();
+  const sections = await Promise.all(links.map((a) => a.getAttribute('href')));
+  expect(sections.length).toBeGreaterThan(0);
+  const audited = PAGES.map(([path]) => /\w+/.exec(path)![0]);
+  expect(sections.filter((href) => !audited.includes(/(\w+)\/?$/.exec(href!)![1]!))).toEqual([]);
+});
+
+for (const [path, name] of DIALOGS) {
+  test(`dialog ${name}`, async ({ page }) => {
+    await page.goto(path);
+    await button(page, name).last().click();
+    await expect(dialog(page)).toBeVisible();
+    await audit(page);
+  });
+}
+
+test('dialog Edit conflict', async ({ page, agent }) => {
+  await agent.write({ 'contrast/a.json': '{"size": 1}' });
+  await page.goto('kv/contrast/a.json/edit');
+  await edit(textbox(page, 'Value'), '{"size": "mine"}');
+  await agent.write({ 'contrast/a.json': '{"size": true}' });
+  await button(page, 'Compare').click();
+  await expectDiff(dialog(page), '{"size": true}', '{"size": "mine"}');
+  await audit(page);
+});
+
+test('the menu of a narrow screen', async ({ page }) => {
+  await page.setViewportSize({ width: 375, height: 800 });
+  await page.goto('overview');
+  await button(page, 'Menu').click();
+  await link(dialog(page), 'Nodes').click();
+  await expect(page).toHaveURL('nodes');
+  await expect(dialog(page)).toBeHidden();
+  await button(page, 'Menu').click();
+  await audit(page);
+});
+
+test.describe(() => {
+  test.use({ token: '' });
+  test('the forbidden state and the login dialog', async ({ page, guard }) => {
+    guard.allowStatus(403);
+    await page.goto('overview');
+    await expect(page.getByText('Permission denied')).toBeVisible();
+    await audit(page);
+    await button(page.getByRole('banner'), 'Log in').click();
+    await page.keyboard.press('Enter');
+    await expect(dialog(page)).toContainText('Enter the SecretID');
+    await audit(page);
+  });
+});
