@@ -30,7 +30,7 @@ export default defineConfig({
   reporter: 'list',
   // Deadlines are generous, because builds and other tests may share the machine.
   timeout: 120_000,
-  expect: { timeout: 30_000, toHaveScreenshot: { threshold: 0.1, maxDiffPixels: 20 } },
+  expect: { timeout: 30_000, toHaveScreenshot: { threshold: 0.02, maxDiffPixels: 20 } },
   use: {
     actionTimeout: 30_000,
     viewport: { width: 1280, height: 800 },
