@@ -121,7 +121,9 @@ absl::StatusOr<Outcome> RunHistory(Api& api, const flags::Parsed& parsed) {
   if (more) changes.resize(limit);
   if (WantsJson(parsed)) return Json(changes);
   if (changes.empty()) {
-    return Outcome::Ok("No changes are recorded; see `konsulctl kv history-rule list`.\n");
+    return Outcome::Ok(
+        "No changes are recorded. A prefix needs -recurse, and history needs a rule: see "
+        "`konsulctl kv history-rule list`.\n");
   }
   std::vector<std::vector<std::string>> rows = {
       {"Index", "Time", "Op", "Size", "Key", "Address", "Token"}};
