@@ -176,7 +176,9 @@ class Revocation(AclTest):
                     for target in ("/v1/kv/k?raw", "/v1/kv/?recurse", "/v1/health/service/web?passing"):
                         index = client.request("GET", target).headers["X-Consul-Index"]
                         blocked[target] = int(index), send(f"{target}&index={index}")
-                    streams = [send(path).getresponse() for path in ("/v1/stream", "/v1/stream/services")]
+                    # Only web: the server may still be registering itself.
+                    streams = [send(path).getresponse()
+                               for path in ("/v1/stream", "/v1/stream/services?service=web")]
                     resume = [re.search(r"id: (\d+)", next_event(stream))[1] for stream in streams][0]
                     revoke()
                     for target, (index, connection) in blocked.items():

@@ -266,7 +266,7 @@ std::string WithOperator(const std::string& operator_spec, const std::string& fa
 
 TEST_F(RunnerTest, AnOperatorAddsAndRemovesServersUnderLoad) {
   const Report report =
-      RunText(WithOperator("{rate: 5/s, mix: {add: 3, remove: 3, transfer: 1, snapshot: 1}}"), 1);
+      RunText(WithOperator("{rate: 5/s, mix: {add: 3, remove: 3, transfer: 1, snapshot: 1}}"), 5);
   EXPECT_EQ(report.verdict, Verdict::kPass) << FindingsOf(report);
   EXPECT_GT(report.probes.at("configurations"), 8u);
   EXPECT_GT(report.probes.at("operator-done"), 8u);
