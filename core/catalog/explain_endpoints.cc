@@ -235,7 +235,7 @@ absl::StatusOr<Explanation> Explain(const api::FrozenTables& tables, const Quest
   out.returned = out.why.empty();
   if (out.returned) {
     out.why.push_back(WhyYes(question, instance));
-    if (!watched) out.why.emplace_back("its node is not monitored for liveness");
+    if (!watched) out.why.emplace_back("no check reports whether its node is alive");
   }
   out.history = Shown(question, changes);
   return out;

@@ -154,7 +154,7 @@ TEST_F(ExplainTest, ANodeThatNobodyWatches) {
             "200 true");
   EXPECT_EQ(Why("db?passing"),
             "db returned: neither it nor its node has a health check; "
-            "its node is not monitored for liveness;");
+            "no check reports whether its node is alive;");
 }
 
 TEST_F(ExplainTest, WaitsAsHealthDoes) {
