@@ -41,7 +41,7 @@ class Authorizer {
 
   Decision Decide(Resource resource, absl::string_view name, Access wanted) const;
   // For every name that starts with `prefix`. Conservative: it denies when any rule that may apply
-  // to such a name does.
+  // to such a name does. With `wanted` kDeny, `allowed` means that all are denied (denial.h).
   Decision DecidePrefix(Resource resource, absl::string_view prefix, Access wanted) const;
 
   bool Reads(Resource resource, absl::string_view name) const {

@@ -23,7 +23,7 @@ inline constexpr uint64_t kLevelConsulParity = 1;
 inline constexpr uint64_t kLevelSecurity = 2;
 // Replication between datacenters.
 inline constexpr uint64_t kLevelFederation = 3;
-// KV history, and time-based retention of events.
+// KV history, time-based retention of events, and conditional ACL updates.
 inline constexpr uint64_t kLevelHistory = 4;
 // The highest that this version supports.
 inline constexpr uint64_t kLevelMax = kLevelHistory;

@@ -52,8 +52,8 @@ enum class Table : uint8_t {
   kRoots = 34,            // id -> federation::Root
   kJournal = 35,          // the latest change of each replicated row: federation/journal.h
   kKvHistoryRules = 36,   // prefix, zero byte -> history::Rule
-  kKvVersions = 37,       // rule, index, hash of the key -> history::Version
-  kKvVersionKeys = 38,    // hash of a key, index -> reference to its row in kKvVersions
+  kKvVersions = 37,       // rule, index, key -> history::Version
+  kKvVersionKeys = 38,    // key -> indexes and times of its versions
   kCount,
 };
 inline constexpr int kTableCount = static_cast<int>(Table::kCount);

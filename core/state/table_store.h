@@ -67,8 +67,8 @@ class Replacement {
   };
 
   virtual ~Replacement() = default;
-  // In ascending order of (table, key), over all calls; one transaction. InvalidArgument when they
-  // are not, ResourceExhausted when the store or the disk is full.
+  // In ascending order of keys within each table, over all calls; one transaction. InvalidArgument
+  // when they are not, ResourceExhausted when the store or the disk is full.
   virtual absl::Status Add(absl::Span<const Row> rows) = 0;
   // In one step, what was added takes the place of what was there, whatever was written to it
   // meanwhile. Transactions that are open go on with the old tables.
