@@ -33,6 +33,12 @@ if(CMAKE_BUILD_TYPE STREQUAL Release AND NOT KONSUL_SANITIZE)
   add_compile_options(-fPIE -fstack-protector-strong -fstack-clash-protection
                       "SHELL:-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2")
   add_link_options(-pie LINKER:-z,relro,-z,now,-z,noexecstack)
+  # Code and shared libraries are most of an idle agent's resident memory.
+  add_compile_options(-ffunction-sections)
+  add_link_options(LINKER:--gc-sections,--as-needed)
+  if(KONSUL_MOLD AND CMAKE_CXX_COMPILER_ID MATCHES Clang)
+    add_link_options(LINKER:--icf=safe)
+  endif()
 endif()
 # The warnings of an untested compiler must not stop a user's build.
 if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(Clang 19|GNU 12)")
@@ -102,13 +108,13 @@ if(KONSUL_PCH)
     set(own <core/api/endpoint.h> <core/base/check.h> <core/base/status.h> <core/record/json_reader.h>)
   endif()
   konsul_precompiled(konsul_headers
-    <algorithm> <array> <chrono> <cstdint> <cstring> <deque> <functional> <map> <memory> <optional> <set>
-    <string> <tuple> <utility> <variant> <vector>
+    <algorithm> <array> <chrono> <cstdint> <cstring> <deque> <filesystem> <fstream> <functional> <map>
+    <memory> <optional> <set> <string> <tuple> <utility> <variant> <vector>
     <absl/functional/any_invocable.h> <absl/functional/function_ref.h>
     <absl/status/status.h> <absl/status/statusor.h> <absl/strings/match.h> <absl/strings/numbers.h>
     <absl/strings/str_cat.h> <absl/strings/str_format.h> <absl/strings/str_join.h>
     <absl/strings/str_split.h> <absl/strings/string_view.h> <absl/types/span.h>
-    <boost/context/fiber.hpp> <boost/json/value.hpp> ${own})
+    <boost/context/fiber.hpp> <boost/json.hpp> ${own})
 endif()
 
 # konsul_precompile(<target>): files of the target start from what is precompiled.

@@ -109,7 +109,7 @@ npm_tests() {
 
 phase_lint() {
   # Configuration and the first steps of a cold build leave a core idle.
-  step install-lint .ci/install-tools lint &
+  step install-lint sh -c '.ci/install-tools lint && .ci/install-tools ui' &
   local installer=$!
   build release
   wait "$installer" || { count install-lint 0 1; finish; }
