@@ -190,7 +190,7 @@ absl::StatusOr<std::vector<std::string>> WhyNot(const api::FrozenTables& tables,
   }
   for (const auto& [name, text] : wanted.node_meta) {
     if (HasMeta(instance.node, {{name, text}})) continue;
-    why.push_back(absl::StrCat("its node has no metadata \"", name, "\": \"", text, "\""));
+    why.push_back(absl::StrCat("its node's Meta has no \"", name, "\": \"", text, "\""));
   }
   for (size_t i = 0; wanted.passing && i < checks.size(); ++i) {
     if (Passes(instance.checks[i])) continue;

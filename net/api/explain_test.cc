@@ -54,7 +54,7 @@ TEST_F(ExplainTest, WhatKeepsAnInstanceOut) {
   EXPECT_EQ(Why("WEB?passing"), "web1 returned: all of its checks pass (2);");
   EXPECT_EQ(Why("web?tag=v1&tag=v2"), "web1 left out: it has no tag \"v2\";");
   EXPECT_EQ(Why("web?node-meta=rack:r2"),
-            "web1 left out: its node has no metadata \"rack\": \"r2\";");
+            "web1 left out: its node's Meta has no \"rack\": \"r2\";");
   EXPECT_EQ(Why("web?filter=Service.Port==80"), "web1 left out: it does not match the filter;");
   Wait(10s);
   SetPing("warning");
