@@ -66,6 +66,8 @@ class Subject:
         client = Client(self.server, ROOT if "acl" in config else "")
         wait_until("the server to be registered under its node_id", lambda: (
             config["node_id"].encode() in client.request("GET", "/v1/health/service/consul").body))
+        wait_until("the node's first anti-entropy sync", lambda: (
+            b"consul-network-segment" in client.request("GET", "/v1/health/service/consul").body))
         if "acl" in config:
             wait_until("Consul to leave its legacy ACL mode", lambda: client.get("/v1/acl/policies"))
 
