@@ -253,7 +253,6 @@ absl::Status Complete(bool has_bind, Config& config) {
   // Whoever has to do with other machines has to be reached by them.
   if (!has_bind && !is_alone) config.bind_addr = "0.0.0.0";
   KONSUL_RETURN_IF_ERROR(CheckSecurity(config));
-  KONSUL_RETURN_IF_ERROR(CheckUi(config));
   KONSUL_RETURN_IF_ERROR(Check(config));
   KONSUL_RETURN_IF_ERROR(CheckDefinitions(config));
   if (config.server && config.bootstrap_expect == 0 && config.retry_join.empty() &&

@@ -240,7 +240,7 @@ TEST_F(ConfigTest, UiConfigOverridesTheOlderKeysAndDev) {
   EXPECT_TRUE(ui(R"(ui = false ui_dir = "a")").enabled);
   EXPECT_EQ(ui(R"(ui_config { dir = "b" } ui_dir = "a")").dir, "b");
   EXPECT_EQ(ui(R"(ui_config { content_path = "b" } ui_content_path = "a")").content_path, "/b/");
-  EXPECT_FALSE(Load({"-dev", "-ui", "-ui-dir=a"}).ok());
+  EXPECT_EQ(ui(R"(ui = true ui_dir = "a")").dir, "a");  // c126b0a accepts both
   EXPECT_FALSE(
       Load({"-dev", "-hcl", R"(ui_config { dashboard_url_templates { A = "http://a" } })"}).ok());
 }

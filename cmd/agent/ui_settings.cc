@@ -88,13 +88,6 @@ std::vector<Setting> UiSettings() {
   };
 }
 
-absl::Status CheckUi(const Config& config) {
-  if (!config.ui_enabled.value_or(false) || config.ui_dir.empty()) return absl::OkStatus();
-  return absl::InvalidArgumentError(
-      "-ui (ui_config.enabled) serves the built-in web UI and -ui-dir (ui_config.dir) serves "
-      "another; set only one");
-}
-
 ui::Options UiOptionsOf(const Config& config) {
   return {.enabled = config.ui_enabled.value_or(config.dev) || !config.ui_dir.empty(),
           .dir = config.ui_dir,

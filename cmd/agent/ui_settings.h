@@ -13,9 +13,6 @@ namespace konsul::agent {
 
 std::vector<Setting> UiSettings();
 
-// InvalidArgument if both the embedded UI and a directory are requested.
-absl::Status CheckUi(const Config& config);
-
 ui::Options UiOptionsOf(const Config& config);
 
 }  // namespace konsul::agent
