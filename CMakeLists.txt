@@ -117,8 +117,14 @@ if(KONSUL_PCH)
     <boost/context/fiber.hpp> <boost/json.hpp> ${own})
 endif()
 
-# konsul_precompile(<target>): files of the target start from what is precompiled.
+# konsul_precompile(<target>): files of the target start from what is precompiled. Command-line tools
+# and test drivers are optimised less, which saves a fifth of their compile time.
 function(konsul_precompile target)
+  if(CMAKE_BUILD_TYPE STREQUAL Release AND CMAKE_CXX_COMPILER_ID MATCHES Clang AND target MATCHES
+     "konsulctl|chaos|^konsul_sim_commands$|^sim_(report|trials)|_support$|^contract_suite$")
+    target_compile_options(${target} PRIVATE -O1
+                           "SHELL:-mllvm -inline-threshold=10" "SHELL:-mllvm -inlinehint-threshold=10")
+  endif()
   if(KONSUL_PCH)
     target_precompile_headers(${target} REUSE_FROM konsul_headers)
   endif()
