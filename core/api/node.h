@@ -37,7 +37,8 @@ class Agent;
 }
 namespace konsul::catalog {
 class SecondaryIndex;
-}
+class Views;
+}  // namespace konsul::catalog
 namespace konsul::browse {
 class Summaries;
 }
@@ -183,6 +184,7 @@ struct Node {
   std::function<void(std::string)> audit;
   // Null: all rows are looked at.
   catalog::SecondaryIndex* catalog_index = nullptr;
+  catalog::Views* views = nullptr;                   // null: no instances are kept in memory
   browse::Summaries* summaries = nullptr;            // null: not a server
   cluster::MetricHistory* metric_history = nullptr;  // null: disabled
   gossip::Pool* pool = nullptr;                      // null: this node does not gossip

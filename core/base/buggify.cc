@@ -32,6 +32,8 @@ const char* BuggifyName(BuggifySite site) {
       return "small-rpc-read";
     case BuggifySite::kSplitRpcWrite:
       return "split-rpc-write";
+    case BuggifySite::kEagerFlush:
+      return "eager-flush";
   }
   return "?";
 }

@@ -28,8 +28,9 @@ enum class BuggifySite : uint8_t {
   kSmallHttpRead,   // an HTTP connection takes one byte at a time
   kSmallRpcRead,    // and an RPC connection
   kSplitRpcWrite,   // what is queued for a peer is written in two parts, others run in between
+  kEagerFlush,      // buffered table commits are flushed though there are few
 };
-inline constexpr size_t kBuggifySites = static_cast<size_t>(BuggifySite::kSplitRpcWrite) + 1;
+inline constexpr size_t kBuggifySites = static_cast<size_t>(BuggifySite::kEagerFlush) + 1;
 
 // "short-append".
 const char* BuggifyName(BuggifySite site);

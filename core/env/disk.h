@@ -19,6 +19,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
@@ -38,6 +39,9 @@ class File {
   virtual absl::Status WriteAt(uint64_t offset, absl::string_view data) = 0;
   // What was written, and the size, survives a power loss once this returns OK (fdatasync).
   virtual absl::Status Sync() = 0;
+  // WriteAt, then Sync, which a real disk does in one trip to an I/O thread. Treat any error as a
+  // failed Sync.
+  virtual absl::Status WriteAndSync(uint64_t offset, absl::string_view data);
   // Begins to write what has changed to the disk, and promises nothing: so that little is left when
   // the kernel writes everything back at once, and syncs of other files wait behind it. Disks that
   // do not gather writes have nothing to do.
@@ -75,6 +79,10 @@ class Disk {
 
   // How much more files may take. Disks without a bound need not say anything.
   virtual absl::StatusOr<uint64_t> FreeBytes() { return UINT64_MAX; }
+
+  // Runs `work`, which may block on this disk, and suspends until it has ended, even if the fiber
+  // is cancelled. A real disk runs it on an I/O thread while other fibers continue.
+  virtual void Offload(absl::FunctionRef<void()> work) { work(); }
 
   // For messages to people: where the data directory is.
   virtual std::string root() const = 0;

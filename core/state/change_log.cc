@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "core/base/check.h"
 #include "core/state/change_reader.h"
 
@@ -38,6 +39,20 @@ void ChangeLog::Note(Table table, absl::string_view key, std::optional<absl::str
   it->second = row ? std::optional(std::string(*row)) : std::nullopt;
   touched_bytes_ += BytesOf(key, it->second);
   if (touched_.size() > options_.changes_max) touched_bytes_ = options_.bytes_max + 1;
+}
+
+void ChangeLog::NotePrefix(Table table, absl::string_view prefix) {
+  if (!InfoOf(table).streamed) return;
+  KONSUL_CHECK(command_ != Index(), "a change outside of any command");
+  touched_bytes_ = options_.bytes_max + 1;
+  MarkReaders(table, prefix);
+  const auto part = waiting_.find(table);
+  if (part == waiting_.end()) return;
+  const Waiting& waiting = part->second.prefixes;
+  for (auto it = waiting.lower_bound(prefix);
+       it != waiting.end() && absl::StartsWith(it->first, prefix); ++it) {
+    Mark(*it->second, command_);
+  }
 }
 
 void ChangeLog::End(Pace& pace) {

@@ -65,6 +65,8 @@ class ChangeLog {
   void Begin(Index index);
   // It puts or deletes a row. Nobody is told yet.
   void Note(Table table, absl::string_view key, std::optional<absl::string_view> row);
+  // It deletes all rows with this prefix, which counts as more than the history may hold.
+  void NotePrefix(Table table, absl::string_view prefix);
   // It has been applied. May suspend: what was much is kept without haste.
   void End(Pace& pace);
   // Everything up to `applied` was committed: wakes the readers whom it concerns.

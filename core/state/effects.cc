@@ -9,6 +9,7 @@ namespace {
 // In the digest: docs/internals/formats/kv.md.
 constexpr uint64_t kPut = 1;
 constexpr uint64_t kDelete = 2;
+constexpr uint64_t kDeletePrefix = 3;
 
 }  // namespace
 
@@ -35,6 +36,14 @@ absl::Status Effects::Delete(Table table, absl::string_view key) {
   KONSUL_RETURN_IF_ERROR(PutIndex(InfoOf(table).changed));
   KONSUL_RETURN_IF_ERROR(PutIndex(InfoOf(table).removed));
   return Pull(table, key, std::nullopt, /*before=*/false);
+}
+
+absl::Status Effects::DeletePrefix(Table table, absl::string_view prefix) {
+  digest_.Add(kDeletePrefix << 8 | static_cast<uint64_t>(table));
+  digest_.Add(prefix);
+  if (listeners_.watches != nullptr) listeners_.watches->NotePrefix(table, prefix);
+  if (listeners_.changes != nullptr) listeners_.changes->NotePrefix(table, prefix);
+  return txn_.DeletePrefix(table, prefix);
 }
 
 absl::Status Effects::PutIndex(absl::string_view name) {

@@ -84,6 +84,8 @@ class Effects {
   // run the triggers. `key` and `value` may not lie in the tables.
   absl::Status Put(Table table, absl::string_view key, absl::string_view value);
   absl::Status Delete(Table table, absl::string_view key);
+  // Deletes all rows with this prefix without visiting them. Runs no triggers and updates no index.
+  absl::Status DeletePrefix(Table table, absl::string_view prefix);
   // The row stays as it is, but what it stands for has changed: for change streams of that.
   void Mention(Table table, absl::string_view key) {
     if (listeners_.changes != nullptr) listeners_.changes->Note(table, key, "");

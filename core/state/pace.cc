@@ -42,6 +42,12 @@ absl::Status PacedTxn::Delete(Table table, absl::string_view key) {
   return txn_.Delete(table, key);
 }
 
+absl::Status PacedTxn::DeletePrefix(Table table, absl::string_view prefix) {
+  pace_.Touch(0);
+  KONSUL_RETURN_IF_ERROR(pace_.status());
+  return txn_.DeletePrefix(table, prefix);
+}
+
 absl::Status PacedTxn::Commit() {
   KONSUL_RETURN_IF_ERROR(pace_.status());
   return txn_.Commit();

@@ -62,6 +62,7 @@ class PacedTxn final : public WriteTxn {
             const std::function<bool(absl::string_view, absl::string_view)>& visit) const override;
   absl::Status Put(Table table, absl::string_view key, absl::string_view value) override;
   absl::Status Delete(Table table, absl::string_view key) override;
+  absl::Status DeletePrefix(Table table, absl::string_view prefix) override;
   absl::Status Commit() override;
 
  private:

@@ -1,8 +1,9 @@
 // The tables under the replicated state machine, as core sees them; storage/lmdb implements it.
 //
-// Ordered byte keys in named tables, one writer at a time, readers see one moment (MVCC). Nothing
-// here suspends. What a transaction returns points into the store and is valid until it ends or, in
-// a write transaction, until the next write in it. Values of large rows go earlier, see ReadTxn.
+// Ordered byte keys in named tables, one writer at a time, readers see one moment (MVCC).
+// Transactions do not suspend. What a transaction returns points into the store and is valid until
+// it ends or, in a write transaction, until the next write in it. Values of large rows go earlier,
+// see ReadTxn.
 #ifndef KONSUL_CORE_STATE_TABLE_STORE_H_
 #define KONSUL_CORE_STATE_TABLE_STORE_H_
 
@@ -52,12 +53,14 @@ class WriteTxn : public ReadTxn {
   virtual absl::Status Put(Table table, absl::string_view key, absl::string_view value) = 0;
   // OK when it is missing already.
   virtual absl::Status Delete(Table table, absl::string_view key) = 0;
+  // Deletes every row whose key begins with `prefix`; by default one at a time.
+  virtual absl::Status DeletePrefix(Table table, absl::string_view prefix);
   virtual absl::Status Commit() = 0;
 };
 
 // All tables made anew beside the present ones, unseen until it is finished. Ends without a trace
 // when it is destroyed before, or when the process ends. After an error every later call returns
-// it.
+// it. Calls may suspend.
 class Replacement {
  public:
   struct Row {
@@ -86,8 +89,12 @@ class TableStore {
   // As Read, for a pass over everything: may be held across suspensions and any number of commits.
   // Few at a time, and not for longer than needed.
   virtual std::unique_ptr<ReadTxn> Freeze() = 0;
-  // How many rows a table has, as committed last. Cheap, however many they are.
+  // How many rows a table has, as committed last. Cheap, however many they are. Rows removed by
+  // DeletePrefix may be counted until the store has erased them.
   virtual uint64_t CountRows(Table table) = 0;
+  // Suspends while a store that buffers commits is too far behind to take another. Cancelled, or
+  // ResourceExhausted when the store or the disk is full.
+  virtual absl::Status AwaitCapacity() { return absl::OkStatus(); }
   // At most one at a time; not held across a suspension either.
   virtual std::unique_ptr<WriteTxn> Write() = 0;
   // At most one at a time; it is held across suspensions, and others write meanwhile.

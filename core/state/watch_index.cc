@@ -1,5 +1,6 @@
 #include "core/state/watch_index.h"
 
+#include "absl/strings/match.h"
 #include "core/base/check.h"
 
 namespace konsul::state {
@@ -51,6 +52,18 @@ void WatchIndex::Note(Table table, absl::string_view key) {
   for (const auto& [length, count] : part.lengths) {
     if (length > key.size()) break;
     Note(part.prefixes, key.substr(0, length));
+  }
+}
+
+void WatchIndex::NotePrefix(Table table, absl::string_view prefix) {
+  KONSUL_CHECK(followers_.count(table) == 0, "a follower needs every key");
+  Note(table, prefix);
+  Part& part = parts_[static_cast<size_t>(table)];
+  for (Map* map : {&part.keys, &part.prefixes}) {
+    for (auto it = map->lower_bound(prefix);
+         it != map->end() && absl::StartsWith(it->first, prefix); ++it) {
+      Note(it->second);
+    }
   }
 }
 

@@ -104,6 +104,8 @@ class WatchIndex {
 
   // A transaction changes `key`. Nobody is woken before Publish.
   void Note(Table table, absl::string_view key);
+  // It may change any key with this prefix, in a table that nobody follows.
+  void NotePrefix(Table table, absl::string_view prefix);
   // It was committed: wakes those who watch what was noted.
   void Publish();
   // It came to nothing.
