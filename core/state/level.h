@@ -25,8 +25,10 @@ inline constexpr uint64_t kLevelSecurity = 2;
 inline constexpr uint64_t kLevelFederation = 3;
 // KV history, time-based retention of events, and conditional ACL updates.
 inline constexpr uint64_t kLevelHistory = 4;
+// Large KV trees are deleted as a key range, without visiting each key.
+inline constexpr uint64_t kLevelRangeDelete = 5;
 // The highest that this version supports.
-inline constexpr uint64_t kLevelMax = kLevelHistory;
+inline constexpr uint64_t kLevelMax = kLevelRangeDelete;
 
 inline constexpr absl::string_view kMetaLevel = "level";  // u64, in Table::kMeta
 
