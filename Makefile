@@ -1,6 +1,6 @@
 # The commands that people type. The build itself is CMake's (CMakePresets.json).
 .DEFAULT_GOAL := help
-.PHONY: help run run-federation chaos test test-full build programs chaos-program dist install asan mutation format clean
+.PHONY: help run run-federation chaos bench bench-programs test test-full build programs chaos-program dist install asan mutation format clean
 PREFIX ?= /usr/local
 # UI=OFF builds without the web UI, and so without Node.js.
 UI = ON
@@ -12,6 +12,7 @@ help:
 	@echo "make chaos      run a chaos experiment in the simulator and on a real cluster"
 	@echo "make test       install dependencies, build, lint, and run the quick tests"
 	@echo "make test-full  run all tests; PHASES='fuzz clients' selects some (tests/run-all.sh)"
+	@echo "make bench      compare with Consul, etcd and Unbound, if installed; ARGS=--help lists options"
 	@echo "make build      build everything, optimised, into build/release"
 	@echo "make dist       build a tarball, a deb, an SBOM and checksums into out/dist"
 	@echo "make install    install konsul, konsulctl and konsul-chaos below PREFIX ($(PREFIX))"
@@ -39,6 +40,14 @@ run-federation: programs
 
 chaos: chaos-program
 	@exec build/release/bin/konsulctl chaos run $(or $(EXPERIMENT),leader-kill) -mode both
+
+bench-programs: programs
+	@cmake/build.sh build/release konsul-bench
+
+# KONSUL_BIN=DIR measures the programs in DIR instead of building them.
+bench: $(if $(KONSUL_BIN),,bench-programs)
+	@$(PACKAGES) --bench
+	@exec python3 tests/bench/run.py $(ARGS)
 
 test:
 	@exec tests/run-all.sh quick

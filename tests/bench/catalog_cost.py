@@ -4,23 +4,20 @@
 Every node has one instance of `web` with one check. No response grows with the catalog, so the cost should
 not either. After each operation the processes finish their background work before the next one starts. The
 first two operations of a row fill caches and are not counted; CPU time used while idle is subtracted.
-Exit code 1 if a ratio exceeds 2.
 """
 
 import argparse
 import contextlib
 import functools
-import json
-import pathlib
 import sys
 import time
 from collections.abc import Callable
 
 import dataset
-from deployment import Datacenter, Failed, Server, Unavailable, cpu_seconds, exit_on_sigterm, settle
-from report import table
+import report
+from deployment import Datacenter, Failed, Server, cpu_seconds, settle
 
-RATIO_MAX = 2
+BOUND = report.Bound("at most", 2)
 TAIL_SECONDS = 0.2  # for work that is deferred, such as a table commit
 
 
@@ -82,8 +79,8 @@ ROWS: dict[str, tuple[str, Callable[[Catalog, int], None]]] = {
 }
 
 
-def measure(catalog: Catalog, operation: Callable[[Catalog, int], None], operations: int,
-            seconds: float) -> list[float]:
+def cost(catalog: Catalog, operation: Callable[[Catalog, int], None], operations: int,
+         seconds: float) -> list[float]:
     """Milliseconds of CPU time per operation, for the server and then the agent, if there is one."""
     def run(number: int) -> None:
         for each in (number, number + 1):  # in pairs, which leave all checks passing
@@ -115,39 +112,37 @@ def costs(size: int, options: argparse.Namespace) -> dict[str, float]:
                 catalog = Catalog(stack, size)
                 for row in rows:
                     title, operation = ROWS[row]
-                    each = measure(catalog, operation, options.operations, options.seconds)
+                    each = cost(catalog, operation, options.operations, options.seconds)
                     titles = [title] if len(each) == 1 else [f"{title}: server", f"{title}: agent"]
                     found.update(zip(titles, each, strict=True))
     return found
 
 
-def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+def measure(options: argparse.Namespace) -> report.Outcome:
+    small, large = (costs(size, options) for size in options.nodes)
+    rows, verdicts = [], []
+    for title in small:
+        # On a busy machine, idle time can be overestimated by more than a cheap operation costs.
+        ratio = large[title] / small[title] if min(small[title], large[title]) > 0 else None
+        verdicts.append(BOUND.verdict(ratio) if ratio else report.NOT_MEASURED)
+        rows.append([title, *map(report.figure, (small[title], large[title], ratio)),
+                     report.marked(verdicts[-1])])
+    head = ["CPU time per operation, ms", *(f"{size:,} nodes" for size in options.nodes), "Ratio",
+            str(BOUND).capitalize()]
+    data = {"nodes": options.nodes, "cpu_ms": {title: [small[title], large[title]] for title in small}}
+    return report.Outcome([report.table(head, rows, options.markdown)], data, verdicts)
+
+
+def main(arguments: list[str]) -> int:
+    parser = report.parser_for("catalog", __doc__)
     parser.add_argument("--rows", nargs="+", choices=ROWS, default=list(ROWS), help="default: all")
-    parser.add_argument("--nodes", nargs=2, type=int, default=[2000, 20_000], help="default: 2000 20000")
-    parser.add_argument("--operations", type=int, default=100, help="per row and size (default 100)")
+    parser.add_argument("--nodes", nargs=2, type=report.positive, default=[2000, 20_000],
+                        help="default: 2000 20000")
+    parser.add_argument("--operations", type=report.positive, default=100,
+                        help="per row and size (default 100)")
     parser.add_argument("--seconds", type=float, default=3, help="time limit per row and size (default 3)")
-    parser.add_argument("--markdown", action="store_true", help="print a Markdown table")
-    parser.add_argument("--json", type=pathlib.Path, help="also write the results to this file")
-    options = parser.parse_args()
-    if min(options.nodes) < 2 or options.operations < 1:
-        parser.error("give at least two nodes and one operation")
-    exit_on_sigterm()
-    try:
-        small, large = (costs(size, options) for size in options.nodes)
-    except (Failed, Unavailable) as error:
-        sys.exit(str(error))
-    met = {title: 0 < large[title] <= RATIO_MAX * small[title] for title in small}
-    print(table(["CPU time per operation", *(f"{size:,} nodes" for size in options.nodes), "Ratio",
-                 f"At most {RATIO_MAX}"],
-                [[title, f"{small[title]:.2f} ms", f"{large[title]:.2f} ms",
-                  f"{large[title] / small[title]:.1f}", "met" if met[title] else "**missed**"]
-                 for title in small], options.markdown))
-    if options.json:
-        options.json.write_text(json.dumps({"nodes": options.nodes, "cpu_ms": {
-            title: [small[title], large[title]] for title in small}}, indent=2))
-    return int(not all(met.values()))
+    return report.conclude(measure, parser.parse_args(arguments))
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(main(sys.argv[1:]))

@@ -7,6 +7,7 @@ import json
 import socket
 import struct
 import threading
+import time
 from collections.abc import Iterable, Iterator
 from typing import Any
 
@@ -14,7 +15,8 @@ from deployment import DNS_PORT, Datacenter, Failed
 
 VALUE = b"x" * 256
 OPERATIONS_MAX = {"konsul": 128, "consul": 64}  # in one transaction
-A, SRV = 1, 33
+RETRIES_MAX = 20
+TYPES = {"A": 1, "SRV": 33}
 KEY = "bench/%08d"
 
 
@@ -50,42 +52,52 @@ def instances(placements: Iterable[tuple[int, str]]) -> Iterator[str]:
         yield json.dumps({"Check": {"Verb": "set", "Check": check(number, service)}})
 
 
-def keys(numbers: Iterable[int], value: bytes = VALUE) -> Iterator[str]:
-    form = json.dumps({"KV": {"Verb": "set", "Key": KEY, "Value": base64.b64encode(value).decode()}})
+def keys(numbers: Iterable[int]) -> Iterator[str]:
+    form = json.dumps({"KV": {"Verb": "set", "Key": KEY, "Value": base64.b64encode(VALUE).decode()}})
     return (form % number for number in numbers)
 
 
-def load(datacenter: Datacenter, operations: Iterator[str], writers: int = 4) -> None:
-    """Sends full transactions concurrently. Their size is even, so an instance stays with its check."""
+def load(datacenter: Datacenter, operations: Iterator[str], writers: int = 4) -> int:
+    """Sends full transactions concurrently, and returns how often overload or an election forced a retry.
+
+    Their size is even, so an instance stays with its check.
+    """
     lock, leader = threading.Lock(), datacenter.leader()
 
-    def write(_: int) -> None:
+    def write(_: int) -> int:
+        retries = 0
         with datacenter.client(leader) as client:
             while True:
                 with lock:
                     batch = ",".join(itertools.islice(operations, OPERATIONS_MAX[datacenter.name]))
                 if not batch:
-                    return
-                reply = client.request("PUT", "/v1/txn", f"[{batch}]".encode())
-                if reply.status != 200:
-                    raise Failed(f"PUT /v1/txn: {reply.status} {reply.body[:200].decode(errors='replace')}")
+                    return retries
+                for attempt in itertools.count():
+                    reply = client.request("PUT", "/v1/txn", f"[{batch}]".encode())
+                    if reply.status == 200:
+                        break
+                    if reply.status not in (429, 500, 503) or attempt == RETRIES_MAX:
+                        raise Failed(f"PUT /v1/txn: {reply.status} {reply.body[:200]!r}")
+                    retries += 1
+                    time.sleep(0.5)
 
     with concurrent.futures.ThreadPoolExecutor(writers) as pool:
         try:
-            list(pool.map(write, range(writers)))
+            return sum(pool.map(write, range(writers)))
         finally:
             operations = iter(())  # stops the writers after Ctrl-C
 
 
-def lookup(host: str, name: str, kind: int = A, edns: bool = False) -> tuple[int, int]:
-    """The numbers of answers and of additional records. Raises Failed unless there is an answer."""
+def lookup(host: str, name: str, kind: str = "A", edns: bool = False) -> tuple[int, int]:
+    """The number of answers and the size of the response. Raises Failed unless there is an answer."""
     labels = b"".join(bytes([len(label)]) + label.encode() for label in name.split("."))
-    query = struct.pack(">6H", 1, 0x100, 1, 0, 0, edns) + labels + struct.pack(">BHH", 0, kind, 1)
+    query = struct.pack(">6H", 1, 0x100, 1, 0, 0, edns) + labels + struct.pack(">BHH", 0, TYPES[kind], 1)
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as connection:
         connection.settimeout(30)
         connection.connect((host, DNS_PORT))
         connection.send(query + struct.pack(">BHHIH", 0, 41, 4096, 0, 0) * edns)
-        _, flags, _, answers, _, additional = struct.unpack_from(">6H", connection.recv(65536))
+        response = connection.recv(65536)
+    _, flags, _, answers = struct.unpack_from(">4H", response)
     if flags & 15 or not answers:
         raise Failed(f"DNS lookup of {name}: rcode {flags & 15}, {answers} answers")
-    return answers, additional - edns
+    return answers, len(response)

@@ -5,6 +5,7 @@ come from $KONSUL_BIN, Consul from $CONSUL or PATH. Data goes to $TMPDIR.
 """
 
 import contextlib
+import http.client
 import os
 import pathlib
 import re
@@ -22,7 +23,7 @@ sys.path.insert(0, str(ROOT / "tests/cluster"))
 from harness import BIN, HTTP_PORT, HttpError, Server, fresh_subnet, wait_until  # noqa: E402
 from secured import HTTPS_PORT, MANAGEMENT, Authority, Client, configure, context  # noqa: E402
 
-__all__ = ["BIN", "Client", "HttpError", "Server", "fresh_subnet", "wait_until"]
+__all__ = ["HTTP_PORT", "Client", "Server", "fresh_subnet", "wait_until"]
 
 DNS_PORT = 8600
 INSTALL = {"konsul": "make build", "konsul-bench": "make build",
@@ -39,6 +40,10 @@ class Unavailable(Exception):
 
 class Failed(Exception):
     """A request failed or a response was wrong, so the measurement is void."""
+
+
+# What can end a measurement. wait_until raises AssertionError.
+PROBLEMS = (Unavailable, Failed, HttpError, http.client.HTTPException, OSError, AssertionError)
 
 
 def program(name: str) -> str:

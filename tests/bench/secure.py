@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
 """Measures the cost of TLS and ACLs on three servers of its own, with default Raft timeouts.
 
-  throughput  KV throughput in plaintext and with TLS and a prefix token, in alternating runs
   tokens      latency with an uncached token, and the token cache's hit rate
   handshakes  elections during simultaneous HTTPS handshakes with the leader
 
@@ -15,7 +14,6 @@ import json
 import os
 import pathlib
 import random
-import re
 import resource
 import selectors
 import shutil
@@ -29,25 +27,13 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "cluster"))
 
-from harness import DEADLINE, HTTP_PORT, Cluster, Server, wait_until  # noqa: E402
+from harness import DEADLINE, Cluster, Server, wait_until  # noqa: E402
 from secured import DENY, HTTPS_PORT, MANAGEMENT, VERIFY, Authority, Client, configure, context  # noqa: E402
 
 HITS, MISSES = "konsul_acl_token_cache_hits_total", "konsul_acl_token_cache_misses_total"
-KEYS, VALUE_BYTES, POLICIES = 1000, 100, 1000
+VALUE_BYTES, POLICIES = 100, 1000
 SECRET = "00000000-0000-4000-8000-%012d"
 
-KV_SCRIPT = """
-local requests, n = {}, 0
-function init()
-  for i = 1, %(keys)d do
-    requests[i] = wrk.format("%(method)s", "/v1/kv/bench/" .. i .. "%(query)s", {%(header)s}, %(body)s)
-  end
-end
-function request()
-  n = n %% #requests + 1
-  return requests[n]
-end
-"""
 # The token of rank r is drawn with a probability close to 1/r (Zipf).
 ZIPF_SCRIPT = """
 function request()
@@ -65,7 +51,7 @@ def cpu_seconds(*nodes):
 class Site:
     """Three running servers, and a client agent that is not started."""
 
-    def __init__(self, stack, secure):
+    def __init__(self, stack):
         self.directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="konsul-bench-"))
         self.cluster = Cluster(self.directory, 3, ["-http-max-conns-per-client=0"])
         host, home = f"{self.cluster.subnet}.100", f"{self.directory}/agent"
@@ -73,16 +59,14 @@ class Site:
             "-node=agent", f"-bind={host}", f"-client={host}", f"-data-dir={home}/data",
             f"-retry-join={self.cluster[0].host}"])
         stack.callback(self.stop)
-        self.tls = None
         for server in self.cluster:
             server.args.remove(Cluster.PATIENCE)
-        if secure:
-            authority = Authority(self.directory)
-            self.tls = context(authority.file)
-            for node in (*self.cluster, self.agent):
-                pair = authority.issue("server" if node.is_server else "client", node.host)
-                configure(node, ports={"https": HTTPS_PORT}, acl=DENY,
-                          tls={"defaults": authority.files(pair), "internal_rpc": VERIFY})
+        authority = Authority(self.directory)
+        self.tls = context(authority.file)
+        for node in (*self.cluster, self.agent):
+            pair = authority.issue("server" if node.is_server else "client", node.host)
+            configure(node, ports={"https": HTTPS_PORT}, acl=DENY,
+                      tls={"defaults": authority.files(pair), "internal_rpc": VERIFY})
         self.cluster.start()
         with self.client(self.leader()) as admin:
             wait_until("a write", lambda: admin.put("bench/1", b"x" * VALUE_BYTES))
@@ -96,7 +80,7 @@ class Site:
         return self.cluster.wait_for_leader()
 
     def client(self, node):
-        return contextlib.closing(Client(node.host, self.tls, MANAGEMENT if self.tls else None))
+        return contextlib.closing(Client(node.host, self.tls, MANAGEMENT))
 
     def metrics(self, node):
         with self.client(node) as admin:
@@ -106,43 +90,14 @@ class Site:
         return int(sum(self.metrics(server)["konsul_raft_elections_total"] for server in self.cluster))
 
     def wrk(self, node, script, clients, seconds):
-        """Requests per second. A failed request ends the benchmark."""
+        """A failed request ends the benchmark."""
         file = pathlib.Path(self.directory, "wrk.lua")
         file.write_text(script)
-        url = f"https://{node.host}:{HTTPS_PORT}" if self.tls else f"http://{node.host}:{HTTP_PORT}"
+        url = f"https://{node.host}:{HTTPS_PORT}"
         output = subprocess.run(["wrk", "-t1", f"-c{clients}", f"-d{seconds}s", "--timeout=10s", f"-s{file}",
                                  url], check=True, capture_output=True, text=True).stdout
         if "Non-2xx" in output or "Socket errors" in output:
             sys.exit(f"requests failed:\n{output}")
-        return float(re.search(r"Requests/sec:\s+(\S+)", output).group(1))
-
-
-def throughput(stack, options):
-    sites = {"plaintext": Site(stack, secure=False), "secure": Site(stack, secure=True)}
-    with sites["secure"].client(sites["secure"].leader()) as admin:
-        token = admin.create_token("bench", 'key_prefix "bench/" { policy = "write" }')["SecretID"]
-    for site in sites.values():
-        with site.client(site.leader()) as admin:
-            for key in range(KEYS):
-                admin.put(f"bench/{key + 1}", b"x" * VALUE_BYTES)
-    report = {"clients": options.clients, "keys": KEYS, "value_bytes": VALUE_BYTES}
-    for name, method, query, body in (("put", "PUT", "", f'string.rep("x", {VALUE_BYTES})'),
-                                      ("consistent_get", "GET", "?consistent", "nil")):
-        rates, costs = {kind: [] for kind in sites}, {kind: [] for kind in sites}
-        for _ in range(options.runs):
-            for kind, site in sites.items():
-                script = KV_SCRIPT % {"keys": KEYS, "method": method, "query": query, "body": body,
-                                      "header": f'["X-Consul-Token"] = "{token}"' if site.tls else ""}
-                before = cpu_seconds(*site.cluster)
-                rate = site.wrk(site.leader(), script, options.clients, options.seconds)
-                rates[kind].append(round(rate))
-                costs[kind].append((cpu_seconds(*site.cluster) - before) * 1e6 / (rate * options.seconds))
-        medians = {kind: statistics.median(each) for kind, each in rates.items()}
-        report[name] = {"runs_per_s": rates, "median_per_s": medians,
-                        "ratio": round(medians["secure"] / medians["plaintext"], 3),
-                        "servers_cpu_us_per_request": {kind: round(statistics.median(each), 1)
-                                                       for kind, each in costs.items()}}
-    return report
 
 
 def create_tokens(site, count, workers=32):
@@ -202,7 +157,7 @@ def hit_rate(site, node, target, options):
 
 
 def tokens(stack, options):
-    site = Site(stack, secure=True)
+    site = Site(stack)
     create_tokens(site, options.tokens)
     leader = site.leader()
     follower = next(server for server in site.cluster if server is not leader)
@@ -285,17 +240,16 @@ def handshakes(stack, options):
     if hard < 2 * options.handshakes + 2000:
         sys.exit(f"needs {2 * options.handshakes + 2000} file descriptors: raise ulimit -Hn")
     resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
-    site = Site(stack, secure=True)
+    site = Site(stack)
     runs = [storm(site, options.handshakes) for _ in range(options.runs)]
     return {"handshakes": options.handshakes, "runs": runs, "elections": sum(r["elections"] for r in runs)}
 
 
 def main():
-    commands = {command.__name__: command for command in (throughput, tokens, handshakes)}
+    commands = {command.__name__: command for command in (tokens, handshakes)}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("command", choices=commands)
     for name, default, text in (("clients", 64, "connections of wrk"), ("runs", 5, "repetitions"),
-                                ("seconds", 10, "length of a throughput run"),
                                 ("tokens", 100_000, "tokens to create"),
                                 ("window", 30, "seconds over which a hit rate is taken"),
                                 ("handshakes", 5000, "simultaneous handshakes")):

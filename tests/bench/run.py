@@ -1,0 +1,16 @@
+#!/usr/bin/env python3
+"""`make bench`: runs the benchmark that the first argument names, by default the comparison with peers."""
+
+import sys
+
+import catalog_cost
+import compare
+import scale
+import sizing
+
+BENCHMARKS = {"compare": compare.main, "catalog": catalog_cost.main, "keys": scale.keys,
+              "failover": scale.failover, "cache": scale.cache, "sizing": sizing.main}
+
+if __name__ == "__main__":
+    name = sys.argv.pop(1) if sys.argv[1:] and sys.argv[1] in BENCHMARKS else "compare"
+    sys.exit(BENCHMARKS[name](sys.argv[1:]))
