@@ -60,10 +60,10 @@ bool DiskQueue::Spent(uint64_t number) const {
 
 Duration DiskQueue::DrawTime(DiskOps op) {
   const bool sync = (op & (kDiskSync | kDiskAllocate | kDiskSyncDir)) != 0;
-  const LatencyModel& model = sync               ? options_.sync
-                              : op == kDiskWrite ? options_.write
-                              : op == kDiskRead  ? options_.read
-                                                 : options_.metadata;
+  const LatencyModel& model = sync || op == kDiskOffload ? options_.sync
+                              : op == kDiskWrite         ? options_.write
+                              : op == kDiskRead          ? options_.read
+                                                         : options_.metadata;
   int64_t ns = model.Draw(random_).count();
   if (slowness_percent_ != 100) ns = ns * slowness_percent_ / 100;
   if (sync && sync_slowness_percent_ != 100) ns = ns * sync_slowness_percent_ / 100;
@@ -203,6 +203,7 @@ void DiskQueue::Record(EventKind kind, const DiskRequest& request, const char* w
                                            : request.op == kDiskSync     ? "sync"
                                            : request.op == kDiskAllocate ? "allocate"
                                            : request.op == kDiskSyncDir  ? "syncdir"
+                                           : request.op == kDiskOffload  ? "offload"
                                                                          : "metadata";
                         return absl::StrCat(name, " ", request.path, " ", what);
                       });

@@ -19,6 +19,10 @@
 
 namespace konsul::sim {
 
+// env::Disk::Offload, which flushes the tables. It can be slow or stall but cannot report an error,
+// so it is not part of kDiskAnyOp.
+inline constexpr auto kDiskOffload = static_cast<DiskOps>(kDiskAnyOp + 1);
+
 // What of an operation happens when its time has come.
 struct DiskOutcome {
   bool failed = false;          // the caller is told an error; a Sync is spoiled

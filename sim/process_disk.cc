@@ -202,4 +202,18 @@ absl::StatusOr<uint64_t> ProcessDisk::FreeBytes() {
   return queue_.options().capacity - std::min(store_.used(), queue_.options().capacity);
 }
 
+void ProcessDisk::Offload(absl::FunctionRef<void()> work) {
+  bool done = false;
+  queue_
+      .Run(life_, {kDiskOffload, "tables/data.mdb"},
+           [&](const DiskOutcome&) {
+             work();
+             done = true;
+             return absl::OkStatus();
+           })
+      .IgnoreError();
+  // The work of a cancelled fiber runs too, unless its process is dead.
+  if (!done && life_.alive) work();
+}
+
 }  // namespace konsul::sim

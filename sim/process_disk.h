@@ -28,6 +28,8 @@ class ProcessDisk : public env::Disk {
   absl::Status SyncDir(absl::string_view directory) override;
   // At once: whoever looks changes nothing in the course of a run.
   absl::StatusOr<uint64_t> FreeBytes() override;
+  // Takes as long as a sync. `work` runs at the end; if the process is killed, it may not run.
+  void Offload(absl::FunctionRef<void()> work) override;
   std::string root() const override { return root_; }
 
  private:

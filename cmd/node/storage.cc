@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "core/base/status.h"
+#include "storage/buffer/store.h"
 #include "storage/lmdb/store.h"
 #include "storage/snapshot/store.h"
 
@@ -133,16 +134,21 @@ absl::Status Storage::OpenLog(const env::Env& env, const StorageOptions& options
       "as a new server"));
 }
 
-uint64_t Storage::TableBytes() { return static_cast<lmdb::Store&>(*tables_).UsedBytes(); }
+uint64_t Storage::TableBytes() { return static_cast<buffer::Store&>(*tables_).UsedBytes(); }
 
 absl::Status Storage::OpenTables(const env::Env& env, const StorageOptions& options) {
   const lmdb::Options table_options = TableOptions(options);
+  std::unique_ptr<lmdb::Store> file;
   if (options.tables_path.empty()) {
-    KONSUL_ASSIGN_OR_RETURN(tables_, lmdb::Store::OpenInMemory(table_options));
+    KONSUL_ASSIGN_OR_RETURN(file, lmdb::Store::OpenInMemory(table_options));
   } else {
-    KONSUL_ASSIGN_OR_RETURN(tables_, lmdb::Store::Open(options.tables_path, table_options,
-                                                       options.boot_id, env.logger));
+    KONSUL_ASSIGN_OR_RETURN(
+        file, lmdb::Store::Open(options.tables_path, table_options, options.boot_id, env.logger));
   }
+  auto buffered = std::make_unique<buffer::Store>(env, *file);
+  background_.Spawn("tables-flush", [&store = *buffered] { store.RunFlusher(); });
+  lmdb_ = std::move(file);
+  tables_ = std::move(buffered);
   KONSUL_RETURN_IF_ERROR(WriteTablesBack(env, options));
   if (options.meter != nullptr) measured_ = options.meter->Around(*tables_, env.scheduler);
   KONSUL_ASSIGN_OR_RETURN(machine_,

@@ -40,7 +40,7 @@ struct StorageOptions {
   uint64_t level_max = state::kLevelMax;
 };
 
-// Lives on a fiber: its background fibers end with it.
+// Lives on a fiber: its background fibers end with it. Destruction suspends to flush the tables.
 class Storage {
  public:
   explicit Storage(fiber::Scheduler& scheduler)
@@ -91,11 +91,12 @@ class Storage {
   wal::Wal::Opened opened_log_;
   std::unique_ptr<raft::LogStorage> log_;
   std::unique_ptr<server::SnapshotStore> snapshots_;
-  std::unique_ptr<state::TableStore> tables_;
+  std::unique_ptr<state::TableStore> lmdb_;
+  std::unique_ptr<state::TableStore> tables_;    // the write buffer in front of lmdb_
   std::unique_ptr<state::TableStore> measured_;  // tables_, seen by the meter; null without one
   std::unique_ptr<features::TableMachine> machine_;
   raft::Recovered recovered_;
-  fiber::Group background_;  // last: its fibers use the log
+  fiber::Group background_;  // last: its fibers use the log and the tables
 };
 
 }  // namespace konsul::node

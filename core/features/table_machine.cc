@@ -239,6 +239,7 @@ absl::Status TableMachine::CommitRestore(const Committed& entry, const snapshot:
 absl::StatusOr<std::vector<std::string>> TableMachine::ApplyTogether(
     absl::Span<const Committed> entries, state::Pace& pace) {
   if (entries.empty()) return std::vector<std::string>();
+  KONSUL_RETURN_IF_ERROR(store_.AwaitCapacity());
   RollingHash digest = digest_;
   auto txn = store_.Write();
   auto results = ApplyIn(*txn, entries, digest, pace);

@@ -40,9 +40,8 @@ std::vector<FaultPtr> Strike(Leases& leases, Kind kind, unsigned methods, absl::
   return struck;
 }
 
-// Suspends while faults hold the call. OK when it may proceed.
-absl::Status Admit(Leases& leases, unsigned methods, absl::string_view path) {
-  if (leases.Active().empty()) return absl::OkStatus();
+// Suspends while faults stall or delay the call. OK or Cancelled.
+absl::Status Hold(Leases& leases, unsigned methods, absl::string_view path) {
   // A stall that began while this call was held applies too.
   for (bool stalled = true; stalled;) {
     const std::vector<FaultPtr> stalls = Strike(leases, Kind::kDiskStall, methods, path);
@@ -54,6 +53,13 @@ absl::Status Admit(Leases& leases, unsigned methods, absl::string_view path) {
   for (const FaultPtr& fault : Strike(leases, Kind::kDiskLatency, methods, path)) {
     KONSUL_RETURN_IF_ERROR(leases.Hold(fault, leases.PlainNow() + fault->spec.delay));
   }
+  return absl::OkStatus();
+}
+
+// Suspends while faults hold the call. OK when it may proceed.
+absl::Status Admit(Leases& leases, unsigned methods, absl::string_view path) {
+  if (leases.Active().empty()) return absl::OkStatus();
+  KONSUL_RETURN_IF_ERROR(Hold(leases, methods, path));
   const std::vector<FaultPtr> errors = Strike(leases, Kind::kDiskError, methods, path);
   if (errors.empty()) return absl::OkStatus();
   const std::string origin = absl::StrCat(" (chaos fault ", errors.front()->id, ")");
@@ -136,6 +142,12 @@ absl::Status FaultyDisk::CreateDir(absl::string_view directory) {
 absl::Status FaultyDisk::SyncDir(absl::string_view directory) {
   KONSUL_RETURN_IF_ERROR(Admit(leases_, kFsync, directory));
   return plain_.SyncDir(directory);
+}
+
+void FaultyDisk::Offload(absl::FunctionRef<void()> work) {
+  // The work of a cancelled fiber runs too.
+  Hold(leases_, kWrite, "tables/data.mdb").IgnoreError();
+  plain_.Offload(work);
 }
 
 }  // namespace konsul::faults

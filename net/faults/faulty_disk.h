@@ -29,6 +29,8 @@ class FaultyDisk final : public env::Disk {
   absl::Status CreateDir(absl::string_view directory) override;
   absl::Status SyncDir(absl::string_view directory) override;
   absl::StatusOr<uint64_t> FreeBytes() override { return plain_.FreeBytes(); }
+  // Counts as a write to the table file. It can be stalled and delayed, but not failed.
+  void Offload(absl::FunctionRef<void()> work) override;
   std::string root() const override { return plain_.root(); }
 
  private:

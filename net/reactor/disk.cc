@@ -82,4 +82,11 @@ absl::StatusOr<uint64_t> RealDisk::FreeBytes() {
   return pool_.Run([&] { return reactor::FreeBytes(full); });
 }
 
+void RealDisk::Offload(absl::FunctionRef<void()> work) {
+  pool_.Run([&] {
+    work();
+    return true;
+  });
+}
+
 }  // namespace konsul::reactor

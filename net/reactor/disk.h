@@ -35,6 +35,7 @@ class RealDisk final : public env::Disk {
   absl::Status CreateDir(absl::string_view directory) override;
   absl::Status SyncDir(absl::string_view directory) override;
   absl::StatusOr<uint64_t> FreeBytes() override;
+  void Offload(absl::FunctionRef<void()> work) override;
   std::string root() const override { return root_; }
 
  private:

@@ -161,4 +161,11 @@ absl::Status MemoryDisk::CreateDir(absl::string_view directory) {
 
 absl::Status MemoryDisk::SyncDir(absl::string_view directory) { return List(directory).status(); }
 
+void MemoryDisk::Offload(absl::FunctionRef<void()> work) {
+  pool_.Run([&] {
+    work();
+    return true;
+  });
+}
+
 }  // namespace konsul::reactor

@@ -29,6 +29,7 @@ class MemoryDisk final : public env::Disk {
   absl::StatusOr<bool> Exists(absl::string_view path) override;
   absl::Status CreateDir(absl::string_view directory) override;
   absl::Status SyncDir(absl::string_view directory) override;
+  void Offload(absl::FunctionRef<void()> work) override;
   std::string root() const override { return "(memory)"; }
 
  private:

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/cluster/rot.h"
+#include "sim/disk_queue.h"
 
 namespace konsul::cluster {
 namespace {
@@ -18,6 +19,13 @@ uint32_t OpsOf(const chaos::IoChaos& io) {
     if (method == "open" || method == "rename" || method == "unlink") ops |= sim::kDiskMetadata;
   }
   return ops == 0 ? static_cast<uint32_t>(sim::kDiskAnyOp) : ops;
+}
+
+// A table flush counts as a write.
+uint32_t StalledOpsOf(const chaos::IoChaos& io) {
+  const uint32_t ops = OpsOf(io);
+  const uint32_t flushes = (ops & sim::kDiskWrite) != 0 ? uint32_t{sim::kDiskOffload} : 0;
+  return io.path.starts_with("tables/") ? flushes : ops | flushes;
 }
 
 void SetDrift(sim::SimClock& clock, const chaos::TimeChaos& time, int64_t ppm) {
@@ -190,7 +198,7 @@ void Injector::BeginIo(const chaos::Injection& injection, const std::string& nam
         static_cast<uint32_t>(std::min<int64_t>(1'000'000, 100 + io.delay.count() * 100 / usual)));
     return;
   }
-  if (injection.kind == Kind::kIoStall) return disk.SetStalled(OpsOf(io));
+  if (injection.kind == Kind::kIoStall) return disk.SetStalled(StalledOpsOf(io));
   if (injection.kind == Kind::kIoFill) {
     sizes_.emplace(name, disk.options().capacity);
     return disk.SetCapacity(disk.used());

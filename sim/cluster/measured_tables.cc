@@ -92,6 +92,7 @@ class MeasuredTables final : public state::TableStore {
     return std::make_unique<MeasuredTxn<state::ReadTxn>>(tables_.Freeze(), on_row_);
   }
   uint64_t CountRows(state::Table table) override { return tables_.CountRows(table); }
+  absl::Status AwaitCapacity() override { return tables_.AwaitCapacity(); }
   std::unique_ptr<state::WriteTxn> Write() override {
     return std::make_unique<MeasuredWriteTxn>(tables_.Write(), on_row_, on_partial_);
   }

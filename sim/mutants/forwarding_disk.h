@@ -51,6 +51,7 @@ class ForwardingDisk : public env::Disk {
   }
   absl::Status SyncDir(absl::string_view directory) override { return disk_.SyncDir(directory); }
   absl::StatusOr<uint64_t> FreeBytes() override { return disk_.FreeBytes(); }
+  void Offload(absl::FunctionRef<void()> work) override { disk_.Offload(work); }
   std::string root() const override { return disk_.root(); }
 
  private:

@@ -65,11 +65,13 @@ absl::Status StoreReplacement::Finish() {
   KONSUL_RETURN_IF_ERROR(InTransaction([this](MDB_txn* txn) {
     MDB_val key = ToVal(kCurrentKey);
     MDB_val value = ToVal(kSetNames[set_]);
-    const int rc = mdb_put(txn, store_.own_, &key, &value, 0);
+    int rc = mdb_put(txn, store_.own_, &key, &value, 0);
+    if (rc == 0) rc = store_.MarkComplete(txn, true);
     if (rc != 0) return Fail(rc, "cannot write");
     return EmptyIn(txn, store_.databases());
   }));
   store_.current_ = set_;
+  store_.complete_ = true;
   error_ = absl::FailedPreconditionError("the replacement is finished");
   return absl::OkStatus();
 }

@@ -109,7 +109,10 @@ int Rows::DeleteParts(MDB_txn* txn, state::Table table, absl::string_view key) c
   MDB_val found;
   rc = mdb_get(txn, DatabaseOf(table), &k, &found);
   if (rc != 0) return rc == MDB_NOTFOUND ? 0 : rc;
-  absl::string_view stored = FromVal(found);
+  return DeletePartsOf(txn, FromVal(found));
+}
+
+int Rows::DeletePartsOf(MDB_txn* txn, absl::string_view stored) const {
   End end;
   Parts parts;
   if (!ReadEnd(stored, end)) return MDB_CORRUPTED;
@@ -118,7 +121,7 @@ int Rows::DeleteParts(MDB_txn* txn, state::Table table, absl::string_view key) c
   for (uint64_t i = 0; i < CountOf(parts); ++i) {
     const std::string number = state::EncodeU64(parts.first + i);
     MDB_val part = ToVal(number);
-    rc = mdb_del(txn, databases_[kPartsDatabase], &part, nullptr);
+    const int rc = mdb_del(txn, databases_[kPartsDatabase], &part, nullptr);
     if (rc != 0) return rc == MDB_NOTFOUND ? MDB_CORRUPTED : rc;
   }
   return 0;
@@ -132,14 +135,32 @@ int Rows::Delete(MDB_txn* txn, state::Table table, absl::string_view key) {
   return rc == MDB_NOTFOUND ? 0 : rc;
 }
 
+int Rows::DeleteRange(MDB_txn* txn, state::Table table, absl::string_view from,
+                      absl::string_view to, size_t& left) {
+  MDB_cursor* raw = nullptr;
+  int rc = mdb_cursor_open(txn, DatabaseOf(table), &raw);
+  if (rc != 0) return rc;
+  const Cursor cursor(raw);
+  MDB_val key = ToVal(from);
+  MDB_val found;
+  rc = mdb_cursor_get(raw, &key, &found, MDB_SET_RANGE);
+  for (; rc == 0 && left > 0 && FromVal(key) < to; --left) {
+    rc = DeletePartsOf(txn, FromVal(found));
+    if (rc == 0) rc = mdb_cursor_del(raw, 0);
+    if (rc == 0) rc = mdb_cursor_get(raw, &key, &found, MDB_NEXT);
+  }
+  return rc == MDB_NOTFOUND ? 0 : rc;
+}
+
 absl::string_view Rows::ValueOf(MDB_txn* txn, absl::string_view key, const MDB_val& found,
-                                std::string& room) const {
+                                absl::FunctionRef<std::string&()> make_room) const {
   absl::string_view value = FromVal(found);
   End end;
   if (!ReadEnd(value, end)) store_.Damaged("a row is cut short");
   if (end.in_parts != 0) {
     Parts parts;
     if (!ReadParts(value, parts)) store_.Damaged("a row does not say where its value is");
+    std::string& room = make_room();
     room.clear();
     room.reserve(std::min<uint64_t>(parts.bytes, kReservedAtOnce));
     MDB_cursor* raw = nullptr;
@@ -161,18 +182,15 @@ absl::string_view Rows::ValueOf(MDB_txn* txn, absl::string_view key, const MDB_v
   return value;
 }
 
-std::optional<absl::string_view> Rows::Get(MDB_txn* txn, state::Table table,
-                                           absl::string_view key) const {
+std::optional<absl::string_view> Rows::Get(MDB_txn* txn, state::Table table, absl::string_view key,
+                                           LargeValues& large) const {
   CheckKey(key);
   MDB_val wanted = ToVal(key);
   MDB_val found;
   const int rc = mdb_get(txn, DatabaseOf(table), &wanted, &found);
   if (rc == MDB_NOTFOUND) return std::nullopt;
   if (rc != 0) store_.Damaged(rc);
-  std::string& room = large_[next_large_];
-  const absl::string_view value = ValueOf(txn, key, found, room);
-  if (value.data() == room.data()) next_large_ = (next_large_ + 1) % large_.size();
-  return value;
+  return ValueOf(txn, key, found, [&]() -> std::string& { return large.Next(); });
 }
 
 void Rows::Scan(MDB_txn* txn, state::Table table, absl::string_view from,
@@ -183,7 +201,8 @@ void Rows::Scan(MDB_txn* txn, state::Table table, absl::string_view from,
   const Cursor cursor(raw);
   MDB_val key = ToVal(from);
   MDB_val found;
-  std::string room;
+  std::string large;
+  const auto room = [&]() -> std::string& { return large; };
   rc = mdb_cursor_get(raw, &key, &found, from.empty() ? MDB_FIRST : MDB_SET_RANGE);
   while (rc == 0 && visit(FromVal(key), ValueOf(txn, FromVal(key), found, room))) {
     rc = mdb_cursor_get(raw, &key, &found, MDB_NEXT);

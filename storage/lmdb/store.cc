@@ -69,6 +69,7 @@ absl::StatusOr<std::unique_ptr<Store>> Store::Open(const std::string& path, cons
   if (error) return ToStatus(error.value(), path, "cannot make the directory");
 
   std::unique_ptr<Store> store(new Store(path, options));
+  store->boot_id_ = std::string(boot_id);
   if (::access(DataFile(path).c_str(), F_OK) == 0) {
     std::string unfit;
     KONSUL_RETURN_IF_ERROR(store->OpenExisting(boot_id, unfit));
@@ -156,6 +157,13 @@ absl::Status Store::OpenDatabases(MDB_txn* txn, unsigned flags) {
   return absl::OkStatus();
 }
 
+int Store::MarkComplete(MDB_txn* txn, bool complete) const {
+  if (complete == complete_) return 0;
+  MDB_val key = ToVal(kBootKey);
+  MDB_val value = ToVal(absl::string_view(boot_id_).substr(0, complete ? boot_id_.size() : 0));
+  return mdb_put(txn, own_, &key, &value, 0);
+}
+
 Store::~Store() {
   KONSUL_CHECK(open_reads_ == 0 && !writing_ && !replacing_, "a transaction outlives its store");
   idle_read_.reset();
@@ -186,19 +194,6 @@ uint64_t Store::CountRows(state::Table table) {
   if (rc != 0) Damaged(rc);
   EndRead(std::move(txn));
   return stat.ms_entries;
-}
-
-uint64_t Store::UsedBytes() {
-  Txn txn = BeginRead();
-  uint64_t bytes = 0;
-  for (const MDB_dbi database : databases()) {
-    MDB_stat stat;
-    const int rc = mdb_stat(txn.get(), database, &stat);
-    if (rc != 0) Damaged(rc);
-    bytes += stat.ms_psize * (stat.ms_branch_pages + stat.ms_leaf_pages + stat.ms_overflow_pages);
-  }
-  EndRead(std::move(txn));
-  return bytes;
 }
 
 void Store::EndRead(Txn txn) {

@@ -5,7 +5,8 @@
 // `boot_id` whether the file can be trusted (cmd/agent/tables_seal.h); if not, the directory is
 // wiped and the log is applied again. No promise to a client rests on it.
 //
-// One thread. Nothing here suspends.
+// Nothing here suspends. One thread, except that a Snapshot may be read while a BulkWrite or a
+// replacement runs on another thread; storage/buffer does that.
 #ifndef KONSUL_STORAGE_LMDB_STORE_H_
 #define KONSUL_STORAGE_LMDB_STORE_H_
 
@@ -62,11 +63,12 @@ class Store final : public state::TableStore {
 
   // The size of the file, which only grows.
   uint64_t file_bytes() const;
-  // The pages that the tables occupy now. Costs one lookup per table.
-  uint64_t UsedBytes();
 
  private:
+  friend class BulkWrite;
+  friend class RowCursor;
   friend class Rows;
+  friend class Snapshot;
   friend class StoreReadTxn;
   friend class StoreReplacement;
   friend class StoreWriteTxn;
@@ -77,6 +79,9 @@ class Store final : public state::TableStore {
   absl::Status OpenExisting(absl::string_view boot_id, std::string& unfit);
   absl::Status CreateEmpty(absl::string_view boot_id);
   absl::Status OpenDatabases(MDB_txn* txn, unsigned flags);
+  // Stores the boot ID, or for tables that Open must discard, an empty one. Returns as mdb_put. The
+  // caller sets `complete_` after the commit.
+  int MarkComplete(MDB_txn* txn, bool complete) const;
   const Databases& databases() const { return sets_[current_]; }
 
   Txn BeginRead();
@@ -86,6 +91,8 @@ class Store final : public state::TableStore {
 
   const std::string path_;
   const Options options_;
+  std::string boot_id_;
+  bool complete_ = true;  // false between the transactions of a BulkWrite, and after a failed one
   Env env_;
   MDB_dbi own_ = 0;
   // Two sets of tables: the one that is read and written, and one to make anew (Replace).

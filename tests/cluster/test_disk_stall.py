@@ -7,6 +7,7 @@ without an error, until it is thawed.
 import os
 import subprocess
 import threading
+import time
 import unittest
 
 from harness import ClusterTest, wait_until
@@ -44,17 +45,20 @@ class DiskStall(ClusterTest):
     def thaw(self):
         subprocess.run(["fsfreeze", "-u", self.mounted], capture_output=True)
 
+    def make_leader(self, cluster, victim):
+        if cluster.wait_for_leader() is not victim:
+            done = victim.ctl("operator", "raft", "transfer-leader",
+                              f"-id={cluster.ids()[victim.name]}")
+            self.assertEqual(done.returncode, 0, done)
+            wait_until("it to lead", lambda: victim.api.leader() == victim.rpc_address())
+
     def test_another_server_leads_while_the_leaders_disk_hangs(self):
         cluster = self.cluster(3, start=False)
         victim = cluster[0]
         self.mount(os.path.join(victim.data, "wal"))
         cluster.start()
         cluster.wait_for_voters(cluster.servers)
-        if cluster.wait_for_leader() is not victim:
-            done = victim.ctl("operator", "raft", "transfer-leader",
-                              f"-id={cluster.ids()[victim.name]}")
-            self.assertEqual(done.returncode, 0, done)
-            wait_until("it to lead", lambda: victim.api.leader() == victim.rpc_address())
+        self.make_leader(cluster, victim)
         rest = cluster.servers[1:]
         self.assertTrue(rest[0].put("before", b"1"))
 
@@ -76,6 +80,28 @@ class DiskStall(ClusterTest):
             load.verify(server)
             self.assertEqual(server.get("before"), b"1")
             self.assertEqual(server.get("during"), b"2")
+
+    def test_stalled_table_commits_cause_no_election(self):
+        cluster = self.cluster(3, start=False)
+        victim = cluster[0]
+        self.mount(os.path.join(victim.data, "tables"))
+        cluster.start()
+        cluster.wait_for_voters(cluster.servers)
+        self.make_leader(cluster, victim)
+
+        def term():
+            return victim.api.request("GET", "/v1/agent/self").json()["Stats"]["raft"]["term"]
+
+        before = term()
+        self.freeze()
+        # Several times the flush interval and the disk stall timeout.
+        for i in range(40):
+            self.assertTrue(victim.put("key", str(i).encode()))
+            self.assertEqual(victim.get("key", "?consistent"), str(i).encode())
+            time.sleep(0.1)
+        self.assertEqual(term(), before)
+        self.thaw()
+        self.watchdog.cancel()
 
     def test_reads_go_on_while_all_of_the_disk_hangs(self):
         server = self.single(start=False)

@@ -74,6 +74,22 @@ TEST_F(RunnerTest, AQuietClusterAnswersEverything) {
   EXPECT_GT(report.probes.at("digests-compared"), 100u);
 }
 
+TEST_F(RunnerTest, StalledTableCommitsCauseNoElectionAndFailNoRequest) {
+  std::string text = Scenario(R"(
+  faults:
+    - name: tables
+      at: 500ms
+      type: IOChaos
+      ioChaos: {action: stall, path: "tables/*", mode: all, selector: {labelSelectors: {component: server}}, duration: 14s}
+)");
+  text.replace(text.find("duration: 5s"), 12, "duration: 15s");
+  const Report report = RunText(text, 1);
+  EXPECT_EQ(report.verdict, Verdict::kPass) << FindingsOf(report);
+  EXPECT_EQ(report.probes.at("leaders"), 1u);
+  EXPECT_GT(report.operations.ok, 900u);
+  EXPECT_EQ(report.operations.unknown, 0u);
+}
+
 TEST_F(RunnerTest, DatacentersAreIndependentClustersWithTheirOwnBlastRadius) {
   const Report report = RunText(R"(
 apiVersion: konsul.io/v1alpha1

@@ -1,0 +1,1 @@
+konsul_library(TEST_DEPS core/state_support)
