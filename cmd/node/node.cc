@@ -23,6 +23,7 @@
 #include "core/base/status.h"
 #include "core/browse/summaries.h"
 #include "core/catalog/secondary_index.h"
+#include "core/catalog/views.h"
 #include "core/cluster/membership.h"
 #include "core/features/endpoints.h"
 #include "core/features/features.h"
@@ -249,6 +250,8 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
   const api::TaskContext tasks{node, *server, watches, options.raft, options.reconnect_timeout};
   catalog::SecondaryIndex catalog_index(node, watches);
   node.catalog_index = &catalog_index;
+  catalog::Views views(node);
+  node.views = &views;
   browse::Summaries summaries(node, watches);
   agent::ServerCatalog catalog(node);
   Federation federation(node, options, watches, pool.get(), std::move(wan_ports));

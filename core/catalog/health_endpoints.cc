@@ -14,6 +14,7 @@
 #include "core/catalog/node.h"
 #include "core/catalog/reader.h"
 #include "core/catalog/secondary_index.h"
+#include "core/catalog/subscription.h"
 #include "core/state/keys.h"
 #include "core/state/meta.h"
 
@@ -37,7 +38,9 @@ Answer HealthOfInstances(Call& call, bool connected) {
     if (kept) record::WriteJson(*instance, json);
     return absl::OkStatus();
   };
+  bool subscribes = false;
   const auto query = [&](const state::ReadTxn& txn, state::WatchSet& watches) {
+    subscribes = !connected && Subscribes(call, call.rest);
     return connected ? WatchTables(txn, watches, {Table::kServices, Table::kNodes, Table::kChecks})
                      : WatchHealth(txn, watches, call.rest);
   };
@@ -47,6 +50,7 @@ Answer HealthOfInstances(Call& call, bool connected) {
   api::Rows rows =
       connected ? ConnectedTo(call.rest, std::move(keys), write) : InstancesOf(call.rest, write);
   rows.lasting = !connected;
+  if (subscribes) return HealthSubscriptionReply(call, std::move(tables), std::move(rows));
   return api::ListReply(call, std::move(tables), NearestFirst(call, std::move(rows)));
 }
 Answer HealthOfService(Call& call) { return HealthOfInstances(call, false); }

@@ -10,10 +10,10 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
-#include "core/dns/list_reader.h"
 #include "core/http/await.h"
 #include "core/http/uri.h"
 #include "core/record/text.h"
+#include "core/subscription/protocol.h"
 
 namespace konsul::dns {
 namespace {
@@ -28,6 +28,8 @@ constexpr Duration kTriesTime = 500ms;
 constexpr Duration kPatience = 1s;
 // How often it is looked at whether what is known is too old, where there is a limit to that.
 constexpr Duration kAgeLook = 1s;
+// A service without healthy instances stays subscribed if this many were parsed for it.
+constexpr size_t kParsedWorthKeeping = 64;
 
 // A key is the kind, the name, and for another datacenter a newline and its name.
 absl::string_view DatacenterOf(absl::string_view key) {
@@ -81,6 +83,17 @@ http::Request With(http::Request request, std::vector<http::QueryParameter> more
   return request;
 }
 
+// Requests only the changes since `known`, which may be null.
+http::Request Since(http::Request request, Kind kind, const Places* known) {
+  if (kind != Kind::kService && kind != Kind::kQuery) return request;
+  return With(std::move(request),
+              {{subscription::kParameter, known == nullptr ? "" : known->cursor}});
+}
+
+std::shared_ptr<const Places> NullIfEmpty(const std::shared_ptr<Places>& places) {
+  return places->all.empty() ? nullptr : places;
+}
+
 uint64_t NumberOf(const http::Response& response, absl::string_view header) {
   uint64_t number = 0;
   return absl::SimpleAtoi(response.headers.Get(header).value_or(""), &number) ? number : 0;
@@ -90,7 +103,7 @@ uint64_t NumberOf(const http::Response& response, absl::string_view header) {
 
 struct Directory::Entry {
   std::string key;
-  std::shared_ptr<const Places> places;
+  std::shared_ptr<Places> places;
   size_t bytes = 0;
   // A request that waits for the next change, until it is woken.
   std::shared_ptr<http::Parked> watch;
@@ -140,12 +153,13 @@ absl::StatusOr<std::shared_ptr<const Places>> Directory::Find(Kind kind, absl::s
     Entry& entry = *known->second;
     entry.confirmed = env_.clock.Now();
     entry.asked = true;
-    return entry.places;
+    return NullIfEmpty(entry.places);
   }
   if (deadline == Instant::Past()) return absl::AbortedError("this has to be looked up");
   if (!http::IsPrintable(name) || !http::IsPrintable(datacenter)) return nullptr;
   // What a prepared query found before is better than that its client gives up.
-  const bool can_do_without = kind == Kind::kQuery && known != entries_.end();
+  const bool can_do_without =
+      kind == Kind::kQuery && known != entries_.end() && options_.allow_stale;
   if (can_do_without) deadline = std::min(deadline, env_.After(kPatience));
 
   std::shared_ptr<Lookup>& shared = lookups_[key];
@@ -161,6 +175,7 @@ absl::StatusOr<std::shared_ptr<const Places>> Directory::Find(Kind kind, absl::s
   // What was true a while ago is better than nothing.
   const auto old = entries_.find(key);
   if (old != entries_.end() && options_.allow_stale && options_.serves_outdated &&
+      !old->second->places->all.empty() &&
       env_.clock.Now() - old->second->confirmed <= options_.stale_max) {
     return old->second->places;
   }
@@ -181,28 +196,40 @@ absl::StatusOr<std::shared_ptr<const Places>> Directory::LookUp(const std::strin
   const Kind kind{key.front()};
   const http::Request request = RequestFor(key, options_);
   const Instant end = env_.After(kTriesTime);
+  const auto known = entries_.find(key);
+  std::shared_ptr<Places> places = known == entries_.end() ? nullptr : known->second->places;
   // An agent keeps in its memory, beside this one, what was found before, but for queries.
-  const bool known = kind != Kind::kQuery && entries_.contains(key);
-  KONSUL_ASSIGN_OR_RETURN(http::Response answer,
-                          Ask(known ? With(request, {{"cached", ""}}) : request));
+  const bool cached = kind != Kind::kQuery && places != nullptr && options_.allow_stale;
+  const http::Request first = cached ? With(request, {{"cached", ""}}) : request;
+  KONSUL_ASSIGN_OR_RETURN(http::Response answer, Ask(Since(first, kind, places.get())));
   for (int tries = 1;; ++tries) {
     if (std::chrono::seconds(NumberOf(answer, "Age")) > options_.stale_max) {
       return absl::UnavailableError("what is known is too old, and no server answers");
     }
     const uint64_t index = NumberOf(answer, "X-Consul-Index");
-    KONSUL_ASSIGN_OR_RETURN(const std::shared_ptr<const Places> places,
-                            Read(kind, DatacenterOf(key), std::move(answer)));
-    if (places->all.empty()) {
-      Forget(key);
-      return nullptr;
+    const bool delta = subscription::IsDelta(answer);
+    KONSUL_ASSIGN_OR_RETURN(places, Read(kind, DatacenterOf(key), std::move(answer), places));
+    if (delta && places->depleted()) {
+      places->cursor.clear();
+      KONSUL_ASSIGN_OR_RETURN(answer, Ask(Since(first, kind, nullptr)));
+      continue;
     }
-    if (!options_.allow_stale) return places;
+    const bool subscribed = !places->cursor.empty();
+    if (places->all.empty() ? !subscribed || places->parsed < kParsedWorthKeeping
+                            : !subscribed && !options_.allow_stale) {
+      Forget(key);
+      return NullIfEmpty(places);
+    }
     // Nobody tells when a prepared query would find others.
-    const bool can_wait = kind != Kind::kQuery && kind != Kind::kDatacenters && tries < kTriesMax;
+    const bool can_wait = options_.allow_stale && kind != Kind::kQuery &&
+                          kind != Kind::kDatacenters && tries < kTriesMax;
     http::Response news;
-    if (can_wait) news = ask_(With(request, {{"cached", ""}, {"index", absl::StrCat(index)}}));
+    if (can_wait) {
+      news = ask_(Since(With(request, {{"cached", ""}, {"index", absl::StrCat(index)}}), kind,
+                        places.get()));
+    }
     if (!can_wait || news.parked != nullptr || env_.clock.Now() >= end) {
-      // Without a watch it is for the time when no server answers.
+      // Without a watch it is for the next delta, and for the time when no server answers.
       auto entry = std::make_unique<Entry>();
       entry->places = places;
       entry->bytes = kEntryBytes + places->bytes;
@@ -210,7 +237,7 @@ absl::StatusOr<std::shared_ptr<const Places>> Directory::LookUp(const std::strin
       if (entry->watch != nullptr) entry->news = entry->watch->wakes.get();
       entry->confirmed = entry->looked = env_.clock.Now();
       Keep(key, std::move(entry));
-      return places;
+      return NullIfEmpty(places);
     }
     answer = std::move(news);
   }
@@ -221,53 +248,34 @@ absl::StatusOr<http::Response> Directory::Ask(const http::Request& request) {
 }
 
 absl::StatusOr<std::shared_ptr<Places>> Directory::Read(Kind kind, absl::string_view datacenter,
-                                                        http::Response answer) {
-  using Step = http::BodyStream::Step;
-  auto places = std::make_shared<Places>();
-  places->in_order = kind == Kind::kQuery;
-  // A prepared query may have failed over.
-  places->datacenter = std::string(answer.headers.Get("Konsul-Datacenter").value_or(datacenter));
+                                                        http::Response answer,
+                                                        std::shared_ptr<Places> places) {
+  if (!subscription::IsDelta(answer)) {
+    places = std::make_shared<Places>(options_.name_bytes_max, env::Random(random_.Next()));
+    // The server shuffles or sorts a plain result; a subscription's is shuffled here.
+    places->in_order = kind == Kind::kQuery && !subscription::HasKeys(answer);
+    // A prepared query may have failed over.
+    places->datacenter = std::string(answer.headers.Get("Konsul-Datacenter").value_or(datacenter));
+  } else if (places == nullptr) {
+    return absl::DataLossError("a delta came instead of a snapshot");
+  }
   const bool wan =
       !places->datacenter.empty() && answer.headers.Has("X-Consul-Translate-Addresses");
-  ListReader reader;
-  size_t seen = 0;
-  const auto take = [&](absl::string_view element) -> absl::Status {
+  const auto decode = [&](absl::string_view element) -> absl::StatusOr<std::optional<Place>> {
     if (answer.status != 200 || kind == Kind::kNode || kind == Kind::kServicesAt) {
-      return absl::OkStatus();
+      return std::nullopt;
     }
-    KONSUL_ASSIGN_OR_RETURN(std::optional<Place> place, ReadElement(kind, element, wan));
-    if (place) Add(*std::move(place), ++seen, *places);
-    return absl::OkStatus();
+    ++places->parsed;
+    return ReadElement(kind, element, wan);
   };
-  Step step = answer.stream == nullptr ? Step::kEnd : Step::kMore;
-  if (answer.stream != nullptr) answer.stream->answer_now = true;  // it suspends this fiber
-  while (true) {
-    KONSUL_RETURN_IF_ERROR(reader.Read(answer.body, take));
-    if (reader.size() > options_.name_bytes_max) {
-      return absl::OutOfRangeError("there is too much to say of this name");
-    }
-    answer.body.clear();
-    if (step != Step::kMore) break;
-    KONSUL_ASSIGN_OR_RETURN(step, answer.stream->Next(answer.body));
-    KONSUL_RETURN_IF_ERROR(env_.scheduler.Yield());
-  }
-  if (answer.status == 404 || answer.status == 403 || reader.rest() == "No path to datacenter")
+  KONSUL_ASSIGN_OR_RETURN(const std::string rest,
+                          places->Apply(env_, answer, options_.name_bytes_max, decode));
+  if (answer.status == 404 || answer.status == 403 || rest == "No path to datacenter") {
     return places;
-  if (answer.status != 200) return absl::UnavailableError(reader.rest());
-  KONSUL_RETURN_IF_ERROR(ReadRest(kind, reader.rest(), *places, wan));
-  return places;
-}
-
-void Directory::Add(Place place, size_t seen, Places& places) {
-  const size_t size = SizeOf(place);
-  if (places.bytes + size <= options_.name_bytes_max) {
-    places.bytes += size;
-    places.all.push_back(std::move(place));
-  } else if (!places.in_order) {
-    // So each has the same chance to be there, however many come.
-    const size_t which = random_.Below(seen);
-    if (which < places.all.size()) places.all[which] = std::move(place);
   }
+  if (answer.status != 200) return absl::UnavailableError(rest);
+  KONSUL_RETURN_IF_ERROR(ReadRest(kind, rest, *places, wan));
+  return places;
 }
 
 void Directory::Keep(const std::string& key, std::unique_ptr<Entry> entry) {

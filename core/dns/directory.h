@@ -3,6 +3,8 @@
 // The catalog is asked by the HTTP API, of a server or of an agent: so both answer DNS alike.
 // Behind each name that was found stays a blocking query (docs/reference/api/blocking.md) that
 // nobody waits for; when something has changed, the name is looked up anew by the next who asks.
+// For a service or prepared query, that lookup fetches only the instances that changed
+// (core/subscription).
 // What was not found is not kept, so that names that somebody makes up take the place of no others.
 #ifndef KONSUL_CORE_DNS_DIRECTORY_H_
 #define KONSUL_CORE_DNS_DIRECTORY_H_
@@ -61,11 +63,10 @@ class Directory {
   absl::StatusOr<std::shared_ptr<const Places>> LookUp(const std::string& key);
   // Suspends while the request is parked.
   absl::StatusOr<http::Response> Ask(const http::Request& request);
-  // What an answer says, as far as it is needed here. An error when it says that there is none.
+  // Applies a delta to `places`, which may be null; any other response makes new places.
   absl::StatusOr<std::shared_ptr<Places>> Read(Kind kind, absl::string_view datacenter,
-                                               http::Response answer);
-  // The place is one of `seen` so far.
-  void Add(Place place, size_t seen, Places& places);
+                                               http::Response answer,
+                                               std::shared_ptr<Places> places);
   void Keep(const std::string& key, std::unique_ptr<Entry> entry);
   void Forget(const std::string& key);
 

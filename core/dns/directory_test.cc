@@ -221,7 +221,7 @@ TEST_F(DirectoryTest, AsksEachTimeWhereNothingMayBeStale) {
   Change("web", "10.0.0.1");
   EXPECT_EQ(Find("web"), "10.0.0.1");
   EXPECT_EQ(Find("web"), "10.0.0.1");
-  EXPECT_EQ(asked_, std::vector<std::string>(2, "/v1/health/service/web"));
+  EXPECT_EQ(asked_, std::vector<std::string>(2, "/v1/health/service/web?delta"));
   down_ = true;
   EXPECT_EQ(Find("web"), "No cluster leader");
 }

@@ -25,7 +25,7 @@ struct DirectoryOptions {
   size_t names_max = 16'384;
   size_t bytes_max = 64 << 20;  // about, of all that is kept
   // Of these, for one name. Of more instances than have room there some are chosen by chance.
-  size_t name_bytes_max = 16 << 20;
+  size_t name_bytes_max = 32 << 20;
   size_t lookups_max = 256;  // at once
 
   friend bool operator==(const DirectoryOptions&, const DirectoryOptions&) = default;

@@ -156,11 +156,49 @@ absl::Status ReadRest(Kind kind, absl::string_view body, Places& places, bool wa
 }
 
 size_t SizeOf(const Place& place) {
-  size_t size = 2 * sizeof(Place) + place.node.size() + place.node_address.size() +
-                place.service.size() + place.address.size();
+  size_t size = 3 * sizeof(Place) + 3 * place.node.size() + place.node_address.size() +
+                place.service.size() + place.address.size() + 2 * place.key.size();
   for (const auto& [key, value] : place.node_meta) size += 2 * (key.size() + value.size());
-  for (const std::string& tag : place.tags) size += sizeof(tag) + tag.size();
+  for (const std::string& tag : place.tags) size += 2 * (sizeof(tag) + tag.size());
   return size;
+}
+
+void Places::Put(std::string key, Place place) {
+  Remove(key);
+  place.key = std::move(key);
+  const size_t size = SizeOf(place);
+  ++offered_;
+  if (bytes + size > bytes_max_) {
+    is_subset_ = true;
+    if (in_order) return;
+    // Reservoir sampling: each has the same chance to stay, however many come.
+    const size_t other = random_.Below(offered_);
+    if (other >= all.size() || bytes - SizeOf(all[other]) + size > bytes_max_) return;
+    RemoveAt(other);
+  }
+  bytes += size;
+  if (!place.key.empty()) positions_[place.key] = all.size();
+  all.push_back(std::move(place));
+  for (const auto& each : derived) {
+    if (each != nullptr) each->Add(all.back());
+  }
+}
+
+void Places::Remove(const std::string& key) {
+  if (const auto found = positions_.find(key); found != positions_.end()) RemoveAt(found->second);
+}
+
+void Places::RemoveAt(size_t position) {
+  if (position + 1 < all.size()) {
+    std::swap(all[position], all.back());
+    if (!all[position].key.empty()) positions_[all[position].key] = position;
+  }
+  for (const auto& each : derived) {
+    if (each != nullptr) each->Remove(all.back());
+  }
+  bytes -= SizeOf(all.back());
+  positions_.erase(all.back().key);
+  all.pop_back();
 }
 
 }  // namespace konsul::dns

@@ -2,18 +2,21 @@
 #ifndef KONSUL_CORE_DNS_PLACES_H_
 #define KONSUL_CORE_DNS_PLACES_H_
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "absl/container/flat_hash_map.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
+#include "core/env/random.h"
 #include "core/record/field.h"
+#include "core/subscription/view.h"
 
 namespace konsul::dns {
 
@@ -40,23 +43,50 @@ struct Place {
   uint16_t port = 0;
   uint16_t weight = 1;
   std::vector<std::string> tags;
+  std::string key = {};  // in its subscription; empty: there is none
 };
 
-// What else is made of places, once for all who ask (zone.h).
-struct Derived {
+// Data that is computed from places and kept up to date with them (records.h).
+class Derived {
+ public:
   virtual ~Derived() = default;
+  virtual void Add(const Place& place) = 0;
+  virtual void Remove(const Place& place) = 0;
 };
-struct Places {
-  std::vector<Place> all;            // at least one
+
+// The result of one lookup. A later lookup of the same name updates it in place, so references into
+// it are valid until the next suspension only. Each update takes constant time.
+class Places final : public subscription::View<Place> {
+ public:
+  // Of more places than fit into `bytes_max`, it keeps a random subset, or if `in_order` the first.
+  explicit Places(size_t bytes_max = SIZE_MAX, env::Random random = env::Random(0))
+      : bytes_max_(bytes_max), random_(random) {}
+
+  void Put(std::string key, Place place) override;
+  void Remove(const std::string& key) override;
+  // Whether it is a subset that has shrunk so much that a new one should be drawn.
+  bool depleted() const { return is_subset_ && bytes < bytes_max_ / 2; }
+
+  std::vector<Place> all;
   bool in_order = false;             // the best first
   std::optional<uint32_t> ttl = {};  // seconds, as a prepared query says
   std::string datacenter = {};       // empty: this one
   size_t bytes = 0;                  // of memory, about
-  mutable std::map<std::string, std::unique_ptr<const Derived>, std::less<>> derived = {};
+  size_t parsed = 0;                 // elements so far, including unhealthy ones
+  mutable std::array<std::unique_ptr<Derived>, 4> derived = {};  // Zone::RecordsOf
+
+ private:
+  void RemoveAt(size_t position);
+
+  const size_t bytes_max_;
+  env::Random random_;
+  size_t offered_ = 0;
+  bool is_subset_ = false;
+  absl::flat_hash_map<std::string, size_t> positions_;  // in `all`, by key
 };
 
-// Reads an element of a list (list_reader.h): an instance, or a node. Nothing: it does not count.
-// `wan`: its addresses are translated for another datacenter.
+// Reads an element of a list (core/record/list_reader.h): an instance, or a node. Nothing: it does
+// not count. `wan`: its addresses are translated for another datacenter.
 absl::StatusOr<std::optional<Place>> ReadElement(Kind kind, absl::string_view element,
                                                  bool wan = false);
 // Reads what an answer says beside the elements of its lists.

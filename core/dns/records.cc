@@ -4,8 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <map>
-#include <set>
 #include <utility>
 
 #include "absl/strings/escaping.h"
@@ -62,38 +60,29 @@ std::optional<Name> TargetOf(const Place& place, const std::string& address,
   return fits ? std::optional(name) : std::nullopt;
 }
 
-// Appends to `all`, and returns where that is.
-uint32_t Add(Record record, std::vector<Record>& all) {
-  all.push_back(std::move(record));
-  return static_cast<uint32_t>(all.size() - 1);
-}
-
-void AddTarget(const Place& place, const std::string& address, const Naming& naming,
-               InstanceRecords::Instance& instance, std::vector<Record>& all) {
+// The SRV or NS record of an instance; nothing when its address cannot be a target.
+std::optional<Record> TargetRecord(const Place& place, const std::string& address,
+                                   const Naming& naming, const Place* previous) {
   const std::optional<std::string> data = AddressData(address);
   const std::optional<Name> target = TargetOf(place, address, data, naming);
-  if (!target) return;
-  Record ns(Type::kNs, naming.ns_ttl, target->wire());
-  Record srv(
-      Type::kSrv, naming.ttl,
-      absl::StrCat(Bytes16(kPriority), Bytes16(place.weight), Bytes16(place.port), target->wire()),
-      kTargetAt);
-  if (data) {
-    const Record known = AddressRecord(*data, naming.ttl);
-    ns.AddMore(AddressRecord(*data, naming.ns_ttl));
-    // The last one there is that of the instance before.
-    srv.AddMore(mutation::On(Mutation::kDnsAddressOfAnother) && !all.empty() ? all.back() : known);
-    const bool is_node = address == place.node_address;
-    if (const auto other = AddressData(place.node_other); is_node && other) {
-      ns.AddMore(AddressRecord(*other, naming.ns_ttl));
-      srv.AddMore(AddressRecord(*other, naming.ttl));
-    }
-    if (is_node && naming.node_meta) {
-      for (const Record& text : MetaRecords(place.node_meta, naming.ttl)) srv.AddText(text);
-    }
+  if (!target) return std::nullopt;
+  const uint32_t ttl = naming.name_servers ? naming.ns_ttl : naming.ttl;
+  Record record = naming.name_servers
+                      ? Record(Type::kNs, ttl, target->wire())
+                      : Record(Type::kSrv, ttl,
+                               absl::StrCat(Bytes16(kPriority), Bytes16(place.weight),
+                                            Bytes16(place.port), target->wire()),
+                               kTargetAt);
+  if (!data) return record;
+  const bool confused = mutation::On(Mutation::kDnsAddressOfAnother) && previous != nullptr;
+  record.AddMore(
+      AddressRecord(confused ? AddressData(previous->node_address).value_or(*data) : *data, ttl));
+  if (address != place.node_address) return record;
+  if (const auto other = AddressData(place.node_other)) record.AddMore(AddressRecord(*other, ttl));
+  if (naming.node_meta && !naming.name_servers) {
+    for (const Record& text : MetaRecords(place.node_meta, ttl)) record.AddText(text);
   }
-  instance.ns = Add(std::move(ns), all);
-  instance.srv = Add(std::move(srv), all);
+  return record;
 }
 
 // An A or AAAA record, or an alias; nothing when it is neither an address nor a name.
@@ -168,49 +157,19 @@ Records RecordsOfNode(const Place& node, const Naming& naming) {
   return out;
 }
 
-InstanceRecords RecordsOfInstances(const Places& places, const Naming& naming) {
-  InstanceRecords out;
-  std::map<std::string, uint32_t> addresses;
-  // Where the record of an address is, which is there once.
-  const auto at = [&](const std::string& address) {
-    const auto [known, is_new] = addresses.try_emplace(address, InstanceRecords::kNone);
-    if (std::optional<Record> record; is_new && (record = RecordOfAddress(address, naming.ttl))) {
-      known->second = Add(*std::move(record), out.all);
-    }
-    return known->second;
+std::vector<Record> RecordsOfInstance(const Place& place, const Naming& naming,
+                                      const Place* previous) {
+  std::vector<Record> out;
+  const auto add = [&](std::optional<Record> record) {
+    if (record) out.push_back(*std::move(record));
   };
-  for (const Place& place : places.all) {
-    InstanceRecords::Instance& instance = out.instances.emplace_back();
-    const bool own = !place.address.empty() && !LeadsBack(place, naming);
-    const std::string& address = own ? place.address : place.node_address;
-    AddTarget(place, address, naming, instance, out.all);
-    instance.address = at(address);
-    instance.other = at(own ? place.other : place.node_other);
-  }
-  return out;
-}
-
-Chosen ChooseRecords(const Places& places, const InstanceRecords& from, absl::string_view tag) {
-  Chosen out;
-  std::vector<bool> there(from.all.size());
-  std::set<absl::string_view> targets;  // a set of records has no duplicates (RFC 2181, 5)
-  for (size_t i = 0; i < from.instances.size(); ++i) {
-    const std::vector<std::string>& tags = places.all[i].tags;
-    const bool wanted =
-        tag.empty() || std::any_of(tags.begin(), tags.end(), [&](const std::string& each) {
-          return absl::EqualsIgnoreCase(each, tag);
-        });
-    if (!wanted) continue;
-    const auto [first, other, srv, ns] = from.instances[i];
-    if (srv != InstanceRecords::kNone && targets.insert(from.all[srv].data()).second)
-      out.srv.push_back(&from.all[srv]);
-    if (ns != InstanceRecords::kNone) out.ns.push_back(&from.all[ns]);
-    for (const uint32_t address : {first, other}) {
-      if (address == InstanceRecords::kNone || there[address]) continue;
-      there[address] = true;
-      AddByType(from.all[address].type(), &from.all[address], out);
-    }
-  }
+  const bool own = !place.address.empty() && !LeadsBack(place, naming);
+  const std::string& address = own ? place.address : place.node_address;
+  add(TargetRecord(place, address, naming, previous));
+  if (naming.name_servers) return out;
+  add(RecordOfAddress(address, naming.ttl));
+  const std::string& other = own ? place.other : place.node_other;
+  if (!other.empty()) add(RecordOfAddress(other, naming.ttl));
   return out;
 }
 

@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "absl/strings/string_view.h"
-#include "core/dns/directory.h"
 #include "core/dns/message.h"
 #include "core/dns/name.h"
+#include "core/dns/places.h"
 
 namespace konsul::dns {
 
@@ -27,8 +27,9 @@ struct Naming {
   Name domain;
   std::string datacenter;
   uint32_t ttl = 0;
-  bool node_meta = true;  // with the names of nodes goes what they say of themselves
-  uint32_t ns_ttl = 0;    // of NS records and their glue
+  bool node_meta = true;      // with the names of nodes goes what they say of themselves
+  uint32_t ns_ttl = 0;        // of NS records and their glue
+  bool name_servers = false;  // instances are name servers
 };
 
 // "NODE.node.DATACENTER.DOMAIN"; nothing when that cannot be a name.
@@ -42,26 +43,10 @@ struct Records {
 };
 Records RecordsOfNode(const Place& node, const Naming& naming);
 
-// Of the instances of a service. They are made once, and those with a tag are chosen from them: so
-// each further tag that is asked for takes little memory.
-struct InstanceRecords : Derived {
-  static constexpr uint32_t kNone = UINT32_MAX;
-  struct Instance {
-    uint32_t address = kNone, other = kNone, srv = kNone, ns = kNone;  // where they are in `all`
-  };
-  std::vector<Record> all;
-  std::vector<Instance> instances;  // as Places has them
-};
-InstanceRecords RecordsOfInstances(const Places& places, const Naming& naming);
-
-// For each type; an address that several instances have is there once. `from` outlives it. Whoever
-// chooses some by chance may leave them in another order.
-struct Chosen : Derived {
-  mutable std::vector<const Record*> a, aaaa, aliases, srv, ns;
-  bool empty() const { return a.empty() && aaaa.empty() && aliases.empty() && srv.empty(); }
-};
-// Of the instances that have the tag; with an empty one, of all.
-Chosen ChooseRecords(const Places& places, const InstanceRecords& from, absl::string_view tag);
+// Of one instance: its addresses or alias and its SRV record, or only its NS record. `previous` is
+// the instance before it, if any, for a mutant.
+std::vector<Record> RecordsOfInstance(const Place& place, const Naming& naming,
+                                      const Place* previous = nullptr);
 
 }  // namespace konsul::dns
 

@@ -217,7 +217,7 @@ absl::StatusOr<Rcode> Zone::Apex(Question& question, const Name& domain) {
   KONSUL_ASSIGN_OR_RETURN(const auto servers,
                           directory_.Find(Kind::kService, kServers, question.deadline));
   if (servers == nullptr) return Rcode::kNoError;
-  AddSome(question, RecordsOf(*servers, "", domain).ns, kNameServersMax);
+  AddSome(question, RecordsOf(*servers, "", domain, true).ns.records, kNameServersMax);
   return Rcode::kNoError;
 }
 
@@ -255,27 +255,28 @@ absl::StatusOr<Rcode> Zone::Instances(Question& question, const Name& domain, co
   if (records.empty()) return Rcode::kNxDomain;
   question.in_order = places.in_order;
   if (question.query.type == Type::kSrv) {
-    if (records.aliases.empty() || records.srv.size() > kTargetsMax) {
-      AddSome(question, records.srv, SIZE_MAX);
+    if (records.aliases.empty() || records.srv.records.size() > kTargetsMax) {
+      AddSome(question, records.srv.records, SIZE_MAX);
       return Rcode::kNoError;
     }
-    std::list<Record> completed;
-    // A copy: other requests reorder the records while this one waits.
-    std::vector<const Record*> srv = records.srv;
-    for (const Record*& each : srv) {
-      KONSUL_ASSIGN_OR_RETURN(Record record, WithLocalTarget(*each, question.deadline));
-      each = &completed.emplace_back(std::move(record));
+    // A copy: the records may change while this request waits.
+    std::vector<Record> completed;
+    for (const Record* each : records.srv.records) completed.push_back(*each);
+    std::vector<const Record*> srv;
+    for (Record& each : completed) {
+      KONSUL_ASSIGN_OR_RETURN(each, WithLocalTarget(each, question.deadline));
+      srv.push_back(&each);
     }
     AddSome(question, srv, SIZE_MAX);
     return Rcode::kNoError;
   }
   if (records.a.empty() && records.aaaa.empty() && !records.aliases.empty()) {
-    const size_t which = places.in_order ? 0 : random_.Below(records.aliases.size());
-    return AddAlias(question, *records.aliases[which]);
+    const std::vector<const Record*>& aliases = records.aliases.records;
+    return AddAlias(question, *aliases[places.in_order ? 0 : random_.Below(aliases.size())]);
   }
   const size_t most = options_.a_record_limit == 0 ? SIZE_MAX : options_.a_record_limit;
-  if (question.Wants(Type::kA)) AddSome(question, records.a, most);
-  if (question.Wants(Type::kAaaa)) AddSome(question, records.aaaa, most);
+  if (question.Wants(Type::kA)) AddSome(question, records.a.records, most);
+  if (question.Wants(Type::kAaaa)) AddSome(question, records.aaaa.records, most);
   return Rcode::kNoError;
 }
 
@@ -339,16 +340,19 @@ void Zone::AddSome(Question& question, std::vector<const Record*>& records, size
       question.instances_max - std::min(question.instances_max, question.writer.answers());
   const size_t most = std::min({limit, room, records.size()});
   size_t added = 0;
+  absl::InlinedVector<uint32_t, 96> swapped;  // with the record at each position
   for (size_t chosen = 0; added < most; ++added) {
     // Some ahead, so that the memory of all of them is under way at the same time.
     for (; chosen < std::min(most, added / kChosenAhead * kChosenAhead + kChosenAhead); ++chosen) {
       if (!question.in_order && !mutation::On(Mutation::kDnsOrderKept)) {
-        std::swap(records[chosen], records[chosen + random_.Below(records.size() - chosen)]);
+        swapped.push_back(static_cast<uint32_t>(chosen + random_.Below(records.size() - chosen)));
+        std::swap(records[chosen], records[swapped.back()]);
       }
       records[chosen]->Prefetch();
     }
     if (!question.writer.Answer(*records[added], question.owner())) break;
   }
+  for (size_t i = swapped.size(); i-- > 0;) std::swap(records[i], records[swapped[i]]);
   question.found |= !records.empty();
   question.fewer |= added < std::min(limit, records.size());
   question.cut |= added == 0 && most > 0;

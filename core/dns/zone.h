@@ -16,6 +16,7 @@
 #include "absl/types/span.h"
 #include "core/base/time.h"
 #include "core/dns/directory.h"
+#include "core/dns/instance_records.h"
 #include "core/dns/message.h"
 #include "core/dns/name.h"
 #include "core/dns/options.h"
@@ -61,14 +62,15 @@ class Zone {
   absl::StatusOr<Rcode> Reverse(Question& question);
   // What others know of a name.
   absl::Status AddFromOthers(Question& question, const Name& name);
-  // At most `limit`, in an order left to chance unless there is one.
+  // At most `limit`, in an order left to chance unless there is one. Restores their order.
   void AddSome(Question& question, std::vector<const Record*>& records, size_t limit);
   // And what is known of the name to which it leads.
   absl::StatusOr<Rcode> AddAlias(Question& question, const Record& alias);
 
   // zone_records.cc
-  // Those of the instances with the tag, or of all, made once for as long as nothing changes.
-  const Chosen& RecordsOf(const Places& places, absl::string_view tag, const Name& domain) const;
+  // Those of the instances with the tag, or of all, valid until the next suspension.
+  const Chosen& RecordsOf(const Places& places, absl::string_view tag, const Name& domain,
+                          bool name_servers = false) const;
   Naming NamingOf(const Name& domain, uint32_t ttl, const std::string& datacenter = "") const;
   // A copy of an SRV record with the addresses of its target, if that is a node or service of this
   // zone.

@@ -42,23 +42,17 @@ Naming Zone::NamingOf(const Name& domain, uint32_t ttl, const std::string& datac
           options_.node_meta_txt, options_.node_ttl};
 }
 
-const Chosen& Zone::RecordsOf(const Places& places, absl::string_view tag,
-                              const Name& domain) const {
-  static const Chosen* const kNone = new Chosen;
-  const std::string all = absl::StrCat(&domain - domains_.data());
-  const std::string key = absl::StrCat(all, " ", absl::AsciiStrToLower(tag));
-  const auto found = places.derived.find(key);
-  if (found != places.derived.end()) return static_cast<const Chosen&>(*found->second);
-  std::unique_ptr<const Derived>& from = places.derived[all];
-  if (from == nullptr) {
+const Chosen& Zone::RecordsOf(const Places& places, absl::string_view tag, const Name& domain,
+                              bool name_servers) const {
+  const auto slot = static_cast<size_t>(2 * (&domain - domains_.data()) + (name_servers ? 1 : 0));
+  std::unique_ptr<Derived>& records = places.derived.at(slot);
+  if (records == nullptr) {
     const uint32_t ttl = places.ttl ? *places.ttl : TtlOf(places.all.front().service);
-    from = std::make_unique<InstanceRecords>(
-        RecordsOfInstances(places, NamingOf(domain, ttl, places.datacenter)));
+    Naming naming = NamingOf(domain, ttl, places.datacenter);
+    naming.name_servers = name_servers;
+    records = std::make_unique<InstanceRecords>(places, naming);
   }
-  auto made = std::make_unique<Chosen>(
-      ChooseRecords(places, static_cast<const InstanceRecords&>(*from), tag));
-  if (made->empty()) return *kNone;  // tags that somebody makes up are not kept
-  return static_cast<const Chosen&>(*(places.derived[key] = std::move(made)));
+  return static_cast<InstanceRecords&>(*records).WithTag(tag);
 }
 
 uint32_t Zone::TtlOf(absl::string_view service) const {

@@ -95,20 +95,21 @@ TEST_F(ZoneTest, SendsAsManyInstancesByTcpAsThereIsRoomFor) {
 // A service may have many tags, and each may be asked for.
 TEST(RecordsTest, AreMadeOnceForAllTags) {
   Places places;
+  uint16_t port = 0;
   for (const char* tag : {"v1", "v2", "v1"}) {
-    places.all.push_back(
-        {.node = "n", .node_address = "10.0.0.1", .service = "web", .tags = {tag}});
-    places.all.back().port = static_cast<uint16_t>(places.all.size());
+    places.Put(
+        "",
+        {.node = "n", .node_address = "10.0.0.1", .service = "web", .port = ++port, .tags = {tag}});
   }
-  const InstanceRecords all =
-      RecordsOfInstances(places, {.domain = Name::Parse("consul").value(), .datacenter = "dc1"});
-  const Chosen every = ChooseRecords(places, all, "");
-  const Chosen some = ChooseRecords(places, all, "V1");
-  ASSERT_EQ(every.srv.size(), 3U);
-  EXPECT_EQ(every.a.size(), 1U);
-  EXPECT_EQ(some.srv, (std::vector<const Record*>{every.srv[0], every.srv[2]}));
-  EXPECT_EQ(some.a, every.a);
-  EXPECT_TRUE(ChooseRecords(places, all, "v3").empty());
+  InstanceRecords all(places, {.domain = Name::Parse("consul").value(), .datacenter = "dc1"});
+  const Chosen& every = all.WithTag("");
+  const Chosen& some = all.WithTag("V1");
+  ASSERT_EQ(every.srv.records.size(), 3U);
+  EXPECT_EQ(every.a.records.size(), 1U);
+  EXPECT_EQ(some.srv.records,
+            (std::vector<const Record*>{every.srv.records[0], every.srv.records[2]}));
+  EXPECT_EQ(some.a.records, every.a.records);
+  EXPECT_TRUE(all.WithTag("v3").empty());
 }
 
 }  // namespace

@@ -16,17 +16,12 @@
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
-#include "core/catalog/access.h"
-#include "core/catalog/instances.h"
-#include "core/catalog/near.h"
-#include "core/catalog/secondary_index.h"
-#include "core/env/random.h"
 #include "core/http/await.h"
 #include "core/http/uri.h"
 #include "core/query/access.h"
-#include "core/query/execute.h"
 #include "core/query/failover.h"
 #include "core/query/reader.h"
+#include "core/query/run.h"
 #include "core/record/json_reader.h"
 #include "core/state/keys.h"
 #include "core/state/rows.h"
@@ -159,26 +154,9 @@ Answer One(Call& call) {
   });
 }
 
-// What both answers end with. Clients look at the headers.
-void WriteMeta(const api::ReadMeta& meta, record::JsonWriter& json) {
-  const bool stale = meta.consistency == server::Consistency::kStale;
-  json.Add("Index", uint64_t{0});
-  json.Add("LastContact", static_cast<uint64_t>(meta.last_contact.count()));
-  json.Add("KnownLeader", meta.known_leader);
-  json.Add("ConsistencyLevel", stale ? "stale" : "leader");
-  json.Add("NotModified", false);
-  json.Add("Backend", uint64_t{0});
-  json.Add("ResultsFilteredByACLs", false);
-}
-
 struct Result {
   http::Response response;
   bool found = false;
-};
-
-struct Resolved {
-  PreparedQuery query;
-  std::unique_ptr<api::FrozenTables> tables;
 };
 
 absl::StatusOr<Resolved> ResolveCall(Call& call) {
@@ -204,89 +182,21 @@ Answer Explain(Call& call) {
   });
 }
 
-// In this datacenter. `listed` counts the instances as they are written.
-Answer Run(Call& call, Resolved resolved, uint64_t failovers, std::shared_ptr<uint64_t> listed) {
-  KONSUL_ASSIGN_OR_RETURN(const auto limit, api::ParseNumber(call.request, "limit"));
-  const PreparedQuery& query = resolved.query;
-  const ServiceQuery& service = query.service;
-  // Those of other clusters are not known here.
-  const bool is_here = service.peer.empty() && service.sameness_group.empty();
-  uint64_t left = !is_here ? 0 : limit.value_or(0) > 0 ? *limit : UINT64_MAX;
-  const auto write = [left, service, listed](const api::FrozenTables& tables, catalog::Node node,
-                                             catalog::Service found,
-                                             record::JsonWriter& json) mutable -> absl::Status {
-    if (left == 0) return absl::OkStatus();
-    KONSUL_ASSIGN_OR_RETURN(const catalog::Instance instance,
-                            catalog::WithChecks(tables, std::move(node), std::move(found)));
-    if (!Finds(service, instance)) return absl::OkStatus();
-    --left;
-    ++*listed;
-    record::WriteJson(instance, json);
-    return absl::OkStatus();
-  };
-  const bool connect = service.connect || call.request.Query("connect") == "true";
-  std::optional<catalog::SecondaryIndex::Keys> keys;
-  if (connect) {
-    resolved.tables.reset();
-    const auto same_index = [&](const state::ReadTxn& txn, state::WatchSet&) {
-      return state::LastChange(txn, Table::kQueries);
-    };
-    KONSUL_ASSIGN_OR_RETURN(
-        resolved.tables, catalog::FreezeAndFind(call, catalog::By::kConnectedName, service.service,
-                                                keys, same_index));
-  }
-  api::Rows rows = connect ? catalog::ConnectedTo(service.service, std::move(keys), write)
-                           : catalog::InstancesOf(service.service, write);
-  rows.begin = [name = service.service](record::JsonWriter& json) {
-    json.BeginObject();
-    json.Add("Service", name);
-    json.Key("Nodes");
-    json.BeginArray();
-  };
-  rows.end = [dns = query.dns, datacenter = call.node.options.datacenter, meta = *call.meta,
-              failovers](record::JsonWriter& json) {
-    json.EndArray();
-    json.Key("DNS");
-    record::WriteJson(dns, json);
-    json.Add("Datacenter", datacenter);
-    json.Add("PeerName", "");
-    json.Add("Failovers", failovers);
-    WriteMeta(meta, json);
-    json.EndObject();
-  };
-  // Clients take the first one, and not all of them the same.
-  rows.rank = [random = env::Random(call.node.ids.NewRandom())](
-                  const api::FrozenTables&, absl::string_view, absl::string_view) mutable {
-    return static_cast<double>(random.Next());
-  };
-  const absl::string_view near = call.request.Query("near").value_or("");
-  rows = catalog::NearestFirst(call, near.empty() ? service.near : near, std::move(rows));
-  if (query.token.empty() || call.node.access == nullptr) {
-    catalog::NoteInstanceRead(call.caller, service.service);
-    return api::ListReply(call, std::move(resolved.tables), std::move(rows));
-  }
-  Call as_query = call;
-  KONSUL_ASSIGN_OR_RETURN(
-      as_query.caller.identity,
-      call.node.access->Resolve(query.token, api::AccessControl::Freshness::kCached));
-  return api::ListReply(as_query, std::move(resolved.tables), std::move(rows));
-}
-
 // The same with its whole body, which tells whether there are instances.
 absl::StatusOr<Result> RunWhole(Call& call, Resolved resolved, uint64_t failovers) {
-  const auto listed = std::make_shared<uint64_t>();
+  const auto found = std::make_shared<bool>();
   KONSUL_ASSIGN_OR_RETURN(http::Response response,
-                          Run(call, std::move(resolved), failovers, listed));
+                          Run(call, std::move(resolved), failovers, found));
   KONSUL_RETURN_IF_ERROR(
       http::GatherBody(call.node.env, response, kResultBytesMax, &call.node.replies));
-  return Result{std::move(response), *listed > 0};
+  return Result{std::move(response), *found};
 }
 
 Answer Execute(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(Resolved resolved, ResolveCall(call));
   const std::vector<std::string> targets =
       TargetsOf(resolved.query.service.failover, call.node.datacenters);
-  if (targets.empty()) return Run(call, std::move(resolved), 0, std::make_shared<uint64_t>());
+  if (targets.empty()) return Run(call, std::move(resolved), 0, std::make_shared<bool>());
   const PreparedQuery query = resolved.query;
   KONSUL_ASSIGN_OR_RETURN(Result result, RunWhole(call, std::move(resolved), 0));
   return result.found ? std::move(result.response)

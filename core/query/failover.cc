@@ -6,6 +6,7 @@
 #include "absl/strings/str_replace.h"
 #include "core/http/uri.h"
 #include "core/record/codec.h"
+#include "core/subscription/protocol.h"
 
 namespace konsul::query {
 namespace {
@@ -35,8 +36,13 @@ http::Response FailOver(const api::Call& call, PreparedQuery query,
                         const std::vector<std::string>& targets, http::Response empty) {
   std::vector<http::QueryParameter> parameters = call.request.query;
   std::erase_if(parameters, [](const auto& each) {
-    return each.key == "dc" || each.key == "token" || each.key == "near" || each.key == "failovers";
+    return each.key == "dc" || each.key == "token" || each.key == "near" ||
+           each.key == "failovers" || each.key == kRemoteCursor;
   });
+  const auto cursor = call.request.Query(subscription::kParameter);
+  if (cursor && subscription::IsPossible(call.request)) {
+    parameters.push_back({kRemoteCursor, std::string(*cursor)});
+  }
   parameters.push_back({"failovers", ""});
   // Coordinates mean nothing in another datacenter.
   query.service.near.clear();
@@ -60,6 +66,9 @@ http::Response FailOver(const api::Call& call, PreparedQuery query,
     }
     empty = http::Response::Json(200, std::move(remote->body));
     empty.headers.Set(api::kDatacenterHeader, targets[i - 1]);
+    for (const char* name : {subscription::kCursorHeader, subscription::kDeltaHeader}) {
+      if (const auto value = remote->headers.Get(name)) empty.headers.Set(name, *value);
+    }
     if (remote->headers.Get(kFoundHeader) == "true") return empty;
     counted = i;
   }

@@ -14,6 +14,9 @@ namespace konsul::query {
 
 inline constexpr absl::string_view kRemotePath = "/wan/query";
 inline constexpr absl::string_view kFoundHeader = "Konsul-Found";  // "true" or "false"
+// subscription::kParameter for kRemotePath. Older servers pass that one on, but drop the headers
+// that mark the response as a delta.
+inline constexpr char kRemoteCursor[] = "remote-delta";
 // Of a query with failover, whose result is held in memory.
 inline constexpr size_t kResultBytesMax = 64 << 20;
 

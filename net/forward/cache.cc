@@ -6,10 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
 #include "core/base/mutation.h"
@@ -17,7 +16,10 @@
 #include "core/http/uri.h"
 #include "core/record/text.h"
 #include "core/server/consensus.h"
+#include "core/subscription/protocol.h"
 #include "net/forward/forwarder.h"
+#include "net/forward/freshness.h"
+#include "net/forward/service_copy.h"
 #include "net/http/gzip.h"
 
 namespace konsul::forward {
@@ -34,48 +36,24 @@ constexpr Duration kTooLargeFor = 1min;
 constexpr std::array kMeant = {"X-Consul-Token", "Authorization", "X-Consul-Namespace",
                                "X-Consul-Partition"};
 
-// What a client says of the answer's age (https://www.rfc-editor.org/rfc/rfc9111#section-5.2.1). An
-// age that is not 0 says nothing: an answer that is old is one that no server can be asked for.
-struct Freshness {
-  bool revalidate = false;  // a server shall answer
-  // If none does, of an answer that no server watches. Below 0: none will do.
-  Duration age_max = Duration::max();
-};
-
-absl::StatusOr<Freshness> ParseFreshness(const http::Request& request) {
-  Freshness out;
-  std::optional<Duration> max_age, stale_if_error;
-  const std::string all = absl::AsciiStrToLower(request.headers.Get("Cache-Control").value_or(""));
-  for (const absl::string_view each : absl::StrSplit(all, ',')) {
-    const std::pair<absl::string_view, absl::string_view> parts =
-        absl::StrSplit(absl::StripAsciiWhitespace(each), absl::MaxSplits('=', 1));
-    if (parts.first == "must-revalidate") out.revalidate = true;
-    const bool age = parts.first == "max-age";
-    if (!age && parts.first != "stale-if-error") continue;
-    uint32_t seconds = 0;
-    if (!absl::SimpleAtoi(parts.second, &seconds)) {
-      return absl::InvalidArgumentError("Invalid Cache-Control header.");
-    }
-    (age ? max_age : stale_if_error) = std::chrono::seconds(seconds);
-  }
-  if (max_age == Duration::zero()) out.revalidate = true;
-  if (out.revalidate) out.age_max = stale_if_error.value_or(Duration(-1));
-  return out;
-}
-
 // What all clients who want the same ask for, without how long they wait.
 http::Request WithoutWaiting(const http::Request& request) {
   http::Request out;
   out.path = request.path;
   out.query = request.query;
   std::erase_if(out.query, [](const http::QueryParameter& each) {
-    return each.key == "cached" || each.key == "index" || each.key == "wait";
+    return each.key == "cached" || each.key == "index" || each.key == "wait" ||
+           each.key == subscription::kParameter;
   });
   for (const char* name : kMeant) {
     if (const auto value = request.headers.Get(name)) out.headers.Add(name, *value);
   }
   if (http::AcceptsGzip(request)) out.headers.Add("Accept-Encoding", "gzip");
   return out;
+}
+
+bool CanSubscribe(const http::Request& request) {
+  return absl::StartsWith(request.path, "/v1/health/service/") && subscription::IsPossible(request);
 }
 
 std::string KeyOf(const http::Request& request) {
@@ -104,6 +82,7 @@ struct Cache::Entry {
   const std::string key;
   const http::Request request;
   std::optional<http::Response> answer;  // nothing: not yet, or it is too large
+  std::shared_ptr<ServiceCopy> service;  // the answer's body; null: it has its own
   uint64_t index = 0;                    // of the answer; 0: it is an error, for those who waited
   uint64_t went_back = 0;                // how often the index did: the servers' data was replaced
   bool too_large = false;
@@ -156,7 +135,7 @@ http::Response Cache::Handle(const http::Request& request) {
   }
   while (!visit->passes) {
     Entry& entry = *visit->entry;
-    if (entry.answer && !Waits(*visit)) return Answer(*visit);
+    if (entry.answer && !Waits(*visit)) return Answer(request, *visit);
     if (!entry.answer && (entry.forgotten || entry.too_large)) break;
     visit->waited = true;
     if (!visit->answer_now) {
@@ -200,8 +179,15 @@ bool Cache::Waits(const Visit& visit) const {
          !entry.forgotten && !visit.answer_now && env_.clock.Now() < visit.until;
 }
 
-http::Response Cache::Answer(const Visit& visit) const {
-  http::Response answer = *visit.entry->answer;
+http::Response Cache::Answer(const http::Request& request, const Visit& visit) {
+  Entry& entry = *visit.entry;
+  http::Response answer = *entry.answer;
+  if (entry.service != nullptr && subscription::IsRequested(request)) {
+    entry.service->WriteChanges(*request.Query(subscription::kParameter), answer);
+  } else if (entry.service != nullptr) {
+    if (!entry.service->WriteList(env_, http::AcceptsGzip(entry.request), answer).ok()) return {};
+    Resize(entry);
+  }
   answer.headers.Set("X-Cache", visit.waited ? "MISS" : "HIT");
   if (visit.entry->index > 0) {
     answer.headers.Set("Age", absl::StrCat(AgeOf(*visit.entry) / std::chrono::seconds(1)));
@@ -227,7 +213,7 @@ http::Response Cache::Pass(const http::Request& request, const std::shared_ptr<V
   const Entry* entry = visit->entry.get();
   if (answer.status >= 500 && entry != nullptr && entry->answer && entry->index > 0 &&
       entry->index >= visit->index && AgeOf(*entry) <= visit->age_max) {
-    return Answer(*visit);
+    return Answer(request, *visit);
   }
   answer.headers.Set("X-Cache", "MISS");
   return answer;
@@ -242,7 +228,7 @@ std::shared_ptr<Cache::Entry> Cache::EntryFor(const http::Request& request) {
     entry->give_up = env_.After(kPatience);
     entry->place = used_.insert(used_.end(), entry.get());
     fibers_.Spawn("cached", [this, entry] { KeepFresh(*entry); });
-    Resize(*entry, 0);
+    Resize(*entry);
   }
   entry->used = env_.clock.Now();
   used_.splice(used_.end(), used_, entry->place);
@@ -259,6 +245,9 @@ void Cache::KeepFresh(Entry& entry) {
   while (!entry.forgotten && env_.clock.Now() < entry.used + options_.idle) {
     const Instant asked = env_.clock.Now();
     absl::StatusOr<http::Response> answer = AskFor(entry);
+    if (answer.ok() && IndexOf(*answer) && CanSubscribe(entry.request)) {
+      if (absl::Status taken = TakeInstances(entry, *answer); !taken.ok()) answer = taken;
+    }
     if (entry.forgotten || env_.scheduler.cancelled()) break;
     if (answer.ok() && IndexOf(*answer)) {
       const bool news = Store(entry, *std::move(answer));
@@ -284,8 +273,9 @@ bool Cache::Fail(Entry& entry, absl::StatusOr<http::Response> answer) {
   const absl::Status& failure = answer.status();
   if (absl::IsOutOfRange(failure)) {
     entry.answer.reset();
+    entry.service.reset();
     entry.too_large = true;
-    Resize(entry, 0);
+    Resize(entry);
     entry.changed.WakeAll();
   } else if (entry.answer &&
              (!options_.serves_unwatched || (answer.ok() && answer->status == 403))) {
@@ -315,8 +305,37 @@ absl::StatusOr<http::Response> Cache::AskFor(const Entry& entry) {
     request.query.push_back({"wait", record::FormatDuration(options_.wait)});
     patience += options_.wait + options_.wait / 8;  // to which the server adds a little by chance
   }
+  const bool subscribes = CanSubscribe(request);
+  if (subscribes) {
+    request.query.push_back(
+        {subscription::kParameter, entry.service == nullptr ? "" : entry.service->cursor});
+    request.headers.Remove("Accept-Encoding");
+  }
   request.target = http::BuildTarget(request.path, request.query);
-  return ask_(request, options_.answer_max, env_.After(patience));
+  return ask_(request, subscribes ? RoomFor(entry) : options_.answer_max, env_.After(patience));
+}
+
+size_t Cache::RoomFor(const Entry& entry) const {
+  const size_t others = bytes_ - std::min(bytes_, entry.bytes);
+  // The JSON is held twice, and there are keys.
+  const size_t room = (options_.bytes_max - std::min(others, options_.bytes_max)) / 5 * 2;
+  return std::min(options_.service_max, std::max(options_.answer_max, room));
+}
+
+absl::Status Cache::TakeInstances(Entry& entry, http::Response& answer) {
+  const absl::Status too_large = absl::OutOfRangeError("the service is too large for the cache");
+  if (!subscription::HasKeys(answer)) {  // from an older server
+    if (answer.body.size() > options_.answer_max) return too_large;
+    http::PackIfWanted(entry.request, answer);
+    entry.service.reset();
+    return absl::OkStatus();
+  }
+  const bool continues = subscription::IsDelta(answer) && entry.service != nullptr;
+  const auto service = continues ? entry.service : std::make_shared<ServiceCopy>();
+  KONSUL_RETURN_IF_ERROR(service->Update(env_, answer, options_.service_max));
+  if (service->json_bytes() > RoomFor(entry)) return too_large;
+  entry.service = service;
+  return absl::OkStatus();
 }
 
 bool Cache::Store(Entry& entry, http::Response answer) {
@@ -329,14 +348,17 @@ bool Cache::Store(Entry& entry, http::Response answer) {
   entry.too_large = false;
   entry.confirmed = env_.clock.Now();
   entry.lost.reset();
-  Resize(entry, entry.answer->body.size() + entry.answer->headers.text_size());
+  Resize(entry);
   if (changed) entry.changed.WakeAll();
   return changed;
 }
 
-void Cache::Resize(Entry& entry, size_t answer) {
+void Cache::Resize(Entry& entry) {
+  if (entry.forgotten) return;
   bytes_ -= entry.bytes;
-  entry.bytes = answer + 3 * entry.key.size();  // twice as text, once in pieces
+  entry.bytes = 3 * entry.key.size();  // twice as text, once in pieces
+  if (entry.answer) entry.bytes += entry.answer->body.size() + entry.answer->headers.text_size();
+  if (entry.service != nullptr) entry.bytes += entry.service->bytes();
   bytes_ += entry.bytes;
   while (bytes_ > options_.bytes_max || entries_.size() > options_.entries_max) {
     Forget(*used_.front());

@@ -2,7 +2,8 @@
 // at once, also while no server answers, and then with the time since which it may have changed.
 //
 // Behind each entry is one blocking query at a server, however many clients ask or wait for changes
-// here. docs/internals/forwarding.md says what clients see.
+// here. For a service's health, that query is a subscription (service_copy.h).
+// docs/internals/forwarding.md says what clients see.
 #ifndef KONSUL_NET_FORWARD_CACHE_H_
 #define KONSUL_NET_FORWARD_CACHE_H_
 
@@ -32,6 +33,8 @@ class Cache {
     size_t bytes_max = 64 << 20;
     // Of one answer. Who asks for more is answered by a server each time.
     size_t answer_max = 4 << 20;
+    // The same for a service's health, uncompressed. Above `answer_max` it needs free room.
+    size_t service_max = 24 << 20;
     // Until nobody is thought to ask again. Longer than any query waits, so that who waits is not
     // forgotten.
     Duration idle = 1h;
@@ -76,7 +79,8 @@ class Cache {
   std::shared_ptr<Entry> EntryFor(const http::Request& request);
   // Whether the answer that there is has been seen by the client.
   bool Waits(const Visit& visit) const;
-  http::Response Answer(const Visit& visit) const;
+  // May suspend.
+  http::Response Answer(const http::Request& request, const Visit& visit);
   // Has `next_` answer.
   http::Response Pass(const http::Request& request, const std::shared_ptr<Visit>& visit);
   // How long ago the answer was certainly the latest; 0 while a server watches it.
@@ -85,12 +89,18 @@ class Cache {
   // Until nobody has asked for it for long.
   void KeepFresh(Entry& entry);
   absl::StatusOr<http::Response> AskFor(const Entry& entry);
+  // The most JSON that the entry may hold of a service. Large services do not evict other entries,
+  // or each other in turn.
+  size_t RoomFor(const Entry& entry) const;
+  // Moves the instances of a subscription's response into the entry; Store follows without a
+  // suspension. Suspends. OutOfRange when they are too many, DataLoss when they are malformed.
+  absl::Status TakeInstances(Entry& entry, http::Response& answer);
   // There was no answer that can be kept. False: nor will there be one, and who waits gets this.
   bool Fail(Entry& entry, absl::StatusOr<http::Response> answer);
   // Whether it is another answer than before.
   bool Store(Entry& entry, http::Response answer);
-  // Its answer has `answer` bytes now. The least recently used go when it is too much.
-  void Resize(Entry& entry, size_t answer);
+  // Its answer has changed. The least recently used go when it is too much.
+  void Resize(Entry& entry);
   void Forget(Entry& entry);
 
   const env::Env env_;

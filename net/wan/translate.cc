@@ -7,8 +7,8 @@
 #include "core/api/federation.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
-#include "core/dns/list_reader.h"
 #include "core/record/json_reader.h"
+#include "core/record/list_reader.h"
 
 namespace konsul::wan {
 namespace {
@@ -55,7 +55,7 @@ absl::StatusOr<std::string> Translate(absl::string_view json) {
 // most: itself, or a member.
 absl::Status TranslateBody(const env::Env& env, http::Response& response) {
   using Step = http::BodyStream::Step;
-  dns::ListReader reader;
+  record::ListReader reader;
   std::string elements;
   const auto take = [&](absl::string_view element) -> absl::Status {
     KONSUL_ASSIGN_OR_RETURN(const std::string translated, Translate(element));

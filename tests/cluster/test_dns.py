@@ -75,6 +75,34 @@ class Dns(ClusterTest):
         wait_until("the server to answer", lambda: self.found(agent, "none.service.consul") == (
             "NXDOMAIN", []))
 
+    def test_changes_reach_an_agent_across_a_server_failure(self):
+        cluster = self.cluster(3)
+        agent = self.agent(cluster)
+        wait_until("the agent to serve", agent.api.leader)
+        query = {"Name": "q", "Service": {"Service": "web"}}
+        self.assertEqual(agent.api.request("POST", "/v1/query", json.dumps(query)).status, 200)
+        healthy = set()
+
+        def report(number, status):
+            node = {"Node": f"w{number}", "Address": f"10.0.0.{number}", "Service": {"Service": "web"},
+                    "Check": {"Name": "c", "ServiceID": "web", "Status": status}}
+            wait_until("the registration", lambda: agent.api.request(
+                "PUT", "/v1/catalog/register", json.dumps(node)).status == 200)
+            (healthy.add if status == "passing" else healthy.discard)(f"A 10.0.0.{number}")
+            for name in ("web.service.consul", "q.query.consul"):
+                wait_until(name, lambda name=name: self.found(agent, name, tcp=True)[1] == sorted(healthy))
+            target = "/v1/health/service/web?passing"
+            wait_until("the cache", lambda: agent.api.request("GET", f"{target}&cached").body
+                       == agent.api.request("GET", target).body)
+
+        for number in range(1, 5):
+            report(number, "passing")
+        for number, server in enumerate(cluster, 1):
+            server.kill()
+            report(number, "critical")
+            server.start()
+            cluster.wait_until_caught_up()
+
     def test_sizes(self):
         server = self.cluster(1)[0]
         for port in range(1, 41):

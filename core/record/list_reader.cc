@@ -1,11 +1,11 @@
-#include "core/dns/list_reader.h"
+#include "core/record/list_reader.h"
 
 #include <algorithm>
 
 #include "absl/strings/ascii.h"
 #include "core/base/status.h"
 
-namespace konsul::dns {
+namespace konsul::record {
 namespace {
 
 bool IsSign(char c) { return c == '"' || c == ',' || c == '[' || c == ']' || c == '{' || c == '}'; }
@@ -52,4 +52,4 @@ absl::Status ListReader::Read(absl::string_view piece, Take take) {
   return absl::OkStatus();
 }
 
-}  // namespace konsul::dns
+}  // namespace konsul::record

@@ -1,4 +1,4 @@
-#include "core/dns/list_reader.h"
+#include "core/record/list_reader.h"
 
 #include <gtest/gtest.h>
 
@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 
-namespace konsul::dns {
+namespace konsul::record {
 namespace {
 
 // The elements, one behind the other, and the rest; the text comes in pieces of this size.
@@ -44,4 +44,4 @@ TEST(ListReaderTest, TakesElementsOutOfLists) {
 }
 
 }  // namespace
-}  // namespace konsul::dns
+}  // namespace konsul::record

@@ -1,7 +1,7 @@
 // Reads a JSON text that comes in pieces, and hands on the elements of its lists one by one: what
 // is said of a service with many instances never has to be in memory at once.
-#ifndef KONSUL_CORE_DNS_LIST_READER_H_
-#define KONSUL_CORE_DNS_LIST_READER_H_
+#ifndef KONSUL_CORE_RECORD_LIST_READER_H_
+#define KONSUL_CORE_RECORD_LIST_READER_H_
 
 #include <cstddef>
 #include <string>
@@ -10,7 +10,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
 
-namespace konsul::dns {
+namespace konsul::record {
 
 // Of lists that are the whole text, or members of the object that it is. Whether all of it is JSON,
 // nobody looks here.
@@ -35,6 +35,6 @@ class ListReader {
   bool escaped_ = false;
 };
 
-}  // namespace konsul::dns
+}  // namespace konsul::record
 
-#endif  // KONSUL_CORE_DNS_LIST_READER_H_
+#endif  // KONSUL_CORE_RECORD_LIST_READER_H_

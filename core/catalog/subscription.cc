@@ -1,0 +1,150 @@
+#include "core/catalog/subscription.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
+#include "core/base/hash.h"
+#include "core/base/status.h"
+#include "core/catalog/access.h"
+#include "core/env/random.h"
+#include "core/http/uri.h"
+#include "core/record/json_writer.h"
+#include "core/subscription/protocol.h"
+
+namespace konsul::catalog {
+namespace {
+
+using Keys = std::set<std::string>;
+using state::Table;
+
+// A cursor is "SCOPE.INDEX", followed by this if ACLs hid an instance at that index.
+constexpr absl::string_view kFiltered = "f";
+
+std::string PrefixOf(const Version& version) {
+  return absl::StrCat(ToHex(HashContent(version.scope)), ".");
+}
+
+// Nothing: the subscriber needs a snapshot.
+std::optional<Keys> ChangedSince(Views& views, absl::string_view service, const Version& version,
+                                 absl::string_view cursor) {
+  absl::ConsumeSuffix(&cursor, kFiltered);
+  Index index;
+  if (!absl::ConsumePrefix(&cursor, PrefixOf(version)) || !absl::SimpleAtoi(cursor, &index.value) ||
+      index > version.index) {
+    return std::nullopt;
+  }
+  return index == version.index ? Keys() : views.ChangedSince(service, index);
+}
+
+// Removes the keys that the caller may not read. Returns whether the whole list hides an instance,
+// which needs a scan only after a hidden one was deregistered.
+absl::StatusOr<bool> DropHidden(const api::Caller& caller, const api::FrozenTables& tables,
+                                absl::string_view prefix, bool was_filtered, Keys& changed) {
+  if (caller.filter() == nullptr) return false;
+  const auto hidden = [&](absl::string_view key) {
+    return !*IsNameRowVisible(*caller.filter(), key, "");
+  };
+  bool filtered = false;
+  bool removed = false;
+  std::erase_if(changed, [&](const std::string& key) {
+    if (!hidden(key)) return false;
+    (tables.Get(Table::kServiceNames, key) ? filtered : removed) = true;
+    return true;
+  });
+  filtered |= was_filtered && !removed;
+  if (was_filtered && !filtered) {
+    tables.ScanPrefix(Table::kServiceNames, prefix, [&](absl::string_view key, absl::string_view) {
+      filtered = hidden(key);
+      return !filtered;
+    });
+  }
+  KONSUL_RETURN_IF_ERROR(tables.status());
+  return filtered;
+}
+
+// Adds its key to each record, and lists the `changed` keys that yield no record as removed.
+api::Rows WithKeys(api::Rows rows, Keys changed) {
+  const auto removed = std::make_shared<Keys>(std::move(changed));
+  const auto write_key = [size = rows.prefix.size()](absl::string_view key,
+                                                     record::JsonWriter& json) {
+    json.String(absl::BytesToHexString(key.substr(size)));
+  };
+  rows.write = [=, write = std::move(rows.write)](const api::FrozenTables& tables,
+                                                  absl::string_view key, absl::string_view value,
+                                                  record::JsonWriter& json) -> absl::Status {
+    const size_t before = json.size();
+    KONSUL_RETURN_IF_ERROR(write(tables, key, value, json));
+    if (json.size() == before) return absl::OkStatus();
+    write_key(key, json);
+    removed->erase(std::string(key));
+    return absl::OkStatus();
+  };
+  rows.end = [=, end = std::move(rows.end)](record::JsonWriter& json) {
+    for (const std::string& key : *removed) {
+      json.Null();
+      write_key(key, json);
+    }
+    end != nullptr ? end(json) : json.EndArray();
+  };
+  return rows;
+}
+
+}  // namespace
+
+bool Subscribes(const api::Call& call, absl::string_view service) {
+  if (call.node.views == nullptr || !subscription::IsRequested(call.request)) return false;
+  call.node.views->Follow(service);
+  return true;
+}
+
+api::Answer SubscriptionReply(const api::Call& call, std::unique_ptr<api::FrozenTables> tables,
+                              absl::string_view service, const Version& version,
+                              absl::string_view cursor, api::Rows rows, const Selection* snapshot) {
+  std::optional<Keys> changed = ChangedSince(*call.node.views, service, version, cursor);
+  const bool delta = changed.has_value();
+  if (delta) {
+    KONSUL_ASSIGN_OR_RETURN(
+        call.caller.filtered,
+        DropHidden(call.caller, *tables, rows.prefix, absl::EndsWith(cursor, kFiltered), *changed));
+    rows.keys.emplace(changed->begin(), changed->end());
+  } else if (snapshot != nullptr) {
+    rows.keys = snapshot->Sample(SIZE_MAX, env::Random(0));
+  }
+  // Whether a cursor yields a delta depends on the journal, not only on the index.
+  rows.lasting &= cursor.empty();
+  KONSUL_ASSIGN_OR_RETURN(
+      http::Response response,
+      api::ListReply(call, std::move(tables),
+                     WithKeys(std::move(rows), std::move(changed).value_or(Keys()))));
+  response.headers.Set(
+      subscription::kCursorHeader,
+      absl::StrCat(PrefixOf(version), version.index.value, call.caller.filtered ? kFiltered : ""));
+  if (delta) response.headers.Set(subscription::kDeltaHeader, cursor);
+  return response;
+}
+
+api::Answer HealthSubscriptionReply(const api::Call& call,
+                                    std::unique_ptr<api::FrozenTables> tables, api::Rows rows) {
+  std::vector<http::QueryParameter> filters = call.request.query;
+  std::erase_if(filters, [](const http::QueryParameter& each) {
+    return each.key != "passing" && each.key != "tag" && each.key != "node-meta" &&
+           each.key != "filter";
+  });
+  KONSUL_ASSIGN_OR_RETURN(const Version version,
+                          Version::Read(call, *tables, call.rest, http::BuildTarget("/", filters)));
+  return SubscriptionReply(call, std::move(tables), call.rest, version,
+                           call.request.Query(subscription::kParameter).value_or(""),
+                           std::move(rows), nullptr);
+}
+
+}  // namespace konsul::catalog

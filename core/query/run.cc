@@ -1,0 +1,163 @@
+#include "core/query/run.h"
+
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "absl/strings/string_view.h"
+#include "core/api/list.h"
+#include "core/api/parameters.h"
+#include "core/base/status.h"
+#include "core/catalog/access.h"
+#include "core/catalog/instances.h"
+#include "core/catalog/near.h"
+#include "core/catalog/secondary_index.h"
+#include "core/catalog/subscription.h"
+#include "core/catalog/views.h"
+#include "core/env/random.h"
+#include "core/query/execute.h"
+#include "core/query/failover.h"
+#include "core/record/codec.h"
+#include "core/record/json.h"
+#include "core/state/meta.h"
+#include "core/subscription/protocol.h"
+
+namespace konsul::query {
+namespace {
+
+// Writes the first `limit` instances that the query finds.
+catalog::WriteInstance Writer(const ServiceQuery& service, uint64_t limit,
+                              const std::shared_ptr<bool>& found) {
+  return [left = limit, service, found](const api::FrozenTables& tables, catalog::Node node,
+                                        catalog::Service row,
+                                        record::JsonWriter& json) mutable -> absl::Status {
+    if (left == 0) return absl::OkStatus();
+    KONSUL_ASSIGN_OR_RETURN(const catalog::Instance instance,
+                            catalog::WithChecks(tables, std::move(node), std::move(row)));
+    if (!Finds(service, instance)) return absl::OkStatus();
+    --left;
+    *found = true;
+    record::WriteJson(instance, json);
+    return absl::OkStatus();
+  };
+}
+
+api::Rows InEnvelope(const api::Call& call, const PreparedQuery& query, uint64_t failovers,
+                     api::Rows rows) {
+  rows.begin = [name = query.service.service](record::JsonWriter& json) {
+    json.BeginObject();
+    json.Add("Service", name);
+    json.Key("Nodes");
+    json.BeginArray();
+  };
+  rows.end = [dns = query.dns, datacenter = call.node.options.datacenter, meta = *call.meta,
+              failovers](record::JsonWriter& json) {
+    json.EndArray();
+    json.Key("DNS");
+    record::WriteJson(dns, json);
+    json.Add("Datacenter", datacenter);
+    json.Add("PeerName", "");
+    json.Add("Failovers", failovers);
+    WriteMeta(meta, json);
+    json.EndObject();
+  };
+  return rows;
+}
+
+// The query's own token replaces the caller's. May suspend.
+absl::StatusOr<std::optional<api::Call>> AsQuery(const api::Call& call,
+                                                 const PreparedQuery& query) {
+  if (query.token.empty() || call.node.access == nullptr) {
+    catalog::NoteInstanceRead(call.caller, query.service.service);
+    return std::nullopt;
+  }
+  api::Call as_query = call;
+  KONSUL_ASSIGN_OR_RETURN(
+      as_query.caller.identity,
+      call.node.access->Resolve(query.token, api::AccessControl::Freshness::kCached));
+  return as_query;
+}
+
+// Nothing unless the request subscribes.
+std::optional<absl::string_view> CursorOf(const http::Request& request) {
+  if (!subscription::IsPossible(request)) return std::nullopt;
+  return request.Query(request.path == kRemotePath ? kRemoteCursor : subscription::kParameter);
+}
+
+}  // namespace
+
+api::Answer Run(api::Call& call, Resolved resolved, uint64_t failovers,
+                const std::shared_ptr<bool>& found) {
+  KONSUL_ASSIGN_OR_RETURN(const auto requested, api::ParseNumber(call.request, "limit"));
+  const PreparedQuery& query = resolved.query;
+  const ServiceQuery& service = query.service;
+  // Instances of other clusters are not known here.
+  const bool is_here = service.peer.empty() && service.sameness_group.empty();
+  const uint64_t limit = !is_here ? 0 : requested.value_or(0) > 0 ? *requested : UINT64_MAX;
+  const bool connect = service.connect || call.request.Query("connect") == "true";
+  absl::string_view near = call.request.Query("near").value_or("");
+  if (near.empty()) near = service.near;
+
+  std::optional<catalog::SecondaryIndex::Keys> keys;
+  if (connect) {
+    resolved.tables.reset();
+    const auto same_index = [&](const state::ReadTxn& txn, state::WatchSet&) {
+      return state::LastChange(txn, state::Table::kQueries);
+    };
+    KONSUL_ASSIGN_OR_RETURN(
+        resolved.tables, catalog::FreezeAndFind(call, catalog::By::kConnectedName, service.service,
+                                                keys, same_index));
+  }
+  const catalog::WriteInstance write = Writer(service, limit, found);
+  api::Rows rows =
+      InEnvelope(call, query, failovers,
+                 connect ? catalog::ConnectedTo(service.service, std::move(keys), write)
+                         : catalog::InstancesOf(service.service, write));
+  KONSUL_ASSIGN_OR_RETURN(const std::optional<api::Call> as_query, AsQuery(call, query));
+  const api::Call& reader = as_query ? *as_query : call;
+  env::Random random(call.node.ids.NewRandom());
+
+  if (is_here && !connect && call.node.views != nullptr) {
+    KONSUL_ASSIGN_OR_RETURN(const catalog::Version version,
+                            catalog::Version::Read(reader, *resolved.tables, service.service,
+                                                   record::Encode(PreparedQuery{
+                                                       .service = service, .dns = query.dns})));
+    KONSUL_ASSIGN_OR_RETURN(
+        const std::shared_ptr<const catalog::Selection> selection,
+        call.node.views->Select(
+            reader.caller, *resolved.tables, service.service, version,
+            [&](const catalog::Instance& each) { return Finds(service, each); }));
+    if (selection != nullptr) {
+      reader.caller.filtered |= selection->hides();
+      const std::optional<absl::string_view> cursor = CursorOf(call.request);
+      // An empty result stays a plain list, which failover may replace.
+      if (cursor && near.empty() && limit == UINT64_MAX && selection->size() > 0) {
+        *found = true;
+        return catalog::SubscriptionReply(reader, std::move(resolved.tables), service.service,
+                                          version, *cursor, std::move(rows), selection.get());
+      }
+      rows.keys = selection->Sample(near.empty() ? limit : UINT64_MAX, random.Fork("sample"));
+    }
+  }
+  // Clients take the first instance, and should not all take the same.
+  rows.rank = [random](const api::FrozenTables&, absl::string_view, absl::string_view) mutable {
+    return static_cast<double>(random.Next());
+  };
+  return api::ListReply(reader, std::move(resolved.tables),
+                        catalog::NearestFirst(call, near, std::move(rows)));
+}
+
+void WriteMeta(const api::ReadMeta& meta, record::JsonWriter& json) {
+  const bool stale = meta.consistency == server::Consistency::kStale;
+  json.Add("Index", uint64_t{0});
+  json.Add("LastContact", static_cast<uint64_t>(meta.last_contact.count()));
+  json.Add("KnownLeader", meta.known_leader);
+  json.Add("ConsistencyLevel", stale ? "stale" : "leader");
+  json.Add("NotModified", false);
+  json.Add("Backend", uint64_t{0});
+  json.Add("ResultsFilteredByACLs", false);
+}
+
+}  // namespace konsul::query
