@@ -44,6 +44,7 @@ struct Sources {
   // Keys that mean nothing here, with their places, by what is missing without them.
   std::map<std::string, std::vector<std::string>> without_effect;
   std::vector<std::string> unknown;  // a sentence for each
+  std::vector<std::string> warnings;
   std::string audit_sink;
 };
 
@@ -122,7 +123,9 @@ absl::Status Take(const std::string& source, FileItems items,
       const size_t line = line_of(key);
       const std::string place = line == 0 ? source : absl::StrCat(source, ", line ", line);
       const std::optional<std::string> missing = WithoutEffect(key, values);
-      if (!missing) {
+      if (!missing && key.starts_with("ui_config.")) {
+        sources.warnings.push_back(UiWarning(absl::StrCat(place, ": ", Unknown(key))));
+      } else if (!missing) {
         sources.unknown.push_back(absl::StrCat(place, ": ", Unknown(key)));
       } else if (!missing->empty()) {
         sources.without_effect[*missing].push_back(absl::StrCat(key, " (", place, ")"));
@@ -133,8 +136,10 @@ absl::Status Take(const std::string& source, FileItems items,
     std::string origin = absl::StrCat(source, ": ", key);
     const bool is_list = setting.flag.kind == flags::Kind::kList;
     if (!is_list && values.size() != 1) {
-      return absl::InvalidArgumentError(
-          absl::StrCat(origin, ": one value is expected, not a list"));
+      const std::string problem = absl::StrCat(origin, ": one value is expected, not a list");
+      if (!IsUiKey(key)) return absl::InvalidArgumentError(problem);
+      sources.warnings.push_back(UiWarning(problem));
+      continue;
     }
     Add(*found, {std::move(values), std::move(origin)}, sources.given);
   }
@@ -344,6 +349,7 @@ absl::StatusOr<Config> LoadConfig(const flags::Parsed& flags, const Environment&
 
   Config config;
   config.node_name = std::string(machine_name);
+  config.warnings = std::move(sources.warnings);
   for (const auto& [missing, keys] : sources.without_effect) {
     config.warnings.push_back(absl::StrCat(
         absl::StrJoin(keys, ", "), keys.size() > 1 ? " have" : " has", " no effect: ", missing));
@@ -365,7 +371,13 @@ absl::StatusOr<Config> LoadConfig(const flags::Parsed& flags, const Environment&
     }
     if (Settings()[i].key == "addresses.http") config.https_addrs = config.client_addrs;
     const absl::Status applied = Settings()[i].apply(one.values, config);
-    if (!applied.ok()) wrong.push_back(absl::StrCat(one.origin, ": ", applied.message()));
+    if (applied.ok()) continue;
+    std::string problem = absl::StrCat(one.origin, ": ", applied.message());
+    if (IsUiKey(Settings()[i].key)) {
+      config.warnings.push_back(UiWarning(problem));
+    } else {
+      wrong.push_back(std::move(problem));
+    }
   }
   for (const Defined& one : sources.defined) {
     const absl::Status added = Define(one, config);

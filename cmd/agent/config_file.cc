@@ -40,17 +40,20 @@ std::optional<std::string> Scalar(const json::value& value) {
   return std::nullopt;
 }
 
+constexpr absl::string_view kDashboards = "ui_config.dashboard_url_templates";
+
 // Its keys are the user's own.
 bool IsMap(absl::string_view key) {
   return key == "node_meta" || key == "dns_config.service_ttl" ||
-         key == "http_config.response_headers" || key == "tagged_addresses" ||
-         key == "ui_config.dashboard_url_templates";
+         key == "http_config.response_headers" || key == "tagged_addresses" || key == kDashboards;
 }
 
 absl::Status FlattenMap(const json::object& map, absl::string_view key, FileItems& items) {
   std::vector<std::string> pairs;
   for (const auto& [name, value] : map) {
-    const std::optional<std::string> text = value.is_null() ? "" : Scalar(value);
+    std::optional<std::string> text = value.is_null() ? "" : Scalar(value);
+    // That is no URL either, which is only a warning.
+    if (!text && key == kDashboards) text = json::serialize(value);
     if (!text) return NotAValue(Below(key, std::string(name)));
     pairs.push_back(absl::StrCat(std::string(name), ":", *text));
   }

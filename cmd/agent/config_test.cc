@@ -241,8 +241,37 @@ TEST_F(ConfigTest, UiConfigOverridesTheOlderKeysAndDev) {
   EXPECT_EQ(ui(R"(ui_config { dir = "b" } ui_dir = "a")").dir, "b");
   EXPECT_EQ(ui(R"(ui_config { content_path = "b" } ui_content_path = "a")").content_path, "/b/");
   EXPECT_EQ(ui(R"(ui = true ui_dir = "a")").dir, "a");  // c126b0a accepts both
-  EXPECT_FALSE(
-      Load({"-dev", "-hcl", R"(ui_config { dashboard_url_templates { A = "http://a" } })"}).ok());
+}
+
+// c126b0a starts with each of these.
+TEST_F(ConfigTest, MistakesInUiSettingsAreWarnings) {
+  const std::pair<std::string, std::string> cases[] = {
+      {"-ui-content-path=/v1/ui", R"(-ui-content-path: "/v1/ui" is not a path outside the)"},
+      {R"(-hcl=ui_content_path = "/")", R"(-hcl: ui_content_path: "/" is not a path outside)"},
+      {R"(-hcl=ui_config { content_path = "a b" })", R"(content_path: "a b" is not a path of)"},
+      {R"(-hcl=ui_config { enabled = "maybe" })", R"(-hcl: ui_config.enabled: "maybe" is not)"},
+      {R"(-hcl=ui_dir = ["a", "b"])", "-hcl: ui_dir: one value is expected"},
+      {R"(-hcl=ui_config { enabeld = false })", R"(unknown key "ui_config.enabeld")"},
+      {R"(-hcl=ui_config { dashboard_url_templates { A = "http://a" } })", R"("A" is not a name)"},
+      {R"(-hcl=ui_config { dashboard_url_templates { a { b = 1 } } })", "not an http or https"},
+      {R"(-hcl=ui_config { dashboard_url_templates = "a" })", "not an http or https"},
+  };
+  for (const auto& [argument, warning] : cases) {
+    const auto config = Load({"-dev", argument});
+    ASSERT_TRUE(config.ok()) << config.status();
+    EXPECT_THAT(config->warnings,
+                ElementsAre(::testing::AllOf(HasSubstr(warning), HasSubstr("correct or remove"))));
+    const ui::Options options = UiOptionsOf(*config);
+    EXPECT_TRUE(options.enabled) << argument;
+    EXPECT_EQ(options.content_path, "/ui/");
+    EXPECT_EQ(options.dir, "");
+    EXPECT_THAT(config->ui_dashboard_url_templates, IsEmpty());
+  }
+  const auto mixed = Load({"-dev", "-hcl", R"(ui_config { dashboard_url_templates {
+      a = "javascript:x" service = "https://a" z = "" } })"});
+  EXPECT_THAT(mixed.value().ui_dashboard_url_templates, ElementsAre(Pair("service", "https://a")));
+  EXPECT_THAT(mixed->warnings, ElementsAre(HasSubstr(R"(URL; z: "" is not)")));
+  EXPECT_FALSE(Load({"-dev", "-hcl", "ui_unknown = 1"}).ok());
 }
 
 TEST_F(ConfigTest, WhoeverHasToDoWithOthersListensEverywhere) {

@@ -5,9 +5,11 @@
 #include <utility>
 #include <vector>
 
+#include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "cmd/agent/access.h"
@@ -23,23 +25,26 @@ absl::Status ContentPath(const Values& values, Config& config) {
   return absl::OkStatus();
 }
 
+// Takes the valid entries, and reports the others.
 absl::Status DashboardTemplates(const Values& values, Config& config) {
   const auto in_name = [](char c) {
     return absl::ascii_islower(c) || absl::ascii_isdigit(c) || c == '-' || c == '_';
   };
+  std::vector<std::string> problems;
   for (const std::string& line : values) {
     const std::pair<std::string, std::string> entry = absl::StrSplit(line, absl::MaxSplits(':', 1));
     const auto& [name, url] = entry;
     if (name.empty() || !std::ranges::all_of(name, in_name)) {
-      return Wrong(name, "a name of lowercase letters, digits, - and _");
+      problems.emplace_back(Wrong(name, "a name of lowercase letters, digits, - and _").message());
+    } else if (!absl::StartsWithIgnoreCase(url, "http://") &&
+               !absl::StartsWithIgnoreCase(url, "https://")) {
+      problems.push_back(absl::StrCat(name, ": ", Wrong(url, "an http or https URL").message()));
+    } else {
+      config.ui_dashboard_url_templates[name] = url;
     }
-    if (!absl::StartsWithIgnoreCase(url, "http://") &&
-        !absl::StartsWithIgnoreCase(url, "https://")) {
-      return Wrong(url, "an http or https URL");
-    }
-    config.ui_dashboard_url_templates[name] = url;
   }
-  return absl::OkStatus();
+  if (problems.empty()) return absl::OkStatus();
+  return absl::InvalidArgumentError(absl::StrJoin(problems, "; "));
 }
 
 }  // namespace
@@ -86,6 +91,12 @@ std::vector<Setting> UiSettings() {
        results.show,
        [](const Config& from, Config& to) { to.chaos_results_dir = from.chaos_results_dir; }},
   };
+}
+
+bool IsUiKey(absl::string_view key) { return key == "ui" || absl::StartsWith(key, "ui_"); }
+
+std::string UiWarning(absl::string_view problem) {
+  return absl::StrCat(problem, " (ignored, as if it were not set; correct or remove it)");
 }
 
 ui::Options UiOptionsOf(const Config& config) {

@@ -96,8 +96,9 @@ class UiServing(ClusterTest):
         self.assertEqual(get(node, "/ui/").headers.get_all("Content-Security-Policy"), ["default-src *"])
         self.assertIn("ui_config.content_path: /ui/ -> /moved/", node.log())
         configure("javascript:alert(1)", "ui", {})
-        self.assertIn(b"an http or https URL", node.api.request("PUT", "/v1/agent/reload").body)
-        self.assertEqual(template(), "http://b:3000/")
+        self.assertEqual(node.api.request("PUT", "/v1/agent/reload").status, 200)
+        self.assertIn("is not an http or https URL", node.log())
+        self.assertFalse(get(node, "/v1/agent/ui").json()["DashboardURLTemplates"])
 
     def test_metric_history(self):
         cluster = self.cluster(3)
