@@ -208,15 +208,15 @@ function(konsul_test_target target)
   endif()
 endfunction()
 
-# konsul_test(<name> SRCS ... DEPS ...): a GoogleTest program, each of its tests known to ctest.
+# konsul_test(<name> SRCS ... DEPS ... [PROPERTIES ...]): a GoogleTest program, each of its tests known to ctest.
 function(konsul_test name)
-  cmake_parse_arguments(ARG "" "" "SRCS;DEPS" ${ARGN})
+  cmake_parse_arguments(ARG "" "" "SRCS;DEPS;PROPERTIES" ${ARGN})
   if(KONSUL_MUTANTS)
     list(APPEND ARG_SRCS ${CMAKE_SOURCE_DIR}/tests/support/planted.cc)
   endif()
   add_executable(${name} ${ARG_SRCS})
   konsul_test_target(${name} ${ARG_DEPS} GTest::gtest_main)
-  gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST PROPERTIES TIMEOUT 300)
+  gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST PROPERTIES TIMEOUT 300 ${ARG_PROPERTIES})
 endfunction()
 
 list(FILTER KONSUL_FOLDERS EXCLUDE REGEX "^(cmd|tests|fuzz)")

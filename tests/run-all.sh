@@ -15,12 +15,14 @@ PATH=$PWD/build/tools/bin:$PATH:/usr/sbin:/sbin
 jobs=$(nproc)
 logs=build/test-logs
 passed=0 failed=0 skipped=0
+linters=  # their process, while they run in the background
 declare -A built
 mkdir -p "$logs"
 
 say() { printf '[%2d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*"; }
 
 finish() {
+  await_linters
   say "done"
   echo "$passed passed, $failed failed, $skipped skipped"
   exit $((failed > 0))
@@ -62,9 +64,13 @@ build() {
 # counted NAME COMMAND...: a script whose last "N passed, M failed" counts; without one, it is a
 # single test.
 counted() {
-  local name=$1 ok=1 good bad
-  shift
-  step "$name" "$@" || ok=0
+  step "$@"
+  count_log "$1" $?
+}
+
+# count_log NAME EXIT_CODE: the same for a step that has ended.
+count_log() {
+  local name=$1 ok=$(($2 == 0)) good bad
   read -r good _ bad _ < <(grep -oE '[0-9]+ passed, [0-9]+ failed' "$logs/$name.log" | tail -n 1)
   # A script that failed in spite of its own count must not be taken for a success.
   count "$name" "${good:-$ok}" $((${bad:-0} > 0 ? bad : 1 - ok))
@@ -107,16 +113,25 @@ npm_tests() {
   count "$1" "${counts[0]:-0}" "${counts[1]:-$((1 - ok))}" "${counts[2]:-0}"
 }
 
+await_linters() {
+  [ -n "$linters" ] || return 0
+  wait "$linters"
+  count_log linters $?
+  linters=
+}
+
 phase_lint() {
   # Configuration and the first steps of a cold build leave a core idle.
-  step install-lint sh -c '.ci/install-tools lint && .ci/install-tools ui' &
+  step install-lint sh -c '.ci/install-tools lint && .ci/install-tools ui && .ci/install-tools mutation' &
   local installer=$!
   build release
   wait "$installer" || { count install-lint 0 1; finish; }
   grep '^No clang-tidy plugin' "$logs/install-lint.log"
+  # At the lowest priority, the linters take only the CPU time that the quick phases leave idle.
+  # Background jobs ignore Ctrl-C unless it is restored.
+  step linters env --default-signal=INT nice -n 19 python3 tests/lint/lint.py build/release &
+  linters=$!
   labelled lint
-  counted linters python3 tests/lint/lint.py build/release
-  must step install-mutation .ci/install-tools mutation
   counted mutation-sites mutation-python -B tests/mutation/test_sites.py
 }
 
@@ -252,8 +267,10 @@ for phase in $phases; do
 done
 must .ci/install-packages $needs
 for phase in $phases; do
+  # Further phases rebuild, or need an idle machine.
+  [[ " $quick " == *" $phase "* ]] || await_linters
+  [ $failed -eq 0 ] || break
   say "phase $phase"
   "phase_$phase"
-  [ $failed -eq 0 ] || break
 done
 finish

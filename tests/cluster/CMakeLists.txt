@@ -7,6 +7,9 @@ if(KONSUL_TESTS AND TARGET konsul)
   set_tests_properties(cluster.upgrade PROPERTIES LABELS upgrades)
   # The experiments have objectives for the failover time.
   set_tests_properties(cluster.chaos_experiments PROPERTIES RUN_SERIAL ON TIMEOUT 1200)
-  set_tests_properties(cluster.gossip cluster.divergence PROPERTIES COST 40)
+  # Long tests start first, also in a fresh build, where ctest has no timings yet.
+  set_tests_properties(cluster.acl cluster.gossip cluster.divergence PROPERTIES COST 40)
+  set_tests_properties(cluster.autopilot cluster.basics cluster.cli cluster.configuration cluster.dns cluster.forwarding
+                       cluster.lock cluster.operations_page cluster.ui_serving cluster.websocket PROPERTIES COST 20)
   set_tests_properties(cluster.tls cluster.dr cluster.federation cluster.replication PROPERTIES COST 180)
 endif()
