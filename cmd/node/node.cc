@@ -58,7 +58,8 @@ StorageOptions StorageOptionsOf(const Options& options) {
           .boot_id = options.boot_id,
           .meter = options.meter,
           .renews = true,
-          .level_max = options.level_max};
+          .level_max = options.level_max,
+          .max_tombstones = options.max_tombstones};
 }
 
 // Whether the server takes part in consensus, as the leader says.

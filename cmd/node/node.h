@@ -30,6 +30,7 @@
 #include "core/server/server.h"
 #include "core/state/change_log.h"
 #include "core/state/level.h"
+#include "core/state/tombstones.h"
 #include "net/api/policy.h"
 #include "net/http/access_log.h"
 
@@ -111,6 +112,7 @@ struct Options {
   const http::AccessLogOptions* access_log = nullptr;
   state::ChangeLog::Options changes;  // how much history is kept for streams
   api::Streams::Options streams;
+  size_t max_tombstones = state::kTombstonesMax;  // the same on all servers of a cluster
 
   server::Observer* observer = nullptr;  // for checkers
   Meter* meter = nullptr;                // likewise

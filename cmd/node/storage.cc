@@ -151,8 +151,9 @@ absl::Status Storage::OpenTables(const env::Env& env, const StorageOptions& opti
   tables_ = std::move(buffered);
   KONSUL_RETURN_IF_ERROR(WriteTablesBack(env, options));
   if (options.meter != nullptr) measured_ = options.meter->Around(*tables_, env.scheduler);
-  KONSUL_ASSIGN_OR_RETURN(machine_,
-                          features::TableMachine::Open(tables(), {.level_max = options.level_max}));
+  KONSUL_ASSIGN_OR_RETURN(
+      machine_, features::TableMachine::Open(tables(), {.max_tombstones = options.max_tombstones,
+                                                        .level_max = options.level_max}));
   return absl::OkStatus();
 }
 

@@ -38,6 +38,7 @@ struct StorageOptions {
   // Where the server has left its cluster, it becomes a new one without any data.
   bool renews = false;
   uint64_t level_max = state::kLevelMax;
+  size_t max_tombstones = state::kTombstonesMax;
 };
 
 // Lives on a fiber: its background fibers end with it. Destruction suspends to flush the tables.

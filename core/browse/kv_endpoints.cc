@@ -19,6 +19,7 @@
 #include "core/policy/denial.h"
 #include "core/record/json_impl.h"
 #include "core/state/change_log.h"
+#include "core/state/change_reader.h"
 
 namespace konsul::browse {
 namespace {
@@ -66,6 +67,7 @@ Index IndexOf(const state::ChangeLog& log, absl::string_view prefix, Index known
   const size_t first = log.FirstAfter(known);
   if (commands.size() - first > kRecentCommandsMax) return log.end();
   for (size_t i = first; i < commands.size(); ++i) {
+    if (state::DeletesRange(commands[i], state::Table::kKv, prefix)) return log.end();
     const auto& changes = commands[i].changes;
     const auto change = std::partition_point(changes.begin(), changes.end(), [&](const auto& each) {
       return each.table != state::Table::kKv ? each.table < state::Table::kKv : each.key < prefix;

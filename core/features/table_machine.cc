@@ -16,6 +16,7 @@
 #include "core/base/status.h"
 #include "core/features/features.h"
 #include "core/federation/fence.h"
+#include "core/federation/journal.h"
 #include "core/history/recorder.h"
 #include "core/snapshot/restoration.h"
 #include "core/state/command.h"
@@ -43,6 +44,13 @@ constexpr uint64_t kSeenMax = uint64_t{1} << 52;
 // Several seconds at full load, which is more than healthy replicas are apart.
 constexpr size_t kDigestsKept = 65'536;
 
+// A range deletion runs no triggers, so every trigger on kKv needs a condition here.
+absl::StatusOr<bool> RecordsDeletions(const state::ReadTxn& txn, absl::string_view prefix) {
+  KONSUL_ASSIGN_OR_RETURN(const bool versioned, history::RecordsUnder(txn, prefix));
+  if (versioned) return true;
+  return federation::ReplicatesUnder(txn, prefix);
+}
+
 template <typename Command>
 state::OutcomeOr DecodeAndApply(Effects& effects, absl::string_view bytes) {
   // Below its level, a command has the outcome that older servers compute.
@@ -64,7 +72,7 @@ TableMachine::TableMachine(state::TableStore& store, Options options)
     : store_(store),
       max_tombstones_(options.max_tombstones),
       level_max_(options.level_max),
-      tombstones_(options.max_tombstones) {}
+      tombstones_(options.max_tombstones, &RecordsDeletions) {}
 
 absl::StatusOr<std::unique_ptr<TableMachine>> TableMachine::Open(state::TableStore& store,
                                                                  Options options) {

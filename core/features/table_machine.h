@@ -39,7 +39,7 @@ class TableMachine : public state::StateMachine {
  public:
   struct Options {
     // Part of what the state machine computes: the same on every server of a cluster.
-    size_t max_tombstones = 4096;
+    size_t max_tombstones = state::kTombstonesMax;
     // Opening or applying a state of a higher level is FailedPrecondition.
     uint64_t level_max = state::kLevelMax;
   };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "core/acl/records.h"
@@ -143,6 +144,13 @@ absl::Status Append(Effects& effects, absl::string_view stream, absl::string_vie
   }
   KONSUL_RETURN_IF_ERROR(effects.Put(kJournal, MarkKey(row), record::Encode(mark)));
   return effects.Put(kJournal, HeadKey(stream), record::Encode(head));
+}
+
+absl::StatusOr<bool> ReplicatesUnder(const state::ReadTxn& txn, absl::string_view prefix) {
+  KONSUL_ASSIGN_OR_RETURN(const Settings settings, SettingsOf(txn));
+  return !StreamOfRow(settings, Table::kKv, prefix).empty() ||
+         std::any_of(settings.rules.begin(), settings.rules.end(),
+                     [&](const Rule& rule) { return absl::StartsWith(rule.prefix, prefix); });
 }
 
 absl::Status NoteWrite(Effects& effects, Table table, absl::string_view key, bool deleted) {

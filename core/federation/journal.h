@@ -61,7 +61,9 @@ uint64_t OldDeletion(const state::ReadTxn& txn, absl::string_view stream, uint64
 // Moves the row to the end of the journal; sets the mark's sequence and index.
 absl::Status Append(state::Effects& effects, absl::string_view stream, absl::string_view row,
                     Mark mark);
-// The same for a write in this datacenter, if the row is in a stream that it serves.
+// Whether any KV key with this prefix is replicated.
+absl::StatusOr<bool> ReplicatesUnder(const state::ReadTxn& txn, absl::string_view prefix);
+// As Append, for a write in this datacenter, if the row is in a stream that it serves.
 absl::Status NoteWrite(state::Effects& effects, state::Table table, absl::string_view key,
                        bool deleted);
 

@@ -234,6 +234,13 @@ absl::Status RecordChange(Effects& effects, absl::string_view key,
   return StoreRule(effects, *std::move(rule));
 }
 
+absl::StatusOr<bool> RecordsUnder(const ReadTxn& txn, absl::string_view prefix) {
+  KONSUL_ASSIGN_OR_RETURN(const std::vector<Rule> rules, ListRules(txn));
+  return absl::c_any_of(rules, [&](const Rule& rule) {
+    return absl::StartsWith(prefix, rule.prefix) || absl::StartsWith(rule.prefix, prefix);
+  });
+}
+
 absl::Status FinishCommand(Effects& effects) {
   if (SeekKey(effects.read(), Rule::kTable, "").empty()) return absl::OkStatus();
   const std::string full(effects.read().Get(Table::kMeta, kMetaFull).value_or(""));

@@ -19,6 +19,9 @@ namespace konsul::history {
 absl::Status RecordChange(state::Effects& effects, absl::string_view key,
                           std::optional<absl::string_view> value);
 
+// Whether a rule covers any key with this prefix.
+absl::StatusOr<bool> RecordsUnder(const state::ReadTxn& txn, absl::string_view prefix);
+
 // Runs after every command, and enforces Rule::max_bytes. The trigger cannot: within a transaction,
 // each search for the oldest version would pass all that were evicted before.
 absl::Status FinishCommand(state::Effects& effects);

@@ -7,6 +7,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
 #include "core/kv/reader.h"
@@ -58,8 +59,33 @@ std::optional<std::string> KeyOf(absl::string_view key, const EntryView&) {
   return std::string(key);
 }
 
+// Finds the tree's locks through the table of all held locks, so that none of its keys is visited.
+absl::Status DeleteLocks(Effects& effects, absl::string_view prefix) {
+  constexpr size_t kChunk = 1024;
+  for (std::string from;;) {
+    std::vector<std::string> locks;
+    effects.read().Scan(Table::kSessionKeys, from,
+                        [&](absl::string_view lock, absl::string_view key) {
+                          if (absl::StartsWith(key, prefix)) locks.emplace_back(lock);
+                          return locks.size() < kChunk;
+                        });
+    for (const std::string& lock : locks) {
+      KONSUL_RETURN_IF_ERROR(effects.Delete(Table::kSessionKeys, lock));
+    }
+    if (locks.size() < kChunk) return absl::OkStatus();
+    from = std::move(locks.back());
+  }
+}
+
 // First what says who holds them, then the keys, then their tombstones: the digest knows the order.
 OutcomeOr DeleteTree(Effects& effects, absl::string_view prefix) {
+  KONSUL_ASSIGN_OR_RETURN(const bool range, effects.tombstones().IsRange(effects.read(), prefix));
+  if (range) {
+    KONSUL_RETURN_IF_ERROR(DeleteLocks(effects, prefix));
+    KONSUL_RETURN_IF_ERROR(effects.DeletePrefix(Table::kKv, prefix));
+    KONSUL_RETURN_IF_ERROR(state::Tombstones::AddRange(effects));
+    return Outcome::Done();
+  }
   KONSUL_RETURN_IF_ERROR(InPieces(effects, prefix, HeldOf, [&](const std::string& held) {
     return effects.Delete(Table::kSessionKeys, held);
   }));

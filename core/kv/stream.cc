@@ -197,7 +197,7 @@ StreamEvent Stream::TooLate() const {
   StreamEvent event;
   event.kind = Kind::kTooLate;
   event.index = told_;
-  event.oldest = shared_.changes.floor();
+  event.oldest = reader_->oldest();
   return event;
 }
 

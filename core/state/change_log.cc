@@ -44,7 +44,11 @@ void ChangeLog::Note(Table table, absl::string_view key, std::optional<absl::str
 void ChangeLog::NotePrefix(Table table, absl::string_view prefix) {
   if (!InfoOf(table).streamed) return;
   KONSUL_CHECK(command_ != Index(), "a change outside of any command");
-  touched_bytes_ = options_.bytes_max + 1;
+  if (touched_bytes_ <= options_.bytes_max) {
+    const auto [it, fresh] = touched_.try_emplace({kRangeDeletions, RangeKey(table, prefix)});
+    if (fresh) touched_bytes_ += BytesOf(it->first.second, std::nullopt);
+    if (touched_.size() > options_.changes_max) touched_bytes_ = options_.bytes_max + 1;
+  }
   MarkReaders(table, prefix);
   const auto part = waiting_.find(table);
   if (part == waiting_.end()) return;

@@ -31,6 +31,19 @@ std::vector<std::string> DistinctPrefixes(std::vector<std::string> prefixes) {
   return distinct;
 }
 
+std::string RangeKey(Table table, absl::string_view prefix) {
+  return static_cast<char>(table) + std::string(prefix);
+}
+
+bool DeletesRange(const ChangeLog::Group& group, Table table, absl::string_view prefix) {
+  for (auto it = group.changes.rbegin(); it != group.changes.rend() && it->table == kRangeDeletions;
+       ++it) {
+    const std::string wanted = RangeKey(table, prefix);
+    if (absl::StartsWith(it->key, wanted) || absl::StartsWith(wanted, it->key)) return true;
+  }
+  return false;
+}
+
 ChangeReader::ChangeReader(ChangeLog& log, Table table, std::vector<std::string> prefixes,
                            Index position)
     : log_(log),
@@ -48,7 +61,16 @@ ChangeReader::~ChangeReader() {
 }
 
 bool ChangeReader::TooLate() const {
-  return generation_ != log_.generation() || position() < log_.floor();
+  return generation_ != log_.generation() || position() < oldest();
+}
+
+Index ChangeReader::oldest() const { return std::max(log_.floor(), lost_range_); }
+
+bool ChangeReader::LosesRange(const ChangeLog::Group& group) const {
+  if (group.changes.empty() || group.changes.back().table != kRangeDeletions) return false;
+  return std::any_of(prefixes_.begin(), prefixes_.end(), [&](const std::string& prefix) {
+    return DeletesRange(group, table_, prefix);
+  });
 }
 
 Index ChangeReader::position() const {
@@ -77,6 +99,10 @@ ChangeReader::Found ChangeReader::Next(size_t bytes_max, Batch& batch) {
   for (size_t looked = 0; at < groups.size(); ++at, ++looked) {
     if (looked == kGroupsInARow) return Found::kLookOn;
     const ChangeLog::Group& group = groups[at];
+    if (LosesRange(group)) {
+      lost_range_ = group.index;
+      return Found::kTooLate;
+    }
     size_t bytes = 0;
     size_t next = NextIn(group, offset_);
     while (next < group.changes.size() && (bytes == 0 || bytes < bytes_max)) {
@@ -116,7 +142,7 @@ ChangeReader::Found ChangeReader::NextCoalesced(size_t bytes_max, Batch& batch) 
   for (size_t at = log_.FirstAfter(position_), looked = 0;
        at < groups.size() && looked < kGroupsInARow && bytes < bytes_max; ++at, ++looked) {
     const ChangeLog::Group& group = groups[at];
-    if (group.bytes > bytes_max) break;
+    if (group.bytes > bytes_max || LosesRange(group)) break;
     Batch more{group.index, false, {}};
     for (size_t i = NextIn(group, 0); i < group.changes.size(); i = NextIn(group, i + 1)) {
       more.changes.push_back({group.index, &group.changes[i]});

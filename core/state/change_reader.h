@@ -22,6 +22,13 @@ namespace konsul::state {
 // all means every key.
 std::vector<std::string> DistinctPrefixes(std::vector<std::string> prefixes);
 
+// The log does not know the keys of a range deletion (ChangeLog::NotePrefix). It keeps one change
+// for it, of this pseudo-table, which sorts last in its group.
+inline constexpr Table kRangeDeletions = Table::kCount;
+std::string RangeKey(Table table, absl::string_view prefix);
+// Whether the command deleted a range that may contain keys with this prefix.
+bool DeletesRange(const ChangeLog::Group& group, Table table, absl::string_view prefix);
+
 // Used by one fiber at a time. Nothing suspends.
 class ChangeReader {
  public:
@@ -37,7 +44,7 @@ class ChangeReader {
     kNothing,  // everything up to position() was read: Wait
     kLookOn,   // nothing yet; the look at much that does not concern this reader goes on
     kTooLate,  // what came right after position() is no longer there: position() < log.floor(), or
-               // its indexes are of another history
+               // its indexes are of another history, or it is a range deletion under the prefixes
   };
   struct Change {
     Index index;  // of the command
@@ -63,6 +70,8 @@ class ChangeReader {
   // Everything up to here was read.
   Index position() const;
   bool TooLate() const;
+  // After kTooLate: the first position from which a reader of these prefixes can continue.
+  Index oldest() const;
 
  private:
   friend class ChangeLog;
@@ -73,6 +82,7 @@ class ChangeReader {
   // The history is about to be emptied, and to begin anew, while this waits.
   void Restarting();
   bool Matches(const ChangeLog::Change& change) const;
+  bool LosesRange(const ChangeLog::Group& group) const;
   // From `offset` in `group` on, the next change that concerns this reader; the number of changes
   // when there is none.
   size_t NextIn(const ChangeLog::Group& group, size_t offset) const;
@@ -82,6 +92,7 @@ class ChangeReader {
   const std::vector<std::string> prefixes_;
   const uint64_t generation_;
   Index position_;
+  Index lost_range_;   // of the range deletion that it cannot pass; 0: none
   size_t offset_ = 0;  // in the group behind position_: what was read of it
   // While it waits: where it is registered, and whether something has come.
   std::vector<ChangeLog::Waiting::iterator> places_;

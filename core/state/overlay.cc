@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/match.h"
 #include "core/base/status.h"
 
 namespace konsul::state {
@@ -10,11 +11,42 @@ namespace {
 // absl's string_view is not one that std::less<> compares with std::string.
 std::string Owned(absl::string_view text) { return std::string(text); }
 
+// The first key after all that begin with `prefix`; nothing if there can be none.
+std::optional<std::string> KeyAfter(absl::string_view prefix) {
+  std::string key(prefix.substr(0, prefix.find_last_not_of('\xff') + 1));
+  if (key.empty()) return std::nullopt;
+  key.back() = static_cast<char>(static_cast<unsigned char>(key.back()) + 1);
+  return key;
+}
+
 }  // namespace
+
+const std::string* Overlay::Hiding(Table table, absl::string_view key) const {
+  for (const auto& [of, prefix] : deleted_prefixes_) {
+    if (of == table && absl::StartsWith(key, prefix)) return &prefix;
+  }
+  return nullptr;
+}
+
+void Overlay::ScanBase(
+    Table table, absl::string_view from,
+    const std::function<bool(absl::string_view, absl::string_view)>& visit) const {
+  if (deleted_prefixes_.empty()) return base_.Scan(table, from, visit);
+  for (std::optional<std::string> next = Owned(from); next;) {
+    const std::string* hiding = nullptr;
+    base_.Scan(table, *next, [&](absl::string_view key, absl::string_view value) {
+      hiding = Hiding(table, key);
+      return hiding == nullptr && visit(key, value);
+    });
+    next = hiding == nullptr ? std::nullopt : KeyAfter(*hiding);
+  }
+}
 
 std::optional<absl::string_view> Overlay::Get(Table table, absl::string_view key) const {
   const auto it = Of(table).find(Owned(key));
-  if (it == Of(table).end()) return base_.Get(table, key);
+  if (it == Of(table).end()) {
+    return Hiding(table, key) == nullptr ? base_.Get(table, key) : std::nullopt;
+  }
   if (!it->second) return std::nullopt;
   return absl::string_view(*it->second);
 }
@@ -36,7 +68,7 @@ void Overlay::Scan(Table table, absl::string_view from,
     }
     return false;
   };
-  base_.Scan(table, from, [&](absl::string_view key, absl::string_view value) {
+  ScanBase(table, from, [&](absl::string_view key, absl::string_view value) {
     if (!visit_changes(&key) && more) more = visit(key, value);
     return more;
   });
@@ -53,22 +85,36 @@ absl::Status Overlay::Delete(Table table, absl::string_view key) {
   return absl::OkStatus();
 }
 
+absl::Status Overlay::DeletePrefix(Table table, absl::string_view prefix) {
+  Changes& changes = changes_[static_cast<size_t>(table)];
+  const std::optional<std::string> after = KeyAfter(prefix);
+  changes.erase(changes.lower_bound(Owned(prefix)),
+                after ? changes.lower_bound(*after) : changes.end());
+  deleted_prefixes_.emplace_back(table, prefix);
+  return absl::OkStatus();
+}
+
 absl::Status Overlay::Commit() {
   return absl::FailedPreconditionError("changes on top of a read transaction have no store");
 }
 
 bool Overlay::empty() const {
-  return std::all_of(changes_.begin(), changes_.end(),
+  return deleted_prefixes_.empty() &&
+         std::all_of(changes_.begin(), changes_.end(),
                      [](const Changes& changes) { return changes.empty(); });
 }
 
 void Overlay::Clear(Pace& pace) {
+  deleted_prefixes_.clear();
   for (Changes& changes : changes_) {
     for (; !changes.empty(); changes.erase(changes.begin())) pace.Touch(0);
   }
 }
 
 absl::Status Overlay::ApplyTo(Effects& effects) const {
+  for (const auto& [table, prefix] : deleted_prefixes_) {
+    KONSUL_RETURN_IF_ERROR(effects.DeletePrefix(table, prefix));
+  }
   for (size_t table = 0; table < changes_.size(); ++table) {
     for (const auto& [key, value] : changes_[table]) {
       KONSUL_RETURN_IF_ERROR(

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/status.h"
+#include "core/state/level.h"
 #include "core/state/meta.h"
 
 namespace konsul::state {
@@ -35,7 +36,20 @@ void Tombstones::Many::Add(std::string key) {
 
 absl::Status Tombstones::Many::Finish(Effects& effects) {
   for (const std::string& key : last_) KONSUL_RETURN_IF_ERROR(tombstones_.Add(effects, key));
-  if (!dropped_) return absl::OkStatus();
+  return dropped_ ? AddRange(effects) : absl::OkStatus();
+}
+
+absl::StatusOr<bool> Tombstones::IsRange(const ReadTxn& txn, absl::string_view prefix) const {
+  if (recorded_ == nullptr || LevelOf(txn) < kLevelRangeDelete) return false;
+  size_t keys = 0;
+  txn.ScanPrefix(Table::kKv, prefix,
+                 [&](absl::string_view, absl::string_view) { return ++keys <= limit_; });
+  if (keys <= limit_) return false;
+  KONSUL_ASSIGN_OR_RETURN(const bool recorded, recorded_(txn, prefix));
+  return !recorded;
+}
+
+absl::Status Tombstones::AddRange(Effects& effects) {
   return effects.Put(Table::kMeta, kMetaKvDropped, EncodeU64(effects.index().value));
 }
 
@@ -52,6 +66,9 @@ absl::Status Tombstones::Remove(Effects& effects, absl::string_view key) {
 absl::Status Tombstones::DropOldest(Effects& effects) {
   const auto [index, key] = std::move(by_age_.extract(by_age_.begin()).value());
   KONSUL_RETURN_IF_ERROR(effects.Delete(Table::kTombstones, key));
+  // Older tombstones outlive a range deletion, and must not lower its index.
+  KONSUL_ASSIGN_OR_RETURN(const uint64_t dropped, ReadMetaU64(effects.read(), kMetaKvDropped));
+  if (index < dropped && LevelOf(effects.read()) >= kLevelRangeDelete) return absl::OkStatus();
   return effects.Put(Table::kMeta, kMetaKvDropped, EncodeU64(index));
 }
 

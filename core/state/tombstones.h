@@ -6,6 +6,9 @@
 // remembered in kMeta ("kv.dropped"). A query that finds no key answers at least that index: it may
 // be higher than needed, never too low. Dropping depends on the applied commands alone, so all
 // replicas drop the same.
+//
+// A tree with more keys than that limit raises "kv.dropped" to the index of its deletion anyway, so
+// it can be deleted as a range, without a tombstone for any key.
 #ifndef KONSUL_CORE_STATE_TOMBSTONES_H_
 #define KONSUL_CORE_STATE_TOMBSTONES_H_
 
@@ -17,17 +20,24 @@
 #include <utility>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "core/state/effects.h"
 #include "core/state/table_store.h"
 
 namespace konsul::state {
 
+inline constexpr size_t kTombstonesMax = 4096;
+
 // Owned by the state machine. Holds the age order in memory; the table is the truth.
 class Tombstones {
  public:
-  // `limit` must be the same on every server of a cluster.
-  explicit Tombstones(size_t limit) : limit_(limit) {}
+  // Whether a trigger on kKv records deletions of any key with this prefix.
+  using Recorded = absl::StatusOr<bool> (*)(const ReadTxn& txn, absl::string_view prefix);
+
+  // `limit` must be the same on every server of a cluster. Without `recorded`, no tree is a range.
+  explicit Tombstones(size_t limit, Recorded recorded = nullptr)
+      : limit_(limit), recorded_(recorded) {}
 
   // Reads the table anew: at the start, and after a write transaction was given up. DataLoss.
   absl::Status Load(const ReadTxn& txn);
@@ -48,6 +58,10 @@ class Tombstones {
     std::deque<std::string> last_;
     bool dropped_ = false;
   };
+  // Whether the keys with this prefix are deleted as a range. Reads at most `limit` + 1 of them.
+  absl::StatusOr<bool> IsRange(const ReadTxn& txn, absl::string_view prefix) const;
+  // The command deletes such a range.
+  static absl::Status AddRange(Effects& effects);
   // `key` exists again.
   absl::Status Remove(Effects& effects, absl::string_view key);
 
@@ -59,6 +73,7 @@ class Tombstones {
   absl::Status DropOldest(Effects& effects);
 
   size_t limit_;
+  Recorded recorded_;
   uint64_t changes_ = 0;
   std::set<std::pair<uint64_t, std::string>> by_age_;
 };

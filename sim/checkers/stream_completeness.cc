@@ -1,6 +1,7 @@
 #include "sim/checkers/stream_completeness.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "absl/strings/match.h"
@@ -146,8 +147,19 @@ void StreamCompleteness::OnProgress(size_t streamer, const std::string& server, 
   s.seen = std::max(s.seen, s.position);
 }
 
+bool StreamCompleteness::LosesRange(const Streamer& streamer, uint64_t index) const {
+  const auto [first, last] = ranges_.equal_range(index);
+  for (auto it = first; it != last; ++it) {
+    for (const std::string& prefix : streamer.prefixes) {
+      if (absl::StartsWith(prefix, it->second) || absl::StartsWith(it->second, prefix)) return true;
+    }
+  }
+  return false;
+}
+
 size_t StreamCompleteness::ChangesSince(uint64_t index) const {
-  size_t since = 0;
+  // Servers keep a range as a change of its own.
+  auto since = static_cast<size_t>(std::distance(ranges_.lower_bound(index), ranges_.end()));
   for (auto it = history_.lower_bound(index); it != history_.end(); ++it) {
     since += it->second.size();
   }
@@ -173,7 +185,7 @@ void StreamCompleteness::OnTooLate(size_t streamer, const std::string& server, u
   const uint64_t begins = std::max(begins_[server], restored_);
   if (oldest <= s.position) {
     Report(streamer, server, absl::StrCat("that this is too late for ", oldest));
-  } else if (oldest > begins && since <= kept_) {
+  } else if (oldest > begins && since <= kept_ && !LosesRange(s, oldest)) {
     Report(streamer, server,
            absl::StrCat("that nothing is known before ", oldest, ", though it begins with ", begins,
                         " and only ", since, " changes came since"));

@@ -9,7 +9,8 @@
 //     up to the index that it is told
 //   progress: an index up to which nothing that concerns it is missing
 //   too late: only when the server cannot know what comes next, because it started or got a
-//     snapshot since, or because more has changed than it keeps
+//     snapshot since, because more has changed than it keeps, or because a tree that overlaps the
+//     streamer's prefixes may have been deleted as a range
 //
 // Does not check: how long any of this takes, except by the runner at the end (WhoIsBehind).
 #ifndef KONSUL_SIM_CHECKERS_STREAM_COMPLETENESS_H_
@@ -20,6 +21,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/checkers/findings.h"
@@ -43,6 +45,10 @@ class StreamCompleteness {
   void OnServerBegins(const std::string& server, uint64_t index);
   // The command of this index puts other tables in the place of those of before, on every server.
   void OnRestored(uint64_t index) { restored_ = index; }
+  // The command of this index may have deleted the keys with this prefix as a range.
+  void OnRangeDeleted(uint64_t index, std::string prefix) {
+    ranges_.emplace(index, std::move(prefix));
+  }
 
   // Somebody who follows these prefixes; his number.
   size_t Add(std::vector<std::string> prefixes, bool coalesce);
@@ -77,6 +83,7 @@ class StreamCompleteness {
   static bool Concerns(const Streamer& streamer, const std::string& key);
   // Of those in `(after, upto]` that concern the streamer, the first index; 0: there is none.
   uint64_t FirstConcern(const Streamer& streamer, uint64_t after, uint64_t upto) const;
+  bool LosesRange(const Streamer& streamer, uint64_t index) const;
   size_t ChangesSince(uint64_t index) const;
   void Report(size_t streamer, const std::string& server, const std::string& what);
 
@@ -85,6 +92,7 @@ class StreamCompleteness {
   uint64_t committed_ = 0;
   uint64_t restored_ = 0;
   std::map<uint64_t, Changes> history_;
+  std::multimap<uint64_t, std::string> ranges_;
   std::map<std::string, uint64_t> begins_;
   std::vector<Streamer> streamers_;
 };

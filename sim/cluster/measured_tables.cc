@@ -54,6 +54,11 @@ class MeasuredWriteTxn final : public MeasuredTxn<state::WriteTxn> {
     changed_ = true;
     return txn_->Delete(table, key);
   }
+  absl::Status DeletePrefix(Table table, absl::string_view prefix) override {
+    on_row_(0);
+    changed_ = true;
+    return txn_->DeletePrefix(table, prefix);
+  }
   absl::Status Commit() override {
     if (changed_ && !(applied_ && digest_)) on_partial_();
     return txn_->Commit();

@@ -160,8 +160,12 @@ void ServerHost::Rebuild(checkers::StateDigest& oracle) {
   host_.Start([this, &oracle](env::Env env) {
     const absl::StatusOr<Rebuilt> rebuilt =
         RebuildState(env,
-                     {options_.name, options_.wal_segment_bytes, options_.tables_path,
-                      options_.tables_in_memory, options_.boot_id},
+                     {.name = options_.name,
+                      .wal_segment_bytes = options_.wal_segment_bytes,
+                      .tables_path = options_.tables_path,
+                      .tables_in_memory = options_.tables_in_memory,
+                      .boot_id = options_.boot_id,
+                      .max_tombstones = options_.max_tombstones},
                      absl::StrCat(options_.tables_path, ".anew"));
     rebuild_failure_ = rebuilt.status();
     if (rebuilt.ok()) oracle.OnRebuilt(observer_.id(), rebuilt->kept, rebuilt->anew);

@@ -12,14 +12,16 @@
 #include "core/record/json.h"
 #include "core/state/command.h"
 #include "core/state/rows.h"
+#include "core/txn/txn.h"
 #include "sim/workloads/kv_reply.h"
 
 namespace konsul::workloads {
 
 using catalog::Service;
 
-CommittedChanges::CommittedChanges(const std::string& path, checkers::StreamCompleteness& oracle)
-    : oracle_(oracle) {
+CommittedChanges::CommittedChanges(const std::string& path, checkers::StreamCompleteness& oracle,
+                                   bool ranges)
+    : oracle_(oracle), ranges_(ranges) {
   store_ = lmdb::Store::Open(path, {.in_memory_directory = true}, "", NullLogger()).value();
   machine_ = features::TableMachine::Open(*store_).value();
 }
@@ -49,6 +51,18 @@ CommittedChanges::Rows CommittedChanges::Read() {
   return rows;
 }
 
+void CommittedChanges::NoteTrees(uint64_t index, absl::string_view command) {
+  if (kv::Delete erase; state::DecodeCommand(command, erase) && erase.recurse) {
+    oracle_.OnRangeDeleted(index, std::string(erase.key));
+  } else if (txn::Txn txn; state::DecodeCommand(command, txn)) {
+    for (const txn::Op& each : txn.ops) {
+      const auto* op = std::get_if<kv::Op>(&each);
+      if (op != nullptr && op->verb == kv::Verb::kDeleteTree)
+        oracle_.OnRangeDeleted(index, op->key);
+    }
+  }
+}
+
 void CommittedChanges::OnCommit(const std::vector<raft::Entry>& entries) {
   for (const raft::Entry& entry : entries) {
     if (entry.index != machine_->applied() + 1) continue;
@@ -66,6 +80,7 @@ void CommittedChanges::OnCommit(const std::vector<raft::Entry>& entries) {
     }
     rows_ = std::move(now);
     if (command && state::IsLongCommand(*entry.payload)) oracle_.OnRestored(entry.index.value);
+    if (ranges_ && !changes.empty()) NoteTrees(entry.index.value, *entry.payload);
     oracle_.OnCommitted(entry.index.value, changes);
   }
 }

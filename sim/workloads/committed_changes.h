@@ -21,7 +21,8 @@ namespace konsul::workloads {
 class CommittedChanges {
  public:
   // `path`: a directory that does not exist yet, best on a memory file system.
-  CommittedChanges(const std::string& path, checkers::StreamCompleteness& oracle);
+  // `ranges`: servers delete even small trees as ranges. This machine never does.
+  CommittedChanges(const std::string& path, checkers::StreamCompleteness& oracle, bool ranges);
 
   // Entries as servers commit them: each may come from several servers, and in order from each.
   void OnCommit(const std::vector<raft::Entry>& entries);
@@ -29,10 +30,12 @@ class CommittedChanges {
  private:
   using Rows = std::map<std::string, std::string>;
   Rows Read();
+  void NoteTrees(uint64_t index, absl::string_view command);
 
   std::unique_ptr<lmdb::Store> store_;
   std::unique_ptr<features::TableMachine> machine_;
   checkers::StreamCompleteness& oracle_;
+  const bool ranges_;
   Rows rows_;
 };
 

@@ -31,6 +31,7 @@ WorkloadType AgentModel();
 WorkloadType ReplicationModel();
 WorkloadType Events();
 WorkloadType VersionedKeys();
+WorkloadType Trees();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
@@ -39,7 +40,7 @@ const std::vector<WorkloadType>& WorkloadTypes() {
       Streams(),      Restores(),         StaleReaders(), GreedyClients(), Services(),
       Agents(),       Members(),          Programs(),     Upgrades(),      Tokens(),
       Certificates(), Federation(),       Standby(),      CatalogModel(),  AclModel(),
-      AgentModel(),   ReplicationModel(), Events(),       VersionedKeys()};
+      AgentModel(),   ReplicationModel(), Events(),       VersionedKeys(), Trees()};
   return *all;
 }
 

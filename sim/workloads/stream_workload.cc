@@ -58,7 +58,7 @@ class StreamWorkload final : public Workload, private checkers::ServerOracle {
       : context_(context),
         host_(context.AddHost("streamers")),
         history_(DrawHistory(context.stage.Fork("streams"))),
-        truth_(absl::StrCat(context.scratch, "/committed"), oracle_) {
+        truth_(absl::StrCat(context.scratch, "/committed"), oracle_, trees_) {
     for (const chaos::Workload& item : context.experiment.workloads) {
       const uint64_t streamers = item.Get("streamers");
       if (streamers == 0) continue;
@@ -69,6 +69,11 @@ class StreamWorkload final : public Workload, private checkers::ServerOracle {
         const std::vector<std::string> prefixes[] = {{all}, {all}, {one, changed_}, {one}};
         oracle_.Add(prefixes[i % 4], /*coalesce=*/i % 4 == 1);
       }
+    }
+    if (trees_) {
+      // Above, and both inside and beside, the trees that sim/workloads/tree_workload.cc deletes.
+      oracle_.Add({"tree"}, /*coalesce=*/true);
+      oracle_.Add({"tree/a/"}, /*coalesce=*/false);
     }
     const std::vector<std::string> services[] = {
         {"services:cat/"}, {"services:"}, {"services:cat/", "services:dog/"}};
@@ -203,6 +208,7 @@ class StreamWorkload final : public Workload, private checkers::ServerOracle {
 
   Context& context_;
   const uint64_t service_streamers_ = context_.experiment.Get("serviceStreamers");
+  const bool trees_ = context_.experiment.Get("treeClients") > 0;
   sim::Host& host_;
   const History history_;
   std::string changed_ = "s/";  // the prefix of what is changed in the end

@@ -43,21 +43,21 @@ class Bench {
       result.save.push_back(save.took);
       result.archive_bytes = archive.size();
       result.write_while_saving.push_back(save.longest_write);
-      // What is there already would cost less. Prefix by prefix: one deletion of all stops a
-      // server for longer than others wait for it.
-      for (int digit = 0; digit < 100; ++digit) {
-        KONSUL_RETURN_IF_ERROR(
-            Do("DELETE", absl::StrCat("/v1/kv/bulk/", Two(digit), "?recurse"), ""));
-      }
+      // Restoring what is there already would cost less.
+      const Duration background = std::chrono::microseconds(5 * options_.keys);
+      KONSUL_ASSIGN_OR_RETURN(const auto erase, Measure("DELETE", "/v1/kv/bulk/?recurse", nullptr,
+                                                        nullptr, background));
+      result.erase.push_back(erase.took);
+      result.write_while_erasing.push_back(erase.longest_write);
       KONSUL_ASSIGN_OR_RETURN(const auto restore,
                               Measure("PUT", "/v1/snapshot", &archive, nullptr));
       result.restore.push_back(restore.took);
       result.write_while_restoring.push_back(restore.longest_write);
     }
     result.resident_after = cluster_.ResidentBytes(leader_);
-    for (Samples* each :
-         {&result.list, &result.keys, &result.save, &result.restore, &result.write_while_listing,
-          &result.write_while_saving, &result.write_while_restoring}) {
+    for (Samples* each : {&result.list, &result.keys, &result.save, &result.erase, &result.restore,
+                          &result.write_while_listing, &result.write_while_saving,
+                          &result.write_while_erasing, &result.write_while_restoring}) {
       std::sort(each->begin(), each->end());
     }
     return result;
@@ -112,17 +112,19 @@ class Bench {
     return failure;
   }
 
-  // One request to the leader, with small writes beside it.
+  // One request to the leader, with small writes beside it and for `linger` after it.
   absl::StatusOr<Measured> Measure(absl::string_view method, const std::string& target,
-                                   const std::string* archive, std::string* answer) {
+                                   const std::string* archive, std::string* answer,
+                                   Duration linger = {}) {
     Measured measured;
     bool over = false;
     fiber::Group writer(env_.scheduler);
     writer.Spawn("writer", [&] {
       for (uint64_t i = 0; !over; ++i) {
         const Instant began = env_.clock.Now();
-        if (!Do("PUT", "/v1/kv/beside", absl::StrCat(i)).ok()) return;
+        const bool done = Do("PUT", "/v1/kv/beside", absl::StrCat(i)).ok();
         measured.longest_write = std::max(measured.longest_write, env_.clock.Now() - began);
+        if (!done) return;
       }
     });
     const Instant began = env_.clock.Now();
@@ -151,6 +153,7 @@ class Bench {
       if (!more) break;
     }
     measured.took = env_.clock.Now() - began;
+    KONSUL_RETURN_IF_ERROR(env_.Sleep(linger));
     over = true;
     writer.Join();
     return measured;

@@ -25,12 +25,14 @@ struct BulkResult {
   Samples list;     // GET ?recurse of all
   Samples keys;     // GET ?keys of all
   Samples save;     // GET /v1/snapshot
+  Samples erase;    // DELETE ?recurse of all
   Samples restore;  // PUT /v1/snapshot, nearly all keys of which were deleted before
   uint64_t list_bytes = 0;
   uint64_t archive_bytes = 0;
   // Of small writes, one after the other, to the leader all the while; the longest of each phase.
   Samples write_while_listing;
   Samples write_while_saving;
+  Samples write_while_erasing;  // and while the servers erase the keys in the background
   Samples write_while_restoring;
   uint64_t resident_before = 0;  // of the leader's process, the keys being there
   uint64_t resident_after = 0;

@@ -37,6 +37,7 @@ std::string Text(const BulkOptions& options, size_t servers, const BulkResult& r
       line("list the keys", result.keys, nullptr),
       line(absl::StrFormat("save (%.1f MiB)", Mebibytes(result.archive_bytes)), result.save,
            &result.write_while_saving),
+      line("delete all", result.erase, &result.write_while_erasing),
       line("restore", result.restore, &result.write_while_restoring),
       absl::StrFormat("resident memory of the leader: %.0f MiB before, %.0f MiB in the end\n",
                       Mebibytes(result.resident_before), Mebibytes(result.resident_after)));
@@ -48,11 +49,13 @@ std::string Json(const BulkOptions& options, size_t servers, const BulkResult& r
       "\"keys_ms\":%.1f,\"save_ms\":%.1f,\"restore_ms\":%.1f,\"list_bytes\":%d,"
       "\"archive_bytes\":%d,\"write_while_listing_max_ms\":%.1f,"
       "\"write_while_saving_max_ms\":%.1f,\"write_while_restoring_max_ms\":%.1f,"
+      "\"delete_ms\":%.1f,\"write_while_deleting_max_ms\":%.1f,"
       "\"resident_before\":%d,\"resident_after\":%d}\n",
       options.keys, options.value_bytes, servers, options.rounds, Median(result.list),
       Median(result.keys), Median(result.save), Median(result.restore), result.list_bytes,
       result.archive_bytes, Longest(result.write_while_listing), Longest(result.write_while_saving),
-      Longest(result.write_while_restoring), result.resident_before, result.resident_after);
+      Longest(result.write_while_restoring), Median(result.erase),
+      Longest(result.write_while_erasing), result.resident_before, result.resident_after);
 }
 
 absl::StatusOr<int> RunCommand(const flags::Parsed& parsed) {
@@ -91,7 +94,7 @@ Command BulkCommand() {
   };
   for (flags::Flag& flag : OwnServerFlags()) all.push_back(std::move(flag));
   return {"bulk",
-          "Measure listing, saving and restoring many keys on a temporary cluster.\n\n"
+          "Measure listing, saving, deleting and restoring many keys on a temporary cluster.\n\n"
           "Also reports the maximum latency of a concurrent client that writes a small key. Keys\n"
           "are deleted before each restore, so all must be recreated.",
           std::move(all), RunCommand};
