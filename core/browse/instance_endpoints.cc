@@ -1,13 +1,11 @@
 // GET /v1/browse/instances and /v1/browse/nodes (docs/reference/api/browse.md). The model orders
 // the rows; their contents come from the tables, after the model is released.
 #include <cstdint>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "absl/algorithm/container.h"
-#include "absl/strings/match.h"
 #include "core/api/filtering.h"
 #include "core/base/status.h"
 #include "core/browse/feature.h"
@@ -91,11 +89,7 @@ api::Answer ListInstances(api::Call& call) {
     return name.empty() ? WatchNode(txn, watches, node_name)
                         : catalog::WatchHealth(txn, watches, name);
   }));
-  KONSUL_RETURN_IF_ERROR(view.Instances(name, node_name, [&](absl::string_view key, Health health) {
-    if (id.empty() || absl::EqualsIgnoreCase(key.substr(NodeOf(key).size() + 1), id)) {
-      selection.Offer(key, health);
-    }
-  }));
+  KONSUL_RETURN_IF_ERROR(view.Instances(name, node_name, id, selection));
   view.Release();
   const api::FrozenTables& tables = view.tables();
   const auto write = [&](const Selection::Row& row, PageWriter& writer) -> absl::Status {
@@ -139,7 +133,7 @@ api::Answer ListNodes(api::Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const Search search, Search::Parse(call.request));
   const record::Texts meta = api::ParseNodeMeta(call.request);
   if (!search.empty() || !meta.empty()) selection.ExpectMisses();
-  std::set<std::string, std::less<>> names;
+  View::Names names;
   for (const absl::string_view name : call.request.QueryAll("name")) {
     if (!name.empty()) names.insert(state::NodeKey(name));
   }
@@ -147,9 +141,7 @@ api::Answer ListNodes(api::Call& call) {
   KONSUL_RETURN_IF_ERROR(view.Open([&](const state::ReadTxn& txn, state::WatchSet& watches) {
     return names.size() == 1 ? WatchNode(txn, watches, *names.begin()) : WatchCatalog(txn, watches);
   }));
-  KONSUL_RETURN_IF_ERROR(view.Nodes([&](absl::string_view key, Health health) {
-    if (names.empty() || names.contains(key)) selection.Offer(key, health);
-  }));
+  KONSUL_RETURN_IF_ERROR(view.Nodes(names, selection));
   view.Release();
   const api::FrozenTables& tables = view.tables();
   const auto write = [&](const Selection::Row& row, PageWriter& writer) -> absl::Status {

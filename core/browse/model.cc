@@ -76,6 +76,7 @@ absl::Status Model::Clear(const FrozenTables& tables) {
   }
   while (!nodes.empty()) {
     KONSUL_RETURN_IF_ERROR(tables.Work(kEntryWork));
+    Count(*nodes.begin(), false);
     nodes.erase(nodes.begin());
   }
   return absl::OkStatus();
@@ -84,7 +85,7 @@ absl::Status Model::Clear(const FrozenTables& tables) {
 absl::Status Model::Load(const FrozenTables& tables) {
   KONSUL_RETURN_IF_ERROR(Clear(tables));
   KONSUL_RETURN_IF_ERROR(ScanAll(tables, Table::kNodes, [&](absl::string_view key, auto) {
-    nodes.emplace_hint(nodes.end(), key, Node());
+    Count(*nodes.emplace_hint(nodes.end(), key, Node()), true);
     return absl::OkStatus();
   }));
   KONSUL_RETURN_IF_ERROR(ScanAll(tables, Table::kServices,
@@ -95,10 +96,13 @@ absl::Status Model::Load(const FrozenTables& tables) {
     if (health.status == Status::kPassing) return absl::OkStatus();
     if (check.service_id.empty()) {
       const auto node = nodes.find(NodeOf(key));
-      if (node != nodes.end()) node->second.health = node->second.health.With(health);
-    } else {
-      const auto instance = instances.find(state::ServiceKey(NodeOf(key), check.service_id));
-      if (instance != instances.end()) instance->second.own = instance->second.own.With(health);
+      if (node != nodes.end()) return SetHealth(tables, node, node->second.health.With(health));
+    } else if (const auto instance =
+                   instances.find(state::ServiceKey(NodeOf(key), check.service_id));
+               instance != instances.end()) {
+      Count(*instance, false);
+      instance->second.own = instance->second.own.With(health);
+      Count(*instance, true);
     }
     return absl::OkStatus();
   });
@@ -129,20 +133,63 @@ absl::Status Model::Update(const FrozenTables& tables, const std::vector<Change>
 absl::Status Model::UpdateNode(const FrozenTables& tables, absl::string_view key) {
   const bool exists = tables.Get(Table::kNodes, key).has_value();
   KONSUL_ASSIGN_OR_RETURN(const Health health, ReadHealth(tables, key, ""));
-  const auto node = nodes.try_emplace(std::string(key)).first;
-  const Health before = std::exchange(node->second.health, health);
-  if (exists && before.status == health.status && before.maintenance == health.maintenance) {
-    return absl::OkStatus();
-  }
+  const auto [node, is_new] = nodes.try_emplace(std::string(key));
+  if (is_new) Count(*node, true);
+  if (exists) return SetHealth(tables, node, health);
   auto next = instances.lower_bound(state::NodePrefix(key));
   while (next != instances.end() && next->second.node == &node->second) {
     KONSUL_RETURN_IF_ERROR(tables.Work(api::LongReads::kRowBytes));
-    const auto instance = next++;
-    instance->second.service->second.rollups.clear();
-    if (!exists) Remove(instance);
+    Remove(next++);
   }
-  if (!exists) nodes.erase(node);
+  Count(*node, false);
+  nodes.erase(node);
   return absl::OkStatus();
+}
+
+absl::Status Model::SetHealth(const FrozenTables& tables, Map<Node>::iterator node, Health health) {
+  const Health before = node->second.health;
+  if (before.status == health.status && before.maintenance == health.maintenance) {
+    return absl::OkStatus();
+  }
+  Count(*node, false);
+  node->second.health = health;
+  Count(*node, true);
+  for (auto it = instances.lower_bound(state::NodePrefix(node->first));
+       it != instances.end() && it->second.node == &node->second; ++it) {
+    KONSUL_RETURN_IF_ERROR(tables.Work(api::LongReads::kRowBytes));
+    Count(*it, false);
+    it->second.of_node = health;
+    Count(*it, true);
+  }
+  return absl::OkStatus();
+}
+
+void Model::Count(const Map<Node>::value_type& entry, bool add) {
+  const Status status = entry.second.health.status;
+  uint64_t& count = node_counts[static_cast<size_t>(status)];
+  count = add ? count + 1 : count - 1;
+  if (status == Status::kPassing) return;
+  if (add) {
+    unhealthy_nodes.emplace(entry.first, &entry.second);
+  } else {
+    unhealthy_nodes.erase(entry.first);
+  }
+}
+
+void Model::Count(const Map<Instance>::value_type& entry, bool add) {
+  const Health health = entry.second.health();
+  Service& service = entry.second.service->second;
+  service.rollups.clear();
+  uint64_t& count = service.counts[static_cast<size_t>(health.status)];
+  count = add ? count + 1 : count - 1;
+  if (health.status == Status::kPassing) return;
+  if (add) {
+    service.maintenance += health.maintenance;
+    service.unhealthy.emplace(entry.first, &entry.second);
+  } else {
+    service.maintenance -= health.maintenance;
+    service.unhealthy.erase(entry.first);
+  }
 }
 
 absl::Status Model::UpdateInstance(const FrozenTables& tables, absl::string_view key) {
@@ -165,17 +212,17 @@ absl::Status Model::Add(absl::string_view key, absl::string_view bytes, Health o
   Service& service = entry->second;
   const auto shared = service.labels.try_emplace(std::move(labels)).first;
   ++shared->second.instances;
-  const auto instance =
-      instances.emplace_hint(instances.end(), key, Instance{&node->second, entry, shared, own});
+  const auto instance = instances.emplace_hint(
+      instances.end(), key, Instance{&node->second, entry, shared, own, node->second.health});
   service.instances.emplace_hint(service.instances.end(), instance->first, &instance->second);
-  service.rollups.clear();
+  Count(*instance, true);
   return absl::OkStatus();
 }
 
 void Model::Remove(Map<Instance>::iterator entry) {
   const Instance& instance = entry->second;
   Service& service = instance.service->second;
-  service.rollups.clear();
+  Count(*entry, false);
   service.instances.erase(entry->first);
   if (--instance.labels->second.instances == 0) service.labels.erase(instance.labels);
   if (service.instances.empty()) services.erase(instance.service);
@@ -196,16 +243,26 @@ absl::StatusOr<const Rollup*> Model::RollupOf(const FrozenTables& tables, Servic
   }
   Rollup rollup;
   rollup.audience = audience;
-  ++rollups_;
-  for (const auto& [key, instance] : service.instances) {
-    KONSUL_RETURN_IF_ERROR(tables.Work(kEntryWork));
-    if (audience != kAllNodes && !instance->node->visible) continue;
-    const Health health = instance->health();
-    ++rollup.counts[static_cast<size_t>(health.status)];
-    rollup.maintenance += health.maintenance;
-    auto& [labels, use] = *instance->labels;
-    rollup.last = &labels;
-    if (std::exchange(use.counted_in, rollups_) != rollups_) rollup.labels.push_back(&labels);
+  if (audience == kAllNodes) {
+    rollup.counts = service.counts;
+    rollup.maintenance = service.maintenance;
+    rollup.last = &service.instances.rbegin()->second->labels->first;
+    for (const auto& [labels, use] : service.labels) {
+      KONSUL_RETURN_IF_ERROR(tables.Work(kEntryWork));
+      rollup.labels.push_back(&labels);
+    }
+  } else {
+    ++rollups_;
+    for (const auto& [key, instance] : service.instances) {
+      KONSUL_RETURN_IF_ERROR(tables.Work(kEntryWork));
+      if (!instance->node->visible) continue;
+      const Health health = instance->health();
+      ++rollup.counts[static_cast<size_t>(health.status)];
+      rollup.maintenance += health.maintenance;
+      auto& [labels, use] = *instance->labels;
+      rollup.last = &labels;
+      if (std::exchange(use.counted_in, rollups_) != rollups_) rollup.labels.push_back(&labels);
+    }
   }
   if (service.rollups.size() > kAudiencesMax) service.rollups.erase(service.rollups.begin());
   return &service.rollups.emplace_back(std::move(rollup));

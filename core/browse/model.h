@@ -83,17 +83,20 @@ class Model {
   };
   struct Instance;
   struct Service {
-    std::map<absl::string_view, const Instance*> instances;  // by the keys of Model::instances
+    // By the keys of Model::instances: all, and those that are not passing.
+    std::map<absl::string_view, const Instance*> instances, unhealthy;
+    Counts counts = {};
+    uint64_t maintenance = 0;
     std::map<Labels, LabelUse> labels;
     std::vector<Rollup> rollups;  // cached, oldest first; cleared by any change
   };
   struct Instance {
-    Health health() const { return own.With(node->health); }
+    Health health() const { return own.With(of_node); }
 
     const Node* node = nullptr;
     Map<Service>::iterator service;
     std::map<Labels, LabelUse>::iterator labels;
-    Health own;
+    Health own, of_node;
   };
   struct Change {
     state::Table table;
@@ -121,10 +124,16 @@ class Model {
   Map<Node> nodes;
   Map<Service> services;
   Map<Instance> instances;
+  std::map<absl::string_view, const Node*> unhealthy_nodes;  // by the keys of `nodes`
+  Counts node_counts = {};
 
  private:
   absl::Status Clear(const api::FrozenTables& tables);
   absl::Status UpdateNode(const api::FrozenTables& tables, absl::string_view key);
+  absl::Status SetHealth(const api::FrozenTables& tables, Map<Node>::iterator node, Health health);
+  // Add the entry's current health to the totals, or subtract it.
+  void Count(const Map<Node>::value_type& entry, bool add);
+  static void Count(const Map<Instance>::value_type& entry, bool add);
   absl::Status UpdateInstance(const api::FrozenTables& tables, absl::string_view key);
   absl::Status Add(absl::string_view key, absl::string_view row, Health own);
   void Remove(Map<Instance>::iterator instance);

@@ -113,6 +113,11 @@ bool Selection::Wants(absl::string_view key, Status status) const {
          (rank > from_rank_ || (rank == from_rank_ && key >= from_key_));
 }
 
+std::optional<absl::string_view> Selection::PassingFrom() const {
+  if (!statuses_[static_cast<size_t>(Status::kPassing)]) return std::nullopt;
+  return RankOf(Status::kPassing) == from_rank_ ? absl::string_view(from_key_) : "";
+}
+
 void Selection::Offer(absl::string_view key, Health health) {
   if (Wants(key, health.status))
     ranks_[RankOf(health.status)].push_back({std::string(key), health});

@@ -6,6 +6,7 @@
 #include <array>
 #include <cstddef>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -109,6 +110,12 @@ class Selection {
   bool Wants(absl::string_view key, Status status) const;
   // Call in ascending order of keys.
   void Offer(absl::string_view key, Health health);
+  // So that a caller can skip most passing rows; none suspends. Passing rows are wanted from this
+  // key on (nothing: none is), and until the selection has enough of them.
+  std::optional<absl::string_view> PassingFrom() const;
+  bool HasEnoughPassing() const { return ranks_[RankOf(Status::kPassing)].size() >= wanted_; }
+  // Whether the other rows may be offered in a pass of their own.
+  bool SeparatesPassing() const { return by_health_ || !PassingFrom(); }
   // Responds with the items that `write` adds for the candidates. Suspends.
   api::Answer Reply(const api::Call& call, const api::FrozenTables& tables,
                     absl::FunctionRef<absl::Status(const Row&, PageWriter&)> write) const;

@@ -84,8 +84,8 @@ api::Answer Summarize(api::Call& call) {
     summary.instances.Add(rollup.counts);
     return absl::OkStatus();
   }));
-  KONSUL_RETURN_IF_ERROR(
-      view.Nodes([&](absl::string_view, Health health) { summary.nodes.Add(health.status); }));
+  KONSUL_ASSIGN_OR_RETURN(const Counts nodes, view.CountNodes());
+  summary.nodes.Add(nodes);
   return api::RecordReply(call.request, summary);
 }
 

@@ -1,6 +1,7 @@
 #include "core/browse/view.h"
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -8,6 +9,7 @@
 #include "absl/strings/match.h"
 #include "core/base/status.h"
 #include "core/catalog/instances.h"
+#include "core/catalog/scans.h"
 #include "core/state/keys.h"
 
 namespace konsul::browse {
@@ -16,9 +18,27 @@ namespace {
 using api::Resource;
 using state::Table;
 
-bool ReadsAll(const api::Caller& caller, Resource resource) {
-  return caller.filter() == nullptr ||
-         caller.filter()->DecidePrefix(resource, "", api::Access::kRead).allowed;
+Health HealthOf(const Model::Node& node) { return node.health; }
+Health HealthOf(const Model::Node* node) { return node->health; }
+Health HealthOf(const Model::Instance* instance) { return instance->health(); }
+
+// Visits the unhealthy entries, and no more of the others than the page may need.
+template <typename All, typename Unhealthy>
+absl::Status OfferPage(const api::FrozenTables& tables, const All& all, const Unhealthy& unhealthy,
+                       Selection& selection) {
+  const bool separate = selection.SeparatesPassing();
+  for (auto it = unhealthy.begin(); separate && it != unhealthy.end(); ++it) {
+    KONSUL_RETURN_IF_ERROR(tables.Work(kEntryWork));
+    selection.Offer(it->first, HealthOf(it->second));
+  }
+  const std::optional<absl::string_view> from = selection.PassingFrom();
+  if (!from) return absl::OkStatus();
+  for (auto it = all.lower_bound(*from); it != all.end() && !selection.HasEnoughPassing(); ++it) {
+    KONSUL_RETURN_IF_ERROR(tables.Work(kEntryWork));
+    const Health health = HealthOf(it->second);
+    if (!separate || health.status == Status::kPassing) selection.Offer(it->first, health);
+  }
+  return absl::OkStatus();
 }
 
 }  // namespace
@@ -40,8 +60,8 @@ absl::Status View::Open(api::Query query) {
   }
   KONSUL_RETURN_IF_ERROR(locked);
   lock_.emplace(summaries_->mutex_);
-  all_services_ = ReadsAll(call_.caller, Resource::kService);
-  all_nodes_ = ReadsAll(call_.caller, Resource::kNode);
+  all_services_ = catalog::ReadsAll(call_.caller, Resource::kService);
+  all_nodes_ = catalog::ReadsAll(call_.caller, Resource::kNode);
   return Refresh(query);
 }
 
@@ -101,19 +121,41 @@ absl::Status View::Service(absl::string_view name, VisitService visit) {
   return entry == model_->services.end() ? absl::OkStatus() : Visit(*entry, visit);
 }
 
-absl::Status View::Nodes(VisitEntry visit) {
+absl::StatusOr<Counts> View::CountNodes() {
+  if (all_nodes_) return model_->node_counts;
+  Counts counts = {};
   for (const auto& [key, node] : model_->nodes) {
     KONSUL_RETURN_IF_ERROR(tables_->Work(kEntryWork));
-    if (SeesNode(key)) visit(key, node.health);
+    counts[static_cast<size_t>(node.health.status)] += SeesNode(key);
+  }
+  return counts;
+}
+
+absl::Status View::Nodes(const Names& names, Selection& selection) {
+  if (!all_nodes_) {
+    for (const auto& [key, node] : model_->nodes) {
+      KONSUL_RETURN_IF_ERROR(tables_->Work(kEntryWork));
+      if (SeesNode(key) && (names.empty() || names.contains(key)))
+        selection.Offer(key, node.health);
+    }
+    return absl::OkStatus();
+  }
+  if (names.empty()) return OfferPage(*tables_, model_->nodes, model_->unhealthy_nodes, selection);
+  for (const std::string& key : names) {
+    KONSUL_RETURN_IF_ERROR(tables_->Work(kEntryWork));
+    const auto node = model_->nodes.find(key);
+    if (node != model_->nodes.end()) selection.Offer(key, node->second.health);
   }
   return absl::OkStatus();
 }
 
-absl::Status View::Instances(absl::string_view service, absl::string_view node, VisitEntry visit) {
+absl::Status View::Instances(absl::string_view service, absl::string_view node,
+                             absl::string_view id, Selection& selection) {
   const std::string prefix = node.empty() ? "" : state::NodePrefix(node);
   const auto offer = [&](absl::string_view key, const Model::Instance& instance) {
-    if (SeesService(instance.service->first) && SeesNode(NodeOf(key))) {
-      visit(key, instance.health());
+    if (SeesService(instance.service->first) && SeesNode(NodeOf(key)) &&
+        (id.empty() || absl::EqualsIgnoreCase(key.substr(NodeOf(key).size() + 1), id))) {
+      selection.Offer(key, instance.health());
     }
     return tables_->Work(kEntryWork);
   };
@@ -126,6 +168,11 @@ absl::Status View::Instances(absl::string_view service, absl::string_view node, 
   } else if (const auto entry = model_->services.find(state::ServiceNameKey(service));
              entry != model_->services.end()) {
     const auto& all = entry->second.instances;
+    if (node.empty() && id.empty() && all_nodes_) {
+      return SeesService(entry->first)
+                 ? OfferPage(*tables_, all, entry->second.unhealthy, selection)
+                 : absl::OkStatus();
+    }
     for (auto it = all.lower_bound(prefix); it != all.end() && absl::StartsWith(it->first, prefix);
          ++it) {
       KONSUL_RETURN_IF_ERROR(offer(it->first, *it->second));

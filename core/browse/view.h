@@ -4,8 +4,11 @@
 #define KONSUL_CORE_BROWSE_VIEW_H_
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
+#include <set>
+#include <string>
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
@@ -14,6 +17,7 @@
 #include "core/api/endpoint.h"
 #include "core/base/ids.h"
 #include "core/browse/model.h"
+#include "core/browse/paging.h"
 #include "core/browse/summaries.h"
 #include "core/fiber/mutex.h"
 
@@ -28,8 +32,7 @@ class View {
  public:
   // The rollup is valid during the call; the key and the labels until Release.
   using VisitService = absl::FunctionRef<absl::Status(absl::string_view key, const Rollup&)>;
-  // The key is valid until Release.
-  using VisitEntry = absl::FunctionRef<void(absl::string_view key, Health health)>;
+  using Names = std::set<std::string, std::less<>>;
 
   explicit View(api::Call& call) : call_(call) {}
 
@@ -42,9 +45,12 @@ class View {
   // Each visits in ascending order of keys. A service without visible instances is skipped.
   absl::Status Services(VisitService visit);
   absl::Status Service(absl::string_view name, VisitService visit);
-  absl::Status Nodes(VisitEntry visit);
-  // Of the service and the node; one of them may be empty.
-  absl::Status Instances(absl::string_view service, absl::string_view node, VisitEntry visit);
+  absl::StatusOr<Counts> CountNodes();
+  // These offer at least the rows that the selection wants. With keys in `names`, only those nodes.
+  absl::Status Nodes(const Names& names, Selection& selection);
+  // Of the service, the node and the ID. Empty matches all, but not both service and node.
+  absl::Status Instances(absl::string_view service, absl::string_view node, absl::string_view id,
+                         Selection& selection);
 
  private:
   absl::Status Refresh(api::Query query);

@@ -39,6 +39,10 @@ absl::StatusOr<bool> IsAgent(const state::ReadTxn& txn, const Node& node) {
   return !service.has_value();
 }
 
+bool IsFailedServer(const gossip::Member& member) {
+  return member.state == gossip::State::kFailed && member.profile->role == gossip::kServerRole;
+}
+
 bool IsAmong(const server::Membership& servers, const std::string& id) {
   return std::any_of(servers.peers.begin(), servers.peers.end(), [&](const server::Peer& peer) {
     return server::NodeUuid(peer.member.id) == id;
@@ -124,30 +128,28 @@ absl::StatusOr<std::vector<std::string>> Agents::NextCommands(const env::Clock& 
 
 absl::Status Agents::Look(Instant now, const state::ReadTxn& txn, const server::Membership& servers,
                           std::set<std::string>& doubtful, std::vector<std::string>& commands) {
-  std::map<std::string, std::shared_ptr<const gossip::Profile>> up;  // of the doubtful ones
-  const uint64_t known_changes = std::exchange(known_changes_, pool_.gossip().changes());
-  std::vector<std::string> removed;
-  if (!doubtful.empty() || known_changes != known_changes_) {
-    pool_.gossip().ForEachMember([&](const gossip::Member& member) {
-      const std::string key = state::NodeKey(member.profile->name);
-      if (member.change > known_changes) doubtful.insert(key);
-      const bool is_server = member.profile->role == gossip::kServerRole;
-      if (is_server && member.state == gossip::State::kFailed &&
-          !IsAmong(servers, member.profile->id)) {
-        removed.push_back(member.profile->name);
-      }
-      if (is_server || !gossip::IsUp(member.state) || !doubtful.contains(key)) return;
-      up[key] = member.profile;
+  const gossip::Gossip& gossip = pool_.gossip();
+  const uint64_t known_changes = std::exchange(known_changes_, gossip.changes());
+  if (known_changes != known_changes_) {
+    failed_servers_.clear();
+    gossip.ForEachMember([&](const gossip::Member& member) {
+      if (member.change > known_changes) doubtful.insert(state::NodeKey(member.profile->name));
+      if (IsFailedServer(member)) failed_servers_.push_back(member.profile->name);
     });
   }
-  for (const std::string& name : removed) {
-    if (leads_) KONSUL_RETURN_IF_ERROR(pool_.ForceLeave(name, false));
+  for (const std::string& name : failed_servers_) {
+    const std::optional<gossip::Member> member = gossip.Find(name);
+    if (leads_ && !doubtful.empty() && member && IsFailedServer(*member) &&
+        !IsAmong(servers, member->profile->id)) {
+      KONSUL_RETURN_IF_ERROR(pool_.ForceLeave(name, false));
+    }
   }
   for (auto key = doubtful.begin(); key != doubtful.end() && commands.size() < kCommandsMax;) {
-    const auto member = up.find(*key);
-    KONSUL_ASSIGN_OR_RETURN(Finding finding, member != up.end()
-                                                 ? ForMember(now, txn, *member->second)
-                                                 : ForNode(now, txn, servers, *key));
+    const std::optional<gossip::Member> member = gossip.Find(*key);
+    const bool is_up =
+        member && gossip::IsUp(member->state) && member->profile->role != gossip::kServerRole;
+    KONSUL_ASSIGN_OR_RETURN(Finding finding, is_up ? ForMember(now, txn, *member->profile)
+                                                   : ForNode(now, txn, servers, *key));
     const auto odd = odd_.find(*key);
     if (odd != odd_.end() && odd->second.last != now) odd_.erase(odd);
     if (finding.command) commands.push_back(*std::move(finding.command));

@@ -11,6 +11,8 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "core/base/status.h"
+#include "core/catalog/instances.h"
+#include "core/catalog/scans.h"
 #include "core/catalog/service.h"
 #include "core/record/json_impl.h"
 #include "core/state/keys.h"
@@ -19,6 +21,7 @@
 namespace konsul::catalog {
 namespace {
 
+using api::Resource;
 using state::ServiceNameKey;
 using state::Table;
 
@@ -77,27 +80,46 @@ absl::StatusOr<Dependencies> Dependencies::Builder::Build(
   return out;
 }
 
-absl::StatusOr<Dependencies> Dependencies::Read(const state::ReadTxn& tables,
-                                                const api::Caller& caller) {
-  Builder builder;
-  absl::Status added;
-  const auto add = [&](const catalog::Service& instance) {
+absl::StatusOr<Dependencies> Dependencies::Read(api::Call& call) {
+  const api::Caller& caller = call.caller;
+  // Each text is a service's name, a zero byte, and one of its declarations.
+  const auto classify = [&](const api::FrozenTables&, absl::string_view,
+                            absl::string_view bytes) -> absl::StatusOr<Match> {
+    KONSUL_ASSIGN_OR_RETURN(const auto instance, record::Decode<catalog::Service>(bytes));
     const auto needs = instance.meta.find(kDependsOn);
-    if (needs == instance.meta.end()) return true;
-    if (!caller.Sees(api::Resource::kService, instance.name) ||
-        !caller.Sees(api::Resource::kNode, instance.node))
-      return true;
-    added = builder.Add(instance.name, needs->second);
-    return added.ok();
+    if (needs == instance.meta.end()) return Match();
+    if (!caller.Allows(Resource::kService, instance.name, api::Access::kRead) ||
+        !caller.Allows(Resource::kNode, instance.node, api::Access::kRead))
+      return Match{Match::Verdict::kHidden};
+    return Match{.verdict = Match::Verdict::kMatched,
+                 .texts = {instance.name + '\0' + needs->second}};
   };
-  KONSUL_RETURN_IF_ERROR(state::ScanRows<catalog::Service>(tables, "", add));
-  KONSUL_RETURN_IF_ERROR(added);
+  const auto query = [](const state::ReadTxn& txn, state::WatchSet& watches) {
+    return WatchTables(txn, watches, {Table::kServices});
+  };
+  const bool sees_all = ReadsAll(caller, Resource::kService) && ReadsAll(caller, Resource::kNode);
+  const Scan scan = {.name = absl::StrCat("dependencies", sees_all ? "" : " of ",
+                                          sees_all ? "" : caller.identity->fingerprint),
+                     .kind = Scan::Kind::kTotal,
+                     .table = Table::kServices,
+                     .classify = classify};
+  KONSUL_ASSIGN_OR_RETURN(const ScanCache::Snapshot snapshot, FreezeAndScan(call, query, scan));
+  const api::FrozenTables& tables = *snapshot.tables;
+  Builder builder;
+  for (const auto& total : snapshot.result->groups) {
+    for (const auto& [text, instances] : total->counts) {
+      KONSUL_RETURN_IF_ERROR(tables.Work(api::LongReads::kRowBytes + 8 * text.size()));
+      const size_t end = text.find('\0');
+      KONSUL_RETURN_IF_ERROR(builder.Add(text.substr(0, end), text.substr(end + 1)));
+    }
+  }
   KONSUL_ASSIGN_OR_RETURN(Dependencies out, builder.Build([] { return absl::OkStatus(); }));
   for (const auto& [key, place] : out.places_) {
     out.services_[place].registered = caller.Sees(api::Resource::kService, key) &&
                                       key.size() <= state::TableStore::kMaxKeySize &&
                                       tables.Get(Table::kServiceChanges, key).has_value();
   }
+  KONSUL_RETURN_IF_ERROR(tables.status());
   return out;
 }
 

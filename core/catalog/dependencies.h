@@ -13,9 +13,8 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
-#include "core/api/caller.h"
+#include "core/api/endpoint.h"
 #include "core/record/field.h"
-#include "core/state/table_store.h"
 
 namespace konsul::catalog {
 
@@ -77,10 +76,9 @@ class Dependencies {
     size_t count_ = 0;
   };
 
-  // Looks at every instance that the caller may read. OutOfRange when there are more than kMost
-  // dependencies.
-  static absl::StatusOr<Dependencies> Read(const state::ReadTxn& tables,
-                                           const api::Caller& caller = {});
+  // Of the instances that the caller may read, as a blocking query. Suspends. OutOfRange when there
+  // are more than kMost dependencies; other errors are those of ScanCache::Read.
+  static absl::StatusOr<Dependencies> Read(api::Call& call);
 
   std::vector<Dependent> All() const;
   // The service with all that it needs, and that these need. Nothing when it is not among All().

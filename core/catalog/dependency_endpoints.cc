@@ -9,7 +9,6 @@
 #include "core/api/reply.h"
 #include "core/base/status.h"
 #include "core/catalog/dependencies.h"
-#include "core/catalog/instances.h"
 
 namespace konsul::catalog {
 namespace {
@@ -22,14 +21,8 @@ api::Answer ListDependencies(api::Call& call) {
   if (format != "json" && format != "dot" && format != "mermaid") {
     return absl::InvalidArgumentError("Invalid ?format: json, dot and mermaid are known");
   }
-  const auto query = [](const state::ReadTxn& txn, state::WatchSet& watches) {
-    return WatchTables(txn, watches, {state::Table::kServices});
-  };
-  KONSUL_ASSIGN_OR_RETURN(const auto tables, api::Freeze(call, query));
-  const absl::StatusOr<Dependencies> all = Dependencies::Read(*tables, call.caller);
-  KONSUL_RETURN_IF_ERROR(tables->status());
-  KONSUL_RETURN_IF_ERROR(all.status());
-  const std::vector<Dependent> services = of ? all->Of(*of) : on ? all->On(*on) : all->All();
+  KONSUL_ASSIGN_OR_RETURN(const Dependencies all, Dependencies::Read(call));
+  const std::vector<Dependent> services = of ? all.Of(*of) : on ? all.On(*on) : all.All();
   if (format == "dot") return http::Response::Text(200, DrawDot(services));
   if (format == "mermaid") return http::Response::Text(200, DrawMermaid(services));
   return api::RecordReply(request, services);

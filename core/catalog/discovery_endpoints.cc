@@ -13,6 +13,7 @@
 #include "core/base/status.h"
 #include "core/catalog/access.h"
 #include "core/catalog/instances.h"
+#include "core/catalog/scans.h"
 #include "core/env/network.h"
 
 namespace konsul::catalog {
@@ -84,9 +85,10 @@ Answer Targets(Call& call) {
                ? WatchTables(txn, watches, {Table::kServices, Table::kNodes, Table::kChecks})
                : WatchHealth(txn, watches, name);
   };
-  KONSUL_ASSIGN_OR_RETURN(auto tables, api::Freeze(call, query));
   api::Rows rows = name.empty() ? AllInstances(write) : InstancesOf(name, write);
   rows.lasting = true;
+  KONSUL_ASSIGN_OR_RETURN(auto tables, IsSelective(call) ? FreezeAndSelect(call, query, rows)
+                                                         : api::Freeze(call, query));
   return api::ListReply(call, std::move(tables), std::move(rows));
 }
 

@@ -16,6 +16,7 @@
 #include "core/catalog/instances.h"
 #include "core/catalog/near.h"
 #include "core/catalog/node.h"
+#include "core/catalog/scans.h"
 #include "core/catalog/secondary_index.h"
 #include "core/record/json_reader.h"
 
@@ -134,8 +135,11 @@ Answer ListNodes(Call& call) {
   };
   api::Rows rows =
       api::AllRows<Node>(api::VisibleByKey(api::Resource::kNode), shown, filter.work());
-  KONSUL_ASSIGN_OR_RETURN(auto tables, FreezeAndFind(call, By::kNodeAddress,
-                                                     filter.Equal("Address"), rows.keys, query));
+  const std::string address = filter.Equal("Address");
+  KONSUL_ASSIGN_OR_RETURN(auto tables,
+                          address.empty() && IsSelective(call)
+                              ? FreezeAndSelect(call, query, rows)
+                              : FreezeAndFind(call, By::kNodeAddress, address, rows.keys, query));
   return api::ListReply(call, std::move(tables), NearestFirst(call, std::move(rows)));
 }
 

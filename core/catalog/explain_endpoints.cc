@@ -16,6 +16,7 @@
 #include "core/catalog/answers.h"
 #include "core/catalog/history.h"
 #include "core/catalog/instances.h"
+#include "core/catalog/scans.h"
 #include "core/record/json_impl.h"
 #include "core/record/text.h"
 #include "core/state/keys.h"
@@ -290,11 +291,6 @@ api::Answer ExplainService(Call& call) {
   const auto query = [&](const state::ReadTxn& txn, state::WatchSet& watches) {
     return WatchHealth(txn, watches, question->service);
   };
-  KONSUL_ASSIGN_OR_RETURN(auto tables, api::Freeze(call, query));
-  absl::StatusOr<History> history =
-      History::Read(*tables, question->service, call.node.env.clock.WallNow(), call.caller);
-  KONSUL_RETURN_IF_ERROR(tables->status());
-  KONSUL_ASSIGN_OR_RETURN(question->history, std::move(history));
   const auto write = [question](const api::FrozenTables& frozen, const Node& node,
                                 const Service& service, record::JsonWriter& json) -> absl::Status {
     if (!question->IsAbout(node.name, service.id)) return absl::OkStatus();
@@ -304,6 +300,20 @@ api::Answer ExplainService(Call& call) {
     return absl::OkStatus();
   };
   api::Rows rows = InstancesOf(question->service, write);
+  const auto is_about = [&](const api::FrozenTables&, absl::string_view key, absl::string_view,
+                            record::JsonWriter& json) {
+    key.remove_prefix(rows.prefix.size());
+    const size_t end = key.find('\0');
+    if (question->IsAbout(key.substr(0, end), key.substr(end + 1))) json.Null();
+    return absl::OkStatus();
+  };
+  const bool all = question->node.empty() && question->instance.empty();
+  KONSUL_ASSIGN_OR_RETURN(
+      auto tables, all ? api::Freeze(call, query) : FreezeAndSelect(call, query, rows, is_about));
+  absl::StatusOr<History> history =
+      History::Read(*tables, question->service, call.node.env.clock.WallNow(), call.caller);
+  KONSUL_RETURN_IF_ERROR(tables->status());
+  KONSUL_ASSIGN_OR_RETURN(question->history, std::move(history));
   rows.begin = [question](record::JsonWriter& json) {
     json.BeginObject();
     json.Add("Service", question->service);

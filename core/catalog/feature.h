@@ -5,6 +5,7 @@
 #include "core/api/feature.h"
 #include "core/catalog/coordinates.h"
 #include "core/catalog/node.h"
+#include "core/catalog/node_ids.h"
 #include "core/catalog/rules.h"
 #include "core/catalog/service.h"
 
@@ -28,6 +29,7 @@ struct Feature : api::Feature {
       &MakeEndpoints,      &ServiceEndpoints,    &HealthEndpoints,
       &ExplainEndpoints,   &DependencyEndpoints, &StreamEndpoints,
       &DiscoveryEndpoints, &UsageEndpoints,      &HealthStreamEndpoints};
+  static constexpr std::array kTriggers = {&kNodeIdMigration};
   static constexpr std::array kTasks = {api::Task{"registrar", &RunRegistrar}};
 };
 

@@ -13,10 +13,11 @@
 #include "core/catalog/near.h"
 #include "core/catalog/node.h"
 #include "core/catalog/reader.h"
-#include "core/catalog/secondary_index.h"
+#include "core/catalog/scans.h"
 #include "core/catalog/subscription.h"
 #include "core/state/keys.h"
 #include "core/state/meta.h"
+#include "core/subscription/protocol.h"
 
 namespace konsul::catalog {
 namespace {
@@ -44,12 +45,12 @@ Answer HealthOfInstances(Call& call, bool connected) {
     return connected ? WatchTables(txn, watches, {Table::kServices, Table::kNodes, Table::kChecks})
                      : WatchHealth(txn, watches, call.rest);
   };
-  std::optional<SecondaryIndex::Keys> keys;
-  KONSUL_ASSIGN_OR_RETURN(auto tables, FreezeAndFind(call, By::kConnectedName,
-                                                     connected ? call.rest : "", keys, query));
-  api::Rows rows =
-      connected ? ConnectedTo(call.rest, std::move(keys), write) : InstancesOf(call.rest, write);
-  rows.lasting = !connected;
+  if (connected || !subscription::IsRequested(call.request)) {
+    return ReplyWithInstances(call, connected, query, write);
+  }
+  KONSUL_ASSIGN_OR_RETURN(auto tables, api::Freeze(call, query));
+  api::Rows rows = InstancesOf(call.rest, write);
+  rows.lasting = true;
   if (subscribes) return HealthSubscriptionReply(call, std::move(tables), std::move(rows));
   return api::ListReply(call, std::move(tables), NearestFirst(call, std::move(rows)));
 }
@@ -74,10 +75,7 @@ Answer ChecksOfService(Call& call) {
   const auto query = [&](const state::ReadTxn& txn, state::WatchSet& watches) {
     return WatchHealth(txn, watches, call.rest);
   };
-  KONSUL_ASSIGN_OR_RETURN(auto tables, api::Freeze(call, query));
-  api::Rows rows = InstancesOf(call.rest, write);
-  rows.lasting = true;
-  return api::ListReply(call, std::move(tables), NearestFirst(call, std::move(rows)));
+  return ReplyWithInstances(call, false, query, write);
 }
 
 // Those whose keys begin with `prefix`, in this state or any, of nodes that have the pairs.
@@ -101,12 +99,12 @@ Answer ListChecksOf(Call& call, const std::string& prefix, const std::string& st
   const auto query = [&](const state::ReadTxn& txn, state::WatchSet& watches) {
     return WatchTables(txn, watches, read, prefix);
   };
-  KONSUL_ASSIGN_OR_RETURN(auto tables, api::Freeze(call, query));
-  return api::ListReply(call, std::move(tables),
-                        NearestFirst(call, {.table = Table::kChecks,
-                                            .prefix = prefix,
-                                            .write = write,
-                                            .visible = &IsCheckRowVisible}));
+  api::Rows rows = {
+      .table = Table::kChecks, .prefix = prefix, .write = write, .visible = &IsCheckRowVisible};
+  const bool few = prefix.empty() && (IsSelective(call) || (!status.empty() && status != kPassing));
+  KONSUL_ASSIGN_OR_RETURN(auto tables,
+                          few ? FreezeAndSelect(call, query, rows) : api::Freeze(call, query));
+  return api::ListReply(call, std::move(tables), NearestFirst(call, std::move(rows)));
 }
 
 Answer ChecksOfNode(Call& call) {

@@ -71,6 +71,11 @@ std::string ConnectedName(const Service& service);
 api::Rows ConnectedTo(absl::string_view name, std::optional<std::vector<std::string>> keys,
                       WriteInstance write);
 
+// Responds with the instances of the service in the request's path, or with `connected` those that
+// ConnectedTo lists. `query` is the list's blocking query. Suspends.
+api::Answer ReplyWithInstances(api::Call& call, bool connected, api::Query query,
+                               const WriteInstance& write);
+
 }  // namespace konsul::catalog
 
 #endif  // KONSUL_CORE_CATALOG_INSTANCES_H_

@@ -4,8 +4,10 @@
 
 #include "absl/strings/match.h"
 #include "core/base/status.h"
+#include "core/catalog/node_ids.h"
 #include "core/record/codec_impl.h"
 #include "core/state/keys.h"
+#include "core/state/level.h"
 #include "core/state/rows.h"
 
 namespace konsul::catalog {
@@ -14,7 +16,7 @@ using state::ReadTxn;
 
 namespace {
 
-// All that FindNodeById looks at of a node: thousands have one, and each that is new is looked for.
+// The only field of a node that FindNodeById compares.
 struct NodeId {
   absl::string_view id;
   static constexpr auto Fields() { return record::List(record::Hidden(&NodeId::id, 0)); }
@@ -58,12 +60,22 @@ absl::StatusOr<std::vector<Check>> ListChecks(const ReadTxn& txn, absl::string_v
 absl::StatusOr<std::optional<Node>> FindNodeById(const ReadTxn& txn, absl::string_view id) {
   std::string found;
   absl::Status status;
-  txn.Scan(Node::kTable, "", [&](absl::string_view key, absl::string_view bytes) {
+  const auto check = [&](absl::string_view key, absl::string_view bytes) {
     const absl::StatusOr<NodeId> node = record::Decode<NodeId>(bytes);
     status = node.status();
     if (node.ok() && absl::EqualsIgnoreCase(node->id, id)) found = std::string(key);
     return node.ok() && found.empty();
-  });
+  };
+  if (id.empty() || state::LevelOf(txn) < kLevelNodeIds) {
+    txn.Scan(Node::kTable, "", check);
+  } else {
+    const std::string prefix = NodeIdPrefix(id);
+    txn.ScanPrefix(kNodeIdTable, prefix, [&](absl::string_view key, absl::string_view) {
+      key.remove_prefix(prefix.size());
+      const auto bytes = key.empty() ? std::nullopt : txn.Get(Node::kTable, key);
+      return !bytes || check(key, *bytes);
+    });
+  }
   KONSUL_RETURN_IF_ERROR(status);
   return state::FindRow<Node>(txn, found);
 }

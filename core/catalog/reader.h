@@ -25,7 +25,7 @@ absl::StatusOr<std::optional<Service>> FindService(const state::ReadTxn& txn,
 absl::StatusOr<std::vector<Check>> ListChecks(const state::ReadTxn& txn, absl::string_view node,
                                               absl::string_view service);
 
-// By its UUID, whose letters match in either case. Looks at every node.
+// By its UUID, whose letters match in either case; of several, the first by name. See node_ids.h.
 absl::StatusOr<std::optional<Node>> FindNodeById(const state::ReadTxn& txn, absl::string_view id);
 
 }  // namespace konsul::catalog

@@ -10,6 +10,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
+#include "core/catalog/node_ids.h"
 #include "core/catalog/reader.h"
 #include "core/catalog/server_id.h"
 #include "core/catalog/tables.h"
@@ -46,6 +47,7 @@ OutcomeOr SetNode(Effects& effects, const Node& node) {
     if (state::SameRow(stored, *before)) return Outcome::Done();
     stored.name = node.name;
   }
+  const std::string previous_id = before ? before->id : "";
   if (!node.id.empty() && !(before && absl::EqualsIgnoreCase(before->id, node.id))) {
     KONSUL_ASSIGN_OR_RETURN(const auto namesake, FindNodeById(effects.read(), node.id));
     KONSUL_ASSIGN_OR_RETURN(const bool alive, IsAlive(effects.read(), before));
@@ -64,6 +66,7 @@ OutcomeOr SetNode(Effects& effects, const Node& node) {
     }
   }
   KONSUL_RETURN_IF_ERROR(state::StoreRow(effects, std::move(stored), before));
+  KONSUL_RETURN_IF_ERROR(IndexNodeId(effects, node.Key(), previous_id, node.id));
   KONSUL_RETURN_IF_ERROR(TouchServicesOf(effects, node.name));
   return Outcome::Done();
 }

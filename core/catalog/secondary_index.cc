@@ -1,11 +1,13 @@
 #include "core/catalog/secondary_index.h"
 
+#include <array>
 #include <iterator>
 
-#include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "core/base/hash.h"
 #include "core/base/status.h"
+#include "core/catalog/history.h"
 #include "core/catalog/instances.h"
 #include "core/catalog/node.h"
 #include "core/record/codec.h"
@@ -17,17 +19,24 @@ namespace {
 using state::Pace;
 using state::Table;
 
+constexpr std::array kTables = {Table::kNodes, Table::kServices, Table::kChecks};
+
 uint64_t HashOf(By by, absl::string_view text) {
   const auto seed = static_cast<uint64_t>(by);
-  const bool is_name = absl::c_linear_search(std::array{By::kNodeId, By::kConnectedName}, by);
-  return is_name ? HashContent(absl::AsciiStrToLower(text), seed) : HashContent(text, seed);
+  return by == By::kConnectedName ? HashContent(absl::AsciiStrToLower(text), seed)
+                                  : HashContent(text, seed);
+}
+
+bool IsIndexed(Table table, absl::string_view key) {
+  return table != Table::kChecks || absl::StartsWith(key.substr(key.find('\0') + 1), kLeasePrefix);
 }
 
 }  // namespace
 
-SecondaryIndex::SecondaryIndex(api::Node& node, state::WatchIndex& watches)
-    : node_(node), updating_(node.env.scheduler) {
-  for (const Table table : {Table::kNodes, Table::kServices}) {
+SecondaryIndex::SecondaryIndex(api::Node& node, state::WatchIndex& watches,
+                               const ScanCache::Limits& limits)
+    : node_(node), scans_(watches, limits), updating_(node.env.scheduler) {
+  for (const Table table : kTables) {
     watches.Follow(
         table, [=, this](std::vector<std::string> keys) { Note(table, std::move(keys)); },
         [this] { Forget(); });
@@ -36,6 +45,7 @@ SecondaryIndex::SecondaryIndex(api::Node& node, state::WatchIndex& watches)
 
 void SecondaryIndex::Note(Table table, std::vector<std::string> keys) {
   if (state_ == State::kNone) return;
+  std::erase_if(keys, [&](const std::string& key) { return !IsIndexed(table, key); });
   if (changed_.size() + keys.size() > kChangesMax) return Forget();
   for (std::string& key : keys) changed_.emplace_back(table, std::move(key));
 }
@@ -67,9 +77,9 @@ absl::Status SecondaryIndex::Make() {
   state_ = State::kBeingMade;  // from these tables on, changes are noted
   const api::FrozenTables tables(node_.long_reads, node_.store);
   absl::Status status;
-  for (const Table table : {Table::kNodes, Table::kServices}) {
+  for (const Table table : kTables) {
     tables.Scan(table, "", [&](absl::string_view key, absl::string_view value) {
-      status = Add(table, key, value);
+      if (IsIndexed(table, key)) status = Add(table, key, value);
       return status.ok();
     });
     if (status.ok()) status = tables.status();
@@ -99,8 +109,10 @@ absl::Status SecondaryIndex::TakeChanges() {
 absl::Status SecondaryIndex::Add(Table table, absl::string_view key, absl::string_view value) {
   if (table == Table::kNodes) {
     KONSUL_ASSIGN_OR_RETURN(const Node node, record::Decode<Node>(value));
-    Add(By::kNodeId, node.id, key);
     Add(By::kNodeAddress, node.address, key);
+  } else if (table == Table::kChecks) {
+    KONSUL_ASSIGN_OR_RETURN(const Check lease, record::Decode<Check>(value));
+    Add(By::kLeasedId, Kept(lease.notes.data(), lease.notes.size()).TextOf("instanceId"), key);
   } else {
     KONSUL_ASSIGN_OR_RETURN(const Service service, record::Decode<Service>(value));
     Add(By::kServiceAddress, service.address, key);

@@ -20,6 +20,7 @@
 #include "absl/strings/string_view.h"
 #include "core/api/endpoint.h"
 #include "core/api/node.h"
+#include "core/catalog/scan_cache.h"
 #include "core/fiber/mutex.h"
 #include "core/state/watch_index.h"
 
@@ -27,7 +28,7 @@ namespace konsul::catalog {
 
 // What a row is found by; the number is mixed into the hash.
 enum class By : uint8_t {
-  kNodeId,          // a node, in either case of the letters
+  kLeasedId,        // the check that is a Eureka lease, by the "instanceId" in its notes
   kNodeAddress,     // a node
   kServiceAddress,  // an instance that has one of its own
   kConnectedName,   // an instance, as ConnectedName says
@@ -42,7 +43,7 @@ class SecondaryIndex {
   // Changes that nobody has asked for yet. Beyond, the index is made anew.
   static constexpr size_t kChangesMax = 16'384;
 
-  SecondaryIndex(api::Node& node, state::WatchIndex& watches);
+  SecondaryIndex(api::Node& node, state::WatchIndex& watches, const ScanCache::Limits& limits = {});
   SecondaryIndex(const SecondaryIndex&) = delete;
   SecondaryIndex& operator=(const SecondaryIndex&) = delete;
 
@@ -52,6 +53,9 @@ class SecondaryIndex {
   // maybe of some that have not. Nothing: that is not known, and all rows have to be looked at.
   // Update comes first.
   std::optional<Keys> Find(By by, absl::string_view text);
+
+  // For conditions that no index covers.
+  ScanCache& scans() { return scans_; }
 
  private:
   enum class State { kNone, kBeingMade, kComplete };
@@ -65,6 +69,7 @@ class SecondaryIndex {
   void Add(By by, absl::string_view text, absl::string_view key);
 
   api::Node& node_;
+  ScanCache scans_;
   fiber::Mutex updating_;
   State state_ = State::kNone;
   // Hash of what a row has or had, and its key. What it has no longer stays until all is made anew.

@@ -6,6 +6,7 @@
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/catalog/history.h"
+#include "core/catalog/node_ids.h"
 #include "core/catalog/reader.h"
 #include "core/state/keys.h"
 #include "core/state/meta.h"
@@ -165,6 +166,7 @@ absl::Status RemoveNode(Effects& effects, const Node& node) {
       }));
   for (const Service& service : services) KONSUL_RETURN_IF_ERROR(Leave(effects, service));
   KONSUL_RETURN_IF_ERROR(state::DeleteOwned(effects, Table::kNodes, node.Key()));
+  KONSUL_RETURN_IF_ERROR(IndexNodeId(effects, node.Key(), node.id, ""));
   return effects.Delete(Table::kNodes, node.Key());
 }
 

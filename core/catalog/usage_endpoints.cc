@@ -1,14 +1,16 @@
 // /v1/operator/usage: how much the catalog holds
 // (https://developer.hashicorp.com/consul/api-docs/operator/usage).
+#include <array>
 #include <cstdint>
-#include <map>
 #include <string>
 
+#include "absl/algorithm/container.h"
 #include "core/api/endpoint.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
 #include "core/catalog/alive.h"
 #include "core/catalog/instances.h"
+#include "core/catalog/scans.h"
 #include "core/record/codec.h"
 #include "core/state/table_store.h"
 
@@ -19,30 +21,35 @@ using api::Answer;
 using api::Call;
 using state::Table;
 
-constexpr char kNative[] = "connect-native";
+constexpr absl::string_view kNative = "connect-native";
+constexpr std::array<absl::string_view, 6> kKinds = {"api-gateway",  kNative,
+                                                     kConnectProxy,  "ingress-gateway",
+                                                     "mesh-gateway", "terminating-gateway"};
+constexpr char kInstances[] = "instances", kBillable[] = "billable";
+
+absl::StatusOr<Match> Classify(const api::FrozenTables&, absl::string_view,
+                               absl::string_view bytes) {
+  KONSUL_ASSIGN_OR_RETURN(const Service service, record::Decode<Service>(bytes));
+  Match match = {.verdict = Match::Verdict::kMatched, .texts = {kInstances}};
+  if (absl::c_linear_search(kKinds, service.kind)) match.texts.push_back(service.kind);
+  if (service.connect.Has("Native")) match.texts.emplace_back(kNative);
+  // Neither proxies nor servers.
+  if (service.kind.empty() && service.name != kServersService) match.texts.emplace_back(kBillable);
+  return match;
+}
 
 Answer Usage(Call& call) {
   const auto query = [](const state::ReadTxn& txn, state::WatchSet& watches) {
     return WatchTables(txn, watches, {Table::kServices, Table::kNodes});
   };
-  KONSUL_ASSIGN_OR_RETURN(const auto tables, api::Freeze(call, query));
-  uint64_t instances = 0, others = 0;
-  std::map<std::string, uint64_t> mesh = {
-      {"api-gateway", 0},     {kNative, 0},        {std::string(kConnectProxy), 0},
-      {"ingress-gateway", 0}, {"mesh-gateway", 0}, {"terminating-gateway", 0}};
-  absl::Status status;
-  tables->Scan(Table::kServices, "", [&](absl::string_view, absl::string_view bytes) {
-    const absl::StatusOr<Service> service = record::Decode<Service>(bytes);
-    status = service.status();
-    if (!service.ok()) return false;
-    ++instances;
-    if (const auto kind = mesh.find(service->kind); kind != mesh.end()) ++kind->second;
-    if (service->connect.Has("Native")) ++mesh[kNative];
-    if (!service->kind.empty() || service->name == kServersService) ++others;
-    return true;
-  });
-  KONSUL_RETURN_IF_ERROR(status);
-  KONSUL_RETURN_IF_ERROR(tables->status());
+  const Scan scan = {.name = "usage",
+                     .kind = Scan::Kind::kTotal,
+                     .table = Table::kServices,
+                     .classify = &Classify};
+  KONSUL_ASSIGN_OR_RETURN(const ScanCache::Snapshot snapshot, FreezeAndScan(call, query, scan));
+  const auto count = [total = snapshot.result->Find("")](absl::string_view text) -> uint64_t {
+    return total != nullptr && total->counts.contains(text) ? total->counts.find(text)->second : 0;
+  };
   return api::JsonReply(call.request, [&](record::JsonWriter& json) {
     json.BeginObject();
     json.Add("Index", call.meta->index.value);
@@ -53,13 +60,12 @@ Answer Usage(Call& call) {
     json.BeginObject();
     json.Add("Nodes", call.node.store.CountRows(Table::kNodes));
     json.Add("Services", call.node.store.CountRows(Table::kServiceChanges));
-    json.Add("ServiceInstances", instances);
+    json.Add("ServiceInstances", count(kInstances));
     json.Key("ConnectServiceInstances");
     json.BeginObject();
-    for (const auto& [kind, count] : mesh) json.Add(kind, count);
+    for (const absl::string_view kind : kKinds) json.Add(kind, count(kind));
     json.EndObject();
-    // Neither proxies nor servers.
-    json.Add("BillableServiceInstances", instances - others);
+    json.Add("BillableServiceInstances", count(kBillable));
     json.EndObject();
     json.EndObject();
     json.EndObject();

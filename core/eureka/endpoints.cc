@@ -6,8 +6,10 @@
 #include <boost/json/stream_parser.hpp>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
@@ -23,10 +25,15 @@
 #include "core/base/status.h"
 #include "core/catalog/access.h"
 #include "core/catalog/instances.h"
+#include "core/catalog/reader.h"
+#include "core/catalog/scans.h"
+#include "core/catalog/secondary_index.h"
+#include "core/catalog/tables.h"
 #include "core/eureka/applications.h"
 #include "core/eureka/instance.h"
 #include "core/eureka/xml.h"
 #include "core/record/json_reader.h"
+#include "core/state/keys.h"
 #include "core/state/pace.h"
 
 namespace konsul::eureka {
@@ -208,7 +215,17 @@ bool HasVip(const catalog::Instance& instance, const char* field, const std::str
 // path's virtual address there.
 Answer List(Call& call, bool delta, const char* vip_field = nullptr) {
   catalog::NoteInstanceRead(call.caller, "");
-  KONSUL_ASSIGN_OR_RETURN(auto tables, api::Freeze(call, WatchAll));
+  const auto has_vip = [&](const api::FrozenTables& tables, catalog::Node node,
+                           catalog::Service service, record::JsonWriter& json) -> absl::Status {
+    KONSUL_ASSIGN_OR_RETURN(const catalog::Instance instance,
+                            catalog::WithChecks(tables, std::move(node), std::move(service)));
+    if (HasVip(instance, vip_field, std::string(call.rest))) json.Null();
+    return absl::OkStatus();
+  };
+  api::Rows matching = catalog::InstancesByName(has_vip);
+  KONSUL_ASSIGN_OR_RETURN(auto tables, vip_field == nullptr
+                                           ? api::Freeze(call, WatchAll)
+                                           : catalog::FreezeAndSelect(call, WatchAll, matching));
   std::optional<Recent> recent;
   if (delta) {
     absl::StatusOr<Recent> read = Recent::Read(*tables, call.node.env.clock.WallNow(), call.caller);
@@ -225,6 +242,7 @@ Answer List(Call& call, bool delta, const char* vip_field = nullptr) {
     return all->Add(tables, instance, json);
   };
   api::Rows rows = catalog::InstancesByName(write);
+  rows.keys = std::move(matching.keys);
   rows.begin = [all](record::JsonWriter& json) { all->Begin(json); };
   rows.end = [all](record::JsonWriter& json) { all->End(json); };
   // What a delta had once, it may have for longer.
@@ -239,6 +257,27 @@ Answer ListDelta(Call& call) { return List(call, true); }
 Answer ListVip(Call& call) { return List(call, false, "vipAddress"); }
 Answer ListSecureVip(Call& call) { return List(call, false, "secureVipAddress"); }
 
+// The keys in kServiceNames of all instances that may have this ID: those with these leases, and
+// those for which it is "NODE:SERVICE-ID".
+absl::StatusOr<std::set<std::string>> CandidatesFor(const state::ReadTxn& txn, absl::string_view id,
+                                                    const std::vector<std::string>& leases) {
+  std::vector<std::pair<absl::string_view, absl::string_view>> places;  // node, service ID
+  for (const absl::string_view key : leases) {
+    const size_t end = key.find('\0');
+    places.emplace_back(key.substr(0, end),
+                        absl::StripPrefix(key.substr(end + 1), catalog::kLeasePrefix));
+  }
+  for (size_t end = id.find(':'); end <= state::kNodeNameMax; end = id.find(':', end + 1)) {
+    places.emplace_back(id.substr(0, end), id.substr(end + 1));
+  }
+  std::set<std::string> keys;
+  for (const auto& [node, service_id] : places) {
+    KONSUL_ASSIGN_OR_RETURN(const auto service, catalog::FindService(txn, node, service_id));
+    if (service) keys.insert(catalog::RowOf(*service).key);
+  }
+  return keys;
+}
+
 // An application, or one of its instances; without `app`, the first instance of any with that id.
 Answer ShowOne(Call& call, absl::string_view app, absl::string_view id) {
   const std::string name = absl::AsciiStrToLower(app);
@@ -246,7 +285,9 @@ Answer ShowOne(Call& call, absl::string_view app, absl::string_view id) {
   const auto query = [&](const state::ReadTxn& txn, state::WatchSet& watches) {
     return app.empty() ? WatchAll(txn, watches) : catalog::WatchHealth(txn, watches, name);
   };
-  KONSUL_ASSIGN_OR_RETURN(auto tables, api::Freeze(call, query));
+  std::optional<std::vector<std::string>> leases;
+  KONSUL_ASSIGN_OR_RETURN(auto tables,
+                          catalog::FreezeAndFind(call, catalog::By::kLeasedId, id, leases, query));
   // The last one that was shown.
   const auto shown = std::make_shared<json::object>();
   const auto write = [shown](const api::FrozenTables& tables, catalog::Node node,
@@ -261,14 +302,22 @@ Answer ShowOne(Call& call, absl::string_view app, absl::string_view id) {
       app.empty() ? catalog::InstancesByName(write) : catalog::InstancesOf(name, write);
   bool found = false;
   absl::Status status;
-  tables->ScanPrefix(rows.table, rows.prefix, [&](absl::string_view key, absl::string_view value) {
+  const auto look = [&](absl::string_view key, absl::string_view value) {
     const policy::Authorizer* rights = call.caller.filter();
     if (rights != nullptr && !*catalog::IsNameRowVisible(*rights, key, value)) return true;
     record::JsonWriter unused(false);
     if (!id.empty()) status = rows.write(*tables, key, value, unused);
     found = id.empty() || (*shown)["instanceId"] == json::string_view(id.data(), id.size());
     return status.ok() && !found;
-  });
+  };
+  if (leases) {
+    KONSUL_ASSIGN_OR_RETURN(const std::set<std::string> keys, CandidatesFor(*tables, id, *leases));
+    for (const std::string& key : keys) {
+      if (absl::StartsWith(key, rows.prefix) && !look(key, "")) break;
+    }
+  } else {
+    tables->ScanPrefix(rows.table, rows.prefix, look);
+  }
   KONSUL_RETURN_IF_ERROR(status);
   KONSUL_RETURN_IF_ERROR(tables->status());
   if (!found) return absl::NotFoundError("");

@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
+#include "core/catalog/node_ids.h"
 #include "core/catalog/tables.h"
 #include "core/history/records.h"
 #include "core/query/query.h"
@@ -89,7 +90,12 @@ void Restoration::Note(Table table, absl::string_view key, bool is_there, bool i
 
 template <typename Row>
 void Restoration::NoteDerived(const Row& row) {
-  if constexpr (std::is_same_v<Row, catalog::Node>) nodes_.insert(row.Key());
+  if constexpr (std::is_same_v<Row, catalog::Node>) {
+    nodes_.insert(row.Key());
+    if (!row.id.empty() && state::LevelOf(present_) >= catalog::kLevelNodeIds) {
+      derived_[{catalog::kNodeIdTable, catalog::NodeIdPrefix(row.id) + row.Key()}] = "";
+    }
+  }
   if constexpr (requires { catalog::RowOf(row); }) {
     const catalog::DerivedRow derived = catalog::RowOf(row);
     derived_.emplace(std::pair(derived.table, derived.key), "");

@@ -8,6 +8,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "core/env/random.h"
+#include "core/state/command.h"
+#include "core/state/level.h"
 #include "gtest/gtest.h"
 #include "tests/support/net/api/routes.h"
 
@@ -20,6 +22,11 @@ std::string Uuid(uint64_t number) {
 
 class SecondaryIndexTest : public RoutesTest {
  protected:
+  SecondaryIndexTest() {
+    const std::string raise = state::EncodeCommand(state::RaiseLevel{state::kLevelMax});
+    EXPECT_TRUE(consensus_.machine().Apply({{consensus_.applied() + 1, raise}}).ok());
+  }
+
   // A node with an instance. Both have addresses; the instance is a proxy for a service, or needs
   // none, or has nothing to do with the mesh.
   void Register(uint64_t node, uint64_t address, uint64_t mesh) {

@@ -7,6 +7,7 @@
 
 #include "absl/strings/match.h"
 #include "core/catalog/coordinates.h"
+#include "core/catalog/node_ids.h"
 #include "core/catalog/secondary_index.h"
 #include "core/state/pace.h"
 #include "sim/trials/catalog/query_model.h"
@@ -109,8 +110,10 @@ void AskWithFault(Server& s, const Query& q) {
 void CheckDerived(Server& s, const Rows& rows) {
   std::set<std::string> names;
   for (const auto& [key, each] : rows.services) names.insert(Lower(each.name));
+  const auto ids = absl::c_count_if(rows.nodes, [](auto& node) { return !node.second.id.empty(); });
   state::TableStore& store = s.node().store;
   s.run.Expect(store.CountRows(Table::kServiceNames) == rows.services.size() &&
+                   std::cmp_equal(store.CountRows(catalog::kNodeIdTable), ids) &&
                    store.CountRows(Table::kServiceChecks) == rows.checks.size() &&
                    store.CountRows(Table::kServiceChanges) == names.size() &&
                    store.CountRows(Table::kServiceHealth) <= names.size(),

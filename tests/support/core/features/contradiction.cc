@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/catalog/instances.h"
+#include "core/catalog/node_ids.h"
 #include "core/catalog/reader.h"
 #include "core/catalog/tables.h"
 #include "core/kv/reader.h"
@@ -72,6 +73,17 @@ void FindInCatalog(const ReadTxn& txn, const Complain& complain) {
   if (Count(txn, Table::kServiceChecks) != Count(txn, Table::kChecks)) {
     complain("a service of", "no check");
   }
+  std::set<std::string> ids;
+  const absl::Status nodes = ScanRows<catalog::Node>(txn, "", [&](const catalog::Node& node) {
+    if (!node.id.empty() && LevelOf(txn) >= catalog::kLevelNodeIds) {
+      ids.insert(catalog::NodeIdPrefix(node.id) + node.Key());
+    }
+    return true;
+  });
+  txn.ScanPrefix(catalog::kNodeIdTable, "i", [&](absl::string_view key, absl::string_view) {
+    return ids.erase(std::string(key)) == 1 || complain("an ID of no node", key);
+  });
+  if (!nodes.ok() || !ids.empty()) complain("not found by its ID:", "a node");
 }
 
 }  // namespace

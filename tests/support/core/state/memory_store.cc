@@ -91,11 +91,15 @@ class MemoryWriteTxn : public WriteTxn {
 
   std::optional<absl::string_view> Get(Table table, absl::string_view key) const override {
     CheckKey(key);
+    ++store_.rows_read_by_writers_;
     return GetFrom(At(table), key, loans_);
   }
   void Scan(Table table, absl::string_view from,
             const std::function<bool(absl::string_view, absl::string_view)>& visit) const override {
-    ScanFrom(At(table), from, loans_, visit);
+    ScanFrom(At(table), from, loans_, [&](auto key, auto value) {
+      ++store_.rows_read_by_writers_;
+      return visit(key, value);
+    });
   }
   absl::Status Put(Table table, absl::string_view key, absl::string_view value) override {
     CheckKey(key);

@@ -33,6 +33,8 @@ class MemoryStore : public TableStore {
   int open_transactions() const { return readers_ + writers_; }
   // That readers have looked at since the beginning; writers are not counted.
   uint64_t rows_read() const { return rows_read_; }
+  // Likewise of writers.
+  uint64_t rows_read_by_writers() const { return rows_read_by_writers_; }
   // Those that must not be held across a suspension.
   int unfrozen_transactions() const { return open_transactions() - frozen_; }
 
@@ -43,7 +45,7 @@ class MemoryStore : public TableStore {
 
   std::shared_ptr<const Tables> tables_ = std::make_shared<Tables>();
   absl::Status next_commit_;
-  uint64_t rows_read_ = 0;
+  uint64_t rows_read_ = 0, rows_read_by_writers_ = 0;
   int readers_ = 0;
   int frozen_ = 0;  // of the readers
   int writers_ = 0;
