@@ -35,7 +35,7 @@ class Catalog:
 
     @functools.cached_property
     def agent(self) -> Server:
-        return self.datacenter.add_agent()
+        return self.datacenter.add_agents(1)[0]
 
     def register(self, number: int) -> None:
         self.api.call("PUT", "/v1/catalog/register", dataset.node(self.size + number))
@@ -105,7 +105,7 @@ def cost(catalog: Catalog, operation: Callable[[Catalog, int], None], operations
 
 def costs(size: int, options: argparse.Namespace) -> dict[str, float]:
     """By the title of the row. Each DNS row has its own server, since a served name stays subscribed."""
-    found = {}
+    found: dict[str, float] = {}
     for group in (["register", "services", "critical", "query"], ["dns"], ["agent-dns"]):
         if rows := [row for row in group if row in options.rows]:
             with contextlib.ExitStack() as stack:

@@ -5,6 +5,7 @@ come from $KONSUL_BIN, Consul from $CONSUL or PATH. Data goes to $TMPDIR.
 """
 
 import contextlib
+import functools
 import http.client
 import os
 import pathlib
@@ -104,16 +105,15 @@ class Datacenter:
     below bench/ and read the catalog; DNS uses a token that may read the catalog.
     """
 
-    def __init__(self, stack: contextlib.ExitStack, name: str = "konsul", size: int = 3, secure: bool = False,
-                 flags: Iterable[str] = ()) -> None:
+    def __init__(self, stack: contextlib.ExitStack, name: str = "konsul", size: int = 3,
+                 secure: bool = False) -> None:
         self.stack, self.name, self.program = stack, name, program(name)
         self.directory, self.subnet = scratch(stack), fresh_subnet()
         self.authority = Authority(self.directory) if secure else None
         self.tls = context(self.authority.file) if self.authority else None
         self.token = ""
         self.agents: list[Server] = []
-        self.servers = [self._start(n + 1, "-server", f"-bootstrap-expect={size}", *flags)
-                        for n in range(size)]
+        self.servers = [self._start(n + 1, "-server", f"-bootstrap-expect={size}") for n in range(size)]
         with self.client(self.leader()) as admin:
             if secure:
                 wait_until("ACLs to be ready", lambda: admin.call("GET", "/v1/acl/policies"))
@@ -153,13 +153,16 @@ class Datacenter:
         wait_until("a write without a token to be denied",
                    lambda: self.servers[0].api.request("PUT", "/v1/kv/bench/0", b"").status == 403)
 
-    def add_agent(self, *flags: str) -> Server:
-        """Starts a client agent, and waits until it is in the catalog."""
-        agent = self._start(len(self.servers) + len(self.agents) + 1, *flags)
-        self.agents.append(agent)
-        with self.client(agent) as admin:
-            wait_until("the agent to join", lambda: admin.call("GET", f"/v1/catalog/node/{agent.name}"))
-        return agent
+    def add_agents(self, count: int) -> list[Server]:
+        """Starts client agents, and waits until they are in the catalog."""
+        first = len(self.servers) + len(self.agents) + 1
+        added = [self._start(first + n) for n in range(count)]
+        self.agents += added
+        for agent in added:
+            with self.client(agent) as admin:
+                wait_until("the agent to join",
+                           functools.partial(admin.call, "GET", f"/v1/catalog/node/{agent.name}"))
+        return added
 
     def leader(self) -> Server:
         def agreed() -> Server | None:

@@ -1,7 +1,7 @@
 """Measures unit costs on one server, and calculates what 100 to 100,000 agents need.
 
-Costs of data are differences between loads. The server compacts its log early meanwhile, so that the log,
-whose size is bounded, does not count as data. Costs of agents come from real client agents.
+Costs of data are differences between loads; memory includes the uncompacted log. Costs of agents come from
+real client agents.
 """
 
 import argparse
@@ -18,7 +18,7 @@ from collections.abc import Iterator
 
 import dataset
 import report
-from deployment import (HTTP_PORT, Datacenter, Server, cpu_seconds, disk_bytes, memory_bytes, settle,
+from deployment import (HTTP_PORT, Datacenter, Failed, Server, cpu_seconds, disk_bytes, memory_bytes, settle,
                         wait_until)
 from report import figure
 
@@ -28,9 +28,10 @@ PER_AGENT = {"node": 1, "instance": 5, "key": 10, "link": 1, "watch": 5}  # and 
 POOL_MEMBERS_MAX, AGENTS_PER_SERVER_MAX = 16_384, 10_000
 # Bytes per member and second in an idle pool of 2,000, from `konsul-sim gossip --grow 2000`.
 GOSSIP_BYTES, GOSSIP_MEMBERS_SIMULATED = 101, 2000
-UNITS = {"base": "Empty server", "node": "Node with one check", "instance": "Instance with one check",
-         "key": "Key with 256 random bytes", "link": "Connected agent; CPU per minute",
-         "watch": "Blocking query through an agent", "update": "Check update from an agent"}
+UNITS = {"base": "Empty server (CPU per minute)", "node": "Node with one check",
+         "instance": "Instance with one check", "key": "Key with 256 random bytes",
+         "link": "Connected agent (CPU per minute)", "watch": "Blocking query through an agent",
+         "update": "Check update from an agent, with one watcher"}
 
 Costs = dict[str, dict[str, float]]  # by unit: bytes of memory, disk and snapshot; cpu_ms
 
@@ -50,8 +51,7 @@ def _keys(count: int) -> Iterator[str]:
 
 def data_costs(nodes: int) -> Costs:
     with contextlib.ExitStack() as stack:
-        datacenter = Datacenter(stack, size=1,
-                                flags=["-raft-snapshot-threshold=200", "-raft-trailing-logs=10"])
+        datacenter = Datacenter(stack, size=1)
         server = datacenter.leader()
 
         def usage() -> dict[str, float]:
@@ -87,8 +87,10 @@ def _update_cost(datacenter: Datacenter, server: Server, count: int = 1000) -> f
         for number in range(count):
             status = ("passing", "warning")[number % 2]
             agent.call("PUT", "/v1/agent/check/update/service:service-0", {"Status": status})
-            index = client.request("GET", f"/v1/health/checks/service-0?index={index}&wait=5s").headers[
-                "X-Consul-Index"]
+            reply = client.request("GET", f"/v1/health/checks/service-0?index={index}&wait=20s")
+            if reply.headers["X-Consul-Index"] == index:
+                raise Failed("a check update did not reach the server")
+            index = reply.headers["X-Consul-Index"]
         return 1000 * (cpu_seconds([server.process.pid]) - before) / count
 
 
@@ -114,8 +116,8 @@ def agent_costs(agents: int, watches: int, window: int) -> Costs:
         server = datacenter.leader()
 
         def join(count: int) -> None:
-            for _ in range(count):
-                with datacenter.client(datacenter.add_agent()) as agent:
+            for node in datacenter.add_agents(count):
+                with datacenter.client(node) as agent:
                     for number in range(PER_AGENT["instance"]):
                         agent.call("PUT", "/v1/agent/service/register", {
                             "Name": f"service-{number}", "Port": 8080, "Check": {"TTL": "1h"}})
@@ -168,9 +170,8 @@ def measure(options: argparse.Namespace) -> report.Outcome:
     print("Starting agents", file=sys.stderr)
     for unit, found in agent_costs(options.agents, options.watches, options.window).items():
         costs[unit] = costs.get(unit, {}) | found
-    units = [[title + "; CPU per minute" * (unit == "base"),
-              *(figure(costs[unit][name] / 1024) if name in costs[unit] else ""
-                for name in ("memory", "disk", "snapshot")), figure(costs[unit].get("cpu_ms"))]
+    units = [[title, *(figure(costs[unit][name] / 1024) if name in costs[unit] else ""
+                       for name in ("memory", "disk", "snapshot")), figure(costs[unit].get("cpu_ms"))]
              for unit, title in UNITS.items()]
     sizes = [calculate(costs, agents) for agents in AGENTS]
     rows = [[title, "calculated", *(f"{size[name]:,.0f}" for size in sizes)]

@@ -74,7 +74,7 @@ class ConsulApi:
 
     def prepare(self, workload: str) -> Run:
         site = self.datacenter
-        node = site.add_agent() if workload == "agent" else site.leader()
+        node = site.add_agents(1)[0] if workload == "agent" else site.leader()
         if workload in LOOKUPS:
             return _lookups(site.directory, node.host, workload)
         if workload.endswith("-h2"):

@@ -69,7 +69,7 @@ class Parsers(unittest.TestCase):
                 ("1000 requests failed", parse_dnsperf, DNSPERF % (1000, "REFUSED 1000 (100.00%)"), 200),
                 ("instead of 500", parse_dnsperf, DNSPERF % (1000, "NOERROR 1000 (100.00%)"), 500)):
             with self.subTest(arguments=arguments), self.assertRaisesRegex(Failed, message):
-                parse(*arguments)  # type: ignore[operator]
+                parse(*arguments)
 
     def test_grpc_message(self) -> None:
         self.assertEqual(systems.grpc_message(b"k", b"v" * 256),
