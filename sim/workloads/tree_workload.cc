@@ -15,6 +15,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "cmd/node/node.h"
@@ -63,7 +64,9 @@ class TreeClient {
         context_(context),
         number_(number),
         timeout_(timeout),
-        random_(env.random.Fork(absl::StrCat("trees ", number))) {}
+        random_(env.random.Fork(absl::StrCat("trees ", number))) {
+    for (const char* tree : kTrees) lists_.Add(tree, /*prefix=*/true);
+  }
 
   void Run() {
     while (!context_.stop &&
@@ -98,7 +101,8 @@ class TreeClient {
 
  private:
   absl::Status Step() {
-    const std::string tree = kTrees[random_.Below(std::size(kTrees))];
+    const size_t number = random_.Below(std::size(kTrees));
+    const std::string tree = kTrees[number];
     const std::string key = kKeys[random_.Below(std::size(kKeys))];
     switch (random_.Below(8)) {
       case 0:
@@ -113,7 +117,7 @@ class TreeClient {
         return Txn({TxnOp("delete-tree", tree), TxnOp("get", DeletionOf(tree).begin()->first)}, {},
                    409);
       default:
-        return List(tree);
+        return List(number);
     }
   }
 
@@ -136,12 +140,18 @@ class TreeClient {
     return absl::OkStatus();
   }
 
-  absl::Status List(const std::string& tree) {
+  absl::Status List(size_t number) {
+    const std::string tree = kTrees[number];
     const auto request = http::Request::Make("GET", "/v1/kv/" + tree + "?recurse&consistent");
     KONSUL_ASSIGN_OR_RETURN(const http::Response response,
                             Send(request, DeletionOf(tree), /*reads=*/true));
     const auto values = response.status == 404 ? WatchedValues() : ReadKeys(tree, response.body);
-    if (!values.ok()) return Unexpected(response);
+    uint64_t index = 0;
+    if (!values.ok() ||
+        !absl::SimpleAtoi(response.headers.Get("X-Consul-Index").value_or(""), &index)) {
+      return Unexpected(response);
+    }
+    lists_.OnAnswer(number, context_.history.operations()[pending_.front()].server, index, *values);
     for (const checkers::History::Id id : pending_) {
       const auto found = values->find(context_.history.operations()[id].key);
       context_.history.ReturnRead(
@@ -193,6 +203,8 @@ class TreeClient {
   env::Random random_;
   std::vector<checkers::History::Id> pending_;
   WatchedValues values_;
+  // Watchers sleep through an index that decreases; these lists do not.
+  checkers::WatchCompleteness lists_{context_.findings};
 };
 
 class TreeWorkload final : public Workload {
