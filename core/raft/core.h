@@ -40,6 +40,9 @@ struct Raft::Core {
     std::map<NodeId, Progress> followers;  // all members but this server, and who is departing
     ReadQueue reads;
     Instant heartbeat_due;
+    // Commits up to this index are sent at once, and later ones at `notice_due`.
+    Index expedited;
+    Instant notice_due = Instant::Never();
     struct Transfer {
       NodeId to;
       Instant gives_up;
@@ -99,6 +102,8 @@ struct Raft::Core {
   void AppendToLog(const Moment& moment, Entry entry);
   void HandleAppendReply(const Moment& moment, const Message& message, const AppendReply& reply);
   void AdvanceCommit(const Moment& moment);
+  void ExpediteCommit(Index index);
+  bool IsBatching(const Progress& follower) const;
   bool CanSendEntries(const Progress& follower) const;
   bool NeedsUpdate(const Progress& follower) const;
   void SendEntries(Instant now, NodeId peer, Progress& follower);

@@ -28,6 +28,13 @@ void Raft::Core::Tick(const Moment& moment) {
       probe::Reached(Probe::kTransferGaveUp);
       leadership->transfer.reset();
     }
+    if (moment.now >= leadership->notice_due) {
+      leadership->notice_due = Instant::Never();
+      ExpediteCommit(commit);
+    }
+    for (auto& [peer, follower] : leadership->followers) {
+      if (moment.now >= follower.batch_until) follower.batch_until = Instant::Past();
+    }
     if (moment.now >= leadership->heartbeat_due) {
       SendHeartbeats(moment.now);
       leadership->heartbeat_due = moment.now + options.heartbeat_interval;
@@ -52,8 +59,12 @@ Instant Raft::Core::NextDeadline() const {
     return votes ? std::min(election_due, vote_retry_due) : election_due;
   }
   if (leadership->followers.empty()) return Instant::Never();
-  const Instant transfer = leadership->transfer ? leadership->transfer->gives_up : Instant::Never();
-  return std::min({leadership->heartbeat_due, QuorumDeadline(), DiskStallDeadline(), transfer});
+  Instant next = leadership->transfer ? leadership->transfer->gives_up : Instant::Never();
+  for (const auto& [peer, follower] : leadership->followers) {
+    if (IsBatching(follower)) next = std::min(next, follower.batch_until);
+  }
+  return std::min({leadership->heartbeat_due, leadership->notice_due, QuorumDeadline(),
+                   DiskStallDeadline(), next});
 }
 
 // When a leader has been without a quorum for an election timeout (thesis 6.2).

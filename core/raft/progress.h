@@ -85,6 +85,8 @@ class Progress {
   // The highest commit index and read round that it was sent.
   Index commit_sent;
   uint64_t round_sent = 0;
+  // A small append waits for the reply to the previous one, at most until then. Past: it does not.
+  Instant batch_until = Instant::Past();
   // It was removed; kept until it was sent the commit index that tells it so.
   bool departing = false;
 

@@ -117,6 +117,8 @@ absl::Status Raft::TransferLeadership(Moment moment, NodeId to) {
   return core_->TransferLeadership(moment, to);
 }
 
+void Raft::ExpediteCommit(Index index) { core_->ExpediteCommit(index); }
+
 void Raft::Compact(Index upto) { core_->Compact(upto); }
 
 SnapshotPoint Raft::PointAt(Index index) const { return core_->PointAt(index); }

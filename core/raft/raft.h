@@ -50,6 +50,9 @@ struct Options {
   uint32_t clock_drift_max_ppm = 50'000;
   // A leader whose log batch is not durable after this long steps down: its disk is stuck.
   Duration disk_stall_timeout = 1s;
+  // How long a leader may hold back a message to combine it with a later one: a new commit index
+  // waits for the next append, and a few entries for the reply to the append in flight. 0: never.
+  Duration batch_delay{};
   // Limits of one AppendEntries; at least one entry goes out whatever its size.
   size_t append_entries_max = 512;
   size_t append_bytes_max = 256 << 10;
@@ -140,6 +143,9 @@ class Raft {
   // promises end, as long as no clock is faster or slower than Options::clock_drift_max_ppm says.
   // Unavailable when this server does not lead, or when the lease has run out for now.
   absl::StatusOr<Index> LeaseRead(Moment moment) const;
+  // A follower waits for `index`, so commits up to it are sent without batch_delay. Does
+  // nothing unless this server leads.
+  void ExpediteCommit(Index index);
 
   // ---- Membership (thesis 4). `target` is not joint; its `retired` does not matter. Any
   // difference at once: joint consensus is entered and left as needed. Unavailable when this server

@@ -54,8 +54,16 @@ void Raft::Core::AppendToLog(const Moment& moment, Entry entry) {
   if (configuration_changes && role == Role::kLeader) SyncFollowers(moment.now);
 }
 
+// The follower is still syncing the previous append and could not start on these entries anyway.
+bool Raft::Core::IsBatching(const Progress& follower) const {
+  constexpr uint64_t kFullBatch = 64;
+  const uint64_t unsent = log.last_index() + 1 - follower.next();
+  return follower.batch_until != Instant::Past() && follower.inflight() > 0 && unsent > 0 &&
+         unsent < kFullBatch;
+}
+
 bool Raft::Core::CanSendEntries(const Progress& follower) const {
-  return follower.next() <= log.last_index() &&
+  return follower.next() <= log.last_index() && !IsBatching(follower) &&
          follower.CanSend({options.inflight_max, options.inflight_bytes_max});
 }
 
@@ -63,8 +71,14 @@ bool Raft::Core::CanSendEntries(const Progress& follower) const {
 // with the next heartbeat, and its own reads would lag behind by as much.
 bool Raft::Core::NeedsUpdate(const Progress& follower) const {
   if (follower.round_sent < leadership->reads.round()) return true;
+  const bool delays = options.batch_delay > Duration::zero();
+  const Index due = delays ? std::min(commit, leadership->expedited) : commit;
   return follower.state() == Progress::State::kReplicate &&
-         follower.commit_sent < std::min(commit, follower.match());
+         follower.commit_sent < std::min(due, follower.match());
+}
+
+void Raft::Core::ExpediteCommit(Index index) {
+  if (role == Role::kLeader) leadership->expedited = std::max(leadership->expedited, index);
 }
 
 void Raft::Core::SendUpdates(Instant now) {
@@ -117,6 +131,8 @@ void Raft::Core::SendEntries(Instant now, NodeId peer, Progress& follower) {
   for (const Entry& entry : append.entries) bytes += entry.payload->size();
   append.commit = commit;
   follower.Sent(last, bytes);
+  const bool batches = options.batch_delay > Duration::zero() && last == log.last_index();
+  follower.batch_until = batches ? now + options.batch_delay : Instant::Past();
   follower.commit_sent = std::max(follower.commit_sent, std::min(commit, last));
   Send(peer, hard_state.term, std::move(append));
 }
@@ -200,6 +216,11 @@ void Raft::Core::AdvanceCommit(const Moment& moment) {
   // A new leader may find the old one's joint configuration committed already.
   const bool first_of_term = log.TermAt(commit) != hard_state.term;
   commit = reached;
+  if (configuration_committed || first_of_term) ExpediteCommit(commit);
+  if (options.batch_delay > Duration::zero()) {
+    // Each commit postpones it: while commits continue, so do the appends that carry them.
+    leadership->notice_due = moment.now + options.batch_delay;
+  }
   if (first_of_term && configuration().joint()) probe::Reached(Probe::kJointInherited);
   if (configuration_committed || first_of_term) ConfigurationCommitted(moment);
 }

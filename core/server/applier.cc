@@ -77,7 +77,7 @@ absl::Status Applier::Run() {
       if (restore_) continue;
       KONSUL_RETURN_IF_ERROR(slow ? ApplySome(1, 1)
                                   : ApplySome(kEntriesPerTransaction, kRowsPerTurn));
-      KONSUL_RETURN_IF_ERROR(scheduler_.Yield());
+      if (restore_ || !queue_.empty()) KONSUL_RETURN_IF_ERROR(scheduler_.Yield());
     } else {
       KONSUL_RETURN_IF_ERROR(wakes_.Wait());
     }
@@ -100,6 +100,7 @@ absl::Status Applier::ApplySome(size_t most, size_t rows_per_turn) {
                                        std::make_move_iterator(end));
   queue_.erase(queue_.begin(), end);
   std::vector<state::Committed> committed;
+  committed.reserve(batch.size());
   for (const raft::Entry& entry : batch) {
     const bool command = entry.kind == raft::EntryKind::kCommand;
     committed.push_back({entry.index, command ? absl::string_view(*entry.payload) : ""});

@@ -11,7 +11,11 @@ raft::Moment MomentOf(const env::Env& env, env::Random& random) {
   return {env.clock.Now(), random.Next()};
 }
 
-raft::Options Buggified(raft::Options options, const env::Env& env) {
+// Longer than a sync or a nearby client's round trip, and short for a watcher on a follower.
+constexpr Duration kBatchDelay = 1ms;
+
+raft::Options ForServer(raft::Options options, const env::Env& env) {
+  options.batch_delay = kBatchDelay;
   options.buggify = env.scheduler.buggify();
   return options;
 }
@@ -23,7 +27,7 @@ RaftDriver::RaftDriver(const env::Env& env, NodeId id, const raft::Options& opti
     : env_(env),
       random_(env.random.Fork("raft")),
       observer_(observer),
-      raft_(id, Buggified(options, env), std::move(recovered), MomentOf(env, random_)),
+      raft_(id, ForServer(options, env), std::move(recovered), MomentOf(env, random_)),
       wakes_(env.scheduler),
       changed_(env.scheduler) {
   if (observer_ != nullptr) observer_->OnStart(raft_);
@@ -73,6 +77,11 @@ absl::Status RaftDriver::ReadIndex(uint64_t context) {
   const absl::Status status = raft_.ReadIndex(Now(), context);
   WakeIfNeeded();
   return status;
+}
+
+void RaftDriver::ExpediteCommit(Index index) {
+  raft_.ExpediteCommit(index);
+  WakeIfNeeded();
 }
 
 void RaftDriver::Persisted(Index last_index, Term last_term) {

@@ -40,6 +40,7 @@ class RaftDriver {
   void Persisted(Index last_index, Term last_term);
   void PeerUnreachable(NodeId peer, bool closed);
   absl::StatusOr<Index> LeaseRead();
+  void ExpediteCommit(Index index);
   absl::StatusOr<raft::Raft::Proposed> ProposeConfiguration(const raft::Configuration& target);
   absl::Status TransferLeadership(NodeId to);
   void Compact(Index upto) { raft_.Compact(upto); }

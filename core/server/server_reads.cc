@@ -118,10 +118,12 @@ absl::StatusOr<ReadIndexReply> ServerImpl::OnReadIndex(ReadIndexRequest request,
   KONSUL_RETURN_IF_ERROR(failure_);
   if (request.lease) {
     if (const absl::StatusOr<Index> index = driver_.LeaseRead(); index.ok()) {
+      driver_.ExpediteCommit(*index);
       return ReadIndexReply{*index};
     }
   }
   KONSUL_ASSIGN_OR_RETURN(const Index index, ConfirmHere(deadline));
+  driver_.ExpediteCommit(index);
   return ReadIndexReply{index};
 }
 

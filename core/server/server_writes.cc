@@ -87,6 +87,8 @@ absl::StatusOr<ExecuteReply> ServerImpl::ExecuteHere(const std::string& command,
 }
 
 absl::StatusOr<ExecuteReply> ServerImpl::OnExecute(ExecuteRequest request, Instant deadline) {
+  // The entry that this becomes: its client may read from that follower next.
+  driver_.ExpediteCommit(raft_status().last_index + 1);
   return ExecuteHere(request.command, deadline);
 }
 
