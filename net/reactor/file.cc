@@ -35,7 +35,10 @@ class CloseJob final : public Job {
 RealFile::RealFile(Reactor& reactor, IoPool& pool, int fd, std::string path)
     : reactor_(reactor), pool_(pool), fd_(fd), path_(std::move(path)) {}
 
-RealFile::~RealFile() { pool_.Submit(new CloseJob(fd_)); }
+RealFile::~RealFile() {
+  direct_.reset();  // first, so that it is not the last reference
+  pool_.Submit(new CloseJob(fd_));
+}
 
 absl::StatusOr<size_t> RealFile::ReadAt(uint64_t offset, absl::Span<char> buffer) {
   KONSUL_RETURN_IF_ERROR(reactor_.YieldPeriodically());
@@ -50,12 +53,24 @@ absl::StatusOr<size_t> RealFile::ReadAt(uint64_t offset, absl::Span<char> buffer
 
 absl::Status RealFile::WriteAt(uint64_t offset, absl::string_view data) {
   KONSUL_RETURN_IF_ERROR(Cancelled());
+  if (direct_) direct_->Invalidate();
   return pool_.Run([&] { return WriteBlocking(offset, data); });
 }
 
 absl::Status RealFile::Sync() {
   KONSUL_RETURN_IF_ERROR(Cancelled());
-  return pool_.Run([&] { return fdatasync(fd_) == 0 ? absl::OkStatus() : Error("sync", errno); });
+  return pool_.Run([&] { return SyncBlocking(); });
+}
+
+absl::Status RealFile::WriteAndSync(uint64_t offset, absl::string_view data) {
+  KONSUL_RETURN_IF_ERROR(Cancelled());
+  return pool_.Run([&] {
+    if (!direct_ && (fcntl(fd_, F_GETFL) & O_ACCMODE) == O_RDWR) direct_.emplace(fd_);
+    const int error = direct_ ? direct_->Write(offset, data) : EINVAL;
+    if (error != 0 && error != EINVAL) return Error("write", error);
+    const absl::Status written = error == 0 ? absl::OkStatus() : WriteBlocking(offset, data);
+    return written.ok() ? SyncBlocking() : written;
+  });
 }
 
 absl::Status RealFile::StartWriteBack() {
@@ -73,6 +88,7 @@ absl::Status RealFile::Allocate(uint64_t size) {
 
 absl::Status RealFile::Truncate(uint64_t size) {
   KONSUL_RETURN_IF_ERROR(Cancelled());
+  if (direct_) direct_->Invalidate();
   return pool_.Run([&] {
     if (ftruncate(fd_, static_cast<off_t>(size)) == 0) return absl::OkStatus();
     const int error = errno;
@@ -122,6 +138,10 @@ absl::Status RealFile::WriteBlocking(uint64_t offset, absl::string_view data) co
   return absl::OkStatus();
 }
 
+absl::Status RealFile::SyncBlocking() const {
+  return fdatasync(fd_) == 0 ? absl::OkStatus() : Error("sync", errno);
+}
+
 absl::Status RealFile::AllocateBlocking(uint64_t size) const {
   struct stat info;
   if (fstat(fd_, &info) != 0) return Error("size of", errno);
@@ -135,7 +155,7 @@ absl::Status RealFile::AllocateBlocking(uint64_t size) const {
     return Error("allocate", errno);
   }
   absl::Status status = FillWithZeros(old_size, size);
-  if (status.ok() && fdatasync(fd_) != 0) status = Error("sync", errno);
+  if (status.ok()) status = SyncBlocking();
   if (!status.ok()) {
     [[maybe_unused]] const int ignored = ftruncate(fd_, info.st_size);  // gives the space back
   }

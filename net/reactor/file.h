@@ -2,9 +2,11 @@
 #ifndef KONSUL_NET_REACTOR_FILE_H_
 #define KONSUL_NET_REACTOR_FILE_H_
 
+#include <optional>
 #include <string>
 
 #include "core/env/disk.h"
+#include "net/reactor/direct_writer.h"
 #include "net/reactor/io_pool.h"
 
 namespace konsul::reactor {
@@ -19,6 +21,7 @@ class RealFile final : public env::File {
   absl::StatusOr<size_t> ReadAt(uint64_t offset, absl::Span<char> buffer) override;
   absl::Status WriteAt(uint64_t offset, absl::string_view data) override;
   absl::Status Sync() override;
+  absl::Status WriteAndSync(uint64_t offset, absl::string_view data) override;
   absl::Status StartWriteBack() override;
   absl::Status Allocate(uint64_t size) override;
   absl::Status Truncate(uint64_t size) override;
@@ -30,6 +33,7 @@ class RealFile final : public env::File {
   // Blocking, on an I/O thread.
   absl::StatusOr<size_t> ReadBlocking(uint64_t offset, absl::Span<char> buffer) const;
   absl::Status WriteBlocking(uint64_t offset, absl::string_view data) const;
+  absl::Status SyncBlocking() const;
   absl::Status AllocateBlocking(uint64_t size) const;
   absl::Status FillWithZeros(uint64_t begin, uint64_t end) const;
   absl::Status Error(absl::string_view operation, int error) const;
@@ -38,6 +42,7 @@ class RealFile final : public env::File {
   IoPool& pool_;
   const int fd_;
   const std::string path_;
+  std::optional<DirectWriter> direct_;  // from the first WriteAndSync on
 };
 
 }  // namespace konsul::reactor

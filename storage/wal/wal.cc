@@ -94,8 +94,7 @@ class SegmentedWal final : public Wal {
     EncodeBatch(content, next_batch_, SegmentId{place_.node, active_.sequence}, tail_, buffer_);
     const uint64_t size = EncodedSize(content);
     KONSUL_CHECK(buffer_.size() == size, "a batch of ", buffer_.size(), " bytes, not ", size);
-    KONSUL_RETURN_IF_ERROR(active_.file->WriteAt(tail_, buffer_));
-    KONSUL_RETURN_IF_ERROR(active_.file->Sync());
+    KONSUL_RETURN_IF_ERROR(active_.file->WriteAndSync(tail_, buffer_));
     ++next_batch_;
     tail_ += size;
     Note(content);

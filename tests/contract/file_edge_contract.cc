@@ -226,6 +226,46 @@ TEST_P(FileEdgeContract, AWriteThatDoesNotFitHasWrittenWhatDid) {
   });
 }
 
+TEST_P(FileEdgeContract, WriteAndSyncWritesAndReportsAFailedSync) {
+  Run([&](env::Env& env) {
+    Put(env, "f", "bytes");
+    const auto file = MustOpen(env, "f", OpenMode::kReadWrite);
+    EXPECT_TRUE(file->WriteAndSync(5, "!").ok());
+    EXPECT_EQ(MustRead(*file, 0, 10), "bytes!");
+    world().FailNextSync(0);
+    EXPECT_TRUE(absl::IsUnavailable(file->WriteAndSync(6, "?")));
+  });
+}
+
+// Sizes around the block and buffer limits of direct I/O, mixed with the other kinds of write.
+TEST_P(FileEdgeContract, AppendsToAPreallocatedFileKeepEveryByte) {
+  Run([&](env::Env& env) {
+    Put(env, "f", "head");
+    const auto file = MustOpen(env, "f", OpenMode::kReadWrite);
+    constexpr size_t kSize = 1'200'001;
+    EXPECT_TRUE(file->Allocate(kSize).ok());
+    std::string expected = "head";
+    const auto append = [&](size_t size) {
+      const std::string data = Pattern(size + expected.size() % 97).substr(expected.size() % 97);
+      EXPECT_TRUE(file->WriteAndSync(expected.size(), data).ok());
+      expected += data;
+      EXPECT_TRUE(MustRead(*file, 0, kSize + 1) ==
+                  expected + std::string(kSize - expected.size(), '\0'))
+          << size << " bytes, up to " << expected.size();
+    };
+    for (const size_t size : {1, 0, 4091, 4096, 1, 4096, 10'000, 7, (1 << 20) + 1, 7}) append(size);
+    EXPECT_TRUE(file->WriteAt(expected.size() - 1, "x").ok());
+    expected.back() = 'x';
+    append(7);
+    expected.resize(expected.size() - 3);
+    EXPECT_TRUE(file->Truncate(expected.size()).ok());
+    EXPECT_TRUE(file->Allocate(kSize).ok());
+    expected.append(3, '\0');
+    append(7);
+    append(kSize - expected.size());
+  });
+}
+
 // What the file system does not tell twice, nobody may forget: the error comes once, the bytes are
 // shown as if nothing had been, and the next Sync says OK.
 TEST_P(FileEdgeContract, AFailedSyncIsToldOnceAndLooksLikeNothing) {
