@@ -10,11 +10,20 @@ namespace konsul::http {
 namespace {
 
 void AppendField(absl::string_view name, absl::string_view value, std::string& out) {
-  const auto is_control = [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; };
+  const auto printable = [](char c) {
+    return static_cast<unsigned char>(c) < 0x20 || c == 0x7f ? ' ' : c;
+  };
   const size_t begin = out.size();
-  absl::StrAppend(&out, name, ": ", value);
-  std::replace_if(out.begin() + static_cast<std::ptrdiff_t>(begin), out.end(), is_control, ' ');
-  out.append("\r\n");
+  out.resize(begin + name.size() + value.size() + 4);
+  char* at = std::transform(name.begin(), name.end(), &out[begin], printable);
+  at = std::copy_n(": ", 2, at);
+  at = std::transform(value.begin(), value.end(), at, printable);
+  std::copy_n("\r\n", 2, at);
+}
+
+// Most names that are compared differ in length, which needs no call into the library.
+bool SameName(absl::string_view a, absl::string_view b) {
+  return a.size() == b.size() && absl::EqualsIgnoreCase(a, b);
 }
 
 // A request with one of these methods means a body even when it is empty (RFC 9110, 8.6).
@@ -27,6 +36,11 @@ bool StatusHasBody(int status) { return status >= 200 && status != 204 && status
 }  // namespace
 
 void Headers::Add(absl::string_view name, absl::string_view value) {
+  if (entries_.capacity() == 0) {
+    // Room for the headers of a typical response.
+    entries_.reserve(10);
+    text_.reserve(240);
+  }
   entries_.push_back({static_cast<uint32_t>(text_.size()), static_cast<uint32_t>(name.size()),
                       static_cast<uint32_t>(value.size())});
   text_.append(name.data(), name.size());
@@ -40,7 +54,7 @@ void Headers::Set(absl::string_view name, absl::string_view value) {
 
 void Headers::Remove(absl::string_view name) {
   // The text stays behind: headers are short-lived and rarely replaced.
-  std::erase_if(entries_, [&](const Entry& e) { return absl::EqualsIgnoreCase(Name(e), name); });
+  std::erase_if(entries_, [&](const Entry& e) { return SameName(Name(e), name); });
 }
 
 void Headers::Clear() {
@@ -50,15 +64,14 @@ void Headers::Clear() {
 
 std::optional<absl::string_view> Headers::Get(absl::string_view name) const {
   for (const Entry& e : entries_) {
-    if (absl::EqualsIgnoreCase(Name(e), name)) return Value(e);
+    if (SameName(Name(e), name)) return Value(e);
   }
   return std::nullopt;
 }
 
 size_t Headers::Count(absl::string_view name) const {
-  return static_cast<size_t>(std::count_if(entries_.begin(), entries_.end(), [&](const Entry& e) {
-    return absl::EqualsIgnoreCase(Name(e), name);
-  }));
+  return static_cast<size_t>(std::count_if(
+      entries_.begin(), entries_.end(), [&](const Entry& e) { return SameName(Name(e), name); }));
 }
 
 std::optional<absl::string_view> Request::Query(absl::string_view key) const {

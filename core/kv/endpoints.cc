@@ -117,7 +117,11 @@ Answer GetOne(Call& call) {
   KONSUL_RETURN_IF_ERROR(api::Read(call, query));
   if (!entry) return NotFound();
   if (call.request.HasQuery("raw")) return RawReply(std::move(entry->value));
-  return api::RecordReply(call.request, std::vector<Entry>{*std::move(entry)});
+  return api::JsonReply(call.request, [&](JsonWriter& json) {
+    json.BeginArray();
+    record::WriteJson(*entry, json);
+    json.EndArray();
+  });
 }
 
 Answer GetAny(Call& call) {

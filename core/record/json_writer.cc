@@ -1,6 +1,7 @@
 #include "core/record/json_writer.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "absl/strings/escaping.h"
@@ -9,6 +10,8 @@
 
 namespace konsul::record {
 namespace {
+
+constexpr size_t kFirstBytes = 640;
 
 // Length of the well-formed UTF-8 sequence at the start of `text` (RFC 3629, section 4), or 0.
 size_t SequenceLength(absl::string_view text) {
@@ -33,9 +36,13 @@ size_t SequenceLength(absl::string_view text) {
 }
 
 // Whether JSON has it as it is. Most texts are of nothing else.
-constexpr bool IsPlain(char c) {
-  return c >= 0x20 && c < 0x7f && c != '"' && c != '\\' && c != '<' && c != '>' && c != '&';
-}
+constexpr std::array<bool, 256> kPlain = [] {
+  std::array<bool, 256> plain{};
+  for (size_t c = 0x20; c < 0x7f; ++c) {
+    plain[c] = c != '"' && c != '\\' && c != '<' && c != '>' && c != '&';
+  }
+  return plain;
+}();
 
 void AppendEscape(unsigned char c, std::string& out) {
   constexpr char kHex[] = "0123456789abcdef";
@@ -77,6 +84,8 @@ void AppendAscii(char c, std::string& out) {
 }  // namespace
 
 void JsonWriter::Begin(char bracket) {
+  // Growing to a small response's size in steps costs more than writing it.
+  if (out_.empty()) out_.reserve(kFirstBytes);
   Separate();
   out_.push_back(bracket);
   empty_.push_back(true);
@@ -104,7 +113,8 @@ void JsonWriter::NewLine() {
 
 void JsonWriter::Key(absl::string_view name) {
   String(name);
-  out_.append(pretty_ ? ": " : ":");
+  out_.push_back(':');
+  if (pretty_) out_.push_back(' ');
   after_key_ = true;
 }
 
@@ -112,9 +122,11 @@ void JsonWriter::String(absl::string_view text) {
   Separate();
   out_.push_back('"');
   while (true) {
-    const auto* const special = std::find_if_not(text.begin(), text.end(), IsPlain);
-    out_.append(text.begin(), special);
-    text.remove_prefix(static_cast<size_t>(special - text.begin()));
+    const auto* const special = std::find_if_not(
+        text.begin(), text.end(), [](char c) { return kPlain[static_cast<unsigned char>(c)]; });
+    const auto plain = static_cast<size_t>(special - text.begin());
+    out_.append(text.data(), plain);
+    text.remove_prefix(plain);
     if (text.empty()) break;
     const size_t length = SequenceLength(text);
     if (length == 1) {

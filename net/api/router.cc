@@ -1,5 +1,6 @@
 #include "net/api/router.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/match.h"
@@ -34,7 +35,13 @@ std::string RouteOf(absl::string_view path) {
 Router::Router(api::Node& node, api::Endpoints endpoints)
     : node_(node), endpoints_(std::move(endpoints)) {
   for (const api::Endpoint& endpoint : endpoints_) {
-    routes_[RouteOf(endpoint.path)].push_back(&endpoint);
+    const std::string route = RouteOf(endpoint.path);
+    routes_[route].endpoints.push_back(&endpoint);
+    longest_ = std::max(longest_, route.size());
+    if (const size_t place = absl::string_view(route).find(kPlace); place != route.npos) {
+      routes_[route.substr(0, place)].by_suffix[route.substr(place + kPlace.size())].push_back(
+          &endpoint);
+    }
   }
 }
 
@@ -59,24 +66,21 @@ Router::Match Router::FindPath(absl::string_view path) const {
     }
     return match;
   }
-  if (const auto exact = routes_.find(std::string(path)); exact != routes_.end()) {
-    return {&exact->second, ""};
+  if (const auto exact = routes_.find(path);
+      exact != routes_.end() && !exact->second.endpoints.empty()) {
+    return {&exact->second.endpoints, ""};
   }
-  for (size_t slash = path.rfind('/'); slash != path.npos && slash > 0;
+  for (size_t slash = path.rfind('/', longest_); slash != path.npos && slash > 0;
        slash = path.rfind('/', slash - 1)) {
-    const std::string prefix(path.substr(0, slash + 1));
+    const auto route = routes_.find(path.substr(0, slash + 1));
+    if (route == routes_.end()) continue;
     const absl::string_view rest = path.substr(slash + 1);
-    const std::string with_place = absl::StrCat(prefix, kPlace);
-    for (auto route = routes_.lower_bound(with_place);
-         route != routes_.end() && absl::StartsWith(route->first, with_place); ++route) {
-      const absl::string_view behind = absl::string_view(route->first).substr(with_place.size());
-      if (rest.size() > behind.size() && absl::EndsWith(rest, behind)) {
-        return {&route->second, rest.substr(0, rest.size() - behind.size())};
+    for (const auto& [suffix, endpoints] : route->second.by_suffix) {
+      if (rest.size() > suffix.size() && absl::EndsWith(rest, suffix)) {
+        return {&endpoints, rest.substr(0, rest.size() - suffix.size())};
       }
     }
-    if (const auto route = routes_.find(prefix); route != routes_.end()) {
-      return {&route->second, rest};
-    }
+    if (!route->second.endpoints.empty()) return {&route->second.endpoints, rest};
   }
   return {};
 }
@@ -89,18 +93,21 @@ http::Response Router::Handle(const http::Request& request) const {
       return http::Response::Text(401, "ACL support disabled");
     }
     const auto with_slash = routes_.find(absl::StrCat(request.path, "/"));
-    if (with_slash != routes_.end()) return Redirect(with_slash->first, request.target);
+    if (with_slash != routes_.end() && !with_slash->second.endpoints.empty())
+      return Redirect(with_slash->first, request.target);
     return http::Response::Text(
         404, absl::StartsWith(request.path, "/v1/")
                  ? "Invalid URL path: not a recognized HTTP API endpoint"
                  : "Invalid URL path: if attempting to use the HTTP API, ensure the path starts "
                    "with '/v1/'");
   }
-  std::string allow = "OPTIONS";
   for (const api::Endpoint* endpoint : *match.endpoints) {
     if (endpoint->method == request.method) {
       return api::AnswerTo(*endpoint, node_, request, match.rest);
     }
+  }
+  std::string allow = "OPTIONS";
+  for (const api::Endpoint* endpoint : *match.endpoints) {
     absl::StrAppend(&allow, ",", endpoint->method);
   }
   http::Response response;

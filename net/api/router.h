@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/container/flat_hash_map.h"
 #include "absl/strings/string_view.h"
 #include "core/api/endpoint.h"
 #include "core/http/message.h"
@@ -26,8 +27,11 @@ class Router {
   http::Response Handle(const http::Request& request) const;
 
  private:
-  // By RouteOf. The path is matched whole, or as a prefix when it ends in '/'; the longest wins.
-  using Routes = std::map<std::string, std::vector<const api::Endpoint*>>;
+  struct Route {
+    std::vector<const api::Endpoint*> endpoints;
+    // Of routes such as "/v1/query/{}/execute" that continue this prefix, by what follows the "{}".
+    std::map<std::string, std::vector<const api::Endpoint*>> by_suffix;
+  };
   struct Match {
     const std::vector<const api::Endpoint*>* endpoints = nullptr;  // null: there are none
     absl::string_view rest;                                        // of the path
@@ -37,7 +41,9 @@ class Router {
 
   api::Node& node_;
   const api::Endpoints endpoints_;
-  Routes routes_;
+  // By RouteOf. The path is matched whole, or as a prefix when it ends in '/'; the longest wins.
+  absl::flat_hash_map<std::string, Route> routes_;
+  size_t longest_ = 0;  // of the routes
 };
 
 // An endpoint's path without the name of what it takes: "/v1/kv/" for "/v1/kv/{key}",

@@ -71,6 +71,18 @@ struct BodyEncoder {
   }
 };
 
+// Enough that the builder does not have to grow for an append.
+size_t SizeHint(const Envelope& envelope) {
+  constexpr size_t kEntryBytes = 64;
+  size_t size = 512;
+  const auto* message = std::get_if<raft::Message>(&envelope.body);
+  if (message == nullptr) return size;
+  if (const auto* append = std::get_if<raft::AppendRequest>(&message->body)) {
+    for (const raft::Entry& entry : append->entries) size += kEntryBytes + entry.payload->size();
+  }
+  return size;
+}
+
 // ---- Decoding -----------------------------------------------------------------------------------
 
 absl::Status DecodeError(const wire::ErrorReply& m) {
@@ -145,7 +157,7 @@ std::string DecodeString(const flatbuffers::String* text) {
 }
 
 std::string Encode(const Envelope& envelope) {
-  FlatBufferBuilder fbb(512);
+  FlatBufferBuilder fbb(SizeHint(envelope));
   const Encoded body = std::visit(BodyEncoder{fbb}, envelope.body);
   fbb.Finish(
       wire::CreateEnvelope(fbb, envelope.request_id, envelope.timeout_ms, body.type, body.body));
