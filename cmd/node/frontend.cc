@@ -15,7 +15,8 @@ namespace konsul::node {
 namespace {
 
 http::ServerOptions HttpOptions(api::Node& node, const Options& options,
-                                const net_api::Router& router, size_t descriptors_max) {
+                                const net_api::Router& router, size_t descriptors_max,
+                                http2::Server* http2) {
   http::ServerOptions out;
   out.drain_grace = kDrainGrace;
   if (node.options.server) out.replies = &node.replies;
@@ -27,7 +28,26 @@ http::ServerOptions HttpOptions(api::Node& node, const Options& options,
     const api::Endpoint* endpoint = router.Find(request);
     return endpoint != nullptr && endpoint->uploads;
   };
+  out.http2 = [http2](env::Stream& stream) { http2->Serve(stream).IgnoreError(); };
   return out;
+}
+
+// The limits of HTTP/1.1, where they have an equivalent.
+http2::ServerOptions Http2Options(const http::ServerOptions& http) {
+  constexpr uint32_t kStreamsMax = 256;
+  return {.limits = {.requests_max = kStreamsMax,
+                     .head_bytes_max = http.limits.head_bytes_max,
+                     .session_bytes_max = 1 << 20,
+                     .idle_frames_burst = 4 * kStreamsMax,
+                     .write = http.write_timeout,
+                     .silence = http.idle_timeout,
+                     .peer_may_wait = true},
+          .body_bytes_max = http.limits.body_bytes_max,
+          .working_each_max = kStreamsMax,
+          .request_bytes_max = http.request_bytes_max,
+          .replies = http.replies,
+          .uploads = http.uploads,
+          .for_clients = true};
 }
 
 bool Blocks(const net_api::Router& router, const http::Request& request) {
@@ -67,9 +87,16 @@ Frontend::Frontend(api::Node& node, const Options& options, const net_api::Route
                    .blocks = [&router](const http::Request& request) { return Blocks(router, request); },
                    .replies = node.replies},
                   node.options.hosts),
-      http_(node.env, HttpOptions(node, options, router, descriptors_max),
-            access_log_.Around(
-                [this](const http::Request& request) { return policy_.Handle(request, [this](const http::Request& each) { return Serve(each); }); })),
+      serve_(access_log_.Around([this](const http::Request& request) {
+        return policy_.Handle(request, [this](const http::Request& each) { return Serve(each); });
+      })),
+      http2_(node.env, Http2Options(HttpOptions(node, options, router, descriptors_max, nullptr)),
+             [this](const http::Request& request) {
+               http::Response response = serve_(request);
+               response.headers.Add("Date", http_.Date());
+               return response;
+             }),
+      http_(node.env, HttpOptions(node, options, router, descriptors_max, &http2_), serve_),
       fibers_(node.env.scheduler) {
   if (options.sample_memory) node.metric_history = &metric_history_.emplace(node.env.clock);
   node.http_load = [this] { return load(); };
@@ -102,7 +129,11 @@ http::Handler Frontend::Logged() {
       [this](const http::Request& request) { return cluster::Measured(node_, request, api_); });
 }
 
-api::HttpLoad Frontend::load() const { return LoadOf(http_); }
+api::HttpLoad Frontend::load() const {
+  api::HttpLoad load = LoadOf(http_);
+  load.requests += http2_.request_count();
+  return load;
+}
 
 void Frontend::Start(ClientPorts ports, std::function<void(const Options&)> on_reload) {
   on_reload_ = std::move(on_reload);
@@ -127,11 +158,15 @@ void Frontend::Start(ClientPorts ports, std::function<void(const Options&)> on_r
 }
 
 void Frontend::Drain(Instant deadline) {
+  fiber::Group multiplexed(node_.env.scheduler);
+  multiplexed.Spawn("http2-stop", [&] { http2_.Stop(deadline); });
   (void)http_.Stop(deadline);
+  multiplexed.Join();
   node_.agent->SaveTtls();
 }
 
 void Frontend::Close() {
+  http2_.Stop(Instant::Past());
   (void)http_.Stop(Instant::Past());
   fibers_.Cancel();
   fibers_.Join();

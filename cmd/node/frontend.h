@@ -20,6 +20,7 @@
 #include "net/api/routes.h"
 #include "net/http/access_log.h"
 #include "net/http/server.h"
+#include "net/http2/server.h"
 #include "net/websocket/gateway.h"
 
 namespace konsul::node {
@@ -71,6 +72,8 @@ class Frontend {
   const http::AccessLogOptions access_defaults_;
   http::AccessLog access_log_;
   websocket::Gateway websockets_;
+  const http::Handler serve_;  // for both HTTP versions
+  http2::Server http2_;
   http::Server http_;
   DnsPorts dns_ports_;
   std::optional<Dns> dns_;

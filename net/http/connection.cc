@@ -3,9 +3,11 @@
 #include <memory>
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
 #include "core/base/status.h"
+#include "core/env/begun_stream.h"
 
 namespace konsul::http {
 
@@ -60,7 +62,7 @@ Connection::Outcome Connection::Run() {
         next = Answer();
         break;
       case Step::kError:
-        AnswerError(parser_.error());
+        if (!ServeHttp2()) AnswerError(parser_.error());
         return Outcome::kDone;
     }
   }
@@ -136,6 +138,7 @@ void Connection::GiveUpWaiting() {
 
 Connection::Next Connection::Answer() {
   phase_known_ = false;
+  had_request_ = true;
   // Should the handler suspend, earlier replies must not wait for it.
   writer_.FlushOnSuspend();
   if (!request_parked_) ++server_.stats_.requests;
@@ -234,6 +237,18 @@ Connection::Next Connection::SwitchProtocols(const Response& response, Upgrade& 
   upgrade.Run(*stream_, std::move(received));
   upgrade_ = nullptr;
   return Next::kDone;
+}
+
+bool Connection::ServeHttp2() {
+  if (server_.options_.http2 == nullptr || had_request_ ||
+      !absl::StartsWith(parser_.buffered(), "PRI * HTTP/2.0\r\n\r\n")) {
+    return false;
+  }
+  stream_ = std::make_unique<env::BegunStream>(std::string(parser_.buffered()), std::move(stream_));
+  parser_.Abandon();
+  Account();
+  server_.options_.http2(*stream_);
+  return true;
 }
 
 Connection::Next Connection::Reply(const Response& response) {

@@ -60,6 +60,8 @@ class Connection : private BodyReader {
   Next Reply(const Response& response);
   // Sends 101 and leaves the connection to `upgrade`.
   Next SwitchProtocols(const Response& response, Upgrade& upgrade);
+  // Passes the connection to ServerOptions::http2 if it began with the preface, and suspends.
+  bool ServeHttp2();
   // Goes on with a body that is made while it is sent.
   Next SendBody();
   // The reply is complete.
@@ -82,6 +84,7 @@ class Connection : private BodyReader {
   Phase phase_ = Phase::kIdle;
   Instant phase_deadline_;
   bool phase_known_ = false;
+  bool had_request_ = false;
   bool reading_idle_ = false;
   size_t accounted_ = 0;  // of server_.request_bytes_
   int answers_since_yield_ = 0;

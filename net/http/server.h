@@ -57,6 +57,9 @@ struct ServerOptions {
   // Requests whose bodies the handler reads while they arrive (Request::upload), whatever their
   // size; null: none. Decides by the head alone.
   std::function<bool(const Request&)> uploads;
+  // Serves a connection that begins with the HTTP/2 preface (RFC 9113, 3.3), and suspends until it
+  // ends. Null: such a connection gets 505.
+  std::function<void(env::Stream&)> http2;
 };
 
 struct ServerStats {
@@ -91,6 +94,8 @@ class Server {
   size_t parked_count() const { return parked_; }
   size_t request_bytes() const { return request_bytes_; }
   const ServerStats& stats() const { return stats_; }
+  // The Date header of now; empty when switched off.
+  absl::string_view Date();
   // For connections from now on.
   void LimitConnectionsPerClient(size_t most) { options_.connections_per_client_max = most; }
 
@@ -105,8 +110,6 @@ class Server {
   void Refuse(std::unique_ptr<env::Stream> stream, int status, absl::string_view text);
   // Most of those who are refused try again at once: one line tells about all of a minute.
   void LogRefusal(const std::string& client, absl::string_view text);
-  // The Date header of now; empty when switched off.
-  absl::string_view Date();
 
   env::Env env_;
   ServerOptions options_;

@@ -14,20 +14,23 @@ namespace konsul::http2 {
 namespace {
 
 // Fields that are about one connection of HTTP/1.1, or said otherwise here.
+// `name` is in lower case.
 bool StaysBehind(absl::string_view name) {
   static constexpr absl::string_view kNames[] = {
       "connection", "proxy-connection", "keep-alive", "transfer-encoding", "upgrade", "host",
       "expect"};
-  return std::any_of(std::begin(kNames), std::end(kNames),
-                     [&](absl::string_view each) { return absl::EqualsIgnoreCase(each, name); });
+  return std::find(std::begin(kNames), std::end(kNames), name) != std::end(kNames);
 }
 
 void AddAll(const http::Headers& from, bool with_length, http::Headers& to) {
+  std::string name, value;
   for (size_t i = 0; i < from.size(); ++i) {
-    const std::string name = absl::AsciiStrToLower(from[i].name);
+    name.assign(from[i].name.data(), from[i].name.size());
+    for (char& c : name) c = absl::ascii_tolower(static_cast<unsigned char>(c));
     if (StaysBehind(name) || (name == "content-length" && !with_length)) continue;
     // As in HTTP/1.1: no value can be more than a value.
-    std::string value(absl::StripAsciiWhitespace(from[i].value));
+    const absl::string_view stripped = absl::StripAsciiWhitespace(from[i].value);
+    value.assign(stripped.data(), stripped.size());
     if (name == "te" && value != "trailers") continue;
     const auto is_control = [](char c) {
       return static_cast<unsigned char>(c) < 0x20 || c == 0x7f;

@@ -276,6 +276,40 @@ TEST_F(Http2Test, WhoIsNotWaitedForAnyMoreIsCancelled) {
   EXPECT_EQ(Get("/x"), "200 GET /x konsul - 0");
 }
 
+TEST_F(Http2Test, AnApiClientsResetLetsARunningHandlerFinish) {
+  options.for_clients = true;
+  Start();
+  Begin("/hold");
+  calls.clear();
+  world.Run();
+  Open();
+  EXPECT_EQ(gone, 0);
+  EXPECT_EQ(Get("/hold"), "200 held");
+}
+
+TEST_F(Http2Test, StoppingCancelsHandlersThatOutlivedTheirRequests) {
+  options.for_clients = true;
+  Start();
+  Begin("/hold");
+  calls.clear();
+  world.Run();
+  world.OnFiber([&] { server->Stop(Instant::Past()); });
+  EXPECT_EQ(gone, 1);
+}
+
+TEST_F(Http2Test, APeerThatMayWaitIsIdleOnlyWithoutRequests) {
+  options.limits.peer_may_wait = true;
+  limits.ping = Duration::zero();
+  limits.silence = 1h;
+  Start();
+  Call& call = Begin("/park");
+  world.RunFor(10 * options.limits.silence);
+  Open();
+  EXPECT_TRUE(call.complete());
+  world.RunFor(2 * options.limits.silence);
+  EXPECT_TRUE(absl::IsDeadlineExceeded(ended)) << ended;
+}
+
 TEST_F(Http2Test, AConnectionTakesItsWorkWithIt) {
   Start();
   Begin("/hold");

@@ -38,6 +38,8 @@ struct Limits {
   // And the connection is given up when there was none for so long. The side that listens hears
   // those pings.
   Duration silence = 5s;
+  // The peer sends no pings, so its silence counts only while it has no request open.
+  bool peer_may_wait = false;
 };
 
 }  // namespace konsul::http2

@@ -41,6 +41,7 @@ void Server::Stop(Instant deadline) {
   absl::Status status;
   while (!connections_.empty() && status.ok()) status = all_gone_.Wait(deadline);
   for (const auto& [id, connection] : connections_) connection->Close();
+  if (options_.for_clients) requests_.Cancel();
   while (!connections_.empty()) all_gone_.WaitUncancellable();
 }
 

@@ -36,6 +36,9 @@ struct ServerOptions {
   http::ReplyMemory* replies = nullptr;
   // As in http::ServerOptions.
   std::function<bool(const http::Request&)> uploads;
+  // The peers are API clients rather than agents: requests are not marked as forwarded, and a
+  // handler that is running finishes even if its client resets the request.
+  bool for_clients = false;
 };
 
 // Owned by the node. All calls on fibers of env's scheduler.
@@ -58,6 +61,7 @@ class Server {
 
   size_t connection_count() const { return connections_.size(); }
   size_t parked_count() const { return parked_; }
+  uint64_t request_count() const { return request_count_; }
 
  private:
   friend class ServerConnection;
@@ -73,6 +77,7 @@ class Server {
   size_t request_bytes_ = 0;
   std::map<uint64_t, ServerConnection*> connections_;  // by order of arrival
   uint64_t next_connection_ = 0;
+  uint64_t request_count_ = 0;
   fiber::WaitList stops_;     // requests that wait, which are to be answered then
   fiber::WaitList all_gone_;  // connections
   fiber::Group requests_;     // last: its fibers use everything above

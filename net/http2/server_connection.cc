@@ -49,7 +49,8 @@ void ServerConnection::OnHead(const std::shared_ptr<Exchange>& exchange) {
   }
   work->request.peer = peer_;
   work->request.agent = agent_;
-  work->request.forwarded = true;
+  work->request.forwarded = !server_.options_.for_clients;
+  ++server_.request_count_;
   if (server_.options_.uploads && server_.options_.uploads(work->request)) {
     work->request.upload = work.get();
     Begin(work);
@@ -73,7 +74,7 @@ void ServerConnection::OnBody(const std::shared_ptr<Exchange>& exchange) {
 
 void ServerConnection::OnOver(const std::shared_ptr<Exchange>& exchange) {
   Work& work = static_cast<Work&>(*exchange);
-  if (work.fiber != nullptr) server_.requests_.Cancel(work.fiber);
+  if (work.fiber != nullptr && !server_.options_.for_clients) server_.requests_.Cancel(work.fiber);
   Hold(work, 0);
   Account();
 }
@@ -162,7 +163,7 @@ void ServerConnection::AskHandler(const std::shared_ptr<Work>& work) {
   }
   Hold(*work, work->held - std::min(work->held, request.body.size()));
   std::string().swap(request.body);
-  if (server_.env_.scheduler.cancelled()) return;
+  if (server_.env_.scheduler.cancelled() || work->over) return;
   request.parked = std::move(response.parked);
   if (request.parked != nullptr) return Park(work, *request.parked);
   Reply(work, response);
@@ -194,7 +195,7 @@ void ServerConnection::SendBody(const std::shared_ptr<Work>& work) {
     work->body->answer_now = !server_.MayPark();
     piece.clear();
     const absl::StatusOr<http::BodyStream::Step> step = work->body->Next(piece);
-    if (server_.env_.scheduler.cancelled()) return;
+    if (server_.env_.scheduler.cancelled() || work->over) return;
     if (!step.ok()) {
       server_.env_.logger.Warn("http2", "a reply could not be finished",
                                {{"path", work->request.path}, {"error", step.status().ToString()}});

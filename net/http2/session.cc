@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cstring>
 #include <utility>
-#include <vector>
 
+#include "absl/container/inlined_vector.h"
 #include "absl/strings/str_cat.h"
 #include "absl/types/span.h"
 #include "core/base/check.h"
@@ -22,12 +22,16 @@ const uint8_t* Bytes(absl::string_view text) {
   return reinterpret_cast<const uint8_t*>(text.data());
 }
 
-std::vector<nghttp2_nv> ForLibrary(const Fields& fields) {
-  std::vector<nghttp2_nv> out;
+using LibraryFields = absl::InlinedVector<nghttp2_nv, 16>;
+
+LibraryFields ForLibrary(const Fields& fields) {
+  LibraryFields out;
   for (size_t i = 0; i < fields.size(); ++i) {
     const auto& [name, value] = fields[i];
+    // A value that never repeats would only evict others from the compression table.
+    const uint8_t flags = name == "x-request-id" ? NGHTTP2_NV_FLAG_NO_INDEX : NGHTTP2_NV_FLAG_NONE;
     out.push_back({const_cast<uint8_t*>(Bytes(name)), const_cast<uint8_t*>(Bytes(value)),
-                   name.size(), value.size(), NGHTTP2_NV_FLAG_NONE});
+                   name.size(), value.size(), flags});
   }
   return out;
 }
@@ -64,9 +68,11 @@ absl::Status Session::Talk() {
   heard_ = env_.clock.Now();
   next_tick_ = heard_;
   if (side_ == Side::kClient) Flush();
+  size_t in_a_row = 0;  // bytes read without a suspension
   while (true) {
     KONSUL_RETURN_IF_ERROR(Tick());
     const bool small = env_.scheduler.Fires(BuggifySite::kSmallHttpRead);
+    const uint64_t switches = env_.scheduler.switches();
     const absl::StatusOr<size_t> n =
         stream_.Read(absl::MakeSpan(buffer.get(), small ? 1 : kReadBytes), next_tick_);
     if (absl::IsDeadlineExceeded(n.status())) continue;
@@ -79,7 +85,11 @@ absl::Status Session::Talk() {
     const ssize_t read = nghttp2_session_mem_recv(session_, Bytes({buffer.get(), *n}), *n);
     if (read < 0) return FromLibrary(static_cast<int>(read));
     Flush();
-    KONSUL_RETURN_IF_ERROR(env_.scheduler.Yield());
+    in_a_row = *n + (env_.scheduler.switches() == switches ? in_a_row : 0);
+    if (in_a_row >= kReadBytes) {
+      in_a_row = 0;
+      KONSUL_RETURN_IF_ERROR(env_.scheduler.Yield());
+    }
   }
 }
 
@@ -88,6 +98,7 @@ absl::Status Session::Tick() {
   if (now < next_tick_) return absl::OkStatus();
   const bool pings = side_ == Side::kClient && limits_.ping > Duration::zero();
   next_tick_ = now + (pings ? limits_.ping : limits_.silence) / 2;
+  if (limits_.peer_may_wait && !exchanges_.empty()) heard_ = now;
   if (now - heard_ >= limits_.silence) {
     return absl::DeadlineExceededError(
         absl::StrCat("the peer said nothing for ", ToMillis(now - heard_), " ms"));
@@ -163,7 +174,7 @@ absl::Status Session::Begin(const std::shared_ptr<Exchange>& exchange, const Fie
         absl::StrCat("too many requests (", limits_.requests_max, ") on one connection"));
   }
   const nghttp2_data_provider body = BodyOf(*exchange);
-  const std::vector<nghttp2_nv> fields = ForLibrary(head);
+  const LibraryFields fields = ForLibrary(head);
   const int32_t id = nghttp2_submit_request(session_, nullptr, fields.data(), fields.size(),
                                             has_body ? &body : nullptr, nullptr);
   if (id < 0) return FromLibrary(id);
@@ -177,7 +188,7 @@ absl::Status Session::Begin(const std::shared_ptr<Exchange>& exchange, const Fie
 void Session::Answer(Exchange& exchange, const Fields& head, bool has_body) {
   if (exchange.over) return;
   const nghttp2_data_provider body = BodyOf(exchange);
-  const std::vector<nghttp2_nv> fields = ForLibrary(head);
+  const LibraryFields fields = ForLibrary(head);
   exchange.sends_all = !has_body;
   exchange.moved = env_.clock.Now();
   const int error = nghttp2_submit_response(session_, exchange.id, fields.data(), fields.size(),
@@ -218,7 +229,11 @@ ssize_t Session::Supply(Exchange& exchange, uint8_t* buffer, size_t size, uint32
 void Session::Take(Exchange& exchange, std::string& out) {
   if (exchange.received.empty()) return;
   const size_t size = exchange.received.size();
-  out.append(exchange.received);
+  if (out.empty()) {
+    out.swap(exchange.received);
+  } else {
+    out.append(exchange.received);
+  }
   std::string().swap(exchange.received);
   exchange.moved = env_.clock.Now();
   if (exchange.over || ended_) return;
@@ -250,6 +265,7 @@ void Session::Finish() {
 
 void Session::Write() {
   std::string out;
+  out.reserve(1000);  // a few small responses, without a slow large allocation
   absl::Status status;
   while (status.ok()) {
     out.clear();
