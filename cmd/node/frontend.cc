@@ -34,16 +34,16 @@ http::ServerOptions HttpOptions(api::Node& node, const Options& options,
 
 // The limits of HTTP/1.1, where they have an equivalent.
 http2::ServerOptions Http2Options(const http::ServerOptions& http) {
-  constexpr uint32_t kStreamsMax = 256;
+  constexpr uint32_t kStreamsMax = 1024;  // blocking queries must not use them all up
   return {.limits = {.requests_max = kStreamsMax,
                      .head_bytes_max = http.limits.head_bytes_max,
-                     .session_bytes_max = 1 << 20,
-                     .idle_frames_burst = 4 * kStreamsMax,
+                     .session_bytes_max = 2 << 20,
+                     .idle_frames_burst = 2 * kStreamsMax,
                      .write = http.write_timeout,
                      .silence = http.idle_timeout,
                      .peer_may_wait = true},
           .body_bytes_max = http.limits.body_bytes_max,
-          .working_each_max = kStreamsMax,
+          .working_each_max = 256,
           .request_bytes_max = http.request_bytes_max,
           .replies = http.replies,
           .uploads = http.uploads,
