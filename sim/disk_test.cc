@@ -13,6 +13,7 @@
 #include "sim/disk_queue.h"
 #include "sim/disk_store.h"
 #include "sim/file_image.h"
+#include "sim/disk_queue.h"
 #include "sim/world.h"
 
 namespace konsul::sim {
@@ -436,6 +437,28 @@ TEST_F(DiskFaults, AProcessMayDieWhileItsDiskHangs) {
   EXPECT_FALSE(host_.running());
   host_.disk().SetStalled(0);
   world_.RunFor(1s);
+}
+
+TEST_F(DiskFaults, OffloadedWorkSurvivesCancellationButNotAlwaysAKill) {
+  host_.disk().SetStalled(kDiskOffload);
+  constexpr int kStarts = 30;
+  int cancelled = 0;
+  int killed = 0;
+  for (int i = 0; i < kStarts; ++i) {
+    host_.Start([&](env::Env env) {
+      {
+        fiber::Group group(env.scheduler);
+        group.Spawn("cancelled", [&] { env.disk.Offload([&] { ++cancelled; }); });
+        EXPECT_TRUE(env.Sleep(1s).ok());
+      }
+      env.disk.Offload([&] { ++killed; });
+    });
+    world_.RunFor(2s);
+    host_.Kill();
+  }
+  EXPECT_EQ(cancelled, kStarts);
+  EXPECT_GT(killed, 0);
+  EXPECT_LT(killed, kStarts);
 }
 
 TEST_F(DiskFaults, AFaultIsSpentWhenItHasStruckOftenEnough) {

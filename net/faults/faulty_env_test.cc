@@ -224,6 +224,20 @@ TEST_F(DiskTest, AStalledCallWaitsForTheLastStall) {
   });
 }
 
+TEST_F(DiskTest, OffloadedWorkIsStalledAsATableWriteButNeverFailed) {
+  Run([&](const env::Env& env) {
+    int runs = 0;
+    const auto call = [&] { env.disk.Offload([&] { ++runs; }); };
+    Put("error", Body("disk-error"));
+    Put("log", Body("disk-stall", R"("Path":"wal/*")"));
+    EXPECT_THAT(Time(call), About(0s));
+    Put("tables", Body("disk-stall", R"("Path":"tables/*")", "2s"));
+    EXPECT_THAT(Time(call), About(2s));
+    EXPECT_EQ(runs, 2);
+    EXPECT_EQ(Remove("error"), 0);
+  });
+}
+
 TEST_F(DiskTest, AStalledCallCanBeCancelled) {
   Run([&](const env::Env& env) {
     Put("stall", Body("disk-stall"));

@@ -256,10 +256,9 @@ TEST(Buffer, AdjacentTombstonesMerge) {
   Buffer buffer;
   buffer.Begin();
   Entry* root = nullptr;
-  for (int i = 5000; i < 6000; ++i) {
-    buffer.Erase(root, absl::StrCat(i), absl::StrCat(i + 1));
-    buffer.Erase(root, absl::StrCat(9999 - i), "6001");
-  }
+  for (int i = 5000; i < 6000; ++i) buffer.Erase(root, absl::StrCat(i), absl::StrCat(i + 1));
+  EXPECT_EQ(CountEntries(root), 1u);
+  for (int i = 4999; i > 4000; --i) buffer.Erase(root, absl::StrCat(i), "6000");
   EXPECT_EQ(CountEntries(root), 1u);
   buffer.Put(root, Find(root, "5000"), "5000", "v");
   EXPECT_EQ(CountEntries(root), 3u);

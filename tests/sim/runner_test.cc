@@ -85,6 +85,7 @@ TEST_F(RunnerTest, StalledTableCommitsCauseNoElectionAndFailNoRequest) {
   text.replace(text.find("duration: 5s"), 12, "duration: 15s");
   const Report report = RunText(text, 1);
   EXPECT_EQ(report.verdict, Verdict::kPass) << FindingsOf(report);
+  EXPECT_EQ(report.effects.at(0).count, 3u) << "one stalled flush per server";
   EXPECT_EQ(report.probes.at("leaders"), 1u);
   EXPECT_GT(report.operations.ok, 900u);
   EXPECT_EQ(report.operations.unknown, 0u);
