@@ -13,7 +13,6 @@
 #include "sim/disk_queue.h"
 #include "sim/disk_store.h"
 #include "sim/file_image.h"
-#include "sim/disk_queue.h"
 #include "sim/world.h"
 
 namespace konsul::sim {
