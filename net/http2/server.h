@@ -36,8 +36,9 @@ struct ServerOptions {
   http::ReplyMemory* replies = nullptr;
   // As in http::ServerOptions.
   std::function<bool(const http::Request&)> uploads;
-  // The peers are API clients rather than agents: requests are not marked as forwarded, and a
-  // handler that is running finishes even if its client resets the request.
+  // The peers are unauthenticated API clients rather than agents: requests are not marked as
+  // forwarded, a running handler finishes even if its client resets the request, and parked
+  // requests get half of `request_bytes_max`.
   bool for_clients = false;
 };
 
@@ -65,7 +66,10 @@ class Server {
 
  private:
   friend class ServerConnection;
-  bool MayPark() const { return !stopping_ && parked_ < options_.parked_max; }
+  bool MayPark() const {
+    const bool has_room = !options_.for_clients || request_bytes_ <= options_.request_bytes_max / 2;
+    return !stopping_ && parked_ < options_.parked_max && has_room;
+  }
 
   const env::Env env_;
   const ServerOptions options_;

@@ -10,6 +10,15 @@
 
 namespace konsul::http2 {
 
+namespace {
+
+// What an API client's request costs besides its headers and body.
+constexpr size_t kRequestBytes = 2048;
+// Of an API client's connection. Each can hold a stream window, which is not counted.
+constexpr size_t kUploadsMax = 4;
+
+}  // namespace
+
 ServerConnection::ServerConnection(Server& server, env::Stream& stream, std::string agent)
     : server_(server),
       peer_(stream.peer()),
@@ -32,7 +41,7 @@ void ServerConnection::Account() {
 }
 
 void ServerConnection::Hold(Work& work, size_t bytes) {
-  if (work.over) bytes = 0;
+  if (work.over && work.fiber == nullptr) bytes = 0;
   request_bytes_ += bytes - std::exchange(work.held, bytes);
 }
 
@@ -42,16 +51,22 @@ void ServerConnection::OnHead(const std::shared_ptr<Exchange>& exchange) {
   const auto work = std::static_pointer_cast<Work>(exchange);
   if (work->head_too_large) return Refuse(work, 431, "Request Header Fields Too Large");
   const absl::Status status = ReadFields(work->head, work->request);
-  Hold(*work, work->head.text_size());
+  const bool for_client = server_.options_.for_clients;
+  Hold(*work, work->head.text_size() + (for_client ? kRequestBytes : 0));
   work->head = Fields();
   if (!status.ok()) {
     return Refuse(work, 400, absl::StrCat("Bad Request: ", status.message()));
   }
   work->request.peer = peer_;
   work->request.agent = agent_;
-  work->request.forwarded = !server_.options_.for_clients;
+  work->request.forwarded = !for_client;
   ++server_.request_count_;
+  if (!Admit(work)) return;
   if (server_.options_.uploads && server_.options_.uploads(work->request)) {
+    if (for_client && uploads_ >= kUploadsMax) {
+      return Refuse(work, 503, "Too many uploads on one connection");
+    }
+    ++uploads_;
     work->request.upload = work.get();
     Begin(work);
   } else if (work->received_all) {
@@ -61,13 +76,14 @@ void ServerConnection::OnHead(const std::shared_ptr<Exchange>& exchange) {
 
 void ServerConnection::OnBody(const std::shared_ptr<Exchange>& exchange) {
   const auto work = std::static_pointer_cast<Work>(exchange);
+  if (work->replied) std::string().swap(work->received);
   if (work->begun_work) return;  // whoever reads it has been woken
   Hold(*work, work->held + work->received.size());
   session_.Take(*work, work->request.body);
   const uint64_t most = server_.options_.body_bytes_max;
   if (work->request.body.size() > most) {
     Refuse(work, 413, absl::StrCat("Request body too large, max size: ", most, " bytes."));
-  } else if (work->received_all) {
+  } else if (Admit(work) && work->received_all) {
     Begin(work);
   }
 }
@@ -75,7 +91,12 @@ void ServerConnection::OnBody(const std::shared_ptr<Exchange>& exchange) {
 void ServerConnection::OnOver(const std::shared_ptr<Exchange>& exchange) {
   Work& work = static_cast<Work&>(*exchange);
   if (work.fiber != nullptr && !server_.options_.for_clients) server_.requests_.Cancel(work.fiber);
-  Hold(work, 0);
+  if (work.request.upload != nullptr) --uploads_;
+  // It may stay in `turns_` for a while.
+  if (work.fiber == nullptr && work.request.parked == nullptr && work.body == nullptr) {
+    std::exchange(work.request, {});
+  }
+  Hold(work, work.held);
   Account();
 }
 
@@ -95,19 +116,25 @@ void ServerConnection::Refuse(const std::shared_ptr<Work>& work, int status,
                               absl::string_view text) {
   work->begun_work = true;
   Hold(*work, 0);
-  std::string().swap(work->request.body);
+  std::exchange(work->request, {.method = work->request.method});
   http::Response response = http::Response::Text(status, text);
   if (status == 503) response.headers.Set("Retry-After", "1");
   Reply(work, response);
 }
 
-void ServerConnection::Begin(const std::shared_ptr<Work>& work) {
+bool ServerConnection::Admit(const std::shared_ptr<Work>& work) {
   Account();
-  // Small ones always pass.
-  if (work->held > http::ReplyMemory::kSmall &&
-      server_.request_bytes_ > server_.options_.request_bytes_max) {
-    return Refuse(work, 503, "Too many large requests at a time");
+  // Small ones always pass, though not any number of them from one API client.
+  const size_t bytes = server_.options_.for_clients ? request_bytes_ : work->held;
+  if (bytes <= http::ReplyMemory::kSmall ||
+      server_.request_bytes_ <= server_.options_.request_bytes_max) {
+    return true;
   }
+  Refuse(work, 503, "Too many large requests at a time");
+  return false;
+}
+
+void ServerConnection::Begin(const std::shared_ptr<Work>& work) {
   work->begun_work = true;
   turns_.push_back(work);
   WorkOn();
@@ -148,6 +175,9 @@ void ServerConnection::DoWork(const std::shared_ptr<Work>& work) {
     SendBody(work);
   }
   work->fiber = nullptr;
+  if (!work->over) return;
+  Hold(*work, 0);
+  Account();
 }
 
 void ServerConnection::AskHandler(const std::shared_ptr<Work>& work) {
@@ -182,6 +212,8 @@ void ServerConnection::Reply(const std::shared_ptr<Work>& work, const http::Resp
   const bool no_body = work->request.method == "HEAD" || response.status == 204 ||
                        response.status == 304 ||
                        (response.stream == nullptr && response.body.empty());
+  work->replied = true;
+  std::string().swap(work->received);
   session_.Answer(*work, FieldsOf(response), !no_body);
   if (no_body) return;
   if (response.stream == nullptr) return session_.Send(*work, response.body, true);

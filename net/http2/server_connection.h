@@ -37,9 +37,10 @@ class ServerConnection final : private Session::Events {
 
     ServerConnection& connection;
     http::Request request;
-    size_t held = 0;                // of request_bytes_
-    bool begun_work = false;        // the handler has the request, or an error was answered
-    fiber::Fiber* fiber = nullptr;  // that works on it now
+    size_t held = 0;          // of request_bytes_
+    bool begun_work = false;  // the handler has the request, or an error was answered
+    bool replied = false;
+    fiber::Fiber* fiber = nullptr;           // that works on it now
     std::shared_ptr<http::BodyStream> body;  // of the answer, until it ends
   };
 
@@ -64,6 +65,8 @@ class ServerConnection final : private Session::Events {
   void SendBody(const std::shared_ptr<Work>& work);
   // What a request holds from now on: its head, and perhaps its body.
   void Hold(Work& work, size_t bytes);
+  // Refuses the request with 503 if requests hold too much memory.
+  bool Admit(const std::shared_ptr<Work>& work);
   // Tells the server how much memory this connection's requests hold now.
   void Account();
 
@@ -72,6 +75,7 @@ class ServerConnection final : private Session::Events {
   const std::string agent_;
   size_t request_bytes_ = 0;                 // heads and bodies
   size_t accounted_ = 0;                     // of server_.request_bytes_
+  size_t uploads_ = 0;                       // that are open
   size_t scheduled_ = 0;                     // calls of DoWork that are to come or under way
   size_t waiting_ = 0;                       // of these, those that have no reason yet
   std::deque<std::shared_ptr<Work>> turns_;  // that wait until others of this connection are done

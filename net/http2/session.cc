@@ -15,6 +15,9 @@ namespace {
 
 // One read holds at most some hundred heads; others have their turn before the next one.
 constexpr size_t kReadBytes = 16 << 10;
+constexpr size_t kFeedBytes = 1 << 10;
+// Sent bytes of a body that are kept before the rest is moved.
+constexpr size_t kSentBytesKept = 1 << 10;
 // What leaves in one write, as far as there is so much.
 constexpr size_t kWriteBytes = 64 << 10;
 
@@ -68,7 +71,7 @@ absl::Status Session::Talk() {
   heard_ = env_.clock.Now();
   next_tick_ = heard_;
   if (side_ == Side::kClient) Flush();
-  size_t in_a_row = 0;  // bytes read without a suspension
+
   while (true) {
     KONSUL_RETURN_IF_ERROR(Tick());
     const bool small = env_.scheduler.Fires(BuggifySite::kSmallHttpRead);
@@ -82,24 +85,36 @@ absl::Status Session::Talk() {
     if (*n == 0) return absl::UnavailableError("the peer closed the connection");
     heard_ = env_.clock.Now();
     begun_ = true;
-    const ssize_t read = nghttp2_session_mem_recv(session_, Bytes({buffer.get(), *n}), *n);
+    if (env_.scheduler.switches() != switches) work_bytes_ = 0;
+    KONSUL_RETURN_IF_ERROR(Feed({buffer.get(), *n}));
+  }
+}
+
+absl::Status Session::Feed(absl::string_view bytes) {
+  // One byte of an API client's compressed headers can stand for 4 KiB.
+  const size_t step = limits_.peer_may_wait ? kFeedBytes : bytes.size();
+  while (!bytes.empty() && !finished_) {
+    const absl::string_view piece = bytes.substr(0, step);
+    bytes.remove_prefix(piece.size());
+    const ssize_t read = nghttp2_session_mem_recv(session_, Bytes(piece), piece.size());
     if (read < 0) return FromLibrary(static_cast<int>(read));
     Flush();
-    in_a_row = *n + (env_.scheduler.switches() == switches ? in_a_row : 0);
-    if (in_a_row >= kReadBytes) {
-      in_a_row = 0;
-      KONSUL_RETURN_IF_ERROR(env_.scheduler.Yield());
-    }
+    work_bytes_ += piece.size();
+    if (work_bytes_ < kReadBytes) continue;
+    work_bytes_ = 0;
+    KONSUL_RETURN_IF_ERROR(env_.scheduler.Yield());
   }
+  return absl::OkStatus();
 }
 
 absl::Status Session::Tick() {
   const Instant now = env_.clock.Now();
   if (now < next_tick_) return absl::OkStatus();
   const bool pings = side_ == Side::kClient && limits_.ping > Duration::zero();
-  next_tick_ = now + (pings ? limits_.ping : limits_.silence) / 2;
-  if (limits_.peer_may_wait && !exchanges_.empty()) heard_ = now;
-  if (now - heard_ >= limits_.silence) {
+  const Duration soon = std::min(limits_.silence, limits_.stall);
+  next_tick_ = now + (pings ? limits_.ping : soon) / 2;
+  if (limits_.peer_may_wait && !exchanges_.empty() && !finished_) heard_ = now;
+  if (now - heard_ >= (finished_ ? soon : limits_.silence)) {
     return absl::DeadlineExceededError(
         absl::StrCat("the peer said nothing for ", ToMillis(now - heard_), " ms"));
   }
@@ -221,6 +236,9 @@ ssize_t Session::Supply(Exchange& exchange, uint8_t* buffer, size_t size, uint32
     } else if (n == 0) {
       return NGHTTP2_ERR_DEFERRED;
     }
+  } else if (exchange.sent > std::max(kSentBytesKept, exchange.unsent())) {
+    // What is no longer counted must not stay allocated.
+    exchange.to_send.substr(std::exchange(exchange.sent, 0)).swap(exchange.to_send);
   }
   exchange.moved = env_.clock.Now();
   return static_cast<ssize_t>(n);

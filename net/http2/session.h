@@ -129,6 +129,8 @@ class Session {
   std::shared_ptr<Exchange> Find(int32_t id) const;
   void End(int32_t id, uint32_t error);
   absl::Status Talk();
+  // Hands bytes to the library. Suspends when that has been much work since the last suspension.
+  absl::Status Feed(absl::string_view bytes);
   // What is due however much or little arrives.
   absl::Status Tick();
   void CountFrame(const nghttp2_frame_hd& frame);
@@ -153,6 +155,7 @@ class Session {
   bool begun_ = false;  // this side may speak
   bool ended_ = false;
   bool finished_ = false;  // nothing more is to be said or heard
+  size_t work_bytes_ = 0;  // read, and decoded from headers, since the reader last suspended
   Instant heard_;
   Instant next_tick_;
   Instant counted_;         // when `idle_frames_` was brought up to date

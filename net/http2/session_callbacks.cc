@@ -41,7 +41,10 @@ struct Session::Callbacks {
                    size_t name_size, const uint8_t* value, size_t value_size, uint8_t, void* self) {
     Session& session = Self(self);
     const std::shared_ptr<Exchange> exchange = session.Find(frame->hd.stream_id);
+    session.work_bytes_ += name_size + value_size;
     if (exchange == nullptr) return 0;
+    if (exchange->has_head && session.side_ == Side::kServer)
+      return 0;  // no handler reads trailers
     Fields& fields = exchange->has_head ? exchange->trailers : exchange->head;
     const size_t bytes = fields.text_size() + name_size + value_size;
     if (bytes > session.limits_.head_bytes_max || fields.size() >= session.limits_.fields_max) {
