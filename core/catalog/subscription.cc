@@ -27,7 +27,7 @@ namespace {
 using Keys = std::set<std::string>;
 using state::Table;
 
-// A cursor is "SCOPE.INDEX", followed by this if ACLs hid an instance at that index.
+// A cursor is "SCOPE.INDEX", followed by this if the response said that ACLs hid an instance.
 constexpr absl::string_view kFiltered = "f";
 
 std::string PrefixOf(const Version& version) {
@@ -36,14 +36,15 @@ std::string PrefixOf(const Version& version) {
 
 // Nothing: the subscriber needs a snapshot.
 std::optional<Keys> ChangedSince(Views& views, absl::string_view service, const Version& version,
-                                 absl::string_view cursor) {
+                                 absl::string_view cursor, const Selection* selection) {
   absl::ConsumeSuffix(&cursor, kFiltered);
   Index index;
   if (!absl::ConsumePrefix(&cursor, PrefixOf(version)) || !absl::SimpleAtoi(cursor, &index.value) ||
       index > version.index) {
     return std::nullopt;
   }
-  return index == version.index ? Keys() : views.ChangedSince(service, index);
+  if (index == version.index) return Keys();
+  return selection != nullptr ? selection->ChangedSince(index) : views.ChangedSince(service, index);
 }
 
 // Removes the keys that the caller may not read. Returns whether the whole list hides an instance,
@@ -109,16 +110,23 @@ bool Subscribes(const api::Call& call, absl::string_view service) {
 
 api::Answer SubscriptionReply(const api::Call& call, std::unique_ptr<api::FrozenTables> tables,
                               absl::string_view service, const Version& version,
-                              absl::string_view cursor, api::Rows rows, const Selection* snapshot) {
-  std::optional<Keys> changed = ChangedSince(*call.node.views, service, version, cursor);
+                              absl::string_view cursor, api::Rows rows,
+                              const Selection* selection) {
+  const api::Caller& caller = call.caller;
+  std::optional<Keys> changed = ChangedSince(*call.node.views, service, version, cursor, selection);
   const bool delta = changed.has_value();
+  // An anonymous caller must not learn that instances are hidden (core/api/guard.cc).
+  const bool marks_filtered = selection == nullptr && caller.identity != nullptr &&
+                              caller.identity->accessor != api::kAnonymousAccessor;
+  if (delta && selection == nullptr) {
+    const bool was_filtered = marks_filtered && absl::EndsWith(cursor, kFiltered);
+    KONSUL_ASSIGN_OR_RETURN(caller.filtered,
+                            DropHidden(caller, *tables, rows.prefix, was_filtered, *changed));
+  }
   if (delta) {
-    KONSUL_ASSIGN_OR_RETURN(
-        call.caller.filtered,
-        DropHidden(call.caller, *tables, rows.prefix, absl::EndsWith(cursor, kFiltered), *changed));
     rows.keys.emplace(changed->begin(), changed->end());
-  } else if (snapshot != nullptr) {
-    rows.keys = snapshot->Sample(SIZE_MAX, env::Random(0));
+  } else if (selection != nullptr) {
+    rows.keys = selection->Sample(SIZE_MAX, env::Random(0));
   }
   // Whether a cursor yields a delta depends on the journal, not only on the index.
   rows.lasting &= cursor.empty();
@@ -126,9 +134,9 @@ api::Answer SubscriptionReply(const api::Call& call, std::unique_ptr<api::Frozen
       http::Response response,
       api::ListReply(call, std::move(tables),
                      WithKeys(std::move(rows), std::move(changed).value_or(Keys()))));
-  response.headers.Set(
-      subscription::kCursorHeader,
-      absl::StrCat(PrefixOf(version), version.index.value, call.caller.filtered ? kFiltered : ""));
+  response.headers.Set(subscription::kCursorHeader,
+                       absl::StrCat(PrefixOf(version), version.index.value,
+                                    marks_filtered && caller.filtered ? kFiltered : ""));
   if (delta) response.headers.Set(subscription::kDeltaHeader, cursor);
   return response;
 }

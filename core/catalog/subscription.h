@@ -18,11 +18,12 @@ namespace konsul::catalog {
 bool Subscribes(const api::Call& call, absl::string_view service);
 
 // As api::ListReply for `rows` of InstancesOf, which write at most one record each and have no
-// rank: the instances that changed since `cursor`, or all if that is not possible. `snapshot`
-// narrows "all" to its keys; it may be null. Needs api::Node::views. Suspends.
+// rank: the instances that changed since `cursor`, or all if that is not possible. With a
+// `selection`, which is at `version`, no other instance is read or named, and
+// `call.caller.filtered` is up to the caller. Needs api::Node::views. Suspends.
 api::Answer SubscriptionReply(const api::Call& call, std::unique_ptr<api::FrozenTables> tables,
                               absl::string_view service, const Version& version,
-                              absl::string_view cursor, api::Rows rows, const Selection* snapshot);
+                              absl::string_view cursor, api::Rows rows, const Selection* selection);
 // The same for /v1/health/service, with the request's cursor and filters.
 api::Answer HealthSubscriptionReply(const api::Call& call,
                                     std::unique_ptr<api::FrozenTables> tables, api::Rows rows);

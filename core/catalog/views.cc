@@ -75,6 +75,7 @@ std::vector<std::string> Selection::Sample(size_t count, env::Random random) con
 
 void Selection::Set(const std::string& key, State state) {
   const size_t before = keys_.size() + hidden_.size();
+  if (state == State::kMatches || positions_.contains(key)) journal_.Note(key);
   if (state == State::kHidden) {
     hidden_.insert(key);
   } else {
@@ -91,6 +92,12 @@ void Selection::Set(const std::string& key, State state) {
   }
   const size_t each = kKeyBytes + 2 * key.size();
   bytes_ = bytes_ + (keys_.size() + hidden_.size()) * each - before * each;
+}
+
+void Selection::Reach(Index index) {
+  index_ = index;
+  journal_.Mark(ToString(index));
+  journal_.Trim(std::clamp(keys_.size(), kShortJournal, subscription::kChangesMax));
 }
 
 struct Views::Entry {
@@ -209,12 +216,11 @@ absl::StatusOr<std::shared_ptr<const Selection>> Views::Select(const api::Caller
     // Another request may have updated it while this one was suspended.
     if (changed && selection->index_ >= base && selection->index_ < version.index) {
       for (const auto& [key, state] : states) selection->Set(key, state);
-      selection->index_ = version.index;
+      selection->Reach(version.index);
     }
   }
   if (selection == nullptr || selection->index_ != version.index) {
     selection = std::make_shared<Selection>();
-    selection->index_ = version.index;
     absl::StatusOr<State> state = State::kAbsent;
     tables.ScanPrefix(Table::kServiceNames, state::ServiceNamePrefix(service),
                       [&](absl::string_view key, absl::string_view) {
@@ -224,6 +230,7 @@ absl::StatusOr<std::shared_ptr<const Selection>> Views::Select(const api::Caller
                       });
     KONSUL_RETURN_IF_ERROR(tables.status());
     KONSUL_RETURN_IF_ERROR(state.status());
+    selection->Reach(version.index);
   }
   Keep(*entry, version.scope, selection);
   return selection;
@@ -247,7 +254,7 @@ void Views::Resize(Entry& entry) {
   bytes_ -= entry.bytes;
   entry.bytes = kServiceBytes + entry.journal.bytes();
   for (const auto& [scope, selection] : entry.selections) {
-    entry.bytes += kSelectionBytes + scope.size() + selection->bytes_;
+    entry.bytes += kSelectionBytes + scope.size() + selection->bytes_ + selection->journal_.bytes();
   }
   bytes_ += entry.bytes;
   while (bytes_ > options_.bytes_max || services_.size() > options_.services_max) {

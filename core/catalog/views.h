@@ -26,6 +26,7 @@
 #include "core/env/random.h"
 #include "core/fiber/scheduler.h"
 #include "core/state/change_reader.h"
+#include "core/subscription/journal.h"
 
 namespace konsul::catalog {
 
@@ -49,11 +50,18 @@ class Selection {
   bool hides() const { return !hidden_.empty(); }
   // `count` keys at random, or all. Costs as much as it returns.
   std::vector<std::string> Sample(size_t count, env::Random random) const;
+  // The keys that changed since `index` and matched at some time since; nothing if that is not
+  // known. The others stay secret: a query's stored token may read more than its caller.
+  std::optional<std::set<std::string>> ChangedSince(Index index) const {
+    return journal_.Since(ToString(index));
+  }
 
  private:
   friend class Views;
   enum class State { kAbsent, kHidden, kMatches };
   void Set(const std::string& key, State state);
+  // After all changes up to `index` were set.
+  void Reach(Index index);
 
   Index index_;
   uint64_t used_ = 0;
@@ -61,6 +69,7 @@ class Selection {
   std::vector<std::string> keys_;
   absl::flat_hash_map<std::string, size_t> positions_;
   std::set<std::string> hidden_;
+  subscription::Journal journal_;
 };
 
 // Owned by the composition root, which destroys it on a fiber, before the node. Fibers of the

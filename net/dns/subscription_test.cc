@@ -152,6 +152,36 @@ TEST_F(SubscribersTest, ACursorHoldsOnlyForItsOwnListAndHistory) {
   EXPECT_THAT(cursor_of(""), Not(StartsWith(last.substr(0, scope.size()))));
 }
 
+TEST_F(SubscribersTest, ADeltaRevealsNothingThatTheListHides) {
+  Fill(1);
+  Ask("POST /v1/query", R"({"Name": "q", "Token": "root", "Service": {"Service": "web"}})");
+  token_ = "";
+  for (const char* path : {"/v1/query/q/execute", kHealth}) {
+    const std::string target = absl::StrCat(path, "?delta=");
+    const std::string cursor(*FromServer(target).headers.Get(subscription::kCursorHeader));
+    Apply({Instance(target.size(), "critical")});
+    const http::Response delta = FromServer(target + cursor);
+    EXPECT_TRUE(subscription::IsDelta(delta));
+    EXPECT_TRUE(absl::StrContains(delta.body, "[]") && !absl::StrContains(delta.body, "null"))
+        << delta.body;
+    EXPECT_FALSE(absl::EndsWith(*delta.headers.Get(subscription::kCursorHeader), "f"));
+  }
+}
+
+TEST_F(SubscribersTest, AServiceThatFitsOnlyWhenCompressedIsCached) {
+  Fill(30);
+  const std::string target = absl::StrCat(kHealth, "?cached");
+  for (const bool old : {false, true}) {
+    old_server_ = old;
+    StartAgent({}, {.answer_max = 8 << 10, .service_max = 8 << 10});
+    FromCache(target, true);
+    Apply({Instance(0, old ? "passing" : "warning")});
+    const http::Response cached = FromCache(target, true);
+    EXPECT_EQ(cached.headers.Get("X-Cache"), "HIT");
+    EXPECT_EQ(cached.body, FromServer(target, true).body);
+  }
+}
+
 TEST_F(SubscribersTest, TheServerKeepsToItsLimits) {
   Fill(10);
   Ask("PUT /v1/catalog/register", R"({"Node": "x", "Address": "a", "Service": {"Service": "db"}})");

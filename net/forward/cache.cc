@@ -31,6 +31,8 @@ constexpr Duration kPatience = 10s;
 constexpr int kLossesMax = 3;
 // What is too large to be kept may have become smaller after so long.
 constexpr Duration kTooLargeFor = 1min;
+// A service that is too large to subscribe to is cached as a compressed list for so long.
+constexpr Duration kCompressedFor = 10min;
 
 // Of a client's headers, those that an answer may depend on.
 constexpr std::array kMeant = {"X-Consul-Token", "Authorization", "X-Consul-Namespace",
@@ -86,6 +88,7 @@ struct Cache::Entry {
   uint64_t index = 0;                    // of the answer; 0: it is an error, for those who waited
   uint64_t went_back = 0;                // how often the index did: the servers' data was replaced
   bool too_large = false;
+  Instant subscribes_from = Instant::Past();
   int losses = 0;               // servers that ended while they worked on the first answer
   Instant give_up;              // when there has to be one
   Instant confirmed;            // when the answer was last known to be the latest
@@ -244,12 +247,18 @@ void Cache::KeepFresh(Entry& entry) {
   Duration pause = options_.pause_min;
   while (!entry.forgotten && env_.clock.Now() < entry.used + options_.idle) {
     const Instant asked = env_.clock.Now();
-    absl::StatusOr<http::Response> answer = AskFor(entry);
-    if (answer.ok() && IndexOf(*answer) && CanSubscribe(entry.request)) {
+    const bool subscribes = CanSubscribe(entry.request) && asked >= entry.subscribes_from;
+    absl::StatusOr<http::Response> answer = AskFor(entry, subscribes);
+    if (subscribes && answer.ok() && IndexOf(*answer)) {
       if (absl::Status taken = TakeInstances(entry, *answer); !taken.ok()) answer = taken;
     }
     if (entry.forgotten || env_.scheduler.cancelled()) break;
+    if (subscribes && absl::IsOutOfRange(answer.status()) && http::AcceptsGzip(entry.request)) {
+      entry.subscribes_from = env_.After(kCompressedFor);
+      continue;
+    }
     if (answer.ok() && IndexOf(*answer)) {
+      if (!subscribes) entry.service.reset();
       const bool news = Store(entry, *std::move(answer));
       if (news || env_.clock.Now() >= asked + options_.wait) {
         pause = options_.pause_min;
@@ -296,7 +305,7 @@ bool Cache::Fail(Entry& entry, absl::StatusOr<http::Response> answer) {
   return true;
 }
 
-absl::StatusOr<http::Response> Cache::AskFor(const Entry& entry) {
+absl::StatusOr<http::Response> Cache::AskFor(const Entry& entry, bool subscribes) {
   http::Request request = entry.request;
   Duration patience = kPatience;
   // What was lost is asked for anew: an index from before a restore would wait for nothing.
@@ -305,7 +314,6 @@ absl::StatusOr<http::Response> Cache::AskFor(const Entry& entry) {
     request.query.push_back({"wait", record::FormatDuration(options_.wait)});
     patience += options_.wait + options_.wait / 8;  // to which the server adds a little by chance
   }
-  const bool subscribes = CanSubscribe(request);
   if (subscribes) {
     request.query.push_back(
         {subscription::kParameter, entry.service == nullptr ? "" : entry.service->cursor});

@@ -88,7 +88,7 @@ class Cache {
 
   // Until nobody has asked for it for long.
   void KeepFresh(Entry& entry);
-  absl::StatusOr<http::Response> AskFor(const Entry& entry);
+  absl::StatusOr<http::Response> AskFor(const Entry& entry, bool subscribes);
   // The most JSON that the entry may hold of a service. Large services do not evict other entries,
   // or each other in turn.
   size_t RoomFor(const Entry& entry) const;
