@@ -25,7 +25,8 @@ constexpr size_t kServiceBytes = 1024, kSelectionBytes = 256, kKeyBytes = 128;
 // While half of the memory is in use, busy services get shorter journals instead of evicting quiet
 // ones.
 constexpr size_t kShortJournal = 64;
-constexpr size_t kBatchBytes = 64 << 10;
+constexpr size_t kBatchBytes = 16 << 10;
+constexpr size_t kChangesPerSlice = 2048;
 
 absl::StatusOr<Index> IndexOf(const state::ReadTxn& txn, absl::string_view service) {
   state::WatchSet unwatched(false);
@@ -117,7 +118,7 @@ Views::~Views() {
 }
 
 std::shared_ptr<Views::Entry> Views::Followed(absl::string_view service) {
-  CatchUp();
+  if (!CatchUp()) return nullptr;
   const std::string name = state::ServiceNameKey(service);
   if (name.empty() || name.size() > state::TableStore::kMaxKeySize) return nullptr;
   const auto txn = node_.store.Read();
@@ -138,18 +139,19 @@ std::shared_ptr<Views::Entry> Views::Followed(absl::string_view service) {
   return entry;
 }
 
-void Views::CatchUp() {
+bool Views::CatchUp() {
   const state::ChangeLog& log = node_.streams.changes;
-  if (reader_ == nullptr || (!reader_->TooLate() && reader_->position() >= log.end())) return;
+  if (reader_ == nullptr || (!reader_->TooLate() && reader_->position() >= log.end())) return true;
   reader_->StopWaiting();
   using Found = state::ChangeReader::Found;
   state::ChangeReader::Batch batch;
+  size_t read = 0;
   for (Found found; (found = reader_->Next(kBatchBytes, batch)) != Found::kNothing;) {
     if (found == Found::kTooLate) {
       while (!used_.empty()) Evict(*used_.front());
       reader_ = std::make_unique<state::ChangeReader>(node_.streams.changes, Table::kServiceNames,
                                                       state::DistinctPrefixes({}), log.end());
-      return;
+      return true;
     }
     for (const state::ChangeReader::Change& change : batch.changes) {
       const absl::string_view key = change.change->key;
@@ -158,11 +160,15 @@ void Views::CatchUp() {
       followed->second->journal.Note(key);
       Resize(*followed->second);
     }
+    read += batch.changes.size();
+    if (read >= kChangesPerSlice) return false;
   }
+  return true;
 }
 
 void Views::Watch() {
-  CatchUp();
+  while (!CatchUp() && node_.env.scheduler.YieldInBackground().ok()) {
+  }
   reader_.reset();
   if (services_.empty() || node_.env.scheduler.cancelled()) {
     while (!used_.empty()) Evict(*used_.front());

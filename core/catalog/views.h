@@ -89,14 +89,15 @@ class Views {
   Views(const Views&) = delete;
   Views& operator=(const Views&) = delete;
 
-  // Records the changes after the service's current index, if it has instances. Never suspends.
+  // Records the changes after the service's current index, if it has instances and no large commit
+  // is still being read. Never suspends.
   void Follow(absl::string_view service) { Followed(service); }
   // Also follows the service. The keys in kServiceNames that changed since it had this index;
   // nothing if that is not known. Never suspends.
   std::optional<std::set<std::string>> ChangedSince(absl::string_view service, Index index);
   // The instances in `tables` for which `matches` is true, valid until the next suspension. Reads
-  // only those that changed since the previous call with the same scope. Null for a service without
-  // instances. Suspends; errors as api::FrozenTables.
+  // only those that changed since the previous call with the same scope. Null if the service cannot
+  // be followed. Suspends; errors as api::FrozenTables.
   absl::StatusOr<std::shared_ptr<const Selection>> Select(const api::Caller& caller,
                                                           const api::FrozenTables& tables,
                                                           absl::string_view service,
@@ -110,8 +111,8 @@ class Views {
   struct Entry;
 
   std::shared_ptr<Entry> Followed(absl::string_view service);
-  // Reads the change log to its end.
-  void CatchUp();
+  // Reads one time slice of the change log. True at its end.
+  bool CatchUp();
   // Calls itself after each change for as long as a service is followed.
   void Watch();
   void Keep(Entry& entry, const std::string& scope, std::shared_ptr<Selection> selection);

@@ -171,7 +171,11 @@ absl::StatusOr<std::shared_ptr<const Places>> Directory::Find(Kind kind, absl::s
   const absl::Status status =
       lookup->ended.Await([&] { return lookup->found.has_value(); }, deadline);
   if (absl::IsCancelled(status)) return status;
-  if (status.ok() && lookup->found->ok()) return *lookup->found;
+  if (status.ok() && lookup->found->ok()) {
+    // A later lookup may have emptied them before this fiber resumed.
+    const std::shared_ptr<const Places>& places = **lookup->found;
+    return places == nullptr || places->all.empty() ? nullptr : places;
+  }
   // What was true a while ago is better than nothing.
   const auto old = entries_.find(key);
   if (old != entries_.end() && options_.allow_stale && options_.serves_outdated &&

@@ -81,6 +81,16 @@ TEST_F(SubscribersTest, OneChangeCostsOneInstanceAtAnySize) {
   }
 }
 
+TEST_F(SubscribersTest, ALargeCommitIsOneDelta) {
+  Fill(1);
+  Resolve(*on_server_, "A web.service.consul");
+  const Cost cost = CostOf([&] {
+    Fill(2500);
+    EXPECT_EQ(Lines(Resolve(*on_server_, "A web.service.consul")), 2500U);
+  });
+  EXPECT_EQ(cost.instances, 2499U);
+}
+
 TEST_F(SubscribersTest, ALimitDrawsEachInstanceEquallyOften) {
   Fill(5);
   Ask("POST /v1/query", R"({"Name": "q", "Service": {"Service": "web"}})");
