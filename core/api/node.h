@@ -15,7 +15,6 @@
 #include "core/api/caller.h"
 #include "core/api/list_memory.h"
 #include "core/api/long_reads.h"
-#include "core/api/row_memory.h"
 #include "core/api/streams.h"
 #include "core/base/ids.h"
 #include "core/base/time.h"
@@ -156,7 +155,6 @@ struct Node {
   http::ReplyMemory replies;
   LongReads long_reads;
   ListMemory lists;
-  RowMemory services;  // names and tags, for the list of all (core/catalog/service_endpoints.cc)
   IdSource ids;
   // How long answers took, without what reads waited for; by Endpoint::name.
   struct Answers {
@@ -184,7 +182,7 @@ struct Node {
   std::function<void(std::string)> audit;
   // Null: all rows are looked at.
   catalog::SecondaryIndex* catalog_index = nullptr;
-  catalog::Views* views = nullptr;                   // null: no instances are kept in memory
+  catalog::Views* views = nullptr;                   // null: no subscriptions are served
   browse::Summaries* summaries = nullptr;            // null: not a server
   cluster::MetricHistory* metric_history = nullptr;  // null: disabled
   gossip::Pool* pool = nullptr;                      // null: this node does not gossip

@@ -21,8 +21,7 @@ namespace konsul::catalog {
 
 std::string NodeIdPrefix(absl::string_view id) {
   constexpr size_t kUuidSize = 36;
-  return absl::StrCat("i", absl::AsciiStrToLower(id.substr(0, kUuidSize)),
-                      absl::string_view("\0", 1));
+  return absl::StrCat(absl::AsciiStrToLower(id.substr(0, kUuidSize)), absl::string_view("\0", 1));
 }
 
 absl::Status IndexNodeId(state::Effects& effects, absl::string_view key, absl::string_view before,
@@ -31,10 +30,11 @@ absl::Status IndexNodeId(state::Effects& effects, absl::string_view key, absl::s
     return absl::OkStatus();
   }
   if (!before.empty()) {
-    KONSUL_RETURN_IF_ERROR(effects.Delete(kNodeIdTable, absl::StrCat(NodeIdPrefix(before), key)));
+    KONSUL_RETURN_IF_ERROR(
+        effects.Delete(state::Table::kNodeIds, absl::StrCat(NodeIdPrefix(before), key)));
   }
   if (after.empty()) return absl::OkStatus();
-  return effects.Put(kNodeIdTable, absl::StrCat(NodeIdPrefix(after), key), "");
+  return effects.Put(state::Table::kNodeIds, absl::StrCat(NodeIdPrefix(after), key), "");
 }
 
 absl::Status MigrateNodeIds(state::Effects& effects, absl::string_view key,
@@ -49,7 +49,8 @@ absl::Status MigrateNodeIds(state::Effects& effects, absl::string_view key,
     if (!node.id.empty()) rows.push_back(NodeIdPrefix(node.id) + node.Key());
     return true;
   }));
-  for (const std::string& row : rows) KONSUL_RETURN_IF_ERROR(effects.Put(kNodeIdTable, row, ""));
+  for (const std::string& row : rows)
+    KONSUL_RETURN_IF_ERROR(effects.Put(state::Table::kNodeIds, row, ""));
   return absl::OkStatus();
 }
 

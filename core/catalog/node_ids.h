@@ -18,11 +18,9 @@ namespace konsul::catalog {
 
 // Below this level the index has no rows, and FindNodeById (reader.h) scans all nodes.
 inline constexpr uint64_t kLevelNodeIds = state::kLevelRangeDelete;
-// Shared with the ACL indexes, whose keys start with other bytes.
-inline constexpr state::Table kNodeIdTable = state::Table::kAclIndex;
 
-// A node's row has this key followed by its key in kNodes, and no value. Long IDs are truncated, so
-// a match must be verified against the node.
+// A node's row in kNodeIds has this key followed by its key in kNodes, and no value. Long IDs are
+// truncated, so a match must be verified against the node.
 std::string NodeIdPrefix(absl::string_view id);
 
 // The ID of the node with this key changes. An empty ID stands for none, or for a missing node.

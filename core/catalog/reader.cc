@@ -70,7 +70,7 @@ absl::StatusOr<std::optional<Node>> FindNodeById(const ReadTxn& txn, absl::strin
     txn.Scan(Node::kTable, "", check);
   } else {
     const std::string prefix = NodeIdPrefix(id);
-    txn.ScanPrefix(kNodeIdTable, prefix, [&](absl::string_view key, absl::string_view) {
+    txn.ScanPrefix(state::Table::kNodeIds, prefix, [&](absl::string_view key, absl::string_view) {
       key.remove_prefix(prefix.size());
       const auto bytes = key.empty() ? std::nullopt : txn.Get(Node::kTable, key);
       return !bytes || check(key, *bytes);

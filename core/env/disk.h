@@ -39,8 +39,8 @@ class File {
   virtual absl::Status WriteAt(uint64_t offset, absl::string_view data) = 0;
   // What was written, and the size, survives a power loss once this returns OK (fdatasync).
   virtual absl::Status Sync() = 0;
-  // WriteAt, then Sync, which a real disk does in one trip to an I/O thread. Treat any error as a
-  // failed Sync.
+  // WriteAt, then Sync, for appending to a log: the file must hold only zeros after `data`, since
+  // a real disk rewrites them up to a block boundary. Treat any error as a failed Sync.
   virtual absl::Status WriteAndSync(uint64_t offset, absl::string_view data);
   // Begins to write what has changed to the disk, and promises nothing: so that little is left when
   // the kernel writes everything back at once, and syncs of other files wait behind it. Disks that

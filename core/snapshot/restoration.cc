@@ -93,7 +93,7 @@ void Restoration::NoteDerived(const Row& row) {
   if constexpr (std::is_same_v<Row, catalog::Node>) {
     nodes_.insert(row.Key());
     if (!row.id.empty() && state::LevelOf(present_) >= catalog::kLevelNodeIds) {
-      derived_[{catalog::kNodeIdTable, catalog::NodeIdPrefix(row.id) + row.Key()}] = "";
+      derived_[{state::Table::kNodeIds, catalog::NodeIdPrefix(row.id) + row.Key()}] = "";
     }
   }
   if constexpr (requires { catalog::RowOf(row); }) {

@@ -65,7 +65,7 @@ class ChangeLog {
   void Begin(Index index);
   // It puts or deletes a row. Nobody is told yet.
   void Note(Table table, absl::string_view key, std::optional<absl::string_view> row);
-  // It deletes all rows with this prefix, which counts as more than the history may hold.
+  // It deletes all rows with this prefix. Readers that overlap it must resynchronize.
   void NotePrefix(Table table, absl::string_view prefix);
   // It has been applied. May suspend: what was much is kept without haste.
   void End(Pace& pace);

@@ -54,6 +54,7 @@ enum class Table : uint8_t {
   kKvHistoryRules = 36,   // prefix, zero byte -> history::Rule
   kKvVersions = 37,       // rule, index, key -> history::Version
   kKvVersionKeys = 38,    // key -> indexes and times of its versions
+  kNodeIds = 39,          // node ID, node -> nothing
   kCount,
 };
 inline constexpr int kTableCount = static_cast<int>(Table::kCount);
@@ -181,6 +182,7 @@ inline constexpr std::array<TableInfo, kTableCount> kTables = {{
      .nouns = "Versions",
      .restored = true},
     {.table = Table::kKvVersionKeys, .type = "KVVersionKey"},
+    {.table = Table::kNodeIds, .type = "NodeID"},
 }};
 
 constexpr const TableInfo& InfoOf(Table table) { return kTables[static_cast<size_t>(table)]; }

@@ -113,7 +113,7 @@ void CheckDerived(Server& s, const Rows& rows) {
   const auto ids = absl::c_count_if(rows.nodes, [](auto& node) { return !node.second.id.empty(); });
   state::TableStore& store = s.node().store;
   s.run.Expect(store.CountRows(Table::kServiceNames) == rows.services.size() &&
-                   std::cmp_equal(store.CountRows(catalog::kNodeIdTable), ids) &&
+                   std::cmp_equal(store.CountRows(state::Table::kNodeIds), ids) &&
                    store.CountRows(Table::kServiceChecks) == rows.checks.size() &&
                    store.CountRows(Table::kServiceChanges) == names.size() &&
                    store.CountRows(Table::kServiceHealth) <= names.size(),

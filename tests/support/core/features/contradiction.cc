@@ -80,7 +80,7 @@ void FindInCatalog(const ReadTxn& txn, const Complain& complain) {
     }
     return true;
   });
-  txn.ScanPrefix(catalog::kNodeIdTable, "i", [&](absl::string_view key, absl::string_view) {
+  txn.ScanPrefix(state::Table::kNodeIds, "", [&](absl::string_view key, absl::string_view) {
     return ids.erase(std::string(key)) == 1 || complain("an ID of no node", key);
   });
   if (!nodes.ok() || !ids.empty()) complain("not found by its ID:", "a node");
