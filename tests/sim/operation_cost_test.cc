@@ -46,14 +46,14 @@ void PrintTo(const Case& each, std::ostream* out) { *out << each.name; }
 
 // About 15% above the measured costs, which every run prints. Lower them when a cost falls.
 constexpr Case kCases[] = {
-    {"Put1", "PUT", "/v1/kv/key", 1, {9.6, 3.4, 150}},
-    {"Put64", "PUT", "/v1/kv/key", 64, {2.6, 0.155, 66}},
-    {"Get1", "GET", "/v1/kv/key", 1, {1.2, 0, 24.5}},
-    {"Get64", "GET", "/v1/kv/key", 64, {1.16, 0, 24.5}},
-    {"ConsistentGet1", "GET", "/v1/kv/key?consistent", 1, {5.85, 0, 47}},
-    {"ConsistentGet64", "GET", "/v1/kv/key?consistent", 64, {1.35, 0, 25}},
-    {"Health1", "GET", "/v1/health/service/web?passing", 1, {1.2, 0, 28}},
-    {"Health64", "GET", "/v1/health/service/web?passing", 64, {1.16, 0, 27.5}},
+    {"Put1", "PUT", "/v1/kv/key", 1, {6.0, 3.4, 126}},
+    {"Put64", "PUT", "/v1/kv/key", 64, {1.3, 0.11, 46.5}},
+    {"Get1", "GET", "/v1/kv/key", 1, {1.2, 0, 12}},
+    {"Get64", "GET", "/v1/kv/key", 64, {1.16, 0, 11.5}},
+    {"ConsistentGet1", "GET", "/v1/kv/key?consistent", 1, {5.85, 0, 34.5}},
+    {"ConsistentGet64", "GET", "/v1/kv/key?consistent", 64, {1.35, 0, 12.5}},
+    {"Health1", "GET", "/v1/health/service/web?passing", 1, {1.2, 0, 15.5}},
+    {"Health64", "GET", "/v1/health/service/web?passing", 64, {1.16, 0, 15}},
 };
 constexpr size_t kServers = 3, kRequests = 1280, kValueBytes = 256, kInstances = 10;
 
