@@ -21,7 +21,10 @@ def checksum(key, value):
 
 class Divergence(ClusterTest):
     def corrupt(self, server):
-        """Stores a wrong value with a valid checksum, as a bug in the state machine would."""
+        """Stores a wrong value with a valid checksum, as a bug in the state machine would.
+
+        False while the row is still in the write buffer.
+        """
         path, = pathlib.Path(server.directory).rglob("data.mdb")
         with path.open("r+b") as file, mmap.mmap(file.fileno(), 0) as data:
             middle = 0
@@ -31,7 +34,7 @@ class Divergence(ClusterTest):
                     if data[end:end + 4] == checksum(KEY.encode(), data[start:end]):
                         value = data[start:end].replace(GOOD, BAD)
                         data[start:end + 4] = value + checksum(KEY.encode(), value)
-        self.assertEqual(server.get(KEY, "?stale"), BAD)
+        return server.get(KEY, "?stale") == BAD
 
     def test_a_held_feature_level_refuses_what_would_diverge(self):
         source, held = self.single(), self.single("-feature-level-max=0")
@@ -48,7 +51,7 @@ class Divergence(ClusterTest):
         victim.put(KEY, GOOD)
         cluster.wait_until_caught_up()
         before = cluster.ids()
-        self.corrupt(victim)
+        wait_until("the corrupt value", lambda: self.corrupt(victim))
         victim.put(KEY, GOOD)  # a change only on the victim, whose ModifyIndex now differs
 
         def entries():
@@ -66,7 +69,7 @@ class Divergence(ClusterTest):
 
         # Rebuilding again and again would keep the cluster short of a voter.
         rebuilt = cluster.ids()
-        self.corrupt(victim)
+        wait_until("the corrupt value", lambda: self.corrupt(victim))
         victim.put(KEY, GOOD)
         wait_until("the refusal", lambda: "differs again after a rebuild" in victim.log())
         self.assertEqual(cluster.ids(), rebuilt)

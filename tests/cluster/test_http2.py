@@ -74,8 +74,8 @@ class Http2(ClusterTest):
         self.assertEqual(server.get("a"), b"1")
 
     def test_the_default_token_applies(self):
-        acl = 'acl { enabled = true default_policy = "deny" tokens { initial_management = "m" default = "m" } }'
-        server = self.single(f"-hcl={acl}")
+        tokens = 'tokens { initial_management = "m" default = "m" }'
+        server = self.single(f'-hcl=acl {{ enabled = true default_policy = "deny" {tokens} }}')
         wait_until("the token", lambda: put(server, "/v1/kv/a", b"1") == ("2 200", b"true"))
         self.assertEqual(curl(server, "/v1/kv/a", "-H", "X-Consul-Token: other")[0], "2 403")
 
