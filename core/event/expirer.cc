@@ -1,5 +1,6 @@
 // The leader task that expires user events after `event_retention`.
 #include <algorithm>
+#include <optional>
 #include <cstdint>
 
 #include "absl/status/status.h"
@@ -19,8 +20,7 @@ namespace {
 
 // Suspends until no event is due.
 absl::Status ExpireDue(api::Node& node, Duration started) {
-  while (node.cluster.Stats().role == raft::Role::kLeader &&
-         state::LevelOf(*node.store.Read()) >= Expire::kLevel) {
+  while (node.cluster.Stats().role == raft::Role::kLeader) {
     const Duration cutoff = Duration(node.env.clock.WallNow().ns) - node.options.event_retention;
     const absl::StatusOr<uint64_t> through = DueThrough(*node.store.Read(), cutoff, started);
     if (!through.ok() || *through == 0) return through.status();
@@ -35,10 +35,13 @@ absl::Status ExpireDue(api::Node& node, Duration started) {
 void RunExpirer(const api::TaskContext& context) {
   api::Node& node = context.node;
   if (node.options.event_retention <= Duration::zero()) return;
-  const Duration started(node.env.clock.WallNow().ns);
+  // Events without a time can be fired until the feature level rises.
+  std::optional<Duration> started;
   const Duration interval = std::clamp<Duration>(node.options.event_retention / 10, 100ms, 10s);
   while (node.env.Sleep(interval).ok()) {
-    const absl::Status status = ExpireDue(node, started);
+    if (state::LevelOf(*node.store.Read()) < Expire::kLevel) continue;
+    if (!started) started = Duration(node.env.clock.WallNow().ns);
+    const absl::Status status = ExpireDue(node, *started);
     if (status.ok() || node.env.scheduler.cancelled()) continue;
     node.env.logger.Warn("event", "failed to expire user events; retrying",
                          {{"error", status.message()}});
