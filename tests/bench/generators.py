@@ -87,7 +87,9 @@ def parse_h2load(output: str, log: str, seconds: float) -> Load:
     """`log` has a line for each request: start, status and microseconds."""
     succeeded, *failures = _find(r"(\d+) succeeded, (\d+) failed, (\d+) errored, (\d+) timeout", output)
     lines = [line.split("\t") for line in log.splitlines()]
-    _require_success(min(succeeded, len(lines)), max(*failures, sum(line[1] != "200" for line in lines)))
+    # The status is 0 if the response's headers arrived during the warm-up and its body after it.
+    others = sum(line[1] not in ("200", "0") for line in lines)
+    _require_success(min(succeeded, len(lines)), max(*failures, others))
     times = sorted(int(line[2]) for line in lines)
     return Load(int(succeeded), seconds, percentile(times, 50) / 1000, percentile(times, 99) / 1000)
 

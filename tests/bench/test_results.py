@@ -53,6 +53,9 @@ class Parsers(unittest.TestCase):
     def test_h2load_takes_percentiles_from_its_log(self) -> None:
         self.assertEqual(parse_h2load(H2LOAD % 0, H2LOAD_LOG, 2), Load(200, 2, 100, 198))
 
+    def test_h2load_accepts_a_response_that_spans_the_end_of_the_warm_up(self) -> None:
+        self.assertEqual(parse_h2load(H2LOAD % 0, "1\t0\t5\n" + H2LOAD_LOG, 2).requests, 200)
+
     def test_dnsperf(self) -> None:
         self.assertEqual(parse_dnsperf(DNSPERF % (1000, "NOERROR 1000 (100.00%)"), 201), Load(1000, 2.0005))
 
