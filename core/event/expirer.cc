@@ -1,7 +1,7 @@
 // The leader task that expires user events after `event_retention`.
 #include <algorithm>
-#include <optional>
 #include <cstdint>
+#include <optional>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
