@@ -102,6 +102,13 @@ TEST_F(BatchingTest, EntriesWaitNoLongerThanTheDelay) {
   EXPECT_GT(raft().NextDeadline(), now() + 1ms);
 }
 
+// Otherwise it could commit first, and the removed server would never receive it.
+TEST_F(BatchingTest, AConfigurationDoesNotWait) {
+  ASSERT_TRUE(raft().ProposeConfiguration(cluster_->Now(), MakeConfiguration(2)).ok());
+  cluster_->Pump(server());
+  EXPECT_THAT(Notices(), ElementsAre(Pair(2, 2), Pair(3, 2)));
+}
+
 TEST_F(BatchingTest, AFullBatchDoesNotWait) {
   for (int i = 0; i < 63; ++i) Propose("b");
   EXPECT_THAT(Notices(), IsEmpty());

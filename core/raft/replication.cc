@@ -57,6 +57,8 @@ void Raft::Core::AppendToLog(const Moment& moment, Entry entry) {
 // The follower is still syncing the previous append and could not start on these entries anyway.
 bool Raft::Core::IsBatching(const Progress& follower) const {
   constexpr uint64_t kFullBatch = 64;
+  // A server that is being removed gets no further entries once the configuration commits.
+  if (configurations.current_index() >= follower.next()) return false;
   const uint64_t unsent = log.last_index() + 1 - follower.next();
   return follower.batch_until != Instant::Past() && follower.inflight() > 0 && unsent > 0 &&
          unsent < kFullBatch;
