@@ -105,7 +105,8 @@ if(KONSUL_PCH)
   if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
     # Most files include most of these (docs/performance.md). GCC does not name precompiled headers
     # among a file's dependencies, so ccache would miss their changes.
-    set(own <core/api/endpoint.h> <core/base/check.h> <core/base/status.h> <core/record/json_reader.h>)
+    set(own <core/api/endpoint.h> <core/base/check.h> <core/base/status.h> <core/record/json_reader.h>
+            <core/filter/filter.h> <core/state/rows.h> <net/http/client.h>)
   endif()
   konsul_precompiled(konsul_headers
     <algorithm> <array> <chrono> <cstdint> <cstring> <deque> <filesystem> <fstream> <functional> <map>
@@ -115,17 +116,25 @@ if(KONSUL_PCH)
     <absl/strings/str_cat.h> <absl/strings/str_format.h> <absl/strings/str_join.h>
     <absl/strings/str_split.h> <absl/strings/string_view.h> <absl/types/span.h>
     <boost/context/fiber.hpp> <boost/json.hpp> ${own})
+  if(own)
+    get_target_property(headers konsul_headers PRECOMPILE_HEADERS)
+    konsul_precompiled(konsul_sim_headers ${headers} <sim/workloads/context.h>)
+  endif()
+
 endif()
 
 # konsul_precompile(<target>): files of the target start from what is precompiled. Command-line tools
 # and test drivers are optimised less, which saves a fifth of their compile time.
 function(konsul_precompile target)
   if(CMAKE_BUILD_TYPE STREQUAL Release AND CMAKE_CXX_COMPILER_ID MATCHES Clang AND target MATCHES
-     "konsulctl|chaos|^konsul_sim_commands$|^sim_(report|trials)|_support$|^contract_suite$")
+     "konsulctl|chaos|^konsul_sim_commands$|^sim_(report|trials|workloads)|^cmd_(agent|cloud)$|_support$|^contract_suite$")
     target_compile_options(${target} PRIVATE -O1
                            "SHELL:-mllvm -inline-threshold=10" "SHELL:-mllvm -inlinehint-threshold=10")
   endif()
-  if(KONSUL_PCH)
+    if(TARGET konsul_sim_headers AND target MATCHES
+     "^sim_(workloads|cluster|report|checkers)$|^chaos_(real|results)$|^konsul_sim_commands$|^cmd_konsul_chaos$")
+    target_precompile_headers(${target} REUSE_FROM konsul_sim_headers)
+  elseif(KONSUL_PCH)
     target_precompile_headers(${target} REUSE_FROM konsul_headers)
   endif()
 endfunction()
@@ -190,6 +199,15 @@ if(KONSUL_TESTS AND KONSUL_PCH)
   konsul_precompiled(konsul_test_headers ${headers} <gmock/gmock.h> <gtest/gtest.h> <rapidcheck/gtest.h>)
   konsul_test_options(konsul_test_headers)
   target_link_libraries(konsul_test_headers PRIVATE rapidcheck GTest::gtest GTest::gmock)
+  # Generate the headers' inline functions once instead of in every test, which saves a quarter of
+  # its compile time. The linker has to discard the unused ones, whose references may be undefined.
+  if(own AND CMAKE_BUILD_TYPE STREQUAL Release AND NOT KONSUL_SANITIZE)
+    target_compile_options(konsul_test_headers PRIVATE -fpch-codegen)
+    set_source_files_properties(${CMAKE_BINARY_DIR}/konsul_test_headers.cc PROPERTIES
+                                COMPILE_OPTIONS "-Xclang;-building-pch-with-obj")
+    set(KONSUL_TEST_OBJECTS $<TARGET_OBJECTS:konsul_test_headers>)
+  endif()
+
 endif()
 
 # konsul_knows_source(<file>...): files of the current folder that read others of the repository find
@@ -214,7 +232,7 @@ function(konsul_test name)
   if(KONSUL_MUTANTS)
     list(APPEND ARG_SRCS ${CMAKE_SOURCE_DIR}/tests/support/planted.cc)
   endif()
-  add_executable(${name} ${ARG_SRCS})
+    add_executable(${name} ${ARG_SRCS} ${KONSUL_TEST_OBJECTS})
   konsul_test_target(${name} ${ARG_DEPS} GTest::gtest_main)
   gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST PROPERTIES TIMEOUT 300 ${ARG_PROPERTIES})
 endfunction()

@@ -22,6 +22,7 @@
 #include "core/snapshot/records.h"
 #include "core/snapshot/restoration.h"
 #include "core/state/no_tables.h"
+#include "core/state/table_info.h"
 
 namespace konsul::ctl {
 namespace {

@@ -15,6 +15,7 @@
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
 #include "core/snapshot/row_diff.h"
+#include "core/state/table_info.h"
 
 namespace konsul::ctl {
 namespace {

@@ -17,6 +17,7 @@
 #include "cmd/konsulctl/snapshot_text.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
+#include "core/state/table_info.h"
 
 namespace konsul::ctl {
 namespace {

@@ -13,6 +13,7 @@
 #include "cmd/node/dns.h"
 #include "cmd/node/federation.h"
 #include "cmd/node/frontend.h"
+#include "cmd/node/namespaces.h"
 #include "cmd/node/pool.h"
 #include "cmd/node/security.h"
 #include "cmd/node/storage.h"
@@ -200,6 +201,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
   // Whoever watches the tables ends before they do.
   state::WatchIndex watches(env.scheduler);
   state::ChangeLog changes(env.scheduler, options.changes);
+  state::Scopes scopes(env.scheduler);
   Storage storage(env.scheduler);
   KONSUL_RETURN_IF_ERROR(storage.Open(env, StorageOptionsOf(options)));
 
@@ -240,6 +242,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
 
   storage.machine().PublishTo(watches);
   storage.machine().RecordIn(changes);
+  storage.machine().RouteTo(scopes);
   api::NoProcess no_process;
   api::AgentProcess& process = options.process == nullptr ? no_process : *options.process;
   api::Node node(env, {*server, *server, storage.tables(), watches, changes, process},
@@ -264,6 +267,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
       catalog, MeansOf(env, options));
   KONSUL_RETURN_IF_ERROR(agent.Load(process.definitions()));
   node.agent = &agent;
+  Namespaces namespaces(tasks, scopes);
 
   const net_api::Routes routes(node, features::AllEndpoints());
   const Descriptors descriptors = ShareOut(options.descriptors);
@@ -319,6 +323,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
       });
     fiber::Group fibers(env.scheduler);
     server->Start(transport, fibers);
+    namespaces.Start(fibers);
     security.Start(fibers);
     federation.Start(rpc_server, agent_options, for_clients, fibers);
     features::All::ForEach([&](auto feature) {

@@ -58,25 +58,7 @@ Answer Login(Call& call) {
       const Claims claims,
       provider->Verify(node, std::string(absl::StripAsciiWhitespace(bearer_token))));
 
-  const WallTime now = node.env.clock.WallNow();
-  const std::string accessor = node.ids.NewUuid();
-  Token token = NewToken(accessor, node.ids.NewUuid(), "token created via login", now);
-  if (!meta.empty())
-    absl::StrAppend(&token.description, ": ",
-                    boost::json::serialize(boost::json::value_from(meta)));
-  token.auth_method = method->name;
-  token.local = method->locality != "global";
-  if (const auto ttl = record::ParseDuration(method->token_ttl))
-    token.expires = FormatTime({(Instant{now.ns} + *ttl).ns});
-  KONSUL_RETURN_IF_ERROR(BindAll(node, claims, token));
-  if (TemplatesOf(token).empty() && token.roles.empty() && token.policies.empty()) {
-    return LoginDenied("no binding rule of the auth method grants anything to this login");
-  }
-  // The audit log names the new token.
-  const auto identity = std::make_shared<FixedIdentity>();
-  identity->accessor = accessor;
-  call.caller.identity = identity;
-  return StoreAndReply(call, Store::Mode::kCreate, std::move(token));
+  return IssueToken(call, *method, {claims}, meta);
 }
 
 Answer Logout(Call& call) {
@@ -89,6 +71,30 @@ Answer Logout(Call& call) {
 }
 
 }  // namespace
+
+Answer IssueToken(Call& call, const AuthMethod& method, const Verified& login,
+                  const record::Texts& meta) {
+  api::Node& node = call.node;
+  const WallTime now = node.env.clock.WallNow();
+  const std::string accessor = node.ids.NewUuid();
+  Token token = NewToken(accessor, node.ids.NewUuid(), "token created via login", now);
+  if (!meta.empty())
+    absl::StrAppend(&token.description, ": ",
+                    boost::json::serialize(boost::json::value_from(meta)));
+  token.auth_method = method.name;
+  token.local = method.locality != "global";
+  if (const auto ttl = record::ParseDuration(method.token_ttl))
+    token.expires = FormatTime({(Instant{now.ns} + *ttl).ns});
+  KONSUL_RETURN_IF_ERROR(BindAll(node, login.claims, token));
+  if (TemplatesOf(token).empty() && token.roles.empty() && token.policies.empty()) {
+    return LoginDenied("no binding rule of the auth method grants anything to this login");
+  }
+  // The audit log names the new token.
+  const auto identity = std::make_shared<FixedIdentity>();
+  identity->accessor = accessor;
+  call.caller.identity = identity;
+  return StoreAndReply(call, Store::Mode::kCreate, std::move(token));
+}
 
 api::Endpoints LoginEndpoints() {
   return {

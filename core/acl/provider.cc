@@ -21,6 +21,29 @@ absl::StatusOr<std::unique_ptr<Provider>> MakeProvider(const AuthMethod& method)
                    absl::StripPrefix(provider.status().message(), record::kDecodeFailed)));
 }
 
+absl::StatusOr<Claims> Provider::Verify(api::Node&, const std::string&) const {
+  return absl::InvalidArgumentError("This auth method does not accept bearer tokens");
+}
+
+absl::StatusOr<Verified> Provider::VerifyPassword(api::Node&, const std::string&,
+                                                  const std::string&) const {
+  return absl::InvalidArgumentError("This auth method does not accept passwords");
+}
+
+absl::StatusOr<std::string> Provider::AuthUrl(api::Node&, const BrowserLogin&) const {
+  return absl::InvalidArgumentError("This auth method has no browser login");
+}
+
+absl::StatusOr<Verified> Provider::Callback(api::Node&, const BrowserLogin&,
+                                            const std::string&) const {
+  return absl::InvalidArgumentError("This auth method has no browser login");
+}
+
+std::vector<Provider::Refreshed> Provider::Refresh(api::Node&,
+                                                   const std::vector<Subject>& users) const {
+  return {users.size(), absl::UnimplementedError("This auth method cannot refresh users")};
+}
+
 absl::Status LoginDenied(absl::string_view why) {
   return absl::PermissionDeniedError(absl::StrCat("Permission denied: ", why));
 }

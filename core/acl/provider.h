@@ -5,9 +5,12 @@
 
 #include <boost/json/object.hpp>
 #include <memory>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "core/acl/records.h"
+#include "core/api/endpoint.h"
 #include "core/api/node.h"
 
 namespace konsul::acl {
@@ -15,7 +18,27 @@ namespace konsul::acl {
 // Two levels, as selectors name them: {"value": {"team": "a"}, "list": {"groups": ["x"]}}.
 using Claims = boost::json::object;
 
-// Made for one request.
+// A person, as an identity provider knows them.
+struct Subject {
+  std::string name;  // unique and stable within the auth method
+  std::vector<std::string> groups = {};
+  std::string credential =
+      {};  // what Provider::Refresh needs, such as a refresh token; never shown
+};
+
+// The result of a login.
+struct Verified {
+  Claims claims;
+  std::optional<Subject> subject = std::nullopt;  // only for methods that sign in people
+};
+
+// What a login in a browser remembers between its two requests. All but the URI are random.
+struct BrowserLogin {
+  std::string redirect_uri, state, nonce, verifier;
+};
+
+// Made for one request. Errors are as for Verify; a method refuses the kinds of login that it
+// lacks.
 class Provider {
  public:
   virtual ~Provider() = default;
@@ -24,7 +47,21 @@ class Provider {
   virtual Claims SampleClaims() const = 0;
   // May suspend. A denial when the token is not valid; Unavailable when the identity provider
   // cannot be asked. No error contains the token.
-  virtual absl::StatusOr<Claims> Verify(api::Node& node, const std::string& bearer_token) const = 0;
+  virtual absl::StatusOr<Claims> Verify(api::Node& node, const std::string& bearer_token) const;
+  virtual absl::StatusOr<Verified> VerifyPassword(api::Node& node, const std::string& user,
+                                                  const std::string& password) const;
+  // Where to send the browser.
+  virtual absl::StatusOr<std::string> AuthUrl(api::Node& node, const BrowserLogin& login) const;
+  // `response` is what the browser brings back: an authorization code, or a SAML response.
+  virtual absl::StatusOr<Verified> Callback(api::Node& node, const BrowserLogin& login,
+                                            const std::string& response) const;
+
+  // How often the leader refreshes the users who have tokens; zero: never.
+  virtual Duration SyncInterval() const { return Duration::zero(); }
+  // The current state of each user, in order: nothing if the provider says that they may no longer
+  // log in, and an error if it cannot say. Suspends.
+  using Refreshed = absl::StatusOr<std::optional<Subject>>;
+  virtual std::vector<Refreshed> Refresh(api::Node& node, const std::vector<Subject>& users) const;
 };
 
 // FailedPrecondition says what is wrong with the method's type or configuration.
@@ -35,7 +72,13 @@ absl::StatusOr<std::unique_ptr<Provider>> MakeJwtProvider(const AuthMethod& meth
                                                           const boost::json::value& config);
 absl::StatusOr<std::unique_ptr<Provider>> MakeKubernetesProvider(const boost::json::value& config);
 
+// Applies the method's binding rules, stores a token and responds with it (login_endpoints.cc).
+// Suspends. A denial if the login is granted nothing.
+api::Answer IssueToken(api::Call& call, const AuthMethod& method, const Verified& login,
+                       const record::Texts& meta);
+
 // For providers.
+
 absl::Status LoginDenied(absl::string_view why);
 // The JSON of a 2xx response. Suspends. Otherwise Unavailable, naming the URL.
 absl::StatusOr<boost::json::value> FetchJson(api::Node& node, const std::string& url,

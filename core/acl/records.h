@@ -84,6 +84,7 @@ struct TemplatedPolicy {
 struct Object {
   std::string description;
   uint64_t create_index = 0, modify_index = 0;
+  std::string name_space = {};  // empty: the default one. Needs kLevelTenancy
 
   static constexpr uint64_t kLevel = state::kLevelSecurity;
   friend bool operator==(const Object&, const Object&) = default;
@@ -100,11 +101,12 @@ struct Grantor : Object {
   friend bool operator==(const Grantor&, const Grantor&) = default;
 };
 
-// Slots 0 to 2 are those of Object.
+// Slots 0 to 2 and 20 are those of Object.
 constexpr auto ObjectFields(auto... own) {
   return record::List(own...,
                       record::Field("CreateIndex", &Object::create_index, 1).Label("indexes"),
-                      record::Field("ModifyIndex", &Object::modify_index, 2).Label("indexes"));
+                      record::Field("ModifyIndex", &Object::modify_index, 2).Label("indexes"),
+                      Optional("Namespace", &Object::name_space, 20));
 }
 inline constexpr auto kDescriptionField = record::Field("Description", &Object::description, 0);
 
@@ -141,6 +143,7 @@ struct Policy : Object {
 
 struct Role : Grantor {
   std::string id, name;
+  std::vector<Link> inherits = {};  // roles whose permissions it includes. Needs kLevelTenancy
 
   static constexpr state::Table kTable = state::Table::kAclRoles;
   static constexpr absl::string_view kNoun = "role";
@@ -149,7 +152,7 @@ struct Role : Grantor {
   absl::Status Validate() const;
   static constexpr auto Fields() {
     return GrantorFields(record::Field("ID", &Role::id, 8), record::Field("Name", &Role::name, 9),
-                         kDescriptionField);
+                         kDescriptionField, Optional("Inherits", &Role::inherits, 10));
   }
   friend bool operator==(const Role&, const Role&) = default;
 };
@@ -161,6 +164,7 @@ struct Token : Grantor {
   bool local = false;
   std::string auth_method;
   std::string expires, created;  // RFC 3339; `expires` is empty for never
+  std::string user = {};         // the Subject::name of who logged in. Needs kLevelTenancy
 
   static constexpr state::Table kTable = state::Table::kAclTokens;
   static constexpr absl::string_view kNoun = "token";
@@ -174,7 +178,7 @@ struct Token : Grantor {
         kDescriptionField, Optional("Roles", &Token::roles, 10),
         record::Field("Local", &Token::local, 11), Optional("AuthMethod", &Token::auth_method, 12),
         Optional("ExpirationTime", &Token::expires, 13),
-        record::Field("CreateTime", &Token::created, 14));
+        record::Field("CreateTime", &Token::created, 14), Optional("User", &Token::user, 15));
   }
   friend bool operator==(const Token&, const Token&) = default;
 };

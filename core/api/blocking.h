@@ -59,7 +59,20 @@ class Blocking {
   static constexpr Duration kLongestWait = 10min;
 
   Blocking(const env::Env& env, state::WatchIndex& watches)
-      : env_(env), random_(env.random.Fork("blocking-queries")), watches_(watches) {}
+      : env_(env),
+        random_(env.random.Fork("blocking-queries")),
+        watches_(watches),
+        waiting_(own_waiting_) {}
+  // For a namespace; its queries are counted by `root`, which outlives it.
+  Blocking(const env::Env& env, state::WatchIndex& watches, Blocking& root)
+      : env_(env),
+        random_(env.random.Fork("blocking-queries")),
+        watches_(watches),
+        waiting_(root.waiting_) {}
+  Blocking(const Blocking&) = delete;
+  Blocking& operator=(const Blocking&) = delete;
+
+  state::WatchIndex& watches() const { return watches_; }
 
   // Queries that wait at this moment.
   size_t waiting() const { return waiting_; }
@@ -69,7 +82,8 @@ class Blocking {
   env::Env env_;
   env::Random random_;
   state::WatchIndex& watches_;
-  size_t waiting_ = 0;
+  size_t own_waiting_ = 0;
+  size_t& waiting_;
 };
 
 // One request that waits, over all its evaluations. Used by one fiber at a time.

@@ -53,6 +53,13 @@ std::string TokenOf(const http::Request& request) {
   return std::string(absl::StripAsciiWhitespace(token));
 }
 
+absl::StatusOr<std::shared_ptr<const Identity>> AccessControl::ResolveIn(
+    absl::string_view name_space, absl::string_view secret, Freshness freshness) {
+  if (name_space == kDefaultNamespace) return Resolve(secret, freshness);
+  return absl::PermissionDeniedError(
+      absl::StrCat(kDenied, ": the token has no permissions in namespace \"", name_space, "\""));
+}
+
 bool Caller::Sees(Resource resource, absl::string_view name) const {
   const bool visible = Allows(resource, name, Access::kRead);
   filtered |= !visible;

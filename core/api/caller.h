@@ -22,6 +22,9 @@ namespace konsul::api {
 
 inline constexpr absl::string_view kAnonymousAccessor = "00000000-0000-0000-0000-000000000002";
 inline constexpr absl::string_view kAclNotFound = "ACL not found";
+inline constexpr absl::string_view kDefaultNamespace = "default";
+
+class SegmentView;
 
 // Whether access control refused, as opposed to the operating system or another server.
 bool IsDenial(const absl::Status& status);
@@ -29,7 +32,8 @@ bool IsDenial(const absl::Status& status);
 // The token in a request's query or headers; empty without one.
 std::string TokenOf(const http::Request& request);
 
-// The rights of one token at one moment. Must not outlive the AccessControl that made it.
+// The rights of one token in one namespace at one moment. Must not outlive the AccessControl that
+// made it.
 class Identity {
  public:
   virtual ~Identity() = default;
@@ -40,6 +44,8 @@ class Identity {
   virtual Instant Watch(fiber::Continuation& continuation) const = 0;
 
   std::string accessor;
+  std::string home = std::string(kDefaultNamespace);  // the namespace of the token
+  std::string user;                                   // who logged in; empty for other tokens
   policy::Authorizer authorizer;
   std::string fingerprint;  // equal for equal rights
   Index changed;            // the last change of the rights since the token was created; or 0
@@ -63,6 +69,11 @@ class AccessControl {
   // unknown, expired or cannot be verified; otherwise the errors of server::Consensus.
   virtual absl::StatusOr<std::shared_ptr<const Identity>> Resolve(absl::string_view secret,
                                                                   Freshness freshness) = 0;
+  // Resolve gives the rights in the default namespace, and this those in any one, existing or not.
+  // A denial if the token has none there.
+  virtual absl::StatusOr<std::shared_ptr<const Identity>> ResolveIn(absl::string_view name_space,
+                                                                    absl::string_view secret,
+                                                                    Freshness freshness);
 
   Stats stats;
 };
@@ -111,7 +122,8 @@ struct Caller {
   std::string secret;
   std::shared_ptr<const Identity> identity = nullptr;  // null: ACLs are disabled
   bool confirmed = false;                              // `identity` was resolved with kLatest
-  absl::string_view name_space = "default";
+  absl::string_view name_space = kDefaultNamespace;
+  std::shared_ptr<const SegmentView> segment = nullptr;  // null: it may discover all segments
   absl::string_view datacenter = {};
   bool audited = false;
   mutable bool filtered = false;

@@ -4,10 +4,13 @@
 #include <memory>
 #include <utility>
 
+#include "core/api/all_namespaces.h"
 #include "core/api/audit.h"
 #include "core/api/guard.h"
+#include "core/api/namespaces.h"
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
+#include "core/base/mutation.h"
 #include "core/base/status.h"
 
 namespace konsul::api {
@@ -68,10 +71,17 @@ Endpoints Own(Endpoints endpoints) {
   return endpoints;
 }
 
+Endpoints With(Tenancy tenancy, Endpoints endpoints) {
+  for (Endpoint& endpoint : endpoints) endpoint.tenancy = tenancy;
+  return endpoints;
+}
+
 namespace {
 
-http::Response MakeAnswer(const Endpoint& endpoint, Call& call) {
-  Answer answer = Guarded(endpoint, call, [&] { return Run(endpoint, call); });
+// Reports `refusal` only to an authorized caller, so that others cannot probe for namespaces.
+http::Response MakeAnswer(const Endpoint& endpoint, Call& call, const absl::Status& refusal) {
+  Answer answer =
+      Guarded(endpoint, call, [&] { return refusal.ok() ? Run(endpoint, call) : refusal; });
   if (!answer.ok()) {
     http::Response error = ErrorReply(answer.status());
     if (absl::IsFailedPrecondition(answer.status())) error.status = endpoint.conflict_status;
@@ -94,29 +104,94 @@ http::Response MakeAnswer(const Endpoint& endpoint, Call& call) {
   return *std::move(answer);
 }
 
+void Finish(const Endpoint& endpoint, Call& call, Instant begin, http::Response& response) {
+  Node& node = call.node.root;
+  if (http::Parked* lasting =
+          response.parked != nullptr ? response.parked.get() : response.stream.get()) {
+    // The query of a parked request belongs to the node of its first evaluation.
+    if (lasting->held.empty()) lasting->held = std::move(call.held);
+  }
+  if (response.parked != nullptr) return;
+  response.endpoint = endpoint.name;
+  api::Node::Answers& answers = node.answers[endpoint.name];
+  answers.method = endpoint.method;
+  answers.path = endpoint.path;
+  answers.times.Add(begin, node.env.clock.Now());
+  if (call.meta) ++node.reads;
+  if (node.access != nullptr) {
+    response.headers.Set("X-Consul-Default-ACL-Policy",
+                         node.options.acl.default_deny ? "deny" : "allow");
+  }
+  if (node.audit != nullptr &&
+      (endpoint.method != "GET" || endpoint.needs.scope != Permission::Scope::kPublic))
+    node.audit(AuditEntry(endpoint, call, response.status));
+}
+
+// Null for the default namespace, and for any on a client agent. May suspend.
+absl::StatusOr<std::shared_ptr<Node>> Locate(const Endpoint& endpoint, Node& root,
+                                             const http::Request& request, absl::string_view name) {
+  const bool unchecked =
+      root.namespaces == nullptr || endpoint.needs.scope == Permission::Scope::kPublic;
+  if (name == kDefaultNamespace || (unchecked && endpoint.tenancy == Tenancy::kNamed))
+    return nullptr;
+  if (root.namespaces == nullptr) return NoSuchNamespace(name);
+  std::shared_ptr<Node> node = root.namespaces->Find(name);
+  if (node == nullptr) {
+    // This server may not have applied its creation yet.
+    using enum server::Consistency;
+    KONSUL_RETURN_IF_ERROR(
+        root.consensus
+            .ReadBarrier(request.HasQuery("stale") ? kStale : kDefault, root.ReadDeadline())
+            .status());
+    node = root.namespaces->Find(name);
+  }
+  if (node == nullptr) return NoSuchNamespace(name);
+  return node;
+}
+
+// An empty `name` stands for the token's namespace.
+http::Response AnswerIn(const Endpoint& endpoint, Node& root, const http::Request& request,
+                        absl::string_view rest, const absl::StatusOr<std::string>& name) {
+  const Instant begin = root.env.clock.Now();
+  const bool named = name.ok() && !name->empty();
+  const absl::string_view name_space = named ? *name : kDefaultNamespace;
+  const absl::StatusOr<std::shared_ptr<Node>> located =
+      name.ok() ? Locate(endpoint, root, request, name_space) : name.status();
+  const std::shared_ptr<Node> node = located.value_or(nullptr);
+  Call call{.node = node != nullptr && endpoint.tenancy == Tenancy::kScoped ? *node : root,
+            .request = request,
+            .rest = rest};
+  call.caller.name_space = name_space;
+  call.inherits_namespace = name.ok() && !named;
+  if (node != nullptr) call.held.push_back(node);
+  if (name_space != kDefaultNamespace) request.name_space = std::string(name_space);
+  http::Response response = MakeAnswer(endpoint, call, located.status());
+  const auto& identity = call.caller.identity;
+  if (call.inherits_namespace && identity != nullptr && identity->home != name_space) {
+    return AnswerIn(endpoint, root, request, rest, identity->home);
+  }
+  // The read has waited for its replica, which has deleted or replaced the namespace meanwhile.
+  if (node != nullptr && endpoint.method == "GET" && root.namespaces->Find(name_space) != node &&
+      !mutation::On(Mutation::kReadOutlivesNamespace)) {
+    response = {};
+    return AnswerIn(endpoint, root, request, rest, name);
+  }
+  Finish(endpoint, call, begin, response);
+  return response;
+}
+
 }  // namespace
 
 http::Response AnswerTo(const Endpoint& endpoint, Node& node, const http::Request& request,
                         absl::string_view rest) {
-  const Instant begin = node.env.clock.Now();
-  Call call{.node = node, .request = request, .rest = rest};
-  http::Response response = MakeAnswer(endpoint, call);
-  if (response.parked == nullptr) {
-    response.endpoint = endpoint.name;
-    api::Node::Answers& answers = node.answers[endpoint.name];
-    answers.method = endpoint.method;
-    answers.path = endpoint.path;
-    answers.times.Add(begin, node.env.clock.Now());
-    if (call.meta) ++node.reads;
-    if (node.access != nullptr) {
-      response.headers.Set("X-Consul-Default-ACL-Policy",
-                           node.options.acl.default_deny ? "deny" : "allow");
-    }
-    if (node.audit != nullptr &&
-        (endpoint.method != "GET" || endpoint.needs.scope != Permission::Scope::kPublic))
-      node.audit(AuditEntry(endpoint, call, response.status));
-  }
-  return response;
+  const bool global = endpoint.tenancy != Tenancy::kScoped && endpoint.tenancy != Tenancy::kNamed;
+  const absl::StatusOr<std::string> name =
+      global ? std::string(kDefaultNamespace) : NamespaceOf(endpoint, request);
+  if (!name.ok() || *name != kAllNamespaces) return AnswerIn(endpoint, node, request, rest, name);
+  return AnswerForAll(endpoint, node, request,
+                      [&](const http::Request& part, const std::string& each) {
+                        return AnswerIn(endpoint, node, part, rest, each);
+                      });
 }
 
 std::string AskedNode(const Call& call) {

@@ -32,6 +32,14 @@ enum class Reads {
   kBlocking,     // all: the answer may wait for a change (docs/reference/api/blocking.md)
 };
 
+// What a request's namespace means for an endpoint (docs/internals/namespaces.md).
+enum class Tenancy {
+  kOfFeature,  // Feature::kTenancy
+  kGlobal,     // it is ignored, and the caller needs its rights in the default namespace
+  kNamed,      // Call::caller has the namespace and the rights there; Call::node is the root
+  kScoped,     // likewise, and Call::node is that of the namespace
+};
+
 // One request on its way through a handler.
 struct Call {
   Node& node;
@@ -42,6 +50,8 @@ struct Call {
   std::optional<ReadMeta> meta = std::nullopt;
   Index data_index = {};  // meta->index without Identity::changed
   Caller caller = {};
+  bool inherits_namespace = false;               // the request names none, so the token decides
+  std::vector<std::shared_ptr<void>> held = {};  // for http::Parked::held
 };
 
 // The node whose agent the client has asked: this one, unless an agent that is no server has handed
@@ -79,12 +89,15 @@ struct Endpoint {
   // It is about the agent that is asked. One that is no server answers this itself, and hands on
   // everything else.
   bool own = false;
+  Tenancy tenancy = Tenancy::kOfFeature;
 };
 using Endpoints = std::vector<Endpoint>;
 // The same by PUT, which some clients of Consul send where others POST.
 Endpoint AsPut(Endpoint endpoint);
 // The same, with Endpoint::own set.
 Endpoints Own(Endpoints endpoints);
+// The same, with Endpoint::tenancy set.
+Endpoints With(Tenancy tenancy, Endpoints endpoints);
 
 // The answer of `endpoint`, errors and headers included. Suspends as its handler does.
 http::Response AnswerTo(const Endpoint& endpoint, Node& node, const http::Request& request,

@@ -38,6 +38,7 @@ struct TaskContext {
 struct Task {
   absl::string_view name;
   void (*run)(const TaskContext&);
+  bool scoped = false;  // it also runs for each other namespace, with its node and watches
 };
 
 // Filled by the optional restore hook `void OnRestore(const Record&, Restored&)` in a record's
@@ -56,6 +57,7 @@ struct Feature {
   static constexpr std::array<Endpoints (*)(), 0> kEndpoints = {};
   static constexpr std::array<const state::Trigger*, 0> kTriggers = {};
   static constexpr std::array<Task, 0> kTasks = {};
+  static constexpr Tenancy kTenancy = Tenancy::kGlobal;  // of its endpoints
 };
 
 template <typename... Features>

@@ -21,7 +21,8 @@ using Scope = Permission::Scope;
 class GuardedStream final : public http::BodyStream {
  public:
   GuardedStream(const Call& call, std::shared_ptr<BodyStream> inner, bool events)
-      : access_(*call.node.access),
+      : access_(*call.node.root.access),
+        name_space_(call.caller.name_space),
         secret_(call.caller.secret),
         identity_(call.caller.identity),
         inner_(std::move(inner)),
@@ -36,7 +37,7 @@ class GuardedStream final : public http::BodyStream {
     // Afterwards, because the inner stream may have suspended and read newer data.
     const bool checks = !mutation::On(Mutation::kStreamOutlivesToken);
     if (checks && !identity_->IsCurrent()) {
-      Resolved now = access_.Resolve(secret_, Freshness::kCached);
+      Resolved now = access_.ResolveIn(name_space_, secret_, Freshness::kCached);
       if (!now.ok() || (*now)->fingerprint != identity_->fingerprint) {
         out.resize(before);
         if (!events_) return absl::PermissionDeniedError("the caller's permissions have changed");
@@ -54,7 +55,7 @@ class GuardedStream final : public http::BodyStream {
 
  private:
   AccessControl& access_;
-  const std::string secret_;
+  const std::string name_space_, secret_;
   std::shared_ptr<const Identity> identity_;
   const std::shared_ptr<BodyStream> inner_;
   const bool events_;
@@ -94,7 +95,7 @@ bool NeedsLatest(const Endpoint& endpoint, const http::Request& request) {
 }  // namespace
 
 Answer Guarded(const Endpoint& endpoint, Call& call, absl::FunctionRef<Answer()> run) {
-  Node& node = call.node;
+  Node& node = call.node.root;
   Caller& caller = call.caller;
   caller.datacenter = node.options.datacenter;
   caller.audited = node.audit != nullptr;
@@ -112,12 +113,15 @@ Answer Guarded(const Endpoint& endpoint, Call& call, absl::FunctionRef<Answer()>
     caller.filtered = false;
     caller.uses.clear();
     KONSUL_RETURN_IF_ERROR(identity.status());
+    if (call.inherits_namespace && caller.identity->home != caller.name_space) {
+      return absl::AbortedError("the token belongs to another namespace");
+    }
     KONSUL_RETURN_IF_ERROR(CheckDeclared(endpoint.needs, call));
     return run();
   };
   caller.confirmed = NeedsLatest(endpoint, call.request);
-  const Resolved first = node.access->Resolve(
-      caller.secret, caller.confirmed ? Freshness::kLatest : Freshness::kCached);
+  const Resolved first = node.access->ResolveIn(
+      caller.name_space, caller.secret, caller.confirmed ? Freshness::kLatest : Freshness::kCached);
   Answer answer = attempt(first);
   // A denial may rest on a cache or replica that lags. And a read waits for its replica to catch
   // up, which may bring a revocation.
@@ -127,8 +131,8 @@ Answer Guarded(const Endpoint& endpoint, Call& call, absl::FunctionRef<Answer()>
   const bool outdated = endpoint.method == "GET" && answer.ok() && answer->parked == nullptr &&
                         !caller.identity->IsCurrent();
   if (!caller.confirmed && (denied || outdated)) {
-    const Resolved second =
-        node.access->Resolve(caller.secret, denied ? Freshness::kRefreshed : Freshness::kCached);
+    const Resolved second = node.access->ResolveIn(
+        caller.name_space, caller.secret, denied ? Freshness::kRefreshed : Freshness::kCached);
     if (denied && !second.ok() && !IsDenial(second.status()) && first.ok()) {
       answer = absl::PermissionDeniedError(
           absl::StrCat(answer.status().message(),

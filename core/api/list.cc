@@ -28,7 +28,7 @@ class ListBody final : public http::BodyStream {
         rows_(std::move(rows)),
         identity_(call.caller.filter() == nullptr ? nullptr : call.caller.identity),
         from_(rows_.prefix),
-        json_(call.request.HasQuery("pretty")),
+        json_(call.request.HasQuery("pretty"), call.request.name_space),
         memory_(node_.replies) {
     rows_.begin != nullptr ? rows_.begin(json_) : json_.BeginArray();
   }
@@ -190,7 +190,7 @@ std::string NameFor(const Call& call) {
     return absl::c_linear_search(kOthers, each.key);
   });
   const Caller& caller = call.caller;
-  return absl::StrCat(call.data_index.value, " ", caller.name_space, " ",
+  return absl::StrCat(call.data_index.value, " ", call.node.scope, call.request.name_space, " ",
                       caller.filter() == nullptr ? "" : caller.identity->fingerprint, " ",
                       http::BuildTarget(call.request.path, query));
 }

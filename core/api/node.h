@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -50,8 +51,12 @@ class Pool;
 
 namespace konsul::api {
 
+class Admission;
 class Datacenters;
+class Metering;
+class Namespaces;
 class Replication;
+class Segments;
 
 struct Options {
   Duration write_timeout = 10s;       // until a command is applied
@@ -118,6 +123,9 @@ struct SecurityLoad {
 };
 
 // Owned by the composition root; outlives every request. Fibers of the node's scheduler only.
+//
+// The root serves the default namespace. Each other namespace has a Node of its own, whose tables,
+// commands, watches, streams and caches cover only that namespace (docs/internals/namespaces.md).
 struct Node {
   // All outlive it.
   struct Parts {
@@ -128,41 +136,40 @@ struct Node {
     state::ChangeLog& changes;
     AgentProcess& process;
   };
-  Node(const env::Env& env_in, const Parts& parts, Options options_in)
-      : env(env_in),
-        options(std::move(options_in)),
-        consensus(parts.consensus),
-        cluster(parts.cluster),
-        store(parts.store),
-        process(parts.process),
-        blocking(env, parts.watches),
-        streams(env, parts.changes, options.streams),
-        replies(options.reply_bytes_max),
-        long_reads(env, options.long_reads, replies),
-        lists(env.scheduler),
-        ids(env) {}
+  // How long answers took, without what reads waited for; by Endpoint::name.
+  struct Answers {
+    absl::string_view method, path;  // of the endpoint
+    server::Timing times;
+  };
+  // What the nodes of all namespaces have in common.
+  struct Shared;
+
+  Node(const env::Env& env_in, const Parts& parts, Options options_in);
+  // For a namespace. Takes the pointers and `audit` of `root_in`, which outlives it, except for
+  // `access`, `replication` and the catalog's caches.
+  Node(Node& root_in, const Parts& parts, std::string name_space_in, uint64_t scope_in);
   Node(const Node&) = delete;
   Node& operator=(const Node&) = delete;
 
   env::Env env;
-  Options options;  // a reload replaces `meta` and `debug_config`
+  Node& root;
+  const std::string name_space;
+  const uint64_t scope;  // the ID of the namespace; 0 in the root
+  const std::shared_ptr<Shared> shared;
+  Options& options;  // a reload replaces `meta` and `debug_config`
   server::Consensus& consensus;
   server::Operator& cluster;
   state::TableStore& store;
   AgentProcess& process;
   Blocking blocking;
   Streams streams;
-  http::ReplyMemory replies;
-  LongReads long_reads;
-  ListMemory lists;
-  IdSource ids;
-  // How long answers took, without what reads waited for; by Endpoint::name.
-  struct Answers {
-    absl::string_view method, path;  // of the endpoint
-    server::Timing times;
-  };
-  std::map<absl::string_view, Answers> answers;
-  uint64_t reads = 0;             // of the tables, that were answered
+  http::ReplyMemory& replies;
+  LongReads& long_reads;
+  ListMemory& lists;
+  IdSource& ids;
+  AgentTokens& tokens;
+  std::map<absl::string_view, Answers>& answers;
+  uint64_t& reads;                // of the tables, that were answered
   size_t snapshot_transfers = 0;  // under way to and from clients (core/snapshot/transfer.h)
   std::function<HttpLoad()> http_load = [] { return HttpLoad(); };
   std::function<DnsLoad()> dns_load = [] { return DnsLoad(); };
@@ -177,7 +184,6 @@ struct Node {
   // Null: ACLs are disabled. Otherwise `access` is a part of `acl`.
   AccessControl* access = nullptr;
   acl::Runtime* acl = nullptr;
-  AgentTokens tokens;
   // Takes an entry of the audit log without suspending. Null: there is none.
   std::function<void(std::string)> audit;
   // Null: all rows are looked at.
@@ -188,6 +194,10 @@ struct Node {
   gossip::Pool* pool = nullptr;                      // null: this node does not gossip
   Datacenters* datacenters = nullptr;                // null: not a server, or no WAN port
   Replication* replication = nullptr;                // null: not a server
+  Namespaces* namespaces = nullptr;                  // null: not a server
+  Admission* admission = nullptr;                    // null: no quotas apply
+  Metering* metering = nullptr;                      // null: requests are not metered
+  Segments* segments = nullptr;                      // null: discovery is not restricted
   std::function<void()> stop = [] {};                // asks the process to end in good order
   // Keeps on the disk whether this server is about to leave its cluster: if it is ended before it
   // knows that it has, it finds out when it is started again. And that it has left: it comes back

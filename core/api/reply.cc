@@ -50,7 +50,7 @@ http::Response ErrorReply(const absl::Status& status) {
 
 http::Response JsonReply(const http::Request& request,
                          absl::FunctionRef<void(record::JsonWriter&)> write) {
-  record::JsonWriter json(request.HasQuery("pretty"));
+  record::JsonWriter json(request.HasQuery("pretty"), request.name_space);
   write(json);
   return http::Response::Json(200, json.Take());
 }

@@ -3,6 +3,8 @@
 #define KONSUL_CORE_API_STREAMS_H_
 
 #include <cstddef>
+#include <memory>
+#include <utility>
 
 #include "absl/status/status.h"
 #include "core/env/env.h"
@@ -24,8 +26,20 @@ struct Streams {
     Duration progress_interval = 10s;
   };
 
-  Streams(const env::Env& env_in, state::ChangeLog& changes_in, const Options& options_in)
-      : env(env_in), changes(changes_in), options(options_in), state_ended(env.scheduler) {}
+  struct Counts {
+    explicit Counts(fiber::Scheduler& scheduler) : state_ended(scheduler) {}
+    size_t open = 0, states = 0;
+    fiber::WaitList state_ended;
+  };
+
+  // All namespaces have the same `counts_in`.
+  Streams(const env::Env& env_in, state::ChangeLog& changes_in, const Options& options_in,
+          std::shared_ptr<Counts> counts_in = nullptr)
+      : env(env_in),
+        changes(changes_in),
+        options(options_in),
+        counts(counts_in != nullptr ? std::move(counts_in)
+                                    : std::make_shared<Counts>(env.scheduler)) {}
 
   // Before a stream is opened that follows so many prefixes, or names. ResourceExhausted when there
   // are too many others, InvalidArgument for too many prefixes.
@@ -34,9 +48,10 @@ struct Streams {
   env::Env env;
   state::ChangeLog& changes;
   const Options options;
-  size_t open = 0;
-  size_t states = 0;  // being sent, and too large for one piece
-  fiber::WaitList state_ended;
+  const std::shared_ptr<Counts> counts;
+  size_t& open = counts->open;
+  size_t& states = counts->states;  // being sent, and too large for one piece
+  fiber::WaitList& state_ended = counts->state_ended;
 };
 
 }  // namespace konsul::api

@@ -98,6 +98,10 @@ enum class Mutation {
   kDnsWeightLost,
   kDnsOtherAnswer,
   kDnsPointerLoops,
+  kCommandOutlivesNamespace,
+  kReadOutlivesNamespace,
+  kQuotaUnchecked,
+  kAssignmentNeverExpires,
   kTemplateBeforeAnswers,
   kHashOrder,
 };

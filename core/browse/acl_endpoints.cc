@@ -84,14 +84,16 @@ api::Endpoint ListOf(absl::string_view path, std::string name, absl::string_view
 }  // namespace
 
 api::Endpoints AclEndpoints() {
-  return {ListOf<acl::Token>("/v1/browse/tokens", "browseTokens",
-                             "List ACL tokens without their secrets, page by page.",
-                             {"q", "policy", "role", "limit", "cursor"}),
-          ListOf<acl::Policy>("/v1/browse/policies", "browsePolicies",
-                              "List ACL policies without their rules, page by page.",
-                              {"q", "limit", "cursor"}),
-          ListOf<acl::Role>("/v1/browse/roles", "browseRoles", "List ACL roles, page by page.",
-                            {"q", "policy", "limit", "cursor"})};
+  return api::With(
+      api::Tenancy::kGlobal,
+      {ListOf<acl::Token>("/v1/browse/tokens", "browseTokens",
+                          "List ACL tokens without their secrets, page by page.",
+                          {"q", "policy", "role", "limit", "cursor"}),
+       ListOf<acl::Policy>("/v1/browse/policies", "browsePolicies",
+                           "List ACL policies without their rules, page by page.",
+                           {"q", "limit", "cursor"}),
+       ListOf<acl::Role>("/v1/browse/roles", "browseRoles", "List ACL roles, page by page.",
+                         {"q", "policy", "limit", "cursor"})});
 }
 
 }  // namespace konsul::browse

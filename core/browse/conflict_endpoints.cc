@@ -34,14 +34,15 @@ api::Answer List(api::Call& call) {
 }  // namespace
 
 api::Endpoints ConflictEndpoints() {
-  return {{.method = "GET",
-           .path = "/v1/browse/conflicts",
-           .name = "browseConflicts",
-           .about = "List replication conflicts and lost writes, page by page.",
-           .needs = api::kOperatorRead,
-           .handler = &List,
-           .reads = api::Reads::kConsistency,
-           .parameters = {"limit", "cursor"}}};
+  return api::With(api::Tenancy::kGlobal,
+                   {{.method = "GET",
+                     .path = "/v1/browse/conflicts",
+                     .name = "browseConflicts",
+                     .about = "List replication conflicts and lost writes, page by page.",
+                     .needs = api::kOperatorRead,
+                     .handler = &List,
+                     .reads = api::Reads::kConsistency,
+                     .parameters = {"limit", "cursor"}}});
 }
 
 }  // namespace konsul::browse

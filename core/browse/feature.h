@@ -22,6 +22,7 @@ struct Feature : api::Feature {
   static constexpr std::array kEndpoints = {
       &ServiceEndpoints, &InstanceEndpoints, &DependencyEndpoints, &KvEndpoints,
       &SessionEndpoints, &AclEndpoints,      &ConflictEndpoints};
+  static constexpr api::Tenancy kTenancy = api::Tenancy::kScoped;
 };
 
 }  // namespace konsul::browse

@@ -18,6 +18,7 @@
 #include "absl/strings/string_view.h"
 #include "core/api/long_reads.h"
 #include "core/state/table.h"
+#include "core/state/table_info.h"
 
 namespace konsul::browse {
 

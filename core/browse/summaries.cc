@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "core/state/table_info.h"
+
 namespace konsul::browse {
 
 Summaries::Summaries(api::Node& node, state::WatchIndex& watches) : Summaries(node) {

@@ -31,6 +31,7 @@ struct Feature : api::Feature {
       &DiscoveryEndpoints, &UsageEndpoints,      &HealthStreamEndpoints};
   static constexpr std::array kTriggers = {&kNodeIdMigration};
   static constexpr std::array kTasks = {api::Task{"registrar", &RunRegistrar}};
+  static constexpr api::Tenancy kTenancy = api::Tenancy::kScoped;
 };
 
 }  // namespace konsul::catalog

@@ -75,13 +75,13 @@ Answer Usage(Call& call) {
 }  // namespace
 
 api::Endpoints UsageEndpoints() {
-  return {{.method = "GET",
-           .path = "/v1/operator/usage",
-           .name = "operatorUsage",
-           .about = "Count nodes, services and service instances.",
-           .needs = api::kOperatorRead,
-           .handler = &Usage,
-           .reads = api::Reads::kBlocking}};
+  return api::With(api::Tenancy::kGlobal, {{.method = "GET",
+                                            .path = "/v1/operator/usage",
+                                            .name = "operatorUsage",
+                                            .about = "Count nodes, services and service instances.",
+                                            .needs = api::kOperatorRead,
+                                            .handler = &Usage,
+                                            .reads = api::Reads::kBlocking}});
 }
 
 }  // namespace konsul::catalog

@@ -16,7 +16,8 @@ struct Feature : api::Feature {
   using Commands = std::tuple<Event, Expire>;
   using Records = std::tuple<Event>;
   static constexpr std::array kEndpoints = {&MakeEndpoints, &LiveEndpoints};
-  static constexpr std::array kTasks = {api::Task{"event-expirer", &RunExpirer}};
+  static constexpr std::array kTasks = {api::Task{"event-expirer", &RunExpirer, /*scoped=*/true}};
+  static constexpr api::Tenancy kTenancy = api::Tenancy::kScoped;
 };
 
 }  // namespace konsul::event

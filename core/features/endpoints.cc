@@ -1,5 +1,7 @@
 #include "core/features/endpoints.h"
 
+#include <utility>
+
 #include "core/features/features.h"
 
 namespace konsul::features {
@@ -8,8 +10,10 @@ api::Endpoints AllEndpoints() {
   api::Endpoints all;
   All::ForEach([&](auto feature) {
     for (const auto make : feature.kEndpoints) {
-      const api::Endpoints part = make();
-      all.insert(all.end(), part.begin(), part.end());
+      for (api::Endpoint& endpoint : make()) {
+        if (endpoint.tenancy == api::Tenancy::kOfFeature) endpoint.tenancy = feature.kTenancy;
+        all.push_back(std::move(endpoint));
+      }
     }
   });
   return all;

@@ -21,6 +21,7 @@
 #include "core/snapshot/restoration.h"
 #include "core/state/command.h"
 #include "core/state/meta.h"
+#include "core/state/scopes.h"
 #include "core/state/table_rows.h"
 
 namespace konsul::features {
@@ -51,8 +52,17 @@ absl::StatusOr<bool> RecordsDeletions(const state::ReadTxn& txn, absl::string_vi
   return federation::ReplicatesUnder(txn, prefix);
 }
 
+// `scoped`: inside a namespace, whose envelope has passed the fence.
+state::OutcomeOr Dispatch(Effects& effects, absl::string_view bytes, bool scoped);
+
+state::OutcomeOr Apply(Effects& effects, const namespaces::Scoped& scoped) {
+  return namespaces::Apply(effects, scoped, [](Effects& inside, absl::string_view bytes) {
+    return Dispatch(inside, bytes, true);
+  });
+}
+
 template <typename Command>
-state::OutcomeOr DecodeAndApply(Effects& effects, absl::string_view bytes) {
+state::OutcomeOr DecodeAndApply(Effects& effects, absl::string_view bytes, bool scoped) {
   // Below its level, a command has the outcome that older servers compute.
   if constexpr (requires { Command::kLevel; }) {
     if (state::LevelOf(effects.read()) < Command::kLevel &&
@@ -63,7 +73,15 @@ state::OutcomeOr DecodeAndApply(Effects& effects, absl::string_view bytes) {
   if (!state::DecodeCommand(bytes, command)) return Outcome::Refused("malformed command");
   if constexpr (requires { command.asked; }) effects.SetAsked(command.asked);
   if constexpr (requires { command.author; }) effects.SetAuthor(command.author);
-  return federation::ApplyFenced(effects, bytes, [&] { return Apply(effects, command); });
+  const auto apply = [&] { return Apply(effects, command); };
+  return scoped ? apply() : federation::ApplyFenced(effects, bytes, apply);
+}
+
+state::OutcomeOr Dispatch(Effects& effects, absl::string_view bytes, bool scoped) {
+  static constexpr auto kApply = []<size_t... I>(std::index_sequence<I...>) {
+    return std::array{&DecodeAndApply<std::tuple_element_t<I, Commands>>...};
+  }(std::make_index_sequence<kCommandCount>());
+  return kApply[state::CommandKind(bytes) - 1](effects, bytes, scoped);
 }
 
 }  // namespace
@@ -113,6 +131,11 @@ void TableMachine::RecordIn(state::ChangeLog& changes) {
   changes.Restart(Seen(applied_));
 }
 
+void TableMachine::RouteTo(state::Scopes& scopes) {
+  listeners_.scopes = &scopes;
+  scopes.Restart(Seen(applied_));
+}
+
 absl::StatusOr<state::StateMachine::Frozen> TableMachine::Freeze() {
   return Frozen{applied_, digest(), std::make_unique<state::TableRows>(store_.Freeze())};
 }
@@ -139,6 +162,7 @@ absl::Status TableMachine::Restore(state::RowSource& rows) {
   if (!is_snapshot) return absl::DataLossError("a snapshot without an applied index");
   KONSUL_RETURN_IF_ERROR(replacement->Finish());
   KONSUL_RETURN_IF_ERROR(Load());
+  if (listeners_.scopes != nullptr) listeners_.scopes->Restart(Seen(applied_));
   if (listeners_.changes != nullptr) listeners_.changes->Restart(Seen(applied_));
   if (listeners_.watches != nullptr) listeners_.watches->PublishAll();
   return absl::OkStatus();
@@ -235,6 +259,7 @@ absl::Status TableMachine::CommitRestore(const Committed& entry, const snapshot:
   KONSUL_RETURN_IF_ERROR(yield());
   KONSUL_RETURN_IF_ERROR(replacement->Finish());
   KONSUL_RETURN_IF_ERROR(Load());
+  if (listeners_.scopes != nullptr) listeners_.scopes->Restart(Seen(applied_));
   if (listeners_.changes != nullptr && !mutation::On(Mutation::kRestoreUntold)) {
     listeners_.changes->Restart(Seen(applied_));
   }
@@ -257,11 +282,14 @@ absl::StatusOr<std::vector<std::string>> TableMachine::ApplyTogether(
     digests_.clear();
     if (listeners_.watches != nullptr) listeners_.watches->Discard();
     if (listeners_.changes != nullptr) listeners_.changes->Discard();
+    if (listeners_.scopes != nullptr) listeners_.scopes->Discard();
     KONSUL_RETURN_IF_ERROR(tombstones_.Load(*store_.Read()));
     return results;
   }
   applied_ = entries[results->size() - 1].index;
   digest_ = digest;
+  // First, because the watches open new namespaces.
+  if (listeners_.scopes != nullptr) listeners_.scopes->Publish(Seen(applied_));
   if (listeners_.watches != nullptr) listeners_.watches->Publish();
   if (listeners_.changes != nullptr) listeners_.changes->Publish(Seen(applied_));
   return results;
@@ -292,10 +320,12 @@ absl::StatusOr<std::vector<std::string>> TableMachine::ApplyIn(state::WriteTxn& 
       }
       const Index index = Seen(entry.index);
       if (listeners_.changes != nullptr) listeners_.changes->Begin(index);
+      if (listeners_.scopes != nullptr) listeners_.scopes->Begin(index);
       Effects effects(txn, index, tombstones_, triggers, digest, listeners_, pace);
       KONSUL_ASSIGN_OR_RETURN(Outcome outcome, ApplyCommand(effects, entry.command));
       KONSUL_RETURN_IF_ERROR(history::FinishCommand(effects));
       if (listeners_.changes != nullptr) listeners_.changes->End(pace);
+      if (listeners_.scopes != nullptr) listeners_.scopes->End(pace);
       // It may have gone on with half of what it wanted to read.
       KONSUL_RETURN_IF_ERROR(pace.status());
       outcome.index = index;
@@ -323,10 +353,7 @@ state::OutcomeOr TableMachine::ApplyCommand(Effects& effects, absl::string_view 
   if (kind == 0) return Outcome::Refused("malformed command");
   if (kind > kCommandCount) return Outcome::Refused("unknown command");
   if (!refused_.empty()) return Outcome::Refused(refused_);
-  static constexpr auto kApply = []<size_t... I>(std::index_sequence<I...>) {
-    return std::array{&DecodeAndApply<std::tuple_element_t<I, Commands>>...};
-  }(std::make_index_sequence<kCommandCount>());
-  return kApply[kind - 1](effects, command);
+  return Dispatch(effects, command, false);
 }
 
 bool TableMachine::AddsNothing(absl::string_view command) const {
@@ -338,7 +365,14 @@ bool TableMachine::AddsNothing(absl::string_view command) const {
     case catalog::Deregister::kCommand:
     case history::DeleteRule::kCommand:
     case history::Upkeep::kCommand:
+    case namespaces::Remove::kCommand:
       return true;
+    case namespaces::Scoped::kCommand: {
+      namespaces::Scoped scoped;
+      return state::DecodeCommand(command, scoped) &&
+             state::CommandKind(scoped.command) != namespaces::Scoped::kCommand &&
+             AddsNothing(scoped.command);
+    }
     case kv::Op::kCommand: {
       kv::Op op;
       return state::DecodeCommand(command, op) && op.verb == kv::Verb::kUnlock;

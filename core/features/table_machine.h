@@ -57,6 +57,8 @@ class TableMachine : public state::StateMachine {
   void PublishTo(state::WatchIndex& watches) { listeners_.watches = &watches; }
   // Likewise keeps in `changes` what every command changes. Its history begins here.
   void RecordIn(state::ChangeLog& changes);
+  // Likewise for the other namespaces.
+  void RouteTo(state::Scopes& scopes);
 
   using StateMachine::Apply;
   absl::StatusOr<std::vector<std::string>> Apply(absl::Span<const state::Committed> entries,

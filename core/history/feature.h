@@ -17,14 +17,16 @@ api::Endpoints VersionEndpoints();
 // Proposes Upkeep while this server leads.
 void RunUpkeepTask(const api::TaskContext& context);
 
-inline constexpr state::Trigger kRecorder = {state::Table::kKv, &RecordChange, /*before=*/true};
+inline constexpr state::Trigger kRecorder = {
+    .table = state::Table::kKv, .run = &RecordChange, .before = true, .scoped = true};
 
 struct Feature : api::Feature {
   using Commands = std::tuple<SetRule, DeleteRule, Upkeep, Rollback>;
   using Records = std::tuple<Rule, Version>;
   static constexpr std::array kEndpoints = {&RuleEndpoints, &VersionEndpoints};
   static constexpr std::array kTriggers = {&kRecorder};
-  static constexpr std::array kTasks = {api::Task{"kv-history", &RunUpkeepTask}};
+  static constexpr std::array kTasks = {api::Task{"kv-history", &RunUpkeepTask, /*scoped=*/true}};
+  static constexpr api::Tenancy kTenancy = api::Tenancy::kScoped;
 };
 
 }  // namespace konsul::history

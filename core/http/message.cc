@@ -106,6 +106,7 @@ void Request::Clear() {
   body.clear();
   upload = nullptr;
   agent.clear();
+  name_space.clear();
   parked.reset();
 }
 

@@ -79,6 +79,8 @@ struct QueryParameter {
 // into a class of its own.
 struct Parked {
   virtual ~Parked() = default;
+  // Kept until the request ends, and released last: its namespace, and its share of a quota.
+  std::vector<std::shared_ptr<void>> held;
   // A new one for each time that it waits; must not be null then.
   std::unique_ptr<fiber::Continuation> wakes;
   Instant deadline = Instant::Never();
@@ -131,6 +133,8 @@ struct Request {
   // The node whose agent hands on what it was asked; empty: none does. Unused in a client.
   std::string agent;
   bool forwarded = false;  // by a client agent, which may have no name
+  // Set for the handler: the namespace that it runs in, unless that is the default one.
+  mutable std::string name_space = {};
   // What the handler left when it was given this request before; null the first time.
   std::shared_ptr<Parked> parked;
 

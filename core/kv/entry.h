@@ -41,7 +41,7 @@ struct BasicEntry {
                             .About("The session holding the lock."),
                         Field("CreateIndex", &Entry::create_index, 2).Label("indexes"),
                         Field("ModifyIndex", &Entry::modify_index, 3).Label("indexes"),
-                        record::Hidden(&Entry::lock_slot, 6));
+                        record::Hidden(&Entry::lock_slot, 6), record::Unused{"Namespace", false});
   }
   friend bool operator==(const BasicEntry&, const BasicEntry&) = default;
 };

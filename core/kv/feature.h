@@ -16,6 +16,7 @@ struct Feature : api::Feature {
   using Commands = std::tuple<Put, Delete, Op>;
   using Records = std::tuple<EntryView>;
   static constexpr std::array kEndpoints = {&MakeEndpoints, &StreamEndpoints, &SearchEndpoints};
+  static constexpr api::Tenancy kTenancy = api::Tenancy::kScoped;
 };
 
 }  // namespace konsul::kv

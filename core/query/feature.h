@@ -17,6 +17,7 @@ struct Feature : api::Feature {
   using Records = std::tuple<PreparedQuery>;
   static constexpr std::array kEndpoints = {&MakeEndpoints};
   static constexpr std::array kTriggers = {&kEndsWithSession};
+  static constexpr api::Tenancy kTenancy = api::Tenancy::kScoped;
 };
 
 }  // namespace konsul::query

@@ -71,7 +71,8 @@ absl::Status EndWithSession(Effects& effects, absl::string_view session,
 
 }  // namespace
 
-const state::Trigger kEndsWithSession = {Table::kSessions, &EndWithSession};
+const state::Trigger kEndsWithSession = {
+    .table = Table::kSessions, .run = &EndWithSession, .scoped = true};
 
 absl::Status PreparedQuery::Validate() const {
   if (name.empty() && !is_template() && session.empty()) {

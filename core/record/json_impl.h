@@ -74,6 +74,8 @@ void WriteJson(const Record& record, JsonWriter& json) {
     } else if constexpr (!std::is_same_v<F, Unused>) {
       json.Key(field.name);
       WriteValue(field.value, json);
+    } else if (field.name == "Namespace" && !json.name_space().empty()) {
+      json.Add(field.name, json.name_space());
     }
   });
   json.EndObject();

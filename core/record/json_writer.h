@@ -16,7 +16,11 @@ namespace konsul::record {
 // and End, and writes exactly one value after each Key.
 class JsonWriter {
  public:
-  explicit JsonWriter(bool pretty) : pretty_(pretty) {}
+  explicit JsonWriter(bool pretty, absl::string_view name_space = {})
+      : pretty_(pretty), name_space_(name_space) {}
+
+  // Shown by records that have Unused{"Namespace"}; empty for the default namespace.
+  const std::string& name_space() const { return name_space_; }
 
   void BeginArray() { Begin('['); }
   void EndArray() { End(']'); }
@@ -64,6 +68,7 @@ class JsonWriter {
   void NewLine();
 
   bool pretty_;
+  std::string name_space_;
   bool after_key_ = false;
   std::vector<bool> empty_;  // of each open array or object: nothing written in it yet
   std::string out_;

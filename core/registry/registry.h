@@ -9,15 +9,17 @@
 #include "core/federation/feature.h"
 #include "core/history/feature.h"
 #include "core/kv/feature.h"
+#include "core/namespaces/feature.h"
 #include "core/query/feature.h"
 #include "core/session/feature.h"
 #include "core/txn/feature.h"
 
 namespace konsul::registry {
 
-using Features = api::FeatureList<kv::Feature, txn::Feature, session::Feature, event::Feature,
-                                  catalog::Feature, query::Feature, acl::Feature,
-                                  federation::Feature, history::Feature, browse::Feature>;
+using Features =
+    api::FeatureList<kv::Feature, txn::Feature, session::Feature, event::Feature, catalog::Feature,
+                     query::Feature, acl::Feature, federation::Feature, history::Feature,
+                     browse::Feature, namespaces::Feature>;
 
 }  // namespace konsul::registry
 

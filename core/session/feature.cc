@@ -14,8 +14,9 @@ void RunExpirer(const api::TaskContext& context) {
                 stats.leader != NodeId() && stats.last_contact < context.raft.election_timeout};
   };
   const env::Env& env = context.node.env;
-  Expirer expirer({env.clock, env.scheduler, env.logger}, context.server, context.node.store,
-                  context.watches, leader_state, context.raft.clock_drift_max_ppm);
+  Expirer expirer({env.clock, env.scheduler, env.logger}, context.node.consensus,
+                  context.node.store, context.watches, leader_state,
+                  context.raft.clock_drift_max_ppm);
   expirer.Run();
 }
 

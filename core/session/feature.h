@@ -15,8 +15,9 @@ struct Feature : api::Feature {
   using Commands = std::tuple<Create, Destroy, Renew, Expire>;
   using Records = std::tuple<Session>;
   static constexpr std::array kEndpoints = {&MakeEndpoints};
-  static constexpr std::array kTasks = {api::Task{"expirer", &RunExpirer}};
+  static constexpr std::array kTasks = {api::Task{"expirer", &RunExpirer, /*scoped=*/true}};
   static constexpr std::array kTriggers = {session::kTriggers.data(), &session::kTriggers[1]};
+  static constexpr api::Tenancy kTenancy = api::Tenancy::kScoped;
 };
 
 }  // namespace konsul::session

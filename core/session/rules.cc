@@ -75,8 +75,7 @@ absl::Status EndAll(Effects& effects, Table table, const std::string& prefix) {
 
 absl::Status OnNode(Effects& effects, absl::string_view key,
                     std::optional<absl::string_view> value) {
-  if (value) return absl::OkStatus();
-  return EndAll(effects, Table::kNodeSessions, NodePrefix(key));
+  return value ? absl::OkStatus() : EndAllOfNode(effects, key);
 }
 
 // A key of kCheckSessions begins with that of the check.
@@ -157,8 +156,12 @@ OutcomeOr Apply(Effects& effects, const Expire& expire) {
   return Outcome::Done();
 }
 
+absl::Status EndAllOfNode(Effects& effects, absl::string_view node) {
+  return EndAll(effects, Table::kNodeSessions, NodePrefix(node));
+}
+
 const std::array<state::Trigger, 2> kTriggers = {
-    {{Table::kNodes, &OnNode}, {Table::kChecks, &OnCheck}}};
+    {{Table::kNodes, &OnNode}, {.table = Table::kChecks, .run = &OnCheck, .scoped = true}}};
 
 absl::StatusOr<std::string> Run(Effects& effects, const Destroy& op, size_t, state::TxnResults&) {
   KONSUL_RETURN_IF_ERROR(Apply(effects, op).status());

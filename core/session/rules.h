@@ -28,6 +28,8 @@ state::OutcomeOr Apply(state::Effects& effects, const Expire& expire);
 
 // Sessions end with their node, and with a check that they depend on or that becomes critical.
 extern const std::array<state::Trigger, 2> kTriggers;
+// What the removal of a node does to its sessions.
+absl::Status EndAllOfNode(state::Effects& effects, absl::string_view node);
 
 // An operation of a transaction (core/txn/txn.h): why it failed, or nothing.
 absl::StatusOr<std::string> Run(state::Effects& effects, const Destroy& op, size_t place,

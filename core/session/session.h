@@ -63,7 +63,8 @@ struct Session {
         Field("ServiceChecks", &Session::service_checks, 4).WhenEmpty(Empty::kNull).Label("checks"),
         Field("Checks", &Session::old_checks, 11).WhenEmpty(Empty::kLeftOut),
         Field("CreateIndex", &Session::create_index, 9).Label("indexes"),
-        Field("ModifyIndex", &Session::modify_index, 10).Label("indexes"));
+        Field("ModifyIndex", &Session::modify_index, 10).Label("indexes"),
+        record::Unused{"Namespace", false});
   }
   friend bool operator==(const Session&, const Session&) = default;
 };

@@ -13,6 +13,7 @@
 #include "core/snapshot/restore.h"
 #include "core/snapshot/transfer.h"
 #include "core/state/meta.h"
+#include "core/state/table_info.h"
 
 namespace konsul::snapshot {
 namespace {

@@ -10,6 +10,7 @@
 
 #include "core/registry/registry.h"
 #include "core/state/table.h"
+#include "core/state/table_info.h"
 
 namespace konsul::snapshot {
 
@@ -50,6 +51,13 @@ struct ChangeCounts {
   uint64_t all() const { return added + changed + removed; }
   void Add(Change change) {
     ++(change == Change::kAdded ? added : change == Change::kChanged ? changed : removed);
+  }
+  ChangeCounts& operator+=(const ChangeCounts& other) {
+    added += other.added;
+    changed += other.changed;
+    removed += other.removed;
+    unchanged += other.unchanged;
+    return *this;
   }
   friend bool operator==(const ChangeCounts&, const ChangeCounts&) = default;
 };

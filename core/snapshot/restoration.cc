@@ -12,7 +12,9 @@
 #include "core/state/meta.h"
 #include "core/state/pace.h"
 #include "core/state/rows.h"
+#include "core/state/table_info.h"
 #include "core/state/table_rows.h"
+#include "core/tenant/namespace.h"
 
 namespace konsul::snapshot {
 namespace {
@@ -88,6 +90,13 @@ void Restoration::Note(Table table, absl::string_view key, bool is_there, bool i
   if (on_change_) on_change_(change, table, key);
 }
 
+bool Restoration::UsesNode(absl::string_view node) {
+  const std::string key = state::NodeKey(node);
+  if (outer_ == nullptr) return nodes_.contains(key);
+  derived_[{Table::kNodeScopes, key}] = "";
+  return outer_->nodes_.contains(key);
+}
+
 template <typename Row>
 void Restoration::NoteDerived(const Row& row) {
   if constexpr (std::is_same_v<Row, catalog::Node>) {
@@ -144,8 +153,13 @@ absl::Status Restoration::MergeRows(Incoming& incoming, Emit emit, Yield yield) 
       KONSUL_ASSIGN_OR_RETURN(before, record::Decode<Row>(*now));
     }
     if constexpr (state::InfoOf(Row::kTable).owner == Table::kNodes) {
-      if (!nodes_.contains(state::NodeKey(row.node))) {
+      if (!UsesNode(row.node)) {
         return InvalidRow(Row::kTable, key, "its node is missing");
+      }
+    }
+    if constexpr (std::is_same_v<Row, tenant::Namespace>) {
+      if (row.id != 0 && !scopes_.emplace(row.id, row.name).second) {
+        return InvalidRow(Row::kTable, key, "another namespace has its ID");
       }
     }
     bool same = before == row;
@@ -226,7 +240,14 @@ absl::Status Restoration::Run(state::RowSource& rows, Emit emit, Yield yield) {
   };
   for (const state::TableInfo& info : state::kTables) {
     if (info.table <= Table::kLockDelays) continue;
-    KONSUL_RETURN_IF_ERROR(VisitRecord(info.table, absl::OkStatus(), merge_rows));
+    if (outer_ != nullptr) {
+      if (!info.scoped) continue;
+      // All tables of a namespace are stored in one.
+      KONSUL_RETURN_IF_ERROR(EmitDerived(info.table, emit, yield));
+    }
+    KONSUL_RETURN_IF_ERROR(info.table == Table::kScoped
+                               ? MergeScopes(incoming, emit, yield)
+                               : VisitRecord(info.table, absl::OkStatus(), merge_rows));
   }
   if (!needed_.empty()) {
     const auto& [table, key] = *needed_.begin();
@@ -235,10 +256,14 @@ absl::Status Restoration::Run(state::RowSource& rows, Emit emit, Yield yield) {
                       : table == Table::kSessions ? "missing, though a prepared query has it"
                                                   : "missing, though a session depends on it");
   }
-  int derived = 0;
-  for (const auto& [row, value] : derived_) {
-    if (++derived % kRowsPerTurn == 0) KONSUL_RETURN_IF_ERROR(yield());
-    KONSUL_RETURN_IF_ERROR(emit(row.first, row.second, value));
+  return EmitDerived(Table::kCount, emit, yield);
+}
+
+absl::Status Restoration::EmitDerived(Table end, Emit emit, Yield yield) {
+  for (int rows = 1; !derived_.empty() && derived_.begin()->first.first < end; ++rows) {
+    if (rows % kRowsPerTurn == 0) KONSUL_RETURN_IF_ERROR(yield());
+    const auto row = derived_.extract(derived_.begin());
+    KONSUL_RETURN_IF_ERROR(emit(row.key().first, row.key().second, row.mapped()));
   }
   return absl::OkStatus();
 }

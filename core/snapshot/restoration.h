@@ -65,6 +65,7 @@ class Restoration {
 
  private:
   class Incoming;
+  class ScopeRows;
   using MaybeBytes = std::optional<absl::string_view>;
   // One key of a table: what is there now, what the snapshot has; one of both at least.
   using Merger =
@@ -82,6 +83,13 @@ class Restoration {
   absl::Status MergeDelay(absl::string_view key, MaybeBytes now, MaybeBytes incoming);
   // The rows that follow from the sessions and what they hold.
   absl::Status EmitSessionRows(Emit emit) const;
+  // Those of `derived_` in tables before `end`.
+  absl::Status EmitDerived(state::Table end, Emit emit, Yield yield);
+  absl::Status MergeScopes(Incoming& incoming, Emit emit, Yield yield);
+  absl::Status MergeScope(uint64_t scope, const std::string& name, Incoming& incoming, Emit emit,
+                          Yield yield);
+  // A row of the snapshot refers to this node. False if it is not among the nodes merged so far.
+  bool UsesNode(absl::string_view node);
   absl::Status LoadTombstones();
   absl::Status LoseLock(absl::string_view key, absl::string_view session);
   // What was at `index` and is as it was.
@@ -93,6 +101,8 @@ class Restoration {
   const uint64_t index_;
   const uint64_t seen_;
   const size_t max_tombstones_;
+  const Restoration* outer_ = nullptr;      // of all tables, if this restores a namespace
+  std::map<uint64_t, std::string> scopes_;  // the snapshot's namespaces, by ID
   OnChange on_change_;
   Summary summary_;
   // Slots of restored locks are beyond those of any command (core/kv/rules.cc).

@@ -12,6 +12,7 @@
 #include "core/snapshot/incoming.h"
 #include "core/state/keys.h"
 #include "core/state/meta.h"
+#include "core/state/table_info.h"
 
 namespace konsul::snapshot {
 namespace {
@@ -149,7 +150,7 @@ absl::Status Restoration::MergeSession(absl::string_view id, MaybeBytes now, May
     if (valid.ok()) valid = state::ValidateCheckId(check);
   }
   if (!valid.ok()) return InvalidRow(Table::kSessions, id, valid.message());
-  needed_.emplace(Table::kNodes, state::NodeKey(session.node));
+  if (!UsesNode(session.node)) needed_.emplace(Table::kNodes, state::NodeKey(session.node));
   node_sessions_.insert(absl::StrCat(state::NodePrefix(session.node), id));
   for (const std::string& check : checks) {
     needed_.emplace(Table::kChecks, state::CheckKey(session.node, check));

@@ -13,6 +13,7 @@
 #include "core/state/level.h"
 #include "core/state/meta.h"
 #include "core/state/outcome.h"
+#include "core/state/table_info.h"
 
 namespace konsul::snapshot {
 namespace {

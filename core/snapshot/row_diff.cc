@@ -6,6 +6,7 @@
 #include "absl/strings/str_replace.h"
 #include "core/base/status.h"
 #include "core/record/diff.h"
+#include "core/state/table_info.h"
 
 namespace konsul::snapshot {
 namespace {

@@ -6,6 +6,7 @@
 #include "absl/strings/match.h"
 #include "core/base/check.h"
 #include "core/state/change_reader.h"
+#include "core/state/table_info.h"
 
 namespace konsul::state {
 namespace {
@@ -146,12 +147,18 @@ void ChangeLog::Restart(Index applied) {
   for (auto& [table, part] : waiting_) {
     for (auto& [prefix, reader] : part.prefixes) reader->Restarting();
   }
-  if (applied < end_) ++generation_;
+  if (applied < end()) ++generation_;
   end_ = applied;
   floor_ = applied;
   groups_.clear();
   bytes_ = 0;
   changes_ = 0;
+}
+
+void ChangeLog::Close() {
+  Restart(end());
+  shared_end_ = nullptr;
+  ++generation_;
 }
 
 size_t ChangeLog::FirstAfter(Index index) const {

@@ -58,6 +58,12 @@ class ChangeLog {
   ChangeLog(const ChangeLog&) = delete;
   ChangeLog& operator=(const ChangeLog&) = delete;
 
+  // For the log of a namespace, which is published only when it changes: it is complete up to
+  // `end`, which outlives it.
+  void EndAt(const Index& end) { shared_end_ = &end; }
+  // Ends all readers for good.
+  void Close();
+
   // For the state machine ------------------------------------------------------------------------
 
   // The command of `index` is about to be applied; indexes ascend. One that changes more than the
@@ -81,7 +87,7 @@ class ChangeLog {
   // Nothing is known of changes up to here.
   Index floor() const { return floor_; }
   // Everything is known from there up to here.
-  Index end() const { return end_; }
+  Index end() const { return shared_end_ == nullptr ? end_ : *shared_end_; }
   // How often Restart went back, so that indexes from before mean nothing any more.
   uint64_t generation() const { return generation_; }
   // In ascending order of their indexes, above floor(); commands without a change have none.
@@ -124,6 +130,7 @@ class ChangeLog {
   size_t changes_ = 0;
   Index floor_;
   Index end_;
+  const Index* shared_end_ = nullptr;
   uint64_t generation_ = 0;
   size_t readers_ = 0;
   std::map<Table, Part> waiting_;

@@ -2,6 +2,8 @@
 
 #include "core/base/status.h"
 #include "core/state/meta.h"
+#include "core/state/scopes.h"
+#include "core/state/table_info.h"
 
 namespace konsul::state {
 namespace {
@@ -13,6 +15,12 @@ constexpr uint64_t kDeletePrefix = 3;
 
 }  // namespace
 
+void Effects::Mention(Table table, absl::string_view key) {
+  if (listeners_.changes != nullptr) listeners_.changes->Note(table, key, "");
+  if (listeners_.scopes != nullptr) listeners_.scopes->Mention(table, key);
+  if (listeners_.mentions != nullptr) listeners_.mentions->emplace(table, key);
+}
+
 absl::Status Effects::Replay(Table table, absl::string_view key,
                              std::optional<absl::string_view> value) {
   digest_.Add((value ? kPut : kDelete) << 8 | static_cast<uint64_t>(table));
@@ -20,6 +28,7 @@ absl::Status Effects::Replay(Table table, absl::string_view key,
   if (value) digest_.Add(*value);
   if (listeners_.watches != nullptr) listeners_.watches->Note(table, key);
   if (listeners_.changes != nullptr) listeners_.changes->Note(table, key, value);
+  if (listeners_.scopes != nullptr) listeners_.scopes->Note(table, key, value);
   return value ? txn_.Put(table, key, *value) : txn_.Delete(table, key);
 }
 
@@ -54,6 +63,7 @@ absl::Status Effects::Pull(Table table, absl::string_view key,
                            std::optional<absl::string_view> value, bool before) {
   for (const Trigger& trigger : triggers_) {
     if (trigger.table != table || trigger.before != before) continue;
+    if (scoped_ && !trigger.scoped) continue;
     KONSUL_RETURN_IF_ERROR(trigger.run(*this, key, value));
   }
   return absl::OkStatus();

@@ -23,6 +23,7 @@
 namespace konsul::state {
 
 class Effects;
+class Scopes;
 class Tombstones;
 
 // Runs when a row of `table` is put or deleted (no value), within the same command. So the catalog
@@ -32,6 +33,7 @@ struct Trigger {
   absl::Status (*run)(Effects& effects, absl::string_view key,
                       std::optional<absl::string_view> value);
   bool before = false;  // runs while the row still has its previous value
+  bool scoped = false;  // runs in every namespace, not only in the default one
 };
 
 // Rows that a trial has mentioned (Effects::Mention), for whoever does then what was tried.
@@ -46,6 +48,7 @@ class Effects {
     WatchIndex* watches = nullptr;
     ChangeLog* changes = nullptr;
     Mentions* mentions = nullptr;  // instead of the others
+    Scopes* scopes = nullptr;      // the listeners of other namespaces than the default
   };
   Effects(WriteTxn& txn, Index index, Tombstones& tombstones, absl::Span<const Trigger> triggers,
           RollingHash& digest, Listeners listeners, Pace& pace, Duration asked = {})
@@ -62,6 +65,16 @@ class Effects {
     Effects effects(trial, index_, tombstones_, triggers_, digest, {.mentions = &mentions}, pace_,
                     asked_);
     effects.author_ = author_;
+    effects.scoped_ = scoped_;
+    return effects;
+  }
+  // The same command in a namespace (scope.h), whose `view` reports the changes to this object.
+  Effects In(WriteTxn& view, Tombstones& tombstones, RollingHash& digest,
+             Mentions& mentions) const {
+    Effects effects(view, index_, tombstones, triggers_, digest, {.mentions = &mentions}, pace_,
+                    asked_);
+    effects.author_ = author_;
+    effects.scoped_ = true;
     return effects;
   }
 
@@ -87,10 +100,7 @@ class Effects {
   // Deletes all rows with this prefix without visiting them. Runs no triggers and updates no index.
   absl::Status DeletePrefix(Table table, absl::string_view prefix);
   // The row stays as it is, but what it stands for has changed: for change streams of that.
-  void Mention(Table table, absl::string_view key) {
-    if (listeners_.changes != nullptr) listeners_.changes->Note(table, key, "");
-    if (listeners_.mentions != nullptr) listeners_.mentions->emplace(table, key);
-  }
+  void Mention(Table table, absl::string_view key);
   // Changes the row without updating those indexes or running triggers: for changes that a trial
   // (core/state/overlay.h) has worked out already. No value: a deletion.
   absl::Status Replay(Table table, absl::string_view key, std::optional<absl::string_view> value);
@@ -104,6 +114,7 @@ class Effects {
   const Index index_;
   Duration asked_;
   absl::string_view author_;
+  bool scoped_ = false;
   Tombstones& tombstones_;
   const absl::Span<const Trigger> triggers_;
   RollingHash& digest_;

@@ -27,8 +27,10 @@ inline constexpr uint64_t kLevelFederation = 3;
 inline constexpr uint64_t kLevelHistory = 4;
 // Large KV trees are deleted as a key range, without visiting each key.
 inline constexpr uint64_t kLevelRangeDelete = 5;
+// Namespaces, role inheritance and assignments, single sign-on, quotas, segments and metering.
+inline constexpr uint64_t kLevelTenancy = 6;
 // The highest that this version supports.
-inline constexpr uint64_t kLevelMax = kLevelRangeDelete;
+inline constexpr uint64_t kLevelMax = kLevelTenancy;
 
 inline constexpr absl::string_view kMetaLevel = "level";  // u64, in Table::kMeta
 

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
+#include "core/state/table_info.h"
 
 namespace konsul::state {
 

@@ -1,6 +1,7 @@
 #include "core/state/rows.h"
 
 #include "absl/strings/str_cat.h"
+#include "core/state/table_info.h"
 
 namespace konsul::state {
 

@@ -1,6 +1,7 @@
 #include "core/state/table_rows.h"
 
 #include "absl/strings/str_cat.h"
+#include "core/state/scope.h"
 
 namespace konsul::state {
 namespace {
@@ -12,7 +13,8 @@ constexpr size_t kBytesAhead = 64 << 10;
 }  // namespace
 
 void ScannedRows::Add(Table table, absl::string_view key, absl::string_view value) {
-  const bool small = key.size() + value.size() <= ReadTxn::kSmallRowBytes;
+  // A scoped view hides a part of the key.
+  const bool small = kScopeBytes + key.size() + value.size() <= ReadTxn::kSmallRowBytes;
   rows_.push_back({table, key, small ? value : large_.emplace_back(value)});
 }
 

@@ -10,6 +10,7 @@ namespace konsul::state {
 
 absl::Status Tombstones::Load(const ReadTxn& txn) {
   by_age_.clear();
+  scoped_.clear();
   bool damaged = false;
   txn.Scan(Table::kTombstones, "", [&](absl::string_view key, absl::string_view value) {
     const auto index = DecodeU64(value);
@@ -20,9 +21,17 @@ absl::Status Tombstones::Load(const ReadTxn& txn) {
   return damaged ? absl::DataLossError("table tombstones: damaged record") : absl::OkStatus();
 }
 
+absl::StatusOr<Tombstones*> Tombstones::Of(uint64_t scope, const ReadTxn& view) {
+  if (const auto known = scoped_.find(scope); known != scoped_.end()) return known->second.get();
+  auto loaded = std::make_unique<Tombstones>(limit_);
+  loaded->root_ = this;
+  KONSUL_RETURN_IF_ERROR(loaded->Load(view));
+  return (scoped_[scope] = std::move(loaded)).get();
+}
+
 absl::Status Tombstones::Add(Effects& effects, absl::string_view key) {
   KONSUL_RETURN_IF_ERROR(effects.Put(Table::kTombstones, key, EncodeU64(effects.index().value)));
-  ++changes_;
+  Changed();
   by_age_.emplace(effects.index().value, std::string(key));
   return by_age_.size() > limit_ ? DropOldest(effects) : absl::OkStatus();
 }
@@ -58,7 +67,7 @@ absl::Status Tombstones::Remove(Effects& effects, absl::string_view key) {
   if (!value) return absl::OkStatus();
   const auto index = DecodeU64(*value);
   if (!index) return absl::DataLossError("table tombstones: damaged record");
-  ++changes_;
+  Changed();
   by_age_.erase({*index, std::string(key)});
   return effects.Delete(Table::kTombstones, key);
 }

@@ -15,6 +15,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <utility>
@@ -42,6 +44,12 @@ class Tombstones {
   // Reads the table anew: at the start, and after a write transaction was given up. DataLoss.
   absl::Status Load(const ReadTxn& txn);
 
+  // Those of a namespace, which has `limit` of its own and deletes no ranges. Loaded from `view`
+  // at the first use after Load, which also ends the life of the result.
+  absl::StatusOr<Tombstones*> Of(uint64_t scope, const ReadTxn& view);
+  // Frees those of a namespace; Of loads them again.
+  void Forget(uint64_t scope) { scoped_.erase(scope); }
+
   // The command deletes `key`.
   absl::Status Add(Effects& effects, absl::string_view key);
   // As Add, for many of one command, ascending. The first ones would be dropped for the last ones
@@ -66,16 +74,22 @@ class Tombstones {
   absl::Status Remove(Effects& effects, absl::string_view key);
 
   size_t size() const { return by_age_.size(); }
-  // Counts calls that changed it.
+  // Counts calls that changed it, or those of a namespace.
   uint64_t changes() const { return changes_; }
 
  private:
   absl::Status DropOldest(Effects& effects);
+  void Changed() {
+    ++changes_;
+    if (root_ != nullptr) ++root_->changes_;
+  }
 
   size_t limit_;
   Recorded recorded_;
   uint64_t changes_ = 0;
   std::set<std::pair<uint64_t, std::string>> by_age_;
+  Tombstones* root_ = nullptr;
+  std::map<uint64_t, std::unique_ptr<Tombstones>> scoped_;
 };
 
 }  // namespace konsul::state

@@ -12,6 +12,7 @@ api::Endpoints MakeEndpoints();
 struct Feature : api::Feature {
   using Commands = std::tuple<Txn>;
   static constexpr std::array kEndpoints = {&MakeEndpoints};
+  static constexpr api::Tenancy kTenancy = api::Tenancy::kScoped;
 };
 
 }  // namespace konsul::txn

@@ -15,27 +15,19 @@
 namespace konsul::net_api {
 namespace {
 
-// There is one namespace in one partition, both called "default": whoever means another one must
-// not read and write this one instead. In Consul's words.
+// There is one partition, called "default": whoever means another one must not read and write this
+// one instead. In Consul's words.
 absl::Status CheckTenancy(const http::Request& request) {
-  struct Tenancy {
-    absl::string_view parameter, header, plural;
-  };
-  static constexpr Tenancy kAll[] = {{"ns", "X-Consul-Namespace", "Namespaces"},
-                                     {"partition", "X-Consul-Partition", "Partitions"}};
   const auto other = [](absl::string_view name) { return !name.empty() && name != "default"; };
-  const auto refused = [](absl::string_view where, absl::string_view name, const Tenancy& what) {
+  const auto refused = [](absl::string_view where, absl::string_view name) {
     return absl::InvalidArgumentError(absl::StrCat(
-        "Invalid ", where, ": \"", name, "\" - ", what.plural, " are a Consul Enterprise feature"));
+        "Invalid ", where, ": \"", name, "\" - Partitions are a Consul Enterprise feature"));
   };
-  for (const Tenancy& each : kAll) {
-    if (other(request.headers.Get(each.header).value_or(""))) {
-      return refused("header", each.header, each);
-    }
-    if (other(request.Query(each.parameter).value_or(""))) {
-      return refused("query parameter", each.parameter, each);
-    }
+  if (other(request.headers.Get("X-Consul-Partition").value_or(""))) {
+    return refused("header", "X-Consul-Partition");
   }
+  if (other(request.Query("partition").value_or("")))
+    return refused("query parameter", "partition");
   for (const char* name : {"peer", "sameness-group"}) {
     if (request.Query(name).value_or("").empty()) continue;
     return absl::InvalidArgumentError(

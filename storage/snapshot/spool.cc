@@ -7,6 +7,7 @@
 #include "absl/strings/strip.h"
 #include "core/base/status.h"
 #include "core/state/table.h"
+#include "core/state/table_info.h"
 #include "storage/snapshot/file_reader.h"
 #include "storage/snapshot/held_file.h"
 

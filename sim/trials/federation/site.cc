@@ -16,6 +16,7 @@
 #include "core/query/query.h"
 #include "core/session/session.h"
 #include "core/snapshot/row_bytes.h"
+#include "core/state/table_info.h"
 #include "sim/checkers/json_match.h"
 #include "sim/trials/federation/lab.h"
 

@@ -18,6 +18,7 @@
 #include "core/state/meta.h"
 #include "core/state/overlay.h"
 #include "core/state/rows.h"
+#include "core/state/table_info.h"
 #include "core/state/tombstones.h"
 #include "sim/trials/state/map_tables.h"
 #include "sim/trials/state/state_trials.h"
