@@ -52,7 +52,7 @@ struct JwtProvider final : Provider {
       if (now < set->fetched + kKeysAgeMax)
         payload = VerifySignature(bearer_token, set->keys, algorithms);
       if (!payload.ok()) {
-        KONSUL_RETURN_IF_ERROR(Refresh(node, *set));
+        KONSUL_RETURN_IF_ERROR(DownloadKeys(node, *set));
         payload = VerifySignature(bearer_token, set->keys, algorithms);
       }
       if (bound.issuer.empty()) bound.issuer = set->issuer;
@@ -73,7 +73,7 @@ struct JwtProvider final : Provider {
   }
 
   // Concurrent logins share one download, which begins no sooner than kFetchPause after the last.
-  absl::Status Refresh(api::Node& node, Runtime::KeySet& set) const {
+  absl::Status DownloadKeys(api::Node& node, Runtime::KeySet& set) const {
     const Instant asked = node.env.clock.Now();
     KONSUL_RETURN_IF_ERROR(node.env.scheduler.SleepUntil(std::max(asked, set.tried + kFetchPause)));
     if (set.fetched >= asked) return absl::OkStatus();
