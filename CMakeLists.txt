@@ -132,7 +132,7 @@ function(konsul_precompile target)
                            "SHELL:-mllvm -inline-threshold=10" "SHELL:-mllvm -inlinehint-threshold=10")
   endif()
     if(TARGET konsul_sim_headers AND target MATCHES
-     "^sim_(workloads|cluster|report|checkers)$|^chaos_(real|results)$|^konsul_sim_commands$|^cmd_konsul_chaos$")
+     "^sim_(workloads|cluster|checkers)$|^chaos_(real|results)$|^konsul_sim_commands$|^cmd_konsul_chaos$")
     target_precompile_headers(${target} REUSE_FROM konsul_sim_headers)
   elseif(KONSUL_PCH)
     target_precompile_headers(${target} REUSE_FROM konsul_headers)
