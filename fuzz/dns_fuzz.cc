@@ -29,6 +29,7 @@ constexpr char kNode[] =
     R"({"Node": {"Node": "n1", "Address": "10.0.0.1", "Meta": {"rack": "a"}}})";
 
 http::Response Answer(const http::Request& request) {
+  KONSUL_CHECK(request.Query("ns") != "*");
   if (absl::StartsWith(request.path, "/v1/catalog/node-")) return http::Response::Json(200, kNode);
   if (request.path == "/v1/catalog/nodes") return http::Response::Json(200, "[]");
   if (request.path == "/v1/catalog/services") return http::Response::Json(200, R"({"web": []})");

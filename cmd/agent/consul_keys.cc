@@ -50,7 +50,6 @@ constexpr Keys kKeys[] = {
     {"connect", "*", "false", kNoMesh},
     {"dns_config", "disable_compression", "false", "names are always compressed"},
     {"dns_config", "use_cache cache_max_age", "*", ""},
-    {"dns_config", "prefer_namespace", "false", kEnterprise},
     {"", "default_query_time max_query_time", "", "blocking queries wait for 5 and 10 minutes"},
     {"", "disable_anonymous_signature disable_update_check", "*", ""},
     {"", "disable_remote_exec", "true", "nobody can run programs from afar"},

@@ -183,6 +183,8 @@ std::vector<Setting> DnsSettings() {
             [](const Config& config) {
               return absl::StrJoin(config.dns.service_ttl, ",", absl::PairFormatter(":"));
             }}),
+      Key("dns_config.prefer_namespace",
+          BoolAt([](auto& config) -> auto& { return config.dns.prefer_namespace; })),
       Key("dns_config.enable_truncate",
           BoolAt([](auto& config) -> auto& { return config.dns.enable_truncate; })),
       Key("dns_config.enable_additional_node_meta_txt",

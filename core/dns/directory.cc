@@ -31,10 +31,32 @@ constexpr Duration kAgeLook = 1s;
 // A service without healthy instances stays subscribed if this many were parsed for it.
 constexpr size_t kParsedWorthKeeping = 64;
 
-// A key is the kind, the name, and for another datacenter a newline and its name.
-absl::string_view DatacenterOf(absl::string_view key) {
-  const size_t newline = key.find('\n', 1);
-  return newline == key.npos ? "" : key.substr(newline + 1);
+// The kind, then the name, the datacenter and the namespace on a line each. Empty last lines are
+// left out.
+std::string KeyOf(Kind kind, absl::string_view name, absl::string_view datacenter,
+                  absl::string_view name_space) {
+  std::string key(1, static_cast<char>(kind));
+  absl::StrAppend(&key, name);
+  if (!datacenter.empty() || !name_space.empty()) absl::StrAppend(&key, "\n", datacenter);
+  if (!name_space.empty()) absl::StrAppend(&key, "\n", name_space);
+  absl::AsciiStrToLower(&key);
+  return key;
+}
+
+absl::string_view LineOf(absl::string_view key, int line) {
+  for (; line > 0; --line) {
+    const size_t newline = key.find('\n');
+    if (newline == key.npos) return "";
+    key.remove_prefix(newline + 1);
+  }
+  return key.substr(0, key.find('\n'));
+}
+absl::string_view DatacenterOf(absl::string_view key) { return LineOf(key, 1); }
+absl::string_view NamespaceOf(absl::string_view key) { return LineOf(key, 2); }
+
+// Nodes and datacenters are the same in all namespaces.
+bool HasNamespace(Kind kind) {
+  return kind != Kind::kNode && kind != Kind::kNodesAt && kind != Kind::kDatacenters;
 }
 
 // What the HTTP API is asked.
@@ -42,6 +64,11 @@ http::Request RequestFor(absl::string_view key, const Directory::Options& option
   const std::string name(key.substr(1, key.find('\n', 1) - 1));
   http::Request request;
   if (!DatacenterOf(key).empty()) request.query.push_back({"dc", std::string(DatacenterOf(key))});
+  if (!NamespaceOf(key).empty()) {
+    request.query.push_back({"ns", std::string(NamespaceOf(key))});
+  } else if (HasNamespace(Kind{key.front()})) {
+    request.headers.Set("X-Consul-Namespace", "default");  // not that of the DNS token
+  }
   switch (Kind{key.front()}) {
     case Kind::kService:
     case Kind::kConnected:
@@ -143,11 +170,10 @@ bool Directory::IsFresh(const Entry& entry) const {
 
 absl::StatusOr<std::shared_ptr<const Places>> Directory::Find(Kind kind, absl::string_view name,
                                                               Instant deadline,
-                                                              absl::string_view datacenter) {
-  if (absl::StrContains(name, '\n')) return nullptr;
-  std::string key(1, static_cast<char>(kind));
-  absl::StrAppend(&key, name, datacenter.empty() ? "" : "\n", datacenter);
-  absl::AsciiStrToLower(&key);
+                                                              absl::string_view datacenter,
+                                                              absl::string_view name_space) {
+  if (absl::StrContains(name, '\n') || absl::StrContains(datacenter, '\n')) return nullptr;
+  const std::string key = KeyOf(kind, name, datacenter, name_space);
   const auto known = entries_.find(key);
   if (known != entries_.end() && IsFresh(*known->second)) {
     Entry& entry = *known->second;
@@ -213,6 +239,7 @@ absl::StatusOr<std::shared_ptr<const Places>> Directory::LookUp(const std::strin
     const uint64_t index = NumberOf(answer, "X-Consul-Index");
     const bool delta = subscription::IsDelta(answer);
     KONSUL_ASSIGN_OR_RETURN(places, Read(kind, DatacenterOf(key), std::move(answer), places));
+    places->name_space = std::string(NamespaceOf(key));
     if (delta && places->depleted()) {
       places->cursor.clear();
       KONSUL_ASSIGN_OR_RETURN(answer, Ask(Since(first, kind, nullptr)));
@@ -274,7 +301,8 @@ absl::StatusOr<std::shared_ptr<Places>> Directory::Read(Kind kind, absl::string_
   };
   KONSUL_ASSIGN_OR_RETURN(const std::string rest,
                           places->Apply(env_, answer, options_.name_bytes_max, decode));
-  if (answer.status == 404 || answer.status == 403 || rest == "No path to datacenter") {
+  if (answer.status == 404 || answer.status == 403 || rest == "No path to datacenter" ||
+      (answer.status == 400 && absl::StartsWith(rest, "Namespace \""))) {
     return places;
   }
   if (answer.status != 200) return absl::UnavailableError(rest);

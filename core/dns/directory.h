@@ -45,10 +45,11 @@ class Directory {
 
   // Null when there is none. At once when it is known; otherwise suspends, unless `deadline` is
   // Instant::Past(): Aborted then. Other errors say that nobody could tell. `datacenter`: empty for
-  // this one.
+  // this one. `name_space`: empty for the default one; a missing or forbidden one has no names.
   absl::StatusOr<std::shared_ptr<const Places>> Find(Kind kind, absl::string_view name,
                                                      Instant deadline,
-                                                     absl::string_view datacenter = "");
+                                                     absl::string_view datacenter = "",
+                                                     absl::string_view name_space = "");
 
   size_t names() const { return entries_.size(); }
   size_t bytes() const { return bytes_; }
@@ -74,7 +75,7 @@ class Directory {
   const http::Handler ask_;
   const Options options_;
   env::Random random_;
-  absl::flat_hash_map<std::string, std::unique_ptr<Entry>> entries_;  // by kind and name
+  absl::flat_hash_map<std::string, std::unique_ptr<Entry>> entries_;  // by KeyOf
   // The next to be forgotten first; one that was asked for meanwhile is spared once.
   std::list<Entry*> queue_;
   size_t bytes_ = 0;

@@ -66,6 +66,7 @@ struct Options {
   bool enable_truncate = false;
   bool node_meta_txt = true;  // also where nobody has asked for it, if there is room
   Soa soa;
+  bool prefer_namespace = false;  // "web.service.X.consul" names a namespace, not a datacenter
 
   friend bool operator==(const Options&, const Options&) = default;
 };

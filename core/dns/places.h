@@ -71,6 +71,7 @@ class Places final : public subscription::View<Place> {
   bool in_order = false;             // the best first
   std::optional<uint32_t> ttl = {};  // seconds, as a prepared query says
   std::string datacenter = {};       // empty: this one
+  std::string name_space = {};       // empty: the default one
   size_t bytes = 0;                  // of memory, about
   size_t parsed = 0;                 // elements so far, including unhealthy ones
   mutable std::array<std::unique_ptr<Derived>, 4> derived = {};  // Zone::RecordsOf

@@ -97,8 +97,10 @@ std::optional<Record> RecordOfAddress(const std::string& text, uint32_t ttl) {
 bool LeadsBack(const Place& place, const Naming& naming) {
   if (AddressData(place.address)) return false;
   const absl::StatusOr<Name> address = Name::Parse(place.address);
-  return address.ok() && (*address == ServiceName(naming, place) ||
-                          *address == ServiceName({.domain = naming.domain}, place));
+  return address.ok() &&
+         (*address == ServiceName(naming, place) ||
+          *address ==
+              ServiceName({.domain = naming.domain, .name_space = naming.name_space}, place));
 }
 
 // To the list of its type.
@@ -141,8 +143,11 @@ std::optional<Name> NodeName(const Naming& naming, const Place& place) {
 
 std::optional<Name> ServiceName(const Naming& naming, const Place& place) {
   Name name;
+  const bool plain = naming.name_space.empty();
   const bool fits = name.Append(place.service) && name.Append("service") &&
-                    (naming.datacenter.empty() || name.Append(naming.datacenter)) &&
+                    (plain || (name.Append(naming.name_space) && name.Append("ns"))) &&
+                    (naming.datacenter.empty() ||
+                     (name.Append(naming.datacenter) && (plain || name.Append("dc")))) &&
                     name.Append(naming.domain);
   return fits ? std::optional(name) : std::nullopt;
 }

@@ -27,14 +27,16 @@ struct Naming {
   Name domain;
   std::string datacenter;
   uint32_t ttl = 0;
-  bool node_meta = true;      // with the names of nodes goes what they say of themselves
-  uint32_t ns_ttl = 0;        // of NS records and their glue
-  bool name_servers = false;  // instances are name servers
+  bool node_meta = true;        // with the names of nodes goes what they say of themselves
+  uint32_t ns_ttl = 0;          // of NS records and their glue
+  bool name_servers = false;    // instances are name servers
+  std::string name_space = {};  // of the services; empty: the default one
 };
 
 // "NODE.node.DATACENTER.DOMAIN"; nothing when that cannot be a name.
 std::optional<Name> NodeName(const Naming& naming, const Place& place);
-// "SERVICE.service.DATACENTER.DOMAIN", likewise.
+// "SERVICE.service.DATACENTER.DOMAIN" or "SERVICE.service.NAMESPACE.ns.DATACENTER.dc.DOMAIN",
+// likewise.
 std::optional<Name> ServiceName(const Naming& naming, const Place& place);
 
 // Of a node, for each type. An address that is a name is in `aliases`.

@@ -15,6 +15,7 @@
 #include "absl/strings/str_join.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
+#include "core/dns/locality.h"
 
 namespace konsul::dns {
 namespace {
@@ -74,6 +75,7 @@ struct Zone::Question {
   Instant deadline;
   size_t instances_max = SIZE_MAX;  // that are named
   std::string datacenter = {};      // that the name says; empty: this one
+  std::string name_space = {};      // likewise; empty: the default one
   std::list<Name> aliases = {};     // to which the name leads, one to the next
   bool in_order = false;            // the best instance comes first, and not just any
   bool found = false;               // there is something of the kind that was asked
@@ -165,50 +167,46 @@ absl::StatusOr<Rcode> Zone::ResolveBelow(Question& question, const Name& domain,
   if (labels.empty()) return Apex(question, domain);
   for (size_t i = labels.size(); i-- > 0;) {
     const absl::string_view word = labels[i];
-    const bool service = Is(word, "service");
-    const bool connected = Is(word, "connect");
-    const bool node = Is(word, "node");
-    const bool address = Is(word, "addr");
-    const bool query = Is(word, "query");
-    const bool other = Is(word, "virtual") || Is(word, "ingress");
     // "_web._tcp.consul": who asks for SRV need not say that it is a service.
     const bool marked = question.query.type == Type::kSrv && IsMarked(word);
-    if (!service && !connected && !node && !address && !query && !other && !marked) continue;
+    if (!marked && (!IsKind(word) || IsNamespaceAt(labels, i))) continue;
+    const bool node = Is(word, "node"), address = Is(word, "addr"), query = Is(word, "query");
     const Labels place = labels.subspan(i + 1);
-    if (place.size() > 2 || (place.size() == 2 && !Is(place[1], "dc"))) return Rcode::kNxDomain;
-    question.datacenter = IsHere(place) ? "" : std::string(place[0]);
+    const bool prefers = options_.prefer_namespace && !node && !address && !query &&
+                         place.size() == 1 && !IsHere(place[0]);
+    const std::optional<Locality> where = Locality::Read(place, prefers);
+    if (!where || ((node || address) && !where->name_space.empty())) return Rcode::kNxDomain;
+    question.datacenter = IsHere(where->datacenter) ? "" : std::string(where->datacenter);
+    question.name_space = std::string(where->name_space);
     const auto what = labels.subspan(0, marked ? i + 1 : i);
     // There may be names below this one.
-    if (what.empty()) return IsHere(place) ? Rcode::kNoError : Datacenter(question, place[0]);
-    if (address && !IsHere(place)) {
-      KONSUL_ASSIGN_OR_RETURN(const Rcode known, Datacenter(question, place[0]));
-      if (known != Rcode::kNoError) return known;
+    if (what.empty()) return Datacenter(question, where->datacenter);
+    if (address) {
+      KONSUL_ASSIGN_OR_RETURN(const Rcode known, Datacenter(question, where->datacenter));
+      return known == Rcode::kNoError ? Address(question, what) : known;
     }
     if (node) return Node(question, domain, what);
-    if (address) return Address(question, what);
-    if (other) return Rcode::kNxDomain;
+    if (Is(word, "virtual") || Is(word, "ingress")) return Rcode::kNxDomain;
     if (query) return PreparedQuery(question, domain, what);
-    return Service(question, domain, connected ? Kind::kConnected : Kind::kService, what);
+    return Service(question, domain, Is(word, "connect") ? Kind::kConnected : Kind::kService, what);
   }
-  if (IsHere(labels) || (labels.size() == 1 && Is(labels[0], "dc"))) return Rcode::kNoError;
-  if (labels.size() > 2 || (labels.size() == 2 && !Is(labels[1], "dc"))) return Rcode::kNxDomain;
-  return Datacenter(question, labels[0]);
+  // Resolvers with the search domain "dc1.consul" rely on NXDOMAIN for "other.dc1.consul".
+  if (labels.size() == 2 && !IsLocalityLabel(labels[1])) return Rcode::kNxDomain;
+  // The end of a longer name. The response does not reveal whether a namespace exists.
+  if (labels.size() % 2 == 1 && IsLocalityLabel(labels[0])) labels.remove_prefix(1);
+  const std::optional<Locality> where = Locality::Read(labels, options_.prefer_namespace);
+  return where ? Datacenter(question, where->datacenter) : Rcode::kNxDomain;
 }
 
 // Resolvers that shorten their questions take NXDOMAIN to hold for all names below (RFC 8020).
 absl::StatusOr<Rcode> Zone::Datacenter(Question& question, absl::string_view name) {
+  if (IsHere(name)) return Rcode::kNoError;
   KONSUL_ASSIGN_OR_RETURN(const auto found,
                           directory_.Find(Kind::kDatacenters, "", question.deadline));
   const bool exists = found != nullptr && absl::c_any_of(found->all, [&](const Place& each) {
                         return Is(each.node, name);
                       });
   return exists ? Rcode::kNoError : Rcode::kNxDomain;
-}
-
-bool Zone::IsHere(Labels place) const {
-  if (place.empty()) return true;
-  const bool one = place.size() == 1 || (place.size() == 2 && Is(place[1], "dc"));
-  return one && Is(place[0], options_.datacenter);
 }
 
 absl::StatusOr<Rcode> Zone::Apex(Question& question, const Name& domain) {
@@ -230,8 +228,9 @@ absl::StatusOr<Rcode> Zone::Service(Question& question, const Name& domain, Kind
     name = labels[0].substr(1);
     tag = Is(labels[1], "_tcp") ? "" : std::string(labels[1].substr(1));
   }
-  KONSUL_ASSIGN_OR_RETURN(const auto places,
-                          directory_.Find(kind, name, question.deadline, question.datacenter));
+  KONSUL_ASSIGN_OR_RETURN(
+      const auto places,
+      directory_.Find(kind, name, question.deadline, question.datacenter, question.name_space));
   // Below "_tcp" there may be services.
   if (places == nullptr) return IsMarked(name) ? Rcode::kNoError : Rcode::kNxDomain;
   return Instances(question, domain, *places, tag);
@@ -243,8 +242,9 @@ absl::StatusOr<Rcode> Zone::PreparedQuery(Question& question, const Name& domain
   if (labels.size() == 2 && IsMarked(labels[0]) && Is(labels[1], "_tcp")) {
     name = std::string(labels[0].substr(1));
   }
-  KONSUL_ASSIGN_OR_RETURN(const auto places, directory_.Find(Kind::kQuery, name, question.deadline,
-                                                             question.datacenter));
+  KONSUL_ASSIGN_OR_RETURN(
+      const auto places, directory_.Find(Kind::kQuery, name, question.deadline, question.datacenter,
+                                         question.name_space));
   if (places == nullptr) return Is(name, "_tcp") ? Rcode::kNoError : Rcode::kNxDomain;
   return Instances(question, domain, *places, "");
 }

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "absl/strings/match.h"
 #include "absl/strings/string_view.h"
 #include "absl/types/span.h"
 #include "core/base/time.h"
@@ -45,8 +46,9 @@ class Zone {
   using Labels = absl::Span<const absl::string_view>;  // of a name, without those of the domain
 
   const Name* DomainOf(const Name& name) const;
-  // Whether what a name says behind its kind is this datacenter: nothing, "dc1" or "dc1.dc".
-  bool IsHere(Labels place) const;
+  bool IsHere(absl::string_view datacenter) const {
+    return datacenter.empty() || absl::EqualsIgnoreCase(datacenter, options_.datacenter);
+  }
 
   // All of these write records, and return how the answer ends; errors: nobody could tell.
   absl::StatusOr<Rcode> Resolve(Question& question, const Name& name);

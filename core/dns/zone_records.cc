@@ -50,6 +50,7 @@ const Chosen& Zone::RecordsOf(const Places& places, absl::string_view tag, const
     const uint32_t ttl = places.ttl ? *places.ttl : TtlOf(places.all.front().service);
     Naming naming = NamingOf(domain, ttl, places.datacenter);
     naming.name_servers = name_servers;
+    naming.name_space = places.name_space;
     records = std::make_unique<InstanceRecords>(places, naming);
   }
   return static_cast<InstanceRecords&>(*records).WithTag(tag);

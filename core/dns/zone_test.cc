@@ -92,6 +92,57 @@ TEST_F(ZoneTest, SendsAsManyInstancesByTcpAsThereIsRoomFor) {
   }
 }
 
+TEST_F(ZoneTest, NamesSelectNamespaceAndDatacenter) {
+  std::string asked;
+  const auto start = [&](bool prefer_namespace) {
+    const Options options{.directory = {.allow_stale = false},
+                          .prefer_namespace = prefer_namespace};
+    zone_.emplace(env, options, [&](const http::Request& request) {
+      asked = absl::StrCat(
+          request.Query("ns").value_or(request.headers.Get("X-Consul-Namespace").value_or("")), "@",
+          request.Query("dc").value_or(""));
+      return http::Response::Text(400, "Namespace \"x\" does not exist");
+    });
+  };
+  const auto lookup = [&](absl::string_view name) {
+    asked = "none";
+    EXPECT_TRUE(absl::StartsWith(Show(Answer(absl::StrCat("SRV ", name, ".consul"))), "NXDOMAIN"))
+        << name;
+    return asked;
+  };
+  start(false);
+  for (const auto& [name, where] :
+       std::map<std::string, std::string>{{"web.service", "default@"},
+                                          {"web.service.a", "default@a"},
+                                          {"web.service.ns", "default@ns"},
+                                          {"web.service.default.ns", "default@"},
+                                          {"v1.web.service.A.NS", "a@"},
+                                          {"_web._tcp.a.ns", "a@"},
+                                          {"q.query.a.ns.dc1.dc", "a@"},
+                                          {"web.service.a.dc2", "a@dc2"},
+                                          {"web.service.dc2.dc.default.ap.a.ns", "a@dc2"},
+                                          {"web.service.query.ns", "query@"},
+                                          {"web.service.*.ns", "none"},
+                                          {"web.service.-a.ns", "none"},
+                                          {"web.service.a.ns.b.ns", "none"},
+                                          {"web.service.a.ns.dc2", "none"},
+                                          {"web.service.other.ap", "none"},
+                                          {"a.dc1", "none"},
+                                          {"n1.node.a.ns", "none"}}) {
+    EXPECT_EQ(lookup(name), where) << name;
+  }
+  for (const char* above : {"ns", "a.ns", "service.a.ns", "query.ns", "ns.dc1.dc"}) {
+    EXPECT_EQ(Show(Answer(absl::StrCat("A ", above, ".consul"))).find("NXDOMAIN"),
+              std::string::npos)
+        << above;
+  }
+  start(true);
+  EXPECT_EQ(lookup("web.service.a"), "a@");
+  EXPECT_EQ(lookup("web.service.dc1"), "default@");
+  EXPECT_EQ(lookup("web.service.a.dc"), "default@a");
+  EXPECT_EQ(lookup("n1.node.a"), "@a");
+}
+
 // A service may have many tags, and each may be asked for.
 TEST(RecordsTest, AreMadeOnceForAllTags) {
   Places places;
