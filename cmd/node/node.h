@@ -19,6 +19,7 @@
 #include "core/api/streams.h"
 #include "core/dns/options.h"
 #include "core/env/env.h"
+#include "core/env/identity_helper.h"
 #include "core/env/names.h"
 #include "core/env/programs.h"
 #include "core/env/tls.h"
@@ -131,6 +132,7 @@ struct Options {
   size_t check_output_max = 4 << 10;        // 0 with discard_check_output
   std::vector<std::string> watches;         // each as watch::Plan::Read takes it
   env::Programs* watch_programs = nullptr;  // for their handlers
+  env::IdentityHelper* identity_helper = nullptr;
   api::AclOptions acl;
   api::AgentTokens tokens;
   std::function<absl::StatusOr<std::vector<konsul::acl::PolicyFile>>()>

@@ -74,7 +74,8 @@ acl::Runtime::Options RuntimeOptionsOf(const env::Env& env, const Options& optio
           .tls = options.node_tls,
           .signs_agents = options.signs_agents,
           .certificate_lifetime = options.certificate_lifetime,
-          .domain = DomainOf(options)};
+          .domain = DomainOf(options),
+          .identity_helper = options.identity_helper};
 }
 
 std::unique_ptr<env::Listener> WithTls(env::NodeTls& tls, std::unique_ptr<env::Listener> listener) {

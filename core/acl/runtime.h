@@ -10,6 +10,7 @@
 
 #include "core/acl/resolver.h"
 #include "core/api/node.h"
+#include "core/env/identity_helper.h"
 #include "core/env/node_tls.h"
 #include "core/fiber/mutex.h"
 
@@ -36,6 +37,7 @@ class Runtime {
     bool signs_agents = false;  // auto_encrypt.allow_tls
     Duration certificate_lifetime = 72h;
     std::string domain = "consul";
+    env::IdentityHelper* identity_helper = nullptr;  // null: LDAP and SAML logins fail
   };
 
   // The signing keys that a JWT auth method has downloaded.
