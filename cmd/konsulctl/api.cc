@@ -54,6 +54,8 @@ http::Request Api::RequestOf(Question question) const {
   request.query = std::move(question.query);
   request.body = std::move(question.body);
   if (!options_.datacenter.empty()) request.query.push_back({"dc", options_.datacenter});
+  // A header, so that a command's own ?ns takes precedence.
+  if (!options_.name_space.empty()) request.headers.Add("X-Consul-Namespace", options_.name_space);
   request.headers.Add("User-Agent", "konsulctl");
   if (!options_.token.empty()) request.headers.Add("X-Consul-Token", options_.token);
   if (const std::string& auth = options_.basic_auth; !auth.empty()) {

@@ -35,6 +35,7 @@ class Api {
     std::string datacenter;   // the server's own when empty
     std::string basic_auth;   // "USER[:PASSWORD]", for a proxy in front of the agent
     client::TlsSettings tls;  // read by Open
+    std::string name_space;   // that of the token when empty
     // Set by Open.
     std::string address;                        // as written
     std::shared_ptr<env::Network> tls_network;  // shared by copies; null without TLS

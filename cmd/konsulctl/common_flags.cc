@@ -77,6 +77,9 @@ std::vector<flags::Flag> GlobalFlags() {
       {"datacenter", Kind::kString, "NAME",
        "Datacenter to query. Default: the agent's. Commands that act on the agent itself ignore "
        "it."},
+      {"namespace", Kind::kString, "NAME",
+       "Namespace to use; \"*\" lists across all. Default: KONSUL_NAMESPACE or CONSUL_NAMESPACE, "
+       "else the token's."},
       {"format",
        Kind::kString,
        "FORMAT",
@@ -166,6 +169,10 @@ absl::StatusOr<Api::Options> ApiOptions(const flags::Parsed& parsed, const Varia
       return absl::InvalidArgumentError(
           absl::StrCat(file, " is not an ACL token: it must hold one secret ID, as plain text"));
     }
+  }
+  options.name_space = parsed.Get("namespace", Variable(variables, "NAMESPACE").value_or(""));
+  if (!absl::c_all_of(options.name_space, absl::ascii_isgraph)) {
+    return absl::InvalidArgumentError("-namespace: a name has only letters, digits and hyphens");
   }
   options.basic_auth = Variable(variables, "HTTP_AUTH").value_or("");
   KONSUL_ASSIGN_OR_RETURN(options.tls.enabled, BoolVariable(variables, "HTTP_SSL", false));

@@ -24,7 +24,7 @@ class AgentResolver final : public Resolver {
   AgentResolver(api::Node& node, Ask ask) : Resolver(node), ask_(std::move(ask)) {}
 
  private:
-  struct Entry final : api::Identity {
+  struct Entry final : TokenIdentity {
     explicit Entry(const AgentResolver& resolver_in) : resolver(resolver_in) {}
 
     bool expired() const { return resolver.node_.env.clock.WallNow().ns >= expires; }
@@ -71,6 +71,7 @@ class AgentResolver final : public Resolver {
   absl::StatusOr<Grants> Fetch(absl::string_view secret, Instant deadline) const {
     if (!absl::c_all_of(secret, absl::ascii_isprint)) return TokenNotFound();
     http::Request request = http::Request::Make("PUT", kResolvePath);
+    request.headers.Set(kNamespacesHeader, "1");
     if (!secret.empty()) request.headers.Set("X-Consul-Token", secret);
     KONSUL_ASSIGN_OR_RETURN(const http::Response response,
                             ask_(request, kGrantsBytesMax, deadline));

@@ -111,8 +111,9 @@ absl::Status Runtime::SetToken(std::string AgentTokens::* which, std::string tok
 }
 
 api::Endpoints AgentTokenEndpoints() {
-  return api::Own({{"PUT", "/v1/agent/token/{kind}", "agentToken",
-                    "Set one of the agent's own ACL tokens.", api::kAgentWrite, &IfEnabled<Set>}});
+  return api::With(api::Tenancy::kGlobal, api::Own({{"PUT", "/v1/agent/token/{kind}", "agentToken",
+                                                     "Set one of the agent's own ACL tokens.",
+                                                     api::kAgentWrite, &IfEnabled<Set>}}));
 }
 
 }  // namespace konsul::acl

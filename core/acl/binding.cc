@@ -8,6 +8,8 @@
 #include "absl/strings/str_replace.h"
 #include "core/acl/builtin.h"
 #include "core/acl/commands.h"
+#include "core/acl/tenancy.h"
+#include "core/api/namespaces.h"
 #include "core/filter/filter.h"
 
 namespace konsul::acl {
@@ -94,18 +96,51 @@ void AddNew(const std::vector<Item>& more, std::vector<Item>& items) {
 }
 
 template <typename Record>
-absl::Status AddLinks(const state::ReadTxn& txn, const std::vector<Link>& named,
-                      std::vector<Link>& links) {
+absl::Status AddLinks(const state::ReadTxn& txn, absl::string_view name_space,
+                      const std::vector<Link>& named, std::vector<Link>& links) {
   for (const Link& link : named) {
-    KONSUL_ASSIGN_OR_RETURN(const auto row, FindByName<Record>(txn, link.name));
+    KONSUL_ASSIGN_OR_RETURN(const auto row, FindByName<Record>(txn, link.name, name_space));
     if (row) AddNew({Link{row->id}}, links);
   }
   return absl::OkStatus();
 }
 
+absl::StatusOr<std::string> BoundNamespace(const NamespaceRule& rule, const Claims& claims) {
+  KONSUL_ASSIGN_OR_RETURN(std::string name, Interpolate(rule.bind_namespace, claims));
+  absl::AsciiStrToLower(&name);
+  const absl::Status valid = api::ValidateNamespace(name);
+  if (!valid.ok()) return Invalid(absl::StrCat("BindNamespace: ", valid.message()));
+  return name;
+}
+
 }  // namespace
 
+absl::Status ValidateNamespaceRules(const AuthMethod& method, const Claims& sample) {
+  for (const NamespaceRule& rule : method.namespace_rules) {
+    absl::Status status = Selects(rule.selector, sample).status();
+    status.Update(BoundNamespace(rule, sample).status());
+    KONSUL_RETURN_IF_ERROR(Annotate(status, "Invalid Auth Method: NamespaceRules"));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status BindNamespace(const AuthMethod& method, const Claims& claims, Token& token) {
+  token.name_space = method.name_space;
+  for (const NamespaceRule& rule : method.namespace_rules) {
+    // An error must not leave the token in the default namespace.
+    KONSUL_ASSIGN_OR_RETURN(const bool selected, Selects(rule.selector, claims));
+    if (!selected) continue;
+    KONSUL_ASSIGN_OR_RETURN(const std::string name, BoundNamespace(rule, claims));
+    token.name_space = StoredNamespace(name);
+    if (!token.name_space.empty()) token.method_namespace = std::string(api::kDefaultNamespace);
+    break;
+  }
+  return absl::OkStatus();
+}
+
 absl::Status ValidateBinding(const BindingRule& rule, const Claims& sample) {
+  if (!rule.name_space.empty() && (rule.bind_type == "node" || rule.bind_name == kNodeTemplate))
+    return Invalid("node identities are allowed only in the default namespace");
   KONSUL_RETURN_IF_ERROR(Selects(rule.selector, sample).status());
   return Granted(rule, sample, "").status();
 }
@@ -118,8 +153,8 @@ absl::Status Bind(const state::ReadTxn& txn, const BindingRule& rule, const Clai
   AddNew(granted.services, token.services);
   AddNew(granted.nodes, token.nodes);
   AddNew(granted.templates, token.templates);
-  KONSUL_RETURN_IF_ERROR(AddLinks<Role>(txn, granted.roles, token.roles));
-  return AddLinks<Policy>(txn, granted.policies, token.policies);
+  KONSUL_RETURN_IF_ERROR(AddLinks<Role>(txn, token.name_space, granted.roles, token.roles));
+  return AddLinks<Policy>(txn, token.name_space, granted.policies, token.policies);
 }
 
 }  // namespace konsul::acl

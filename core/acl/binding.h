@@ -11,6 +11,12 @@ namespace konsul::acl {
 // FailedPrecondition for a selector or name that cannot work with claims of this shape.
 absl::Status ValidateBinding(const BindingRule& rule, const Claims& sample);
 
+absl::Status ValidateNamespaceRules(const AuthMethod& method, const Claims& sample);
+
+// Sets the token's namespace: that of the first matching NamespaceRule, or else the method's.
+// FailedPrecondition when the claims yield an invalid name.
+absl::Status BindNamespace(const AuthMethod& method, const Claims& claims, Token& token);
+
 // Adds what the rule grants, if it selects these claims. A role or policy that does not exist is
 // skipped. FailedPrecondition when the claims yield an invalid name.
 absl::Status Bind(const state::ReadTxn& txn, const BindingRule& rule, const Claims& claims,

@@ -5,6 +5,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
 #include "core/base/status.h"
 #include "core/policy/resource.h"
@@ -13,7 +14,8 @@ namespace konsul::acl {
 namespace {
 
 constexpr absl::string_view kVariable = "{{.Name}}";
-constexpr absl::string_view kService = "builtin/service", kNode = "builtin/node";
+constexpr absl::string_view kService = "builtin/service", kNode = kNodeTemplate;
+constexpr absl::string_view kNamespacePolicyPrefix = "00000000-0000-0001-";
 
 constexpr Template kTemplates[] = {
     {"builtin/api-gateway", "For an API gateway with this name.",
@@ -90,6 +92,33 @@ std::vector<Policy> BuiltinPolicies() {
                  "Builtin Policy that grants unlimited access", "write"),
           Global(kReadOnlyPolicy, "builtin/global-read-only",
                  "Builtin Policy that grants read access to everything", "read")};
+}
+
+// The state machine stores it, so a change needs a feature level.
+Policy NamespacePolicy(absl::string_view name_space, uint64_t scope) {
+  Policy policy;
+  policy.id = absl::StrFormat("%s%04x-%012x", kNamespacePolicyPrefix, scope >> 48U,
+                              scope & 0xFFFF'FFFF'FFFFU);
+  policy.name = "namespace-management";
+  policy.name_space = std::string(name_space);
+  policy.description = "Builtin Policy that grants unlimited access to this namespace";
+  policy.rules = R"(acl = "write"
+event_prefix "" { policy = "write" }
+key_prefix "" { policy = "write" }
+node_prefix "" { policy = "read" }
+query_prefix "" { policy = "write" }
+service_prefix "" {
+  policy = "write"
+  intentions = "write"
+}
+session_prefix "" { policy = "write" }
+)";
+  SetHash(policy);
+  return policy;
+}
+
+bool IsBuiltin(absl::string_view id) {
+  return absl::StartsWith(id, kReservedIdPrefix) || absl::StartsWith(id, kNamespacePolicyPrefix);
 }
 
 Token NewToken(absl::string_view accessor, absl::string_view secret, absl::string_view description,

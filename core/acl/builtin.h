@@ -19,7 +19,13 @@ inline constexpr absl::string_view kAnonymousSecret = "anonymous";
 // The token that client agents of a -secure cluster exchange for one of their own.
 inline constexpr absl::string_view kJoinAccessor = "6b6f6e73-756c-4000-8000-6a6f696e0001";
 
+inline constexpr absl::string_view kNodeTemplate = "builtin/node";
+
 std::vector<Policy> BuiltinPolicies();
+// The policy `namespace-management` of the namespace with this name and ID.
+Policy NamespacePolicy(absl::string_view name_space, uint64_t scope);
+// Whether the object with this ID is one of those, or the anonymous token.
+bool IsBuiltin(absl::string_view id);
 
 // With its hash left to the caller, who may add to it.
 Token NewToken(absl::string_view accessor, absl::string_view secret, absl::string_view description,

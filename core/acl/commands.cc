@@ -3,7 +3,11 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "core/acl/builtin.h"
+#include "core/acl/tenancy.h"
+#include "core/api/namespaces.h"
 #include "core/state/meta.h"
+#include "core/tenant/namespace.h"
 
 namespace konsul::acl {
 namespace {
@@ -49,12 +53,24 @@ std::string Objection(const state::ReadTxn& txn, Mode mode, const Record& row) {
       return Taken(row);
   }
   if constexpr (requires { row.auth_method; }) {
-    if (!row.auth_method.empty() &&
-        !txn.Get(Table::kAclMethods, absl::AsciiStrToLower(row.auth_method))) {
+    if (!row.auth_method.empty() && !txn.Get(Table::kAclMethods, MethodKeyOf(row))) {
       return absl::StrCat("cannot find auth method with name \"", row.auth_method, "\"");
     }
   }
   return "";
+}
+
+// Likewise, for what depends on the row's namespace.
+template <typename Record>
+absl::StatusOr<std::string> NamespaceObjection(const state::ReadTxn& txn, const Record& row,
+                                               uint64_t scope) {
+  KONSUL_ASSIGN_OR_RETURN(const auto stored, state::FindRow<Record>(txn, row.Key()));
+  if (stored && stored->name_space != row.name_space)
+    return absl::StrCat("The ID of the ", Record::kNoun, " is in use in another namespace");
+  if (row.name_space.empty()) return "";
+  KONSUL_ASSIGN_OR_RETURN(const auto space, tenant::Find(txn, row.name_space));
+  if (space && (scope == 0 || space->id == scope)) return "";
+  return std::string(api::NoSuchNamespace(row.name_space).message());
 }
 
 template <typename Record>
@@ -90,10 +106,11 @@ absl::Status Put(Effects& effects, const Record& row) {
 template <typename Record>
 absl::Status Delete(Effects& effects, const std::string& key, uint64_t index = 0);
 
+// The rows that the index has under `prefix`. A replica leaves global tokens to the primary.
 template <typename Record>
-absl::Status DeleteOfMethod(Effects& effects, const std::string& method) {
+absl::Status DeleteIndexed(Effects& effects, const std::string& prefix) {
   std::vector<std::string> keys;
-  effects.read().ScanPrefix(Table::kAclIndex, MethodPrefix(Record::kTable, method),
+  effects.read().ScanPrefix(Table::kAclIndex, prefix,
                             [&](absl::string_view, absl::string_view key) {
                               keys.emplace_back(key);
                               return true;
@@ -114,12 +131,21 @@ absl::Status Delete(Effects& effects, const std::string& key, uint64_t index) {
   KONSUL_ASSIGN_OR_RETURN(const auto row, state::FindRow<Record>(effects.read(), key));
   if (!row || (index != 0 && row->modify_index > index)) return absl::OkStatus();
   if constexpr (std::is_same_v<Record, AuthMethod>) {
-    KONSUL_RETURN_IF_ERROR(DeleteOfMethod<BindingRule>(effects, key));
-    KONSUL_RETURN_IF_ERROR(DeleteOfMethod<Token>(effects, key));
+    KONSUL_RETURN_IF_ERROR(
+        DeleteIndexed<BindingRule>(effects, MethodPrefix(BindingRule::kTable, key)));
+    KONSUL_RETURN_IF_ERROR(DeleteIndexed<Token>(effects, MethodPrefix(Token::kTable, key)));
   }
   for (const std::string& each : IndexKeysOf(*row))
     KONSUL_RETURN_IF_ERROR(Unindex(effects, each, key));
   return effects.Delete(Record::kTable, key);
+}
+
+template <typename... Records>
+absl::Status DeleteIn(Effects& effects, absl::string_view name_space) {
+  absl::Status status;
+  (status.Update(DeleteIndexed<Records>(effects, NamespacePrefix(Records::kTable, name_space))),
+   ...);
+  return status;
 }
 
 template <typename... Records>
@@ -134,8 +160,15 @@ auto DeleterOf(Table table) {
 // Hashed, so that the time of a lookup says nothing about stored secrets.
 std::string SecretKey(absl::string_view secret) { return absl::StrCat("s", Sha256Of(secret)); }
 
-std::string NameKey(Table table, absl::string_view name) {
-  return absl::StrCat(table == Table::kAclPolicies ? "p" : "r", absl::AsciiStrToLower(name));
+std::string NameKey(Table table, absl::string_view name, absl::string_view name_space) {
+  const bool policy = table == Table::kAclPolicies;
+  const std::string lower = absl::AsciiStrToLower(name);
+  return IsDefault(name_space) ? absl::StrCat(policy ? "p" : "r", lower)
+                               : absl::StrCat(policy ? "P" : "R", name_space, "/", lower);
+}
+
+std::string NamespacePrefix(Table table, absl::string_view name_space) {
+  return absl::StrCat("N", name_space, "/", static_cast<int>(table), "/");
 }
 
 std::string MethodPrefix(Table table, absl::string_view method) {
@@ -151,11 +184,13 @@ std::vector<std::string> IndexKeysOf(const Row& any) {
   std::visit(
       [&]<typename Record>(const Record& row) {
         if constexpr (std::is_same_v<Record, Policy> || std::is_same_v<Record, Role>) {
-          keys.push_back(NameKey(Record::kTable, row.name));
+          keys.push_back(NameKey(Record::kTable, row.name, row.name_space));
         }
+        if (!row.name_space.empty())
+          keys.push_back(NamespacePrefix(Record::kTable, row.name_space) + row.Key());
         if constexpr (requires { row.auth_method; }) {
           if (!row.auth_method.empty())
-            keys.push_back(MethodPrefix(Record::kTable, row.auth_method) + row.id);
+            keys.push_back(MethodPrefix(Record::kTable, MethodKeyOf(row)) + row.id);
         }
         if constexpr (std::is_same_v<Record, Token>) {
           keys.push_back(SecretKey(row.secret));
@@ -178,6 +213,12 @@ state::OutcomeOr Apply(Effects& effects, const Store& store) {
     }
     std::string objection = std::visit(
         [&](const auto& each) { return Objection(effects.read(), store.mode, each); }, row);
+    if (objection.empty()) {
+      const auto of_namespace = [&](const auto& each) {
+        return NamespaceObjection(effects.read(), each, store.scope);
+      };
+      KONSUL_ASSIGN_OR_RETURN(objection, std::visit(of_namespace, row));
+    }
     if (objection.empty()) {
       accepted.push_back(&row);
     } else if (store.mode != Mode::kIfMissing) {
@@ -202,6 +243,25 @@ absl::StatusOr<std::string> StoreReplica(Effects& effects, const Row& row) {
   for (const std::string& index_key : IndexKeysOf(row))
     KONSUL_RETURN_IF_ERROR(effects.Put(Table::kAclIndex, index_key, key));
   return "";
+}
+
+absl::Status FollowNamespace(Effects& effects, absl::string_view name,
+                             std::optional<absl::string_view> value) {
+  if (IsDefault(name)) return absl::OkStatus();
+  KONSUL_ASSIGN_OR_RETURN(const auto before, tenant::Find(effects.read(), name));
+  std::optional<tenant::Namespace> after;
+  if (value) {
+    KONSUL_ASSIGN_OR_RETURN(after, record::Decode<tenant::Namespace>(*value));
+  }
+  if (before && after && before->id == after->id) return absl::OkStatus();
+  // A replica receives the primary's changes, in any order, and deletes only its local objects.
+  const bool replica = effects.read().Get(Table::kMeta, kMetaReplica).has_value();
+  if (replica && !before) return absl::OkStatus();
+  // Also for a new namespace, since an imported snapshot may have objects without one.
+  KONSUL_RETURN_IF_ERROR((DeleteIn<AuthMethod, BindingRule, Token>(effects, name)));
+  if (replica) return absl::OkStatus();
+  KONSUL_RETURN_IF_ERROR((DeleteIn<Role, Policy>(effects, name)));
+  return after ? Put(effects, NamespacePolicy(name, after->id)) : absl::OkStatus();
 }
 
 state::OutcomeOr Apply(Effects& effects, const Remove& remove) {

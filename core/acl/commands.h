@@ -32,6 +32,8 @@ struct Store {
   std::vector<Row> rows = {};
   // Not empty: only if the stored policy, role or token has this hash. Needs kLevelHistory.
   std::string if_hash = {};
+  // Not 0: only if the rows' namespace still has this ID.
+  uint64_t scope = 0;
 
   static constexpr absl::string_view kChanged =
       "The object has changed: read it again, and retry with its new Hash";
@@ -40,7 +42,7 @@ struct Store {
   static constexpr uint64_t kLevel = state::kLevelSecurity;
   static constexpr auto Fields() {
     return record::List(record::Hidden(&Store::mode, 0), record::Hidden(&Store::rows, 1),
-                        record::Bytes("", &Store::if_hash, 2));
+                        record::Bytes("", &Store::if_hash, 2), record::Hidden(&Store::scope, 3));
   }
   bool IsValid() const { return mode <= Mode::kIfMissing; }
   friend bool operator==(const Store&, const Store&) = default;
@@ -64,6 +66,11 @@ struct Remove {
 state::OutcomeOr Apply(state::Effects& effects, const Store& store);
 state::OutcomeOr Apply(state::Effects& effects, const Remove& remove);
 
+// The trigger that runs before a row of kNamespaces changes. A namespace's objects are deleted with
+// it, and a new namespace gets its built-in policy.
+absl::Status FollowNamespace(state::Effects& effects, absl::string_view name,
+                             std::optional<absl::string_view> value);
+
 // In Table::kMeta while global tokens belong to another datacenter, so that they outlast a local
 // auth method of the same name as theirs.
 inline constexpr absl::string_view kMetaReplica = "acl.replica";
@@ -74,8 +81,11 @@ absl::StatusOr<std::string> StoreReplica(state::Effects& effects, const Row& row
 
 // Keys of kAclIndex. The value is the key of the row that it points to.
 std::string SecretKey(absl::string_view secret);
-std::string NameKey(state::Table table, absl::string_view name);
-// Followed by the keys of the auth method's tokens or binding rules.
+// Here and below, `name_space` is empty or "default" for the default namespace.
+std::string NameKey(state::Table table, absl::string_view name, absl::string_view name_space = {});
+// Followed by the keys of the table's rows in a namespace other than the default one.
+std::string NamespacePrefix(state::Table table, absl::string_view name_space);
+// Followed by the keys of the auth method's tokens or binding rules. `method` is its Key().
 std::string MethodPrefix(state::Table table, absl::string_view method);
 // Followed by the time, in order.
 inline constexpr absl::string_view kExpiryPrefix = "e";
@@ -90,12 +100,12 @@ absl::StatusOr<std::optional<Record>> FindByIndex(const state::ReadTxn& txn,
 }
 
 template <typename Record>
-absl::StatusOr<std::optional<Record>> FindByName(const state::ReadTxn& txn,
-                                                 absl::string_view name) {
-  return FindByIndex<Record>(txn, NameKey(Record::kTable, name));
+absl::StatusOr<std::optional<Record>> FindByName(const state::ReadTxn& txn, absl::string_view name,
+                                                 absl::string_view name_space = {}) {
+  return FindByIndex<Record>(txn, NameKey(Record::kTable, name, name_space));
 }
 
-// The keys of a Policy, Role, Token or BindingRule in kAclIndex; none for other records.
+// The row's keys in kAclIndex.
 std::vector<std::string> IndexKeysOf(const Row& row);
 
 template <typename Record>

@@ -43,6 +43,9 @@ absl::Status Prepare(const api::Call& call, const state::ReadTxn& txn, AuthMetho
                      const std::optional<AuthMethod>& before);
 absl::Status Prepare(const api::Call& call, const state::ReadTxn& txn, BindingRule& rule,
                      const std::optional<BindingRule>& before);
+// Whether logins need no request to another server. Only such methods are open to the
+// administrators of a namespace, who could otherwise reach any address from the servers.
+bool IsSelfContained(const AuthMethod& method);
 // FailedPrecondition for a policy that only its file may change.
 absl::Status RefuseIfFromFile(const api::Call& call, const Policy& policy);
 

@@ -7,6 +7,7 @@
 #include "core/acl/builtin.h"
 #include "core/acl/endpoints.h"
 #include "core/acl/runtime.h"
+#include "core/acl/tenancy.h"
 #include "core/api/reply.h"
 #include "core/record/json_reader.h"
 
@@ -64,7 +65,9 @@ absl::StatusOr<std::shared_ptr<const api::Identity>> SubjectOf(const Call& call,
   if (!has_rules && (accessor.empty() || accessor == call.caller.identity->accessor))
     return call.caller.identity;
   KONSUL_RETURN_IF_ERROR(call.caller.Require(api::Resource::kAcl, "", api::Access::kRead));
-  Grants grants{.sources = {{"the given rules", rules}},
+  const absl::string_view name_space = call.caller.name_space;
+  const bool admin = IsClusterAdmin(call);
+  Grants grants{.sources = {{"the given rules", rules, StoredNamespace(name_space)}},
                 .default_deny = call.node.options.acl.default_deny};
   if (has_rules) {
     if (!accessor.empty()) return absl::InvalidArgumentError("Give either AccessorID or Rules");
@@ -73,15 +76,16 @@ absl::StatusOr<std::shared_ptr<const api::Identity>> SubjectOf(const Call& call,
                  "Failed to parse ACL rules"));
   } else {
     const std::unique_ptr<state::ReadTxn> txn = call.node.store.Read();
-    KONSUL_ASSIGN_OR_RETURN(const auto token,
+    KONSUL_ASSIGN_OR_RETURN(auto token,
                             state::FindRow<Token>(*txn, absl::AsciiStrToLower(accessor)));
+    if (token && !admin && NamespaceOf(*token) != name_space) token.reset();
     if (!token || token->Expiry() <= call.node.env.clock.WallNow())
       return absl::NotFoundError("No token has this AccessorID, or it has expired");
     state::WatchSet unwatched(false);
     KONSUL_ASSIGN_OR_RETURN(grants, GrantsOf(call.node, *txn, *token, unwatched));
   }
   const auto subject = std::make_shared<FixedIdentity>();
-  KONSUL_RETURN_IF_ERROR(call.node.acl->resolver->compiler.Compile(grants, *subject));
+  KONSUL_RETURN_IF_ERROR(call.node.acl->resolver->compiler.Compile(grants, *subject, name_space));
   return subject;
 }
 

@@ -13,11 +13,16 @@ api::Endpoints LoginEndpoints();
 api::Endpoints ExplainEndpoints();
 api::Endpoints AgentTokenEndpoints();
 
+inline constexpr state::Trigger kNamespaceObjects = {state::Table::kNamespaces, &FollowNamespace,
+                                                     true};
+
 struct Feature : api::Feature {
   using Commands = std::tuple<Store, Remove>;
   using Records = std::tuple<Policy, Role, AuthMethod, BindingRule, Token, Bootstrap, Authority>;
   static constexpr std::array kEndpoints = {&ObjectEndpoints, &TokenEndpoints, &LoginEndpoints,
                                             &ExplainEndpoints, &AgentTokenEndpoints};
+  static constexpr std::array kTriggers = {&kNamespaceObjects};
+  static constexpr api::Tenancy kTenancy = api::Tenancy::kNamed;
 };
 
 }  // namespace konsul::acl

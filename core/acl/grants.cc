@@ -8,7 +8,10 @@
 #include "absl/strings/str_cat.h"
 #include "core/acl/builtin.h"
 #include "core/acl/commands.h"
+#include "core/acl/tenancy.h"
+#include "core/api/namespaces.h"
 #include "core/record/codec_impl.h"
+#include "core/tenant/namespace.h"
 
 namespace konsul::acl {
 namespace {
@@ -19,12 +22,18 @@ class Collector {
       : datacenter_(node.options.datacenter), txn_(txn), rows_(rows), grants_(grants) {}
 
   absl::Status Add(const Grantor& grantor, const std::string& via) {
+    // Objects of the default namespace reach other tokens only as a namespace's defaults.
+    const bool confined = !grantor.name_space.empty();
+    const std::string& target = confined ? grantor.name_space : grants_.home;
     for (const Link& link : grantor.policies) {
       if (!seen_.insert(link.id).second) continue;
-      KONSUL_ASSIGN_OR_RETURN(auto policy, Follow<Policy>(link));
+      KONSUL_ASSIGN_OR_RETURN(auto policy, Follow<Policy>(link, grantor.name_space));
       if (!policy || !IsHere(policy->datacenters)) continue;
-      grants_.sources.push_back(
-          {absl::StrCat("policy \"", policy->name, "\"", via), std::move(policy->rules)});
+      // Their stored text predates namespaces.
+      const bool everywhere = target.empty() && absl::StartsWith(policy->id, kReservedIdPrefix);
+      grants_.sources.push_back({absl::StrCat("policy \"", policy->name, "\"", via),
+                                 std::move(policy->rules),
+                                 everywhere ? std::string(api::kAllNamespaces) : target, confined});
     }
     for (const TemplatedPolicy& each : TemplatesOf(grantor)) {
       if (!IsHere(each.datacenters)) continue;
@@ -32,15 +41,30 @@ class Collector {
       const std::string name =
           each.variables.empty() ? "" : absl::StrCat(" \"", each.variables.name, "\"");
       grants_.sources.push_back(
-          {absl::StrCat("template ", each.name, name, via), std::move(rules)});
+          {absl::StrCat("template ", each.name, name, via), std::move(rules), target, confined});
     }
     return absl::OkStatus();
   }
 
+  // The policies and roles that the token's namespace gives to all its tokens.
+  absl::StatusOr<Token> Defaults() {
+    const absl::string_view name = grants_.home.empty() ? api::kDefaultNamespace : grants_.home;
+    rows_.Key(state::Table::kNamespaces, name);
+    KONSUL_ASSIGN_OR_RETURN(const auto space, tenant::Find(txn_, name));
+    // A replica may have the token before its namespace, or after it.
+    if (!space) return TokenNotFound();
+    grants_.changed = std::max(grants_.changed, space->modify_index);
+    Token defaults;
+    for (const tenant::Link& link : space->acls.policies) defaults.policies.push_back({link.id});
+    for (const tenant::Link& link : space->acls.roles) defaults.roles.push_back({link.id});
+    return defaults;
+  }
+
+  // Nothing for a row outside `name_space`.
   template <typename Record>
-  absl::StatusOr<std::optional<Record>> Follow(const Link& link) {
+  absl::StatusOr<std::optional<Record>> Follow(const Link& link, absl::string_view name_space) {
     rows_.Key(Record::kTable, link.id);
-    KONSUL_ASSIGN_OR_RETURN(auto row, state::FindRow<Record>(txn_, link.id));
+    KONSUL_ASSIGN_OR_RETURN(auto row, FindIn<Record>(txn_, name_space, link.id));
     KONSUL_ASSIGN_OR_RETURN(const Index changed, row ? Index(row->modify_index)
                                                      : state::LastRemoval(txn_, Record::kTable));
     grants_.changed = std::max(grants_.changed, changed.value);
@@ -86,45 +110,24 @@ absl::StatusOr<Grants> GrantsOf(const api::Node& node, const state::ReadTxn& txn
   Grants grants{.accessor = token.id,
                 .default_deny = node.options.acl.default_deny,
                 .expires = token.Expiry().ns,
-                .changed = token.modify_index};
+                .changed = token.modify_index,
+                .home = token.name_space,
+                .user = token.user};
   rows.Key(Token::kTable, token.id);
   Collector collector(node, txn, rows, grants);
-  KONSUL_RETURN_IF_ERROR(collector.Add(token, ""));
-  for (const Link& link : token.roles) {
-    KONSUL_ASSIGN_OR_RETURN(const auto role, collector.Follow<Role>(link));
-    if (role)
-      KONSUL_RETURN_IF_ERROR(collector.Add(*role, absl::StrCat(" of role \"", role->name, "\"")));
+  KONSUL_ASSIGN_OR_RETURN(const Token defaults, collector.Defaults());
+  for (const Token* holder : {&token, &defaults}) {
+    const std::string via = holder == &token ? "" : " of the namespace's defaults";
+    KONSUL_RETURN_IF_ERROR(collector.Add(*holder, via));
+    for (const Link& link : holder->roles) {
+      KONSUL_ASSIGN_OR_RETURN(const auto role, collector.Follow<Role>(link, holder->name_space));
+      if (!role) continue;
+      KONSUL_RETURN_IF_ERROR(
+          collector.Add(*role, absl::StrCat(" of role \"", role->name, "\"", via)));
+    }
   }
   if (grants.changed <= token.create_index) grants.changed = 0;
   return grants;
-}
-
-absl::Status Compiler::Compile(const Grants& grants, api::Identity& identity) {
-  constexpr size_t kOverhead = 4096;  // of parsed rules
-  std::vector<policy::Source> sources;
-  std::set<std::string> digests;
-  for (const auto& [label, text] : grants.sources) {
-    const auto [digest, is_new] = digests.insert(Sha256Of(text));
-    if (!is_new) continue;
-    if (const auto* known = parsed_.Find(*digest)) {
-      sources.push_back({label, *known});
-      continue;
-    }
-    absl::StatusOr<policy::Rules> rules = policy::ParseRules(text, policy::UnknownKeys::kIgnored);
-    if (!rules.ok()) {
-      return absl::PermissionDeniedError(
-          absl::StrCat("Permission denied: ", label, " is invalid: ", rules.status().message()));
-    }
-    sources.push_back({label, std::make_shared<const policy::Rules>(*std::move(rules))});
-    parsed_.Put(*digest, sources.back().rules, kOverhead + text.size());
-  }
-  std::string all = grants.default_deny ? "deny" : "allow";
-  for (const std::string& digest : digests) all += digest;
-  identity.accessor = grants.accessor;
-  identity.authorizer = policy::Authorizer(std::move(sources), !grants.default_deny);
-  identity.fingerprint = Sha256Of(all);
-  identity.changed = Index(grants.changed);
-  return absl::OkStatus();
 }
 
 }  // namespace konsul::acl

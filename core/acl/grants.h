@@ -4,6 +4,7 @@
 
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/acl/records.h"
@@ -19,21 +20,28 @@ namespace konsul::acl {
 struct Grants {
   struct Source {
     std::string label, rules;
+    // Where its top-level rules apply. Empty: in the default namespace; "*": in all.
+    std::string name_space = {};
+    bool confined = false;  // it belongs to that namespace, and has no effect outside
     static constexpr auto Fields() {
-      return record::List(record::Hidden(&Source::label, 0), record::Hidden(&Source::rules, 1));
+      return record::List(record::Hidden(&Source::label, 0), record::Hidden(&Source::rules, 1),
+                          record::Hidden(&Source::name_space, 2),
+                          record::Hidden(&Source::confined, 3));
     }
   };
 
   std::string accessor;
   std::vector<Source> sources = {};
   bool default_deny = true;
-  int64_t expires = INT64_MAX;  // as WallTime::ns
-  uint64_t changed = 0;         // api::Identity::changed
+  int64_t expires = INT64_MAX;       // as WallTime::ns
+  uint64_t changed = 0;              // api::Identity::changed
+  std::string home = {}, user = {};  // Token::name_space and Token::user
 
   static constexpr auto Fields() {
     return record::List(record::Hidden(&Grants::accessor, 0), record::Hidden(&Grants::sources, 1),
                         record::Hidden(&Grants::default_deny, 2),
-                        record::Hidden(&Grants::expires, 3), record::Hidden(&Grants::changed, 4));
+                        record::Hidden(&Grants::expires, 3), record::Hidden(&Grants::changed, 4),
+                        record::Hidden(&Grants::home, 5), record::Hidden(&Grants::user, 6));
   }
 };
 
@@ -47,16 +55,46 @@ absl::StatusOr<Token> FindBySecret(const api::Node& node, const state::ReadTxn& 
 absl::StatusOr<Grants> GrantsOf(const api::Node& node, const state::ReadTxn& txn,
                                 const Token& token, state::WatchSet& rows);
 
+// Parsed Grants, from which the identity for any namespace follows (compiler.cc).
+struct Rights;
+
+// The identity of a token in the default namespace. It owns those in other namespaces.
+class TokenIdentity : public api::Identity {
+ public:
+  static constexpr size_t kNamespacesCachedMax = 8;  // besides the token's own
+
+  // A denial if the token has no permissions in `name_space`, which is not the default one.
+  static absl::StatusOr<std::shared_ptr<const api::Identity>> In(
+      const std::shared_ptr<const TokenIdentity>& token, absl::string_view name_space);
+
+ private:
+  friend class Compiler;
+
+  std::shared_ptr<const Rights> rights_;
+  mutable std::vector<std::pair<std::string, std::unique_ptr<const api::Identity>>> others_;
+};
+
+// The same whether or not the namespace exists.
+absl::Status NoPermissionsIn(absl::string_view accessor, absl::string_view name_space);
+
 // Parses each distinct policy once, however many tokens have it. Never suspends.
 class Compiler {
  public:
   static constexpr size_t kCacheBytes = 32 << 20;  // of rule text
 
   // Fails closed: a denial if a stored policy cannot be parsed.
-  absl::Status Compile(const Grants& grants, api::Identity& identity);
+  absl::Status Compile(const Grants& grants, api::Identity& identity,
+                       absl::string_view name_space = api::kDefaultNamespace);
+  absl::Status Compile(const Grants& grants, TokenIdentity& identity);
+  // Leaves only the rules for the default namespace, without blocks, for an older client agent.
+  absl::Status Flatten(Grants& grants);
+
+  struct Parsed;
 
  private:
-  Lru<std::shared_ptr<const policy::Rules>> parsed_{kCacheBytes};
+  absl::StatusOr<Rights> Parse(const Grants& grants);
+
+  Lru<std::shared_ptr<Parsed>> parsed_{kCacheBytes};
 };
 
 // An identity that never has to be resolved again.

@@ -14,12 +14,19 @@
 
 namespace konsul::acl {
 
+// Whether an older server would drop a member of the object.
+template <typename Record>
+bool NeedsTenancy(const Record& object) {
+  if constexpr (std::is_same_v<Record, AuthMethod>) return !object.namespace_rules.empty();
+  return !object.name_space.empty();
+}
+
 // Nothing for a built-in policy. An error for an object that would not grant the same here.
 template <typename Record>
 absl::StatusOr<std::optional<Record>> Imported(const boost::json::value& value) {
   KONSUL_ASSIGN_OR_RETURN(Record object, ReadObject<Record>(value));
   if constexpr (std::is_same_v<Record, Policy>) {
-    if (absl::StartsWith(object.id, kReservedIdPrefix)) return std::nullopt;
+    if (IsBuiltin(object.id)) return std::nullopt;
     KONSUL_RETURN_IF_ERROR(
         Annotate(policy::ParseRules(object.rules, policy::UnknownKeys::kIgnored).status(),
                  absl::StrCat("policy ", object.id)));
@@ -34,6 +41,8 @@ absl::StatusOr<std::optional<Record>> Imported(const boost::json::value& value) 
           "token ", object.id,
           rules.empty() ? " has a hidden secret" : " is a legacy token with rules of its own"));
     }
+    if (object.name_space.empty() || object.method_namespace != "default")
+      object.method_namespace.clear();
     if (type == "management" && object.policies.empty())
       object.policies = {{std::string(kManagementPolicy)}};
   }

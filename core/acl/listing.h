@@ -12,6 +12,7 @@
 #include "absl/strings/string_view.h"
 #include "core/acl/endpoints.h"
 #include "core/acl/records.h"
+#include "core/acl/tenancy.h"
 #include "core/http/message.h"
 #include "core/state/table_store.h"
 
@@ -49,13 +50,15 @@ absl::Status PresentInList(const state::ReadTxn& txn, bool with_secret, Record& 
 // What a list's parameters select.
 struct Selection {
   explicit Selection(const http::Request& request)
-      : policy(request.Query("policy").value_or("")),
+      : name_space(StoredNamespace(request.name_space)),
+        policy(request.Query("policy").value_or("")),
         role(request.Query("role").value_or("")),
         method(request.Query("authmethod").value_or("")),
         service(request.Query("servicename").value_or("")) {}
 
   template <typename Record>
   bool Has(const Record& object) const {
+    if (object.name_space != name_space) return false;
     bool kept = true;
     if constexpr (std::is_base_of_v<Grantor, Record>) {
       kept = (policy.empty() || absl::c_linear_search(object.policies, Link{policy})) &&
@@ -71,7 +74,7 @@ struct Selection {
     return kept;
   }
 
-  std::string policy, role, method, service;
+  std::string name_space, policy, role, method, service;
 };
 
 }  // namespace konsul::acl

@@ -9,6 +9,7 @@
 #include "core/acl/builtin.h"
 #include "core/acl/endpoints.h"
 #include "core/acl/grants.h"
+#include "core/acl/tenancy.h"
 #include "core/api/execute.h"
 #include "core/api/reply.h"
 #include "core/record/json_reader.h"
@@ -25,7 +26,7 @@ absl::Status BindAll(api::Node& node, const Claims& claims, Token& token) {
   constexpr size_t kRuleWork = 4096;
   const api::FrozenTables tables(node.long_reads, node.store);
   absl::Status status;
-  tables.ScanPrefix(state::Table::kAclIndex, MethodPrefix(BindingRule::kTable, token.auth_method),
+  tables.ScanPrefix(state::Table::kAclIndex, MethodPrefix(BindingRule::kTable, MethodKeyOf(token)),
                     [&](absl::string_view, absl::string_view id) {
                       const auto rule = state::FindRow<BindingRule>(tables, id);
                       status = rule.ok() && *rule
@@ -48,8 +49,8 @@ Answer Login(Call& call) {
   KONSUL_RETURN_IF_ERROR(reader.status());
   KONSUL_RETURN_IF_ERROR(
       node.consensus.ReadBarrier(server::Consistency::kDefault, node.ReadDeadline()).status());
-  KONSUL_ASSIGN_OR_RETURN(const auto method, state::FindRow<AuthMethod>(
-                                                 *node.store.Read(), absl::AsciiStrToLower(name)));
+  KONSUL_ASSIGN_OR_RETURN(const auto method,
+                          FindIn<AuthMethod>(*node.store.Read(), call.caller.name_space, name));
   if (!method) return TokenNotFound();
   // Signatures are costly, and anybody may ask.
   KONSUL_RETURN_IF_ERROR(node.env.scheduler.YieldInBackground());
@@ -85,6 +86,7 @@ Answer IssueToken(Call& call, const AuthMethod& method, const Verified& login,
   token.local = method.locality != "global";
   if (const auto ttl = record::ParseDuration(method.token_ttl))
     token.expires = FormatTime({(Instant{now.ns} + *ttl).ns});
+  KONSUL_RETURN_IF_ERROR(BindNamespace(method, login.claims, token));
   KONSUL_RETURN_IF_ERROR(BindAll(node, login.claims, token));
   if (TemplatesOf(token).empty() && token.roles.empty() && token.policies.empty()) {
     return LoginDenied("no binding rule of the auth method grants anything to this login");
@@ -92,6 +94,7 @@ Answer IssueToken(Call& call, const AuthMethod& method, const Verified& login,
   // The audit log names the new token.
   const auto identity = std::make_shared<FixedIdentity>();
   identity->accessor = accessor;
+  identity->user = token.user;
   call.caller.identity = identity;
   return StoreAndReply(call, Store::Mode::kCreate, std::move(token));
 }
@@ -100,8 +103,13 @@ api::Endpoints LoginEndpoints() {
   return {
       {"POST", "/v1/acl/login", "aclLogin",
        "Exchange an auth method's bearer token for an ACL token.", api::kAnyone, &IfEnabled<Login>},
-      {"POST", "/v1/acl/logout", "aclLogout", "Revoke the request's token, which a login created.",
-       api::kAnyToken, &IfEnabled<Logout>},
+      {.method = "POST",
+       .path = "/v1/acl/logout",
+       .name = "aclLogout",
+       .about = "Revoke the request's token, which a login created.",
+       .needs = api::kAnyToken,
+       .handler = &IfEnabled<Logout>,
+       .tenancy = api::Tenancy::kGlobal},
   };
 }
 

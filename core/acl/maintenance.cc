@@ -79,8 +79,9 @@ class PolicyDirectory {
     policy.from_file = true;
     SetHash(policy);
     KONSUL_RETURN_IF_ERROR(policy.Validate());
-    KONSUL_RETURN_IF_ERROR(
-        policy::ParseRules(policy.rules, policy::UnknownKeys::kRefused).status());
+    KONSUL_ASSIGN_OR_RETURN(const policy::Rules rules,
+                            policy::ParseRules(policy.rules, policy::UnknownKeys::kRefused));
+    if (rules.has_tenancy) KONSUL_RETURN_IF_ERROR(api::RequireLevel(node_, state::kLevelTenancy));
     KONSUL_RETURN_IF_ERROR(
         api::ExecuteAsServer(node_, Store{Store::Mode::kReplace, {policy}}).status());
     node_.env.logger.Info("acl", "loaded a policy file", {{"policy", file.name}});

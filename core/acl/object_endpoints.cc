@@ -9,10 +9,12 @@
 #include "core/acl/grants.h"
 #include "core/acl/import.h"
 #include "core/acl/listing.h"
+#include "core/acl/tenancy.h"
 #include "core/api/execute.h"
 #include "core/api/list.h"
 #include "core/api/reply.h"
 #include "core/record/json_reader.h"
+#include "core/tenant/namespace.h"
 
 namespace konsul::acl {
 namespace {
@@ -28,14 +30,32 @@ constexpr uint64_t kRowsMax = kIsToken<Record>                     ? 1'000'000
                               : std::is_same_v<Record, AuthMethod> ? 1'000
                                                                    : 100'000;
 
+// Other namespaces get a part of `limit` each and leave a part unused, so that none of them can
+// keep the default namespace from creating objects.
+absl::Status CheckRoom(state::TableStore& store, state::Table table, absl::string_view noun,
+                       uint64_t limit, absl::string_view name_space) {
+  constexpr uint64_t kShares = 50, kReserved = 10;
+  const auto full = [&](uint64_t count, absl::string_view where) {
+    return absl::FailedPreconditionError(absl::StrCat("The limit of ", count, " objects of kind ",
+                                                      noun, where, " is reached: delete some"));
+  };
+  const uint64_t rows = store.CountRows(table), share = limit / kShares;
+  const uint64_t total = name_space.empty() ? limit : limit - share * kReserved;
+  if (rows >= total) return full(total, "");
+  if (name_space.empty() || rows < share) return absl::OkStatus();
+  uint64_t own = 0;
+  store.Read()->ScanPrefix(state::Table::kAclIndex, NamespacePrefix(table, name_space),
+                           [&](absl::string_view, absl::string_view) { return ++own < share; });
+  return own < share ? absl::OkStatus() : full(share, " in one namespace");
+}
+
 bool Manages(const Call& call) {
   return call.caller.Allows(api::Resource::kAcl, "", api::Access::kWrite);
 }
 
 template <typename Record>
 absl::StatusOr<std::optional<Record>> FindLive(const Call& call, const state::ReadTxn& txn) {
-  KONSUL_ASSIGN_OR_RETURN(auto object,
-                          state::FindRow<Record>(txn, absl::AsciiStrToLower(call.rest)));
+  KONSUL_ASSIGN_OR_RETURN(auto object, FindIn<Record>(txn, call.caller.name_space, call.rest));
   if (object && !IsLive(*object, call.node.env.clock.WallNow())) object.reset();
   return object;
 }
@@ -72,8 +92,14 @@ template <typename Record>
 Answer Write(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const boost::json::value body, ReadBody(call));
   KONSUL_ASSIGN_OR_RETURN(Record object, ReadObject<Record>(body));
+  object.name_space = StoredNamespace(call.caller.name_space);
   std::string& id = IdOf(object);
   const bool creates = call.rest.empty();
+  if constexpr (kIsToken<Record>) {
+    // The accessors of the join token and of agent tokens are predictable.
+    if (creates && !(id.empty() && object.secret.empty()))
+      KONSUL_RETURN_IF_ERROR(RequireClusterAdmin(call, "Choosing an AccessorID or SecretID"));
+  }
   constexpr bool kNamed = std::is_same_v<Record, AuthMethod>;
   if (!creates && !id.empty() && !absl::EqualsIgnoreCase(id, call.rest)) {
     return absl::InvalidArgumentError(
@@ -90,7 +116,7 @@ Answer Write(Call& call) {
     const api::FrozenTables tables(call.node.long_reads, call.node.store);
     KONSUL_ASSIGN_OR_RETURN(auto before, FindLive<Record>(call, tables));
     if (kNamed && creates) {
-      KONSUL_ASSIGN_OR_RETURN(before, state::FindRow<Record>(tables, object.Key()));
+      KONSUL_ASSIGN_OR_RETURN(before, FindIn<Record>(tables, object.name_space, id));
     }
     const absl::Status prepared = creates || before || kNamed
                                       ? Prepare(call, tables, object, before)
@@ -113,9 +139,11 @@ Answer Read(Call& call) {
   std::optional<Record> object;
   const auto query = [&](const state::ReadTxn& txn,
                          state::WatchSet& watches) -> absl::StatusOr<Index> {
-    watches.Prefix(Record::kTable, kByName ? "" : absl::AsciiStrToLower(call.rest));
-    KONSUL_ASSIGN_OR_RETURN(
-        object, kByName ? FindByName<Record>(txn, call.rest) : FindLive<Record>(call, txn));
+    const bool by_id = !kByName && !std::is_same_v<Record, AuthMethod>;
+    watches.Prefix(Record::kTable, by_id ? absl::AsciiStrToLower(call.rest) : "");
+    KONSUL_ASSIGN_OR_RETURN(object, kByName
+                                        ? FindByName<Record>(txn, call.rest, call.caller.name_space)
+                                        : FindLive<Record>(call, txn));
     if (!object) return state::LastChange(txn, Record::kTable);
     KONSUL_RETURN_IF_ERROR(Present(txn, Manages(call), *object));
     return Index(object->modify_index);
@@ -127,6 +155,11 @@ Answer Read(Call& call) {
       return http::Response::Text(403, api::kAclNotFound);
     return http::Response::Text(404, "");
   }
+  if constexpr (std::is_same_v<Record, AuthMethod>) {
+    // It may hold the credentials of a directory that serves all teams.
+    if (!object->name_space.empty() && !IsSelfContained(*object) && !IsClusterAdmin(call))
+      object->config.clear();
+  }
   if constexpr (kIsToken<Record>) {
     if (call.request.Query("expanded").value_or("false") != "false")
       return ExpandedReply(call, *tables, *object);
@@ -137,8 +170,10 @@ Answer Read(Call& call) {
 template <typename Record>
 Answer Delete(Call& call) {
   KONSUL_RETURN_IF_ERROR(NeedsId<Record>(call));
-  const std::string key = absl::AsciiStrToLower(call.rest);
-  if (absl::StartsWith(key, kReservedIdPrefix)) {
+  const absl::string_view name_space = call.caller.name_space;
+  const std::string key = std::is_same_v<Record, AuthMethod> ? MethodKey(name_space, call.rest)
+                                                             : absl::AsciiStrToLower(call.rest);
+  if (IsBuiltin(key)) {
     return absl::FailedPreconditionError(
         absl::StrCat("Delete operation not permitted on the builtin ", Record::kNoun));
   }
@@ -151,10 +186,15 @@ Answer Delete(Call& call) {
       call.node.store.Read()->Get(state::Table::kAclIndex, SecretKey(call.rest))) {
     return absl::InvalidArgumentError("this is a token's secret: delete it by its accessor ID");
   }
+  KONSUL_ASSIGN_OR_RETURN(const auto object, state::FindRow<Record>(*call.node.store.Read(), key));
+  if (object ? NamespaceOf(*object) != name_space : !IsDefault(name_space)) {
+    // To others, an object in another namespace is like a missing one.
+    if (!object || !IsClusterAdmin(call)) return api::BoolReply(call.request, true);
+    return absl::InvalidArgumentError(absl::StrCat("The ", Record::kNoun, " is in namespace \"",
+                                                   NamespaceOf(*object), "\": delete it there"));
+  }
   if constexpr (std::is_same_v<Record, Policy>) {
-    KONSUL_ASSIGN_OR_RETURN(const auto policy,
-                            state::FindRow<Policy>(*call.node.store.Read(), key));
-    if (policy) KONSUL_RETURN_IF_ERROR(RefuseIfFromFile(call, *policy));
+    if (object) KONSUL_RETURN_IF_ERROR(RefuseIfFromFile(call, *object));
   }
   KONSUL_RETURN_IF_ERROR(api::ExecuteAsServer(call.node, Remove{Record::kTable, {key}}).status());
   return api::BoolReply(call.request, true);
@@ -173,17 +213,24 @@ Answer List(Call& call) {
     return state::LastChange(txn, Record::kTable);
   };
   KONSUL_ASSIGN_OR_RETURN(auto tables, api::Freeze(call, query));
-  const auto write = [selection = Selection(call.request), manages = Manages(call),
+  // The index has the keys of the rows outside the default namespace.
+  const bool indexed = !IsDefault(call.caller.name_space);
+  const auto write = [selection = Selection(call.request), manages = Manages(call), indexed,
                       now = call.node.env.clock.WallNow()](
                          const api::FrozenTables& txn, absl::string_view, absl::string_view value,
                          record::JsonWriter& json) -> absl::Status {
+    if (indexed) value = txn.Get(Record::kTable, value).value_or("");
     KONSUL_ASSIGN_OR_RETURN(Record object, record::Decode<Record>(value));
     if (!IsLive(object, now) || !selection.Has(object)) return absl::OkStatus();
     KONSUL_RETURN_IF_ERROR(PresentInList(txn, manages, object));
+    object.name_space = json.name_space();
     record::WriteJson(object, json);
     return absl::OkStatus();
   };
-  return api::ListReply(call, std::move(tables), {Record::kTable, "", write, &api::AlwaysVisible});
+  return api::ListReply(call, std::move(tables),
+                        {indexed ? state::Table::kAclIndex : Record::kTable,
+                         indexed ? NamespacePrefix(Record::kTable, call.caller.name_space) : "",
+                         write, &api::AlwaysVisible});
 }
 
 template <typename Record>
@@ -192,10 +239,14 @@ Answer ImportOne(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(std::optional<Record> object, Imported<Record>(body));
   if (!object || !IsLive(*object, call.node.env.clock.WallNow()))
     return api::BoolReply(call.request, true);
+  object->name_space = StoredNamespace(call.caller.name_space);
+  if (NeedsTenancy(*object))
+    KONSUL_RETURN_IF_ERROR(api::RequireLevel(call.node, state::kLevelTenancy));
   return StoreAndReply(call, Mode::kReplace, *std::move(object));
 }
 
 Answer Import(Call& call) {
+  KONSUL_RETURN_IF_ERROR(RequireClusterAdmin(call, "Importing ACL objects"));
   if (call.rest == "policy") return ImportOne<Policy>(call);
   if (call.rest == "role") return ImportOne<Role>(call);
   if (call.rest == "auth-method") return ImportOne<AuthMethod>(call);
@@ -288,13 +339,15 @@ Answer StoreAndReply(Call& call, Mode mode, Record object, std::vector<Row> with
   }
   KONSUL_ASSIGN_OR_RETURN(const auto before,
                           state::FindRow<Record>(*call.node.store.Read(), object.Key()));
-  if (!before && call.node.store.CountRows(Record::kTable) >= kRowsMax<Record>) {
-    return absl::FailedPreconditionError(absl::StrCat("The limit of ", kRowsMax<Record>,
-                                                      " objects of kind ", Record::kNoun,
-                                                      " is reached: delete some"));
+  if (!before) {
+    KONSUL_RETURN_IF_ERROR(CheckRoom(call.node.store, Record::kTable, Record::kNoun,
+                                     kRowsMax<Record>, object.name_space));
   }
+  KONSUL_ASSIGN_OR_RETURN(const auto space,
+                          tenant::Find(*call.node.store.Read(), NamespaceOf(object)));
   with.emplace_back(object);
-  const auto stored = api::ExecuteAsServer(call.node, Store{mode, std::move(with), if_hash});
+  const auto stored =
+      api::ExecuteAsServer(call.node, Store{mode, std::move(with), if_hash, space ? space->id : 0});
   if (stored.status().message() == Store::kChanged)
     return http::Response::Text(409, Store::kChanged);
   KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, stored);

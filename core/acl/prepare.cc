@@ -11,6 +11,8 @@
 #include "core/acl/endpoints.h"
 #include "core/acl/provider.h"
 #include "core/acl/runtime.h"
+#include "core/acl/tenancy.h"
+#include "core/api/execute.h"
 #include "core/base/uuid.h"
 #include "core/record/json_reader.h"
 
@@ -20,14 +22,14 @@ namespace {
 absl::Status Refused(absl::string_view why) { return absl::FailedPreconditionError(why); }
 
 template <typename Record>
-absl::Status ResolveLinks(const state::ReadTxn& txn, std::vector<Link>& links) {
+absl::Status ResolveLinks(const state::ReadTxn& txn, absl::string_view name_space,
+                          std::vector<Link>& links) {
   std::vector<Link> resolved;
   std::set<std::string> ids;
   for (const Link& link : links) {
     const bool by_id = !link.id.empty();
-    KONSUL_ASSIGN_OR_RETURN(const auto row,
-                            by_id ? state::FindRow<Record>(txn, absl::AsciiStrToLower(link.id))
-                                  : FindByName<Record>(txn, link.name));
+    KONSUL_ASSIGN_OR_RETURN(const auto row, by_id ? FindIn<Record>(txn, name_space, link.id)
+                                                  : FindByName<Record>(txn, link.name, name_space));
     if (!row) {
       return Refused(absl::StrCat("No such ACL ", Record::kNoun, " with ", by_id ? "ID" : "name",
                                   " \"", absl::Utf8SafeCEscape(by_id ? link.id : link.name), "\""));
@@ -39,9 +41,10 @@ absl::Status ResolveLinks(const state::ReadTxn& txn, std::vector<Link>& links) {
 }
 
 template <typename Record>
-absl::Status Name(const state::ReadTxn& txn, std::vector<Link>& links) {
+absl::Status Name(const state::ReadTxn& txn, absl::string_view name_space,
+                  std::vector<Link>& links) {
   for (Link& link : links) {
-    KONSUL_ASSIGN_OR_RETURN(const auto row, state::FindRow<Record>(txn, link.id));
+    KONSUL_ASSIGN_OR_RETURN(const auto row, FindIn<Record>(txn, name_space, link.id));
     link.name = row ? row->name : "";
   }
   std::erase_if(links, [](const Link& link) { return link.name.empty(); });
@@ -62,7 +65,7 @@ absl::Status PrepareGrantor(const state::ReadTxn& txn, Grantor& grantor) {
   DropDuplicates(grantor.services);
   DropDuplicates(grantor.nodes);
   DropDuplicates(grantor.templates);
-  return ResolveLinks<Policy>(txn, grantor.policies);
+  return ResolveLinks<Policy>(txn, grantor.name_space, grantor.policies);
 }
 
 absl::Status PrepareNewToken(const api::Call& call, Token& token, Duration ttl) {
@@ -71,7 +74,7 @@ absl::Status PrepareNewToken(const api::Call& call, Token& token, Duration ttl) 
   for (const auto& [field, id] : {std::pair("AccessorID", token.id), {"SecretID", token.secret}}) {
     if (!CheckUuid(id).ok())
       return Refused(absl::StrCat("Invalid Token: ", field, " is not a valid UUID"));
-    if (absl::StartsWith(id, kReservedIdPrefix)) {
+    if (IsBuiltin(id)) {
       return Refused(absl::StrCat("Invalid Token: UUIDs with the prefix \"", kReservedIdPrefix,
                                   "\" are reserved"));
     }
@@ -95,12 +98,12 @@ absl::Status PrepareNewToken(const api::Call& call, Token& token, Duration ttl) 
 }  // namespace
 
 absl::Status NameLinks(const state::ReadTxn& txn, Grantor& grantor) {
-  return Name<Policy>(txn, grantor.policies);
+  return Name<Policy>(txn, grantor.name_space, grantor.policies);
 }
 
 absl::Status NameLinks(const state::ReadTxn& txn, Token& token) {
-  KONSUL_RETURN_IF_ERROR(Name<Role>(txn, token.roles));
-  return Name<Policy>(txn, token.policies);
+  KONSUL_RETURN_IF_ERROR(Name<Role>(txn, token.name_space, token.roles));
+  return Name<Policy>(txn, token.name_space, token.policies);
 }
 
 absl::Status RefuseIfFromFile(const api::Call& call, const Policy& policy) {
@@ -112,7 +115,7 @@ absl::Status RefuseIfFromFile(const api::Call& call, const Policy& policy) {
 absl::Status Prepare(const api::Call& call, const state::ReadTxn&, Policy& policy,
                      const std::optional<Policy>& before) {
   if (before) KONSUL_RETURN_IF_ERROR(RefuseIfFromFile(call, *before));
-  if (before && absl::StartsWith(policy.id, kReservedIdPrefix)) {
+  if (before && IsBuiltin(policy.id)) {
     if (policy.rules != before->rules || !policy.datacenters.empty()) {
       return Refused(absl::StrCat("Changing the Rules or Datacenters of the builtin ", before->name,
                                   " policy is not permitted"));
@@ -120,10 +123,13 @@ absl::Status Prepare(const api::Call& call, const state::ReadTxn&, Policy& polic
   } else if (absl::StartsWith(policy.name, "builtin/")) {
     return Refused("Invalid Policy: invalid Name. Names cannot be prefixed with 'builtin/'");
   }
-  const absl::Status parsed =
-      policy::ParseRules(policy.rules, policy::UnknownKeys::kRefused).status();
-  return parsed.ok() ? parsed
-                     : Refused(absl::StrCat("Failed to parse ACL rules: ", parsed.message()));
+  const absl::StatusOr<policy::Rules> rules =
+      policy.name_space.empty() ? policy::ParseRules(policy.rules, policy::UnknownKeys::kRefused)
+                                : policy::ParseConfinedRules(policy.rules);
+  if (!rules.ok())
+    return Refused(absl::StrCat("Failed to parse ACL rules: ", rules.status().message()));
+  // An older server would ignore the blocks, including their deny rules.
+  return rules->has_tenancy ? api::RequireLevel(call.node, state::kLevelTenancy) : absl::OkStatus();
 }
 
 absl::Status Prepare(const api::Call&, const state::ReadTxn& txn, Role& role,
@@ -148,7 +154,8 @@ absl::Status Prepare(const api::Call& call, const state::ReadTxn& txn, Token& to
   if (!rules.empty())
     return Refused("Rules cannot be specified for this token: put them in a policy");
   KONSUL_RETURN_IF_ERROR(PrepareGrantor(txn, token));
-  KONSUL_RETURN_IF_ERROR(ResolveLinks<Role>(txn, token.roles));
+  KONSUL_RETURN_IF_ERROR(ResolveLinks<Role>(txn, token.name_space, token.roles));
+  token.method_namespace = before ? before->method_namespace : "";
   if (!before) return PrepareNewToken(call, token, ttl);
   if (!token.secret.empty() && token.secret != before->secret)
     return Refused("Changing a tokens SecretID is not permitted");
@@ -167,12 +174,27 @@ absl::Status Prepare(const api::Call& call, const state::ReadTxn& txn, Token& to
   return absl::OkStatus();
 }
 
-absl::Status Prepare(const api::Call&, const state::ReadTxn&, AuthMethod& method,
+bool IsSelfContained(const AuthMethod& method) {
+  const auto config = record::ParseJson(method.config);
+  if (method.type != "jwt" || !config.ok()) return false;
+  const boost::json::array* keys = record::JsonReader(*config).List("JWTValidationPubKeys");
+  return keys != nullptr && !keys->empty();
+}
+
+absl::Status Prepare(const api::Call& call, const state::ReadTxn&, AuthMethod& method,
                      const std::optional<AuthMethod>& before) {
   if (before && method.type.empty()) method.type = before->type;
   if (before && method.type != before->type)
     return Refused("the Type field of an Auth Method is immutable");
-  return MakeProvider(method).status();
+  if (!IsSelfContained(method) || (before && !IsSelfContained(*before))) {
+    KONSUL_RETURN_IF_ERROR(RequireClusterAdmin(
+        call, "Configuring an auth method other than jwt with JWTValidationPubKeys"));
+  }
+  KONSUL_ASSIGN_OR_RETURN(const auto provider, MakeProvider(method));
+  if (method.namespace_rules.empty()) return absl::OkStatus();
+  KONSUL_RETURN_IF_ERROR(method.Validate());
+  KONSUL_RETURN_IF_ERROR(ValidateNamespaceRules(method, provider->SampleClaims()));
+  return api::RequireLevel(call.node, state::kLevelTenancy);
 }
 
 absl::Status Prepare(const api::Call&, const state::ReadTxn& txn, BindingRule& rule,
@@ -182,7 +204,7 @@ absl::Status Prepare(const api::Call&, const state::ReadTxn& txn, BindingRule& r
     return Refused("the AuthMethod field of a Binding Rule is immutable");
   KONSUL_RETURN_IF_ERROR(rule.Validate());
   KONSUL_ASSIGN_OR_RETURN(const auto method,
-                          state::FindRow<AuthMethod>(txn, absl::AsciiStrToLower(rule.auth_method)));
+                          FindIn<AuthMethod>(txn, rule.name_space, rule.auth_method));
   if (!method)
     return Refused(absl::StrCat("cannot find auth method with name \"",
                                 absl::Utf8SafeCEscape(rule.auth_method), "\""));

@@ -11,6 +11,8 @@
 #include "absl/time/time.h"
 #include "core/acl/builtin.h"
 #include "core/acl/commands.h"
+#include "core/acl/tenancy.h"
+#include "core/api/namespaces.h"
 #include "core/archive/sha256.h"
 #include "core/base/status.h"
 #include "core/base/uuid.h"
@@ -39,6 +41,10 @@ absl::Status ValidateName(absl::string_view noun, absl::string_view name, size_t
 
 absl::Status ValidateObject(absl::string_view noun, const Object& object, absl::string_view id) {
   if (!CheckUuid(id).ok()) return Invalid(noun, "its ID is not a valid UUID");
+  if (!object.name_space.empty() && (object.name_space == api::kDefaultNamespace ||
+                                     !api::ValidateNamespace(object.name_space).ok())) {
+    return Invalid(noun, "its Namespace is not a valid name");
+  }
   if (object.description.size() <= kDescriptionMax) return absl::OkStatus();
   return Invalid(noun, absl::StrCat("the Description has more than ", kDescriptionMax, " bytes"));
 }
@@ -57,6 +63,8 @@ absl::Status ValidateGrantor(absl::string_view noun, const Grantor& grantor, abs
   for (const TemplatedPolicy& each : TemplatesOf(grantor)) {
     if (const absl::Status valid = Render(each).status(); !valid.ok())
       return Invalid(noun, valid.message());
+    if (!grantor.name_space.empty() && each.name == kNodeTemplate)
+      return Invalid(noun, "node identities are allowed only in the default namespace");
   }
   return absl::OkStatus();
 }
@@ -122,7 +130,7 @@ WallTime Token::Expiry() const {
   return {std::max<int64_t>(0, absl::ToUnixNanos(ParseTime(expires).value_or(absl::UnixEpoch())))};
 }
 
-std::string AuthMethod::Key() const { return absl::AsciiStrToLower(name); }
+std::string AuthMethod::Key() const { return MethodKey(name_space, name); }
 
 absl::Status AuthMethod::Validate() const {
   KONSUL_RETURN_IF_ERROR(ValidateObject("Auth Method", *this, kManagementPolicy));
@@ -131,6 +139,11 @@ absl::Status AuthMethod::Validate() const {
   }
   if (!token_ttl.empty() && record::ParseDuration(token_ttl) < 1s) {
     return Invalid("Auth Method", "MaxTokenTTL is not a duration of a second or more");
+  }
+  if (namespace_rules.size() > (name_space.empty() ? kLinksMax : 0)) {
+    return Invalid("Auth Method", absl::StrCat("NamespaceRules are allowed only in the default "
+                                               "namespace, and at most ",
+                                               kLinksMax));
   }
   return ValidateName("Auth Method", name, 128, "-_");
 }
@@ -166,12 +179,14 @@ absl::StatusOr<Record> ReadObject(const boost::json::value& value) {
     if (absl::StartsWith(object.expires, "0001-01-01T")) object.expires.clear();  // Go's zero time
   }
   if constexpr (std::is_same_v<Record, AuthMethod>) {
+    KONSUL_RETURN_IF_ERROR(ReadList(reader, "NamespaceRules", object.namespace_rules));
     std::string text = "set";
     if (!reader.IsNumber("MaxTokenTTL")) reader.Read("MaxTokenTTL", text);
     if (!text.empty()) reader.Read("MaxTokenTTL", ttl);
     if (ttl != Duration::zero()) object.token_ttl = record::FormatDuration(ttl);
   }
   if constexpr (requires { object.id; }) absl::AsciiStrToLower(&object.id);
+  object.name_space = StoredNamespace(absl::AsciiStrToLower(object.name_space));
   KONSUL_RETURN_IF_ERROR(reader.status());
   return object;
 }

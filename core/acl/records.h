@@ -163,8 +163,9 @@ struct Token : Grantor {
   std::vector<Link> roles;
   bool local = false;
   std::string auth_method;
-  std::string expires, created;  // RFC 3339; `expires` is empty for never
-  std::string user = {};         // the Subject::name of who logged in. Needs kLevelTenancy
+  std::string expires, created;       // RFC 3339; `expires` is empty for never
+  std::string user = {};              // the Subject::name of who logged in. Needs kLevelTenancy
+  std::string method_namespace = {};  // "default" if NamespaceRules moved it; otherwise empty
 
   static constexpr state::Table kTable = state::Table::kAclTokens;
   static constexpr absl::string_view kNoun = "token";
@@ -178,9 +179,21 @@ struct Token : Grantor {
         kDescriptionField, Optional("Roles", &Token::roles, 10),
         record::Field("Local", &Token::local, 11), Optional("AuthMethod", &Token::auth_method, 12),
         Optional("ExpirationTime", &Token::expires, 13),
-        record::Field("CreateTime", &Token::created, 14), Optional("User", &Token::user, 15));
+        record::Field("CreateTime", &Token::created, 14), Optional("User", &Token::user, 15),
+        Optional("AuthMethodNamespace", &Token::method_namespace, 19));
   }
   friend bool operator==(const Token&, const Token&) = default;
+};
+
+// Puts the tokens of the logins that it selects into another namespace.
+struct NamespaceRule {
+  std::string selector, bind_namespace;
+
+  static constexpr auto Fields() {
+    return record::List(Optional("Selector", &NamespaceRule::selector, 0),
+                        record::Field("BindNamespace", &NamespaceRule::bind_namespace, 1));
+  }
+  friend bool operator==(const NamespaceRule&, const NamespaceRule&) = default;
 };
 
 struct AuthMethod : Object {
@@ -188,10 +201,11 @@ struct AuthMethod : Object {
   std::string token_ttl;  // "8h0m0s"; empty: its tokens do not expire
   std::string locality;
   catalog::Kept config;
+  std::vector<NamespaceRule> namespace_rules = {};  // the first match wins. Needs kLevelTenancy
 
   static constexpr state::Table kTable = state::Table::kAclMethods;
   static constexpr absl::string_view kNoun = "auth method";
-  std::string Key() const;
+  std::string Key() const;  // MethodKey
   absl::Status Validate() const;
   static constexpr auto Fields() {
     return ObjectFields(record::Field("Name", &AuthMethod::name, 3),
@@ -199,7 +213,8 @@ struct AuthMethod : Object {
                         Optional("DisplayName", &AuthMethod::display_name, 5), kDescriptionField,
                         Optional("MaxTokenTTL", &AuthMethod::token_ttl, 6),
                         Optional("TokenLocality", &AuthMethod::locality, 7),
-                        Optional("Config", &AuthMethod::config, 8));
+                        Optional("Config", &AuthMethod::config, 8),
+                        Optional("NamespaceRules", &AuthMethod::namespace_rules, 19));
   }
   friend bool operator==(const AuthMethod&, const AuthMethod&) = default;
 };

@@ -24,12 +24,15 @@ class Resolver : public api::AccessControl {
 
   // The agent recovery token needs no server.
   Resolved Resolve(absl::string_view secret, Freshness freshness) final;
+  Resolved ResolveIn(absl::string_view name_space, absl::string_view secret,
+                     Freshness freshness) final;
   // Background work, until the fiber is cancelled.
   virtual void Run() {}
 
   Compiler compiler;
 
  protected:
+  // The result is a TokenIdentity.
   virtual Resolved Find(absl::string_view secret, Freshness freshness) = 0;
 
   // The denial of down_policy.
@@ -38,6 +41,9 @@ class Resolver : public api::AccessControl {
   Instant InstantOf(int64_t expires) const;
 
   api::Node& node_;
+
+ private:
+  bool IsRecovery(absl::string_view secret) const;
 };
 
 // From the server's own tables (server_resolver.cc).
@@ -51,6 +57,8 @@ std::unique_ptr<Resolver> MakeAgentResolver(api::Node& node, Ask ask);
 
 // Served only on the connections of client agents.
 inline constexpr absl::string_view kResolvePath = "/agent/token";
+// Sent by agents that understand the namespaces in Grants.
+inline constexpr absl::string_view kNamespacesHeader = "X-Konsul-Namespaces";
 api::Endpoint ResolveEndpoint();
 
 }  // namespace konsul::acl

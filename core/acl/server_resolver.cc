@@ -32,7 +32,7 @@ class ServerResolver final : public Resolver {
   }
 
  private:
-  struct Entry final : api::Identity {
+  struct Entry final : TokenIdentity {
     explicit Entry(ServerResolver& resolver_in)
         : resolver(resolver_in), outdated(resolver.node_.env.scheduler) {}
 
@@ -198,7 +198,9 @@ api::Answer SendGrants(api::Call& call) {
   const std::unique_ptr<state::ReadTxn> txn = call.node.store.Read();
   KONSUL_ASSIGN_OR_RETURN(const Token token, FindBySecret(call.node, *txn, call.caller.secret));
   state::WatchSet unwatched(false);
-  KONSUL_ASSIGN_OR_RETURN(const Grants grants, GrantsOf(call.node, *txn, token, unwatched));
+  KONSUL_ASSIGN_OR_RETURN(Grants grants, GrantsOf(call.node, *txn, token, unwatched));
+  if (!call.request.headers.Has(kNamespacesHeader))
+    KONSUL_RETURN_IF_ERROR(call.node.acl->resolver->compiler.Flatten(grants));
   return http::Response{.body = record::Encode(grants)};
 }
 

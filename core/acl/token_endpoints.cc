@@ -1,12 +1,12 @@
 // Bootstrap, and the operations that only tokens have.
 #include <set>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/acl/builtin.h"
 #include "core/acl/endpoints.h"
 #include "core/acl/runtime.h"
+#include "core/acl/tenancy.h"
 #include "core/api/execute.h"
 #include "core/api/reply.h"
 #include "core/base/uuid.h"
@@ -71,14 +71,22 @@ Answer ReadSelf(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const auto tables, api::Freeze(call, query));
   if (call.request.Query("expanded").value_or("false") == "false")
     return api::RecordReply(call.request, token);
-  KONSUL_RETURN_IF_ERROR(call.caller.Require(api::Resource::kAcl, "", api::Access::kRead));
+  api::Caller at_home = call.caller;
+  if (!token.name_space.empty()) {
+    KONSUL_ASSIGN_OR_RETURN(at_home.identity,
+                            call.node.access->ResolveIn(token.name_space, at_home.secret,
+                                                        api::AccessControl::Freshness::kCached));
+  }
+  const absl::Status allowed = at_home.Require(api::Resource::kAcl, "", api::Access::kRead);
+  call.caller.uses = std::move(at_home.uses);
+  KONSUL_RETURN_IF_ERROR(allowed);
   return ExpandedReply(call, *tables, token);
 }
 
 Answer Clone(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const std::string description, TextOfBody(call, "Description"));
   KONSUL_ASSIGN_OR_RETURN(
-      auto token, state::FindRow<Token>(*call.node.store.Read(), absl::AsciiStrToLower(call.rest)));
+      auto token, FindIn<Token>(*call.node.store.Read(), call.caller.name_space, call.rest));
   const WallTime now = call.node.env.clock.WallNow();
   if (!token || token->Expiry() <= now) return TokenNotFound();
   if (!token->auth_method.empty())
@@ -97,7 +105,7 @@ Answer ExpandedReply(const Call& call, const state::ReadTxn& txn, const Token& t
   std::vector<Link> links = token.policies;
   std::vector<TemplatedPolicy> templates = TemplatesOf(token);
   for (const Link& link : token.roles) {
-    KONSUL_ASSIGN_OR_RETURN(auto role, state::FindRow<Role>(txn, link.id));
+    KONSUL_ASSIGN_OR_RETURN(auto role, FindIn<Role>(txn, token.name_space, link.id));
     if (!role) continue;
     KONSUL_RETURN_IF_ERROR(NameLinks(txn, roles.emplace_back(*std::move(role))));
     links.insert(links.end(), roles.back().policies.begin(), roles.back().policies.end());
@@ -107,7 +115,7 @@ Answer ExpandedReply(const Call& call, const state::ReadTxn& txn, const Token& t
   std::set<std::string> seen;
   for (const Link& link : links) {
     if (!seen.insert(link.id).second) continue;
-    KONSUL_ASSIGN_OR_RETURN(auto policy, state::FindRow<Policy>(txn, link.id));
+    KONSUL_ASSIGN_OR_RETURN(auto policy, FindIn<Policy>(txn, token.name_space, link.id));
     if (policy) policies.push_back(*std::move(policy));
   }
   for (const TemplatedPolicy& each : templates) {
@@ -131,20 +139,22 @@ Answer ExpandedReply(const Call& call, const state::ReadTxn& txn, const Token& t
 }
 
 api::Endpoints TokenEndpoints() {
-  return {
-      {"PUT", "/v1/acl/bootstrap", "aclBootstrap", "Create the first management token.",
-       api::kAnyone, &IfEnabled<RunBootstrap>},
-      {"GET",
-       "/v1/acl/token/self",
-       "aclTokenSelf",
-       "Read the request's own ACL token.",
-       api::kAnyToken,
-       &IfEnabled<ReadSelf>,
-       api::Reads::kBlocking,
-       {"expanded"}},
-      {"PUT", "/v1/acl/token/{id}/clone", "aclTokenClone",
-       "Create an ACL token with the links of another.", api::kAclWrite, &IfEnabled<Clone>},
-  };
+  api::Endpoints all =
+      api::With(api::Tenancy::kGlobal,
+                {{"PUT", "/v1/acl/bootstrap", "aclBootstrap", "Create the first management token.",
+                  api::kAnyone, &IfEnabled<RunBootstrap>},
+                 {"GET",
+                  "/v1/acl/token/self",
+                  "aclTokenSelf",
+                  "Read the request's own ACL token.",
+                  api::kAnyToken,
+                  &IfEnabled<ReadSelf>,
+                  api::Reads::kBlocking,
+                  {"expanded"}}});
+  all.push_back({"PUT", "/v1/acl/token/{id}/clone", "aclTokenClone",
+                 "Create an ACL token with the links of another.", api::kAclWrite,
+                 &IfEnabled<Clone>});
+  return all;
 }
 
 }  // namespace konsul::acl

@@ -27,6 +27,9 @@ std::string AuditEntry(const Endpoint& endpoint, const Call& call, int status) {
   json.Add("peer", request.peer.host.empty() ? "" : request.peer.ToString());
   json.Add("agent", request.agent);
   json.Add("accessor", caller.identity == nullptr ? "" : caller.identity->accessor);
+  if (caller.identity != nullptr && !caller.identity->user.empty())
+    json.Add("user", shown(caller.identity->user));
+  if (caller.name_space != kDefaultNamespace) json.Add("namespace", caller.name_space);
   json.Add("method", endpoint.method);
   const bool may_be_secret = status != 200 && absl::StartsWith(endpoint.path, "/v1/acl/token/{");
   json.Add("path", may_be_secret ? std::string(endpoint.path) : shown(request.path));

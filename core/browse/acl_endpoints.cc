@@ -9,6 +9,7 @@
 #include "core/acl/commands.h"
 #include "core/acl/endpoints.h"
 #include "core/acl/listing.h"
+#include "core/acl/tenancy.h"
 #include "core/base/status.h"
 #include "core/browse/feature.h"
 #include "core/browse/paging.h"
@@ -53,19 +54,25 @@ api::Answer List(api::Call& call) {
   };
   KONSUL_ASSIGN_OR_RETURN(const auto tables, api::Freeze(call, query));
   const WallTime now = call.node.env.clock.WallNow();
-  // Tokens are listed by accessor ID; the others by name, through an index whose values are IDs.
-  constexpr bool kById = acl::kIsToken<Record>;
+  // Tokens are listed by accessor ID, and the others by name. The values of the index are IDs.
+  const absl::string_view name_space = call.caller.name_space;
+  const bool indexed = !acl::kIsToken<Record> || !acl::IsDefault(name_space);
+  const std::string prefix = !indexed ? ""
+                             : acl::kIsToken<Record>
+                                 ? acl::NamespacePrefix(Record::kTable, name_space)
+                                 : acl::NameKey(Record::kTable, "", name_space);
   const auto visit = [&](absl::string_view key, absl::string_view value,
                          PageWriter& writer) -> absl::StatusOr<bool> {
     if (!writer.Admit()) return false;
-    KONSUL_ASSIGN_OR_RETURN(auto object, state::FindRow<Record>(*tables, kById ? key : value));
+    KONSUL_ASSIGN_OR_RETURN(auto object, state::FindRow<Record>(*tables, indexed ? value : key));
     if (!object || !acl::IsLive(*object, now) || !selection.Has(*object)) return true;
     KONSUL_RETURN_IF_ERROR(acl::PresentInList(*tables, /*with_secret=*/false, *object));
+    object->name_space = call.request.name_space;
     if (Matches(search, *object)) KONSUL_RETURN_IF_ERROR(writer.Add(*object));
     return true;
   };
-  return ReplyFromTable(call, *tables, page, kById ? Record::kTable : Table::kAclIndex,
-                        kById ? "" : acl::NameKey(Record::kTable, ""), visit);
+  return ReplyFromTable(call, *tables, page, indexed ? Table::kAclIndex : Record::kTable, prefix,
+                        visit);
 }
 
 template <typename Record>
@@ -85,7 +92,7 @@ api::Endpoint ListOf(absl::string_view path, std::string name, absl::string_view
 
 api::Endpoints AclEndpoints() {
   return api::With(
-      api::Tenancy::kGlobal,
+      api::Tenancy::kNamed,
       {ListOf<acl::Token>("/v1/browse/tokens", "browseTokens",
                           "List ACL tokens without their secrets, page by page.",
                           {"q", "policy", "role", "limit", "cursor"}),

@@ -12,6 +12,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "core/acl/commands.h"
+#include "core/acl/tenancy.h"
 #include "core/api/execute.h"
 #include "core/api/namespaces.h"
 #include "core/api/reply.h"
@@ -58,7 +59,7 @@ absl::Status ReadLinks(const state::ReadTxn& tables, const boost::json::value& a
     KONSUL_RETURN_IF_ERROR(record::ReadJson(each, record::Others::kRefused, link));
     KONSUL_ASSIGN_OR_RETURN(const auto target, link.id.empty()
                                                    ? acl::FindByName<Target>(tables, link.name)
-                                                   : state::FindRow<Target>(tables, link.id));
+                                                   : acl::FindIn<Target>(tables, "", link.id));
     if (!target) {
       return absl::InvalidArgumentError(absl::StrCat("ACLs.", member, ": no ", Target::kNoun, " \"",
                                                      link.id.empty() ? link.name : link.id,

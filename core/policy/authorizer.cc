@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <tuple>
 #include <utility>
 
 #include "absl/strings/ascii.h"
@@ -28,8 +29,8 @@ bool Meets(Access rule, Access wanted) {
   return wanted == Access::kDeny ? rule == Access::kDeny : Grants(rule, wanted);
 }
 
-std::pair<size_t, Access> Rank(const Decision& rule) {
-  return {Specificity(rule.match, rule.pattern), rule.access};
+std::tuple<size_t, size_t, Access> Rank(const Decision& rule) {
+  return {Specificity(rule.match, rule.pattern), rule.source->rules->rank, rule.access};
 }
 
 // As an HCL string needs it.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/json/value.hpp>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/ascii.h"
@@ -20,6 +21,8 @@ namespace konsul::policy {
 namespace {
 
 namespace json = boost::json;
+
+constexpr absl::string_view kDefault = "default";
 
 // Rewrites JSON as HCL with every token in its place. A JSON parser would keep only the last of
 // two equal keys, and so could drop a deny rule.
@@ -54,12 +57,16 @@ std::string Quoted(absl::string_view text) {
 
 class Reader {
  public:
-  Reader(absl::string_view text, UnknownKeys unknown) : text_(text), unknown_(unknown) {}
+  // What surrounds a rule. kNamespace is also the top level of a confined policy.
+  enum class Place { kTop, kPartition, kDefaultNamespace, kNamespace };
+
+  Reader(absl::string_view text, UnknownKeys unknown, Place place)
+      : text_(text), unknown_(unknown), place_(place) {}
 
   absl::StatusOr<Rules> Read(const json::object& top) {
     for (const auto& [key, value] : top) {
       path_ = {std::string(key)};
-      KONSUL_RETURN_IF_ERROR(ReadKind(absl::AsciiStrToLower(path_[0]), value));
+      KONSUL_RETURN_IF_ERROR(ReadKind(std::string(key), value));
     }
     return std::move(rules_);
   }
@@ -67,24 +74,80 @@ class Reader {
  private:
   using Member = absl::Status (Reader::*)(const std::string& key, const json::value& value);
 
-  absl::Status ReadKind(absl::string_view kind, const json::value& value) {
+  absl::Status ReadKind(const std::string& key, const json::value& value) {
+    kind_ = key;
+    const std::string lower = absl::AsciiStrToLower(key);
+    absl::string_view kind = lower;
+    if (kind == "policy" && block_ != nullptr) {
+      resource_ = Resource::kAcl;
+      KONSUL_ASSIGN_OR_RETURN(const std::optional<Access> access, ReadAccess(value));
+      block_->policy = std::max(block_->policy, access);
+      return absl::OkStatus();
+    }
     match_ = absl::ConsumeSuffix(&kind, "_prefix") ? &Rules::OfResource::prefix
              : absl::ConsumeSuffix(&kind, "_glob") ? &Rules::OfResource::glob
                                                    : &Rules::OfResource::exact;
     const std::optional<Resource> resource = FindName<Resource>(kResourceNames, kind);
     if (kind == "identity") return absl::OkStatus();  // of an API that Consul has withdrawn
-    if ((kind == "namespace" || kind == "partition") && unknown_ == UnknownKeys::kRefused) {
-      return Error(
-          absl::StrCat(kind, " blocks are not supported: move their rules to the top level"));
+    if ((kind == "namespace" || kind == "partition") && match_ != &Rules::OfResource::glob) {
+      const bool partition = kind == "partition";
+      if (place_ > (partition ? Place::kTop : Place::kPartition)) {
+        return Refuse(absl::StrCat(
+            kind,
+            " blocks are allowed only at the top level of a policy in the default namespace"));
+      }
+      rules_.has_tenancy = true;
+      return ForEachMember(value, partition ? &Reader::ReadPartition : &Reader::ReadNamespace);
     }
     if (!resource || resource == Resource::kIntention ||
         (!HasNames(*resource) && match_ != &Rules::OfResource::exact)) {
       return Unknown("a rule type such as key_prefix, service, node_prefix or operator");
     }
     resource_ = *resource;
+    if (place_ == Place::kNamespace && IsGlobal(resource_)) return RefuseGlobal(kind);
     if (HasNames(resource_)) return ForEachMember(value, &Reader::ReadRule);
     KONSUL_ASSIGN_OR_RETURN(const std::optional<Access> access, ReadAccess(value));
     return access ? Add(resource_, "", *access) : absl::OkStatus();
+  }
+
+  absl::Status ReadPartition(const std::string& name, const json::value& body) {
+    const bool prefix = match_ == &Rules::OfResource::prefix;
+    if (prefix ? !absl::StartsWith(kDefault, name) : name != kDefault) {
+      return Refuse("the only partition is \"default\"");
+    }
+    return ReadInside(Place::kPartition, body);
+  }
+
+  absl::Status ReadNamespace(const std::string& label, const json::value& body) {
+    const bool prefix = match_ == &Rules::OfResource::prefix;
+    const std::string name = absl::AsciiStrToLower(label);
+    const auto allowed = [](unsigned char c) { return absl::ascii_isalnum(c) || c == '-'; };
+    if ((name.empty() && !prefix) || !std::all_of(name.begin(), name.end(), allowed)) {
+      return Refuse(
+          "a namespace name has letters, digits and hyphens; for all, write namespace_prefix \"\"");
+    }
+    std::vector<Rules::Block>& blocks = rules_.blocks;
+    const auto same = std::find_if(blocks.begin(), blocks.end(), [&](const Rules::Block& each) {
+      return each.name == name && each.prefix == prefix;
+    });
+    block_ = same != blocks.end() ? &*same : &blocks.emplace_back(Rules::Block{name, prefix});
+    if (blocks.size() > kNamespaceBlocksMax) {
+      return Error(absl::StrCat("a policy has at most ", kNamespaceBlocksMax, " namespace blocks"));
+    }
+    if (prefix) block_->rules->rank = name.size() + 1;
+    KONSUL_RETURN_IF_ERROR(ReadInside(
+        !prefix && name == kDefault ? Place::kDefaultNamespace : Place::kNamespace, body));
+    block_ = nullptr;
+    return absl::OkStatus();
+  }
+
+  absl::Status ReadInside(Place place, const json::value& body) {
+    const Place outer = std::exchange(place_, place);
+    const auto match = match_;
+    KONSUL_RETURN_IF_ERROR(ForEachMember(body, &Reader::ReadKind));
+    place_ = outer;
+    match_ = match;
+    return absl::OkStatus();
   }
 
   // Of an object, or of each object in a list, which is what repeated blocks become.
@@ -112,6 +175,10 @@ class Reader {
     policy_ = intentions_ = std::nullopt;
     KONSUL_RETURN_IF_ERROR(ForEachMember(body, &Reader::ReadSetting));
     if (!policy_) return Error("the rule needs policy = \"read\", \"write\" or \"deny\"");
+    if (place_ == Place::kNamespace && resource_ == Resource::kNode && policy_ == Access::kWrite) {
+      KONSUL_RETURN_IF_ERROR(RefuseGlobal("node write"));
+      policy_ = Access::kRead;
+    }
     KONSUL_RETURN_IF_ERROR(Add(resource_, name, *policy_));
     if (resource_ != Resource::kService) return absl::OkStatus();
     const Access implied = policy_ == Access::kDeny ? Access::kDeny : Access::kRead;
@@ -143,7 +210,11 @@ class Reader {
   }
 
   absl::Status Add(Resource resource, std::string name, Access access) {
-    Rules::OfResource& rules = rules_.all[static_cast<size_t>(resource)];
+    // Consul's policies put the rules for nodes and agents in `namespace "default"`.
+    const bool shared =
+        place_ == Place::kDefaultNamespace && (IsGlobal(resource) || resource == Resource::kNode);
+    Rules& target = block_ == nullptr || shared ? rules_ : *block_->rules;
+    Rules::OfResource& rules = target.all[static_cast<size_t>(resource)];
     if (IgnoresCase(resource)) absl::AsciiStrToLower(&name);
     if (match_ == &Rules::OfResource::prefix) rules.prefix_lengths.insert(name.size());
     Access& known = (rules.*match_).try_emplace(name, access).first->second;
@@ -157,13 +228,22 @@ class Reader {
   }
 
   absl::Status ExpectedBlock() const {
-    return Error(
-        absl::StrCat("a block is expected: ", path_[0], " \"NAME\" { policy = \"read\" }"));
+    return Error(absl::StrCat("a block is expected: ", kind_, " \"NAME\" { policy = \"read\" }"));
   }
 
   absl::Status Unknown(absl::string_view expected) const {
-    if (unknown_ == UnknownKeys::kIgnored) return absl::OkStatus();
-    return Error(absl::StrCat(Quoted(path_.back()), " is not ", expected));
+    return Refuse(absl::StrCat(Quoted(path_.back()), " is not ", expected));
+  }
+
+  absl::Status RefuseGlobal(absl::string_view what) const {
+    return Refuse(absl::StrCat(what,
+                               " rules apply to the whole cluster: put them at the top level of a "
+                               "policy in the default namespace"));
+  }
+
+  // Stored policies are parsed leniently: the caller then skips the rule.
+  absl::Status Refuse(absl::string_view why) const {
+    return unknown_ == UnknownKeys::kIgnored ? absl::OkStatus() : Error(why);
   }
 
   // Points at the end of `path_`, which it finds by scanning the text again.
@@ -184,15 +264,16 @@ class Reader {
   const UnknownKeys unknown_;
   Rules rules_;
   // The rule that is being read.
+  Place place_;
+  Rules::Block* block_ = nullptr;
   std::vector<std::string> path_;
+  std::string kind_;
   Resource resource_ = Resource::kAcl;
   Rules::ByName Rules::OfResource::* match_ = nullptr;
   std::optional<Access> policy_, intentions_;
 };
 
-}  // namespace
-
-absl::StatusOr<Rules> ParseRules(absl::string_view text, UnknownKeys unknown) {
+absl::StatusOr<Rules> Parse(absl::string_view text, UnknownKeys unknown, Reader::Place place) {
   if (text.size() > kRulesBytesMax) {
     return absl::InvalidArgumentError(absl::StrCat("the rules have ", text.size(),
                                                    " bytes, more than ", kRulesBytesMax,
@@ -200,7 +281,17 @@ absl::StatusOr<Rules> ParseRules(absl::string_view text, UnknownKeys unknown) {
   }
   const std::string source = AsHcl(text);
   KONSUL_ASSIGN_OR_RETURN(const json::object top, hcl::Parse(source));
-  return Reader(source, unknown).Read(top);
+  return Reader(source, unknown, place).Read(top);
+}
+
+}  // namespace
+
+absl::StatusOr<Rules> ParseRules(absl::string_view text, UnknownKeys unknown) {
+  return Parse(text, unknown, Reader::Place::kTop);
+}
+
+absl::StatusOr<Rules> ParseConfinedRules(absl::string_view text) {
+  return Parse(text, UnknownKeys::kRefused, Reader::Place::kNamespace);
 }
 
 }  // namespace konsul::policy
