@@ -15,7 +15,7 @@ help:
 	@echo "make bench      compare with Consul, etcd and Unbound, if installed; ARGS=--help lists options"
 	@echo "make build      build everything, optimised, into build/release"
 	@echo "make dist       build a tarball, a deb, an SBOM and checksums into out/dist"
-	@echo "make install    install konsul, konsulctl and konsul-chaos below PREFIX ($(PREFIX))"
+	@echo "make install    install konsul, konsul-identity, konsulctl and konsul-chaos below PREFIX ($(PREFIX))"
 	@echo "make asan       run the unit tests and a stress test under ASan and UBSan"
 	@echo "make mutation   test the tests with 100 generated bugs; ARGS='--seed 7' selects others"
 	@echo "make format     run clang-format on every source file"

@@ -24,6 +24,7 @@
 #include "cmd/cloud/aws.h"
 #include "cmd/flags/read_file.h"
 #include "cmd/konsul/chaos.h"
+#include "cmd/konsul/identity.h"
 #include "cmd/konsul/security.h"
 #include "cmd/konsul/service_manager.h"
 #include "cmd/node/agent.h"
@@ -285,6 +286,8 @@ absl::Status Start(const Config& config, const ConfigLoader& reload, reactor::Re
   process.prepare = [&](const Config& next) { return security->Reload(next); };
   options.reloaded = [&] { return NodeOptions(process.config(), env); };
   options.watch_programs = &programs;
+  IdentityProgram identity(env, programs);
+  options.identity_helper = &identity;
   options.ui = [&](const http::Request& request) { return process.Ui(request); };
   options.sample_memory = [&] { return world.io_pool().Run([] { return ReadResidentBytes(""); }); };
   absl::Status result;

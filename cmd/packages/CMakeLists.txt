@@ -1,7 +1,7 @@
 # What is installed where (docs/operations/install.md). `make install` and the tarball hold the component
 # "programs"; the deb and the RPM hold "service", too.
 set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME programs)
-install(TARGETS konsul konsulctl konsul-chaos RUNTIME DESTINATION bin)
+install(TARGETS konsul konsul-identity konsulctl konsul-chaos RUNTIME DESTINATION bin)
 install(FILES konsul.service DESTINATION lib/systemd/system COMPONENT service)
 install(FILES konsul.hcl DESTINATION /etc/konsul.d COMPONENT service)
 # Written by dist.py.
@@ -33,8 +33,8 @@ set(CPACK_STRIP_FILES ON)
 
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION net)
-set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_PACKAGE_DEPENDS "ca-certificates, passwd")
+# dist.py sets Depends and Recommends. CPack's own search would make the libraries of konsul-identity
+# required, whose packages have other names in other releases.
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS iproute2)  # for chaos experiments on real clusters
 file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/conffiles "/etc/konsul.d/konsul.hcl\n")
 set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_SOURCE_DIR}/postinst
@@ -43,6 +43,7 @@ set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_SOURCE_DIR}/postinst
 
 set(CPACK_RPM_FILE_NAME RPM-DEFAULT)
 set(CPACK_RPM_PACKAGE_LICENSE Apache-2.0)
+set(CPACK_RPM_SPEC_MORE_DEFINE "%global __requires_exclude_from /konsul-identity$")
 set(CPACK_RPM_POST_INSTALL_SCRIPT_FILE ${CMAKE_CURRENT_SOURCE_DIR}/postinst)
 set(CPACK_RPM_PRE_UNINSTALL_SCRIPT_FILE ${CMAKE_CURRENT_SOURCE_DIR}/prerm)
 set(CPACK_RPM_USER_FILELIST "%config(noreplace) /etc/konsul.d/konsul.hcl")

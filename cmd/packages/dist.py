@@ -20,8 +20,8 @@ from urllib.parse import quote
 HEADERS = ["boost/version.hpp", "flatbuffers/flatbuffers.h", "fmt/format.h", "spdlog/spdlog.h", "xxhash.h"]
 
 
-def run(*command: str | Path) -> str:
-    return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout
+def run(*command: str | Path, cwd: Path | None = None) -> str:
+    return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True, cwd=cwd).stdout
 
 
 def linked_packages(build: Path) -> list[str]:
@@ -94,6 +94,15 @@ def describe(build: Path, version: str) -> None:
         b"".join(f"\n==== {name} ====\n\n".encode() + text for text, name in texts.items()))
 
 
+def shared_libraries(build: Path, *programs: str) -> str:
+    """The packages that these programs load, as in a Depends field."""
+    with tempfile.TemporaryDirectory() as directory:
+        Path(directory, "debian").mkdir()
+        Path(directory, "debian/control").touch()
+        found = run("dpkg-shlibdeps", "-O", *(build / "bin" / each for each in programs), cwd=Path(directory))
+    return found.strip().removeprefix("shlibs:Depends=")
+
+
 def pack(build: Path, output: Path) -> None:
     version = run(build / "bin/konsul", "version").split()[1].removeprefix("v")
     name = f"konsul-{version}-linux-{platform.machine()}"
@@ -104,7 +113,10 @@ def pack(build: Path, output: Path) -> None:
     with tempfile.TemporaryDirectory() as stage:
         run("cmake", "--install", build, "--component", "programs", "--strip", "--prefix", f"{stage}/{name}")
         run("tar", "--owner=0", "--group=0", "--sort=name", "-czf", tarball, "-C", stage, name)
-        run("cpack", "-G", "DEB", "--config", build / "CPackConfig.cmake", "-B", stage)
+        required = shared_libraries(build, "konsul", "konsulctl", "konsul-chaos")
+        run("cpack", "-G", "DEB", "--config", build / "CPackConfig.cmake", "-B", stage,
+            "-D", f"CPACK_DEBIAN_PACKAGE_DEPENDS=ca-certificates, passwd, {required}",
+            "-D", f"CPACK_DEBIAN_PACKAGE_RECOMMENDS={shared_libraries(build, 'konsul-identity')}")
         deb = Path(shutil.copy(next(Path(stage).glob("*.deb")), output))
     (output / "SHA256SUMS").write_text("".join(
         f"{hashlib.sha256(each.read_bytes()).hexdigest()}  {each.name}\n" for each in (tarball, deb, sbom)))

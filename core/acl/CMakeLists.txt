@@ -1,1 +1,1 @@
-konsul_library(DEPS PkgConfig::CJOSE OpenSSL::Crypto absl::time)
+konsul_library(DEPS PkgConfig::CJOSE OpenSSL::Crypto absl::time pugixml::pugixml)

@@ -9,6 +9,7 @@
 #include "core/acl/builtin.h"
 #include "core/acl/endpoints.h"
 #include "core/acl/grants.h"
+#include "core/acl/identity_request.h"
 #include "core/acl/tenancy.h"
 #include "core/api/execute.h"
 #include "core/api/reply.h"
@@ -40,11 +41,13 @@ absl::Status BindAll(api::Node& node, const Claims& claims, Token& token) {
 Answer Login(Call& call) {
   api::Node& node = call.node;
   KONSUL_ASSIGN_OR_RETURN(const boost::json::value body, ReadBody(call));
-  std::string name, bearer_token;
+  std::string name, bearer_token, user, password;
   record::Texts meta;
   record::JsonReader reader(body);
   reader.Read("AuthMethod", name);
   reader.Read("BearerToken", bearer_token);
+  reader.Read("Username", user);
+  reader.Read("Password", password);
   reader.Read("Meta", meta);
   KONSUL_RETURN_IF_ERROR(reader.status());
   KONSUL_RETURN_IF_ERROR(
@@ -55,6 +58,10 @@ Answer Login(Call& call) {
   // Signatures are costly, and anybody may ask.
   KONSUL_RETURN_IF_ERROR(node.env.scheduler.YieldInBackground());
   KONSUL_ASSIGN_OR_RETURN(const auto provider, MakeProvider(*method));
+  if (reader.IsThere("Username") || reader.IsThere("Password")) {
+    KONSUL_ASSIGN_OR_RETURN(const Verified login, provider->VerifyPassword(node, user, password));
+    return IssueToken(call, *method, login, meta);
+  }
   KONSUL_ASSIGN_OR_RETURN(
       const Claims claims,
       provider->Verify(node, std::string(absl::StripAsciiWhitespace(bearer_token))));
@@ -102,7 +109,8 @@ Answer IssueToken(Call& call, const AuthMethod& method, const Verified& login,
 api::Endpoints LoginEndpoints() {
   return {
       {"POST", "/v1/acl/login", "aclLogin",
-       "Exchange an auth method's bearer token for an ACL token.", api::kAnyone, &IfEnabled<Login>},
+       "Exchange a bearer token, or a user name and password, for an ACL token.", api::kAnyone,
+       &IfEnabled<Login>},
       {.method = "POST",
        .path = "/v1/acl/logout",
        .name = "aclLogout",
@@ -110,6 +118,7 @@ api::Endpoints LoginEndpoints() {
        .needs = api::kAnyToken,
        .handler = &IfEnabled<Logout>,
        .tenancy = api::Tenancy::kGlobal},
+      SamlMetadataEndpoint(),
   };
 }
 

@@ -3,6 +3,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
+#include "core/acl/identity_request.h"
 #include "core/acl/runtime.h"
 #include "core/record/json_reader.h"
 
@@ -12,9 +13,11 @@ absl::StatusOr<std::unique_ptr<Provider>> MakeProvider(const AuthMethod& method)
   const boost::json::value config =
       record::ParseJson(method.config).value_or(boost::json::object());
   absl::StatusOr<std::unique_ptr<Provider>> provider =
-      absl::InvalidArgumentError("Type should be one of: jwt, kubernetes");
+      absl::InvalidArgumentError("Type should be one of: jwt, kubernetes, ldap, saml");
   if (method.type == "jwt") provider = MakeJwtProvider(method, config);
   if (method.type == "kubernetes") provider = MakeKubernetesProvider(config);
+  if (method.type == "ldap") provider = MakeLdapProvider(method, config);
+  if (method.type == "saml") provider = MakeSamlProvider(method, config);
   if (provider.ok()) return provider;
   return absl::FailedPreconditionError(
       absl::StrCat("Invalid Auth Method: ",

@@ -4892,9 +4892,9 @@ paths:
     post:
       tags: [acl]
       operationId: aclLogin
-      summary: Exchange an auth method's bearer token for an ACL token.
+      summary: Exchange a bearer token, or a user name and password, for an ACL token.
       x-permission: anyone
-      requestBody: {required: true, content: {application/json: {schema: {type: object, properties: {AuthMethod: {type: string}, BearerToken: {type: string}, Meta: {$ref: '#/components/schemas/Texts'}}}}}}
+      requestBody: {required: true, content: {application/json: {schema: {type: object, properties: {AuthMethod: {type: string}, BearerToken: {type: string}, Username: {type: string}, Password: {type: string}, Meta: {$ref: '#/components/schemas/Texts'}}}}}}
       responses: *isAclToken
       x-untried: tests/cluster/test_acl.py
 
@@ -4906,6 +4906,16 @@ paths:
       x-permission: any token
       responses: *aclTrue
       x-untried: tests/cluster/test_acl.py
+
+  /v1/acl/saml/metadata/{name}:
+    parameters: *aclPath_name
+    get:
+      tags: [acl]
+      operationId: aclSamlMetadata
+      summary: Read the service provider metadata of a saml auth method.
+      x-permission: anyone
+      responses: {'200': {description: An EntityDescriptor., content: {application/samlmetadata+xml: {schema: {type: string}}}}, default: *aclError}
+      x-untried: tests/cluster/test_saml.py
 
   /v1/acl/replication:
     get:

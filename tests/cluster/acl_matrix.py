@@ -211,6 +211,7 @@ ROWS = [
         Row("aclExplain", f"POST /v1/acl/explain {QUESTION}", "Reason"),
         Row("aclExplain", f'POST /v1/acl/explain {QUESTION[:-1]},"AccessorID":"$aclToken"}}', "Reason",
             needs="acl:read"),
+        Row("aclSamlMetadata", "GET /v1/acl/saml/metadata/missing", allowed=404),
         Row("aclTemplateList", "GET /v1/acl/templated-policies", "builtin/dns"),
         Row("aclTemplateRead", "GET /v1/acl/templated-policy/name/builtin/dns", "Template"),
         Row("aclTemplatePreview", 'POST /v1/acl/templated-policy/preview/builtin/node {"Name":"n"}', "Rules"),

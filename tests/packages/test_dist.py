@@ -58,6 +58,10 @@ def test(root):
     check_resolves(root)
     for name in ("konsul", "konsulctl", "konsul-chaos"):
         check_binary(f"{root}/usr/bin/{name}")
+    # The package was installed without these.
+    recommended = run("dpkg-deb", "--field", deb, "Recommends")
+    assert "libldap" in recommended and "libxmlsec1-openssl" in recommended, recommended
+    assert "konsul-identity" in run(f"{root}/usr/bin/konsul-identity", input='{"Operation": "none"}')
 
 
 if os.getuid() != 0 or not shutil.which("mmdebstrap"):
