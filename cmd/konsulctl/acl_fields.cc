@@ -140,6 +140,14 @@ std::vector<flags::Flag> AclFieldFlags(const AclKind& kind, AclWrite write) {
                                              : Kind::kString,
                    field.placeholder, absl::StrCat(field.help, required ? " Required." : "")});
   }
+  if (&kind == &kAuthMethod) {
+    all.push_back(
+        {"namespace-rule-selector", Kind::kList, "EXPRESSION",
+         "Logins that the matching -namespace-rule-bind-namespace applies to. May be repeated."});
+    all.push_back(
+        {"namespace-rule-bind-namespace", Kind::kList, "NAME",
+         "Namespace for the tokens of those logins; may contain ${variable}. May be repeated."});
+  }
   for (flags::Flag& flag : AclLinkFlags(kind, update)) all.push_back(std::move(flag));
   if (update && &kind != &kToken) {
     all.push_back({"no-merge", Kind::kBool, "", "Clear every field that no flag sets."});
@@ -170,6 +178,17 @@ absl::StatusOr<json::object> ApplyAclFields(Api& api, const AclKind& kind, AclWr
     if ((field.use & kRequired) != 0 && Text(body, field.key).empty()) {
       return absl::InvalidArgumentError(absl::StrCat("-", field.flag, " is required"));
     }
+  }
+  const std::vector<std::string> selectors = ValuesOf(parsed, "namespace-rule-selector");
+  const std::vector<std::string> names = ValuesOf(parsed, "namespace-rule-bind-namespace");
+  if (selectors.size() != names.size() && !(selectors.empty() && names.size() == 1)) {
+    return absl::InvalidArgumentError(
+        "give one -namespace-rule-selector for each -namespace-rule-bind-namespace");
+  }
+  for (size_t i = 0; i < names.size(); ++i) {
+    if (i == 0) body["NamespaceRules"].emplace_array();
+    body["NamespaceRules"].get_array().emplace_back(json::object{
+        {"Selector", selectors.empty() ? "" : selectors[i]}, {"BindNamespace", names[i]}});
   }
   KONSUL_RETURN_IF_ERROR(ApplyAclLinks(api, kind, write == AclWrite::kUpdate, parsed, body));
   return body;

@@ -128,6 +128,7 @@ std::string Summary(const AclKind& kind, const json::object& object, bool meta,
   const std::string indent = heading.empty() ? "" : "   ";
   std::string out = heading.empty() ? "" : Text(object, heading) + ":\n";
   std::vector<Row> rows = RowsOf(kind);
+  rows.insert(rows.begin() + 2, {"Namespace", "Namespace", Show::kIfSet});
   rows.insert(rows.end(), {kCreateIndex, kModifyIndex});
   for (const Row& row : rows) {
     const std::string value = ValueOf(object, row.key);
@@ -140,6 +141,10 @@ std::string Summary(const AclKind& kind, const json::object& object, bool meta,
     absl::StrAppend(&out, indent, label, value, "\n");
   }
   AppendLinks(object, indent, out);
+  for (const json::object& rule : Objects(object, "NamespaceRules")) {
+    absl::StrAppend(&out, indent, "Namespace Rule: ", JsonString(Text(rule, "Selector")), " binds ",
+                    Text(rule, "BindNamespace"), "\n");
+  }
   return out;
 }
 

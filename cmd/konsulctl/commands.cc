@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cmd/konsulctl/chaos.h"
+#include "cmd/konsulctl/namespace.h"
 
 namespace konsul::ctl {
 
@@ -73,6 +74,7 @@ std::vector<Command> Commands() {
   add({BackupRun()});
   add(BackupReadCommands());
   add(ReplicationCommands());
+  add(NamespaceCommands());
   add(AclSetupCommands());
   add(AclObjectCommands());
   add(AclTemplatedCommands());

@@ -28,11 +28,19 @@ absl::StatusOr<Outcome> RunExport(Api& api, const flags::Parsed& parsed) {
                           api.Call("GET", absl::StrCat("/v1/kv/", prefix), std::move(query)));
   if (reply.status == 404) return Outcome::Ok("[]\n");
   KONSUL_ASSIGN_OR_RETURN(const std::vector<KvPair> pairs, ParsePairs(reply.body));
+  // Only an export across namespaces names them; any other can be imported anywhere.
+  const bool across = api.options().name_space == "*";
+  KONSUL_ASSIGN_OR_RETURN(const boost::json::array rows, ParseArray(across ? reply.body : "[]"));
   std::string out = "[";
   for (size_t i = 0; i < pairs.size(); ++i) {
     absl::StrAppend(&out, i == 0 ? "\n" : ",\n", "\t{\n\t\t\"key\": ", JsonString(pairs[i].key),
                     ",\n\t\t\"flags\": ", pairs[i].flags, ",\n\t\t\"value\": \"",
-                    absl::Base64Escape(pairs[i].value), "\"\n\t}");
+                    absl::Base64Escape(pairs[i].value), "\"");
+    if (across) {
+      absl::StrAppend(
+          &out, ",\n\t\t\"namespace\": ", JsonString(Text(rows[i].get_object(), "Namespace")));
+    }
+    out += "\n\t}";
   }
   return Outcome::Ok(absl::StrCat(out, pairs.empty() ? "]\n" : "\n]\n"));
 }
@@ -41,6 +49,7 @@ struct Entry {
   std::string key;
   std::string value;
   uint64_t flags = 0;
+  std::string name_space = {};
 };
 
 // All of it is checked before anything is written.
@@ -59,6 +68,7 @@ absl::StatusOr<std::vector<Entry>> ReadEntries(absl::string_view text) {
     const bool answer = object.contains("Key");
     const char* const flags_key = answer ? "Flags" : "flags";
     Entry entry{.key = Text(object, answer ? "Key" : "key"), .flags = Number(object, flags_key)};
+    entry.name_space = Text(object, answer ? "Namespace" : "namespace");
     if (entry.key.empty()) return malformed("an entry without a \"key\"");
     const boost::json::value* flags = object.if_contains(flags_key);
     if (flags != nullptr && Number(object, flags_key) == 0 &&
@@ -79,12 +89,20 @@ absl::StatusOr<Outcome> RunImport(Api& api, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const std::vector<Entry> entries, ReadEntries(text));
   std::string prefix = parsed.Get("prefix");
   if (!prefix.empty() && !absl::EndsWith(prefix, "/")) prefix += "/";
+  const std::string& target = api.options().name_space;
+  for (const Entry& entry : entries) {
+    if (!target.empty() && entry.name_space != entries[0].name_space) {
+      return absl::InvalidArgumentError(
+          "the data names several namespaces: import it without -namespace and CONSUL_NAMESPACE");
+    }
+  }
   Outcome outcome;
   std::string list;
   for (const Entry& entry : entries) {
     const std::string key = absl::StrCat(prefix, entry.key);
     std::vector<http::QueryParameter> query;
     if (entry.flags != 0) query.push_back({"flags", absl::StrCat(entry.flags)});
+    if (target.empty() && !entry.name_space.empty()) query.push_back({"ns", entry.name_space});
     const absl::Status written =
         api.Call("PUT", absl::StrCat("/v1/kv/", key), std::move(query), entry.value).status();
     if (!written.ok()) {

@@ -43,12 +43,13 @@ absl::StatusOr<bool> CopyObject(Api& source, Api& destination, const AclKind& ki
       read.status == 404 || (read.status == 403 && absl::StrContains(read.body, "not found"));
   if (gone) return refuse("it was deleted or expired during the copy");
   if (read.status != 200) return refuse(Describe(read));
-  KONSUL_ASSIGN_OR_RETURN(const boost::json::object object, ParseObject(read.body));
+  KONSUL_ASSIGN_OR_RETURN(boost::json::object object, ParseObject(read.body));
   if (Text(object, "SecretID") == kHiddenSecret) return NeedsAclWrite("-from-token");
+  object.erase("Namespace");  // it would override -namespace
   KONSUL_ASSIGN_OR_RETURN(const http::Response written,
                           destination.Send({.method = "PUT",
                                             .path = absl::StrCat("/v1/acl/import/", kind.word),
-                                            .body = read.body}));
+                                            .body = boost::json::serialize(object)}));
   if (written.status == 403) return NeedsAclWrite("-token");
   return written.status == 200 || refuse(Describe(written));
 }

@@ -24,6 +24,8 @@ using flags::Kind;
 std::vector<flags::Flag> WithFromFlags(const std::vector<flags::Flag>& own) {
   std::vector<flags::Flag> all = {
       {"from", Kind::kString, "ADDR", "HTTP or HTTPS address of an agent in the source cluster."},
+      {"from-namespace", Kind::kString, "NAME",
+       "Namespace to read in the source cluster. Default: its token's."},
       {"from-token", Kind::kString, "TOKEN", "Token for the source cluster."},
       {"from-token-file", Kind::kString, "FILE", "File containing the source cluster's token."}};
   for (flags::Flag& flag : TlsFlags("from-")) all.push_back(std::move(flag));
@@ -34,7 +36,8 @@ std::vector<flags::Flag> WithFromFlags(const std::vector<flags::Flag>& own) {
 absl::StatusOr<std::unique_ptr<Api>> OtherCluster(const Api& api, const flags::Parsed& parsed) {
   if (!parsed.Has("from")) return absl::InvalidArgumentError("which cluster? -from=ADDR");
   // Inherits nothing from `api`: each cluster sees only its own credentials.
-  Api::Options options = {.token = parsed.Get("from-token")};
+  Api::Options options = {.token = parsed.Get("from-token"),
+                          .name_space = parsed.Get("from-namespace")};
   if (options.token.empty() && parsed.Has("from-token-file")) {
     KONSUL_ASSIGN_OR_RETURN(options.token, ReadFile(parsed.Get("from-token-file")));
     absl::StripAsciiWhitespace(&options.token);

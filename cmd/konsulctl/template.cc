@@ -32,6 +32,8 @@ absl::StatusOr<std::unique_ptr<TemplateRun>> Load(Api& api, client::Host& host,
   for (const std::string& warning : settings.warnings) host.PrintError("Warning: " + warning);
   Api::Options access = api.options();
   if (!settings.token.empty() && !parsed.Has("token")) access.token = settings.token;
+  if (!settings.name_space.empty() && !parsed.Has("namespace"))
+    access.name_space = settings.name_space;
   if (!settings.basic_auth.empty()) access.basic_auth = settings.basic_auth;
   access.tls = settings.tls;
   ApplyTlsFlags(parsed, "", access.tls);

@@ -87,7 +87,6 @@ class Block {
                                                     "nomad",
                                                     "exec",
                                                     "env",
-                                                    "namespace",
                                                     "user",
                                                     "group",
                                                     "sandbox_path",
@@ -300,7 +299,8 @@ absl::Status ReadConfig(const std::string& file, const flags::Parsed& parsed,
     return all.Error("consul has to be a block");
   for (const json::object* each : all.Blocks("consul")) {
     const Block consul(file, "consul: ", *each);
-    KONSUL_RETURN_IF_ERROR(consul.Knows({"address", "token", "ssl", "auth", "retry", "transport"}));
+    KONSUL_RETURN_IF_ERROR(
+        consul.Knows({"address", "token", "namespace", "ssl", "auth", "retry", "transport"}));
     for (const char* name : {"ssl", "auth"}) {
       if (consul.Has(name) && consul.Blocks(name).empty()) {
         return consul.Error(absl::StrCat(name, " has to be a block"));
@@ -315,6 +315,8 @@ absl::Status ReadConfig(const std::string& file, const flags::Parsed& parsed,
     warn(consul, {"retry", "transport"});
     KONSUL_ASSIGN_OR_RETURN(const auto address, consul.Text("address"));
     KONSUL_ASSIGN_OR_RETURN(const auto token, consul.Text("token"));
+    KONSUL_ASSIGN_OR_RETURN(const auto name_space, consul.Text("namespace"));
+    settings.name_space = name_space.value_or(settings.name_space);
     settings.address = address.value_or(settings.address);
     settings.token = token.value_or(settings.token);
   }

@@ -38,7 +38,7 @@ struct TemplateSettings {
   bool once = false;
   bool dry = false;
   // From files; flags take precedence.
-  std::string address, token;
+  std::string address, token, name_space;
   std::string basic_auth;   // "USER:PASSWORD"
   client::TlsSettings tls;  // those passed to Of, overridden by `ssl` blocks
   Duration max_stale{};

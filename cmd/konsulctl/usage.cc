@@ -47,6 +47,7 @@ constexpr std::pair<const char*, const char*> kTopics[] = {
     {"Members", "members join leave force-leave reload monitor debug keyring keygen rtt"},
     {"Servers", "status info cluster operator snapshot backup migrate"},
     {"Datacenters", "replication dr"},
+    {"Namespaces", "namespace"},
     {"Security", "acl login logout tls audit"},
     {"Chaos experiments", "chaos"},
     {"This program", "version completion man"}};
@@ -114,6 +115,7 @@ std::vector<std::pair<std::string, std::string>> EnvironmentVariables() {
   return {{"HTTP_ADDR", "The server's HTTP address, as -http-addr."},
           {"HTTP_TOKEN", "The token, as -token."},
           {"HTTP_TOKEN_FILE", "The file that holds the token, as -token-file."},
+          {"NAMESPACE", "The namespace, as -namespace."},
           {"HTTP_AUTH", "USER[:PASSWORD] for HTTP basic authentication."},
           {"HTTP_SSL", "If true, use TLS even without https:// in the address."},
           {"HTTP_SSL_VERIFY", "If false, accept any server certificate. Insecure."},
