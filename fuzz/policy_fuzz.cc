@@ -17,6 +17,12 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   KONSUL_CHECK(
       strict.ok() || size > kRulesBytesMax || absl::StartsWith(strict.status().message(), "line "),
       strict.status().message());
+  if (const absl::StatusOr<Rules> confined = ParseConfinedRules(text); confined.ok()) {
+    const Authorizer team({{"team", std::make_shared<Rules>(*confined)}});
+    KONSUL_CHECK(strict.ok() && confined->blocks.empty());
+    KONSUL_CHECK(!team.Decide(Resource::kOperator, "", Access::kRead).allowed &&
+                 !team.Decide(Resource::kNode, "", Access::kWrite).allowed);
+  }
   if (!rules.ok()) return 0;
 
   const Authorizer authorizer({{"fuzz", std::make_shared<Rules>(*rules)}});

@@ -123,8 +123,16 @@ void Finish(const Endpoint& endpoint, Call& call, Instant begin, http::Response&
                          node.options.acl.default_deny ? "deny" : "allow");
   }
   if (node.audit != nullptr &&
-      (endpoint.method != "GET" || endpoint.needs.scope != Permission::Scope::kPublic))
+      (endpoint.method != "GET" || endpoint.needs.scope != Permission::Scope::kPublic)) {
+    // A token has no identity in a namespace where it has no permissions.
+    if (Caller& caller = call.caller; caller.identity == nullptr && node.access != nullptr &&
+                                      caller.name_space != kDefaultNamespace &&
+                                      endpoint.needs.scope != Permission::Scope::kPublic) {
+      caller.identity =
+          node.access->Resolve(caller.secret, AccessControl::Freshness::kCached).value_or(nullptr);
+    }
     node.audit(AuditEntry(endpoint, call, response.status));
+  }
 }
 
 // Null for the default namespace, and for any on a client agent. May suspend.
