@@ -25,6 +25,7 @@
 #include "core/base/uuid.h"
 #include "core/env/network.h"
 #include "core/gossip/pool.h"
+#include "core/segment/segment.h"
 
 namespace konsul::agent {
 namespace {
@@ -244,6 +245,16 @@ Access NodeUuid() {
                                 "a UUID, such as 3a376be5-7dc3-4a01-ac5e-12c449e3e0e5");
           },
           [](const Config& config) { return config.node_id; }};
+}
+
+Access SegmentName() {
+  return {[](const Values& values, Config& config) {
+            // Earlier versions accepted and ignored "false".
+            config.segment = values.empty() || values.back() == "false" ? "" : values.back();
+            return config.segment.empty() ? absl::OkStatus()
+                                          : segment::ValidateName(config.segment);
+          },
+          [](const Config& config) { return config.segment; }};
 }
 
 Access NodeMeta() { return {ApplyNodeMeta, ShowNodeMeta}; }

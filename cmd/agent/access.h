@@ -58,6 +58,7 @@ Access Address(std::string Config::* member);
 Access NodeName();
 Access NodeUuid();
 Access NodeMeta();
+Access SegmentName();
 Access ClientAddresses();
 Access RetryJoin();
 // As RetryJoin. Without a default port, each address needs one.

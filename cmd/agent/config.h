@@ -35,6 +35,7 @@ struct Config {
   std::string node_id;    // in small letters; empty: the node makes one
   std::string datacenter = "dc1";
   record::Texts node_meta;
+  std::string segment;  // empty: the default one
   std::string bind_addr = "127.0.0.1";
   std::string advertise_addr;      // empty: that of bind_addr
   std::string advertise_addr_wan;  // empty: that of advertise_addr

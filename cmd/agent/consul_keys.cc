@@ -128,8 +128,7 @@ constexpr Keys kKeys[] = {
     {"", "snapshot_agent.*", "", kEnterprise},
     {"audit", "rpc_enabled", "*", ""},
     {"reporting", "*", "*", ""},
-    {"", "non_voting_server partition read_replica segment segments segments.*", "false",
-     kEnterprise},
+    {"", "non_voting_server partition read_replica segments segments.*", "false", kEnterprise},
 };
 
 bool Names(const Keys& keys, absl::string_view key) {
@@ -185,7 +184,7 @@ const std::vector<ConsulFlag>& ConsulFlags() {
          "default-query-time "
          "grpc-port:ports.grpc grpc-tls-port:ports.grpc_tls "
          "max-query-time protocol raft-protocol retry-interval "
-         "retry-max retry-max-wan segment serf-lan-bind:serf_lan"},
+         "retry-max retry-max-wan serf-lan-bind:serf_lan"},
         {Kind::kList,
 
          "serf-lan-allowed-cidrs serf-wan-allowed-cidrs"}};

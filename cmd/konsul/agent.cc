@@ -30,6 +30,7 @@
 #include "cmd/node/agent.h"
 #include "cmd/node/node.h"
 #include "core/base/status.h"
+#include "core/catalog/alive.h"
 #include "core/env/named_network.h"
 #include "core/fiber/scheduler.h"
 #include "net/reactor/address.h"
@@ -103,6 +104,7 @@ node::Options NodeOptions(const Config& config, const env::Env& env) {
   options.http_max_conns_per_client = config.http_max_conns_per_client;
   options.datacenter = config.datacenter;
   options.meta = config.node_meta;
+  if (!config.segment.empty()) options.meta[catalog::kSegmentMeta] = config.segment;
   options.version = KONSUL_VERSION;
   options.bootstrap_expect = config.bootstrap_expect;
   options.retry_join = config.retry_join;

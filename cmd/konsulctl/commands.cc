@@ -4,6 +4,7 @@
 
 #include "cmd/konsulctl/chaos.h"
 #include "cmd/konsulctl/namespace.h"
+#include "cmd/konsulctl/segment.h"
 
 namespace konsul::ctl {
 
@@ -75,6 +76,7 @@ std::vector<Command> Commands() {
   add(BackupReadCommands());
   add(ReplicationCommands());
   add(NamespaceCommands());
+  add(SegmentCommands());
   add(AclSetupCommands());
   add(AclObjectCommands());
   add(AclTemplatedCommands());

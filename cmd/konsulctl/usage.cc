@@ -48,6 +48,7 @@ constexpr std::pair<const char*, const char*> kTopics[] = {
     {"Servers", "status info cluster operator snapshot backup migrate"},
     {"Datacenters", "replication dr"},
     {"Namespaces", "namespace"},
+    {"Network segments", "segment"},
     {"Security", "acl login logout tls audit"},
     {"Chaos experiments", "chaos"},
     {"This program", "version completion man"}};

@@ -16,6 +16,7 @@
 #include "core/agent/remote_catalog.h"
 #include "core/api/node.h"
 #include "core/base/status.h"
+#include "core/catalog/alive.h"
 #include "core/features/endpoints.h"
 #include "core/fiber/mutex.h"
 #include "core/server/no_server.h"
@@ -131,9 +132,10 @@ absl::Status RunAgent(const env::Env& env, const Options& options) {
   };
   const auto handle = [&](const http::Request& request) {
     const api::Endpoint* endpoint = routes.router().Find(request);
-    // Only servers know the WAN pool.
+    // Only servers know the WAN pool, and which members a segment may discover.
     const bool wan = request.path == "/v1/agent/members" &&
-                     !request.Query("wan").value_or("").empty() &&
+                     (!request.Query("wan").value_or("").empty() ||
+                      options.meta.contains(catalog::kSegmentMeta)) &&
                      (request.parked != nullptr || link.current() != nullptr);
     if (endpoint == nullptr ? request.path == "/" : endpoint->own && !wan)
       return routes.Handle(request);

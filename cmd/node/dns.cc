@@ -4,12 +4,15 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "core/api/segments.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
+#include "core/segment/segment.h"
 
 namespace konsul::node {
 namespace {
 
+constexpr size_t kSegmentCacheDivisor = 4;
 constexpr absl::string_view kFlags = "-client, -dns-port and `addresses.dns`";
 
 absl::Status ListenAt(const env::Env& env, const env::Endpoint& at, DnsPorts& ports) {
@@ -39,7 +42,8 @@ absl::StatusOr<DnsPorts> ListenForDns(const env::Env& env, const Options& option
   return ports;
 }
 
-Dns::Dns(const env::Env& env, const Options& options, const DnsPorts& ports, http::Handler ask)
+Dns::Dns(const env::Env& env, const Options& options, const DnsPorts& ports, http::Handler ask,
+         api::Segments* segments)
     : env_(env),
       datacenter_(absl::AsciiStrToLower(options.datacenter)),
       ask_(std::move(ask)),
@@ -48,6 +52,9 @@ Dns::Dns(const env::Env& env, const Options& options, const DnsPorts& ports, htt
       zone_(MakeZone()),
       server_(env, zone_),
       fibers_(env.scheduler) {
+  if (segments != nullptr) {
+    server_.zone_for = [=, this](const std::string& host) { return ZoneAt(*segments, host); };
+  }
   for (const auto& socket : ports.udp) {
     fibers_.Spawn("dns-udp", [this, &socket = *socket] { server_.ServeUdp(socket); });
   }
@@ -56,12 +63,31 @@ Dns::Dns(const env::Env& env, const Options& options, const DnsPorts& ports, htt
   }
 }
 
-std::shared_ptr<dns::Zone> Dns::MakeZone() const {
+std::shared_ptr<dns::Zone> Dns::MakeZone(const std::string& segment) const {
   dns::Options options = options_;
   options.datacenter = datacenter_;
   options.directory.serves_outdated = serves_outdated_;
   if (mutation::On(Mutation::kDnsAbsenceLasts)) options.soa.min_ttl = options.soa.retry;
-  return std::make_shared<dns::Zone>(env_, options, ask_);
+  if (segment.empty()) return std::make_shared<dns::Zone>(env_, options, ask_);
+  options.directory.names_max /= kSegmentCacheDivisor;
+  options.directory.bytes_max /= kSegmentCacheDivisor;
+  const auto ask = [ask = ask_,
+                    host = absl::StrCat(api::kSegmentPeer, segment)](const http::Request& request) {
+    http::Request in_segment = request;
+    in_segment.peer.host = host;
+    return ask(in_segment);
+  };
+  return std::make_shared<dns::Zone>(env_, options, ask);
+}
+
+std::shared_ptr<dns::Zone> Dns::ZoneAt(api::Segments& segments, const std::string& host) {
+  const std::string name = segments.SegmentAt(host);
+  if (name.empty()) return nullptr;
+  // Some are of deleted segments.
+  if (by_segment_.size() > segment::kSegmentsMax) std::exchange(by_segment_, {});
+  std::shared_ptr<dns::Zone>& zone = by_segment_[name];
+  if (zone == nullptr) zone = MakeZone(name);
+  return zone;
 }
 
 void Dns::Use(const dns::Options& options) {
@@ -71,16 +97,19 @@ void Dns::Use(const dns::Options& options) {
 }
 
 void Dns::Flush() {
+  const auto old = std::exchange(by_segment_, {});
   zone_ = MakeZone();
   server_.Use(zone_);
 }
 
 api::DnsLoad Dns::load() const {
   const dns::Server::Stats& stats = server_.stats();
+  size_t names = zone_->names();
+  for (const auto& [segment, zone] : by_segment_) names += zone->names();
   return {.questions = stats.udp + stats.tcp,
           .dropped = stats.dropped,
           .shortened = stats.shortened,
-          .names = zone_->names()};
+          .names = names};
 }
 
 }  // namespace konsul::node

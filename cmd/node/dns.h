@@ -2,6 +2,7 @@
 #ifndef KONSUL_CMD_NODE_DNS_H_
 #define KONSUL_CMD_NODE_DNS_H_
 
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -27,8 +28,9 @@ absl::StatusOr<DnsPorts> ListenForDns(const env::Env& env, const Options& option
 // Serves from the beginning to the end of its life. Owned by the composition root.
 class Dns {
  public:
-  // `ask` is the API of this node. The ports outlive this.
-  Dns(const env::Env& env, const Options& options, const DnsPorts& ports, http::Handler ask);
+  // `ask` is the API of this node. The ports and `segments`, which may be null, outlive this.
+  Dns(const env::Env& env, const Options& options, const DnsPorts& ports, http::Handler ask,
+      api::Segments* segments);
   // Suspends until everything has ended.
   ~Dns() { fibers_.Cancel(), fibers_.Join(); }
   Dns(const Dns&) = delete;
@@ -42,7 +44,9 @@ class Dns {
   api::DnsLoad load() const;
 
  private:
-  std::shared_ptr<dns::Zone> MakeZone() const;
+  std::shared_ptr<dns::Zone> MakeZone(const std::string& segment = "") const;
+  // The zone of a client in a segment's CIDR; otherwise null. May suspend.
+  std::shared_ptr<dns::Zone> ZoneAt(api::Segments& segments, const std::string& host);
 
   const env::Env env_;
   const std::string datacenter_;
@@ -50,6 +54,7 @@ class Dns {
   const bool serves_outdated_;
   dns::Options options_;
   std::shared_ptr<dns::Zone> zone_;
+  std::map<std::string, std::shared_ptr<dns::Zone>> by_segment_;
   dns::Server server_;
   fiber::Group fibers_;
 };

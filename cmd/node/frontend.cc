@@ -143,9 +143,12 @@ void Frontend::Start(ClientPorts ports, std::function<void(const Options&)> on_r
     });
   }
   dns_ports_ = std::move(ports.dns);
-  dns_.emplace(node_.env, options_, dns_ports_, [this](const http::Request& request) {
-    return WithToken(node_.tokens.dns, request, for_clients_);
-  });
+  dns_.emplace(
+      node_.env, options_, dns_ports_,
+      [this](const http::Request& request) {
+        return WithToken(node_.tokens.dns, request, for_clients_);
+      },
+      node_.segments);
   Watch(options_.watches);
   if (metric_history_) {
     fibers_.Spawn("metric-history",

@@ -28,6 +28,7 @@
 #include "core/cluster/membership.h"
 #include "core/features/endpoints.h"
 #include "core/features/features.h"
+#include "core/segment/enforcer.h"
 #include "core/server/disk_reserve.h"
 #include "core/server/node_uuid.h"
 #include "core/state/change_log.h"
@@ -257,6 +258,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
   catalog::Views views(node);
   node.views = &views;
   browse::Summaries summaries(node, watches);
+  segment::Enforcer segments(node, watches);
   agent::ServerCatalog catalog(node);
   Federation federation(node, options, watches, pool.get(), std::move(wan_ports));
   acl::Runtime security(node, RuntimeOptionsOf(env, options),

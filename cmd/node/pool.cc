@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "cmd/node/common.h"
 #include "core/base/status.h"
+#include "core/catalog/alive.h"
 #include "core/catalog/server_id.h"
 #include "core/server/node_uuid.h"
 
@@ -71,6 +72,10 @@ absl::StatusOr<std::unique_ptr<gossip::Driver>> MakeDriver(const env::Env& env,
   if (servers != nullptr) self.tags[kPortTag] = absl::StrCat(options.server_address.port);
   if (servers != nullptr && !options.node_id.empty())
     self.tags[catalog::kNodeIdTag] = options.node_id;
+  if (const auto segment = options.meta.find(catalog::kSegmentMeta);
+      segment != options.meta.end()) {
+    self.tags[catalog::kSegmentTag] = segment->second;
+  }
   KONSUL_RETURN_IF_ERROR(gossip::CheckProfile(self));
 
   gossip::DriverOptions driver_options;

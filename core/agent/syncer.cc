@@ -161,7 +161,11 @@ absl::Status Syncer::TellNode(const catalog::Node& there) {
   catalog::Node node = there;
   node.meta = state_.self().meta;
   for (const auto& [key, value] : there.meta) {
-    if (absl::StartsWith(key, catalog::kServersMeta)) node.meta[key] = value;
+    if (key == catalog::kSegmentMeta) {
+      node.meta.try_emplace(key);
+    } else if (absl::StartsWith(key, catalog::kServersMeta)) {
+      node.meta[key] = value;
+    }
   }
   node.tagged_addresses = catalog::AddressesOf(node.address, state_.self().wan);
   if (state::SameRow(node, there)) return absl::OkStatus();

@@ -10,6 +10,7 @@
 #include "core/api/namespaces.h"
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
+#include "core/api/segments.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 
@@ -33,9 +34,12 @@ Answer AnswerOrWait(const Endpoint& endpoint, Call& call, const ReadParameters& 
   }
   if (parked->answer_now) parked->query.AnswerNow();
   call.read.blocking = &parked->query;
-  Answer answer = endpoint.handler(call);
+  Answer answer = Handle(endpoint, call);
   parked->wakes = parked->query.TakeContinuation();
   if (parked->wakes == nullptr) return answer;
+  if (Segments* segments = call.node.segments; segments != nullptr && IsDiscovery(endpoint)) {
+    parked->wakes->WaitIn(segments->changed);
+  }
   if (const auto& identity = call.caller.identity) {
     parked->deadline = std::min(parked->query.deadline(), identity->Watch(*parked->wakes));
   }
@@ -45,16 +49,16 @@ Answer AnswerOrWait(const Endpoint& endpoint, Call& call, const ReadParameters& 
 }
 
 Answer Run(const Endpoint& endpoint, Call& call) {
-  if (endpoint.reads == Reads::kNothing) return endpoint.handler(call);
+  if (endpoint.reads == Reads::kNothing) return Handle(endpoint, call);
   if (endpoint.reads == Reads::kConsistency) {
     KONSUL_ASSIGN_OR_RETURN(call.read.consistency, ParseConsistency(call.request));
-    return endpoint.handler(call);
+    return Handle(endpoint, call);
   }
   KONSUL_ASSIGN_OR_RETURN(const ReadParameters parameters, ParseRead(call.request));
   call.read.consistency = parameters.consistency;
   call.read.stale_max = parameters.stale_max;
   const bool waits = endpoint.reads == Reads::kBlocking && parameters.index > 0;
-  return waits ? AnswerOrWait(endpoint, call, parameters) : endpoint.handler(call);
+  return waits ? AnswerOrWait(endpoint, call, parameters) : Handle(endpoint, call);
 }
 
 }  // namespace
@@ -209,6 +213,7 @@ std::string AskedNode(const Call& call) {
 absl::StatusOr<std::unique_ptr<FrozenTables>> Freeze(Call& call, Query query) {
   const auto with_rights = [&](const state::ReadTxn& txn,
                                state::WatchSet& watches) -> absl::StatusOr<Index> {
+    if (call.caller.segment != nullptr) return QueryInSegment(call, query, txn, watches);
     KONSUL_ASSIGN_OR_RETURN(call.data_index, query(txn, watches));
     const auto& identity = call.caller.identity;
     return identity == nullptr ? call.data_index : std::max(call.data_index, identity->changed);

@@ -10,6 +10,7 @@
 #include "absl/algorithm/container.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "core/api/segments.h"
 #include "core/http/reply_memory.h"
 #include "core/http/uri.h"
 
@@ -192,7 +193,7 @@ std::string NameFor(const Call& call) {
   const Caller& caller = call.caller;
   return absl::StrCat(call.data_index.value, " ", call.node.scope, call.request.name_space, " ",
                       caller.filter() == nullptr ? "" : caller.identity->fingerprint, " ",
-                      http::BuildTarget(call.request.path, query));
+                      SegmentFingerprint(caller), http::BuildTarget(call.request.path, query));
 }
 
 // As a whole when it is not longer than `whole_max`, and otherwise as a stream.

@@ -12,6 +12,7 @@
 #include "core/api/events.h"
 #include "core/api/long_reads.h"
 #include "core/api/node.h"
+#include "core/api/segments.h"
 #include "core/base/status.h"
 #include "core/base/time.h"
 #include "core/fiber/continuation.h"
@@ -186,6 +187,9 @@ Answer LogReply(Call& call, Log log) {
     }
     if (call.caller.identity != nullptr && after < call.caller.identity->changed) {
       return Gone("The token's permissions have changed since that index.");
+    }
+    if (call.caller.segment != nullptr && after < call.caller.segment->changed) {
+      return Gone("The network segments have changed since that index.");
     }
     KONSUL_ASSIGN_OR_RETURN(const Index floor, log.floor(tables));
     KONSUL_RETURN_IF_ERROR(tables.status());

@@ -1,8 +1,10 @@
 #include "core/api/long_reads.h"
 
+#include <typeinfo>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "core/api/segments.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 
@@ -124,10 +126,18 @@ void FrozenTables::Scan(
     state::Table table, absl::string_view from,
     const std::function<bool(absl::string_view, absl::string_view)>& visit) const {
   if (!GiveWay()) return;
-  tables_->Scan(table, from, [&](absl::string_view key, absl::string_view value) {
+  const auto shown = [&](absl::string_view key, absl::string_view value) {
     Count(key, value);
     return visit(key, value) && GiveWay();
-  });
+  };
+  const state::ReadTxn& tables = *tables_;
+  if (typeid(tables) != typeid(FilteredTables)) return tables.Scan(table, from, shown);
+  // Hidden rows take time, too.
+  dynamic_cast<const FilteredTables&>(tables).Scan(
+      table, from, shown, [&](absl::string_view key, absl::string_view value) {
+        Count(key, value);
+        return GiveWay();
+      });
 }
 
 }  // namespace konsul::api

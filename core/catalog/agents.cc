@@ -183,17 +183,21 @@ absl::StatusOr<Agents::Finding> Agents::ForMember(Instant now, const state::Read
   const std::string wan = node ? WanOf(node->tagged_addresses) : "";
   const bool right = node && node->id == profile.id && node->address == host;
   if (right && check && check->status == kPassing) return Settled();
-  // Its meta, and where it is for others, are the agent's own affair.
-  return Finding{
-      state::EncodeCommand(Register{.node = {.id = profile.id,
-                                             .name = profile.name,
-                                             .address = host,
-                                             .datacenter = datacenter_,
-                                             .tagged_addresses = AddressesOf(host, wan),
-                                             .meta = node ? node->meta : record::Texts()},
-                                    .skip_node = right,
-                                    .checks = {AliveCheck(profile.name, true)},
-                                    .asked = asked_})};
+  // Its meta, and where it is for others, are the agent's own affair. But a new node must not be
+  // in the default segment until its agent has synced.
+  record::Texts meta = node ? node->meta : record::Texts();
+  if (const auto tag = profile.tags.find(kSegmentTag); tag != profile.tags.end()) {
+    meta[kSegmentMeta] = tag->second;
+  }
+  return Finding{state::EncodeCommand(Register{.node = {.id = profile.id,
+                                                        .name = profile.name,
+                                                        .address = host,
+                                                        .datacenter = datacenter_,
+                                                        .tagged_addresses = AddressesOf(host, wan),
+                                                        .meta = std::move(meta)},
+                                               .skip_node = right,
+                                               .checks = {AliveCheck(profile.name, true)},
+                                               .asked = asked_})};
 }
 
 Instant Agents::SeenSince(Instant now, const std::string& node, const std::string& what) {

@@ -21,6 +21,9 @@ std::string WanOf(const record::Texts& addresses);
 inline constexpr absl::string_view kServersService = "consul";
 // Metadata of nodes that servers write, not the node's agent, has names that begin so.
 inline constexpr absl::string_view kServersMeta = "consul-";
+// The exception: it names the network segment of a node or service, and the agent writes it.
+inline constexpr char kSegmentMeta[] = "consul-network-segment";
+inline constexpr char kSegmentTag[] = "segment";  // the same in gossip
 
 }  // namespace konsul::catalog
 

@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
+#include "core/api/segments.h"
 #include "core/base/status.h"
 #include "core/catalog/instances.h"
 #include "core/catalog/scans.h"
@@ -118,6 +119,15 @@ absl::StatusOr<Dependencies> Dependencies::Read(api::Call& call) {
     out.services_[place].registered = caller.Sees(api::Resource::kService, key) &&
                                       key.size() <= state::TableStore::kMaxKeySize &&
                                       tables.Get(Table::kServiceChanges, key).has_value();
+    if (bool& registered = out.services_[place].registered;
+        registered && api::IsRestricted(caller)) {
+      registered = false;
+      tables.ScanPrefix(Table::kServiceNames, state::ServiceNamePrefix(key),
+                        [&](absl::string_view, absl::string_view) {
+                          registered = true;
+                          return false;
+                        });
+    }
   }
   KONSUL_RETURN_IF_ERROR(tables.status());
   return out;

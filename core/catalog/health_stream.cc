@@ -34,7 +34,8 @@ struct Filter {
     const auto has = [](const std::set<std::string>& set, const std::string& key) {
       return set.empty() || set.contains(key);
     };
-    if (!has(services, state::ServiceNameKey(change.service)) ||
+    // A change without a node is one that the client's network segment hides.
+    if (change.node.empty() || !has(services, state::ServiceNameKey(change.service)) ||
         !has(nodes, state::NodeKey(change.node)) || !has(states, change.status)) {
       return false;
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/status.h"
+#include "core/catalog/alive.h"
 #include "core/catalog/reader.h"
 #include "core/record/codec_impl.h"
 #include "core/state/level.h"
@@ -42,6 +43,16 @@ absl::StatusOr<HealthChange> DepartureOf(const state::ReadTxn& txn, const Servic
       (service.address.empty() && node ? node->address : service.address).substr(0, kAddressMax);
   change.port = service.port;
   if (lease) change.lease = lease->notes;
+  const auto segment_in = [](const record::Texts& meta) {
+    const auto found = meta.find(kSegmentMeta);
+    return found == meta.end() ? "" : found->second.substr(0, kAddressMax);
+  };
+  change.segment = segment_in(service.meta);
+  txn.Scan(Table::kSegments, "", [&](absl::string_view, absl::string_view) {
+    change.node_segment = node ? segment_in(node->meta) : "";
+    change.node_address = node ? node->address.substr(0, kAddressMax) : "";
+    return false;
+  });
   return change;
 }
 

@@ -41,6 +41,8 @@ struct HealthChange {
   std::string address;
   uint64_t port = 0;
   std::string lease;  // the notes of its check kLeasePrefix + ID
+  // What its network segment followed from; those of the node only while segments are defined.
+  std::string segment, node_segment, node_address;
 
   static constexpr state::Table kTable = state::Table::kHistory;
   static constexpr auto Fields() {
@@ -50,7 +52,9 @@ struct HealthChange {
                         Hidden(&HealthChange::service, 4), Hidden(&HealthChange::check, 5),
                         Hidden(&HealthChange::status, 6), Hidden(&HealthChange::output, 7),
                         Hidden(&HealthChange::address, 8), Hidden(&HealthChange::port, 9),
-                        Hidden(&HealthChange::lease, 10));
+                        Hidden(&HealthChange::lease, 10), Hidden(&HealthChange::segment, 11),
+                        Hidden(&HealthChange::node_segment, 12),
+                        Hidden(&HealthChange::node_address, 13));
   }
 };
 

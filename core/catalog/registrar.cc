@@ -85,7 +85,6 @@ std::optional<std::string> Registrar::NextCommand(const Membership& members) {
   state::Pace pace(state::Pace::kRowsPerTurn,
                    [this] { return world_.scheduler.YieldInBackground(); });
   const state::PacedTables tables(world_.store.Freeze(), pace);
-  const record::Texts meta = {{"consul-network-segment", ""}, {"consul-version", version_}};
   const auto gone = FindGone(tables, members);
   if (!gone.ok() || !pace.status().ok()) return std::nullopt;
   if (*gone) return state::EncodeCommand(**gone);
@@ -116,7 +115,8 @@ std::optional<std::string> Registrar::NextCommand(const Membership& members) {
     const record::Texts tagged =
         AddressesOf(address, *node ? WanOf((*node)->tagged_addresses) : "");
     record::Texts wanted = *node ? (*node)->meta : record::Texts();
-    for (const auto& [key, value] : meta) wanted[key] = value;
+    wanted.try_emplace(kSegmentMeta);
+    wanted["consul-version"] = version_;
     const std::string shown = IdToShow(tables, peer.member, *node);
     wanted.erase(kRaftIdMeta);
     if (shown != id) wanted[kRaftIdMeta] = id;

@@ -10,6 +10,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
+#include "core/catalog/alive.h"
 #include "core/catalog/node_ids.h"
 #include "core/catalog/reader.h"
 #include "core/catalog/server_id.h"
@@ -117,6 +118,9 @@ std::string WhyNot(const state::ReadTxn& tables, const Register& reg) {
   for (const Service& service : reg.services) {
     if (const absl::Status valid = service.Validate(); !valid.ok()) {
       return std::string(valid.message());
+    }
+    if (service.meta.contains(kSegmentMeta) && state::LevelOf(tables) < state::kLevelTenancy) {
+      return absl::StrCat("Service meta '", kSegmentMeta, "' needs all servers to be upgraded");
     }
     if (state::NodeKey(service.node) != reg.node.Key()) return "a service of another node";
   }

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <limits>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -16,6 +17,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "core/api/endpoint.h"
+#include "core/api/segments.h"
 #include "core/base/ids.h"
 #include "core/base/status.h"
 #include "core/catalog/node.h"
@@ -37,10 +39,20 @@ using state::Table;
 // Finds the rows of a scan that changes may have affected.
 class Affected {
  public:
-  Affected(const FrozenTables& tables, const Scan& scan) : tables_(tables), scan_(scan) {}
+  // `restricted`: the scan sees only some network segments. `tables` have all rows.
+  Affected(const FrozenTables& tables, const Scan& scan, bool restricted)
+      : tables_(tables), scan_(scan), restricted_(restricted) {}
 
   absl::Status Add(Table table, const std::string& key) {
     if (table == scan_.table) AddRow(key);
+    if (restricted_ && (table == Table::kNodes || table == Table::kServices)) {
+      const std::string node = key.substr(0, key.find('\0'));
+      if (scan_.table == Table::kNodes) {
+        AddRow(node);
+      } else if (table == Table::kNodes || scan_.table == Table::kChecks) {
+        owners_.insert(state::NodePrefix(node));
+      }
+    }
     if (scan_.table == Table::kNodes) return absl::OkStatus();
     if (table == Table::kNodes && scan_.reads_nodes) owners_.insert(state::NodePrefix(key));
     if (scan_.table == Table::kChecks) return absl::OkStatus();
@@ -86,6 +98,7 @@ class Affected {
 
   const FrozenTables& tables_;
   const Scan& scan_;
+  const bool restricted_;
   std::set<std::string> owners_;  // keys of instances; an empty ID stands for the node
   std::set<std::string> rows_;
 };
@@ -130,12 +143,15 @@ void ScanCache::Invalidate() {
   ++epoch_;
 }
 
-std::shared_ptr<ScanCache::Entry> ScanCache::Find(api::Node& node, const Scan& scan) {
-  std::string name = absl::StrCat(scan.prefix.size(), " ", scan.prefix, scan.name);
+std::shared_ptr<ScanCache::Entry> ScanCache::Find(const api::Call& call, const Scan& scan) {
+  const absl::string_view segments = api::SegmentFingerprint(call.caller);
+  std::string name =
+      absl::StrCat(segments.size(), " ", segments, scan.prefix.size(), " ", scan.prefix, scan.name);
   if (const auto known = by_name_.find(name); known != by_name_.end()) {
     recent_.splice(recent_.begin(), recent_, known->second);
   } else {
-    recent_.push_front(std::make_shared<Entry>(node.env.scheduler, std::move(name), scan.kind));
+    recent_.push_front(
+        std::make_shared<Entry>(call.node.env.scheduler, std::move(name), scan.kind));
     by_name_.emplace(recent_.front()->name, recent_.begin());
   }
   return recent_.front();
@@ -145,7 +161,7 @@ absl::StatusOr<ScanCache::Snapshot> ScanCache::Read(api::Call& call, api::Query 
                                                     const Scan& scan) {
   Snapshot snapshot;
   KONSUL_ASSIGN_OR_RETURN(snapshot.tables, api::Freeze(call, query));
-  const std::shared_ptr<Entry> entry = Find(call.node, scan);
+  const std::shared_ptr<Entry> entry = Find(call, scan);
   if (entry->epoch == epoch_ && entry->index == call.data_index) {
     snapshot.result = entry->result;
   } else {
@@ -166,11 +182,17 @@ absl::StatusOr<ScanCache::Snapshot> ScanCache::Refresh(api::Call& call, api::Que
                                                        const Scan& scan, Entry& entry) {
   // Nothing suspends between these statements, so the log leads exactly to the tables.
   auto tables = std::make_unique<FrozenTables>(call.node.long_reads, call.node.store);
+  std::optional<FrozenTables> all;
+  if (api::IsRestricted(call.caller)) all.emplace(call.node.long_reads, *call.caller.segment->all);
   const uint64_t last = end(), epoch = epoch_;
   const auto update = [&]() -> absl::StatusOr<std::shared_ptr<const ScanResult>> {
     // The tables may have advanced while this request waited.
     state::WatchSet unwatched(false);
-    KONSUL_ASSIGN_OR_RETURN(call.data_index, query(*tables, unwatched));
+    if (all) {
+      KONSUL_RETURN_IF_ERROR(api::QueryInSegment(call, query, *tables, unwatched).status());
+    } else {
+      KONSUL_ASSIGN_OR_RETURN(call.data_index, query(*tables, unwatched));
+    }
     call.meta->index = std::max(call.meta->index, call.data_index);
     if (entry.position >= begin_ && entry.result == nullptr &&
         last - entry.position < limits_.retry) {
@@ -179,7 +201,8 @@ absl::StatusOr<ScanCache::Snapshot> ScanCache::Refresh(api::Call& call, api::Que
     constexpr size_t kNoLimit = std::numeric_limits<size_t>::max();
     const ScanState::Room room = {.rows = scan.kind == Scan::Kind::kKeys ? limits_.keys : kNoLimit,
                                   .bytes = scan.optional ? limits_.bytes : kNoLimit};
-    KONSUL_ASSIGN_OR_RETURN(const bool current, CatchUp(*tables, scan, entry, last));
+    KONSUL_ASSIGN_OR_RETURN(const bool current,
+                            CatchUp(*tables, all ? *all : *tables, scan, entry, last));
     if (!current) KONSUL_RETURN_IF_ERROR(entry.state.Load(*tables, scan, room));
     entry.position = last;
     if (entry.state.Fits(room)) return entry.state.Result(*tables);
@@ -199,14 +222,14 @@ absl::StatusOr<ScanCache::Snapshot> ScanCache::Refresh(api::Call& call, api::Que
   return Snapshot{std::move(tables), *result};
 }
 
-absl::StatusOr<bool> ScanCache::CatchUp(const FrozenTables& tables, const Scan& scan, Entry& entry,
-                                        uint64_t last) {
+absl::StatusOr<bool> ScanCache::CatchUp(const FrozenTables& tables, const FrozenTables& all,
+                                        const Scan& scan, Entry& entry, uint64_t last) {
   constexpr uint64_t kAlwaysCheap = 64;
   if (entry.result == nullptr || entry.position < begin_ ||
       last - entry.position > std::max<uint64_t>(entry.state.scanned(), kAlwaysCheap)) {
     return false;
   }
-  Affected affected(tables, scan);
+  Affected affected(all, scan, &all != &tables);
   for (uint64_t at = entry.position; at < last; ++at) {
     KONSUL_RETURN_IF_ERROR(tables.Work(ScanState::kEntryWork));
     if (at < begin_) return false;            // trimmed during a suspension
@@ -214,6 +237,7 @@ absl::StatusOr<bool> ScanCache::CatchUp(const FrozenTables& tables, const Scan& 
     KONSUL_RETURN_IF_ERROR(affected.Add(change.table, change.key));
   }
   KONSUL_ASSIGN_OR_RETURN(const std::set<std::string> rows, affected.Finish());
+  KONSUL_RETURN_IF_ERROR(all.status());
   for (const std::string& key : rows) {
     if (scan.optional && entry.state.bytes() > limits_.bytes) return false;
     KONSUL_RETURN_IF_ERROR(entry.state.Update(tables, scan, key));

@@ -67,13 +67,14 @@ class ScanCache {
   void Note(state::Table table, std::vector<std::string> keys);
   void Invalidate();
   uint64_t end() const { return begin_ + log_.size(); }
-  std::shared_ptr<Entry> Find(api::Node& node, const Scan& scan);
+  std::shared_ptr<Entry> Find(const api::Call& call, const Scan& scan);
   // With the entry's mutex held.
   absl::StatusOr<Snapshot> Refresh(api::Call& call, api::Query query, const Scan& scan,
                                    Entry& entry);
-  // Applies the log up to `last`. False: the whole range has to be read instead.
-  absl::StatusOr<bool> CatchUp(const api::FrozenTables& tables, const Scan& scan, Entry& entry,
-                               uint64_t last);
+  // Applies the log up to `last`. False: the whole range has to be read instead. `all` includes
+  // the rows of hidden network segments.
+  absl::StatusOr<bool> CatchUp(const api::FrozenTables& tables, const api::FrozenTables& all,
+                               const Scan& scan, Entry& entry, uint64_t last);
   // Accounts for the entry's size, and evicts others to make room.
   absl::Status Evict(const api::FrozenTables& tables, Entry& used);
 

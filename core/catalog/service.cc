@@ -6,6 +6,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
+#include "core/catalog/alive.h"
 #include "core/record/codec_impl.h"
 #include "core/record/json_impl.h"
 #include "core/record/json_reader.h"
@@ -30,7 +31,7 @@ std::string WhyNoPair(absl::string_view name, absl::string_view text) {
   if (name.size() > kMetaNameMax) {
     return absl::StrCat("Key is too long (limit: ", kMetaNameMax, " characters)");
   }
-  if (absl::StartsWith(name, kReservedPrefix)) {
+  if (absl::StartsWith(name, kReservedPrefix) && name != kSegmentMeta) {
     return absl::StrCat("Key prefix '", kReservedPrefix, "' is reserved for internal use");
   }
   if (text.size() > kMetaTextMax) {

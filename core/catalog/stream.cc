@@ -7,6 +7,8 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_replace.h"
 #include "core/api/long_reads.h"
+#include "core/api/segments.h"
+#include "core/base/hash.h"
 #include "core/base/status.h"
 #include "core/catalog/access.h"
 #include "core/catalog/reader.h"
@@ -97,6 +99,7 @@ absl::StatusOr<std::optional<api::Event>> ServiceStream::Next() {
       // none.
       index_ = std::max(shared_.changes.end(), Index(1));
       Follow(index_);
+      sent_.clear();
     }
   }
   KONSUL_ASSIGN_OR_RETURN(std::optional<api::Event> event, Tell());
@@ -112,7 +115,10 @@ absl::Status ServiceStream::Gather() {
     const Found found = reader_->NextCoalesced(shared_.options.piece_bytes, batch);
     if (found == Found::kNothing) return absl::OkStatus();
     for (const state::ChangeReader::Change& change : batch.changes) {
-      if (Shows(change.change->key)) changed_.insert(change.change->key);
+      const std::string& key = change.change->key;
+      const bool hidden = request_.restricted && !sent_.contains(HashContent(key)) &&
+                          !store_.Read()->Get(Table::kServiceNames, key);
+      if (!hidden && Shows(key)) changed_.insert(key);
     }
     if (found == Found::kChanges) index_ = batch.index;
     if (found == Found::kTooLate || changed_.size() > kChangedMax) {
@@ -137,11 +143,13 @@ std::optional<std::string> ServiceStream::KeyFrom(const std::string& from) const
   for (const std::string& prefix : prefixes_) {
     // All of those have been told.
     if (from > prefix && !absl::StartsWith(from, prefix)) continue;
-    tables_->Scan(Table::kServiceNames, std::max(from, prefix),
-                  [&](absl::string_view key, absl::string_view) {
-                    if (absl::StartsWith(key, prefix)) found = std::string(key);
-                    return false;
-                  });
+    // With hidden keys, so that Tell can yield among them.
+    api::FilteredTables::Unfiltered(*tables_).Scan(Table::kServiceNames, std::max(from, prefix),
+                                                   [&](absl::string_view key, absl::string_view) {
+                                                     if (absl::StartsWith(key, prefix))
+                                                       found = std::string(key);
+                                                     return false;
+                                                   });
     if (found) return found;
   }
   return std::nullopt;
@@ -157,8 +165,10 @@ absl::StatusOr<std::optional<api::Event>> ServiceStream::Tell() {
   size_t hidden = 0;  // rows that take time but no space
   do {
     if (!key) break;
+    const size_t before = json.size();
     KONSUL_RETURN_IF_ERROR(WriteInstance(*key, json));
-    if (!Shows(*key)) hidden += api::LongReads::kRowBytes;
+    if (request_.restricted ? json.size() == before : !Shows(*key))
+      hidden += api::LongReads::kRowBytes;
     key = KeyFrom(*key + '\0');
   } while (json.size() + hidden < shared_.options.piece_bytes);
   json.EndObject();
@@ -186,7 +196,7 @@ absl::StatusOr<std::optional<api::Event>> ServiceStream::Tell() {
   return event;
 }
 
-absl::Status ServiceStream::WriteInstance(const std::string& key, record::JsonWriter& json) const {
+absl::Status ServiceStream::WriteInstance(const std::string& key, record::JsonWriter& json) {
   std::optional<Instance> instance;
   if (Shows(key) && tables_->Get(Table::kServiceNames, key)) {
     const std::string row = key.substr(key.find('\0') + 1);
@@ -196,6 +206,8 @@ absl::Status ServiceStream::WriteInstance(const std::string& key, record::JsonWr
     if (!node) return absl::DataLossError("the node of a service is missing");
     KONSUL_ASSIGN_OR_RETURN(instance, request_.wanted.Pick(*tables_, *node, *service));
   }
+  if (request_.restricted && instance) sent_.insert(HashContent(key));
+  if (request_.restricted && !instance) sent_.erase(HashContent(key));
   if (whole_ && !instance) return absl::OkStatus();
   json.Key(NameOf(key));
   instance ? record::WriteJson(*instance, json) : json.Null();

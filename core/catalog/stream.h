@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/container/flat_hash_set.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "core/api/events.h"
@@ -33,6 +34,7 @@ class ServiceStream final : public api::EventSource {
     std::optional<Index> after;      // everything up to there is known
     server::Consistency consistency = server::Consistency::kDefault;
     std::shared_ptr<const api::Identity> identity = nullptr;  // null: every instance is visible
+    bool restricted = false;  // network segments hide some instances
   };
   // Instances that one event names. When more have changed, all there is comes instead.
   static constexpr size_t kChangedMax = 1024;
@@ -57,7 +59,7 @@ class ServiceStream final : public api::EventSource {
   absl::StatusOr<std::optional<api::Event>> Tell();
   // Of what there is to be told, the first key that is not before `from`.
   std::optional<std::string> KeyFrom(const std::string& from) const;
-  absl::Status WriteInstance(const std::string& key, record::JsonWriter& json) const;
+  absl::Status WriteInstance(const std::string& key, record::JsonWriter& json);
   void LeaveTables();
   bool Shows(absl::string_view key) const;
   // What there is to say when nothing has happened: it is time, or not.
@@ -69,8 +71,10 @@ class ServiceStream final : public api::EventSource {
   const std::vector<std::string> prefixes_;      // of rows in kServiceNames
   std::unique_ptr<state::ChangeReader> reader_;  // null: all there is has to be told
   std::set<std::string> changed_;                // keys of such rows, not told yet
-  Index index_;                                  // of the last change among them
-  Index told_;                                   // up to where, with an index to go on from
+  // If restricted, hashes of the keys that the client has: it must not see others removed.
+  absl::flat_hash_set<uint64_t> sent_;
+  Index index_;  // of the last change among them
+  Index told_;   // up to where, with an index to go on from
   Instant alive_at_;
 
   // While something is told: the tables of one moment, and where the next piece begins.

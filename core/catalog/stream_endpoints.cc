@@ -4,6 +4,7 @@
 
 #include "core/api/endpoint.h"
 #include "core/api/events.h"
+#include "core/api/segments.h"
 #include "core/base/status.h"
 #include "core/catalog/access.h"
 #include "core/catalog/stream.h"
@@ -25,6 +26,10 @@ api::Answer Open(api::Call& call) {
   wanted.identity = call.caller.identity;
   // What the client knows was filtered by other rights.
   if (wanted.identity != nullptr && wanted.after < wanted.identity->changed) wanted.after.reset();
+  // Or by other segments. A restricted stream also has to know which instances its client has.
+  wanted.restricted = api::IsRestricted(call.caller);
+  const auto& view = call.caller.segment;
+  if (wanted.restricted || (view != nullptr && wanted.after < view->changed)) wanted.after.reset();
   KONSUL_ASSIGN_OR_RETURN(std::unique_ptr<ServiceStream> stream,
                           ServiceStream::Open(call.node, std::move(wanted)));
   return api::EventReply(std::move(stream));

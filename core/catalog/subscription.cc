@@ -13,6 +13,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
+#include "core/api/segments.h"
 #include "core/base/hash.h"
 #include "core/base/status.h"
 #include "core/catalog/access.h"
@@ -113,7 +114,11 @@ api::Answer SubscriptionReply(const api::Call& call, std::unique_ptr<api::Frozen
                               absl::string_view cursor, api::Rows rows,
                               const Selection* selection) {
   const api::Caller& caller = call.caller;
-  std::optional<Keys> changed = ChangedSince(*call.node.views, service, version, cursor, selection);
+  std::optional<Keys> changed;
+  // The service's journal also names instances in hidden network segments.
+  if (selection != nullptr || !api::IsRestricted(caller)) {
+    changed = ChangedSince(*call.node.views, service, version, cursor, selection);
+  }
   const bool delta = changed.has_value();
   // An anonymous caller must not learn that instances are hidden (core/api/guard.cc).
   const bool marks_filtered = selection == nullptr && caller.identity != nullptr &&
@@ -150,9 +155,16 @@ api::Answer HealthSubscriptionReply(const api::Call& call,
   });
   KONSUL_ASSIGN_OR_RETURN(const Version version,
                           Version::Read(call, *tables, call.rest, http::BuildTarget("/", filters)));
+  std::shared_ptr<const Selection> selection;
+  if (api::IsRestricted(call.caller)) {
+    KONSUL_ASSIGN_OR_RETURN(selection,
+                            call.node.views->Select(call.caller, *tables, call.rest, version,
+                                                    [](const Instance&) { return true; }));
+    call.caller.filtered |= selection != nullptr && selection->hides();
+  }
   return SubscriptionReply(call, std::move(tables), call.rest, version,
                            call.request.Query(subscription::kParameter).value_or(""),
-                           std::move(rows), nullptr);
+                           std::move(rows), selection.get());
 }
 
 }  // namespace konsul::catalog

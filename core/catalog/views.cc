@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "core/api/segments.h"
 #include "core/base/status.h"
 #include "core/catalog/access.h"
 #include "core/catalog/instances.h"
@@ -58,6 +59,9 @@ absl::StatusOr<Version> Version::Read(const api::Call& call, const api::FrozenTa
   for (const absl::string_view part :
        {absl::string_view(restored), absl::string_view(name), absl::string_view(rights), filter}) {
     absl::StrAppend(&version.scope, " ", part.size(), ":", part);
+  }
+  if (api::IsRestricted(call.caller)) {
+    absl::StrAppend(&version.scope, " ", api::SegmentFingerprint(call.caller));
   }
   return version;
 }

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/api/federation.h"
 #include "core/base/status.h"
+#include "core/catalog/alive.h"
 #include "core/catalog/registrar.h"
 #include "core/catalog/server_id.h"
 #include "core/env/network.h"
@@ -52,6 +53,7 @@ std::vector<AgentMember> MembersOf(const gossip::Gossip& gossip) {
     }
     shown.tags = TagsOf(absl::AsciiStrToLower(profile.datacenter), shown.id,
                         profile.role == gossip::kServerRole);
+    if (profile.tags.contains(catalog::kSegmentTag)) shown.tags.erase(catalog::kSegmentTag);
     shown.tags.insert(profile.tags.begin(), profile.tags.end());
   });
   return out;

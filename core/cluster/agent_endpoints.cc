@@ -14,10 +14,13 @@
 #include "core/api/endpoint.h"
 #include "core/api/federation.h"
 #include "core/api/filtering.h"
+#include "core/api/long_reads.h"
 #include "core/api/reply.h"
+#include "core/api/segments.h"
 #include "core/base/status.h"
 #include "core/catalog/alive.h"
 #include "core/catalog/kept.h"
+#include "core/catalog/reader.h"
 #include "core/cluster/agent.h"
 #include "core/cluster/consul_metrics.h"
 #include "core/cluster/host_json.h"
@@ -60,11 +63,26 @@ Answer ListMembers(Call& call) {
     return !call.caller.Sees(api::Resource::kNode,
                              wan ? member.name.substr(0, member.name.rfind('.')) : member.name);
   });
+  const absl::string_view segment = call.request.Query("segment").value_or("");
+  // Such an agent forwards this request while it has a server, which knows the policy.
+  const auto own = call.node.options.meta.find(catalog::kSegmentMeta);
+  const bool cut_off = !call.node.options.server && own != call.node.options.meta.end();
+  std::optional<api::FrozenTables> tables;
+  if (api::IsRestricted(call.caller)) tables.emplace(call.node.long_reads, call.node.store);
   std::vector<AgentMember> kept;
   for (AgentMember& member : members) {
+    // As in Consul, servers are members of every segment.
+    if (member.tags["role"] != "consul") {
+      const std::string& tag = member.tags[catalog::kSegmentTag];
+      if (!segment.empty() && segment != "_all" && segment != (tag.empty() ? "default" : tag))
+        continue;
+      if (cut_off && tag != own->second) continue;
+      if (tables && !catalog::FindNode(*tables, member.name).value_or(std::nullopt)) continue;
+    }
     if (filter.work() > 0) KONSUL_RETURN_IF_ERROR(call.node.env.scheduler.YieldInBackground());
     if (filter.Keeps(member)) kept.push_back(std::move(member));
   }
+  if (tables) KONSUL_RETURN_IF_ERROR(tables->status());
   return api::RecordReply(call.request, kept);
 }
 
@@ -306,7 +324,7 @@ api::Endpoints AgentEndpoints() {
        .about = "List the gossip members known to the agent.",
        .needs = api::kNodeRead.Rows(),
        .handler = &ListMembers,
-       .parameters = {"wan", "filter"},
+       .parameters = {"wan", "segment", "filter"},
        .records = {{"AgentMember", &record::Describe<AgentMember>}}},
       {.method = "GET",
        .path = "/v1/agent/host",

@@ -10,8 +10,10 @@
 #include "core/api/endpoint.h"
 #include "core/api/execute.h"
 #include "core/api/reply.h"
+#include "core/api/segments.h"
 #include "core/base/status.h"
 #include "core/catalog/coordinates.h"
+#include "core/catalog/reader.h"
 #include "core/cluster/agent.h"
 #include "core/gossip/pool.h"
 #include "core/record/json_reader.h"
@@ -64,13 +66,16 @@ Answer List(Call& call, absl::string_view name) {
           [&](const gossip::Member& member) { nodes.insert(member.profile->name); });
     }
   }
-  // Every node is in the default segment.
+  // Gossip is one pool, so all coordinates are those of the default segment.
   if (!call.request.Query("segment").value_or("").empty()) nodes.clear();
   bool found = false;
   http::Response response = api::JsonReply(call.request, [&](JsonWriter& json) {
     json.BeginArray();
     for (const std::string& node : nodes) {
       if (!call.caller.Sees(api::Resource::kNode, node)) continue;
+      if (api::IsRestricted(call.caller) &&
+          !catalog::FindNode(*tables, node).value_or(std::nullopt))
+        continue;
       const auto coordinate = catalog::CoordinateOf(*tables, call.node.pool, node);
       if (coordinate) Write(node, *coordinate, json);
       found = found || coordinate;

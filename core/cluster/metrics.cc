@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/api/federation.h"
+#include "core/api/segments.h"
 #include "core/base/status.h"
 #include "core/catalog/node.h"
 #include "core/cluster/collector.h"
@@ -148,6 +149,17 @@ void AddRows(state::TableStore& tables, Collector& out) {
         {.labels = {{"kind", kind}}, .value = static_cast<double>(tables.CountRows(table))});
   }
   out.Gauges("konsul_state_entries", "What this server holds, by kind.", std::move(samples));
+}
+
+void AddSegments(api::Node& node, Collector& out) {
+  out.Gauge("konsul_segments", "Network segments that are defined.",
+            static_cast<double>(node.store.CountRows(state::Table::kSegments)));
+  out.Counter("konsul_segment_restricted_reads_total",
+              "Discovery reads that were limited to some network segments.",
+              node.segments->restricted_reads);
+  out.Counter("konsul_segment_unidentified_reads_total",
+              "Discovery reads that failed because the agent's node was not in the catalog.",
+              node.segments->unidentified_reads);
 }
 
 void AddSnapshots(const ServerStats& stats, Collector& out) {
@@ -339,6 +351,7 @@ absl::StatusOr<std::vector<Metric>> Metrics(api::Node& node) {
     AddLog(stats, out);
     AddSnapshots(stats, out);
     AddRows(node.store, out);
+    if (node.segments != nullptr) AddSegments(node, out);
     out.Counter("konsul_reads_total", "Reads of what the servers hold, answered by this one.",
                 node.reads);
   }

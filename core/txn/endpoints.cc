@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "absl/strings/escaping.h"
@@ -10,6 +11,7 @@
 #include "core/api/long_reads.h"
 #include "core/api/node.h"
 #include "core/api/reply.h"
+#include "core/api/segments.h"
 #include "core/base/status.h"
 #include "core/http/reply_memory.h"
 #include "core/kv/origin.h"
@@ -77,12 +79,59 @@ absl::StatusOr<size_t> CheckResults(api::Node& node, const Txn& txn) {
   return bytes;
 }
 
+absl::StatusOr<Outcome> ReadTxn(Call& call, const Txn& txn) {
+  Outcome outcome;
+  const auto query = [&](const state::ReadTxn& tables, state::WatchSet&) -> absl::StatusOr<Index> {
+    KONSUL_ASSIGN_OR_RETURN(outcome, Read(tables, txn));
+    return Index();
+  };
+  KONSUL_RETURN_IF_ERROR(api::Read(call, query));
+  return outcome;
+}
+
+bool GetsFromCatalog(const Op& op) {
+  return std::visit(
+      [](const auto& each) {
+        if constexpr (requires { each.row; }) return each.verb == catalog::Verb::kGet;
+        return false;
+      },
+      op);
+}
+
+// Reads within the caller's network segment. Of a transaction that writes, it only checks that the
+// catalog rows that it gets are visible beforehand.
+absl::StatusOr<Outcome> ReadInSegment(Call& call, const Txn& txn) {
+  absl::StatusOr<Outcome> outcome;
+  const auto read = [&](Call& within) -> Answer {
+    if (IsReadOnly(txn)) {
+      outcome = ReadTxn(within, txn);
+      return http::Response();
+    }
+    outcome = Outcome::Done();
+    for (size_t i = 0; i < txn.ops.size() && api::IsRestricted(within.caller); ++i) {
+      if (!GetsFromCatalog(txn.ops[i])) continue;
+      outcome = ReadTxn(within, {.ops = {txn.ops[i]}});
+      if (!outcome.ok()) break;
+      for (state::TxnError& error : outcome->txn_errors) error.op = static_cast<uint32_t>(i);
+      if (!outcome->success) break;
+    }
+    return http::Response();
+  };
+  KONSUL_RETURN_IF_ERROR(api::WithinSegment(call, read).status());
+  return outcome;
+}
+
 // One that only reads does not enter the log.
 absl::StatusOr<Outcome> RunTxn(Call& call, Txn& txn) {
   KONSUL_RETURN_IF_ERROR(CheckSizes(call.node, txn));
   KONSUL_ASSIGN_OR_RETURN(std::vector<state::TxnError> denied, Authorize(call, txn));
   if (!denied.empty()) return Outcome{.success = false, .txn_errors = std::move(denied)};
+  const bool discovers = std::any_of(txn.ops.begin(), txn.ops.end(), GetsFromCatalog);
   if (!IsReadOnly(txn)) {
+    if (discovers) {
+      KONSUL_ASSIGN_OR_RETURN(Outcome visible, ReadInSegment(call, txn));
+      if (!visible.success) return visible;
+    }
     KONSUL_ASSIGN_OR_RETURN(const size_t bytes, CheckResults(call.node, txn));
     KONSUL_RETURN_IF_ERROR(call.node.replies.Check(bytes));
     // Once it is done its client must be told, so there has to be room.
@@ -90,12 +139,8 @@ absl::StatusOr<Outcome> RunTxn(Call& call, Txn& txn) {
     txn.author = kv::OriginOf(call).author;
     return api::ExecuteAsServer(call.node, txn);
   }
-  Outcome outcome;
-  const auto query = [&](const state::ReadTxn& tables, state::WatchSet&) -> absl::StatusOr<Index> {
-    KONSUL_ASSIGN_OR_RETURN(outcome, Read(tables, txn));
-    return Index();
-  };
-  KONSUL_RETURN_IF_ERROR(api::Read(call, query));
+  KONSUL_ASSIGN_OR_RETURN(Outcome outcome,
+                          discovers ? ReadInSegment(call, txn) : ReadTxn(call, txn));
   const bool too_large = outcome.success && !outcome.txn_errors.empty();
   if (too_large) return absl::OutOfRangeError(outcome.txn_errors.front().what);
   KONSUL_RETURN_IF_ERROR(call.node.replies.Check(ResultBytes(outcome)));

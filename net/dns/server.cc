@@ -56,6 +56,11 @@ std::optional<Server::Question> Server::Read(const env::Datagram& packet) const 
   return question;
 }
 
+std::shared_ptr<Zone> Server::ZoneOf(const Question& question) const {
+  std::shared_ptr<Zone> zone = zone_for == nullptr ? nullptr : zone_for(question.from.host);
+  return zone == nullptr ? zone_ : zone;
+}
+
 void Server::ServeUdp(env::DatagramSocket& socket) {
   while (true) {
     const absl::StatusOr<env::Datagram> packet = socket.Receive(Instant::Never());
@@ -66,15 +71,16 @@ void Server::ServeUdp(env::DatagramSocket& socket) {
       ++stats_.dropped;
       continue;
     }
+    const std::shared_ptr<Zone> zone = ZoneOf(*question);
     const absl::StatusOr<std::string> answer =
-        zone_->Answer(question->query, Transport::kUdp, Instant::Past());
+        zone->Answer(question->query, Transport::kUdp, Instant::Past());
     if (answer.ok()) {
       Reply(socket, *question, *answer);
     } else if (lookups_ >= options_.lookups_max) {
       ++stats_.dropped;
     } else {
       ++lookups_;
-      fibers_.Spawn("dns-question", [this, &socket, zone = zone_, question = *std::move(question)] {
+      fibers_.Spawn("dns-question", [this, &socket, zone, question = *std::move(question)] {
         const absl::StatusOr<std::string> found =
             zone->Answer(question.query, Transport::kUdp, env_.After(options_.lookup));
         --lookups_;
@@ -130,7 +136,7 @@ void Server::Converse(const std::shared_ptr<Connection>& connection) {
     ++stats_.tcp;
     const std::optional<Question> question = Read({connection->stream->peer(), std::move(packet)});
     if (!question) return;
-    const std::shared_ptr<Zone> zone = zone_;
+    const std::shared_ptr<Zone> zone = ZoneOf(*question);
     if (zone->AsksOthers(question->query.name) && lookups_ < options_.lookups_max) {
       // Who hangs costs this question only (RFC 7766, 6.2.1.1).
       ++lookups_;

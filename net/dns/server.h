@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <list>
 #include <memory>
 #include <optional>
@@ -55,6 +56,8 @@ class Server {
   // For all questions that come from now on. Suspends until the one before has ended, unless it
   // still answers some.
   void Use(std::shared_ptr<Zone> zone) { zone_ = std::move(zone); }
+  // Chooses the zone for a client's address; null: the usual one. May suspend.
+  std::function<std::shared_ptr<Zone>(const std::string& host)> zone_for;
   const Stats& stats() const { return stats_; }
   size_t connections() const { return open_.size(); }
 
@@ -68,6 +71,7 @@ class Server {
     bool is_known;  // by its cookie: the address is not forged
   };
 
+  std::shared_ptr<Zone> ZoneOf(const Question& question) const;
   // Nothing when it deserves no answer.
   std::optional<Question> Read(const env::Datagram& packet) const;
   void Reply(env::DatagramSocket& socket, const Question& question, const std::string& answer);
