@@ -37,6 +37,7 @@ tags:
   - {name: status, description: Raft leader and peers; docs/reference/api/status.md.}
   - {name: agent, description: 'Local agent; docs/reference/api/agent.md, docs/reference/metrics.md.'}
   - {name: operator, description: Consul-compatible operator API; docs/reference/api/operator.md.}
+  - {name: segment, description: Network segments; docs/guides/segments.md.}
   - {name: acl, description: Access control; docs/reference/api/acl.md.}
   - {name: replication, description: Replication between datacenters and disaster recovery; docs/reference/api/replication.md.}
   - {name: cluster, description: Konsul-specific cluster management; docs/reference/api/cluster.md.}
@@ -1855,6 +1856,7 @@ paths:
       x-permission: node:read
       parameters:
         - {name: wan, in: query, description: 'If non-empty, list the servers of all datacenters as NODE.DATACENTER.', schema: {type: string}, example: '1'}
+        - {name: segment, in: query, description: 'Only the servers and the agents of this network segment; `_all` for every one.', schema: {type: string}, example: _all}
         - $ref: '#/components/parameters/filter'
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
@@ -3682,6 +3684,231 @@ paths:
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
         - {step: 681, name: taken, target: /v1/cluster/snapshot, status: 200}
+
+  /v1/operator/segment:
+    get:
+      tags: [segment]
+      operationId: operatorSegmentList
+      summary: List the names of the network segments.
+      x-permission: operator:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The names; the first, of the default segment, is empty.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {type: string}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2801, name: operatorSegmentList, target: '/v1/operator/segment', status: 200}
+
+  /v1/segments:
+    get:
+      tags: [segment]
+      operationId: segmentList
+      summary: List network segments.
+      x-permission: operator:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The segments, by name.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Segment'}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2802, name: segmentList, target: '/v1/segments', status: 200}
+
+  /v1/segment/{name}:
+    parameters:
+      - {name: name, in: path, required: true, description: The name of the segment., schema: {type: string}, example: web}
+    get:
+      tags: [segment]
+      operationId: segmentRead
+      summary: Read a network segment.
+      x-permission: operator:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The segment.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Segment'}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404':
+          description: The segment is not defined.
+          content:
+            text/plain:
+              schema: {type: string}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2803, name: segmentRead, target: '/v1/segment/web', status: 200}
+    put:
+      tags: [segment]
+      operationId: segmentWrite
+      summary: Create or replace a network segment.
+      x-permission: operator:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Segment'}
+            example: {Description: Front ends, CIDRs: [10.1.0.0/16], Discover: [db]}
+      responses:
+        '200':
+          description: The segment is stored.
+          content:
+            application/json:
+              schema: {type: boolean}
+        '400': {$ref: '#/components/responses/BadBody'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2800, name: segmentWrite, target: '/v1/segment/web', body: '{"CIDRs":["10.1.0.0/16"],"Discover":["db"]}', status: 200}
+    delete:
+      tags: [segment]
+      operationId: segmentDelete
+      summary: Delete a network segment.
+      x-permission: operator:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+      responses:
+        '200':
+          description: The segment is not defined any more.
+          content:
+            application/json:
+              schema: {type: boolean}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2810, name: segmentDelete, target: '/v1/segment/web', status: 200}
+
+  /v1/segments/check:
+    get:
+      tags: [segment]
+      operationId: segmentCheck
+      summary: Test whether one network segment may discover another.
+      x-permission: operator:read
+      parameters:
+        - {name: from, in: query, required: true, description: 'The segment of the client.', schema: {type: string}, example: web}
+        - {name: to, in: query, required: true, description: 'The segment of the node or service.', schema: {type: string}, example: db}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The decision.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object, required: [From, To, Allowed, Reason], properties: {From: {type: string}, To: {type: string}, Allowed: {type: boolean}, Reason: {type: string}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2804, name: segmentCheck, target: '/v1/segments/check?from=web&to=db', status: 200}
+
+  /v1/segments/self:
+    get:
+      tags: [segment]
+      operationId: segmentSelf
+      summary: Show the caller's network segment and the segments that it may discover.
+      x-permission: any token
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The caller's segment.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object, required: [Segment, Source, Restricted, Discover], properties: {Segment: {type: string}, Source: {type: string, enum: [cidr, node, unassigned]}, Restricted: {type: boolean}, Discover: {type: array, items: {type: string}}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2805, name: segmentSelf, target: '/v1/segments/self', status: 200}
+
+  /v1/segments/members:
+    get:
+      tags: [segment]
+      operationId: segmentMembers
+      summary: Count the nodes and service instances in each network segment.
+      x-permission: operator:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The counts for all namespaces, by name.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {type: object, required: [Name, Defined, Nodes, Instances], properties: {Name: {type: string}, Defined: {type: boolean}, Nodes: {type: integer}, Instances: {type: integer}}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2806, name: segmentMembers, target: '/v1/segments/members', status: 200}
+
+  /v1/segments/nftables:
+    get:
+      tags: [segment]
+      operationId: segmentNftables
+      summary: Generate nftables rules that enforce the network segments on service ports.
+      x-permission: operator:read
+      parameters:
+        - {name: node, in: query, description: 'Protect the services of this node.', schema: {type: string}, example: ''}
+        - {name: segment, in: query, description: 'Or those of this segment.', schema: {type: string}, example: web}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: A script for `nft -f`.
+          headers: *readHeaders
+          content:
+            text/plain:
+              schema: {type: string}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404':
+          description: There is no such node or segment.
+          content:
+            text/plain:
+              schema: {type: string}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2807, name: segmentNftables, target: '/v1/segments/nftables?segment=web', status: 200}
 
   /v1/operator/usage:
     get:

@@ -33,6 +33,7 @@ constexpr uint64_t kSlack = 8;
 const std::map<std::string, std::string> kExempt = {
     {"the request or response holds the whole catalog",
      "snapshotSave snapshotRestore eurekaApps clusterSnapshot clusterSnapshotPut"},
+    {"counts or lists all members of the network segments", "segmentMembers segmentNftables"},
     {"its hash code counts every instance; computed once per index", "eurekaDelta"},
     {"its filters are regular expressions over all nodes or instances", "eventFire"},
     {"reads no tables",

@@ -32,6 +32,7 @@ WorkloadType ReplicationModel();
 WorkloadType Events();
 WorkloadType VersionedKeys();
 WorkloadType Trees();
+WorkloadType Segments();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
@@ -40,7 +41,8 @@ const std::vector<WorkloadType>& WorkloadTypes() {
       Streams(),      Restores(),         StaleReaders(), GreedyClients(), Services(),
       Agents(),       Members(),          Programs(),     Upgrades(),      Tokens(),
       Certificates(), Federation(),       Standby(),      CatalogModel(),  AclModel(),
-      AgentModel(),   ReplicationModel(), Events(),       VersionedKeys(), Trees()};
+      AgentModel(),   ReplicationModel(), Events(),       VersionedKeys(), Trees(),
+      Segments()};
   return *all;
 }
 
