@@ -184,7 +184,8 @@ api::Endpoints MakeEndpoints() {
        .name = "catalogDatacenters",
        .about = "List datacenters.",
        .needs = api::kAnyone,
-       .handler = &ListDatacenters},
+       .handler = &ListDatacenters,
+       .tenancy = api::Tenancy::kGlobal},
   };
 }
 

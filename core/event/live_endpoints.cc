@@ -160,7 +160,8 @@ api::Endpoints LiveEndpoints() {
        .about = "Open a WebSocket for subscriptions to keys, services, health, events and queries.",
        .needs = api::kAnyone,
        .handler = &NotAHandshake,
-       .own = true},
+       .own = true,
+       .tenancy = api::Tenancy::kGlobal},
   };
 }
 
