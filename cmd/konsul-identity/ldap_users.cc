@@ -94,16 +94,16 @@ absl::StatusOr<Entry> LdapUsers::FindUser(const std::string& name) {
   if (settings_.group_search == "memberOf") search.attributes.push_back("memberOf");
   KONSUL_ASSIGN_OR_RETURN(std::vector<Entry> found, connection_.Find(search));
   if (found.size() > 1) return absl::PermissionDeniedError("several entries have this name");
-  if (found.empty()) {
-    // A server hides entries that the service account may not search, without an error.
-    KONSUL_ASSIGN_OR_RETURN(
-        found, connection_.Find({settings_.user_base, absl::StrCat("(", name_attribute, "=*)")}));
-    if (!found.empty()) return absl::PermissionDeniedError("no entry has this name");
-  } else if (!First(found[0], name_attribute).empty()) {
+  if (!found.empty() && !First(found[0], name_attribute).empty()) {
     if (IsDisabled(found[0], settings_.now))
       return absl::PermissionDeniedError("the account is disabled or expired");
     return std::move(found[0]);
   }
+  // A server hides what the service account may not search or read, without an error.
+  const Search probe{settings_.user_base, "(" + name_attribute + "=*)", {name_attribute}};
+  KONSUL_ASSIGN_OR_RETURN(found, connection_.Find(probe));
+  if (!found.empty() && !First(found[0], name_attribute).empty())
+    return absl::PermissionDeniedError("no entry has this name");
   return absl::UnavailableError(absl::StrCat("the attribute ", name_attribute,
                                              " is not visible in UserBaseDN; check UserAttributes "
                                              "and the permissions of BindDN"));

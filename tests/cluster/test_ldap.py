@@ -115,6 +115,8 @@ class Logins(LdapTest):
         for name in ("alice", "Alice ", " ALICE", "Alice@Example.org", "ａlice"):
             self.assertLessEqual({"user-alice", "mapped", "exact"}, self.granted(name), name)
         self.assertEqual(self.granted("bob"), {"user-bob", "ops"})
+        self.slapd.apply(user("nameless", uid=[], mail="nameless@example.org"))
+        self.assert_fails(self.login("nameless@example.org"), 403, REFUSED)
 
     def test_filter_characters_in_a_dn_stay_text(self) -> None:
         name = r"Doe\, J (ext) *"
