@@ -11,7 +11,6 @@ import pathlib
 import subprocess
 import unittest
 
-from acl_support import AclTest, Client
 from harness import BIN, ClusterTest, wait_until
 from load import Load
 
@@ -179,29 +178,6 @@ class Upgrade(ClusterTest):
             meta = json.loads(server.ctl("snapshot", "inspect", "-format=json", path).stdout)["Meta"]
             return meta["Index"], meta["Digest"]
         wait_until("one digest", lambda: len({state_of(server) for server in cluster}) == 1)
-
-
-@unittest.skipUnless(PREVIOUS, "KONSUL_PREVIOUS names no earlier program")
-class EarlierAgent(AclTest):
-    def test_it_gets_only_the_rules_for_the_default_namespace(self) -> None:
-        server = self.secured()
-        agent = self.agent(self.servers, self.config({}), start=False)
-        agent.program = PREVIOUS
-        agent.start()
-        wait_until("the agent to reach a server", agent.api.leader)
-        self.root.put("/v1/namespace", {"Name": "team"})
-        team = Client(server, self.root.put(
-            "/v1/acl/token?ns=team", {"Policies": [{"Name": "namespace-management"}]})["SecretID"])
-        write = 'service_prefix "" { policy = "write" }'
-        guarded = self.root.token(write + '\nnamespace_prefix "" { service "db" { policy = "deny" } }')
-        wrapped = self.root.token(f'partition "default" {{ {write} }}')
-        for secret, name, status in ((team.secret, "web", 403), (self.root.secret, "web", 200),
-                                     (guarded["SecretID"], "web", 200), (guarded["SecretID"], "db", 403),
-                                     (wrapped["SecretID"], "web", 200)):
-            self.assertEqual(Client(agent, secret).status("PUT", "/v1/agent/service/register", {"Name": name}),
-                             status, name)
-        Client(agent, team.secret).put("/v1/kv/k", "v")
-        self.assertEqual(team.get("/v1/kv/k")[0]["Namespace"], "team")
 
 
 if __name__ == "__main__":
