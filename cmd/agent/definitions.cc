@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "core/agent/agent.h"
+#include "core/api/namespaces.h"
 #include "core/base/status.h"
 #include "core/watch/plan.h"
 
@@ -24,6 +25,17 @@ absl::Status Permit(CheckDefinition& check, const Config& config) {
       "files run");
 }
 
+// Those of the namespace that a definition, or a check in it, names.
+absl::StatusOr<Definitions*> DefinitionsFor(const std::string& json, Definitions& all) {
+  KONSUL_ASSIGN_OR_RETURN(const std::string name,
+                          api::NamespaceOf({.needs = api::kAnyone}, {.body = json}));
+  if (name.empty() || name == api::kDefaultNamespace) return &all;
+  for (Definitions& each : all.namespaces) {
+    if (each.name_space == name) return &each;
+  }
+  return &all.namespaces.emplace_back(Definitions{.name_space = name});
+}
+
 }  // namespace
 
 absl::Status Define(const Defined& one, Config& config) {
@@ -34,12 +46,16 @@ absl::Status Define(const Defined& one, Config& config) {
     }
     return watch::Plan::Read(one.json).status();
   }
-  Definitions& all = config.definitions;
   if (absl::StartsWith(one.key, "check")) {
     KONSUL_ASSIGN_OR_RETURN(CheckDefinition check, ReadCheck(one.json, true));
-    return Permit(all.checks.emplace_back(std::move(check)), config);
+    Definitions* all = &config.definitions;  // has the checks of the node
+    if (!check.service_id.empty()) {
+      KONSUL_ASSIGN_OR_RETURN(all, DefinitionsFor(one.json, *all));
+    }
+    return Permit(all->checks.emplace_back(std::move(check)), config);
   }
   KONSUL_ASSIGN_OR_RETURN(Registration service, ReadService(one.json, config.node_name, true));
+  KONSUL_ASSIGN_OR_RETURN(Definitions* const all, DefinitionsFor(one.json, config.definitions));
   service.configured = true;
   const std::string plain = absl::StrReplaceAll(absl::AsciiStrToLower(one.json), {{"_", ""}});
   if (absl::StrContains(plain, "\"sidecarservice\"")) {
@@ -51,12 +67,12 @@ absl::Status Define(const Defined& one, Config& config) {
   const auto same_id = [&](const Registration& other) {
     return absl::EqualsIgnoreCase(other.service.id, service.service.id);
   };
-  if (std::erase_if(all.services, same_id) > 0) {
+  if (std::erase_if(all->services, same_id) > 0) {
     config.warnings.push_back(absl::StrCat(one.origin, ": replaces another service with the id \"",
                                            service.service.id,
                                            "\"; give each its own to keep both"));
   }
-  all.services.push_back(std::move(service));
+  all->services.push_back(std::move(service));
   return absl::OkStatus();
 }
 

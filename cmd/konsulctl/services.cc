@@ -147,16 +147,23 @@ absl::StatusOr<Outcome> RunRegister(Api& api, const flags::Parsed& parsed) {
 absl::StatusOr<Outcome> RunDeregister(Api& api, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const Definitions all, ReadFiles(parsed));
   // Checks first, for a service takes its own with it.
-  std::vector<std::pair<std::string, std::string>> ids;
-  for (const boost::json::object& check : all.checks) ids.emplace_back("check", IdOf(check));
-  if (parsed.Has("id")) ids.emplace_back("service", parsed.Get("id"));
+  struct Target {
+    std::string kind, id, name_space;
+  };
+  std::vector<Target> ids;
+  for (const boost::json::object& check : all.checks)
+    ids.push_back({"check", IdOf(check), TextOf(check, "Namespace")});
+  if (parsed.Has("id")) ids.push_back({"service", parsed.Get("id"), ""});
   for (const boost::json::object& service : all.services)
-    ids.emplace_back("service", IdOf(service));
+    ids.push_back({"service", IdOf(service), TextOf(service, "Namespace")});
   if (ids.empty()) return absl::InvalidArgumentError("which service? -id=ID, or FILE");
   Outcome outcome;
-  for (const auto& [kind, id] : ids) {
-    KONSUL_ASSIGN_OR_RETURN(const http::Response reply,
-                            api.Call("PUT", absl::StrCat("/v1/agent/", kind, "/deregister/", id)));
+  for (const auto& [kind, id, name_space] : ids) {
+    std::vector<http::QueryParameter> query;
+    if (!name_space.empty()) query.push_back({"ns", name_space});
+    KONSUL_ASSIGN_OR_RETURN(
+        const http::Response reply,
+        api.Call("PUT", absl::StrCat("/v1/agent/", kind, "/deregister/", id), query));
     if (reply.status == 404) {
       outcome.error =
           kind == "check" ? absl::StrCat("Error! No such check: ", id) : NoSuchService(api, id);

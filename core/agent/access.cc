@@ -1,42 +1,76 @@
 #include "core/agent/access.h"
 
-#include "core/agent/agent.h"
+#include <memory>
+#include <utility>
+
 #include "core/base/status.h"
 #include "core/catalog/access.h"
 
 namespace konsul::agent {
 namespace {
 
-absl::Status RequireReplaced(const api::Call& call, const CheckDefinition& check) {
-  const LocalCheck* before = call.node.agent->state().FindCheck(check.id);
+absl::Status RequireReplaced(api::Call& call, const LocalState& state,
+                             const CheckDefinition& check) {
+  const LocalCheck* before = state.FindCheck(check.id);
   if (before == nullptr) return absl::OkStatus();
   return RequireOwner(call, before->row.service_id, api::Access::kWrite);
 }
 
+Agent& Hold(api::Call& call, const std::shared_ptr<Agent>& agent) {
+  if (call.held.empty() || call.held.back() != agent) call.held.push_back(agent);
+  return *agent;
+}
+
 }  // namespace
 
-absl::Status RequireOwner(const api::Call& call, absl::string_view service_id, api::Access access) {
-  const LocalState& state = call.node.agent->state();
+Agent& AgentOf(api::Call& call) {
+  if (call.caller.name_space == api::kDefaultNamespace) return *call.node.agent;
+  return Hold(call, call.node.agent->In(call.caller.name_space));
+}
+
+absl::StatusOr<Agent*> OpenAgent(api::Call& call) {
+  if (call.caller.name_space == api::kDefaultNamespace) return call.node.agent;
+  KONSUL_ASSIGN_OR_RETURN(const auto agent, call.node.agent->Open(call.caller.name_space));
+  return &Hold(call, agent);
+}
+
+api::Answer RunIn(absl::string_view name_space, api::Call& call, api::Handler handler) {
+  api::Call there = call;
+  there.caller.name_space = name_space;
+  if (call.caller.identity != nullptr) {
+    KONSUL_ASSIGN_OR_RETURN(there.caller.identity, call.node.root.access->ResolveIn(
+                                                       name_space, call.caller.secret,
+                                                       api::AccessControl::Freshness::kCached));
+  }
+  api::Answer answer = handler(there);
+  call.caller.uses = std::move(there.caller.uses);
+  call.caller.filtered = there.caller.filtered;
+  return answer;
+}
+
+absl::Status RequireOwner(api::Call& call, absl::string_view service_id, api::Access access) {
+  const LocalState& state = AgentOf(call).state();
   const catalog::Service* service = state.FindService(service_id);
   return service == nullptr ? call.caller.Require(api::Resource::kNode, state.node(), access)
                             : call.caller.Require(api::Resource::kService, service->name, access);
 }
 
-absl::Status Admit(const api::Call& call, Registration& registration) {
+absl::Status Admit(api::Call& call, Registration& registration) {
   KONSUL_RETURN_IF_ERROR(catalog::RequireServiceWrite(call.caller, registration.service));
-  if (call.node.agent->state().FindService(registration.service.id) != nullptr) {
+  const LocalState& state = AgentOf(call).state();
+  if (state.FindService(registration.service.id) != nullptr) {
     KONSUL_RETURN_IF_ERROR(RequireOwner(call, registration.service.id, api::Access::kWrite));
   }
   for (const CheckDefinition& check : registration.checks)
-    KONSUL_RETURN_IF_ERROR(RequireReplaced(call, check));
+    KONSUL_RETURN_IF_ERROR(RequireReplaced(call, state, check));
   registration.token = api::TokenOf(call.request);
   return absl::OkStatus();
 }
 
-absl::Status Admit(const api::Call& call, CheckDefinition& check) {
+absl::Status Admit(api::Call& call, CheckDefinition& check) {
   KONSUL_RETURN_IF_ERROR(RequireOwner(call, check.service_id, api::Access::kWrite));
   check.token = api::TokenOf(call.request);
-  return RequireReplaced(call, check);
+  return RequireReplaced(call, AgentOf(call).state(), check);
 }
 
 }  // namespace konsul::agent

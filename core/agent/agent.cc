@@ -62,45 +62,70 @@ absl::Status Validate(const std::string& node, const CheckDefinition& check) {
 
 }  // namespace
 
-Agent::Agent(const env::Env& env, Self self, Catalog& catalog, Means means)
+Agent::Agent(const env::Env& env, Self self, Catalog& catalog, Means means, Agent* root)
     : env_(env),
-      state_(env.clock, env.scheduler, std::move(self)),
-      files_(env.disk, env.logger),
+      root_(root == nullptr ? *this : *root),
+      catalog_(catalog),
+      state_(env.clock, env.scheduler, std::move(self), root == nullptr ? nullptr : &root->state_),
+      files_(env.disk, env.logger, root == nullptr ? nullptr : &root->files_, name_space()),
       changing_(env.scheduler),
       probe_(env, std::move(means), state_, catalog),
-      checker_(env, state_, probe_,
-               [this](const std::string& service) {
-                 const absl::Status removed = DeregisterService(service);
-                 if (removed.ok() || absl::IsCancelled(removed)) return;
-                 env_.logger.Error("agent", "a service cannot be deregistered",
-                                   {{"service", service}, {"error", removed.message()}});
-               }),
+      checker_(
+          env, state_, probe_,
+          [this](const std::string& service) {
+            const absl::Status removed = DeregisterService(service);
+            if (removed.ok() || absl::IsCancelled(removed)) return;
+            env_.logger.Error("agent", "a service cannot be deregistered",
+                              {{"service", service}, {"error", removed.message()}});
+          },
+          root == nullptr ? nullptr : &root->checker_),
       syncer_(env, state_, catalog, [this](uint64_t presence) -> absl::Status {
-        KONSUL_RETURN_IF_ERROR(changing_.Lock());
-        const fiber::MutexLock lock(changing_);
+        KONSUL_RETURN_IF_ERROR(root_.changing_.Lock());
+        const fiber::MutexLock lock(root_.changing_);
         return files_.StorePresence(presence);
-      }) {}
+      }) {
+  if (root != nullptr) {
+    syncer_.Follow(root->syncer_, [this] { return Retire(); });
+  } else {
+    // Its agent removes what it does not know. At the limit, a later comparison tries again.
+    syncer_.found_namespace = [this](const std::string& name) { Open(name).IgnoreError(); };
+  }
+}
 
-absl::Status Agent::Load(const Definitions* definitions) {
+absl::Status Agent::LoadFiles() {
   KONSUL_ASSIGN_OR_RETURN(const std::vector<Registration> all, files_.Load());
   for (const Registration& registration : all) state_.Put(registration, true);
-  KONSUL_RETURN_IF_ERROR(changing_.Lock());
-  const fiber::MutexLock lock(changing_);
   // A crash while a check moved to another service leaves it in both files. The older copy would
   // bring it back once it is deregistered.
   for (const Registration& stored : all) {
     Registration kept = state_.RegistrationOf(stored.service.id);
     if (kept.checks.size() < stored.checks.size()) KONSUL_RETURN_IF_ERROR(Save(std::move(kept)));
   }
-  KONSUL_RETURN_IF_ERROR(Adopt(definitions == nullptr ? Definitions() : *definitions, true));
-  KONSUL_ASSIGN_OR_RETURN(const TtlStates ttls, files_.TakeTtls());
-  checker_.RestoreTtls(ttls);
+  return absl::OkStatus();
+}
+
+absl::Status Agent::Load(const Definitions* definitions) {
+  KONSUL_RETURN_IF_ERROR(changing_.Lock());
+  const fiber::MutexLock lock(changing_);
+  KONSUL_RETURN_IF_ERROR(LoadFiles());
+  for (const std::string& name : files_.namespaces()) {
+    KONSUL_ASSIGN_OR_RETURN(const std::shared_ptr<Agent> agent, Open(name));
+    KONSUL_RETURN_IF_ERROR(agent->LoadFiles());
+  }
+  KONSUL_RETURN_IF_ERROR(AdoptAll(definitions == nullptr ? Definitions() : *definitions, true));
+  std::vector<Agent*> all = {this};
+  for (const auto& [name, agent] : namespaces_) all.push_back(agent.get());
+  for (Agent* agent : all) {
+    KONSUL_ASSIGN_OR_RETURN(const TtlStates ttls, agent->files_.TakeTtls());
+    agent->checker_.RestoreTtls(ttls);
+  }
   return absl::OkStatus();
 }
 
 void Agent::SaveTtls() {
-  if (!changing_.Lock().ok()) return;
-  const fiber::MutexLock lock(changing_);
+  for (const auto& [name, agent] : Namespaces(namespaces_)) agent->SaveTtls();
+  if (!root_.changing_.Lock().ok()) return;
+  const fiber::MutexLock lock(root_.changing_);
   const TtlStates states = checker_.SaveTtls();
   if (states.checks.empty()) return;
   if (const absl::Status stored = files_.StoreTtls(states); !stored.ok()) {
@@ -110,8 +135,11 @@ void Agent::SaveTtls() {
 
 void Agent::Run() {
   fiber::Group fibers(env_.scheduler);
-  fibers.Spawn("checker", [this] { checker_.Run(); });
+  fibers.Spawn(&root_ == this ? "checker" : "namespace-checker", [this] { checker_.Run(); });
+  running_ = &fibers;
+  for (const auto& [name, agent] : namespaces_) Start(agent);
   syncer_.Run(files_.presence());
+  running_ = nullptr;
 }
 
 // What the configuration defines is in its files. A service of it has one here when clients have
@@ -159,10 +187,11 @@ absl::Status Agent::RegisterService(Registration registration, bool replace_chec
   std::vector<CheckDefinition>& checks = registration.checks;
   for (const CheckDefinition& check : checks) {
     KONSUL_RETURN_IF_ERROR(ValidateId(check.id));
+    KONSUL_RETURN_IF_ERROR(RefuseIdOfNode(check));
     KONSUL_RETURN_IF_ERROR(probe_.Permits(check));
   }
-  KONSUL_RETURN_IF_ERROR(changing_.Lock());
-  const fiber::MutexLock lock(changing_);
+  KONSUL_RETURN_IF_ERROR(root_.changing_.Lock());
+  const fiber::MutexLock lock(root_.changing_);
   for (CheckDefinition& before : state_.RegistrationOf(registration.service.id).checks) {
     const bool stays = !replace_checks || catalog::IsMaintenance(before.id);
     if (stays && !Has(checks, before.id)) checks.push_back(std::move(before));
@@ -172,9 +201,10 @@ absl::Status Agent::RegisterService(Registration registration, bool replace_chec
 
 absl::Status Agent::RegisterCheck(CheckDefinition check) {
   KONSUL_RETURN_IF_ERROR(ValidateId(check.id));
+  KONSUL_RETURN_IF_ERROR(RefuseIdOfNode(check));
   KONSUL_RETURN_IF_ERROR(probe_.Permits(check));
-  KONSUL_RETURN_IF_ERROR(changing_.Lock());
-  const fiber::MutexLock lock(changing_);
+  KONSUL_RETURN_IF_ERROR(root_.changing_.Lock());
+  const fiber::MutexLock lock(root_.changing_);
   const catalog::Service* service = state_.FindService(check.service_id);
   if (!check.service_id.empty() && service == nullptr) return NoSuchService(check);
   Registration registration = state_.RegistrationOf(check.service_id);
@@ -190,14 +220,14 @@ absl::Status Agent::Remove(const std::string& service_id) {
 }
 
 absl::Status Agent::DeregisterService(const std::string& id) {
-  KONSUL_RETURN_IF_ERROR(changing_.Lock());
-  const fiber::MutexLock lock(changing_);
+  KONSUL_RETURN_IF_ERROR(root_.changing_.Lock());
+  const fiber::MutexLock lock(root_.changing_);
   return Remove(id);
 }
 
 absl::Status Agent::DeregisterCheck(const std::string& id) {
-  KONSUL_RETURN_IF_ERROR(changing_.Lock());
-  const fiber::MutexLock lock(changing_);
+  KONSUL_RETURN_IF_ERROR(root_.changing_.Lock());
+  const fiber::MutexLock lock(root_.changing_);
   const LocalCheck* check = state_.FindCheck(id);
   if (check == nullptr) return absl::OkStatus();
   Registration registration = state_.RegistrationOf(check->row.service_id);
@@ -206,9 +236,9 @@ absl::Status Agent::DeregisterCheck(const std::string& id) {
 }
 
 absl::Status Agent::Configure(const Definitions& definitions) {
-  KONSUL_RETURN_IF_ERROR(changing_.Lock());
-  const fiber::MutexLock lock(changing_);
-  return Adopt(definitions, false);
+  KONSUL_RETURN_IF_ERROR(root_.changing_.Lock());
+  const fiber::MutexLock lock(root_.changing_);
+  return AdoptAll(definitions, false);
 }
 
 absl::Status Agent::Reload(api::AgentProcess& process) {
@@ -304,6 +334,13 @@ absl::Status ValidateDefinitions(const std::string& node, const Definitions& def
     KONSUL_RETURN_IF_ERROR(Validate(node, check));
   for (const CheckDefinition& check : definitions.checks) {
     if (!ids.contains(absl::AsciiStrToLower(check.service_id))) return NoSuchService(check);
+  }
+  if (definitions.namespaces.size() > Agent::kNamespacesMax) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("services are defined in more than ", Agent::kNamespacesMax, " namespaces"));
+  }
+  for (const Definitions& each : definitions.namespaces) {
+    KONSUL_RETURN_IF_ERROR(ValidateDefinitions(node, each));
   }
   return absl::OkStatus();
 }

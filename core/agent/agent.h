@@ -2,12 +2,18 @@
 // are well, and that the catalog knows (docs/reference/api/agent.md).
 //
 // The same on a server and on a machine without one: all that it needs of the servers is Catalog.
+//
+// The composition root's Agent serves the default namespace, and has the checks of the node. It
+// owns another Agent for each namespace with services on this node, with its own state, files and
+// anti-entropy, so that a namespace that fails holds up no other. They share all limits.
 #ifndef KONSUL_CORE_AGENT_AGENT_H_
 #define KONSUL_CORE_AGENT_AGENT_H_
 
+#include <cstddef>
+#include <functional>
 #include <map>
+#include <memory>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -34,8 +40,11 @@ absl::Status ValidateDefinitions(const std::string& node, const Definitions& def
 // returns OK. Errors: FailedPrecondition when it cannot be; those of env::Disk.
 class Agent {
  public:
-  // `catalog` outlives it, and what `means` names.
-  Agent(const env::Env& env, Self self, Catalog& catalog, Means means);
+  static constexpr size_t kNamespacesMax = 256;  // besides the default one
+  using Namespaces = std::map<std::string, std::shared_ptr<Agent>, std::less<>>;
+
+  // `catalog` outlives it, and what `means` names. Only Make passes `root`.
+  Agent(const env::Env& env, Self self, Catalog& catalog, Means means, Agent* root = nullptr);
 
   // Once, before Run: what was registered before the last restart, and what the configuration
   // defines now; null: nothing.
@@ -47,6 +56,14 @@ class Agent {
   void SaveTtls();
 
   const LocalState& state() const { return state_; }
+
+  // On the default namespace's agent, for the others. None suspends. An agent without services ends
+  // once nobody else refers to it.
+  const Namespaces& namespaces() const { return namespaces_; }
+  // If the namespace has none, an empty one that must not be given a service.
+  std::shared_ptr<Agent> In(absl::string_view name_space);
+  // Starts one if necessary.
+  absl::StatusOr<std::shared_ptr<Agent>> Open(absl::string_view name_space);
 
   // In the place of a service with the same id. Its checks that `registration` does not name stay,
   // unless they are to be replaced.
@@ -67,12 +84,14 @@ class Agent {
   // Suspends until the catalog knows of what has changed, or could not be told: clients expect to
   // find there what they have registered here.
   void AwaitCatalog();
+  // AwaitCatalog after RegisterService. If a namespace other than the default refuses the service,
+  // it restores what Before returned ahead of the registration, and returns the catalog's error.
+  Registration Before(absl::string_view service_id) const;
+  absl::Status AwaitOrUndo(const std::string& service_id, Registration before);
   // The catalog may be another one than before, which has to be told of everything.
-  void TellAgain() { syncer_.CompareAgain(); }
+  void TellAgain();
   // After a reload.
-  void Update(record::Texts meta, size_t output_max) {
-    if (state_.Update(std::move(meta), output_max)) TellAgain();
-  }
+  void Update(const record::Texts& meta, size_t output_max);
 
  private:
   // With all that a service has, or the node: makes it durable, and what it takes from others; then
@@ -84,16 +103,32 @@ class Agent {
   using Wanted = std::map<std::string, Registration>;
   absl::StatusOr<Wanted> Sort(const Definitions& definitions) const;
   absl::Status Adopt(const Definitions& definitions, bool loaded);
+  absl::Status LoadFiles();
+
+  // namespaces.cc
+  const std::string& name_space() const { return state_.self().name_space; }
+  std::shared_ptr<Agent> Make(absl::string_view name_space, std::shared_ptr<Catalog> catalog);
+  void Start(const std::shared_ptr<Agent>& agent);
+  // Removes this agent from its root, unless it has services or is in use.
+  bool Retire();
+  absl::Status AdoptAll(const Definitions& definitions, bool loaded);
+  // The catalog shows the checks of the node in every namespace.
+  absl::Status RefuseIdOfNode(const CheckDefinition& check) const;
 
   env::Env env_;
+  Agent& root_;  // of the default namespace; may be this one
+  Catalog& catalog_;
+  std::shared_ptr<Catalog> own_catalog_;  // owns `catalog_` in other namespaces
   LocalState state_;
   RegistrationFiles files_;
-  fiber::Mutex changing_;  // held while files are written
+  fiber::Mutex changing_;  // the root's is held while any files are written
   // The tags that the configuration last gave to each service.
   std::map<std::string, std::vector<std::string>> configured_tags_;
   const Probe probe_;
   Checker checker_;
   Syncer syncer_;
+  Namespaces namespaces_;
+  fiber::Group* running_ = nullptr;  // during Run
 };
 
 }  // namespace konsul::agent

@@ -28,9 +28,8 @@ AgentService ShownOf(const catalog::Service& service, const std::string& datacen
 ServiceHealth HealthOf(const LocalState& state, const catalog::Service& service,
                        const std::string& datacenter) {
   ServiceHealth health{.service = ShownOf(service, datacenter)};
-  for (const std::string& owner : {service.id, std::string()}) {
-    for (const LocalCheck* check : state.ChecksOf(owner)) health.checks.push_back(check->row);
-  }
+  for (const LocalCheck* check : state.ChecksOf(service.id)) health.checks.push_back(check->row);
+  for (const LocalCheck* check : state.NodeChecks()) health.checks.push_back(check->row);
   health.status = catalog::StatusOf(health.checks);
   return health;
 }

@@ -2,12 +2,14 @@
 #ifndef KONSUL_CORE_AGENT_CATALOG_H_
 #define KONSUL_CORE_AGENT_CATALOG_H_
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/match.h"
 #include "core/base/time.h"
 #include "core/catalog/node.h"
 #include "core/catalog/service.h"
@@ -20,17 +22,21 @@ struct NodeRows {
   std::vector<catalog::Node> nodes;  // itself; empty: it is not there
   std::vector<catalog::Service> services;
   std::vector<catalog::Check> checks;  // its own and those of its services
+  // The other namespaces with services on the node. Only in the default namespace, and for a token
+  // that may write the node.
+  std::vector<std::string> namespaces = {};
 
   static constexpr auto Fields() {
-    return record::List(record::Embedded("", &NodeRows::nodes, 0),
-                        record::Embedded("", &NodeRows::services, 1),
-                        record::Embedded("", &NodeRows::checks, 2));
+    return record::List(
+        record::Embedded("", &NodeRows::nodes, 0), record::Embedded("", &NodeRows::services, 1),
+        record::Embedded("", &NodeRows::checks, 2), record::Field("", &NodeRows::namespaces, 3));
   }
 };
 
 // Outlives the agent; its fibers only. All calls suspend. Errors: FailedPrecondition or OutOfRange
 // when the catalog refuses what it is told; a denial (api::IsDenial); others when nobody answers,
-// and then a write may still be done later.
+// and then a write may still be done later. Other namespaces than the default add InvalidArgument
+// (IsMissingNamespace) and ResourceExhausted (IsOverQuota, or a rate limit).
 class Catalog {
  public:
   // The ACL token of a call. Nothing: the agent acts on its own behalf.
@@ -47,7 +53,18 @@ class Catalog {
                              Instant deadline) = 0;
   // Another text after each restore of a snapshot, as far as it is known here. Does not suspend.
   virtual std::string restored() const = 0;
+  // The same in any namespace, which need not exist. Must not outlive the default namespace's
+  // catalog. Does not suspend. Null: this catalog has no namespaces.
+  virtual std::unique_ptr<Catalog> In(const std::string& /*name_space*/) { return nullptr; }
 };
+
+inline bool IsMissingNamespace(const absl::Status& status) {
+  return absl::IsInvalidArgument(status) && absl::StartsWith(status.message(), "Namespace \"");
+}
+// Of storage, so that waiting does not help.
+inline bool IsOverQuota(const absl::Status& status) {
+  return absl::IsResourceExhausted(status) && absl::StartsWith(status.message(), "Quota exceeded");
+}
 
 }  // namespace konsul::agent
 

@@ -23,8 +23,18 @@ namespace {
 using api::Answer;
 using api::Call;
 
-absl::Status CheckKnown(const Call& call, api::Access access = api::Access::kWrite) {
-  if (const LocalCheck* check = call.node.agent->state().FindCheck(call.rest))
+// The checks of the node are in the default namespace, but clients name theirs in every request.
+template <api::Handler kHandler>
+Answer ById(Call& call) {
+  if (call.caller.name_space == api::kDefaultNamespace) return kHandler(call);
+  const LocalCheck* check = call.node.agent->state().FindCheck(call.rest);
+  const bool of_node = check != nullptr && check->row.service_id.empty() &&
+                       AgentOf(call).state().FindCheck(call.rest) == nullptr;
+  return of_node ? RunIn(api::kDefaultNamespace, call, kHandler) : kHandler(call);
+}
+
+absl::Status CheckKnown(Call& call, api::Access access = api::Access::kWrite) {
+  if (const LocalCheck* check = AgentOf(call).state().FindCheck(call.rest))
     return RequireOwner(call, check->row.service_id, access);
   return absl::NotFoundError(
       absl::StrCat("Unknown check ID \"", absl::Utf8SafeCEscape(call.rest),
@@ -33,23 +43,26 @@ absl::Status CheckKnown(const Call& call, api::Access access = api::Access::kWri
 
 Answer Register(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(CheckDefinition check, ReadCheck(call.request.body));
+  if (check.service_id.empty() && call.caller.name_space != api::kDefaultNamespace) {
+    return RunIn(api::kDefaultNamespace, call, &Register);
+  }
   KONSUL_RETURN_IF_ERROR(Admit(call, check));
-  KONSUL_RETURN_IF_ERROR(call.node.agent->RegisterCheck(std::move(check)));
-  call.node.agent->AwaitCatalog();
+  KONSUL_RETURN_IF_ERROR(AgentOf(call).RegisterCheck(std::move(check)));
+  AgentOf(call).AwaitCatalog();
   return http::Response();
 }
 
 Answer Deregister(Call& call) {
   KONSUL_RETURN_IF_ERROR(CheckKnown(call));
-  KONSUL_RETURN_IF_ERROR(call.node.agent->DeregisterCheck(std::string(call.rest)));
-  call.node.agent->AwaitCatalog();
+  KONSUL_RETURN_IF_ERROR(AgentOf(call).DeregisterCheck(std::string(call.rest)));
+  AgentOf(call).AwaitCatalog();
   return http::Response();
 }
 
 Answer Hear(Call& call, absl::string_view status, std::string output) {
   KONSUL_RETURN_IF_ERROR(CheckKnown(call));
-  KONSUL_RETURN_IF_ERROR(call.node.agent->Hear(call.rest, status, std::move(output)));
-  call.node.agent->AwaitCatalog();
+  KONSUL_RETURN_IF_ERROR(AgentOf(call).Hear(call.rest, status, std::move(output)));
+  AgentOf(call).AwaitCatalog();
   return http::Response();
 }
 
@@ -73,12 +86,13 @@ Answer Update(Call& call) {
   return Hear(call, status, std::move(output));
 }
 
-Answer List(Call& call) {
+Answer ListOne(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const auto filter, api::RecordFilter::Make<catalog::Check>(call.request));
   // Copied, for they may change while others run.
   std::vector<catalog::Check> checks;
-  for (const auto& [id, check] : call.node.agent->state().checks()) {
-    const catalog::Service* service = call.node.agent->state().FindService(check.row.service_id);
+  const LocalState& state = AgentOf(call).state();
+  for (const auto& [id, check] : state.checks()) {
+    const catalog::Service* service = state.FindService(check.row.service_id);
     if (service == nullptr ? call.caller.Sees(api::Resource::kNode, check.row.node)
                            : call.caller.Sees(api::Resource::kService, service->name))
       checks.push_back(check.row);
@@ -86,9 +100,11 @@ Answer List(Call& call) {
   return MapReply(call, filter, checks);
 }
 
+Answer List(Call& call) { return ListNamespaces(call, &ListOne); }
+
 Answer Results(Call& call) {
   KONSUL_RETURN_IF_ERROR(CheckKnown(call, api::Access::kRead));
-  return api::RecordReply(call.request, ResultsOf(*call.node.agent->state().FindCheck(call.rest)));
+  return api::RecordReply(call.request, ResultsOf(*AgentOf(call).state().FindCheck(call.rest)));
 }
 
 Answer MaintainNode(Call& call) {
@@ -125,19 +141,19 @@ api::Endpoints CheckEndpoints() {
        .name = "agentCheckDeregister",
        .about = "Deregister a local check.",
        .needs = api::kServiceWrite,
-       .handler = &Deregister},
+       .handler = &ById<Deregister>},
       HearEndpoint("/v1/agent/check/pass/{id}", "agentCheckPass", "Mark a TTL check as passing.",
-                   &Pass),
+                   &ById<Pass>),
       HearEndpoint("/v1/agent/check/warn/{id}", "agentCheckWarn", "Mark a TTL check as warning.",
-                   &Warn),
+                   &ById<Warn>),
       HearEndpoint("/v1/agent/check/fail/{id}", "agentCheckFail", "Mark a TTL check as critical.",
-                   &Fail),
+                   &ById<Fail>),
       {.method = "PUT",
        .path = "/v1/agent/check/update/{id}",
        .name = "agentCheckUpdate",
        .about = "Update a TTL check's status and output.",
        .needs = api::kServiceWrite,
-       .handler = &Update},
+       .handler = &ById<Update>},
       {.method = "GET",
        .path = "/v1/agent/checks",
        .name = "agentChecks",
@@ -151,7 +167,7 @@ api::Endpoints CheckEndpoints() {
        .name = "agentCheckResults",
        .about = "List a check's last ten results, newest first.",
        .needs = api::kNodeRead,
-       .handler = &Results,
+       .handler = &ById<Results>,
        .records = {{"CheckResult", &record::Describe<ShownResult>}}},
       {.method = "PUT",
        .path = "/v1/agent/maintenance",
@@ -159,7 +175,8 @@ api::Endpoints CheckEndpoints() {
        .about = "Enable or disable maintenance mode for the node.",
        .needs = api::kNodeWrite,
        .handler = &MaintainNode,
-       .parameters = {"enable", "reason"}},
+       .parameters = {"enable", "reason"},
+       .tenancy = api::Tenancy::kGlobal},
   });
 }
 

@@ -23,12 +23,15 @@ std::string ExpiredOutput(const std::string& last) {
 
 }  // namespace
 
-Checker::Checker(const env::Env& env, LocalState& state, const Probe& probe, Remove remove)
+Checker::Checker(const env::Env& env, LocalState& state, const Probe& probe, Remove remove,
+                 Checker* root)
     : env_(env),
       random_(env.random.Fork("checks")),
       state_(state),
       probe_(probe),
       remove_(std::move(remove)),
+      looks_{kLooksMax, (root == nullptr ? this : root)->all_looks_},
+      scripts_{kScriptsMax, (root == nullptr ? this : root)->all_scripts_},
       changed_(env.scheduler),
       fibers_(env.scheduler) {
   state_.check_changed = [this](const std::string& id) { Note(id); };
@@ -128,12 +131,14 @@ void Checker::Work() {
 }
 
 void Checker::BeginLooks(Places& places) {
-  while (places.taken < places.most && !places.waiting.empty()) {
+  while ((places.taken_by_all < places.most || places.taken == 0) && !places.waiting.empty()) {
     const std::string id = places.waiting.extract(places.waiting.begin()).value().second;
     ++places.taken;
+    ++places.taken_by_all;
     fibers_.Spawn("check", [this, &places, id, version = jobs_.at(id).version] {
       Look(id, version);
       --places.taken;
+      --places.taken_by_all;
       changed_.WakeAll();
     });
   }

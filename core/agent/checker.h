@@ -26,13 +26,15 @@ namespace konsul::agent {
 class Checker {
  public:
   // Looks under way at a time. Most wait for a peer, with a connection and a stack each; a script
-  // is a process.
+  // is a process. The limits are for all namespaces together, but each may always run one.
   static constexpr size_t kLooksMax = 1024, kScriptsMax = 256;
 
   // `state` and `probe` outlive it, and nobody else follows the checks. `remove` is called with the
-  // id of a service whose time is over, on a fiber of its own; it may suspend.
+  // id of a service whose time is over, on a fiber of its own; it may suspend. `root` is the
+  // checker of the default namespace, and outlives it; null: this one.
   using Remove = std::function<void(const std::string& service_id)>;
-  Checker(const env::Env& env, LocalState& state, const Probe& probe, Remove remove);
+  Checker(const env::Env& env, LocalState& state, const Probe& probe, Remove remove,
+          Checker* root = nullptr);
 
   // Until the calling fiber is cancelled.
   void Run();
@@ -56,6 +58,7 @@ class Checker {
   // Who has waited longest begins first, so that checks that hang keep nobody away.
   struct Places {
     const size_t most;
+    size_t& taken_by_all;
     size_t taken = 0;
     std::set<std::pair<Instant, std::string>> waiting;
   };
@@ -81,7 +84,8 @@ class Checker {
   const Remove remove_;
   std::map<std::string, Job> jobs_;
   std::set<std::pair<Instant, std::string>> due_;
-  Places looks_{kLooksMax}, scripts_{kScriptsMax};
+  size_t all_looks_ = 0, all_scripts_ = 0;  // under way; they count in the root only
+  Places looks_, scripts_;
   std::set<std::string> leaving_;  // services
   fiber::WaitList changed_;
   fiber::Group fibers_;  // empty unless Run is under way

@@ -8,6 +8,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/agent/url.h"
+#include "core/api/namespaces.h"
 #include "core/base/status.h"
 #include "core/catalog/instances.h"
 #include "core/catalog/node.h"
@@ -111,6 +112,7 @@ absl::Status ValidateTarget(const CheckDefinition& check) {
     case CheckKind::kH2Ping:
       return ParseHostPort(check.h2ping).status();
     case CheckKind::kAlias:
+      if (!check.alias_namespace.empty()) return api::ValidateNamespace(check.alias_namespace);
       if (!check.alias_node.empty() ||
           !absl::EqualsIgnoreCase(check.alias_service, check.service_id)) {
         break;
@@ -210,6 +212,7 @@ absl::StatusOr<CheckDefinition> ReadDefinition(const boost::json::value& written
   const boost::json::value* header = reader.Object("Header");
   KONSUL_RETURN_IF_ERROR(reader.status());
   if (header != nullptr) KONSUL_RETURN_IF_ERROR(ReadHeader(*header, check.header));
+  absl::AsciiStrToLower(&check.alias_namespace);
   if (!service_id.empty()) check.service_id = service_id;
 
   KONSUL_RETURN_IF_ERROR(Validate(check));
@@ -302,7 +305,7 @@ absl::string_view CheckDefinition::Type() const {
 
 Duration CheckDefinition::Period() const {
   if (Kind() != CheckKind::kAlias || interval > Duration::zero()) return interval;
-  return alias_node.empty() ? kAliasPeriod : kRemoteAliasPeriod;
+  return alias_node.empty() && alias_namespace.empty() ? kAliasPeriod : kRemoteAliasPeriod;
 }
 
 absl::StatusOr<Registration> ReadService(absl::string_view body, absl::string_view node,

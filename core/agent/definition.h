@@ -64,8 +64,9 @@ struct CheckDefinition {
   Duration deregister_after{};  // its service goes when it is critical for so long; 0: never
   uint64_t success_before_passing = 0;
   uint64_t failures_before_warning = 0, failures_before_critical = 0;
-  bool configured = false;  // by a file of the agent's configuration, not by a client
-  std::string token;        // for anti-entropy; empty: that of its service
+  bool configured = false;           // by a file of the agent's configuration, not by a client
+  std::string token;                 // for anti-entropy; empty: that of its service
+  std::string alias_namespace = {};  // of `alias_service`; empty: that of this check
 
   static constexpr auto Fields() {
     using Def = CheckDefinition;
@@ -98,7 +99,10 @@ struct CheckDefinition {
             .About("Name to verify the certificate against. Defaults to the host."),
         Field("DockerContainerID", &Def::container, 31).About("The container in which Args run."),
         Unused{"Shell"}, Unused{"CheckID"}, Unused{"ScriptArgs"}, Unused{"Token"},
-        record::Hidden(&Def::token, 32), Unused{"Namespace"}, Unused{"Partition"});
+        record::Hidden(&Def::token, 32),
+        Field("AliasNamespace", &Def::alias_namespace, 33)
+            .About("The namespace of AliasService. Defaults to that of the check."),
+        Unused{"Namespace"}, Unused{"Partition"});
   }
   friend bool operator==(const CheckDefinition&, const CheckDefinition&) = default;
 
@@ -133,7 +137,9 @@ struct Registration {
 // What the files of an agent's configuration define.
 struct Definitions {
   std::vector<Registration> services;
-  std::vector<CheckDefinition> checks;  // also of services
+  std::vector<CheckDefinition> checks;       // also of services
+  std::string name_space = {};               // empty: the default one
+  std::vector<Definitions> namespaces = {};  // in the default one: the others, each once
   friend bool operator==(const Definitions&, const Definitions&) = default;
 };
 

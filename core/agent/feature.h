@@ -11,6 +11,7 @@ api::Endpoints CheckEndpoints();
 
 struct Feature : api::Feature {
   static constexpr std::array kEndpoints = {&ServiceEndpoints, &CheckEndpoints};
+  static constexpr api::Tenancy kTenancy = api::Tenancy::kNamed;
 };
 
 }  // namespace konsul::agent

@@ -60,6 +60,7 @@ struct Self {
   std::function<std::string()> id_taken_by = nullptr;
   size_t output_max = catalog::kOutputMax;   // bytes that are kept of any check's output
   const api::AgentTokens* tokens = nullptr;  // outlives the agent; null: there are none
+  std::string name_space = {};               // of the services; empty: the default one
 };
 
 // Whether the catalog need not be told of a change from one to the other: it says itself which
@@ -70,9 +71,10 @@ bool SaysTheSame(const catalog::Check& own, const catalog::Check& other);
 // of their ids' letters, as in the catalog.
 class LocalState {
  public:
-  // Both outlive it.
-  LocalState(const env::Clock& clock, fiber::Scheduler& scheduler, Self self)
-      : changed(scheduler), clock_(clock), self_(std::move(self)) {}
+  // All outlive it. `root` is the state of the default namespace; null: this one.
+  LocalState(const env::Clock& clock, fiber::Scheduler& scheduler, Self self,
+             const LocalState* root = nullptr)
+      : changed(scheduler), clock_(clock), self_(std::move(self)), root_(root) {}
 
   const Self& self() const { return self_; }
   const std::string& node() const { return self_.node; }
@@ -90,6 +92,10 @@ class LocalState {
   const LocalCheck* FindCheck(absl::string_view id) const;
   // Of a service; with an empty id those of the node alone.
   std::vector<const LocalCheck*> ChecksOf(absl::string_view service_id) const;
+  // The checks of the node, which count in every namespace.
+  std::vector<const LocalCheck*> NodeChecks() const {
+    return (root_ == nullptr ? this : root_)->ChecksOf("");
+  }
   // As it was registered last; empty when nothing is there.
   Registration RegistrationOf(absl::string_view service_id) const;
 
@@ -141,6 +147,7 @@ class LocalState {
 
   const env::Clock& clock_;
   Self self_;
+  const LocalState* const root_;
   std::map<std::string, catalog::Service> services_;
   std::map<std::string, LocalCheck> checks_;
   // The ids of the checks of each service by its key; of the node itself by "".

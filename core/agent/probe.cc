@@ -10,6 +10,7 @@
 #include "core/agent/docker.h"
 #include "core/agent/http_call.h"
 #include "core/agent/url.h"
+#include "core/api/namespaces.h"
 #include "core/base/check.h"
 #include "core/base/status.h"
 #include "core/catalog/node.h"
@@ -224,19 +225,25 @@ absl::StatusOr<Finding> Probe::LookByScript(const CheckDefinition& check, Instan
 // cannot keep each other critical for ever.
 absl::StatusOr<Finding> Probe::LookByAlias(const CheckDefinition& check, Instant deadline) const {
   const std::string& service = check.alias_service;
-  const bool is_here =
-      check.alias_node.empty() || absl::EqualsIgnoreCase(check.alias_node, state_.node());
+  const std::string& node = check.alias_node.empty() ? state_.node() : check.alias_node;
+  // A named namespace is read from the catalog, so that the check's token needs rights there.
+  const bool is_here = check.alias_namespace.empty() && absl::EqualsIgnoreCase(node, state_.node());
   NodeRows rows;
   bool is_there = service.empty();
   if (is_here) {
     is_there = is_there || state_.FindService(service) != nullptr;
-    for (const LocalCheck* each : state_.ChecksOf("")) rows.checks.push_back(each->row);
+    for (const LocalCheck* each : state_.NodeChecks()) rows.checks.push_back(each->row);
     if (!service.empty()) {
       for (const LocalCheck* each : state_.ChecksOf(service)) rows.checks.push_back(each->row);
     }
   } else {
+    std::unique_ptr<Catalog> other;
+    if (!check.alias_namespace.empty()) {
+      other = catalog_.In(check.alias_namespace);
+      if (other == nullptr) return Failed(api::NoSuchNamespace(check.alias_namespace));
+    }
     absl::StatusOr<NodeRows> read =
-        catalog_.Read(check.alias_node, state_.TokenOf(check), deadline);
+        (other == nullptr ? catalog_ : *other).Read(node, state_.TokenOf(check), deadline);
     if (!read.ok()) return Failed(read.status());
     rows = *std::move(read);
     is_there = !rows.nodes.empty() && is_there;
@@ -247,7 +254,7 @@ absl::StatusOr<Finding> Probe::LookByAlias(const CheckDefinition& check, Instant
   if (!is_there) {
     return Finding{catalog::kCritical,
                    absl::StrCat(service.empty() ? "Node " : "Service ", service, " on node ",
-                                is_here ? state_.node() : check.alias_node, " is not there")};
+                                is_here ? state_.node() : node, " is not there")};
   }
   Finding finding{catalog::kPassing, "All checks passing."};
   for (const catalog::Check& each : rows.checks) {

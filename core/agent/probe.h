@@ -75,6 +75,7 @@ class Probe {
   Probe(const env::Env& env, Means means, const LocalState& state, Catalog& catalog)
       : env_(env), means_(std::move(means)), state_(state), catalog_(catalog) {}
 
+  const Means& means() const { return means_; }
   // Whether this agent looks at such things at all: FailedPrecondition and InvalidArgument say what
   // to do.
   absl::Status Permits(const CheckDefinition& check) const;

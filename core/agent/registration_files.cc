@@ -8,7 +8,9 @@
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
 #include "absl/types/span.h"
+#include "core/api/namespaces.h"
 #include "core/base/crc32c.h"
 #include "core/base/fixed.h"
 #include "core/base/status.h"
@@ -20,12 +22,10 @@ namespace {
 
 constexpr absl::string_view kDirectory = "agent";
 constexpr absl::string_view kTemporary = "agent/new";
-constexpr absl::string_view kPresence = "agent/presence";
-constexpr char kTtls[] = "agent/ttl";
+constexpr absl::string_view kPresence = "presence";
+constexpr absl::string_view kTtls = "ttl";
 constexpr absl::string_view kMagic = "KNSLREG1";
 constexpr size_t kHeadBytes = 12;  // and the CRC of what follows
-
-std::string PathOf(uint64_t number) { return absl::StrCat(kDirectory, "/", number); }
 
 std::string WithHead(absl::string_view body) {
   std::string bytes(kMagic);
@@ -36,6 +36,10 @@ std::string WithHead(absl::string_view body) {
 absl::string_view BodyOf(absl::string_view bytes) { return bytes.substr(kHeadBytes); }
 
 }  // namespace
+
+std::string RegistrationFiles::PathOf(const absl::AlphaNum& name) const {
+  return absl::StrCat(kDirectory, "/", prefix_, name);
+}
 
 absl::StatusOr<std::string> RegistrationFiles::Read(const std::string& name) {
   KONSUL_ASSIGN_OR_RETURN(const std::unique_ptr<env::File> file,
@@ -55,10 +59,18 @@ absl::StatusOr<std::vector<Registration>> RegistrationFiles::Load() {
   std::vector<Registration> all;
   KONSUL_ASSIGN_OR_RETURN(const bool exists, disk_.Exists(kDirectory));
   if (!exists) return all;
-  has_directory_ = true;
+  root_.has_directory_ = true;
   KONSUL_ASSIGN_OR_RETURN(const std::vector<std::string> names, disk_.List(kDirectory));
-  for (const std::string& name : names) {
+  for (absl::string_view name : names) {
     uint64_t number = 0;
+    if (!absl::ConsumePrefix(&name, prefix_)) continue;
+    if (const size_t dot = name.find('.'); dot != name.npos) {
+      const absl::string_view other = name.substr(0, dot), rest = name.substr(dot + 1);
+      const bool is_ours = rest == kPresence || rest == kTtls || absl::SimpleAtoi(rest, &number);
+      if (is_ours && other != api::kDefaultNamespace && api::ValidateNamespace(other).ok()) {
+        namespaces_.emplace(other);
+      }
+    }
     if (!absl::SimpleAtoi(name, &number)) continue;
     next_number_ = std::max(next_number_, number + 1);
     const absl::StatusOr<std::string> bytes = Read(PathOf(number));
@@ -73,13 +85,14 @@ absl::StatusOr<std::vector<Registration>> RegistrationFiles::Load() {
       continue;
     }
     known_[absl::AsciiStrToLower(read->service.id)] = {number, bytes->size()};
-    bytes_ += bytes->size();
+    root_.bytes_ += bytes->size();
     next_sequence_ = std::max(next_sequence_, read->sequence + 1);
     all.push_back(*std::move(read));
   }
+  root_.count_ += known_.size();
   std::sort(all.begin(), all.end(),
             [](const Registration& a, const Registration& b) { return a.sequence < b.sequence; });
-  const absl::StatusOr<std::string> presence = Read(std::string(kPresence));
+  const absl::StatusOr<std::string> presence = Read(PathOf(kPresence));
   if (absl::IsCancelled(presence.status())) return presence.status();
   if (presence.ok() && BodyOf(*presence).size() == sizeof(presence_)) {
     presence_ = GetFixed64(BodyOf(*presence).data());
@@ -90,20 +103,22 @@ absl::StatusOr<std::vector<Registration>> RegistrationFiles::Load() {
 absl::Status RegistrationFiles::StorePresence(uint64_t presence) {
   std::string body;
   PutFixed64(body, presence);
-  KONSUL_RETURN_IF_ERROR(Write(std::string(kPresence), WithHead(body)));
+  KONSUL_RETURN_IF_ERROR(Write(PathOf(kPresence), WithHead(body)));
   presence_ = presence;
   return absl::OkStatus();
 }
 
+absl::Status RegistrationFiles::RemovePresence() { return disk_.Remove(PathOf(kPresence)); }
+
 absl::Status RegistrationFiles::StoreTtls(const TtlStates& states) {
-  return Write(kTtls, WithHead(record::Encode(states)));
+  return Write(PathOf(kTtls), WithHead(record::Encode(states)));
 }
 
 absl::StatusOr<TtlStates> RegistrationFiles::TakeTtls() {
-  if (!has_directory_) return TtlStates();
-  const absl::StatusOr<std::string> bytes = Read(kTtls);
+  if (!root_.has_directory_) return TtlStates();
+  const absl::StatusOr<std::string> bytes = Read(PathOf(kTtls));
   if (absl::IsNotFound(bytes.status())) return TtlStates();
-  if (const absl::Status removed = disk_.Remove(kTtls); !absl::IsNotFound(removed)) {
+  if (const absl::Status removed = disk_.Remove(PathOf(kTtls)); !absl::IsNotFound(removed)) {
     KONSUL_RETURN_IF_ERROR(removed);
   }
   KONSUL_RETURN_IF_ERROR(disk_.SyncDir(kDirectory));
@@ -111,10 +126,10 @@ absl::StatusOr<TtlStates> RegistrationFiles::TakeTtls() {
 }
 
 absl::Status RegistrationFiles::Write(const std::string& name, absl::string_view bytes) {
-  if (!has_directory_) {
+  if (!root_.has_directory_) {
     KONSUL_RETURN_IF_ERROR(disk_.CreateDir(kDirectory));
     KONSUL_RETURN_IF_ERROR(disk_.SyncDir(""));
-    has_directory_ = true;
+    root_.has_directory_ = true;
   }
   absl::Status removed = disk_.Remove(kTemporary);
   if (!removed.ok() && !absl::IsNotFound(removed)) return removed;
@@ -132,11 +147,11 @@ absl::Status RegistrationFiles::Store(Registration registration) {
   const std::string key = absl::AsciiStrToLower(registration.service.id);
   const auto it = known_.find(key);
   const Known before = it == known_.end() ? Known{} : it->second;
-  if (it == known_.end() && known_.size() >= kMost) {
+  if (it == known_.end() && root_.count_ >= kMost) {
     return absl::FailedPreconditionError(
         absl::StrCat("This agent has ", kMost, " services, the most it takes: deregister some"));
   }
-  if (bytes_ - before.bytes + bytes.size() > kBytesMax) {
+  if (root_.bytes_ - before.bytes + bytes.size() > kBytesMax) {
     return absl::FailedPreconditionError(
         absl::StrCat("The services and checks of this agent would take more than ", kBytesMax,
                      " bytes together: deregister some"));
@@ -145,7 +160,8 @@ absl::Status RegistrationFiles::Store(Registration registration) {
   KONSUL_RETURN_IF_ERROR(Write(PathOf(number), bytes));
   next_number_ = std::max(next_number_, number + 1);
   ++next_sequence_;
-  bytes_ += bytes.size() - before.bytes;
+  root_.bytes_ += bytes.size() - before.bytes;
+  if (!known_.contains(key)) ++root_.count_;
   known_[key] = {number, bytes.size()};
   return absl::OkStatus();
 }
@@ -156,7 +172,8 @@ absl::Status RegistrationFiles::Remove(absl::string_view service_id) {
   const absl::Status removed = disk_.Remove(PathOf(it->second.number));
   if (!removed.ok() && !absl::IsNotFound(removed)) return removed;
   KONSUL_RETURN_IF_ERROR(disk_.SyncDir(kDirectory));
-  bytes_ -= it->second.bytes;
+  root_.bytes_ -= it->second.bytes;
+  --root_.count_;
   known_.erase(it);
   return absl::OkStatus();
 }

@@ -2,6 +2,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "core/api/namespaces.h"
 #include "core/base/hash.h"
 #include "core/base/status.h"
 #include "core/http/uri.h"
@@ -25,9 +26,21 @@ http::Response ErrorReply(const absl::Status& status) {
   return response;
 }
 
-absl::Status StatusOf(const http::Response& response) {
+}  // namespace
+
+absl::Status RemoteCatalog::StatusOf(const http::Response& response) const {
   if (response.status < 400) return absl::OkStatus();
   if (response.status == 403) return absl::PermissionDeniedError(response.body);
+  if (!name_space_.empty() && !response.headers.Has(kStatusHeader)) {
+    if (response.status == 400) return absl::InvalidArgumentError(response.body);
+    if (response.status == 404) {
+      return absl::InvalidArgumentError(absl::StrCat(api::NoSuchNamespace(name_space_).message(),
+                                                     ": upgrade the servers to use namespaces"));
+    }
+    if (response.status == 429) {
+      return absl::ResourceExhaustedError(absl::StrCat("Too many requests: ", response.body));
+    }
+  }
   int code = 0;
   // A server of an older version knows nothing of this.
   if (!absl::SimpleAtoi(response.headers.Get(kStatusHeader).value_or(""), &code) || code == 0) {
@@ -36,9 +49,22 @@ absl::Status StatusOf(const http::Response& response) {
   return {static_cast<absl::StatusCode>(code), response.body};
 }
 
-}  // namespace
+std::unique_ptr<Catalog> RemoteCatalog::In(const std::string& name_space) {
+  return std::make_unique<RemoteCatalog>(node_, ask_, restored_, tokens_,
+                                         name_space == api::kDefaultNamespace ? "" : name_space);
+}
 
-http::Request RemoteCatalog::WithToken(http::Request request, const Token& token) const {
+http::Request RemoteCatalog::RequestOf(absl::string_view method,
+                                       std::vector<http::QueryParameter> query, const Token& token,
+                                       std::string body) const {
+  std::string path = kCatalogPath;
+  if (!name_space_.empty()) {
+    path = absl::StrCat(kNamespacePath, name_space_);
+    // Where the rights count: the agent's own token belongs to the default namespace.
+    query.push_back({"ns", token ? name_space_ : std::string(api::kDefaultNamespace)});
+  }
+  http::Request request =
+      http::Request::Make(method, http::BuildTarget(path, query), std::move(body));
   const std::string secret = token.value_or(tokens_ == nullptr ? "" : tokens_->Or(tokens_->agent));
   if (!secret.empty()) request.headers.Set("X-Consul-Token", secret);
   return request;
@@ -47,11 +73,10 @@ http::Request RemoteCatalog::WithToken(http::Request request, const Token& token
 absl::StatusOr<NodeRows> RemoteCatalog::Read(const std::string& node, const Token& token,
                                              Instant deadline) {
   const bool own = node == node_;
-  const std::string target = http::BuildTarget(
-      kCatalogPath, {{"node", node}, {"digest", absl::StrCat(own ? digest_ : 0)}});
-  KONSUL_ASSIGN_OR_RETURN(
-      const http::Response answer,
-      ask_(WithToken(http::Request::Make("GET", target), token), kRowsBytesMax, deadline));
+  const http::Request request = RequestOf(
+      "GET", {{"node", node}, {"digest", absl::StrCat(own ? digest_ : 0)}, {"namespaces", ""}},
+      token);
+  KONSUL_ASSIGN_OR_RETURN(const http::Response answer, ask_(request, kRowsBytesMax, deadline));
   KONSUL_RETURN_IF_ERROR(StatusOf(answer));
   if (answer.status == 304) return rows_;
   KONSUL_ASSIGN_OR_RETURN(NodeRows rows, record::Decode<NodeRows>(answer.body));
@@ -63,8 +88,7 @@ absl::StatusOr<NodeRows> RemoteCatalog::Read(const std::string& node, const Toke
 }
 
 absl::Status RemoteCatalog::Send(std::string command, const Token& token, Instant deadline) {
-  const http::Request request =
-      WithToken(http::Request::Make("PUT", kCatalogPath, std::move(command)), token);
+  const http::Request request = RequestOf("PUT", {}, token, std::move(command));
   KONSUL_ASSIGN_OR_RETURN(const http::Response answer, ask_(request, 64 << 10, deadline));
   return StatusOf(answer);
 }
@@ -89,9 +113,10 @@ http::Response CatalogService::Handle(const http::Request& request) {
 }
 
 absl::StatusOr<http::Response> CatalogService::Read(const http::Request& request) {
-  KONSUL_ASSIGN_OR_RETURN(const NodeRows rows,
-                          catalog_.Read(std::string(request.Query("node").value_or("")),
-                                        std::nullopt, clock_.Now() + kTimeout));
+  KONSUL_ASSIGN_OR_RETURN(
+      NodeRows rows, catalog_.Read(std::string(request.Query("node").value_or("")), std::nullopt,
+                                   clock_.Now() + kTimeout));
+  if (!request.HasQuery("namespaces")) rows.namespaces.clear();  // an older agent
   http::Response response;
   response.body = record::Encode(rows);
   if (absl::StrCat(HashContent(response.body)) == request.Query("digest")) {

@@ -8,8 +8,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "core/agent/catalog.h"
 #include "core/api/caller.h"
@@ -20,6 +22,8 @@ namespace konsul::agent {
 
 // Where requests of this kind go. No client of the HTTP API has it.
 inline constexpr char kCatalogPath[] = "/agent/catalog";
+// Followed by the name, for other namespaces. Older servers would ignore a parameter.
+inline constexpr char kNamespacePath[] = "/agent/namespace/";
 
 class RemoteCatalog final : public Catalog {
  public:
@@ -30,11 +34,12 @@ class RemoteCatalog final : public Catalog {
   // `node`: the agent's own, whose rows it is asked for again and again. `restored`: what servers
   // have said of restores; it does not suspend.
   RemoteCatalog(std::string node, Ask ask, std::function<std::string()> restored,
-                const api::AgentTokens* tokens = nullptr)
+                const api::AgentTokens* tokens = nullptr, std::string name_space = "")
       : node_(std::move(node)),
         ask_(std::move(ask)),
         restored_(std::move(restored)),
-        tokens_(tokens) {}
+        tokens_(tokens),
+        name_space_(std::move(name_space)) {}
 
   absl::StatusOr<NodeRows> Read(const std::string& node, const Token& token,
                                 Instant deadline) override;
@@ -43,17 +48,21 @@ class RemoteCatalog final : public Catalog {
   absl::Status Write(const catalog::Deregister& command, const Token& token,
                      Instant deadline) override;
   std::string restored() const override { return restored_(); }
+  std::unique_ptr<Catalog> In(const std::string& name_space) override;
 
  private:
   absl::Status Send(std::string command, const Token& token, Instant deadline);
 
-  http::Request WithToken(http::Request request, const Token& token) const;
+  http::Request RequestOf(absl::string_view method, std::vector<http::QueryParameter> query,
+                          const Token& token, std::string body = "") const;
+  absl::Status StatusOf(const http::Response& response) const;
 
   const std::string node_;
   const Ask ask_;
   const std::function<std::string()> restored_;
   const api::AgentTokens* const tokens_;
-  uint64_t digest_ = 0;  // of its rows, as they were read last; 0: they were not
+  const std::string name_space_;  // empty: the default one
+  uint64_t digest_ = 0;           // of its rows, as they were read last; 0: they were not
   NodeRows rows_;
 };
 

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/agent/access.h"
 #include "core/agent/agent.h"
+#include "core/api/namespaces.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
 
@@ -16,10 +17,16 @@ namespace {
 
 constexpr size_t kPieceBytes = 64 << 10;  // in one turn
 
+bool IsForAll(const http::Request& request) {
+  const absl::string_view name = request.Query("ns").value_or("");
+  return (name.empty() ? request.headers.Get(api::kNamespaceHeader) : name) == api::kAllNamespaces;
+}
+
 template <typename Row>
 api::Answer ReplyWith(api::Call& call, const api::RecordFilter& filter,
                       const std::vector<Row>& rows) {
   absl::Status status;
+  const bool qualifies = IsForAll(call.request);
   http::Response response = api::JsonReply(call.request, [&](record::JsonWriter& json) {
     size_t turn_end = kPieceBytes;
     json.BeginObject();
@@ -30,7 +37,7 @@ api::Answer ReplyWith(api::Call& call, const api::RecordFilter& filter,
         turn_end = json.size() + kPieceBytes;
       }
       if (!filter.Keeps(row)) continue;
-      json.Key(row.id);
+      qualifies ? json.Key(absl::StrCat(call.caller.name_space, "/", row.id)) : json.Key(row.id);
       record::WriteJson(row, json);
     }
     json.EndObject();
@@ -52,7 +59,7 @@ absl::StatusOr<bool> ReadEnable(const http::Request& request) {
 }
 
 api::Answer SetMaintenance(api::Call& call, bool enable, CheckDefinition check) {
-  Agent& agent = *call.node.agent;
+  Agent& agent = AgentOf(call);
   KONSUL_RETURN_IF_ERROR(Admit(call, check));
   if (enable) {
     check.notes = std::string(call.request.Query("reason").value_or(""));
@@ -63,6 +70,23 @@ api::Answer SetMaintenance(api::Call& call, bool enable, CheckDefinition check) 
   }
   agent.AwaitCatalog();
   return http::Response();
+}
+
+api::Answer ListNamespaces(api::Call& call, api::Handler list) {
+  if (!IsForAll(call.request)) return list(call);
+  std::vector<std::string> names = {std::string(api::kDefaultNamespace)};
+  for (const auto& [name, agent] : call.node.agent->namespaces()) names.push_back(name);
+  std::string members;
+  for (const std::string& name : names) {
+    call.request.name_space = name;
+    const api::Answer part = RunIn(name, call, list);
+    if (api::IsDenial(part.status())) continue;
+    KONSUL_RETURN_IF_ERROR(part.status());
+    absl::string_view text = absl::StripAsciiWhitespace(part->body);
+    text = absl::StripTrailingAsciiWhitespace(text.substr(1, text.size() - 2));
+    absl::StrAppend(&members, members.empty() || text.empty() ? "" : ",", text);
+  }
+  return http::Response::Json(200, absl::StrCat("{", members, "}"));
 }
 
 api::Answer MapReply(api::Call& call, const api::RecordFilter& filter,

@@ -20,6 +20,9 @@ absl::StatusOr<bool> ReadEnable(const http::Request& request);
 // takes it away.
 api::Answer SetMaintenance(api::Call& call, bool enable, CheckDefinition check);
 
+// The object that `list` returns with MapReply. For `?ns=*`, those of all namespaces in which the
+// caller has permissions, merged and keyed by "NAMESPACE/ID". Suspends.
+api::Answer ListNamespaces(api::Call& call, api::Handler list);
 // Those that the filter keeps, in an object by their ids. Others run in between.
 api::Answer MapReply(api::Call& call, const api::RecordFilter& filter,
                      const std::vector<AgentService>& services);

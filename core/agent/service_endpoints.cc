@@ -39,19 +39,21 @@ absl::Status UnknownService(absl::string_view id) {
 }
 
 Answer Register(Call& call) {
-  Agent& agent = *call.node.agent;
   KONSUL_ASSIGN_OR_RETURN(Registration registration,
-                          ReadService(call.request.body, agent.state().node()));
+                          ReadService(call.request.body, call.node.agent->state().node()));
   KONSUL_RETURN_IF_ERROR(Admit(call, registration));
   const auto replace = call.request.Query("replace-existing-checks");
   const bool replaces = replace && (replace->empty() || *replace == "true");
-  KONSUL_RETURN_IF_ERROR(agent.RegisterService(std::move(registration), replaces));
-  agent.AwaitCatalog();
+  KONSUL_ASSIGN_OR_RETURN(Agent* const agent, OpenAgent(call));
+  const std::string id = registration.service.id;
+  Registration before = agent->Before(id);
+  KONSUL_RETURN_IF_ERROR(agent->RegisterService(std::move(registration), replaces));
+  KONSUL_RETURN_IF_ERROR(agent->AwaitOrUndo(id, std::move(before)));
   return Response();
 }
 
 Answer Deregister(Call& call) {
-  Agent& agent = *call.node.agent;
+  Agent& agent = AgentOf(call);
   const catalog::Service* service = agent.state().FindService(call.rest);
   if (service == nullptr) return UnknownService(call.rest);
   KONSUL_RETURN_IF_ERROR(
@@ -64,7 +66,7 @@ Answer Deregister(Call& call) {
 Answer Maintain(Call& call) {
   if (call.rest.empty()) return absl::InvalidArgumentError("Missing service ID");
   KONSUL_ASSIGN_OR_RETURN(const bool enable, ReadEnable(call.request));
-  const catalog::Service* service = call.node.agent->state().FindService(call.rest);
+  const catalog::Service* service = AgentOf(call).state().FindService(call.rest);
   if (service == nullptr) return UnknownService(call.rest);
   return SetMaintenance(call, enable,
                         {.id = absl::StrCat(catalog::kServiceMaintenance, service->id),
@@ -72,21 +74,23 @@ Answer Maintain(Call& call) {
                          .service_id = service->id});
 }
 
-Answer List(Call& call) {
+Answer ListOne(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const auto filter, api::RecordFilter::Make<AgentService>(call.request));
   // Copied, for they may change while others run.
   std::vector<AgentService> services;
-  for (const auto& [key, service] : call.node.agent->state().services()) {
+  for (const auto& [key, service] : AgentOf(call).state().services()) {
     if (!call.caller.Sees(api::Resource::kService, service.name)) continue;
     services.push_back(ShownOf(service, call.node.options.datacenter));
   }
   return MapReply(call, filter, services);
 }
 
+Answer List(Call& call) { return ListNamespaces(call, &ListOne); }
+
 // Waits, without a fiber, while the service is as the client knows it.
 Answer Show(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const api::ReadParameters parameters, api::ParseRead(call.request));
-  const LocalState& state = call.node.agent->state();
+  const LocalState& state = AgentOf(call).state();
   const catalog::Service* service = state.FindService(call.rest);
   if (service == nullptr) {
     return absl::NotFoundError(absl::StrCat("unknown service ID: ", call.rest));
@@ -135,7 +139,7 @@ Response HealthReply(int status, absl::string_view text, const Call& call,
 
 Answer HealthById(Call& call) {
   if (call.rest.empty()) return absl::InvalidArgumentError("Missing serviceID");
-  const LocalState& state = call.node.agent->state();
+  const LocalState& state = AgentOf(call).state();
   const catalog::Service* service = state.FindService(call.rest);
   if (service == nullptr) {
     return HealthReply(404, absl::StrCat("ServiceId ", call.rest, " not found"), call,
@@ -159,7 +163,7 @@ Answer HealthById(Call& call) {
 // The status is that of the worst instance.
 Answer HealthByName(Call& call) {
   if (call.rest.empty()) return absl::InvalidArgumentError("Missing service Name");
-  const LocalState& state = call.node.agent->state();
+  const LocalState& state = AgentOf(call).state();
   int worst = 404;
   std::string text = absl::StrCat("ServiceName ", call.rest, " Not Found");
   std::vector<ServiceHealth> all;

@@ -33,6 +33,12 @@ const LocalCheck* PendingNodeFailure(const LocalState& state) {
   return nullptr;
 }
 
+// Whether a namespace refuses this one write, and may accept others.
+bool IsRefusal(const absl::Status& status) {
+  return absl::IsFailedPrecondition(status) || absl::IsOutOfRange(status) || IsOverQuota(status) ||
+         (absl::IsInvalidArgument(status) && !IsMissingNamespace(status));
+}
+
 }  // namespace
 
 bool IsOfServer(const catalog::Service& service) {
@@ -49,6 +55,8 @@ absl::Status Syncer::CheckName() const {
 
 absl::Status Syncer::Compare() {
   const absl::StatusOr<NodeRows> read = catalog_.Read(state_.node(), std::nullopt, Deadline());
+  refusals_.erase("");
+  if (IsMissingNamespace(read.status())) refusals_[""] = read.status();
   if (api::IsDenial(read.status())) {
     if (!compared_) return absl::UnavailableError("the agent's tokens have just changed");
     WarnOfDenial("comparison; set acl.tokens.agent", read.status());
@@ -80,7 +88,8 @@ absl::Status Syncer::Compare() {
                                                state_.self().id));
   }
   KONSUL_RETURN_IF_ERROR(CheckName());
-  KONSUL_RETURN_IF_ERROR(TellNode(node));
+  if (root_ == nullptr) KONSUL_RETURN_IF_ERROR(TellNode(node));
+  for (const std::string& name_space : there.namespaces) found_namespace(name_space);
   // What changes here while others run is noted as it changes.
   size_t looked = 0;
   const auto let_others_run = [&] {
@@ -111,7 +120,7 @@ absl::Status Syncer::Compare() {
     KONSUL_RETURN_IF_ERROR(let_others_run());
     // Those of an unknown service go with it.
     const bool unknown = !row.service_id.empty() && state_.FindService(row.service_id) == nullptr;
-    if (unknown || IsOfServer(row)) continue;
+    if (unknown || IsOfServer(row) || (root_ != nullptr && row.service_id.empty())) continue;
     state_.Adopt(row);
     const LocalCheck* own = state_.FindCheck(row.id);
     if (own != nullptr && SaysTheSame(own->row, row)) {
@@ -140,7 +149,30 @@ void Syncer::NoteAll() {
   for (const auto& [id, check] : state_.checks()) state_.NoteCheck(id);
 }
 
+void Syncer::Report(const absl::Status& status, absl::string_view id) {
+  if (env_.clock.Now() < warn_at_) return;
+  warn_at_ = env_.After(kInterval);
+  env_.logger.Warn(
+      "agent", "cannot sync the services of a namespace; retrying",
+      {{"namespace", state_.self().name_space}, {"id", id}, {"error", status.message()}});
+}
+
+absl::Status Syncer::RefusalOf(absl::string_view service_id) const {
+  if (refusals_.empty()) return absl::OkStatus();
+  auto found = refusals_.find("");
+  if (found == refusals_.end()) found = refusals_.find(absl::AsciiStrToLower(service_id));
+  return found == refusals_.end() ? absl::OkStatus() : found->second;
+}
+
+void Syncer::RetryIfRefused(absl::string_view service_id) {
+  if (RefusalOf(service_id).ok()) return;
+  refusals_.erase("");
+  refusals_.erase(absl::AsciiStrToLower(service_id));
+  state_.NoteService(service_id);
+}
+
 void Syncer::WarnOfDenial(absl::string_view what, const absl::Status& status) {
+  if (root_ != nullptr) return Report(Annotate(status, what));
   if (env_.clock.Now() < warn_at_) return;
   warn_at_ = env_.After(kRetryMax / 2);
   env_.logger.Warn("agent", absl::StrCat("ACLs block the anti-entropy ", what),
@@ -181,6 +213,10 @@ absl::Status Syncer::Written(const absl::Status& status, absl::string_view what,
     WarnOfDenial(absl::StrCat("update of ", what, " ", id), status);
     return absl::OkStatus();
   }
+  if (root_ != nullptr && IsRefusal(status)) {
+    Report(status, id);
+    return absl::OkStatus();
+  }
   if (!absl::IsFailedPrecondition(status) && !absl::IsOutOfRange(status)) return status;
   env_.logger.Error("agent", absl::StrCat("the catalog refuses a ", what),
                     {{"id", id}, {"error", status.message()}});
@@ -189,6 +225,7 @@ absl::Status Syncer::Written(const absl::Status& status, absl::string_view what,
 
 absl::Status Syncer::TellService(const std::string& key) {
   const catalog::Service* service = state_.FindService(key);
+  refusals_.erase(key);
   if (service == nullptr) {
     state_.changes.removed_with.erase(key);
     const catalog::Deregister command{.node = state_.node(), .service = key};
@@ -204,7 +241,12 @@ absl::Status Syncer::TellService(const std::string& key) {
     state_.changes.checks.erase(check->row.id);
   }
   const std::string token = tokens_["s" + key] = state_.TokenOf(*service);
-  return Written(catalog_.Write(command, token, Deadline()), "service", key);
+  const absl::Status status = catalog_.Write(command, token, Deadline());
+  if (root_ != nullptr && (IsRefusal(status) || IsMissingNamespace(status) ||
+                           absl::IsPermissionDenied(status) || absl::IsResourceExhausted(status))) {
+    refusals_[key] = status;
+  }
+  return Written(status, "service", key);
 }
 
 absl::Status Syncer::TellCheck(const std::string& id) {
@@ -221,6 +263,11 @@ absl::Status Syncer::TellCheck(const std::string& id) {
 
 absl::Status Syncer::Tell() {
   LocalState::Changes& changes = state_.changes;
+  // A new service must not appear healthy on a failing node.
+  if (root_ != nullptr && !changes.services.empty() &&
+      absl::c_any_of(state_.NodeChecks(), IsFailing)) {
+    root_->AwaitTry(Deadline());
+  }
   // Services first: their checks go with them.
   while (!changes.empty()) {
     KONSUL_RETURN_IF_ERROR(CheckName());
@@ -283,6 +330,8 @@ void Syncer::KeepTelling() {
     if (absl::IsCancelled(status)) return;
     tried_count_ = std::max(tried_count_, count);
     tried_.WakeAll();
+    const bool is_done = status.ok() && compared_ && state_.changes.empty();
+    if ((is_done || IsMissingNamespace(status)) && retire_()) return;
     if (status.ok()) {
       retry = kRetryMin;
       if (compared_ && state_.changes.empty()) {
@@ -292,7 +341,11 @@ void Syncer::KeepTelling() {
       compared_ = false;
       late = env_.After(kLate);
       // An election, or a server that is not in the catalog yet, is nothing to report.
-      if (retry == kRetryMax) {
+      if (root_ != nullptr) {
+        // Not at once: a registration that is undone has reported the error to its caller.
+        if (retry >= 4 * kRetryMin && (retry == kRetryMax || IsMissingNamespace(status)))
+          Report(status);
+      } else if (retry == kRetryMax) {
         env_.logger.Warn("agent", "the catalog cannot be told of this agent's services",
                          {{"error", status.message()}});
       }

@@ -52,6 +52,20 @@ class Syncer {
         remember_(std::move(remember)),
         tried_(env.scheduler) {}
 
+  // Before Run, for a namespace other than the default: leaves the node and its checks to `root`,
+  // which outlives it. When there is nothing to send, Run calls `retire`, and returns if that is
+  // true.
+  void Follow(Syncer& root, std::function<bool()> retire) {
+    root_ = &root;
+    retire_ = std::move(retire);
+  }
+  // In the default namespace, each comparison calls it for the others with services on this node.
+  std::function<void(const std::string&)> found_namespace = [](const std::string&) {};
+  // Why the namespace refused this service at the last attempt. Always OK in the default one.
+  absl::Status RefusalOf(absl::string_view service_id) const;
+  // Drops that error, and makes another attempt.
+  void RetryIfRefused(absl::string_view service_id);
+
   // Until the calling fiber is cancelled. `presence`: what was remembered last; 0 for nothing.
   void Run(uint64_t presence);
   // Suspends until the catalog was told of all that had changed before the call, or telling it has
@@ -80,6 +94,8 @@ class Syncer {
   // With the agent's token, and if that is denied with the one that registered it.
   absl::Status Remove(const catalog::Deregister& command, const std::string& key);
   void WarnOfDenial(absl::string_view what, const absl::Status& status);
+  // Logs a failure in a namespace other than the default, at most once in kInterval.
+  void Report(const absl::Status& status, absl::string_view id = "");
   Instant Deadline() const { return env_.After(kTimeout); }
 
   env::Env env_;
@@ -93,6 +109,10 @@ class Syncer {
   std::string restored_;  // Catalog::restored() before the last comparison
   // The tokens of what was registered, by "s" and a service's key or "c" and a check's id.
   std::map<std::string, std::string> tokens_;
+  Syncer* root_ = nullptr;  // null: this is the default namespace
+  std::function<bool()> retire_ = [] { return false; };
+  // By the service's key; by "" for the whole namespace.
+  std::map<std::string, absl::Status> refusals_;
   bool denied_ = false;                // a write, since the last comparison
   Instant warn_at_ = Instant::Past();  // of denials
   bool runs_ = false;

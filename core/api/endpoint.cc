@@ -200,6 +200,10 @@ http::Response AnswerTo(const Endpoint& endpoint, Node& node, const http::Reques
   const absl::StatusOr<std::string> name =
       global ? std::string(kDefaultNamespace) : NamespaceOf(endpoint, request);
   if (!name.ok() || *name != kAllNamespaces) return AnswerIn(endpoint, node, request, rest, name);
+  // Only the agent knows in which namespaces it has services, so its lists merge them.
+  if (endpoint.own && endpoint.needs.scope == Permission::Scope::kRows) {
+    return AnswerIn(endpoint, node, request, rest, std::string());
+  }
   return AnswerForAll(endpoint, node, request,
                       [&](const http::Request& part, const std::string& each) {
                         return AnswerIn(endpoint, node, part, rest, each);

@@ -6,6 +6,8 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "core/api/namespaces.h"
+#include "core/api/node.h"
 #include "core/base/status.h"
 
 namespace konsul::api {
@@ -35,14 +37,20 @@ namespace {
 
 class EventStream : public http::BodyStream {
  public:
-  explicit EventStream(std::unique_ptr<EventSource> source) : source_(std::move(source)) {}
+  EventStream(std::unique_ptr<EventSource> source, const Node* node)
+      : source_(std::move(source)), node_(node) {}
   ~EventStream() override { wakes.reset(); }  // it may wait in a list that the source owns
 
   absl::StatusOr<Step> Next(std::string& out) override {
     // Whoever streams goes on elsewhere from where he is.
     if (answer_now) return Step::kEnd;
     if (!std::exchange(begun_, true)) out.append(kPreamble);
-    KONSUL_ASSIGN_OR_RETURN(const auto event, source_->Next());
+    std::optional<Event> event;
+    if (!IsDeleted()) {
+      KONSUL_ASSIGN_OR_RETURN(event, source_->Next());
+    }
+    // Again, because the source may have suspended.
+    if (IsDeleted()) event = Event{.name = "namespace-deleted", .data = "{}", .last = true};
     if (!event) {
       wakes = source_->Wait();
       deadline = source_->deadline();
@@ -53,18 +61,29 @@ class EventStream : public http::BodyStream {
   }
 
  private:
+  bool IsDeleted() const {
+    if (node_ == nullptr || node_->scope == 0) return false;
+    const std::shared_ptr<Node> current = node_->root.namespaces->Find(node_->name_space);
+    return current == nullptr || current->scope != node_->scope;
+  }
+
   const std::unique_ptr<EventSource> source_;
+  const Node* const node_;
   bool begun_ = false;
 };
 
 }  // namespace
 
-http::Response EventReply(std::unique_ptr<EventSource> source) {
+absl::string_view ShownNamespace(const Node& node) {
+  return node.scope == 0 ? absl::string_view() : absl::string_view(node.name_space);
+}
+
+http::Response EventReply(std::unique_ptr<EventSource> source, const Node* node) {
   http::Response response;
   response.headers.Set("Content-Type", "text/event-stream");
   response.headers.Set("Cache-Control", "no-store");
   response.headers.Set("X-Accel-Buffering", "no");
-  response.stream = std::make_shared<EventStream>(std::move(source));
+  response.stream = std::make_shared<EventStream>(std::move(source), node);
   return response;
 }
 

@@ -15,6 +15,8 @@
 
 namespace konsul::api {
 
+struct Node;
+
 struct Event {
   absl::string_view name;  // empty: a sign of life and nothing else
   std::string data = {};   // one line
@@ -37,8 +39,12 @@ class EventSource {
   virtual Instant deadline() const = 0;
 };
 
-// 200 with all events until the client leaves. Holds no fiber while there is none.
-http::Response EventReply(std::unique_ptr<EventSource> source);
+// 200 with all events until the client leaves, or the namespace of `node`, which outlives the
+// response, is deleted. Holds no fiber while there is none.
+http::Response EventReply(std::unique_ptr<EventSource> source, const Node* node = nullptr);
+
+// The namespace that events name: empty for the default one.
+absl::string_view ShownNamespace(const Node& node);
 
 // Up to where the client knows everything, as it was told by an event's id or says with ?index.
 // Nothing: it begins. InvalidArgument when that is no index.

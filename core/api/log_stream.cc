@@ -121,7 +121,7 @@ absl::StatusOr<std::optional<Event>> LogStream::Next() {
 
 absl::StatusOr<std::optional<Event>> LogStream::ReadRows(const state::ReadTxn& txn,
                                                          uint64_t count) {
-  record::JsonWriter json(false);
+  record::JsonWriter json(false, ShownNamespace(node_));
   json.BeginObject();
   json.Key(log_.items);
   json.BeginArray();
@@ -204,7 +204,8 @@ Answer LogReply(Call& call, Log log) {
   KONSUL_RETURN_IF_ERROR(tables.status());
   KONSUL_RETURN_IF_ERROR(node.streams.Check(log.names));
   return EventReply(std::make_unique<LogStream>(node, std::move(log), after, resume.has_value(),
-                                                next, std::move(restore)));
+                                                next, std::move(restore)),
+                    &node);
 }
 
 }  // namespace konsul::api

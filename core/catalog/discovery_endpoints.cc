@@ -49,6 +49,7 @@ void WriteTarget(const Instance& instance, record::JsonWriter& json) {
   add("dc", node.datacenter);
   add("health", StatusOf(checks));
   for (const auto& [key, value] : node.meta) json.Add(Label("metadata_", key), value);
+  if (!json.name_space().empty()) add("namespace", json.name_space());
   add("node", node.name);
   add("service", service.name);
   add("service_address", service.address);

@@ -77,6 +77,7 @@ void Write(const HealthChange& change, record::JsonWriter& json) {
   json.Add("Node", change.node);
   json.Add("ServiceID", change.service_id);
   json.Add("ServiceName", change.service);
+  if (!json.name_space().empty()) json.Add("Namespace", json.name_space());
   json.Add("CheckID", change.check);
   json.Add("Status", change.status);
   json.Add("Output", change.output);

@@ -55,6 +55,7 @@ absl::StatusOr<std::unique_ptr<ServiceStream>> ServiceStream::Open(api::Node& no
 ServiceStream::ServiceStream(api::Node& node, Request request)
     : shared_(node.streams),
       store_(node.store),
+      name_space_(api::ShownNamespace(node)),
       request_(std::move(request)),
       prefixes_(PrefixesOf(request_.names)),
       alive_at_(shared_.env.After(shared_.options.progress_interval)) {
@@ -156,7 +157,7 @@ std::optional<std::string> ServiceStream::KeyFrom(const std::string& from) const
 }
 
 absl::StatusOr<std::optional<api::Event>> ServiceStream::Tell() {
-  record::JsonWriter json(false);
+  record::JsonWriter json(false, name_space_);
   json.BeginObject();
   json.Add("Index", index_);
   json.Key("Instances");

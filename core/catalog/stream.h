@@ -67,6 +67,7 @@ class ServiceStream final : public api::EventSource {
 
   api::Streams& shared_;
   state::TableStore& store_;
+  const absl::string_view name_space_;  // of the node
   const Request request_;
   const std::vector<std::string> prefixes_;      // of rows in kServiceNames
   std::unique_ptr<state::ChangeReader> reader_;  // null: all there is has to be told

@@ -32,7 +32,7 @@ api::Answer Open(api::Call& call) {
   if (wanted.restricted || (view != nullptr && wanted.after < view->changed)) wanted.after.reset();
   KONSUL_ASSIGN_OR_RETURN(std::unique_ptr<ServiceStream> stream,
                           ServiceStream::Open(call.node, std::move(wanted)));
-  return api::EventReply(std::move(stream));
+  return api::EventReply(std::move(stream), &call.node);
 }
 
 }  // namespace

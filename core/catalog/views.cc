@@ -63,6 +63,8 @@ absl::StatusOr<Version> Version::Read(const api::Call& call, const api::FrozenTa
   if (api::IsRestricted(call.caller)) {
     absl::StrAppend(&version.scope, " ", api::SegmentFingerprint(call.caller));
   }
+  // A cursor is void in another namespace, and in a recreated one.
+  if (call.node.scope != 0) absl::StrAppend(&version.scope, " ", call.node.scope);
   return version;
 }
 

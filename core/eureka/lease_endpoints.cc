@@ -40,26 +40,28 @@ Answer Register(Call& call) {
     KONSUL_ASSIGN_OR_RETURN(body, FromXml(request.body));
   }
   KONSUL_ASSIGN_OR_RETURN(agent::Registration registration, ReadInstance(body, call.rest));
-  agent::Agent& agent = *call.node.agent;
-  registration.service.node = agent.state().node();
+  const agent::LocalState& state = agent::AgentOf(call).state();
+  registration.service.node = state.node();
   KONSUL_RETURN_IF_ERROR(registration.service.Validate());
   const std::string id = registration.service.id;
-  if (const auto* check = agent.state().FindCheck(OverrideOf(id))) {
+  if (const auto* check = state.FindCheck(OverrideOf(id))) {
     registration.checks.push_back(check->definition);
   }
   KONSUL_RETURN_IF_ERROR(agent::Admit(call, registration));
-  KONSUL_RETURN_IF_ERROR(agent.RegisterService(std::move(registration), true));
-  KONSUL_RETURN_IF_ERROR(agent.Hear(LeaseOf(id), catalog::kPassing, ""));
-  agent.AwaitCatalog();
+  KONSUL_ASSIGN_OR_RETURN(agent::Agent* const agent, agent::OpenAgent(call));
+  agent::Registration before = agent->Before(id);
+  KONSUL_RETURN_IF_ERROR(agent->RegisterService(std::move(registration), true));
+  KONSUL_RETURN_IF_ERROR(agent->Hear(LeaseOf(id), catalog::kPassing, ""));
+  KONSUL_RETURN_IF_ERROR(agent->AwaitOrUndo(id, std::move(before)));
   http::Response done;
   done.status = 204;
   return done;
 }
 
 // The service that the path names, if it was registered here by a client of Eureka.
-absl::StatusOr<const catalog::Service*> Find(const Call& call) {
+absl::StatusOr<const catalog::Service*> Find(Call& call) {
   const auto [app, id] = Split(call.rest);
-  const agent::LocalState& state = call.node.agent->state();
+  const agent::LocalState& state = agent::AgentOf(call).state();
   const catalog::Service* service = state.FindService(ServiceIdOf(app, id));
   if (service != nullptr && state.FindCheck(LeaseOf(service->id)) != nullptr) {
     KONSUL_RETURN_IF_ERROR(agent::RequireOwner(call, service->id, api::Access::kWrite));
@@ -72,10 +74,10 @@ absl::StatusOr<const catalog::Service*> Find(const Call& call) {
 
 Answer Renew(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const catalog::Service* service, Find(call));
-  KONSUL_RETURN_IF_ERROR(call.node.agent->Hear(LeaseOf(service->id), catalog::kPassing, ""));
+  KONSUL_RETURN_IF_ERROR(agent::AgentOf(call).Hear(LeaseOf(service->id), catalog::kPassing, ""));
   // The client has newer data than the agent; 404 makes it register again.
   const auto known =
-      DirtyTimeOf(call.node.agent->state().FindCheck(LeaseOf(service->id))->definition);
+      DirtyTimeOf(agent::AgentOf(call).state().FindCheck(LeaseOf(service->id))->definition);
   int64_t time = 0;
   if (known && absl::SimpleAtoi(call.request.Query("lastDirtyTimestamp").value_or(""), &time) &&
       time > *known)
@@ -85,8 +87,8 @@ Answer Renew(Call& call) {
 
 Answer Cancel(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const catalog::Service* service, Find(call));
-  KONSUL_RETURN_IF_ERROR(call.node.agent->DeregisterService(std::string(service->id)));
-  call.node.agent->AwaitCatalog();
+  KONSUL_RETURN_IF_ERROR(agent::AgentOf(call).DeregisterService(std::string(service->id)));
+  agent::AgentOf(call).AwaitCatalog();
   return http::Response();
 }
 
@@ -99,7 +101,7 @@ Answer SetStatus(Call& call, bool ends) {
     return absl::InvalidArgumentError("?value= is DOWN, STARTING, UNKNOWN, OUT_OF_SERVICE or UP");
   }
   KONSUL_ASSIGN_OR_RETURN(const catalog::Service* service, Find(call));
-  agent::Agent& agent = *call.node.agent;
+  agent::Agent& agent = agent::AgentOf(call);
   const std::string maintenance = absl::StrCat(catalog::kServiceMaintenance, service->id),
                     overridden = OverrideOf(service->id);
   agent::CheckDefinition check = StatusCheck(service->id, status);
@@ -123,10 +125,11 @@ Answer EndOverride(Call& call) { return SetStatus(call, true); }
 
 Answer UpdateMetadata(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const catalog::Service* service, Find(call));
-  agent::Agent& agent = *call.node.agent;
+  agent::Agent& agent = agent::AgentOf(call);
   record::Texts more;
   for (const auto& [key, value] : call.request.query) more[key] = value;
   if (call.node.access != nullptr) more.erase("token");  // the caller's secret
+  more.erase("ns");
   const catalog::Instance instance{.service = *service,
                                    .checks = {agent.state().FindCheck(LeaseOf(service->id))->row}};
   KONSUL_ASSIGN_OR_RETURN(agent::Registration registration,
@@ -142,46 +145,48 @@ Answer UpdateMetadata(Call& call) {
 }  // namespace
 
 api::Endpoints LeaseEndpoints() {
-  return api::Own({
-      {.method = "POST",
-       .path = "/eureka/apps/{app}",
-       .name = "eurekaRegister",
-       .about = "Register a Eureka instance with the agent.",
-       .needs = api::kServiceWrite,
-       .handler = &Register},
-      {.method = "PUT",
-       .path = "/eureka/apps/{instance}",
-       .name = "eurekaRenew",
-       .about = "Renew the lease of the Eureka instance APP/ID.",
-       .needs = api::kServiceWrite,
-       .handler = &Renew},
-      {.method = "DELETE",
-       .path = "/eureka/apps/{instance}",
-       .name = "eurekaCancel",
-       .about = "Deregister the Eureka instance APP/ID.",
-       .needs = api::kServiceWrite,
-       .handler = &Cancel},
-      {.method = "PUT",
-       .path = "/eureka/apps/{instance}/status",
-       .name = "eurekaOverride",
-       .about = "Override the status of the Eureka instance APP/ID.",
-       .needs = api::kServiceWrite,
-       .handler = &Override,
-       .parameters = {"value"}},
-      {.method = "DELETE",
-       .path = "/eureka/apps/{instance}/status",
-       .name = "eurekaEndOverride",
-       .about = "Remove the status override of the Eureka instance APP/ID.",
-       .needs = api::kServiceWrite,
-       .handler = &EndOverride,
-       .parameters = {"value"}},
-      {.method = "PUT",
-       .path = "/eureka/apps/{instance}/metadata",
-       .name = "eurekaMetadata",
-       .about = "Add the query parameters to the metadata of the Eureka instance APP/ID.",
-       .needs = api::kServiceWrite,
-       .handler = &UpdateMetadata},
-  });
+  return api::Own(api::With(
+      api::Tenancy::kNamed,
+      {
+          {.method = "POST",
+           .path = "/eureka/apps/{app}",
+           .name = "eurekaRegister",
+           .about = "Register a Eureka instance with the agent.",
+           .needs = api::kServiceWrite,
+           .handler = &Register},
+          {.method = "PUT",
+           .path = "/eureka/apps/{instance}",
+           .name = "eurekaRenew",
+           .about = "Renew the lease of the Eureka instance APP/ID.",
+           .needs = api::kServiceWrite,
+           .handler = &Renew},
+          {.method = "DELETE",
+           .path = "/eureka/apps/{instance}",
+           .name = "eurekaCancel",
+           .about = "Deregister the Eureka instance APP/ID.",
+           .needs = api::kServiceWrite,
+           .handler = &Cancel},
+          {.method = "PUT",
+           .path = "/eureka/apps/{instance}/status",
+           .name = "eurekaOverride",
+           .about = "Override the status of the Eureka instance APP/ID.",
+           .needs = api::kServiceWrite,
+           .handler = &Override,
+           .parameters = {"value"}},
+          {.method = "DELETE",
+           .path = "/eureka/apps/{instance}/status",
+           .name = "eurekaEndOverride",
+           .about = "Remove the status override of the Eureka instance APP/ID.",
+           .needs = api::kServiceWrite,
+           .handler = &EndOverride,
+           .parameters = {"value"}},
+          {.method = "PUT",
+           .path = "/eureka/apps/{instance}/metadata",
+           .name = "eurekaMetadata",
+           .about = "Add the query parameters to the metadata of the Eureka instance APP/ID.",
+           .needs = api::kServiceWrite,
+           .handler = &UpdateMetadata},
+      }));
 }
 
 }  // namespace konsul::eureka

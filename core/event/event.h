@@ -51,7 +51,8 @@ struct Event {
                         Field("TagFilter", &Event::tag_filter, 5), record::Constant("Version", 1),
                         Field("LTime", &Event::ltime, 6), record::Hidden(&Event::index, 7),
                         record::Bytes("", &Event::recipients, 8), record::Hidden(&Event::time, 9),
-                        record::Hidden(&Event::retained, 10), record::Hidden(&Event::expired, 11));
+                        record::Hidden(&Event::retained, 10), record::Hidden(&Event::expired, 11),
+                        record::Unused{"Namespace", false});
   }
   friend bool operator==(const Event&, const Event&) = default;
 };

@@ -48,7 +48,8 @@ struct TimedEvent {
         Field("ServiceFilter", &T::service_filter, kNotStored),
         Field("TagFilter", &T::tag_filter, kNotStored), record::Constant("Version", 1),
         Field("LTime", &T::ltime, kNotStored),
-        Field("Time", &T::time, kNotStored).About("RFC 3339; empty below feature level 4."));
+        Field("Time", &T::time, kNotStored).About("RFC 3339; empty below feature level 4."),
+        record::Unused{"Namespace", false});
   }
 };
 

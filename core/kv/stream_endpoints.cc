@@ -42,6 +42,7 @@ void WriteChange(const StreamEvent::Change& change, JsonWriter& json) {
   if (change.deleted) {
     json.Add("Key", change.entry.key);
     json.Add("Index", change.entry.modify_index);
+    if (!json.name_space().empty()) json.Add("Namespace", json.name_space());
   } else {
     json.Key("Pair");
     record::WriteJson(change.entry, json);
@@ -50,8 +51,8 @@ void WriteChange(const StreamEvent::Change& change, JsonWriter& json) {
 }
 
 // One line, as an event's data has to be.
-std::string DataOf(const StreamEvent& event) {
-  JsonWriter json(false);
+std::string DataOf(const StreamEvent& event, absl::string_view name_space) {
+  JsonWriter json(false, name_space);
   json.BeginObject();
   json.Add("Index", event.index.value);
   if (event.kind == Kind::kTooLate) {
@@ -78,13 +79,14 @@ std::string DataOf(const StreamEvent& event) {
 
 class Events final : public api::EventSource {
  public:
-  explicit Events(std::unique_ptr<Stream> stream) : stream_(std::move(stream)) {}
+  Events(std::unique_ptr<Stream> stream, absl::string_view name_space)
+      : stream_(std::move(stream)), name_space_(name_space) {}
 
   absl::StatusOr<std::optional<api::Event>> Next() override {
     KONSUL_ASSIGN_OR_RETURN(const std::optional<StreamEvent> event, stream_->Next());
     if (!event) return std::nullopt;
     api::Event out{.name = NameOf(event->kind), .last = event->kind == Kind::kTooLate};
-    if (event->kind != Kind::kAlive) out.data = DataOf(*event);
+    if (event->kind != Kind::kAlive) out.data = DataOf(*event, name_space_);
     if (!event->more) out.id = event->index;
     return out;
   }
@@ -93,6 +95,7 @@ class Events final : public api::EventSource {
 
  private:
   const std::unique_ptr<Stream> stream_;
+  const absl::string_view name_space_;  // of the node
 };
 
 api::Answer Open(api::Call& call) {
@@ -123,7 +126,8 @@ api::Answer Open(api::Call& call) {
     return Response::Text(410, stream.status().message());
   }
   KONSUL_RETURN_IF_ERROR(stream.status());
-  return api::EventReply(std::make_unique<Events>(*std::move(stream)));
+  return api::EventReply(
+      std::make_unique<Events>(*std::move(stream), api::ShownNamespace(call.node)), &call.node);
 }
 
 }  // namespace

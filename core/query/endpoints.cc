@@ -8,6 +8,7 @@
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/api/endpoint.h"
 #include "core/api/execute.h"
@@ -58,6 +59,14 @@ absl::StatusOr<PreparedQuery> ReadQuery(const Call& call) {
                                               PreparedQuery::kDefinitionMax, " bytes)"));
   }
   KONSUL_ASSIGN_OR_RETURN(const boost::json::value body, record::ParseJson(call.request.body));
+  // The body takes precedence, and would move the query to where the client does not look for it.
+  absl::string_view named = call.request.Query("ns").value_or("");
+  if (named.empty()) named = call.request.headers.Get("X-Consul-Namespace").value_or("");
+  if (!named.empty() && !absl::EqualsIgnoreCase(named, call.node.name_space)) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        "Service.Namespace is \"", call.node.name_space,
+        "\", but a prepared query finds only services of its own namespace: create it there"));
+  }
   PreparedQuery query;
   KONSUL_RETURN_IF_ERROR(record::ReadJson(body, record::Others::kRefused, query));
   KONSUL_RETURN_IF_ERROR(ReadTargets(body, query.service.failover.targets));

@@ -66,7 +66,8 @@ struct ServiceQuery {
         Field("Tags", &ServiceQuery::tags, 6).WhenEmpty(Empty::kNull),
         Field("NodeMeta", &ServiceQuery::node_meta, 7),
         Field("ServiceMeta", &ServiceQuery::service_meta, 8),
-        Field("Connect", &ServiceQuery::connect, 9), Field("Peer", &ServiceQuery::peer, 10));
+        Field("Connect", &ServiceQuery::connect, 9), Field("Peer", &ServiceQuery::peer, 10),
+        record::Unused{"Namespace", false});
   }
   friend bool operator==(const ServiceQuery&, const ServiceQuery&) = default;
 };

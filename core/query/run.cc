@@ -49,6 +49,7 @@ api::Rows InEnvelope(const api::Call& call, const PreparedQuery& query, uint64_t
   rows.begin = [name = query.service.service](record::JsonWriter& json) {
     json.BeginObject();
     json.Add("Service", name);
+    if (!json.name_space().empty()) json.Add("Namespace", json.name_space());
     json.Key("Nodes");
     json.BeginArray();
   };

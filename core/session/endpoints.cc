@@ -40,14 +40,22 @@ constexpr Duration kSurelySeconds(1000);
 using Texts = std::vector<std::string>;
 
 // They are objects: {"ID": ..., "Namespace": ...}.
-absl::Status ReadServiceChecks(JsonReader& reader, ServiceChecks& checks) {
+absl::Status ReadServiceChecks(JsonReader& reader, absl::string_view name_space,
+                               ServiceChecks& checks) {
   const auto* list = reader.List("ServiceChecks");
   if (list == nullptr) return reader.status();
   for (const boost::json::value& each : *list) {
     const std::string key = absl::StrCat("ServiceChecks[", checks.size(), "]");
     JsonReader check(each);
     check.Read("ID", checks.emplace_back());
+    std::string named;
+    check.Read("Namespace", named);
     KONSUL_RETURN_IF_ERROR(record::Within(key, check.status()));
+    if (!named.empty() && !absl::EqualsIgnoreCase(named, name_space)) {
+      return absl::InvalidArgumentError(
+          absl::StrCat(key, ".Namespace must be \"", name_space,
+                       "\": a session can depend only on service checks of its own namespace"));
+    }
   }
   return absl::OkStatus();
 }
@@ -80,7 +88,8 @@ absl::Status SetBehavior(absl::string_view behavior, Session& session) {
 // the checks is clear from both lists: if either is empty, there is neither; and old ones that are
 // just the check by default say nothing, unless there is no body at all. Clients of before Consul
 // 1.7 ask so, and look for them under the old name; others do not mind.
-absl::StatusOr<Session> ReadSession(absl::string_view body, std::string node) {
+absl::StatusOr<Session> ReadSession(absl::string_view body, std::string node,
+                                    absl::string_view name_space) {
   const Texts by_default = {std::string(state::kAliveCheck)};
   Session session{.node = std::move(node),
                   .checks = by_default,
@@ -104,7 +113,7 @@ absl::StatusOr<Session> ReadSession(absl::string_view body, std::string node) {
     std::string behavior;
     reader.Read("Behavior", behavior);
     KONSUL_RETURN_IF_ERROR(reader.status());
-    KONSUL_RETURN_IF_ERROR(ReadServiceChecks(reader, session.service_checks));
+    KONSUL_RETURN_IF_ERROR(ReadServiceChecks(reader, name_space, session.service_checks));
     KONSUL_RETURN_IF_ERROR(ReadTtl(reader, session));
     if (session.node.empty()) return absl::FailedPreconditionError("Must provide Node");
     KONSUL_RETURN_IF_ERROR(SetBehavior(behavior, session));
@@ -163,7 +172,8 @@ absl::Status AwaitNode(api::Node& node, const Session& session) {
 
 Answer CreateSession(Call& call) {
   const std::string asked = api::AskedNode(call);
-  KONSUL_ASSIGN_OR_RETURN(Session session, ReadSession(call.request.body, asked));
+  KONSUL_ASSIGN_OR_RETURN(Session session,
+                          ReadSession(call.request.body, asked, call.node.name_space));
   KONSUL_RETURN_IF_ERROR(CheckNumber(session));
   KONSUL_RETURN_IF_ERROR(CheckTtl(session.ttl, call.node.options.session_ttl_min));
   session.lock_delay = std::clamp(session.lock_delay, Duration::zero(), kLockDelayMax);

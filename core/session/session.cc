@@ -12,6 +12,13 @@ absl::string_view NameOf(Behavior behavior) {
   return behavior == Behavior::kDelete ? "delete" : "release";
 }
 
+void ServiceCheck::WriteTo(record::JsonWriter& json) const {
+  json.BeginObject();
+  json.Add("ID", id);
+  json.Add("Namespace", json.name_space());
+  json.EndObject();
+}
+
 std::vector<ServiceCheck> ServiceChecks::Shown() const {
   std::vector<ServiceCheck> shown;
   for (const std::string& id : *this) shown.push_back({id});

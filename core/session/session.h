@@ -10,6 +10,7 @@
 #include "absl/strings/string_view.h"
 #include "core/base/time.h"
 #include "core/record/field.h"
+#include "core/record/json_writer.h"
 #include "core/state/table.h"
 
 namespace konsul::session {
@@ -21,6 +22,8 @@ absl::string_view NameOf(Behavior behavior);
 // The API shows an object for each.
 struct ServiceCheck {
   std::string id;
+  // With the namespace of the response.
+  void WriteTo(record::JsonWriter& json) const;
   static constexpr auto Fields() {
     return record::List(record::Field("ID", &ServiceCheck::id, record::kNotStored),
                         record::Constant("Namespace", ""));

@@ -22,9 +22,10 @@ inline constexpr char kDeltaHeader[] = "Konsul-Delta";
 // In one delta. A subscriber that is further behind gets a snapshot.
 inline constexpr size_t kChangesMax = 4096;
 
-// Indented lists and lists sorted by distance have no subscriptions.
+// Indented lists, lists sorted by distance and lists of all namespaces have no subscriptions.
 inline bool IsPossible(const http::Request& request) {
-  return !request.HasQuery("pretty") && !request.HasQuery("near");
+  return !request.HasQuery("pretty") && !request.HasQuery("near") && request.Query("ns") != "*" &&
+         request.headers.Get("X-Consul-Namespace") != "*";
 }
 inline bool IsRequested(const http::Request& request) {
   return request.HasQuery(kParameter) && IsPossible(request);

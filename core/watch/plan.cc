@@ -79,7 +79,7 @@ absl::StatusOr<Plan> Plan::Read(absl::string_view definition) {
   JsonReader reader(value);
   reader.Known({"type", "key", "prefix", "service", "state", "name", "filter", "tag", "passingonly",
                 "stale", "datacenter", "token", "args", "handler", "handlertype",
-                "httphandlerconfig", "serviceid"});
+                "httphandlerconfig", "serviceid", "namespace"});
   const auto text = [&](const char* key) {
     std::string out;
     reader.Read(key, out);
@@ -103,6 +103,7 @@ absl::StatusOr<Plan> Plan::Read(absl::string_view definition) {
     if (on) parameters.query.push_back({parameter, ""});
   }
   if (reader.IsThere("datacenter")) parameters.query.push_back({"dc", text("datacenter")});
+  if (reader.IsThere("namespace")) parameters.query.push_back({"ns", text("namespace")});
 
   Plan plan{.token = text("token")};
   reader.Read("args", plan.handler.args);

@@ -6316,6 +6316,7 @@ components:
         TLSSkipVerify: {type: boolean}
         TLSServerName: {type: string, description: Name to verify the certificate against. Defaults to the host.}
         DockerContainerID: {type: string, description: The container in which Args run.}
+        AliasNamespace: {type: string, description: The namespace of AliasService. Defaults to that of the check.}
     CheckResult:
       type: object
       properties:

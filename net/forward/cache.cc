@@ -74,6 +74,11 @@ std::optional<uint64_t> IndexOf(const http::Response& answer) {
   return good && index > 0 ? std::optional(index) : std::nullopt;
 }
 
+// The token has lost its rights, or the namespace was deleted.
+bool IsRevoked(const http::Response& answer) {
+  return answer.status == 403 || answer.status == 400;
+}
+
 }  // namespace
 
 // What one question is answered with, and who keeps it fresh.
@@ -286,8 +291,7 @@ bool Cache::Fail(Entry& entry, absl::StatusOr<http::Response> answer) {
     entry.too_large = true;
     Resize(entry);
     entry.changed.WakeAll();
-  } else if (entry.answer &&
-             (!options_.serves_unwatched || (answer.ok() && answer->status == 403))) {
+  } else if (entry.answer && (!options_.serves_unwatched || (answer.ok() && IsRevoked(*answer)))) {
     entry.answer.reset();
     return false;
   } else if (entry.answer) {

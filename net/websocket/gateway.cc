@@ -38,6 +38,11 @@ bool Lists(const http::Headers& headers, absl::string_view name, absl::string_vi
   return false;
 }
 
+absl::string_view NamespaceOf(const http::Request& handshake) {
+  const absl::string_view name = handshake.Query("ns").value_or("");
+  return name.empty() ? handshake.headers.Get("X-Consul-Namespace").value_or("") : name;
+}
+
 // RFC 6455, 4.2.2.
 std::string AcceptValue(absl::string_view key) {
   const std::string text = absl::StrCat(key, "258EAFA5-E914-47DA-95CA-C5AB0DC85B11");
@@ -56,6 +61,7 @@ class Gateway::Session final : public http::Upgrade {
         backend_(gateway.backend_),
         token_(api::TokenOf(handshake)),
         datacenter_(handshake.Query("dc").value_or("")),
+        name_space_(NamespaceOf(handshake)),
         peer_(handshake.peer),
         fibers_(backend_.env.scheduler) {
     ++gateway_.connections_;
@@ -98,7 +104,7 @@ class Gateway::Session final : public http::Upgrade {
 
   Gateway& gateway_;
   const Backend& backend_;
-  const std::string token_, datacenter_;
+  const std::string token_, datacenter_, name_space_;
   const env::Endpoint peer_;
   Socket* socket_ = nullptr;  // while Run is running
   bool draining_ = false;
@@ -136,6 +142,10 @@ void Gateway::Session::Subscribe(Command command) {
     request.headers.Set("X-Consul-Token", token_);
   }
   if (!datacenter_.empty() && !request.HasQuery("dc")) request.query.push_back({"dc", datacenter_});
+  if (!name_space_.empty() && request.Query("ns").value_or("").empty()) {
+    std::erase_if(request.query, [](const http::QueryParameter& each) { return each.key == "ns"; });
+    request.query.push_back({"ns", name_space_});
+  }
   auto active = std::make_shared<Active>();
   active_[command.id] = active;
   ++gateway_.subscriptions_;

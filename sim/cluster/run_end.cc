@@ -69,6 +69,8 @@ checkers::ResourceLimits LimitsOf(const chaos::Experiment& experiment, const Tun
   for (const char* each : {"peer", "rpc-in", "rpc-in-writer", "rpc-out-ping", "rpc-out-writer"}) {
     limits.fibers[each] = peers;
   }
+  // One of each for every namespace with services on the node.
+  for (const char* each : {"namespace-agent", "namespace-checker"}) limits.fibers[each] = 8;
   // Agents stay connected.
   limits.fibers["rpc-in"] += dc.agents;
   limits.connections = servers * peers + dc.agents;
