@@ -13,7 +13,6 @@ import {
   within,
 } from '../test';
 import { App } from './App';
-import { Account } from './Login';
 import { SECTIONS } from './sections';
 
 const open = (url = '/ui/dc1/overview') => renderAt(url, <App />, { toasts: false });
@@ -64,11 +63,11 @@ it('stores only a verified token, for this tab, until logout', async () => {
 
 it('reports a revoked token without waiting for a poll', async () => {
   mockApi({ '/v1/acl/token/self': { AccessorID: 'a', Description: 'Operator' } });
-  renderAt('/ui/dc1/overview', <Account />, { token: 'good' });
+  renderAt('/ui/dc1/overview', <App />, { token: 'good', toasts: false });
   await screen.findByText('Operator');
   await waitFor(() => expect(subscriptions('/v1/acl/token/self')).toHaveLength(1));
   mockApi({ '/v1/acl/token/self': reply(403, 'ACL not found') });
-  socket().emit({ ID: subscriptions()[0]!.ID, Event: 'error', Status: 403 });
+  socket().emit({ ID: subscriptions('/v1/acl/token/self')[0]!.ID, Event: 'error', Status: 403 });
   await screen.findByText('Token not valid');
 });
 

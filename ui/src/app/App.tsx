@@ -1,7 +1,26 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { ErrorBoundary, ErrorState, Modal, NotFound, Skeleton } from '../components';
+import {
+  Card,
+  ErrorBoundary,
+  ErrorState,
+  lazy,
+  Modal,
+  NoNamespace,
+  NotFound,
+  PageHeader,
+  Skeleton,
+} from '../components';
 import { Toasts } from '../components/Toast';
-import { href, navigate, request, useDc, useRoute, type ApiError, type AgentInfo } from '../lib';
+import {
+  href,
+  navigate,
+  request,
+  useDc,
+  useNs,
+  useRoute,
+  type ApiError,
+  type AgentInfo,
+} from '../lib';
 import { FALLBACK_POLL_MS } from '../lib/follow';
 import { agentInfo, loginOpen } from '../lib/session';
 import { useStore } from '../lib/store';
@@ -10,27 +29,43 @@ import { LoginDialog } from './Login';
 import { Brand, Navigation, Sidebar } from './Navigation';
 import { Palette } from './Palette';
 import { SECTIONS } from './sections';
+import { takeCallback } from './sso';
 import { ShortcutsDialog, useShortcuts, type Overlay } from './Shortcuts';
 import { TopBar } from './TopBar';
+
+const Callback = lazy(() => import('./Callback'));
 
 function CurrentPage() {
   const route = useRoute();
   const dc = useDc();
+  const ns = useNs();
   const atRoot = route.section === '';
   useLayoutEffect(() => {
     if (atRoot) navigate(href(['overview']), { replace: true });
   }, [atRoot, route]);
   if (atRoot) return null;
+  // The API accepts `*`, but the pages would mix the namespaces' data.
+  if (ns === '*') {
+    return (
+      <>
+        <PageHeader title="Namespace not found" />
+        <Card>
+          <NoNamespace />
+        </Card>
+      </>
+    );
+  }
   const Page = SECTIONS.find(({ id }) => id === route.section)?.Page ?? NotFound;
   return (
     <ErrorBoundary resetKey={route}>
-      <Page key={dc} />
+      <Page key={JSON.stringify([dc, ns])} />
     </ErrorBoundary>
   );
 }
 
 function Frame() {
   const route = useRoute();
+  useNs(); // Every link contains the namespace.
   const connection = useConnection();
   const [overlay, setOverlay] = useState<Overlay>();
   const close = () => setOverlay(undefined);
@@ -83,6 +118,7 @@ function Frame() {
 /** Loads the agent's description, which every page needs, and then shows the frame. */
 export function App() {
   const agent = useStore(agentInfo);
+  const [callback, setCallback] = useState(takeCallback);
   const [error, setError] = useState<ApiError>();
   useLayoutEffect(() => {
     if (agent) return;
@@ -97,13 +133,19 @@ export function App() {
     return () => clearTimeout(timer);
   }, [agent, error]);
 
-  if (agent) return <Frame />;
+  if (agent && !callback) return <Frame />;
   return (
     <main class="boot">
       <h1>
         <Brand />
       </h1>
-      {error ? <ErrorState error={error} /> : <Skeleton rows={2} />}
+      {callback ? (
+        <Callback {...callback} onDone={() => setCallback(undefined)} />
+      ) : error ? (
+        <ErrorState error={error} />
+      ) : (
+        <Skeleton rows={2} />
+      )}
     </main>
   );
 }

@@ -12,7 +12,7 @@ function Probe() {
 
 beforeEach(() => {
   for (const section of SECTIONS) section.Page = Probe;
-  mockApi({ '/v1/catalog/datacenters': ['dc1', 'dc2'], '/v1/other': [] });
+  mockApi({ '/v1/catalog/datacenters': ['dc1', 'dc2'], '/v1/other': [], '/v1/namespaces': [] });
 });
 
 it.each([

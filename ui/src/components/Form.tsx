@@ -96,7 +96,11 @@ export function Select(props: Props<'select', { options: readonly (Option | stri
           class="input"
           {...control}
           {...rest}
-          onChange={(event) => onChange(event.currentTarget.value)}
+          onChange={({ currentTarget }) => {
+            const chosen = currentTarget.value;
+            currentTarget.value = props.value; // The owner may refuse the change.
+            onChange(chosen);
+          }}
         >
           {options
             .map((o) => (typeof o === 'string' ? { value: o, label: o } : o))

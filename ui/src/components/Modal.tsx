@@ -54,6 +54,7 @@ interface ConfirmProps {
   /** The dialog closes on success. A failure is shown in it. */
   onConfirm: () => unknown;
   onClose: () => void;
+  wide?: boolean;
   /** The default is true. */
   destructive?: boolean;
   /** For example, while the number of affected items is loading. */
@@ -71,7 +72,7 @@ export function Confirm(props: ConfirmProps) {
   const blocked = props.disabled || (requireText !== undefined && typed !== requireText);
   const submit = async () => !blocked && (await action.run()) && onClose();
   return (
-    <Modal title={title} onClose={onClose}>
+    <Modal title={title} wide={props.wide} onClose={onClose}>
       <Form onSubmit={submit}>
         <div>{props.children}</div>
         {requireText !== undefined && (

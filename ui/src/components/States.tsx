@@ -1,7 +1,9 @@
 import {
+  CirclePause,
   CloudOff,
   Compass,
   EyeOff,
+  Gauge,
   History,
   Inbox,
   Lock,
@@ -12,9 +14,10 @@ import {
 } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import type { ApiError } from '../lib/api';
+import { formatDuration } from '../lib/format';
 import type { Resource } from '../lib/hooks';
-import { currentDc, href, route } from '../lib/router';
-import { agentInfo, openLogin, useToken } from '../lib/session';
+import { currentDc, currentNs, href, route } from '../lib/router';
+import { agentInfo, DEFAULT_NS, homeNs, openLogin, useToken } from '../lib/session';
 import { Button, LinkButton } from './Button';
 import { PageHeader } from './Layout';
 import type { Tone } from './Status';
@@ -50,9 +53,33 @@ export function Skeleton({ rows = 4 }: { rows?: number }) {
   );
 }
 
+/** A link to this section in the token's own namespace, unless that is selected. */
+function HomeLink() {
+  const ns = homeNs.get();
+  if (ns === currentNs()) return null;
+  return (
+    <LinkButton href={href([route.get().section], undefined, { ns })}>Switch to {ns}</LinkButton>
+  );
+}
+
+export function NoNamespace() {
+  return (
+    <Empty
+      icon={SearchX}
+      tone="warning"
+      title="This namespace does not exist"
+      action={<HomeLink />}
+    >
+      There is no namespace <strong>{currentNs()}</strong> in {currentDc()}. It may have been
+      deleted.
+    </Empty>
+  );
+}
+
 /** `requires` names the missing permission, such as `operator:read`. */
 export function Forbidden({ requires, error }: { requires?: string; error?: ApiError }) {
   const loggedIn = useToken() !== '';
+  const home = homeNs.get();
   const invalid = error?.message.includes('ACL not found');
   const login = (
     <Button variant="primary" onClick={openLogin}>
@@ -67,7 +94,17 @@ export function Forbidden({ requires, error }: { requires?: string; error?: ApiE
     );
   }
   return (
-    <Empty icon={Lock} tone="info" title="Permission denied" action={login}>
+    <Empty
+      icon={Lock}
+      tone="info"
+      title="Permission denied"
+      action={
+        <>
+          {login}
+          {loggedIn && <HomeLink />}
+        </>
+      }
+    >
       {loggedIn ? 'Your token does not grant access.' : 'Log in with an ACL token to view this.'}
       {requires && (
         <>
@@ -75,6 +112,8 @@ export function Forbidden({ requires, error }: { requires?: string; error?: ApiE
           Requires <code>{requires}</code>.
         </>
       )}
+      {home !== DEFAULT_NS &&
+        ` The token belongs to the namespace ${home}; other namespaces and cluster-wide pages need a token of the default namespace.`}
     </Empty>
   );
 }
@@ -95,6 +134,26 @@ function Unreachable({ error }: { error: ApiError }) {
 export function ErrorState(props: { error: ApiError; retry?: () => void; requires?: string }) {
   const { error, retry, requires } = props;
   const action = retry && <Button onClick={retry}>Retry</Button>;
+  if (error.suspended) {
+    return (
+      <Empty icon={CirclePause} tone="warning" title="Access is suspended">
+        <p>{error.message}</p>
+        <p>This page resumes when an administrator lifts the suspension.</p>
+      </Empty>
+    );
+  }
+  if (error.status === 429) {
+    return (
+      <Empty icon={Gauge} tone="warning" title="Limit reached">
+        <p>{error.message}</p>
+        <p>
+          Retrying automatically
+          {error.retryMs > 0 && ` after ${formatDuration(error.retryMs / 1000)}`}.
+        </p>
+      </Empty>
+    );
+  }
+  if (error.noNamespace) return <NoNamespace />;
   if (error.forbidden) return <Forbidden error={error} requires={requires} />;
   if (error.unreachable) return <Unreachable error={error} />;
   if (error.status === 404) return <Empty icon={SearchX} title="Not found" />;

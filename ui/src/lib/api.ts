@@ -1,5 +1,5 @@
 import { parseJson } from './json';
-import { currentDc, queryString, type Query } from './router';
+import { currentDc, nsParam, queryString, type Query } from './router';
 import { agentInfo, token } from './session';
 
 /** A failed request. The message is the response body; status 0 means that no response arrived. */
@@ -8,12 +8,26 @@ export class ApiError extends Error {
     readonly status: number,
     text: string,
     readonly index = 0,
+    /** The Retry-After header in ms, or 0. */
+    readonly retryMs = 0,
   ) {
     super(text || `The agent responded with status ${status}.`);
   }
 
   get forbidden(): boolean {
     return this.status === 403;
+  }
+
+  /** An administrator has suspended the token or its namespace. */
+  get suspended(): boolean {
+    return (this.forbidden || this.status === 429) && /\bis suspended\b/.test(this.message);
+  }
+
+  get noNamespace(): boolean {
+    return (
+      this.status === 400 &&
+      /^(Namespace ".*" does not exist|Invalid namespace name)/.test(this.message)
+    );
   }
 
   get noLeader(): boolean {
@@ -48,7 +62,7 @@ export interface RequestOptions {
   signal?: AbortSignal;
   /** Replaces the login's token; '' sends none. */
   token?: string;
-  /** Does not add the selected datacenter. */
+  /** Does not add the selected datacenter and namespace. */
   local?: boolean;
 }
 
@@ -71,12 +85,23 @@ export function apiPath(path: string, query?: Query): string {
 const AGENT_LOCAL = /^\/v1\/(agent\/|chaos\/|catalog\/datacenters)|[?&]dc=/;
 
 /** Adds the selected datacenter, unless it is the agent's own or the route has no use for it. */
-export function withDc(path: string): string {
+function withDc(path: string): string {
   const dc = currentDc();
   return dc === agentInfo.get()?.Datacenter || AGENT_LOCAL.test(path)
     ? path
     : apiPath(path, { dc });
 }
+
+const CLUSTER_WIDE =
+  /^\/v1\/(status|chaos|cluster|operator|coordinate|namespaces?|catalog\/datacenters|acl\/(token\/self|logout)|agent\/(ui|members|metrics|maintenance))\b|[?&]ns=/;
+
+/** Adds the selected namespace, unless the path names one or the route has no use for it. */
+export const withNs = (path: string) =>
+  CLUSTER_WIDE.test(path) ? path : apiPath(path, { ns: nsParam() });
+
+export const withScope = (path: string) => withNs(withDc(path));
+
+const RETRY_MAX_S = 3600;
 
 /** Rejects with ApiError unless the status is 2xx, or with the signal's reason when aborted. */
 export async function request<T>(
@@ -88,7 +113,7 @@ export async function request<T>(
   let response: Response;
   let bytes: ArrayBuffer;
   try {
-    response = await fetch(options.local ? path : withDc(path), {
+    response = await fetch(options.local ? path : withScope(path), {
       method,
       headers: secret ? { 'X-Consul-Token': secret } : {},
       body: json === undefined ? options.body : JSON.stringify(json),
@@ -102,7 +127,10 @@ export async function request<T>(
   const { status, headers } = response;
   const index = Number(headers.get('X-Consul-Index')) || 0;
   const text = () => new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes);
-  if (!response.ok) throw new ApiError(status, text().trim(), index);
+  if (!response.ok) {
+    const retryMs = Math.min(Number(headers.get('Retry-After')) || 0, RETRY_MAX_S) * 1000;
+    throw new ApiError(status, text().trim(), index, retryMs);
+  }
   let data: unknown;
   try {
     if (as === 'json') data = parseJson(text() || 'null');

@@ -53,6 +53,7 @@ export function follow<T>(
   let state: Snapshot<T> = EMPTY;
   let cancel = () => {};
   let inFlight = false;
+  let retryAt = 0;
 
   function emit(changes: Partial<Snapshot<T>>) {
     state = { ...state, loading: false, error: undefined, stale: false, ...changes };
@@ -60,13 +61,22 @@ export function follow<T>(
   }
 
   function fail(error: ApiError) {
-    if (error.transient) emit({ error, stale: state.data !== undefined });
+    retryAt = Date.now() + error.retryMs;
+    if (error.transient && !error.suspended) emit({ error, stale: state.data !== undefined });
     else emit({ error, data: undefined, index: error.index, filtered: false });
   }
 
   function loadAfter(ms: number) {
-    const timer = setTimeout(() => document.hidden || void load(), ms);
+    const wait = Math.max(ms, retryAt - Date.now());
+    const timer = setTimeout(() => document.hidden || void load(), wait);
     cancel = () => clearTimeout(timer);
+  }
+
+  /** Loads now, or once Retry-After has passed. */
+  function reload() {
+    if (Date.now() >= retryAt) return void load();
+    cancel();
+    loadAfter(0);
   }
 
   function receive({ Event, Status, Index = 0, Data }: Frame) {
@@ -114,6 +124,7 @@ export function follow<T>(
     const timeout = setTimeout(() => controller.abort(), REQUEST_TIMEOUT_MS);
     let cancelled = false;
     inFlight = true;
+    retryAt = 0;
     cancel = () => {
       cancelled = true;
       inFlight = false;
@@ -131,14 +142,14 @@ export function follow<T>(
 
   function onVisibility() {
     if (mode === 0 && !state.error) return;
-    if (!document.hidden) void load();
+    if (!document.hidden) reload();
     else if (!inFlight) cancel();
   }
 
   function onConnection() {
     if (inFlight || document.hidden) return;
     if (canSubscribe() && !leaderless.get()) awaitChange();
-    else void load();
+    else reload();
   }
 
   function onLeader() {

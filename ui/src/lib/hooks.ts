@@ -1,7 +1,7 @@
 import { useCallback, useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { apiPath, errorText, withDc } from './api';
+import { apiPath, errorText, withScope } from './api';
 import { EMPTY, follow, type Snapshot } from './follow';
-import { useDc } from './router';
+import { useDc, useNs } from './router';
 import { useToken } from './session';
 
 export interface Resource<T> extends Snapshot<T> {
@@ -10,9 +10,9 @@ export interface Resource<T> extends Snapshot<T> {
 }
 
 export interface ResourceOptions {
-  /** Does not add the selected datacenter. */
+  /** Does not add the selected datacenter and namespace. */
   local?: boolean;
-  /** Keeps the previous path's data while `loading`, but never another token's or datacenter's. */
+  /** Keeps the previous path's data while `loading`, but only within a token, datacenter and namespace. */
   keepPrevious?: boolean;
 }
 
@@ -23,8 +23,9 @@ function useResource<T>(
 ): Resource<T> {
   const token = useToken();
   const dc = useDc();
-  const scope = local ? token : `${dc} ${token}`;
-  const url = path === null || local ? path : withDc(path);
+  const ns = useNs();
+  const url = path === null || local ? path : withScope(path);
+  const scope = local ? token : JSON.stringify([dc, /[?&]ns=/.test(url ?? '') && ns, token]);
   const [last, setLast] = useState<{ scope: string; url: string; snapshot: Snapshot<T> }>();
   const follower = useRef<{ refresh: () => void }>();
 
@@ -79,7 +80,7 @@ export interface PagedOptions extends ResourceOptions {
 /** Follows one page of a cursor-paged route. A new path returns to the first page. */
 export function usePaged<T>(path: string | null, options: PagedOptions = {}): Paged<T> {
   const { limit = 50, mode = 'live', keepPrevious = true, local } = options;
-  const key = JSON.stringify([path, limit, useDc(), useToken()]);
+  const key = JSON.stringify([path, limit, useDc(), useNs(), useToken()]);
   const [position, setPosition] = useState({ key, cursors: [''] });
   if (position.key !== key) setPosition({ key, cursors: [''] });
   const cursors = position.key === key ? position.cursors : [''];

@@ -5,5 +5,5 @@ export * from './download';
 export * from './format';
 export * from './hooks';
 export * from './router';
-export { openLogin, setToken, useAgent, useToken, type AgentInfo } from './session';
+export { DEFAULT_NS, openLogin, setToken, useAgent, useToken, type AgentInfo } from './session';
 export { cssToken, useTheme } from './theme';

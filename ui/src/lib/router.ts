@@ -1,7 +1,7 @@
 // The UI has its own router because common routers decode the path before they split it, which
 // corrupts names that contain `%` or `/`.
 import { useLayoutEffect } from 'preact/hooks';
-import { agentInfo } from './session';
+import { agentInfo, DEFAULT_NS, homeNs } from './session';
 import { Store, useStore } from './store';
 
 type Scalar = string | number | boolean | null | undefined;
@@ -71,14 +71,31 @@ export function useDc(): string {
   return currentDc();
 }
 
+const nsOf = (query: URLSearchParams) => query.get('ns')?.toLowerCase() || homeNs.get();
+
+/** The namespace in the URL, or else the token's. */
+export const currentNs = () => nsOf(route.get().query);
+
+export function useNs(): string {
+  useRoute();
+  useStore(homeNs);
+  return currentNs();
+}
+
+/** The `ns` parameter of a link or request; omitted if it and the token's are both the default. */
+export const nsParam = (ns = currentNs()) =>
+  ns === DEFAULT_NS && homeNs.get() === DEFAULT_NS ? undefined : ns;
+
 /** The URL of a page: `href(['services', name], { tab: 'checks' })`. Pass names unencoded. */
 export function href(
   segments: readonly string[],
   query?: Query,
-  { dc = currentDc(), trailingSlash = false } = {},
+  { dc = currentDc(), ns = currentNs(), trailingSlash = false } = {},
 ): string {
   const path = (segments[0] === 'api' ? segments : [dc, ...segments]).map(encodeSegment).join('/');
-  return basePath() + path + (trailingSlash ? '/' : '') + queryString(query);
+  return (
+    basePath() + path + (trailingSlash ? '/' : '') + queryString({ ...query, ns: nsParam(ns) })
+  );
 }
 
 /** The URL of a key, or of a folder if `key` is empty or ends in a slash. */
@@ -94,7 +111,9 @@ let shownUrl = location.href;
 
 function mayLeave(url: string): boolean {
   const [message] = guards;
-  const samePage = new URL(url, location.href).pathname === new URL(shownUrl).pathname;
+  const [from, to] = [new URL(shownUrl), new URL(url, location.href)];
+  const samePage =
+    from.pathname === to.pathname && nsOf(from.searchParams) === nsOf(to.searchParams);
   return message === undefined || samePage || confirm(message);
 }
 
@@ -168,7 +187,8 @@ export function useQueryList(name: string): [string[], (values: string[]) => voi
 
 export function useTitle(title: string): void {
   const { dc } = useRoute();
+  const ns = nsParam(useNs());
   useLayoutEffect(() => {
-    document.title = [title, dc, 'Konsul'].filter(Boolean).join(' · ');
-  }, [title, dc]);
+    document.title = [title, ns, dc, 'Konsul'].filter(Boolean).join(' · ');
+  }, [title, ns, dc]);
 }

@@ -25,10 +25,16 @@ export const token = new Store(
 );
 export const useToken = () => useStore(token);
 
+export const DEFAULT_NS = 'default';
+
+/** The token's own namespace. The agent uses it for requests that name none. */
+export const homeNs = new Store(DEFAULT_NS);
+
 /** Keeps the secret for this tab only, unless `remember` is set. '' logs out. */
-export function setToken(secret: string, remember = false): void {
+export function setToken(secret: string, remember = false, home = DEFAULT_NS): void {
   writeStorage('sessionStorage', KEY, secret && !remember ? secret : null);
   writeStorage('localStorage', KEY, secret && remember ? secret : null);
+  homeNs.set(home);
   token.set(secret);
 }
 

@@ -30,7 +30,10 @@ function useUsage(kind: Kind, id: string) {
       (counts) =>
         setUsage(
           `It is linked to ${counts.join(' and ')} in this datacenter. ` +
-            'Its rules stop applying immediately, including any that deny access.',
+            'Its rules stop applying immediately, including any that deny access.' +
+            (kind === 'roles'
+              ? ' Its assignments are deleted, and roles that inherit it lose its permissions.'
+              : ''),
         ),
       (error) => setUsage(`Its links could not be counted: ${errorText(error)}`),
     );

@@ -45,6 +45,7 @@ export function Details({ kind, object }: { kind: Kind; object: AclObject }) {
   const users = (
     <span class="row">
       <a href={pageHref('tokens', '', filter)}>Linked tokens</a>
+      {kind === 'roles' && <a href={pageHref('assignments', '', filter)}>Assignments</a>}
       {kind === 'policies' && <a href={pageHref('roles', '', filter)}>Linked roles</a>}
     </span>
   );
@@ -58,6 +59,7 @@ export function Details({ kind, object }: { kind: Kind; object: AclObject }) {
           token && ['Created', <RelativeTime time={object.CreateTime} />],
           token && ['Expires', <Expiry token={object} />],
           !!object.AuthMethod && ['Auth method', object.AuthMethod],
+          !!object.User && ['User', object.User],
           !token && ['Used by', users],
         ]}
       />
@@ -70,7 +72,7 @@ export function UseToken({ token }: { token: AclObject }) {
   const secret = token.SecretID;
   if (!secret || secret === HIDDEN || isBuiltIn(token)) return null;
   const use = () => {
-    setToken(secret);
+    setToken(secret, false, token.Namespace);
     toast.success(`Logged in as ${nameOf(token)}.`);
   };
   return (

@@ -111,6 +111,15 @@ export function Fields(props: Props) {
             {kind === 'tokens' && creating && <NewTokenOptions {...props} />}
             {links('policies', 'Policies')}
             {kind === 'tokens' && links('roles', 'Roles')}
+            {kind === 'roles' && (
+              <Picker
+                kind="roles"
+                title="Inherited roles"
+                except={value.ID}
+                links={value.Inherits ?? []}
+                onChange={(Inherits) => onChange({ Inherits })}
+              />
+            )}
             <Identities value={value} onChange={onChange} />
           </>
         )}

@@ -1,7 +1,7 @@
 import { Plus, X } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { Button, Select, TextField } from '../../components';
-import { useDc, useFetch } from '../../lib';
+import { DEFAULT_NS, useDc, useFetch, useNs } from '../../lib';
 import type { AclObject, TemplatedPolicy } from './model';
 
 export function Datacenters(props: {
@@ -31,7 +31,15 @@ interface RowsProps<T> {
   children: (item: T, change: (fields: Partial<T>) => void) => ComponentChildren;
 }
 
-function Rows<T>({ title, noun, hint, items = [], blank, onChange, children }: RowsProps<T>) {
+export function Rows<T>({
+  title,
+  noun,
+  hint,
+  items = [],
+  blank,
+  onChange,
+  children,
+}: RowsProps<T>) {
   return (
     <div class="acl-group" role="group" aria-label={title}>
       <div class="acl-value">
@@ -63,6 +71,7 @@ function Rows<T>({ title, noun, hint, items = [], blank, onChange, children }: R
 export function Identities(props: { value: AclObject; onChange: (fields: AclObject) => void }) {
   const { value, onChange } = props;
   const dc = useDc();
+  const hasNodes = useNs() === DEFAULT_NS;
   // A template has a schema if it takes a name.
   const templates =
     useFetch<Record<string, { Schema: string }>>('/v1/acl/templated-policies').data ?? {};
@@ -88,31 +97,33 @@ export function Identities(props: { value: AclObject; onChange: (fields: AclObje
           </>
         )}
       </Rows>
-      <Rows
-        title="Node identities"
-        noun="node identity"
-        hint="Register one node, and discover all services."
-        items={value.NodeIdentities}
-        blank={{ NodeName: '', Datacenter: dc }}
-        onChange={(NodeIdentities) => onChange({ NodeIdentities })}
-      >
-        {(item, change) => (
-          <>
-            <TextField
-              label="Node name"
-              required
-              value={item.NodeName}
-              onChange={(NodeName) => change({ NodeName })}
-            />
-            <TextField
-              label="Datacenter"
-              required
-              value={item.Datacenter}
-              onChange={(Datacenter) => change({ Datacenter })}
-            />
-          </>
-        )}
-      </Rows>
+      {hasNodes && (
+        <Rows
+          title="Node identities"
+          noun="node identity"
+          hint="Register one node, and discover all services."
+          items={value.NodeIdentities}
+          blank={{ NodeName: '', Datacenter: dc }}
+          onChange={(NodeIdentities) => onChange({ NodeIdentities })}
+        >
+          {(item, change) => (
+            <>
+              <TextField
+                label="Node name"
+                required
+                value={item.NodeName}
+                onChange={(NodeName) => change({ NodeName })}
+              />
+              <TextField
+                label="Datacenter"
+                required
+                value={item.Datacenter}
+                onChange={(Datacenter) => change({ Datacenter })}
+              />
+            </>
+          )}
+        </Rows>
+      )}
       <Rows<TemplatedPolicy>
         title="Templated policies"
         noun="templated policy"

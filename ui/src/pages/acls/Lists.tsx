@@ -17,7 +17,7 @@ import {
   Tags,
   type Column,
 } from '../../components';
-import { apiPath, setQuery, useFetch, useLive, usePaged, useQueryParam } from '../../lib';
+import { apiPath, setQuery, useFetch, usePaged, useQueryParam } from '../../lib';
 import { useCanWrite, useSelf } from './checks';
 import {
   idOf,
@@ -32,10 +32,20 @@ import {
 
 const SHOWN_GRANTS = 5;
 
-function Header({ current, actions }: { current: string; actions?: ComponentChildren }) {
-  const tabs = Object.entries({ ...KINDS, 'auth-methods': { title: 'Auth methods' } }).map(
-    ([id, { title }]) => ({ id, label: title, href: pageHref(id) }),
-  );
+const TABS = {
+  ...KINDS,
+  assignments: { title: 'Assignments' },
+  users: { title: 'Users' },
+  'auth-methods': { title: 'Auth methods' },
+  effective: { title: 'Your permissions' },
+};
+
+export function Header({ current, actions }: { current: string; actions?: ComponentChildren }) {
+  const tabs = Object.entries(TABS).map(([id, { title }]) => ({
+    id,
+    label: title,
+    href: pageHref(id),
+  }));
   const description = 'A token gets its permissions from policies, directly or through roles.';
   return (
     <>
@@ -66,6 +76,9 @@ function GrantTags({ object }: { object: AclObject }) {
   );
   const tags = [
     object.Roles?.map((link) => tag(Users, 'Role', link.Name, pageHref('roles', link.ID))),
+    object.Inherits?.map((link) =>
+      tag(Users, 'Inherited role', link.Name, pageHref('roles', link.ID)),
+    ),
     object.Policies?.map((p) => tag(FileText, 'Policy', p.Name, pageHref('policies', p.ID))),
     object.ServiceIdentities?.map((s) => tag(Box, 'Service identity', s.ServiceName)),
     object.NodeIdentities?.map((n) => tag(Server, 'Node identity', n.NodeName)),
@@ -123,7 +136,7 @@ export function Expiry({ token }: { token: AclObject }) {
   return time ? <RelativeTime time={time} /> : <span class="muted">Never</span>;
 }
 
-function LinkFilter({ kind, id }: { kind: Kind; id: string }) {
+export function LinkFilter({ kind, id }: { kind: Kind; id: string }) {
   const { noun } = KINDS[kind];
   const name = useFetch<AclObject>(objectPath(kind, id)).data?.Name ?? id;
   return (
@@ -167,58 +180,6 @@ export function ObjectList({ kind }: { kind: Kind }) {
           {(rows) => <Table label={title} columns={columns} rows={rows} rowKey={idOf} />}
         </Async>
         <Pager paged={objects} />
-      </Card>
-    </>
-  );
-}
-
-interface AuthMethod {
-  Name: string;
-  Type: string;
-  DisplayName?: string;
-  Description?: string;
-  MaxTokenTTL?: string;
-  TokenLocality?: string;
-}
-
-const METHOD_COLUMNS: Column<AuthMethod>[] = [
-  {
-    header: 'Name',
-    cell: (method) => (
-      <div class="acl-name">
-        <strong>{method.Name}</strong>
-        <div class="muted small">{method.Description || method.DisplayName}</div>
-      </div>
-    ),
-  },
-  { header: 'Type', cell: (method) => <Tag>{method.Type}</Tag> },
-  { header: 'Token scope', cell: (m) => (m.TokenLocality === 'global' ? 'Global' : 'Local') },
-  { header: 'Token lifetime', cell: (method) => method.MaxTokenTTL || 'Unlimited' },
-];
-
-/** The agent allows at most 1,000 auth methods, so this list is not paged. */
-export function AuthMethods() {
-  const methods = useLive<AuthMethod[]>('/v1/acl/auth-methods');
-  const empty = (
-    <Empty title="No auth methods">
-      An auth method exchanges a JWT or a Kubernetes service account for a token. Add one with{' '}
-      <code>konsulctl acl auth-method create</code>.
-    </Empty>
-  );
-  return (
-    <>
-      <Header current="auth-methods" />
-      <Card flush>
-        <Async resource={methods} empty={empty} requires="acl:read">
-          {(rows) => (
-            <Table
-              label="Auth methods"
-              columns={METHOD_COLUMNS}
-              rows={rows}
-              rowKey={(m) => m.Name}
-            />
-          )}
-        </Async>
       </Card>
     </>
   );

@@ -12,10 +12,12 @@ import {
   PageHeader,
 } from '../../components';
 import { useFetch, type Resource } from '../../lib';
+import { AssignButton } from './Assignments';
 import { useCanWrite, useSelf } from './checks';
 import { DeleteDialog } from './DeleteDialog';
 import { Details, UseToken } from './Details';
 import { useDraft } from './draft';
+import { Effective } from './Effective';
 import { Fields } from './Fields';
 import { Marks } from './Lists';
 import { describe, isBuiltIn, KINDS, nameOf, pageHref, type AclObject, type Kind } from './model';
@@ -55,6 +57,8 @@ export function ObjectPage({ kind, id, creating }: { kind: Kind; id: string; cre
   const actions = object && canWrite && (
     <>
       {!own && <UseToken token={object} />}
+      {kind === 'roles' && <AssignButton role={{ ID: id, Name: nameOf(object) }} />}
+      {kind === 'tokens' && <AssignButton subject={{ AccessorID: id }} />}
       {!object.AuthMethod && (
         <LinkButton icon={CopyPlus} href={pageHref(kind, 'create', { from: id })}>
           Clone
@@ -145,6 +149,12 @@ export function ObjectPage({ kind, id, creating }: { kind: Kind; id: string; cre
           </Card>
           <div class="stack">
             {object && <Details kind={kind} object={object} />}
+            {object && kind !== 'policies' && (
+              <Effective
+                key={object.Hash}
+                subject={kind === 'roles' ? { role: id } : { accessor: id }}
+              />
+            )}
             {kind === 'policies' && <Tester subject={{ Rules: value.Rules ?? '' }} />}
             {object?.AccessorID && <Tester subject={{ AccessorID: object.AccessorID }} />}
           </div>

@@ -10,21 +10,28 @@ interface Props {
   kind: 'policies' | 'roles';
   links: Link[];
   onChange: (links: Link[]) => void;
+  title?: string;
+  /** The namespace to search; the default is the selected one. */
+  ns?: string;
+  /** An ID that is not offered. */
+  except?: string;
 }
 
 /** The linked policies or roles, and a combobox that searches for more on the agent. */
-export function Picker({ kind, links, onChange }: Props) {
-  const { noun, title } = KINDS[kind];
+export function Picker({ kind, links, onChange, ns, except, title = KINDS[kind].title }: Props) {
+  const { noun } = KINDS[kind];
   const id = useId();
   const [text, setText] = useState('');
   const [open, setOpen] = useState(false);
   const [position, setPosition] = useState(0);
   const q = useDebounced(text.trim());
-  const found = usePaged<AclObject>(open ? apiPath(`/v1/browse/${kind}`, { q }) : null, {
+  const found = usePaged<AclObject>(open ? apiPath(`/v1/browse/${kind}`, { q, ns }) : null, {
     limit: SHOWN + links.length,
     mode: 0,
   });
-  const unlinked = (found.data ?? []).filter(({ ID }) => !links.some((link) => link.ID === ID));
+  const unlinked = (found.data ?? []).filter(
+    ({ ID }) => ID !== except && !links.some((link) => link.ID === ID),
+  );
   const options = unlinked.slice(0, SHOWN);
   const active = Math.min(position, options.length - 1);
   const settled = q === text.trim() && !found.loading;
@@ -66,7 +73,12 @@ export function Picker({ kind, links, onChange }: Props) {
       <div class="row spread">
         <h2 class="acl-label">{title}</h2>
         {/* A new tab keeps the draft; with an opener, it inherits the login. */}
-        <a class="acl-new small" href={pageHref(kind, 'create')} target="_blank" rel="opener">
+        <a
+          class="acl-new small"
+          href={pageHref(kind, 'create', {}, ns)}
+          target="_blank"
+          rel="opener"
+        >
           New {noun} <ExternalLink size={12} role="img" aria-label="(opens in a new tab)" />
         </a>
       </div>
@@ -74,7 +86,7 @@ export function Picker({ kind, links, onChange }: Props) {
         <ul class="acl-links">
           {links.map((link) => (
             <li key={link.ID}>
-              <a href={pageHref(kind, link.ID)}>{link.Name}</a>
+              <a href={pageHref(kind, link.ID, {}, ns)}>{link.Name}</a>
               <Button
                 variant="ghost"
                 small

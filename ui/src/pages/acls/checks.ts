@@ -29,10 +29,13 @@ function usePosted<T>(path: string, json: unknown, repeat = false): Result<T> {
       );
       if (signal.aborted) return;
       setLast({ body, token, ...result });
-      if (repeat || result.error?.transient) schedule();
+      if (repeat || result.error?.transient) schedule(result.error?.retryMs);
     }
-    function schedule() {
-      timer = setTimeout(() => (document.hidden ? schedule() : void load()), REPEAT_MS);
+    function schedule(retryMs = 0) {
+      timer = setTimeout(
+        () => (document.hidden ? schedule() : void load()),
+        Math.max(REPEAT_MS, retryMs),
+      );
     }
     void load();
     return () => {

@@ -3,9 +3,20 @@ import { useLayoutEffect } from 'preact/hooks';
 import { Card, CodeBlock, Empty, NotFound, PageHeader } from '../../components';
 import { navigate, useAgent, useRoute } from '../../lib';
 import './acls.css';
-import { AuthMethods, ObjectList } from './Lists';
+import { Assignments } from './Assignments';
+import { AuthMethodPage, AuthMethods } from './AuthMethods';
+import { OwnPermissions } from './Effective';
+import { ObjectList } from './Lists';
 import { KINDS, pageHref, type Kind } from './model';
 import { ObjectPage } from './ObjectPage';
+import { UserPage, Users } from './Users';
+
+const LISTS = new Map([
+  ['assignments', Assignments],
+  ['users', Users],
+  ['auth-methods', AuthMethods],
+  ['effective', OwnPermissions],
+]);
 
 const CONFIG = `acl {
   enabled = true
@@ -50,7 +61,13 @@ export default function Acls() {
 
   if (!ACLsEnabled) return <Disabled />;
   if (section === undefined) return null;
-  if (section === 'auth-methods' && id === undefined) return <AuthMethods />;
+  const List = LISTS.get(section);
+  if (List && id === undefined) return <List />;
+  if (section === 'users' && /^[\w-]+$/.test(id!)) return <UserPage key={id} id={id!} />;
+  if (section === 'auth-methods' && /^[\w-]+$/.test(id!)) {
+    const name = id === 'create' && params[2] !== 'edit' ? '' : id!;
+    return <AuthMethodPage key={name} name={name} />;
+  }
   if (!Object.hasOwn(KINDS, section) || params.length > 2) return <NotFound />;
   const kind = section as Kind;
   if (id === undefined) return <ObjectList key={kind} kind={kind} />;

@@ -17,16 +17,19 @@ export interface AclObject {
   AccessorID?: string;
   SecretID?: string;
   Name?: string;
+  Namespace?: string;
   Description?: string;
   Rules?: string;
   Datacenters?: string[] | null;
   Policies?: Link[];
   Roles?: Link[];
+  Inherits?: Link[];
   ServiceIdentities?: { ServiceName: string; Datacenters?: string[] | null }[];
   NodeIdentities?: { NodeName: string; Datacenter: string }[];
   TemplatedPolicies?: TemplatedPolicy[];
   Local?: boolean;
   AuthMethod?: string;
+  User?: string;
   ExpirationTTL?: string;
   ExpirationTime?: string;
   CreateTime?: string;
@@ -50,8 +53,8 @@ export const isBuiltIn = (object: AclObject) =>
 
 export const objectPath = (kind: Kind, id?: string) =>
   `/v1/acl/${KINDS[kind].noun}${id ? `/${encodeURIComponent(id)}` : ''}`;
-export const pageHref = (kind: string, id?: string, query?: Query) =>
-  href(id ? ['acls', kind, id] : ['acls', kind], query);
+export const pageHref = (kind: string, id?: string, query?: Query, ns?: string) =>
+  href(id ? ['acls', kind, id] : ['acls', kind], query, { ns });
 
 function without(object: AclObject, fields: (keyof AclObject)[]): AclObject {
   const rest = { ...object };
@@ -101,6 +104,7 @@ export function describe(object: AclObject): string {
     object.Datacenters?.length && `Valid${scope(object.Datacenters)}`,
     object.Policies?.map((link) => `Policy: ${link.Name}`),
     object.Roles?.map((link) => `Role: ${link.Name}`),
+    object.Inherits?.map((link) => `Inherits: ${link.Name}`),
     object.ServiceIdentities?.map((s) => `Service: ${s.ServiceName}${scope(s.Datacenters)}`),
     object.NodeIdentities?.map((n) => `Node: ${n.NodeName} in ${n.Datacenter}`),
     object.TemplatedPolicies?.map(

@@ -14,7 +14,16 @@ import {
   TextArea,
   TextField,
 } from '../../components';
-import { apiPath, errorText, formatBytes, plural, useAgent, useFetch, useToken } from '../../lib';
+import {
+  apiPath,
+  errorText,
+  formatBytes,
+  plural,
+  useAgent,
+  useFetch,
+  useToken,
+  withNs,
+} from '../../lib';
 import { send, type Exchange } from './exchange';
 import { Disclosure, typeName } from './Reference';
 import { bodyType, curl, fieldOf, isList, prepare, type Prepared } from './request';
@@ -65,8 +74,8 @@ function initialBody(op: Operation): string {
 }
 
 /** How much a recursive KV delete would remove. */
-function TreeSize({ prefix, dc }: { prefix?: string; dc?: string }) {
-  const path = apiPath('/v1/browse/kv-usage', { prefix, dc });
+function TreeSize({ prefix, dc, ns }: { prefix?: string; dc?: string; ns?: string }) {
+  const path = withNs(apiPath('/v1/browse/kv-usage', { prefix, dc, ns }));
   const { data, error } = useFetch<{ Keys: number; Bytes: number }>(path, { local: true });
   return (
     <Notice tone="warning">
@@ -108,6 +117,7 @@ export function Console({ op }: { op: Operation }) {
   let problem = '';
   try {
     request = prepare(op, values, file ?? text);
+    request.target = withNs(request.target);
   } catch (error) {
     problem = errorText(error);
   }
@@ -215,7 +225,11 @@ export function Console({ op }: { op: Operation }) {
             </p>
             <CodeBlock label="request line" text={`${op.method} ${request.target}`} />
             {op.operationId === 'kvDelete' && values['query recurse'] && (
-              <TreeSize prefix={values['path key']} dc={values['query dc']} />
+              <TreeSize
+                prefix={values['path key']}
+                dc={values['query dc']}
+                ns={values['query ns']}
+              />
             )}
           </div>
         </Confirm>

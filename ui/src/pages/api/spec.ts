@@ -116,7 +116,17 @@ export function groups(q: string) {
     .filter((group) => group.operations.length > 0);
 }
 
-const COMMON = ['dc', 'pretty', 'stale', 'consistent', 'max_stale', 'index', 'wait', 'cached'];
+const COMMON = [
+  'dc',
+  'ns',
+  'pretty',
+  'stale',
+  'consistent',
+  'max_stale',
+  'index',
+  'wait',
+  'cached',
+];
 
 /** Whether a parameter selects the datacenter, consistency, blocking or formatting. */
 export const isCommon = (parameter: Parameter) =>

@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { Button, CodeBlock, Confirm, Notice, toast } from '../../components';
 import { href, navigate, plural } from '../../lib';
 import type { Instance } from './model';
-import { deregisterInstance, shellQuote, targetOf, useOwner } from './writes';
+import { deregisterInstance, namespaceFlag, shellQuote, targetOf, useOwner } from './writes';
 
 interface Props {
   noun: string;
@@ -71,7 +71,7 @@ export function DeregisterInstance({ instance }: { instance: Instance }) {
           </Notice>
           <CodeBlock
             label="command"
-            text={`konsulctl services deregister -id=${shellQuote(Service.ID)}`}
+            text={`konsulctl services deregister -id=${shellQuote(Service.ID)}${namespaceFlag()}`}
           />
         </>
       )}

@@ -1,6 +1,6 @@
 // The catalog's types as /v1/browse returns them, and what the pages derive from them.
 import type { Health, Tone } from '../../components';
-import { href } from '../../lib';
+import { currentNs, href } from '../../lib';
 
 export type Meta = Record<string, string> | null;
 
@@ -106,7 +106,7 @@ export function dashboardUrl(template: string | undefined, service: string, dc: 
   const values = new Map([
     ['Service.Name', service],
     ['Datacenter', dc],
-    ['Service.Namespace', 'default'],
+    ['Service.Namespace', currentNs()],
     ['Service.Partition', 'default'],
   ]);
   const url = template?.replace(/{{\s*([\w.]+)\s*}}/g, (_, name: string) =>

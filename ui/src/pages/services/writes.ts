@@ -1,6 +1,6 @@
 // Maintenance and deregistration. An agent owns its node's services and checks, and reverts
 // changes that others make to them in the catalog, so the route depends on who runs the node.
-import { api, ApiError, apiPath, useAgent, useDc } from '../../lib';
+import { api, ApiError, apiPath, nsParam, queryString, useAgent, useDc } from '../../lib';
 import {
   AGENT_CHECK,
   hostPort,
@@ -88,9 +88,12 @@ export async function deregisterInstance({ Node, Service }: Instance, owner: Own
 export const shellQuote = (word: string) =>
   /^[\w@%+:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 
+/** The konsulctl flag for the selected namespace, with a leading space, or ''. */
+export const namespaceFlag = (ns = nsParam()) => (ns ? ` -namespace=${shellQuote(ns)}` : '');
+
 export function maintenanceCommand({ serviceId }: Target, enable: boolean, reason: string) {
   const words = ['konsulctl maint', enable ? '-enable' : '-disable'];
-  if (serviceId !== undefined) words.push(`-service=${shellQuote(serviceId)}`);
+  if (serviceId !== undefined) words.push(`-service=${shellQuote(serviceId)}${namespaceFlag()}`);
   if (enable && reason) words.push(`-reason=${shellQuote(reason)}`);
   return words.join(' ');
 }
@@ -99,5 +102,5 @@ export function maintenanceCommand({ serviceId }: Target, enable: boolean, reaso
 export function remotePageUrl(address: string): string | undefined {
   if (!/^([\w.-]+|[\da-f:.]+)$/i.test(address)) return undefined;
   const port = location.port || (location.protocol === 'https:' ? 8501 : 8500);
-  return `${location.protocol}//${hostPort(address, port)}${location.pathname}`;
+  return `${location.protocol}//${hostPort(address, port)}${location.pathname}${queryString({ ns: nsParam() })}`;
 }
