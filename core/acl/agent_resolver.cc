@@ -29,17 +29,35 @@ class AgentResolver final : public Resolver {
 
     bool expired() const { return resolver.node_.env.clock.WallNow().ns >= expires; }
     bool IsCurrent() const override {
-      return !expired() && (resolver.node_.env.clock.Now() < until ||
-                            mutation::On(Mutation::kTokenCachedForever));
+      const Instant now = resolver.node_.env.clock.Now();
+      return !expired() && now < changes &&
+             (now < until || mutation::On(Mutation::kTokenCachedForever));
     }
     Instant Watch(fiber::Continuation&) const override {
-      return std::min(until, resolver.InstantOf(expires));
+      return std::min({until, changes, resolver.InstantOf(expires)});
     }
 
     const AgentResolver& resolver;
     int64_t expires = INT64_MAX;
-    Instant until;
+    Instant asked, until;
+    Instant changes = Instant::Never();  // when a temporary assignment expires
+    std::unique_ptr<Grants> grants;      // only if one does
   };
+
+  // Assignments expire by the server's clock, measured from the request, so this agent's wall clock
+  // does not matter.
+  absl::StatusOr<std::shared_ptr<Entry>> MakeEntry(Grants grants, Instant asked, Instant until) {
+    const auto entry = std::make_shared<Entry>(*this);
+    KONSUL_RETURN_IF_ERROR(compiler.Compile(grants, *entry));
+    entry->expires = grants.expires;
+    entry->asked = asked;
+    entry->until = until;
+    if (const int64_t next = grants.NextChange(); next != INT64_MAX) {
+      entry->changes = asked + Duration(next - grants.resolved);
+      entry->grants = std::make_unique<Grants>(std::move(grants));
+    }
+    return entry;
+  }
 
   Resolved Find(absl::string_view secret, Freshness freshness) override {
     const api::AclOptions& options = node_.options.acl;
@@ -59,10 +77,8 @@ class AgentResolver final : public Resolver {
     cache_.Erase(secret);
     KONSUL_RETURN_IF_ERROR(grants.status());
     grants->default_deny |= options.default_deny;
-    const auto entry = std::make_shared<Entry>(*this);
-    KONSUL_RETURN_IF_ERROR(compiler.Compile(*grants, *entry));
-    entry->expires = grants->expires;
-    entry->until = asked + options.token_ttl;
+    KONSUL_ASSIGN_OR_RETURN(const auto entry,
+                            MakeEntry(*std::move(grants), asked, asked + options.token_ttl));
     if (entry->expired()) return TokenNotFound();
     cache_.Put(secret, entry);
     return entry;
@@ -87,10 +103,21 @@ class AgentResolver final : public Resolver {
   Resolved WhileDown(absl::string_view secret) {
     const DownPolicy policy = node_.options.acl.down_policy;
     if (const auto* cached = cache_.Find(secret)) {
-      Entry& entry = **cached;
-      if (entry.expired()) return TokenNotFound();
-      if (policy != DownPolicy::kDeny) entry.until = std::max(entry.until, node_.env.After(kRetry));
-      if (entry.IsCurrent()) return *cached;
+      std::shared_ptr<Entry> entry = *cached;
+      if (entry->expired()) return TokenNotFound();
+      if (const Instant now = node_.env.clock.Now(); now >= entry->changes) {
+        Grants rest = *entry->grants;
+        std::erase_if(rest.sources, [&](const Grants::Source& source) {
+          return source.expires != 0 &&
+                 now >= entry->asked + Duration(source.expires - rest.resolved);
+        });
+        KONSUL_ASSIGN_OR_RETURN(entry, MakeEntry(std::move(rest), entry->asked, entry->until));
+        cache_.Erase(secret);
+        cache_.Put(secret, entry);
+      }
+      if (policy != DownPolicy::kDeny)
+        entry->until = std::max(entry->until, node_.env.After(kRetry));
+      if (entry->IsCurrent()) return entry;
     }
     if (policy != DownPolicy::kAllow) return Unverifiable();
     const auto anybody = std::make_shared<Entry>(*this);

@@ -4,6 +4,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/acl/builtin.h"
+#include "core/acl/relations.h"
 #include "core/acl/tenancy.h"
 #include "core/api/namespaces.h"
 #include "core/state/meta.h"
@@ -40,7 +41,9 @@ std::string Objection(const state::ReadTxn& txn, Mode mode, const Record& row) {
   }
   const std::string key = row.Key();
   const bool exists = txn.Get(Record::kTable, key).has_value();
-  if (exists && (mode == Mode::kCreate || mode == Mode::kIfMissing)) return Taken(row);
+  // A login creates a token, and creates or updates its user.
+  const bool creates = mode == Mode::kCreate && !std::is_same_v<Record, User>;
+  if (exists && (creates || mode == Mode::kIfMissing)) return Taken(row);
   if (!exists && mode == Mode::kUpdate)
     return absl::StrCat("Cannot find ", Record::kNoun, " \"", key, "\"");
   for (const std::string& index_key : IndexKeysOf(row)) {
@@ -91,6 +94,7 @@ absl::Status Unindex(Effects& effects, const std::string& index_key, absl::strin
 
 template <typename Record>
 absl::Status Put(Effects& effects, const Record& row) {
+  KONSUL_RETURN_IF_ERROR(BeforePut(effects, row));
   KONSUL_ASSIGN_OR_RETURN(const auto before, state::FindRow<Record>(effects.read(), row.Key()));
   const std::vector<std::string> old_keys =
       before ? IndexKeysOf(*before) : std::vector<std::string>();
@@ -135,6 +139,7 @@ absl::Status Delete(Effects& effects, const std::string& key, uint64_t index) {
         DeleteIndexed<BindingRule>(effects, MethodPrefix(BindingRule::kTable, key)));
     KONSUL_RETURN_IF_ERROR(DeleteIndexed<Token>(effects, MethodPrefix(Token::kTable, key)));
   }
+  KONSUL_RETURN_IF_ERROR(BeforeDelete(effects, *row));
   for (const std::string& each : IndexKeysOf(*row))
     KONSUL_RETURN_IF_ERROR(Unindex(effects, each, key));
   return effects.Delete(Record::kTable, key);
@@ -172,7 +177,11 @@ std::string NamespacePrefix(Table table, absl::string_view name_space) {
 }
 
 std::string MethodPrefix(Table table, absl::string_view method) {
-  return absl::StrCat(table == Table::kAclTokens ? "t" : "b", absl::AsciiStrToLower(method), "/");
+  const char* kind = table == Table::kAclTokens        ? "t"
+                     : table == Table::kAclUsers       ? "u"
+                     : table == Table::kAclAssignments ? "a"
+                                                       : "b";
+  return absl::StrCat(kind, absl::AsciiStrToLower(method), "/");
 }
 
 std::string ExpiryKey(WallTime time, absl::string_view accessor) {
@@ -198,6 +207,7 @@ std::vector<std::string> IndexKeysOf(const Row& any) {
         }
       },
       any);
+  AddRelationKeys(any, keys);
   return keys;
 }
 
@@ -218,6 +228,9 @@ state::OutcomeOr Apply(Effects& effects, const Store& store) {
         return NamespaceObjection(effects.read(), each, store.scope);
       };
       KONSUL_ASSIGN_OR_RETURN(objection, std::visit(of_namespace, row));
+    }
+    if (objection.empty()) {
+      KONSUL_ASSIGN_OR_RETURN(objection, RelationObjection(effects.read(), row));
     }
     if (objection.empty()) {
       accepted.push_back(&row);
@@ -266,7 +279,8 @@ absl::Status FollowNamespace(Effects& effects, absl::string_view name,
 
 state::OutcomeOr Apply(Effects& effects, const Remove& remove) {
   const auto deleter =
-      DeleterOf<Policy, Role, Token, AuthMethod, BindingRule, Bootstrap>(remove.table);
+      DeleterOf<Policy, Role, Token, AuthMethod, BindingRule, Bootstrap, Assignment, User>(
+          remove.table);
   if (deleter == nullptr) return Outcome::Refused("not a table of ACL objects");
   for (const std::string& key : remove.keys)
     KONSUL_RETURN_IF_ERROR(deleter(effects, key, remove.index));

@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/acl/directory.h"
 #include "core/acl/records.h"
 #include "core/api/feature.h"
 #include "core/state/effects.h"
@@ -17,7 +18,8 @@
 namespace konsul::acl {
 
 // Append only: the position is stored.
-using Row = std::variant<Policy, Role, Token, AuthMethod, BindingRule, Bootstrap, Authority>;
+using Row = std::variant<Policy, Role, Token, AuthMethod, BindingRule, Bootstrap, Authority,
+                         Assignment, User>;
 
 struct Store {
   enum class Mode : uint8_t {
@@ -48,7 +50,8 @@ struct Store {
   friend bool operator==(const Store&, const Store&) = default;
 };
 
-// An auth method takes its binding rules and tokens with it. Missing rows are no error.
+// An auth method takes its binding rules and tokens with it; relations.h deletes what else depends
+// on a row. Missing rows are no error.
 struct Remove {
   state::Table table = state::Table::kAclTokens;
   std::vector<std::string> keys = {};
@@ -85,7 +88,7 @@ std::string SecretKey(absl::string_view secret);
 std::string NameKey(state::Table table, absl::string_view name, absl::string_view name_space = {});
 // Followed by the keys of the table's rows in a namespace other than the default one.
 std::string NamespacePrefix(state::Table table, absl::string_view name_space);
-// Followed by the keys of the auth method's tokens or binding rules. `method` is its Key().
+// Followed by the keys of the auth method's rows in that table. `method` is its Key().
 std::string MethodPrefix(state::Table table, absl::string_view method);
 // Followed by the time, in order.
 inline constexpr absl::string_view kExpiryPrefix = "e";

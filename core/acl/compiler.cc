@@ -240,7 +240,7 @@ absl::StatusOr<Rights> Compiler::Parse(const Grants& grants) {
   constexpr size_t kOverhead = 4096;  // of parsed rules, and of each block
   Rights rights{.parts = {}, .default_deny = grants.default_deny};
   rights.parts.reserve(grants.sources.size());
-  for (const auto& [label, text, name_space, confined] : grants.sources) {
+  for (const auto& [label, text, name_space, confined, expires] : grants.sources) {
     const std::string digest = Sha256Of(text);
     if (const auto* known = parsed_.Find(digest)) {
       rights.parts.push_back({label, name_space, confined, *known});

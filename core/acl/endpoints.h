@@ -27,8 +27,12 @@ template <typename Record>
 api::Answer StoreAndReply(api::Call& call, Store::Mode mode, Record object,
                           std::vector<Row> with = {});
 
+// FailedPrecondition if the namespace has no room for another of the table's `limit` rows.
+absl::Status CheckRoom(state::TableStore& store, state::Table table, absl::string_view noun,
+                       uint64_t limit, absl::string_view name_space);
+
 // Fills in the names of the links and drops those that lead nowhere.
-absl::Status NameLinks(const state::ReadTxn& txn, Grantor& grantor);
+absl::Status NameLinks(const state::ReadTxn& txn, Role& role);
 absl::Status NameLinks(const state::ReadTxn& txn, Token& token);
 
 // Checks an object from a request and completes it (prepare.cc). `before`: what it replaces.

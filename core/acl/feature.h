@@ -12,15 +12,19 @@ api::Endpoints TokenEndpoints();
 api::Endpoints LoginEndpoints();
 api::Endpoints ExplainEndpoints();
 api::Endpoints AgentTokenEndpoints();
+api::Endpoints AssignmentEndpoints();
+api::Endpoints UserEndpoints();
 
 inline constexpr state::Trigger kNamespaceObjects = {state::Table::kNamespaces, &FollowNamespace,
                                                      true};
 
 struct Feature : api::Feature {
-  using Commands = std::tuple<Store, Remove>;
-  using Records = std::tuple<Policy, Role, AuthMethod, BindingRule, Token, Bootstrap, Authority>;
-  static constexpr std::array kEndpoints = {&ObjectEndpoints, &TokenEndpoints, &LoginEndpoints,
-                                            &ExplainEndpoints, &AgentTokenEndpoints};
+  using Commands = std::tuple<Store, Remove, SyncUsers>;
+  using Records = std::tuple<Policy, Role, AuthMethod, BindingRule, Token, Bootstrap, Authority,
+                             Assignment, User>;
+  static constexpr std::array kEndpoints = {
+      &ObjectEndpoints,     &TokenEndpoints,      &LoginEndpoints, &ExplainEndpoints,
+      &AgentTokenEndpoints, &AssignmentEndpoints, &UserEndpoints};
   static constexpr std::array kTriggers = {&kNamespaceObjects};
   static constexpr api::Tenancy kTenancy = api::Tenancy::kNamed;
 };

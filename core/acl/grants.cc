@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/acl/builtin.h"
 #include "core/acl/commands.h"
+#include "core/acl/role_set.h"
 #include "core/acl/tenancy.h"
 #include "core/api/namespaces.h"
 #include "core/record/codec_impl.h"
@@ -87,6 +88,14 @@ class Collector {
 
 }  // namespace
 
+int64_t Grants::NextChange() const {
+  int64_t next = INT64_MAX;
+  for (const Source& source : sources) {
+    if (source.expires != 0) next = std::min(next, source.expires);
+  }
+  return next;
+}
+
 absl::Status TokenNotFound() { return absl::PermissionDeniedError(api::kAclNotFound); }
 
 absl::StatusOr<Token> FindBySecret(const api::Node& node, const state::ReadTxn& txn,
@@ -107,25 +116,36 @@ absl::StatusOr<Token> FindBySecret(const api::Node& node, const state::ReadTxn& 
 
 absl::StatusOr<Grants> GrantsOf(const api::Node& node, const state::ReadTxn& txn,
                                 const Token& token, state::WatchSet& rows) {
+  RoleSet roles(txn, rows, node.env.clock.WallNow());
+  return GrantsOf(node, token, roles);
+}
+
+absl::StatusOr<Grants> GrantsOf(const api::Node& node, const Token& token, RoleSet& roles) {
   Grants grants{.accessor = token.id,
                 .default_deny = node.options.acl.default_deny,
                 .expires = token.Expiry().ns,
                 .changed = token.modify_index,
                 .home = token.name_space,
                 .user = token.user};
-  rows.Key(Token::kTable, token.id);
-  Collector collector(node, txn, rows, grants);
-  KONSUL_ASSIGN_OR_RETURN(const Token defaults, collector.Defaults());
-  for (const Token* holder : {&token, &defaults}) {
-    const std::string via = holder == &token ? "" : " of the namespace's defaults";
-    KONSUL_RETURN_IF_ERROR(collector.Add(*holder, via));
-    for (const Link& link : holder->roles) {
-      KONSUL_ASSIGN_OR_RETURN(const auto role, collector.Follow<Role>(link, holder->name_space));
-      if (!role) continue;
-      KONSUL_RETURN_IF_ERROR(
-          collector.Add(*role, absl::StrCat(" of role \"", role->name, "\"", via)));
-    }
+  roles.rows().Key(Token::kTable, token.id);
+  Collector collector(node, roles.txn(), roles.rows(), grants);
+  if (!token.id.empty()) {
+    KONSUL_ASSIGN_OR_RETURN(const Token defaults, collector.Defaults());
+    KONSUL_RETURN_IF_ERROR(collector.Add(token, ""));
+    KONSUL_RETURN_IF_ERROR(collector.Add(defaults, " of the namespace's defaults"));
+    roles.AddLinks(token);
+    roles.AddLinks(defaults, "the namespace's defaults");
+    KONSUL_RETURN_IF_ERROR(roles.AddAssignments(token));
   }
+  KONSUL_RETURN_IF_ERROR(roles.Resolve());
+  for (const RoleSet::Held& held : roles.held()) {
+    const size_t first = grants.sources.size();
+    KONSUL_RETURN_IF_ERROR(collector.Add(held.role, roles.Via(held)));
+    for (size_t i = first; i < grants.sources.size(); ++i)
+      grants.sources[i].expires = held.origin->expires;
+    if (held.origin->expires != 0) grants.resolved = node.env.clock.WallNow().ns;
+  }
+  grants.changed = std::max(grants.changed, roles.changed());
   if (grants.changed <= token.create_index) grants.changed = 0;
   return grants;
 }

@@ -23,10 +23,12 @@ struct Grants {
     // Where its top-level rules apply. Empty: in the default namespace; "*": in all.
     std::string name_space = {};
     bool confined = false;  // it belongs to that namespace, and has no effect outside
+    int64_t expires = 0;    // as WallTime::ns, if only temporary assignments grant it
     static constexpr auto Fields() {
       return record::List(record::Hidden(&Source::label, 0), record::Hidden(&Source::rules, 1),
                           record::Hidden(&Source::name_space, 2),
-                          record::Hidden(&Source::confined, 3));
+                          record::Hidden(&Source::confined, 3),
+                          record::Hidden(&Source::expires, 4));
     }
   };
 
@@ -36,12 +38,17 @@ struct Grants {
   int64_t expires = INT64_MAX;       // as WallTime::ns
   uint64_t changed = 0;              // api::Identity::changed
   std::string home = {}, user = {};  // Token::name_space and Token::user
+  int64_t resolved = 0;              // the server's WallTime::ns, if a source expires
+
+  // When the first source expires, as WallTime::ns; INT64_MAX if none does.
+  int64_t NextChange() const;
 
   static constexpr auto Fields() {
     return record::List(record::Hidden(&Grants::accessor, 0), record::Hidden(&Grants::sources, 1),
                         record::Hidden(&Grants::default_deny, 2),
                         record::Hidden(&Grants::expires, 3), record::Hidden(&Grants::changed, 4),
-                        record::Hidden(&Grants::home, 5), record::Hidden(&Grants::user, 6));
+                        record::Hidden(&Grants::home, 5), record::Hidden(&Grants::user, 6),
+                        record::Hidden(&Grants::resolved, 7));
   }
 };
 

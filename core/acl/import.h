@@ -18,6 +18,9 @@ namespace konsul::acl {
 template <typename Record>
 bool NeedsTenancy(const Record& object) {
   if constexpr (std::is_same_v<Record, AuthMethod>) return !object.namespace_rules.empty();
+  if constexpr (std::is_same_v<Record, Role>) {
+    if (!object.inherits.empty()) return true;
+  }
   return !object.name_space.empty();
 }
 

@@ -10,6 +10,7 @@
 #include "core/acl/endpoints.h"
 #include "core/acl/grants.h"
 #include "core/acl/identity_request.h"
+#include "core/acl/role_set.h"
 #include "core/acl/tenancy.h"
 #include "core/api/execute.h"
 #include "core/api/reply.h"
@@ -21,6 +22,39 @@ namespace {
 
 using api::Answer;
 using api::Call;
+
+constexpr Duration kUserTokenTtl = 8h;  // unless the auth method has a MaxTokenTTL
+constexpr uint64_t kUsersMax = 1'000'000;
+
+// The row that the login of a person stores.
+absl::StatusOr<User> UserOf(api::Node& node, const AuthMethod& method, const Subject& subject,
+                            WallTime now) {
+  KONSUL_RETURN_IF_ERROR(api::RequireLevel(node, User::kLevel));
+  User user;
+  user.id = UserId(method.Key(), subject.name);
+  user.name_space = method.name_space;
+  user.auth_method = method.name;
+  user.name = subject.name;
+  user.SetGroups(subject.groups);
+  user.credential = subject.credential;
+  user.last_login = FormatTime(now);
+  KONSUL_RETURN_IF_ERROR(user.Validate());
+  if (!node.store.Read()->Get(User::kTable, user.id)) {
+    KONSUL_RETURN_IF_ERROR(
+        CheckRoom(node.store, User::kTable, User::kNoun, kUsersMax, user.name_space));
+  }
+  return user;
+}
+
+absl::StatusOr<bool> HasAssignment(api::Node& node, const User& user, const Token& token) {
+  const api::FrozenTables tables(node.long_reads, node.store);
+  state::WatchSet unwatched(false);
+  RoleSet roles(tables, unwatched, node.env.clock.WallNow());
+  KONSUL_RETURN_IF_ERROR(
+      roles.AddPerson(MethodKeyOf(user), user.name, user.groups, token.name_space));
+  KONSUL_RETURN_IF_ERROR(tables.status());
+  return roles.has_origins();
+}
 
 absl::Status BindAll(api::Node& node, const Claims& claims, Token& token) {
   // Parsing a selector takes about as long as reading this many bytes.
@@ -91,11 +125,32 @@ Answer IssueToken(Call& call, const AuthMethod& method, const Verified& login,
                     boost::json::serialize(boost::json::value_from(meta)));
   token.auth_method = method.name;
   token.local = method.locality != "global";
-  if (const auto ttl = record::ParseDuration(method.token_ttl))
-    token.expires = FormatTime({(Instant{now.ns} + *ttl).ns});
+  std::optional<Duration> ttl = record::ParseDuration(method.token_ttl);
+  if (!ttl && login.subject) ttl = kUserTokenTtl;
+  if (ttl) token.expires = FormatTime({(Instant{now.ns} + *ttl).ns});
   KONSUL_RETURN_IF_ERROR(BindNamespace(method, login.claims, token));
   KONSUL_RETURN_IF_ERROR(BindAll(node, login.claims, token));
-  if (TemplatesOf(token).empty() && token.roles.empty() && token.policies.empty()) {
+  bool granted = !TemplatesOf(token).empty() || !token.roles.empty() || !token.policies.empty();
+  std::vector<Row> with;
+  if (login.subject) {
+    KONSUL_ASSIGN_OR_RETURN(const User user, UserOf(node, method, *login.subject, now));
+    token.user = user.name;
+    with.emplace_back(user);
+    if (!granted) {
+      KONSUL_ASSIGN_OR_RETURN(granted, HasAssignment(node, user, token));
+    }
+    if (!granted) {
+      // The user's earlier tokens must not keep groups that this login shows to be gone.
+      if (node.store.Read()->Get(User::kTable, user.id)) {
+        KONSUL_RETURN_IF_ERROR(
+            api::ExecuteAsServer(node, Store{Store::Mode::kUpdate, with}).status());
+      }
+      return LoginDenied(absl::StrCat(
+          "no binding rule or role assignment of the auth method grants anything to user \"",
+          absl::Utf8SafeCEscape(user.name), "\""));
+    }
+  }
+  if (!granted) {
     return LoginDenied("no binding rule of the auth method grants anything to this login");
   }
   // The audit log names the new token.
@@ -103,7 +158,7 @@ Answer IssueToken(Call& call, const AuthMethod& method, const Verified& login,
   identity->accessor = accessor;
   identity->user = token.user;
   call.caller.identity = identity;
-  return StoreAndReply(call, Store::Mode::kCreate, std::move(token));
+  return StoreAndReply(call, Store::Mode::kCreate, std::move(token), std::move(with));
 }
 
 api::Endpoints LoginEndpoints() {

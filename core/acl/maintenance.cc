@@ -1,4 +1,4 @@
-// The leader's ACL work: token expiry, the policy directory and the bootstrap reset file.
+// The leader's ACL work: expiry, user sync, the policy directory and the bootstrap reset file.
 #include <set>
 
 #include "absl/strings/ascii.h"
@@ -8,6 +8,7 @@
 #include "core/acl/builtin.h"
 #include "core/acl/commands.h"
 #include "core/acl/runtime.h"
+#include "core/acl/user_sync.h"
 #include "core/api/execute.h"
 
 namespace konsul::acl {
@@ -129,10 +130,13 @@ absl::Status ApplyBootstrapReset(api::Node& node) {
 
 void Maintain(api::Node& node) {
   PolicyDirectory directory(node);
+  UserSync users(node);
   absl::Status logged;
   while (node.env.Sleep(kInterval).ok()) {
+    absl::Status status = users.Poll();
     if (node.cluster.Stats().role != raft::Role::kLeader) continue;
-    absl::Status status = RemoveExpired(node);
+    status.Update(RemoveExpired(node));
+    if (IsPrimary(node)) status.Update(RemoveExpiredAssignments(node));
     if (IsPrimary(node)) status.Update(ApplyBootstrapReset(node));
     if (node.acl->options.policy_files && IsPrimary(node)) status.Update(directory.Sync());
     if (!status.ok() && !absl::IsCancelled(status) && status != logged)

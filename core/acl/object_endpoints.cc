@@ -30,25 +30,6 @@ constexpr uint64_t kRowsMax = kIsToken<Record>                     ? 1'000'000
                               : std::is_same_v<Record, AuthMethod> ? 1'000
                                                                    : 100'000;
 
-// Other namespaces get a part of `limit` each and leave a part unused, so that none of them can
-// keep the default namespace from creating objects.
-absl::Status CheckRoom(state::TableStore& store, state::Table table, absl::string_view noun,
-                       uint64_t limit, absl::string_view name_space) {
-  constexpr uint64_t kShares = 50, kReserved = 10;
-  const auto full = [&](uint64_t count, absl::string_view where) {
-    return absl::FailedPreconditionError(absl::StrCat("The limit of ", count, " objects of kind ",
-                                                      noun, where, " is reached: delete some"));
-  };
-  const uint64_t rows = store.CountRows(table), share = limit / kShares;
-  const uint64_t total = name_space.empty() ? limit : limit - share * kReserved;
-  if (rows >= total) return full(total, "");
-  if (name_space.empty() || rows < share) return absl::OkStatus();
-  uint64_t own = 0;
-  store.Read()->ScanPrefix(state::Table::kAclIndex, NamespacePrefix(table, name_space),
-                           [&](absl::string_view, absl::string_view) { return ++own < share; });
-  return own < share ? absl::OkStatus() : full(share, " in one namespace");
-}
-
 bool Manages(const Call& call) {
   return call.caller.Allows(api::Resource::kAcl, "", api::Access::kWrite);
 }

@@ -97,8 +97,28 @@ absl::Status PrepareNewToken(const api::Call& call, Token& token, Duration ttl) 
 
 }  // namespace
 
-absl::Status NameLinks(const state::ReadTxn& txn, Grantor& grantor) {
-  return Name<Policy>(txn, grantor.name_space, grantor.policies);
+// Other namespaces get a part of `limit` each and leave a part unused, so that none of them can
+// keep the default namespace from creating objects.
+absl::Status CheckRoom(state::TableStore& store, state::Table table, absl::string_view noun,
+                       uint64_t limit, absl::string_view name_space) {
+  constexpr uint64_t kShares = 50, kReserved = 10;
+  const auto full = [&](uint64_t count, absl::string_view where) {
+    return absl::FailedPreconditionError(absl::StrCat("The limit of ", count, " objects of kind ",
+                                                      noun, where, " is reached: delete some"));
+  };
+  const uint64_t rows = store.CountRows(table), share = limit / kShares;
+  const uint64_t total = name_space.empty() ? limit : limit - share * kReserved;
+  if (rows >= total) return full(total, "");
+  if (name_space.empty() || rows < share) return absl::OkStatus();
+  uint64_t own = 0;
+  store.Read()->ScanPrefix(state::Table::kAclIndex, NamespacePrefix(table, name_space),
+                           [&](absl::string_view, absl::string_view) { return ++own < share; });
+  return own < share ? absl::OkStatus() : full(share, " in one namespace");
+}
+
+absl::Status NameLinks(const state::ReadTxn& txn, Role& role) {
+  KONSUL_RETURN_IF_ERROR(Name<Role>(txn, role.name_space, role.inherits));
+  return Name<Policy>(txn, role.name_space, role.policies);
 }
 
 absl::Status NameLinks(const state::ReadTxn& txn, Token& token) {
@@ -132,9 +152,18 @@ absl::Status Prepare(const api::Call& call, const state::ReadTxn&, Policy& polic
   return rules->has_tenancy ? api::RequireLevel(call.node, state::kLevelTenancy) : absl::OkStatus();
 }
 
-absl::Status Prepare(const api::Call&, const state::ReadTxn& txn, Role& role,
-                     const std::optional<Role>&) {
-  return PrepareGrantor(txn, role);
+absl::Status Prepare(const api::Call& call, const state::ReadTxn& txn, Role& role,
+                     const std::optional<Role>& before) {
+  KONSUL_RETURN_IF_ERROR(PrepareGrantor(txn, role));
+  KONSUL_ASSIGN_OR_RETURN(const boost::json::value body, ReadBody(call));
+  // Consul's clients do not know the member, and omit it when they update a role.
+  if (before && !record::JsonReader(body).IsThere("Inherits")) {
+    role.inherits = before->inherits;
+    return absl::OkStatus();
+  }
+  if (role.inherits.empty()) return absl::OkStatus();
+  KONSUL_RETURN_IF_ERROR(ResolveLinks<Role>(txn, role.name_space, role.inherits));
+  return api::RequireLevel(call.node, state::kLevelTenancy);
 }
 
 absl::Status Prepare(const api::Call& call, const state::ReadTxn& txn, Token& token,
@@ -169,6 +198,7 @@ absl::Status Prepare(const api::Call& call, const state::ReadTxn& txn, Token& to
   }
   token.secret = before->secret;
   token.auth_method = before->auth_method;
+  token.user = before->user;
   token.expires = before->expires;
   token.created = before->created;
   return absl::OkStatus();

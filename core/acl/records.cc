@@ -111,7 +111,9 @@ absl::Status Policy::Validate() const {
 }
 
 absl::Status Role::Validate() const {
-  KONSUL_RETURN_IF_ERROR(ValidateGrantor("Role", *this, id, 0));
+  KONSUL_RETURN_IF_ERROR(ValidateGrantor("Role", *this, id, inherits.size()));
+  if (!absl::c_all_of(inherits, [](const Link& link) { return CheckUuid(link.id).ok(); }))
+    return Invalid("Role", "an ID in Inherits is not a valid UUID");
   return ValidateName("Role", name, 256, "-_");
 }
 
@@ -174,7 +176,12 @@ absl::StatusOr<Record> ReadObject(const boost::json::value& value) {
     KONSUL_RETURN_IF_ERROR(ReadList(reader, "NodeIdentities", object.nodes));
     KONSUL_RETURN_IF_ERROR(ReadList(reader, "TemplatedPolicies", object.templates));
   }
+  if constexpr (std::is_same_v<Record, Role>) {
+    KONSUL_RETURN_IF_ERROR(ReadList(reader, "Inherits", object.inherits));
+    for (Link& link : object.inherits) absl::AsciiStrToLower(&link.id);
+  }
   if constexpr (std::is_same_v<Record, Token>) {
+    object.user.clear();  // only a login sets it
     KONSUL_RETURN_IF_ERROR(ReadList(reader, "Roles", object.roles));
     if (absl::StartsWith(object.expires, "0001-01-01T")) object.expires.clear();  // Go's zero time
   }

@@ -16,6 +16,8 @@
 
 namespace konsul::acl {
 
+class UserSync;
+
 // An HTTP request to an identity provider. `ca_pem` empty: the machine's CAs. Suspends.
 using Fetch = std::function<absl::StatusOr<http::Response>(
     const std::string& url, const std::string& ca_pem, http::Request request)>;
@@ -67,6 +69,7 @@ class Runtime {
   const std::unique_ptr<Resolver> resolver;
   std::function<void()> tokens_changed = [] {};  // may suspend
   Lru<std::shared_ptr<KeySet>> key_sets{1024};   // by auth method
+  UserSync* user_sync = nullptr;                 // on a server, while Maintain runs
 
  private:
   api::Node& node_;
@@ -77,8 +80,8 @@ class Runtime {
 // Whether policies, roles and global tokens are changed in this datacenter. Never suspends.
 bool IsPrimary(const api::Node& node);
 
-// The leader's work (maintenance.cc): deletes expired tokens, follows acl.policy_dir and the
-// bootstrap reset file. Until the fiber is cancelled.
+// The leader's work (maintenance.cc): deletes expired tokens and assignments, syncs users, and
+// follows acl.policy_dir and the bootstrap reset file. Until the fiber is cancelled.
 void Maintain(api::Node& node);
 // Allows another bootstrap if this server's reset file has the reset index. Suspends.
 absl::Status ApplyBootstrapReset(api::Node& node);

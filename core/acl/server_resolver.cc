@@ -50,7 +50,7 @@ class ServerResolver final : public Resolver {
     }
 
     ServerResolver& resolver;
-    int64_t expires = 0;
+    int64_t expires = 0;  // the token, or one of its assignments
     state::WatchSet rows{true};
     std::vector<state::WatchIndex::Watch> watches;
     fiber::Continuation outdated;
@@ -173,7 +173,7 @@ class ServerResolver final : public Resolver {
     const auto entry = std::make_shared<Entry>(*this);
     KONSUL_ASSIGN_OR_RETURN(const Grants grants, GrantsOf(node_, *txn, token, entry->rows));
     KONSUL_RETURN_IF_ERROR(compiler.Compile(grants, *entry));
-    entry->expires = grants.expires;
+    entry->expires = std::min(grants.expires, grants.NextChange());
     watches_.Add(entry->rows, entry->outdated, entry->watches);
     cache_.Put(secret, entry);
     return entry;

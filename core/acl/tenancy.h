@@ -37,7 +37,7 @@ inline std::string MethodKey(absl::string_view name_space, absl::string_view nam
 // The key of the auth method that a token, binding rule or similar object names.
 template <typename Record>
 std::string MethodKeyOf(const Record& row) {
-  if constexpr (std::is_same_v<Record, Token>) {
+  if constexpr (requires { row.method_namespace; }) {
     if (!row.method_namespace.empty()) return MethodKey(row.method_namespace, row.auth_method);
   }
   return MethodKey(row.name_space, row.auth_method);

@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/acl/builtin.h"
 #include "core/acl/endpoints.h"
+#include "core/acl/role_set.h"
 #include "core/acl/runtime.h"
 #include "core/acl/tenancy.h"
 #include "core/api/execute.h"
@@ -104,10 +105,12 @@ Answer ExpandedReply(const Call& call, const state::ReadTxn& txn, const Token& t
   std::vector<Role> roles;
   std::vector<Link> links = token.policies;
   std::vector<TemplatedPolicy> templates = TemplatesOf(token);
-  for (const Link& link : token.roles) {
-    KONSUL_ASSIGN_OR_RETURN(auto role, FindIn<Role>(txn, token.name_space, link.id));
-    if (!role) continue;
-    KONSUL_RETURN_IF_ERROR(NameLinks(txn, roles.emplace_back(*std::move(role))));
+  state::WatchSet unwatched(false);
+  RoleSet linked(txn, unwatched, call.node.env.clock.WallNow());
+  linked.AddLinks(token);
+  KONSUL_RETURN_IF_ERROR(linked.Resolve());
+  for (const RoleSet::Held& held : linked.held()) {
+    KONSUL_RETURN_IF_ERROR(NameLinks(txn, roles.emplace_back(held.role)));
     links.insert(links.end(), roles.back().policies.begin(), roles.back().policies.end());
     for (TemplatedPolicy& each : TemplatesOf(roles.back())) templates.push_back(std::move(each));
   }

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/acl/user_sync.h"
 #include "core/api/federation.h"
 #include "core/api/segments.h"
 #include "core/base/status.h"
@@ -257,6 +258,7 @@ void AddSecurity(const api::Node& node, Collector& out) {
     out.Counter("konsul_acl_token_cache_misses_total",
                 "Tokens resolved from the tables or by a server.", stats.misses);
     out.Counter("konsul_acl_denied_total", "Requests that ACLs denied.", stats.denied);
+    for (const auto& reading : acl::DirectoryReadings(node)) out.Append(reading);
   }
   const api::SecurityLoad load = node.security_load();
   if (load.certificate_expires != WallTime()) {

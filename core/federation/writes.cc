@@ -39,7 +39,7 @@ std::string Runtime::OwnerOf(const http::Request& request) const {
     return "";
   absl::ConsumePrefix(&path, "import/");
   const absl::string_view kind = path.substr(0, path.find('/'));
-  bool global = kind == "policy" || kind == "role" || kind == "bootstrap";
+  bool global = kind == "policy" || kind == "role" || kind == "assignment" || kind == "bootstrap";
   if (kind == "token" || kind == "logout") {
     const std::unique_ptr<state::ReadTxn> txn = node_.store.Read();
     const std::string id = absl::AsciiStrToLower(

@@ -1,0 +1,228 @@
+#include "core/acl/user_sync.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
+#include "core/acl/relations.h"
+#include "core/acl/runtime.h"
+#include "core/api/execute.h"
+#include "core/base/status.h"
+#include "core/record/codec.h"
+#include "core/state/rows.h"
+
+namespace konsul::acl {
+namespace {
+
+using state::Table;
+
+// Results are stored after each batch, so a failover loses few rotated refresh tokens.
+constexpr size_t kBatchUsers = 64;
+constexpr size_t kCommandBytes = 1 << 20, kErrorBytesMax = 1024;
+constexpr size_t kIdBytes = 36;
+
+// The next `size` bytes, or those before a slash, of the first index key that starts with `prefix`
+// and sorts after all that start with `prefix` + `previous`. Empty if there is none.
+std::string NextPart(const state::ReadTxn& txn, absl::string_view prefix,
+                     absl::string_view previous, size_t size = std::string::npos) {
+  std::string part;
+  txn.Scan(Table::kAclIndex, absl::StrCat(prefix, previous, previous.empty() ? "" : "\xff"),
+           [&](absl::string_view key, absl::string_view) {
+             if (absl::ConsumePrefix(&key, prefix))
+               part = std::string(key.substr(0, std::min(size, key.find('/'))));
+             return false;
+           });
+  return part;
+}
+
+void NoteFailure(const absl::Status& status, SyncState& result) {
+  if (result.error.empty()) result.error = std::string(status.message().substr(0, kErrorBytesMax));
+}
+
+}  // namespace
+
+UserSync::UserSync(api::Node& node) : node_(node), fibers_(node.env.scheduler) {
+  node_.acl->user_sync = this;
+}
+
+UserSync::~UserSync() { node_.acl->user_sync = nullptr; }
+
+bool UserSync::Leads() const { return node_.cluster.Stats().role == raft::Role::kLeader; }
+
+absl::Status UserSync::Poll() {
+  const bool leads = Leads();
+  std::map<std::string, bool> methods;  // whether it has users with tokens
+  absl::Status status;
+  if (leads) {
+    const std::unique_ptr<state::ReadTxn> txn = node_.store.Read();
+    txn->ScanPrefix(
+        Table::kAclIndex, kSyncStatePrefix, [&](absl::string_view key, absl::string_view value) {
+          const SyncState state = record::Decode<SyncState>(value).value_or(SyncState());
+          if (state.requested > state.completed)
+            methods.emplace(key.substr(kSyncStatePrefix.size()), false);
+          return true;
+        });
+    for (std::string key = NextPart(*txn, kUserTokensPrefix, ""); !key.empty();
+         key = NextPart(*txn, kUserTokensPrefix, key + "/")) {
+      methods[key] = true;
+    }
+    for (const auto& [key, has_users] : methods) status.Update(Consider(*txn, key, has_users));
+  }
+  std::erase_if(
+      jobs_, [&](const auto& job) { return !job.second.running && !methods.contains(job.first); });
+  led_ = leads;
+  return status;
+}
+
+absl::Status UserSync::Consider(const state::ReadTxn& txn, const std::string& key, bool has_users) {
+  KONSUL_ASSIGN_OR_RETURN(auto method, state::FindRow<AuthMethod>(txn, key));
+  if (!method) return absl::OkStatus();
+  KONSUL_ASSIGN_OR_RETURN(const SyncState stored, FindSyncState(txn, key));
+  const Instant now = node_.env.clock.Now();
+  // A new leader syncs at once. Otherwise, the method's first user has just logged in.
+  Job& job = jobs_.try_emplace(key, Job{.began = led_ ? now : Instant::Past(), .state = stored})
+                 .first->second;
+  if (job.running) return absl::OkStatus();
+  if (job.method_index != method->modify_index) {
+    const auto provider = MakeProvider(*method);
+    // The sync reports an invalid configuration.
+    job.interval = provider.ok() ? (*provider)->SyncInterval() : Duration(1min);
+    job.method_index = method->modify_index;
+  }
+  const bool due = has_users && job.interval > Duration::zero() && now >= job.began + job.interval;
+  if (!due && stored.requested <= stored.completed) return absl::OkStatus();
+  job.running = true;
+  job.began = now;
+  fibers_.Spawn("acl-user-sync", [this, &job, method = *std::move(method),
+                                  requested = stored.requested] { Run(method, requested, job); });
+  return absl::OkStatus();
+}
+
+void UserSync::Run(const AuthMethod& method, uint64_t requested, Job& job) {
+  const WallTime began = node_.env.clock.WallNow();
+  SyncState result{.completed = requested,
+                   .last_attempt = FormatTime(began),
+                   .last_success = job.state.last_success};
+  const absl::Status status = RefreshAll(method, result);
+  if (!status.ok()) NoteFailure(status, result);
+  if (result.error.empty()) {
+    result.last_success = result.last_attempt;
+    job.succeeded = began;
+  }
+  // After a failover, the new leader syncs and reports.
+  if (Leads() && !node_.env.scheduler.cancelled()) {
+    if (!result.error.empty() && result.error != job.state.error) {
+      node_.env.logger.Warn(
+          "acl", "cannot refresh users; they keep their groups",
+          {{"method", method.Key()}, {"users", result.failed}, {"error", result.error}});
+    }
+    job.state = result;
+    const SyncState stored = FindSyncState(*node_.store.Read(), method.Key()).value_or(SyncState());
+    if (result.changed + result.removed > 0 || result.error.empty() != stored.error.empty() ||
+        result.completed > stored.completed) {
+      // If this fails, the next sync stores its own result.
+      api::ExecuteAsServer(node_, SyncUsers{.method = method.Key(), .result = result})
+          .IgnoreError();
+    }
+  }
+  job.running = false;
+}
+
+absl::Status UserSync::RefreshAll(const AuthMethod& method, SyncState& result) {
+  KONSUL_ASSIGN_OR_RETURN(const auto provider, MakeProvider(method));
+  const std::string key = method.Key(), prefix = absl::StrCat(kUserTokensPrefix, key, "/");
+  std::string id;
+  do {
+    KONSUL_RETURN_IF_ERROR(node_.env.scheduler.YieldInBackground());
+    KONSUL_RETURN_IF_ERROR(
+        node_.consensus.ReadBarrier(server::Consistency::kDefault, node_.ReadDeadline()).status());
+    if (!Leads()) return absl::UnavailableError("this server has lost leadership");
+    std::vector<User> users;
+    {
+      const std::unique_ptr<state::ReadTxn> txn = node_.store.Read();
+      for (size_t i = 0; i < kBatchUsers; ++i) {
+        id = NextPart(*txn, prefix, id, kIdBytes);
+        if (id.empty()) break;
+        KONSUL_ASSIGN_OR_RETURN(auto user, state::FindRow<User>(*txn, id));
+        if (user) users.push_back(*std::move(user));
+      }
+    }
+    if (!users.empty()) KONSUL_RETURN_IF_ERROR(Refresh(*provider, key, std::move(users), result));
+  } while (!id.empty());
+  return absl::OkStatus();
+}
+
+absl::Status UserSync::Refresh(const Provider& provider, const std::string& method,
+                               std::vector<User> users, SyncState& result) {
+  std::vector<Subject> subjects;
+  subjects.reserve(users.size());
+  for (const User& user : users) subjects.push_back({user.name, user.groups, user.credential});
+  std::vector<Provider::Refreshed> responses = provider.Refresh(node_, subjects);
+  responses.resize(users.size(), absl::InternalError("the auth method has skipped a user"));
+  result.users += users.size();
+  SyncUsers sync{.method = method};
+  size_t bytes = 0;
+  for (size_t i = 0; i < users.size(); ++i) {
+    User& user = users[i];
+    Provider::Refreshed& response = responses[i];
+    const bool present = response.ok() && response->has_value();
+    if (present) {
+      user.SetGroups(std::move((*response)->groups));
+      user.credential = std::move((*response)->credential);
+    }
+    const bool regrouped = user.groups != subjects[i].groups;
+    if (const absl::Status status = present ? user.Validate() : response.status(); !status.ok()) {
+      ++result.failed;
+      NoteFailure(status, result);
+    } else if (!present || regrouped || user.credential != subjects[i].credential) {
+      result.changed += regrouped ? 1 : 0;
+      result.removed += present ? 0 : 1;
+      bytes += record::Encode(user).size();
+      (present ? sync.changed : sync.gone).push_back(std::move(user));
+    }
+    if (bytes > kCommandBytes || (bytes > 0 && i + 1 == users.size())) {
+      KONSUL_RETURN_IF_ERROR(api::ExecuteAsServer(node_, sync).status());
+      sync = {.method = method};
+      bytes = 0;
+    }
+  }
+  return absl::OkStatus();
+}
+
+const SyncState* UserSync::Latest(const std::string& method) const {
+  const auto job = jobs_.find(method);
+  return job == jobs_.end() ? nullptr : &job->second.state;
+}
+
+void UserSync::AddReadings(std::vector<api::Replication::Reading>& readings) const {
+  const auto add = [&](absl::string_view name, absl::string_view help, auto value_of) {
+    for (const auto& [method, job] : jobs_) {
+      if (job.interval > Duration::zero())
+        readings.push_back({name, help, {{"method", method}}, value_of(job)});
+    }
+  };
+  add("konsul_acl_user_sync_failing",
+      "1 if the last user sync of the auth method had an error; on the leader.",
+      [](const Job& job) { return job.state.error.empty() ? 0.0 : 1.0; });
+  add("konsul_acl_user_sync_last_success_seconds",
+      "Unix time of this leader's last user sync without an error; 0 if there was none.",
+      [](const Job& job) { return ToSeconds(Duration(job.succeeded.ns)); });
+}
+
+std::vector<api::Replication::Reading> DirectoryReadings(const api::Node& node) {
+  if (node.acl == nullptr || node.acl->user_sync == nullptr) return {};
+  const auto count = [&](Table table) { return static_cast<double>(node.store.CountRows(table)); };
+  std::vector<api::Replication::Reading> readings = {
+      {"konsul_acl_users", "Users who have logged in.", {}, count(User::kTable)},
+      {"konsul_acl_assignments", "Role assignments.", {}, count(Assignment::kTable)}};
+  node.acl->user_sync->AddReadings(readings);
+  return readings;
+}
+
+}  // namespace konsul::acl
