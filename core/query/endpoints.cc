@@ -118,6 +118,16 @@ bool Manages(const api::Caller& caller) {
   return caller.Allows(api::Resource::kAcl, "", api::Access::kWrite);
 }
 
+// A query's token may belong to any namespace, so it takes a cluster administrator. May suspend.
+bool SeesTokens(const Call& call) {
+  const api::Caller& caller = call.caller;
+  if (!Manages(caller)) return false;
+  if (caller.identity == nullptr || caller.name_space == api::kDefaultNamespace) return true;
+  const auto identity =
+      call.node.root.access->Resolve(caller.secret, api::AccessControl::Freshness::kCached);
+  return identity.ok() && Manages({.identity = *identity});
+}
+
 void Write(PreparedQuery query, bool with_token, record::JsonWriter& json) {
   if (!with_token && !query.token.empty()) query.token = std::string(kHidden);
   record::WriteJson(query, json);
@@ -128,15 +138,16 @@ Answer List(Call& call) {
     watches.Prefix(Table::kQueries, "");
     return state::LastChange(txn, Table::kQueries);
   };
+  const bool with_token = SeesTokens(call);
   KONSUL_ASSIGN_OR_RETURN(auto tables, api::Freeze(call, find));
-  const auto write = [manages = Manages(call.caller), identity = call.caller.identity](
+  const auto write = [manages = Manages(call.caller), with_token, identity = call.caller.identity](
                          const api::FrozenTables&, absl::string_view, absl::string_view value,
                          record::JsonWriter& json) -> absl::Status {
     KONSUL_ASSIGN_OR_RETURN(PreparedQuery query, record::Decode<PreparedQuery>(value));
     // The ID of a query without a name is all that protects it.
     if (manages ||
         (IsNamed(query) && identity->authorizer.Reads(api::Resource::kQuery, query.name)))
-      Write(std::move(query), manages, json);
+      Write(std::move(query), with_token, json);
     return absl::OkStatus();
   };
   return api::ListReply(call, std::move(tables),
@@ -158,7 +169,7 @@ Answer One(Call& call) {
   KONSUL_RETURN_IF_ERROR(RequireOn(call.caller, *query, api::Access::kRead));
   return api::JsonReply(call.request, [&](record::JsonWriter& json) {
     json.BeginArray();
-    Write(*std::move(query), Manages(call.caller), json);
+    Write(*std::move(query), SeesTokens(call), json);
     json.EndArray();
   });
 }
@@ -185,7 +196,7 @@ Answer Explain(Call& call) {
   return api::JsonReply(call.request, [&](record::JsonWriter& json) {
     json.BeginObject();
     json.Key("Query");
-    Write(std::move(resolved.query), Manages(call.caller), json);
+    Write(std::move(resolved.query), SeesTokens(call), json);
     WriteMeta(*call.meta, json);
     json.EndObject();
   });
