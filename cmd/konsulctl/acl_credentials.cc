@@ -1,5 +1,7 @@
 // Commands that obtain, install or destroy a token: `acl bootstrap`, `acl set-agent-token`, `login`
 // and `logout`.
+#include <unistd.h>
+
 #include <boost/json.hpp>
 #include <memory>
 #include <string>
@@ -15,6 +17,7 @@
 #include "absl/strings/strip.h"
 #include "cmd/konsulctl/acl_api.h"
 #include "cmd/konsulctl/acl_format.h"
+#include "cmd/konsulctl/browser_login.h"
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/input.h"
@@ -35,6 +38,18 @@ absl::StatusOr<std::string> ReadSecret(const std::string& path) {
   absl::StripAsciiWhitespace(&secret);
   if (secret.empty()) return absl::NotFoundError(absl::StrCat("Error! No token found in ", path));
   return secret;
+}
+
+// From `path`, which may be "-"; without one, from the terminal without echo, or standard input.
+absl::StatusOr<std::string> ReadPassword(const std::string& path) {
+  if (path.empty() && isatty(STDIN_FILENO) == 1) {
+    const char* typed = getpass("Password: ");
+    return std::string(typed == nullptr ? "" : typed);
+  }
+  KONSUL_ASSIGN_OR_RETURN(const std::string text,
+                          path.empty() || path == "-" ? ReadValue("-") : ReadFile(path));
+  // Spaces may be part of it.
+  return std::string(absl::StripSuffix(absl::StripSuffix(text, "\n"), "\r"));
 }
 
 absl::StatusOr<Outcome> RunBootstrap(Api& api, const flags::Parsed& parsed) {
@@ -69,33 +84,54 @@ absl::StatusOr<Outcome> RunSetAgentToken(Api& api, const flags::Parsed& parsed) 
 }
 
 absl::StatusOr<Outcome> RunLogin(Api& api, const flags::Parsed& parsed) {
-  for (const char* flag : {"method", "bearer-token-file", "token-sink-file"}) {
+  for (const char* flag : {"method", "token-sink-file"}) {
     if (parsed.Get(flag).empty()) {
       return absl::InvalidArgumentError(absl::StrCat("-", flag, " is required"));
     }
   }
+  const std::string type = parsed.Get("type");
+  const bool bearer = !parsed.Get("bearer-token-file").empty();
+  const bool password = !parsed.Get("username").empty();
+  if (bearer && password)
+    return absl::InvalidArgumentError("-bearer-token-file and -username exclude each other");
+  if (!password && (type == "ldap" || !parsed.Get("password-file").empty()))
+    return absl::InvalidArgumentError("-username is required");
+  if (!bearer && (type == "jwt" || type == "kubernetes"))
+    return absl::InvalidArgumentError("-bearer-token-file is required");
   json::object meta;
   for (const std::string& each : ValuesOf(parsed, "meta")) {
     if (!absl::StrContains(each, '=')) return absl::InvalidArgumentError("-meta must be KEY=VALUE");
     const std::pair<std::string, std::string> pair = absl::StrSplit(each, absl::MaxSplits('=', 1));
     meta[pair.first] = pair.second;
   }
-  KONSUL_ASSIGN_OR_RETURN(const std::string bearer, ReadSecret(parsed.Get("bearer-token-file")));
-  // Opened first, so that an unwritable path does not leave an unused token on the servers.
-  KONSUL_ASSIGN_OR_RETURN(const std::unique_ptr<OutputFile> sink,
-                          OutputFile::Create(parsed.Get("token-sink-file")));
-  const json::object login = {
-      {"AuthMethod", parsed.Get("method")}, {"BearerToken", bearer}, {"Meta", meta}};
+  json::object login = {{"AuthMethod", parsed.Get("method")}};
+  if (bearer) {
+    KONSUL_ASSIGN_OR_RETURN(login["BearerToken"], ReadSecret(parsed.Get("bearer-token-file")));
+  }
+  // Tried first, so that an unwritable path does not leave an unused token on the servers.
+  const std::string path = parsed.Get("token-sink-file");
+  if (!IsStream(path)) KONSUL_RETURN_IF_ERROR(OutputFile::Create(path).status());
+  if (password) {
+    login["Username"] = parsed.Get("username");
+    KONSUL_ASSIGN_OR_RETURN(login["Password"], ReadPassword(parsed.Get("password-file")));
+  }
+  login["Meta"] = meta;
   // A token left over from an earlier login may have expired.
   Api::Options anonymous = api.options();
   anonymous.token.clear();
   Api login_api(api.env(), api.server(), anonymous);
+  const std::string address = parsed.Get("oidc-callback-listen-addr");
   KONSUL_ASSIGN_OR_RETURN(
       const json::object token,
-      CallAclObject(login_api,
-                    {.method = "POST", .path = "/v1/acl/login", .body = json::serialize(login)}));
+      bearer || password
+          ? CallAclObject(
+                login_api,
+                {.method = "POST", .path = "/v1/acl/login", .body = json::serialize(login)})
+          : LoginInBrowser(login_api, login, address.empty() ? "localhost:8550" : address,
+                           !parsed.GetBool("no-browser")));
   const std::string secret = Text(token, "SecretID");
   if (secret.empty()) return NotUnderstood();
+  KONSUL_ASSIGN_OR_RETURN(const std::unique_ptr<OutputFile> sink, OutputFile::Create(path));
   KONSUL_RETURN_IF_ERROR(sink->Write(secret));
   KONSUL_RETURN_IF_ERROR(sink->Publish());
   return Outcome::Ok("");
@@ -131,13 +167,20 @@ std::vector<Command> AclSetupCommands() {
 std::vector<Command> LoginCommands() {
   return {{"login",
            "",
-           "Exchange a JWT for an ACL token.\n\n"
+           "Log in with a browser, a password or a JWT.\n\n"
+           "Without -username or -bearer-token-file, opens the identity provider in $BROWSER.\n"
            "Writes the new token's secret to a file that only its owner can read.",
            {{"method", Kind::kString, "NAME", "Auth method. Required."},
-            {"bearer-token-file", Kind::kString, "FILE", "File containing the JWT. Required."},
+            {"bearer-token-file", Kind::kString, "FILE", "File containing the JWT."},
+            {"username", Kind::kString, "NAME", "User name, for an ldap method."},
+            {"password-file", Kind::kString, "FILE|-",
+             "File containing the password. Default: a prompt, or standard input."},
+            {"oidc-callback-listen-addr", Kind::kString, "HOST:PORT",
+             "Address that the browser returns to. Default: localhost:8550."},
+            {"no-browser", Kind::kBool, "", "Only print the login URL."},
             {"token-sink-file", Kind::kString, "FILE", "File for the new token. Required."},
             {"meta", Kind::kList, "KEY=VALUE", "Metadata for the token. May be repeated."},
-            {"type", Kind::kString, "TYPE", "Accepted for Consul's scripts; has no effect."}},
+            {"type", Kind::kString, "TYPE", "Type of the auth method. Optional."}},
            0,
            0,
            RunLogin},

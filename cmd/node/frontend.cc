@@ -118,7 +118,11 @@ http::Response Frontend::Serve(const http::Request& request) {
     });
   }
   // A UI whose every API call would be refused is of less use than the reason.
-  const absl::Status allowed = net_api::CheckBrowser(request, node_.options.hosts);
+  // The POST that it accepts, a SAML response from another site, changes nothing.
+  const absl::Status allowed =
+      request.method == "POST" && page->status != 405
+          ? net_api::CheckBrowser({.headers = request.headers}, node_.options.hosts)
+          : net_api::CheckBrowser(request, node_.options.hosts);
   if (!allowed.ok()) return http::Response::Text(403, allowed.message());
   const absl::Status room = node_.replies.Check(page->body.size(), /*operators=*/true);
   return room.ok() ? *std::move(page) : api::ErrorReply(room);

@@ -3,6 +3,7 @@
 #define KONSUL_CORE_ACL_FEATURE_H_
 
 #include "core/acl/commands.h"
+#include "core/acl/login_state.h"
 #include "core/api/feature.h"
 
 namespace konsul::acl {
@@ -10,6 +11,7 @@ namespace konsul::acl {
 api::Endpoints ObjectEndpoints();
 api::Endpoints TokenEndpoints();
 api::Endpoints LoginEndpoints();
+api::Endpoints BrowserLoginEndpoints();
 api::Endpoints ExplainEndpoints();
 api::Endpoints AgentTokenEndpoints();
 api::Endpoints AssignmentEndpoints();
@@ -19,12 +21,12 @@ inline constexpr state::Trigger kNamespaceObjects = {state::Table::kNamespaces, 
                                                      true};
 
 struct Feature : api::Feature {
-  using Commands = std::tuple<Store, Remove, SyncUsers>;
+  using Commands = std::tuple<Store, Remove, SyncUsers, UseLoginState>;
   using Records = std::tuple<Policy, Role, AuthMethod, BindingRule, Token, Bootstrap, Authority,
                              Assignment, User>;
   static constexpr std::array kEndpoints = {
       &ObjectEndpoints,     &TokenEndpoints,      &LoginEndpoints, &ExplainEndpoints,
-      &AgentTokenEndpoints, &AssignmentEndpoints, &UserEndpoints};
+      &AgentTokenEndpoints, &AssignmentEndpoints, &UserEndpoints,  &BrowserLoginEndpoints};
   static constexpr std::array kTriggers = {&kNamespaceObjects};
   static constexpr api::Tenancy kTenancy = api::Tenancy::kNamed;
 };

@@ -1,4 +1,5 @@
-// The jwt auth method: static keys, a JWKS URL or OIDC discovery.
+#include "core/acl/jwt_provider.h"
+
 #include <boost/json/serialize.hpp>
 
 #include "absl/algorithm/container.h"
@@ -6,7 +7,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "core/acl/jwt.h"
-#include "core/acl/provider.h"
 #include "core/acl/runtime.h"
 #include "core/base/status.h"
 #include "core/record/json_reader.h"
@@ -20,14 +20,6 @@ constexpr size_t kKeysMax = 64;
 constexpr Duration kKeysAgeMax = 5min;  // until a key that the provider withdrew is dropped
 constexpr Duration kFetchPause = 1s;    // callers without any credentials can cause a download
 
-// A name that starts with a slash is a JSON pointer.
-json::value ClaimAt(const json::value& payload, const std::string& name) {
-  boost::system::error_code missing;
-  const json::value* found = name.starts_with('/') ? payload.find_pointer(name, missing)
-                                                   : payload.as_object().if_contains(name);
-  return found == nullptr ? json::value() : *found;
-}
-
 absl::StatusOr<json::string> Scalar(const json::value& claim, const std::string& name) {
   if (claim.is_structured())
     return LoginDenied(absl::StrCat("claim \"", name, "\" is not a string, number or boolean"));
@@ -35,7 +27,7 @@ absl::StatusOr<json::string> Scalar(const json::value& claim, const std::string&
                            : json::string(claim.is_null() ? "" : json::serialize(claim));
 }
 
-struct JwtProvider final : Provider {
+struct JwtProvider final : JwtVerifier {
   Claims SampleClaims() const override {
     json::object values, lists;
     for (const auto& [claim, name] : mappings) values[name] = "sample";
@@ -44,6 +36,19 @@ struct JwtProvider final : Provider {
   }
 
   absl::StatusOr<Claims> Verify(api::Node& node, const std::string& bearer_token) const override {
+    KONSUL_ASSIGN_OR_RETURN(const json::value payload, Payload(node, bearer_token));
+    return Map(payload);
+  }
+
+  absl::StatusOr<json::value> Discover(api::Node& node) const override {
+    const std::shared_ptr<Runtime::KeySet> set = KeySetOf(*node.acl);
+    if (node.env.clock.Now() >= set->fetched + kKeysAgeMax)
+      KONSUL_RETURN_IF_ERROR(DownloadKeys(node, *set));
+    return record::ParseJson(set->discovery);
+  }
+
+  absl::StatusOr<json::value> Payload(api::Node& node,
+                                      const std::string& bearer_token) const override {
     Expectations bound = expected;
     absl::StatusOr<json::value> payload = VerifySignature(bearer_token, keys, algorithms);
     if (keys.empty() && absl::IsNotFound(payload.status())) {
@@ -60,7 +65,7 @@ struct JwtProvider final : Provider {
     const absl::Status valid =
         payload.ok() ? CheckClaims(*payload, bound, node.env.clock.WallNow()) : payload.status();
     if (!valid.ok()) return LoginDenied(valid.message());
-    return Map(*payload);
+    return payload;
   }
 
   std::shared_ptr<Runtime::KeySet> KeySetOf(Runtime& runtime) const {
@@ -89,7 +94,7 @@ struct JwtProvider final : Provider {
   }
 
   absl::Status Download(api::Node& node, Runtime::KeySet& set) const {
-    std::string url = jwks_url, issuer;
+    std::string url = jwks_url, issuer, discovery;
     if (url.empty()) {
       const absl::string_view base = absl::StripSuffix(discovery_url, "/");
       KONSUL_ASSIGN_OR_RETURN(
@@ -97,6 +102,7 @@ struct JwtProvider final : Provider {
           FetchJson(node, absl::StrCat(base, "/.well-known/openid-configuration"), ca));
       url = TextAt(document, "/jwks_uri");
       issuer = TextAt(document, "/issuer");
+      discovery = json::serialize(document);
       if (absl::StripSuffix(issuer, "/") != base)
         return absl::UnavailableError(
             "the discovery document's issuer is not the OIDCDiscoveryURL");
@@ -112,11 +118,12 @@ struct JwtProvider final : Provider {
       if (TextAt(key, "/use") != "enc") set.keys.push_back(json::serialize(key));
     }
     set.issuer = issuer;
+    set.discovery = discovery;
     set.fetched = node.env.clock.Now();
     return absl::OkStatus();
   }
 
-  absl::StatusOr<Claims> Map(const json::value& payload) const {
+  absl::StatusOr<Claims> Map(const json::value& payload) const override {
     json::object values, lists;
     for (const auto& [claim, name] : mappings) {
       KONSUL_ASSIGN_OR_RETURN(values[name], Scalar(ClaimAt(payload, claim), claim));
@@ -142,8 +149,15 @@ struct JwtProvider final : Provider {
 
 }  // namespace
 
-absl::StatusOr<std::unique_ptr<Provider>> MakeJwtProvider(const AuthMethod& method,
-                                                          const json::value& config) {
+json::value ClaimAt(const json::value& payload, const std::string& name) {
+  boost::system::error_code missing;
+  const json::value* found = name.starts_with('/') ? payload.find_pointer(name, missing)
+                                                   : payload.as_object().if_contains(name);
+  return found == nullptr ? json::value() : *found;
+}
+
+absl::StatusOr<std::unique_ptr<JwtVerifier>> MakeJwtProvider(const AuthMethod& method,
+                                                             const json::value& config) {
   auto provider = std::make_unique<JwtProvider>();
   provider->method = method.Key();
   provider->method_index = method.modify_index;

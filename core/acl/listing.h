@@ -30,10 +30,16 @@ bool IsLive(const Record& object, WallTime now) {
   return true;
 }
 
+// Replaces the credentials in its configuration by kHidden (provider.cc).
+void HideSecrets(AuthMethod& method);
+
 template <typename Record>
 absl::Status Present(const state::ReadTxn& txn, bool with_secret, Record& object) {
   if constexpr (kIsToken<Record>) {
     if (!with_secret) object.secret = std::string(kHidden);
+  }
+  if constexpr (std::is_same_v<Record, AuthMethod>) {
+    if (!with_secret) HideSecrets(object);
   }
   if constexpr (std::is_base_of_v<Grantor, Record>) return NameLinks(txn, object);
   return absl::OkStatus();

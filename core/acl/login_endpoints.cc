@@ -92,15 +92,18 @@ Answer Login(Call& call) {
   // Signatures are costly, and anybody may ask.
   KONSUL_RETURN_IF_ERROR(node.env.scheduler.YieldInBackground());
   KONSUL_ASSIGN_OR_RETURN(const auto provider, MakeProvider(*method));
-  if (reader.IsThere("Username") || reader.IsThere("Password")) {
-    KONSUL_ASSIGN_OR_RETURN(const Verified login, provider->VerifyPassword(node, user, password));
-    return IssueToken(call, *method, login, meta);
-  }
-  KONSUL_ASSIGN_OR_RETURN(
-      const Claims claims,
-      provider->Verify(node, std::string(absl::StripAsciiWhitespace(bearer_token))));
+  const auto log_in = [&]() -> Answer {
+    if (reader.IsThere("Username") || reader.IsThere("Password")) {
+      KONSUL_ASSIGN_OR_RETURN(const Verified login, provider->VerifyPassword(node, user, password));
+      return IssueToken(call, *method, login, meta);
+    }
+    KONSUL_ASSIGN_OR_RETURN(
+        const Claims claims,
+        provider->Verify(node, std::string(absl::StripAsciiWhitespace(bearer_token))));
 
-  return IssueToken(call, *method, {claims}, meta);
+    return IssueToken(call, *method, {claims}, meta);
+  };
+  return CountLogin(node, *method, log_in());
 }
 
 Answer Logout(Call& call) {

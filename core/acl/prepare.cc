@@ -221,6 +221,9 @@ absl::Status Prepare(const api::Call& call, const state::ReadTxn&, AuthMethod& m
         call, "Configuring an auth method other than jwt with JWTValidationPubKeys"));
   }
   KONSUL_ASSIGN_OR_RETURN(const auto provider, MakeProvider(method));
+  // An older server would show the method's secrets to readers.
+  if (method.type != "jwt" && method.type != "kubernetes")
+    KONSUL_RETURN_IF_ERROR(api::RequireLevel(call.node, state::kLevelTenancy));
   if (method.namespace_rules.empty()) return absl::OkStatus();
   KONSUL_RETURN_IF_ERROR(method.Validate());
   KONSUL_RETURN_IF_ERROR(ValidateNamespaceRules(method, provider->SampleClaims()));

@@ -1,9 +1,15 @@
 #include "core/acl/provider.h"
 
+#include <boost/json/serialize.hpp>
+
 #include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "core/acl/identity_request.h"
+#include "core/acl/jwt_provider.h"
+#include "core/acl/listing.h"
+#include "core/acl/oauth.h"
 #include "core/acl/runtime.h"
 #include "core/record/json_reader.h"
 
@@ -12,16 +18,38 @@ namespace konsul::acl {
 absl::StatusOr<std::unique_ptr<Provider>> MakeProvider(const AuthMethod& method) {
   const boost::json::value config =
       record::ParseJson(method.config).value_or(boost::json::object());
-  absl::StatusOr<std::unique_ptr<Provider>> provider =
-      absl::InvalidArgumentError("Type should be one of: jwt, kubernetes, ldap, saml");
+  absl::StatusOr<std::unique_ptr<Provider>> provider = absl::InvalidArgumentError(
+      "Type should be one of: github, jwt, kubernetes, ldap, oidc, saml");
   if (method.type == "jwt") provider = MakeJwtProvider(method, config);
   if (method.type == "kubernetes") provider = MakeKubernetesProvider(config);
   if (method.type == "ldap") provider = MakeLdapProvider(method, config);
   if (method.type == "saml") provider = MakeSamlProvider(method, config);
+  if (method.type == "oidc") provider = MakeOidcProvider(method, config);
+  if (method.type == "github") provider = MakeGithubProvider(config);
   if (provider.ok()) return provider;
   return absl::FailedPreconditionError(
       absl::StrCat("Invalid Auth Method: ",
                    absl::StripPrefix(provider.status().message(), record::kDecodeFailed)));
+}
+
+void HideSecrets(AuthMethod& method) {
+  constexpr absl::string_view kSecretKeys[] = {"OIDCClientSecret", "ClientSecret", "BindPassword"};
+  absl::StatusOr<boost::json::value> config = record::ParseJson(method.config);
+  if (!config.ok() || !config->is_object()) return;
+  for (auto& member : config->get_object()) {
+    for (const absl::string_view key : kSecretKeys) {
+      if (!absl::EqualsIgnoreCase(key, std::string(member.key()))) continue;
+      member.value() = std::string(kHidden);
+      method.config.assign(boost::json::serialize(*config));
+    }
+  }
+}
+
+api::Answer CountLogin(api::Node& node, const AuthMethod& method, api::Answer answer) {
+  const absl::Status& status = answer.status();
+  const bool denied = absl::IsPermissionDenied(status) || absl::IsInvalidArgument(status);
+  ++node.acl->logins[{method.type, status.ok() ? "success" : denied ? "denied" : "error"}];
+  return answer;
 }
 
 absl::StatusOr<Claims> Provider::Verify(api::Node&, const std::string&) const {

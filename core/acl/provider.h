@@ -67,15 +67,16 @@ class Provider {
 // FailedPrecondition says what is wrong with the method's type or configuration.
 absl::StatusOr<std::unique_ptr<Provider>> MakeProvider(const AuthMethod& method);
 
-// For MakeProvider. Their errors lack its prefix.
-absl::StatusOr<std::unique_ptr<Provider>> MakeJwtProvider(const AuthMethod& method,
-                                                          const boost::json::value& config);
+// For MakeProvider. Errors lack its prefix.
 absl::StatusOr<std::unique_ptr<Provider>> MakeKubernetesProvider(const boost::json::value& config);
 
 // Applies the method's binding rules, stores a token and responds with it (login_endpoints.cc).
 // Suspends. A denial if the login is granted nothing.
 api::Answer IssueToken(api::Call& call, const AuthMethod& method, const Verified& login,
                        const record::Texts& meta);
+
+// Returns `answer`, after counting it for konsul_acl_logins_total.
+api::Answer CountLogin(api::Node& node, const AuthMethod& method, api::Answer answer);
 
 // For providers.
 

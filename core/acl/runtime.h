@@ -49,6 +49,7 @@ class Runtime {
     bool fetching = false;
     absl::Status status;  // of the last download
     std::string issuer;
+    std::string discovery;          // the OIDC discovery document
     std::vector<std::string> keys;  // each a JWK
   };
 
@@ -70,6 +71,8 @@ class Runtime {
   std::function<void()> tokens_changed = [] {};  // may suspend
   Lru<std::shared_ptr<KeySet>> key_sets{1024};   // by auth method
   UserSync* user_sync = nullptr;                 // on a server, while Maintain runs
+  // By auth method type and result.
+  std::map<std::pair<std::string, std::string>, uint64_t> logins;
 
  private:
   api::Node& node_;

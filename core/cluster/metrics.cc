@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/acl/runtime.h"
 #include "core/acl/user_sync.h"
 #include "core/api/federation.h"
 #include "core/api/segments.h"
@@ -258,6 +259,12 @@ void AddSecurity(const api::Node& node, Collector& out) {
     out.Counter("konsul_acl_token_cache_misses_total",
                 "Tokens resolved from the tables or by a server.", stats.misses);
     out.Counter("konsul_acl_denied_total", "Requests that ACLs denied.", stats.denied);
+    for (const auto& [key, count] : node.acl->logins) {
+      out.Append({.name = "konsul_acl_logins_total",
+                  .help = "Logins, by auth method type and result.",
+                  .labels = {{"type", key.first}, {"result", key.second}},
+                  .value = static_cast<double>(count)});
+    }
     for (const auto& reading : acl::DirectoryReadings(node)) out.Append(reading);
   }
   const api::SecurityLoad load = node.security_load();

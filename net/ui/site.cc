@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/strings/ascii.h"
@@ -67,6 +68,31 @@ Response Redirect(absl::string_view location) {
   return response;
 }
 
+// Hands the form that a SAML identity provider has posted to the UI, which completes the login only
+// if this tab has started it.
+Response WithSamlResponse(Response page, absl::string_view body) {
+  const http::Request form{
+      .query = http::ParseQuery(body).value_or(std::vector<http::QueryParameter>())};
+  std::string tags;
+  for (const auto& [field, name] : {std::pair("RelayState", "state"), {"SAMLResponse", "code"}}) {
+    std::string value(form.Query(field).value_or(""));
+    std::erase_if(value, absl::ascii_isspace);
+    const auto base64 = [](char c) {
+      return absl::ascii_isalnum(c) || absl::StrContains("+/=-_", c);
+    };
+    if (value.empty() || !std::ranges::all_of(value, base64)) {
+      return Response::Text(400, absl::StrCat(field,
+                                              " is missing or not base64. Start the login "
+                                              "on Konsul's sign-in page."));
+    }
+    absl::StrAppend(&tags, "<meta name=\"konsul-login-", name, "\" content=\"", value, "\">");
+  }
+  page.body.insert(std::min(page.body.find("</head>"), page.body.size()), tags);
+  page.headers.Remove("ETag");
+  page.headers.Set("Cache-Control", "no-store");
+  return page;
+}
+
 }  // namespace
 
 absl::StatusOr<std::string> ParseContentPath(absl::string_view text) {
@@ -112,6 +138,11 @@ Response Site::Route(const http::Request& request) const {
     return Response::Text(404,
                           "The web UI is disabled. Restart the agent with -ui, or with "
                           "ui_config { enabled = true } in its configuration.");
+  }
+  if (request.method == "POST" && request.path == options_.content_path + "oidc/callback") {
+    absl::StatusOr<Response> page = File({}, kIndex);
+    return page.ok() ? WithSamlResponse(*std::move(page), request.body)
+                     : Response::Text(500, absl::StrCat("Web UI: ", page.status().message()));
   }
   if (request.method != "GET" && request.method != "HEAD") {
     Response response;

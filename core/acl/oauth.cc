@@ -1,0 +1,155 @@
+#include "core/acl/oauth.h"
+
+#include <boost/json/value_from.hpp>
+#include <string>
+#include <vector>
+
+#include "absl/algorithm/container.h"
+#include "absl/strings/ascii.h"
+#include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
+#include "core/acl/runtime.h"
+#include "core/base/status.h"
+#include "core/http/uri.h"
+#include "core/record/json_reader.h"
+
+namespace konsul::acl {
+namespace {
+
+namespace json = boost::json;
+
+constexpr size_t kCodeBytesMax = 16 << 10;
+
+// "?a=b&c=d", without the parameters that are empty.
+std::string Query(OAuthProvider::Form form) {
+  std::erase_if(form, [](const auto& each) { return each.value.empty(); });
+  return http::BuildTarget("/", form).substr(1);
+}
+
+}  // namespace
+
+bool IsProtected(absl::string_view url) {
+  if (absl::StartsWith(url, "https://")) return true;
+  if (!absl::ConsumePrefix(&url, "http://")) return false;
+  const absl::string_view authority = url.substr(0, url.find('/'));
+  const absl::string_view host = authority.substr(0, authority.find(':'));
+  return !absl::StrContains(authority, '@') &&
+         (host == "localhost" || absl::StartsWith(authority, "[::1]") ||
+          (absl::StartsWith(host, "127.") && host.find_first_not_of("0123456789.") == host.npos));
+}
+
+absl::Status Unusable(absl::string_view url, absl::string_view why) {
+  return absl::UnavailableError(
+      absl::StrCat("the auth method cannot use ", absl::Utf8SafeCEscape(url), ": ", why));
+}
+
+Claims WithSubject(Claims claims, const Subject& subject) {
+  claims["value"].as_object().emplace("username", subject.name);
+  claims["list"].as_object().emplace("groups", json::value_from(subject.groups));
+  return claims;
+}
+
+absl::Status OAuthProvider::Configure(record::JsonReader& reader) {
+  std::vector<std::string> redirect_uris;
+  reader.Read("AllowedRedirectURIs", redirect_uris);
+  reader.Read("SyncInterval", interval);
+  KONSUL_RETURN_IF_ERROR(reader.status());
+  if (redirect_uris.empty()) return absl::InvalidArgumentError("AllowedRedirectURIs is required");
+  if (interval != Duration::zero() && interval < 1s)
+    return absl::InvalidArgumentError("SyncInterval must be at least 1s, or 0s for never");
+  return absl::OkStatus();
+}
+
+absl::StatusOr<OAuthProvider::Reply> OAuthProvider::Send(api::Node& node, const std::string& url,
+                                                         http::Request request) const {
+  if (!IsProtected(url)) return Unusable(url, "it is not an HTTPS URL");
+  if (!node.acl->options.fetch) return Unusable(url, "this node makes no HTTP requests");
+  request.headers.Set("Accept", "application/json");
+  request.headers.Set("User-Agent", "Konsul");
+  const auto response = node.acl->options.fetch(url, ca, std::move(request));
+  if (absl::IsCancelled(response.status())) return response.status();
+  if (!response.ok()) return Unusable(url, response.status().message());
+  return Reply{response->status, record::ParseJson(response->body).value_or(nullptr)};
+}
+
+absl::StatusOr<json::value> OAuthProvider::Get(api::Node& node, const std::string& url,
+                                               const std::string& access_token) const {
+  http::Request request;
+  request.headers.Set("Authorization", "Bearer " + access_token);
+  KONSUL_ASSIGN_OR_RETURN(Reply reply, Send(node, url, std::move(request)));
+  if (reply.status == 200 && reply.body.is_structured()) return std::move(reply.body);
+  const absl::Status error =
+      Unusable(url, reply.status == 200 ? "the response is not JSON"
+                                        : absl::StrCat("status ", reply.status));
+  return reply.status == 401 ? absl::UnauthenticatedError(error.message()) : error;
+}
+
+absl::StatusOr<json::value> OAuthProvider::Grant(api::Node& node, const std::string& url, Form form,
+                                                 bool basic) const {
+  http::Request request{.method = "POST"};
+  request.headers.Set("Content-Type", "application/x-www-form-urlencoded");
+  if (basic) {
+    request.headers.Set("Authorization",
+                        "Basic " + absl::Base64Escape(http::EncodeQueryComponent(client) + ":" +
+                                                      http::EncodeQueryComponent(secret)));
+  } else {
+    form.insert(form.end(), {{"client_id", client}, {"client_secret", secret}});
+  }
+  request.body = Query(std::move(form)).substr(1);
+  KONSUL_ASSIGN_OR_RETURN(Reply reply, Send(node, url, std::move(request)));
+  const std::string token = TextAt(reply.body, "/access_token");
+  if (reply.status == 200 && !token.empty() && absl::c_all_of(token, absl::ascii_isgraph))
+    return std::move(reply.body);
+  // Not error_description, which may quote the request.
+  const std::string error = absl::CEscape(TextAt(reply.body, "/error").substr(0, 64));
+  if (reply.status < 500 && (error == "invalid_grant" || error == "bad_verification_code"))
+    return LoginDenied(absl::StrCat("the identity provider refused the code (", error, ")"));
+  return Unusable(
+      url, absl::StrCat("status ", reply.status, ", ", error.empty() ? "no access token" : error));
+}
+
+absl::StatusOr<json::value> OAuthProvider::Redeem(api::Node& node, const std::string& url,
+                                                  const BrowserLogin& login,
+                                                  const std::string& code, bool basic) const {
+  if (code.size() > kCodeBytesMax)
+    return absl::InvalidArgumentError(absl::StrCat("Code exceeds ", kCodeBytesMax, " bytes"));
+  return Grant(node, url,
+               {{"grant_type", "authorization_code"},
+                {"code", code},
+                {"redirect_uri", login.redirect_uri},
+                {"code_verifier", login.verifier}},
+               basic);
+}
+
+std::string OAuthProvider::LoginUrl(const std::string& url, const BrowserLogin& login,
+                                    Form form) const {
+  const std::string digest = absl::HexStringToBytes(Sha256Of(login.verifier));
+  form.insert(form.end(), {{"response_type", "code"},
+                           {"client_id", client},
+                           {"redirect_uri", login.redirect_uri},
+                           {"state", login.state},
+                           {"code_challenge", absl::WebSafeBase64Escape(digest)},
+                           {"code_challenge_method", "S256"}});
+  return absl::StrCat(url, absl::StrContains(url, '?') ? "&" : "?",
+                      Query(std::move(form)).substr(1));
+}
+
+std::vector<Provider::Refreshed> OAuthProvider::Refresh(api::Node& node,
+                                                        const std::vector<Subject>& users) const {
+  std::vector<Refreshed> out;
+  for (const Subject& user : users) {
+    const Instant slow = node.env.After(5s);
+    out.push_back(RefreshOne(node, user));
+    // The other users would each wait for the same timeout.
+    const absl::Status status = out.back().status();
+    if (absl::IsCancelled(status) || (!status.ok() && node.env.clock.Now() > slow)) {
+      out.resize(users.size(), status);
+      break;
+    }
+  }
+  return out;
+}
+
+}  // namespace konsul::acl
