@@ -64,6 +64,35 @@ export function TextField(props: Props<'input', { mono?: boolean }>) {
   );
 }
 
+/** A quantity that is not negative. 0 is shown as the placeholder. */
+export function NumberField(
+  props: FieldProps & {
+    value: number;
+    onChange: (value: number) => void;
+    step?: 'any';
+    placeholder?: string;
+    disabled?: boolean;
+  },
+) {
+  // The text is kept while it means the value, so that "0.0" can be typed on the way to "0.05".
+  const [text, setText] = useState('');
+  const shown = Number(text) === props.value ? text : String(props.value || '');
+  const change = (next: string) => {
+    setText(next);
+    props.onChange(Number(next));
+  };
+  return (
+    <TextField
+      type="number"
+      min={0}
+      max={Number.MAX_SAFE_INTEGER}
+      {...props}
+      value={shown}
+      onChange={change}
+    />
+  );
+}
+
 export function TextArea(props: Props<'textarea', { mono?: boolean }>) {
   const { label, hideLabel, hint, error, mono, onChange, ...rest } = props;
   return (

@@ -62,7 +62,7 @@ export function follow<T>(
 
   function fail(error: ApiError) {
     retryAt = Date.now() + error.retryMs;
-    if (error.transient && !error.suspended) emit({ error, stale: state.data !== undefined });
+    if (error.transient) emit({ error, stale: state.data !== undefined });
     else emit({ error, data: undefined, index: error.index, filtered: false });
   }
 

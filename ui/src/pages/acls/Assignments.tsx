@@ -256,7 +256,7 @@ export function Assignments() {
     hideHeader: true,
     align: 'right',
     cell: (a) => (
-      <span class="acl-buttons">
+      <span class="button-group">
         {a.ExpirationTime && (
           <Button
             small

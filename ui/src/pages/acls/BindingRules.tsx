@@ -97,7 +97,7 @@ export function BindingRules({ method, canWrite }: { method: string; canWrite: b
       align: 'right',
       cell: (rule) =>
         canWrite && (
-          <span class="acl-buttons">
+          <span class="button-group">
             <Button
               small
               variant="ghost"

@@ -15,7 +15,7 @@ import { idOf, isBuiltIn, KINDS, nameOf, pageHref, type AclObject, type Kind } f
 
 const HIDDEN = '<hidden>';
 
-function Secret({ secret }: { secret: string }) {
+export function Secret({ secret }: { secret: string }) {
   const [shown, setShown] = useState(false);
   if (secret === HIDDEN) return <span class="muted">Requires acl:write</span>;
   return (

@@ -17,8 +17,9 @@ import {
   Tags,
   type Column,
 } from '../../components';
-import { apiPath, setQuery, useFetch, usePaged, useQueryParam } from '../../lib';
+import { apiPath, setQuery, useFetch, usePaged, usePolled, useQueryParam } from '../../lib';
 import { useCanWrite, useSelf } from './checks';
+import { LimitMark, type Limited } from './Limits';
 import {
   idOf,
   isBuiltIn,
@@ -97,7 +98,7 @@ function GrantTags({ object }: { object: AclObject }) {
   );
 }
 
-function columnsOf(kind: Kind, ownId?: string): Column<AclObject>[] {
+function columnsOf(kind: Kind, ownId?: string, limited: Limited[] = []): Column<AclObject>[] {
   const name: Column<AclObject> = {
     header: kind === 'tokens' ? 'Token' : 'Name',
     width: '42%',
@@ -106,6 +107,7 @@ function columnsOf(kind: Kind, ownId?: string): Column<AclObject>[] {
         <div class="row">
           <a href={pageHref(kind, idOf(object))}>{nameOf(object)}</a>
           <Marks object={object} own={idOf(object) === ownId} />
+          <LimitMark of={limited.find(({ AccessorID }) => AccessorID === object.AccessorID)} />
         </div>
         <div class={kind === 'tokens' ? 'muted mono' : 'muted small'}>
           {object.AccessorID ?? object.Description}
@@ -156,6 +158,7 @@ export function ObjectList({ kind }: { kind: Kind }) {
   const filters = { q, policy: kind !== 'policies' && policy, role: kind === 'tokens' && role };
   const objects = usePaged<AclObject>(apiPath(`/v1/browse/${kind}`, filters));
   const self = useSelf();
+  const limited = usePolled<Limited[]>(kind === 'tokens' ? '/v1/quota/tokens' : null, 15_000);
   const create = useCanWrite() && (
     <LinkButton variant="primary" icon={Plus} href={pageHref(kind, 'create')}>
       Create {noun}
@@ -166,7 +169,7 @@ export function ObjectList({ kind }: { kind: Kind }) {
   ) : (
     <Empty title={`No ${kind}`}>Create a {noun} to grant permissions.</Empty>
   );
-  const columns = columnsOf(kind, self?.AccessorID);
+  const columns = columnsOf(kind, self?.AccessorID, limited.data);
   return (
     <>
       <Header current={kind} actions={create} />

@@ -19,6 +19,7 @@ import { Details, UseToken } from './Details';
 import { useDraft } from './draft';
 import { Effective } from './Effective';
 import { Fields } from './Fields';
+import { TokenLimits } from './Limits';
 import { Marks } from './Lists';
 import { describe, isBuiltIn, KINDS, nameOf, pageHref, type AclObject, type Kind } from './model';
 import { Tester } from './Tester';
@@ -149,6 +150,7 @@ export function ObjectPage({ kind, id, creating }: { kind: Kind; id: string; cre
           </Card>
           <div class="stack">
             {object && <Details kind={kind} object={object} />}
+            {object?.AccessorID && <TokenLimits id={id} own={own} canWrite={canWrite} />}
             {object && kind !== 'policies' && (
               <Effective
                 key={object.Hash}

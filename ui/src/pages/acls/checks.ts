@@ -1,6 +1,15 @@
 // Read-only requests that use POST, which the shared hooks do not cover.
 import { useEffect, useState } from 'preact/hooks';
-import { api, useDebounced, useFetch, useToken, type ApiError } from '../../lib';
+import {
+  api,
+  apiPath,
+  DEFAULT_NS,
+  useAgent,
+  useDebounced,
+  useFetch,
+  useToken,
+  type ApiError,
+} from '../../lib';
 import type { AclObject } from './model';
 
 const REPEAT_MS = 5000;
@@ -13,17 +22,18 @@ interface Result<T> {
 }
 
 /** Posts `json` after a pause in typing. Repeats after a transient failure, or if `repeat` is set. */
-function usePosted<T>(path: string, json: unknown, repeat = false): Result<T> {
+function usePosted<T>(path: string | null, json: unknown, repeat = false): Result<T> {
   const token = useToken();
   const wanted = JSON.stringify(json);
   const body = useDebounced(wanted);
   const [last, setLast] = useState<{ body: string; token: string; data?: T; error?: ApiError }>();
   useEffect(() => {
+    if (path === null) return;
     const controller = new AbortController();
     const { signal } = controller;
     let timer: ReturnType<typeof setTimeout>;
     async function load() {
-      const result = await api.post<T>(path, { body, token, signal }).then(
+      const result = await api.post<T>(path!, { body, token, signal }).then(
         (data) => ({ data, error: undefined }),
         (error: ApiError) => ({ error }),
       );
@@ -70,9 +80,11 @@ export const isSyntaxError = (error?: ApiError) =>
   error?.message.startsWith('Failed to parse ACL rules') ?? false;
 
 /** True until the agent reports otherwise. The agent enforces the permission in any case. */
-export function useCanWrite(): boolean {
-  const question = [{ Resource: 'acl', Access: 'write' }];
-  const { data, error } = usePosted<{ Allow: boolean }[]>('/v1/internal/acl/authorize', question);
+export function useCanWrite(Resource: 'acl' | 'operator' = 'acl'): boolean {
+  const question = [{ Resource, Access: 'write' }];
+  const ns = Resource === 'operator' && DEFAULT_NS;
+  const path = useAgent().ACLsEnabled ? apiPath('/v1/internal/acl/authorize', { ns }) : null;
+  const { data, error } = usePosted<{ Allow: boolean }[]>(path, question);
   return data?.[0]?.Allow ?? !error?.forbidden;
 }
 

@@ -1,7 +1,8 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
 import { useTheme } from '../../lib';
-import { formatClock, formatValue, summarize, type ChartData } from './charts';
+import { formatTime, formatValue, summarize, type ChartData } from './charts';
+import './metrics.css';
 import { plotData, plotOptions } from './plot';
 
 const HEIGHT = 190;
@@ -62,7 +63,7 @@ export function Chart({ chart, shown, onToggle }: Props) {
             <span>{line.label}</span> <strong>{formatValue(line.values[index], chart.unit)}</strong>
           </button>
         ))}
-        <span class="muted">{formatClock(chart.times[index]!)}</span>
+        <span class="muted">{formatTime(chart.times[index]!, chart.period)}</span>
       </div>
     </div>
   );

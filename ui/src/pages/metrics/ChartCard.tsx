@@ -3,13 +3,13 @@ import { useState } from 'preact/hooks';
 import { Button, Card, Pager, Table, toast, useLocalPages, type Column } from '../../components';
 import { download, downloadCsv, errorText } from '../../lib';
 import { Chart } from './Chart';
-import { csvRows, formatClock, formatValue, type ChartData } from './charts';
+import { csvRows, formatTime, formatValue, type ChartData } from './charts';
 import { renderPng } from './plot';
 
-function Samples({ chart: { title, unit, times, lines } }: { chart: ChartData }) {
+function Samples({ chart: { title, unit, times, lines, period } }: { chart: ChartData }) {
   const paged = useLocalPages(times.map((_, i) => i).reverse(), 8);
   const columns: Column<number>[] = [
-    { header: 'Time', cell: (i) => formatClock(times[i]!) },
+    { header: 'Time', cell: (i) => formatTime(times[i]!, period) },
     ...lines.map(({ label, values }): Column<number> => ({
       header: label,
       align: 'right',

@@ -8,7 +8,7 @@ export interface History {
   Series: Record<string, (number | null)[] | undefined>;
 }
 
-export type Unit = 'seconds' | 'per second' | 'bytes' | 'count' | 'entries';
+export type Unit = 'seconds' | 'per second' | 'bytes' | 'count' | 'entries' | 'amount';
 
 export interface Line {
   label: string;
@@ -23,6 +23,8 @@ export interface ChartData {
   unit: Unit;
   times: number[];
   lines: Line[];
+  /** Set if each sample covers a UTC hour or day. Otherwise times are shown as local clock times. */
+  period?: 'hour' | 'day';
 }
 
 const CHARTS: [title: string, description: string, Unit, labels: Record<string, string>][] = [
@@ -61,7 +63,7 @@ const CHARTS: [title: string, description: string, Unit, labels: Record<string, 
 ];
 
 // The first two stay distinct with colour blindness.
-const COLORS = ['--chart-1', '--chart-3', '--chart-2', '--chart-4'];
+export const COLORS = ['--chart-1', '--chart-3', '--chart-2', '--chart-4'];
 
 /** Omits the series that the agent lacks, and charts that have none. */
 export const chartsOf = ({ Times: times, Series }: History): ChartData[] =>
@@ -80,6 +82,11 @@ export function formatValue(value: number | null | undefined, unit: Unit, short 
   if (value == null) return '–';
   if (unit === 'seconds') return formatDuration(value);
   if (unit === 'bytes') return formatBytes(value);
+  if (unit === 'amount' && !short)
+    return value.toLocaleString(
+      'en-US',
+      value < 1 ? { maximumSignificantDigits: 3 } : { maximumFractionDigits: 2 },
+    );
   const maximumFractionDigits = value < 1 ? 3 : value < 100 ? 1 : 0;
   const text =
     short && value >= 1000
@@ -94,6 +101,13 @@ export const formatClock = (time: number, seconds = true) =>
 
 export const isoTime = (time: number) => new Date(time * 1000).toISOString().replace('.000', '');
 
+export const formatTime = (time: number, period: ChartData['period'], seconds = true) =>
+  period
+    ? isoTime(time)
+        .slice(5, period === 'day' ? 10 : 16)
+        .replace('T', ' ')
+    : formatClock(time, seconds);
+
 /** Round axis values from zero to just above `max`. */
 export function ticks(max: number | null, unit: Unit): number[] {
   if (!max) return unit === 'seconds' ? [0, 0.0005, 0.001] : [0, 1];
@@ -101,7 +115,7 @@ export function ticks(max: number | null, unit: Unit): number[] {
   const decade = 10 ** Math.floor(Math.log10(least));
   let step = [1, 2, 5, 10].find((factor) => factor * decade >= least)! * decade;
   if (unit === 'bytes') step = 2 ** Math.ceil(Math.log2(least));
-  if (unit !== 'seconds' && unit !== 'per second') step = Math.max(1, step);
+  if (!['seconds', 'per second', 'amount'].includes(unit)) step = Math.max(1, step);
   return Array.from({ length: Math.floor(max / step + 1e-9) + 2 }, (_, i) => i * step);
 }
 

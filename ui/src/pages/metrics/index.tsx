@@ -22,7 +22,6 @@ import {
 } from '../../lib';
 import { ChartCard, fileName } from './ChartCard';
 import { chartsOf, csvRows, formatClock, formatValue, type History, type Unit } from './charts';
-import './metrics.css';
 
 const RANGES = [
   { value: '5m', label: '5 min', seconds: 300, pollMs: 2000 },

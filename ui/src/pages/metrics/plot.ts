@@ -1,9 +1,11 @@
 import uPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
 import { cssToken } from '../../lib';
-import { formatClock, formatValue, isolated, isoTime, ticks, type ChartData } from './charts';
+import { formatTime, formatValue, isolated, isoTime, ticks, type ChartData } from './charts';
 
 const MIN_SPAN_SECONDS = 60;
+const DAYS = [1, 2, 7, 14, 28, 56, 112, 224].map((days) => days * 86_400);
+const PERIOD_STEPS = { hour: [...[1, 3, 6, 12].map((hours) => hours * 3600), ...DAYS], day: DAYS };
 
 export const plotData = ({ times, lines }: ChartData): uPlot.AlignedData => [
   times,
@@ -11,7 +13,7 @@ export const plotData = ({ times, lines }: ChartData): uPlot.AlignedData => [
 ];
 
 /** Takes its colours from the current theme. */
-export function plotOptions({ unit, lines }: ChartData, width: number, height: number) {
+export function plotOptions({ unit, lines, period }: ChartData, width: number, height: number) {
   const axis: uPlot.Axis = {
     stroke: cssToken('--text-muted'),
     font: `12px ${cssToken('--font')}`,
@@ -34,16 +36,18 @@ export function plotOptions({ unit, lines }: ChartData, width: number, height: n
     legend: { show: false },
     series: [{}, ...series],
     scales: {
-      x: { range: (_, min, max) => [Math.min(min, max - MIN_SPAN_SECONDS), max] },
+      x: { time: !period, range: (_, min, max) => [Math.min(min, max - MIN_SPAN_SECONDS), max] },
       y: { range: (_, _min, max) => [0, (splits = ticks(max, unit)).at(-1)!] },
     },
     axes: [
       {
         ...axis,
         size: 28,
-        space: 80,
+        space: period === 'hour' ? 100 : 80,
+        ...(period && { incrs: PERIOD_STEPS[period] }),
         grid: { show: false },
-        values: (_, times, _axis, _space, step) => times.map((t) => formatClock(t, step < 60)),
+        values: (_, times, _axis, _space, step) =>
+          times.map((t) => formatTime(t, period, step < 60)),
       },
       {
         ...axis,
@@ -82,10 +86,10 @@ export async function renderPng(chart: ChartData, source: string): Promise<Blob>
       context.fillText(text, x, y, width - margin - x);
       return context.measureText(text).width;
     };
-    const period = `${isoTime(chart.times[0]!)} to ${isoTime(chart.times.at(-1)!)}`;
-    const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+    const range = `${isoTime(chart.times[0]!)} to ${isoTime(chart.times.at(-1)!)}`;
+    const zone = chart.period ? 'UTC' : Intl.DateTimeFormat().resolvedOptions().timeZone;
     write(chart.title, margin, 38, '600 18px');
-    write(`${source} · ${period} · Axis in ${zone}`, margin, 60, '13px', '--text-muted');
+    write(`${source} · ${range} · Axis in ${zone}`, margin, 60, '13px', '--text-muted');
     let x = margin;
     for (const { label, color } of chart.lines) {
       context.fillStyle = cssToken(color);
