@@ -1,11 +1,10 @@
-// Every page and the main dialogs: WCAG A and AA in both themes, and the layout at 375 px.
-import { AxeBuilder } from '@axe-core/playwright';
-import type { Page } from '@playwright/test';
+// Every page and the main dialogs (teams.spec.ts has those that need namespaces):
+// WCAG A and AA in both themes, and the layout at 375 px.
+import { audit } from './support/audit';
 import { expect, test } from './support/fixtures';
 import { LONG_NAME } from './support/seed';
 import { button, dialog, edit, expectDiff, link, settle, textbox } from './support/ui';
 
-const TAGS = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa'];
 const SETTINGS = 'kv/shop/settings.json/edit';
 const INSTANCE = 'services/shop-payments/instances/shop-host-2/shop-payments-2';
 
@@ -40,6 +39,9 @@ const PAGES: [path: string, text: string, link?: string | RegExp][] = [
   ['acls/policies', 'shop-reader'],
   ['acls/policies', 'key_prefix', 'shop-reader'],
   ['acls/auth-methods', 'No auth methods'],
+  ['namespaces', 'Builtin Default Namespace'],
+  ['segments', 'No segments'],
+  ['usage/budgets', 'No budgets'],
   ['chaos', 'leader-kill'],
   ['chaos', 'kill-leader', 'leader-kill'],
   ['../api', 'Conventions'],
@@ -58,32 +60,6 @@ const DIALOGS: [path: string, button: string | RegExp][] = [
   ['sessions', 'Invalidate shop-leader'],
   ['events', 'Fire an event'],
 ];
-
-async function audit(page: Page) {
-  await settle(page);
-  for (const [colorScheme, width] of [
-    ['light', 1280],
-    ['dark', 1280],
-    ['dark', 375],
-  ] as const) {
-    await page.setViewportSize({ width, height: 800 });
-    await page.emulateMedia({ colorScheme });
-    await expect(page.locator('html')).toHaveAttribute('data-theme', colorScheme);
-    const overflow = () =>
-      [...document.querySelectorAll('html, dialog[open], .modal-body')]
-        .filter((element) => element.scrollWidth > element.clientWidth)
-        .map((element) => `${element.tagName} is ${element.scrollWidth} px wide`);
-    await expect.poll(() => page.evaluate(overflow), `overflow at ${width} px`).toEqual([]);
-
-    // The legacy mode saves opening a second page for each run.
-    const axe = new AxeBuilder({ page }).setLegacyMode();
-    axe.options({ runOnly: TAGS, resultTypes: ['violations'] });
-    const violations = (await axe.analyze()).violations.flatMap(({ id, nodes }) =>
-      nodes.map(({ target, failureSummary }) => `${id}: ${target}: ${failureSummary}`),
-    );
-    expect.soft(violations, `${colorScheme} theme at ${width} px`).toEqual([]);
-  }
-}
 
 for (const [path, text, name] of PAGES) {
   test(`page ${path.slice(0, 40)}${name ? `, link ${name}` : ''}`, async ({ page }) => {

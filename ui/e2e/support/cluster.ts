@@ -44,7 +44,7 @@ export class Sandbox {
   }
 }
 
-const ACL = {
+export const ACL = {
   enabled: true,
   default_policy: 'deny',
   tokens: { initial_management: ROOT_TOKEN, agent: ROOT_TOKEN },

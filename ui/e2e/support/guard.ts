@@ -5,6 +5,8 @@ export class Guard {
   private readonly errors: string[] = [];
   private readonly violations: string[] = [];
   private readonly allowed: RegExp[] = [];
+  /** The host of an identity provider, to which the page may navigate. */
+  provider?: string;
 
   async watch(context: BrowserContext) {
     const report = (text: string) => void this.violations.push(text);
@@ -24,6 +26,7 @@ export class Guard {
       let host: string | undefined; // Of the page's first request.
       const check = (url: string) => {
         if (/^(data|blob):/.test(url)) return;
+        if (new URL(url).host === this.provider) return;
         host ??= new URL(url).host;
         if (new URL(url).host !== host) report(`Request to another origin: ${url}`);
       };

@@ -27,7 +27,7 @@ interface Role {
 
 interface Permissions {
   Roles: Role[] | null;
-  Policies: { Source: string; Namespace?: string; Rules: string }[] | null;
+  Policies: { Source: string; Namespace?: string; Rules?: string }[] | null;
 }
 
 const otherNs = ({ Namespace }: { Namespace?: string }) =>
@@ -84,7 +84,11 @@ function Grants({ Roles, Policies }: Permissions) {
           <summary>
             Rules of {policy.Source} {otherNs(policy)}
           </summary>
-          <CodeBlock label={`rules of ${policy.Source}`} text={policy.Rules} />
+          {policy.Rules === undefined ? (
+            <p class="muted">Reading the rules requires acl:read.</p>
+          ) : (
+            <CodeBlock label={`rules of ${policy.Source}`} text={policy.Rules} />
+          )}
         </details>
       ))}
       <Pager paged={policies} label="Policy pages" />
