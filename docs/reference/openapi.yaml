@@ -5125,6 +5125,35 @@ paths:
       responses: *isAclToken
       x-untried: tests/cluster/test_acl.py
 
+  /v1/acl/login-methods:
+    get:
+      tags: [acl]
+      operationId: aclLoginMethods
+      summary: List the auth methods that people can sign in with.
+      x-permission: anyone
+      responses: {'200': {description: 'The methods of type oidc, github, saml and ldap.', content: {application/json: {schema: {type: array, items: {type: object, properties: {Name: {type: string}, DisplayName: {type: string}, Type: {type: string}}}}}}}, default: *aclError}
+      x-untried: tests/cluster/test_oidc.py
+
+  /v1/acl/oidc/auth-url:
+    post:
+      tags: [acl]
+      operationId: aclOidcAuthUrl
+      summary: 'Start a browser login, and get the identity provider''s URL.'
+      x-permission: anyone
+      requestBody: {required: true, content: {application/json: {schema: {type: object, properties: {AuthMethod: {type: string}, RedirectURI: {type: string}, ClientNonce: {type: string}, Meta: {$ref: '#/components/schemas/Texts'}}}}}}
+      responses: {'200': {description: The URL to open in a browser., content: {application/json: {schema: {type: object, properties: {AuthURL: {type: string}}}}}}, default: *aclError}
+      x-untried: tests/cluster/test_oidc.py
+
+  /v1/acl/oidc/callback:
+    post:
+      tags: [acl]
+      operationId: aclOidcCallback
+      summary: 'Exchange the identity provider''s response for an ACL token.'
+      x-permission: anyone
+      requestBody: {required: true, content: {application/json: {schema: {type: object, properties: {AuthMethod: {type: string}, State: {type: string}, Code: {type: string}, ClientNonce: {type: string}, Meta: {$ref: '#/components/schemas/Texts'}}}}}}
+      responses: *isAclToken
+      x-untried: tests/cluster/test_oidc.py
+
   /v1/acl/logout:
     post:
       tags: [acl]

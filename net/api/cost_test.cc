@@ -52,6 +52,7 @@ const std::map<std::string, std::string> kExempt = {
      "aclRoleUpdate aclRoleDelete aclRoleReadByName aclTokenRead aclTokenUpdate aclTokenDelete "
      "aclTokenClone aclAuthMethodCreate aclAuthMethodRead aclAuthMethodUpdate aclAuthMethodDelete "
      "aclBindingRuleCreate aclBindingRuleRead aclBindingRuleUpdate aclBindingRuleDelete aclImport "
+     "aclLoginMethods aclOidcAuthUrl aclOidcCallback "
      "aclSamlMetadata aclLogin aclLogout aclExplain aclAuthorize"},
     {"carries other requests and streams", "webSocket"},
 };
