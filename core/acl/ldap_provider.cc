@@ -63,8 +63,7 @@ struct LdapProvider final : Provider {
     request["Username"] = name;
     request["Password"] = password;
     request["Attributes"] = mappings.Attributes();
-    size_t server = 0;
-    const absl::StatusOr<json::value> person = Run(node, Purpose::kLogin, request, server);
+    const absl::StatusOr<json::value> person = Run(node, Purpose::kLogin, request);
     if (person.ok()) return mappings.Map(*person);
     if (!absl::IsPermissionDenied(person.status())) return person.status();
     // Without the name, which may be a password typed into the wrong field.
@@ -79,12 +78,11 @@ struct LdapProvider final : Provider {
     request["Operation"] = "ldap-refresh";
     request["Budget"] = timeout.count();
     std::vector<Refreshed> out;
-    size_t server = 0;
     while (out.size() < users.size()) {
       json::array& names = request["Users"].emplace_array();
       for (size_t i = out.size(); i < users.size() && names.size() < kBatchMax; ++i)
         names.emplace_back(users[i].name);
-      absl::StatusOr<json::value> batch = Run(node, Purpose::kSync, request, server);
+      absl::StatusOr<json::value> batch = Run(node, Purpose::kSync, request);
       const json::array* people = batch.ok() ? batch->if_array() : nullptr;
       if (people == nullptr || people->empty() || people->size() > names.size()) {
         out.resize(users.size(), batch.ok()
@@ -104,8 +102,7 @@ struct LdapProvider final : Provider {
 
   // Tries each URL once, starting at `server`, which is left at the one that responded. A wrong
   // password is not tried again, since each attempt counts towards a lockout.
-  absl::StatusOr<json::value> Run(api::Node& node, Purpose purpose, json::object request,
-                                  size_t& server) const {
+  absl::StatusOr<json::value> Run(api::Node& node, Purpose purpose, json::object request) const {
     // A sync starts no further user after `timeout`.
     const Duration limit = purpose == Purpose::kSync ? 2 * timeout : timeout;
     std::vector<std::string> errors;
@@ -125,7 +122,8 @@ struct LdapProvider final : Provider {
 
   std::string method;
   std::vector<std::string> urls;
-  json::object settings;  // for the helper, with the defaults
+  mutable size_t server = 0;  // so that a sync waits for a dead server once, not for each batch
+  json::object settings;      // for the helper, with the defaults
   AttributeMappings mappings;
   Duration timeout = 5s, sync_interval = 5min;
 };
