@@ -8,6 +8,7 @@
 #include "core/event/event.h"
 #include "core/kv/entry.h"
 #include "core/record/codec.h"
+#include "core/segment/segment.h"
 #include "core/session/session.h"
 #include "core/snapshot/staging.h"
 #include "core/state/command.h"
@@ -167,6 +168,9 @@ TEST_F(StoredTest, RowsOfOlderServersAreReadable) {
   ExpectRow("node-empty", Node());
   ExpectRow("check", kCheck);
   ExpectRow("check-empty", Check());
+  const segment::Segment web{"web", "d", {"10.0.0.0/8"}, {"db"}, 1, 2};
+  ExpectRow("segment", web);
+  ExpectCommand("segment-write", segment::Write{web, true});
   ExpectRow("event", kEvent);
   ExpectRow("event-empty", event::Event());
   ExpectRow("session", kSession);

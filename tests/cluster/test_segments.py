@@ -9,12 +9,15 @@ import sys
 import unittest
 from typing import Any
 
+from federated import FederationTest
 from harness import HTTP_PORT, Api, ClusterTest, Reply, Server, wait_until
+from test_websocket import WebSocket
 
 META = "consul-network-segment"
 SOURCE = "127.67.1.1"
+FAST = "-raft-multiplier=1"
 # Each shows "vault" to a client that may discover the segment db.
-READS = """/v1/catalog/nodes /v1/catalog/nodes?node-meta=rack:1 /v1/catalog/services
+TARGETS = """/v1/catalog/nodes /v1/catalog/nodes?node-meta=rack:1 /v1/catalog/services
 /v1/catalog/services?node-meta=rack:1 /v1/catalog/service/api /v1/catalog/service/api?tag=t
 /v1/catalog/node/vault-host /v1/catalog/node-services/vault-host /v1/catalog/connect/api
 /v1/catalog/nodes?filter=Address==%22192.0.2.9%22 /v1/catalog/dependencies /v1/health/service/api
@@ -22,7 +25,8 @@ READS = """/v1/catalog/nodes /v1/catalog/nodes?node-meta=rack:1 /v1/catalog/serv
 /v1/health/checks/api /v1/health/node/vault-host /v1/health/state/any /v1/health/state/warning
 /v1/health/explain/api /v1/query/q/execute /v1/discovery/prometheus /v1/coordinate/nodes
 /v1/browse/nodes /v1/browse/services /v1/browse/instances?service=api /v1/browse/dependencies
-/eureka/apps /eureka/apps/delta /eureka/apps/API""".split()
+/eureka/apps /eureka/apps/delta /eureka/apps/API"""
+READS = TARGETS.split()
 
 
 def call(api: Api, method: str, target: str, body: Any = None, **headers: str) -> Reply:
@@ -95,7 +99,7 @@ class SegmentTest(ClusterTest):
 class Discovery(SegmentTest):
     def setUp(self) -> None:
         super().setUp()
-        self.servers = self.cluster(1)
+        self.servers = self.cluster(1, [FAST])
         self.server = self.servers[0]
         wait_until("the server's node", lambda: self.server.api.request("GET", "/v1/catalog/nodes").json())
         self.register("front-host", "192.0.2.1", "web")
@@ -141,9 +145,18 @@ class Discovery(SegmentTest):
         get = {"Node": {"Verb": "get", "Node": {"Node": "vault-host"}}}
         for txn in ([get], [{"KV": {"Verb": "set", "Key": "k"}}, get]):
             self.assertEqual(call(db.api, "PUT", "/v1/txn", txn).status, 200)
-            self.assertEqual(call(web.api, "PUT", "/v1/txn", txn).json()["Errors"][0]["OpIndex"], len(txn) - 1)
-        members = {m["Name"]: m["Tags"]["segment"] for m in web.api.request("GET", "/v1/agent/members").json()}
-        self.assertEqual(members, {self.server.name: "", web.name: "web"})
+            errors = call(web.api, "PUT", "/v1/txn", txn).json()["Errors"]
+            self.assertEqual([error["OpIndex"] for error in errors], [len(txn) - 1])
+        members = web.api.request("GET", "/v1/agent/members").json()
+        self.assertEqual({m["Name"]: m["Tags"]["segment"] for m in members},
+                         {self.server.name: "", web.name: "web"})
+        members = self.server.api.request("GET", "/v1/agent/members?segment=_all").json()
+        self.assertEqual([m["Name"] for m in members], [self.server.name])
+        for agent in (web, db):
+            websocket = WebSocket(agent)
+            self.addCleanup(websocket.close)
+            websocket.subscribe("s", "services")
+            self.assertEqual("vault" in json.dumps(websocket.next("s")), agent is db)
 
         # An agent syncs a service that it may not discover. The service makes its node visible.
         call(web.api, "PUT", "/v1/agent/service/register", {"Name": "api", "Meta": {META: "db"}})
@@ -199,6 +212,22 @@ class Discovery(SegmentTest):
         move("db")
         self.assertEqual(json.loads(next(services)[1])["Instances"], {"api/vault-host/vault-host": None})
 
+    def test_an_agent_changes_its_segment(self) -> None:
+        agent = self.join("web")
+        self.define("web")
+        self.assertEqual(self.ids(agent.api), ["front-host"])
+        services = self.stream(agent, "/v1/stream/services")
+        next(services)
+        self.woken(agent, "/v1/health/service/api?", lambda: self.put("/v1/catalog/register", {
+            "Node": agent.name, "Address": agent.host, "NodeMeta": {META: "db"}}))
+        self.assertEqual(next(services)[0], "access-changed")
+        for flags, segment in ((["-segment=other"], "other"), ([], "default")):
+            agent.kill()
+            agent.args = [each for each in agent.args if not each.startswith("-segment")]
+            agent.start(flags)
+            wait_until(f"the segment {segment}", lambda wanted=segment: agent.api.request(
+                "GET", "/v1/segments/self").json()["Segment"] == wanted)
+
     def test_cidrs_decide_for_direct_clients_and_pin_nodes(self) -> None:
         self.define("web", cidrs=("127.67.0.0/16",))
         self.define("db", cidrs=("127.67.1.0/31",))
@@ -209,9 +238,9 @@ class Discovery(SegmentTest):
             self.assertEqual([self.ids(api) for api in (near, far, self.server.api)],
                              [["vault-host"], ["front-host"], []])
             for transport in ("+tcp", "+notcp"):
-                self.assertEqual(dig(self.server, transport, "-b", SOURCE, "api.service.consul"), ["192.0.2.9"])
-                self.assertEqual(dig(self.server, transport, "-b", "127.67.1.2", "api.service.consul"), ["192.0.2.1"])
-                self.assertEqual(dig(self.server, transport, "api.service.consul"), [])
+                self.assertEqual([dig(self.server, transport, "-b", source, "api.service.consul")
+                                  for source in (SOURCE, "127.67.1.2", "127.0.0.1")],
+                                 [["192.0.2.9"], ["192.0.2.1"], []])
         self.assertEqual(self.ids(far, **{"X-Forwarded-For": SOURCE}), ["front-host"])
         self.assertEqual(near.request("GET", "/v1/segments/self").json(),
                          {"Segment": "db", "Source": "cidr", "Restricted": True, "Discover": ["db"]})
@@ -233,11 +262,12 @@ class Discovery(SegmentTest):
         self.assertRegex(ctl("segment", "list").stdout, r"web +db,cache +fd00::/8")
         self.assertEqual(ctl("segment", "read", "web").stdout, ctl("segment", "list").stdout)
         self.assertIn("not defined", ctl("segment", "read", "db").stderr)
-        self.assertEqual([ctl("segment", "check", *pair).returncode for pair in (("web", "db"), ("db", "web"))], [0, 1])
+        self.assertEqual(ctl("segment", "check", "web", "db").returncode, 0)
+        self.assertEqual(ctl("segment", "check", "db", "web").returncode, 1)
         self.assertEqual(api.request("GET", "/v1/operator/segment").json(), ["", "web"])
         self.assertIn({"Name": "db", "Defined": False, "Nodes": 1, "Instances": 1},
                       api.request("GET", "/v1/segments/members").json())
-        for cidr in ("", "10.0.0.0", "8", "10.0.0.1/8", "10.0.0.0/33", "10.0.0.0/+8", "host/8", "::ffff:0:0/0"):
+        for cidr in ("", "10.0.0.0", "8", "10.0.0.1/8", "10.0.0.0/33", "10.0.0.0/+8", "a/8", "::ffff:0:0/0"):
             self.assertEqual(call(api, "PUT", "/v1/segment/x", {"CIDRs": [cidr]}).status, 400, cidr)
         for name, body in (("", {}), ("a%20b", {}), ("x" * 65, {}), ("x", {"Name": "y"}), ("x", {"Other": 1}),
                            ("x", {"Discover": [""]}), ("x", []), ("x", {"CIDRs": ["::/0"] * 65})):
@@ -250,21 +280,36 @@ class WithAcls(SegmentTest):
     headers = {"X-Consul-Token": "3a376be5-7dc3-4a01-ac5e-12c449e3e0e5"}
 
     def test_only_an_operator_token_sees_everything(self) -> None:
-        self.server = self.single('-hcl=acl { enabled = true default_policy = "allow" tokens { '
+        self.server = self.single(FAST, '-hcl=acl { enabled = true default_policy = "allow" tokens { '
                                   f'initial_management = "{self.headers["X-Consul-Token"]}" }} }}')
-        wait_until("ACLs", lambda: call(self.server.api, "GET", "/v1/acl/tokens", **self.headers).status == 200)
+        wait_until("ACLs", lambda: call(self.server.api, "GET", "/v1/acl/tokens", **self.headers).json())
         self.register("vault-host", "192.0.2.9", "db")
         self.define("db")
         plain = call(self.server.api, "PUT", "/v1/acl/token", {}, **self.headers).json()["SecretID"]
-        self.assertEqual([self.ids(self.server.api, **each) for each in (self.headers, {}, {"X-Consul-Token": plain})],
-                         [["vault-host"], [], []])
+        callers = (self.headers, {}, {"X-Consul-Token": plain})
+        self.assertEqual([self.ids(self.server.api, **each) for each in callers], [["vault-host"], [], []])
+
+
+class BetweenDatacenters(FederationTest):
+    def test_another_datacenter_is_in_the_default_segment(self) -> None:
+        here = self.datacenter("dc1", segment="db")
+        there = self.datacenter("dc2", join=here)
+        wait_until("the federation", lambda: there.reaches(here))
+        here.register("vault-host", "192.0.2.9", "api", NodeMeta={META: "db"})
+        here.register("plain-host", "192.0.2.1", "api")
+        here.put("/v1/segment/db", {})
+        wait_until("the server to be in its segment",
+                   lambda: [each["Node"] for each in here.get("/v1/catalog/service/api")] == ["vault-host"])
+        self.assertEqual([each["Node"] for each in there.get("/v1/catalog/service/api?dc=dc1")],
+                         ["plain-host"])
 
 
 # Runs in a new network namespace, with a second one for the clients. Prints who could connect.
 PROBE = """
 import socket, subprocess, sys
 def run(*words): subprocess.run(words, check=True)
-peer = subprocess.Popen(["unshare", "-n", "sh", "-c", "echo; cat"], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+peer = subprocess.Popen(["unshare", "-n", "sh", "-c", "echo; cat"],
+                        stdin=subprocess.PIPE, stdout=subprocess.PIPE)
 peer.stdout.readline()
 there = ["nsenter", "-n", "-t", str(peer.pid)]
 run("ip", "link", "add", "name", "v0", "up", "type", "veth", "peer", "name", "v1", "netns", str(peer.pid))
@@ -278,7 +323,8 @@ run("nft", "-f", sys.argv[1])
 once = subprocess.check_output(["nft", "list", "ruleset"])
 run("nft", "-f", sys.argv[1])
 assert subprocess.check_output(["nft", "list", "ruleset"]) == once and b"inet other" in once
-listeners = [socket.create_server(("::", port), family=socket.AF_INET6, dualstack_ipv6=True) for port in (5432, 22)]
+listeners = [socket.create_server(("::", port), family=socket.AF_INET6, dualstack_ipv6=True)
+             for port in (5432, 22)]
 run(*there, sys.executable, "-c", '''
 import socket, sys
 for source in sys.argv[1:]:
@@ -294,7 +340,8 @@ for source in sys.argv[1:]:
 
 class Firewall(SegmentTest):
     def test_the_rules_accept_and_drop_connections(self) -> None:
-        self.server = self.single()
+        self.server = self.single(FAST)
+        wait_until("the server's node", lambda: self.server.api.request("GET", "/v1/catalog/nodes").json())
         self.put("/v1/namespace", {"Name": "team"})
         self.register("vault-host", "10.0.0.1", "db", "?ns=team", Port=5432, Service='x" }\nflush ruleset')
         self.register("front-host", "10.3.0.1", "web")
