@@ -17,6 +17,8 @@ namespace json = boost::json;
 
 namespace {
 
+constexpr int kRateRetries = 5;
+
 env::Env WithNetwork(const env::Env& env, env::Network* network) {
   if (network == nullptr) return env;
   return {env.clock, *network, env.disk, env.random, env.secrets, env.scheduler, env.logger};
@@ -85,6 +87,13 @@ absl::StatusOr<http::Response> Api::Send(Question question) {
   const Duration timeout = question.timeout;
   const http::Request request = RequestOf(std::move(question));
   absl::StatusOr<http::Response> reply = client_.Do(request, env_.After(timeout));
+  // A request over a rate limit has had no effect, so it can be repeated.
+  for (int retries = 0; retries < kRateRetries && reply.ok() && reply->status == 429 &&
+                        absl::StrContains(reply->body, " RequestsPerSecond ");
+       ++retries) {
+    KONSUL_RETURN_IF_ERROR(env_.Sleep(1s));
+    reply = client_.Do(request, env_.After(timeout));
+  }
   // The server redirects a read of "a//b" to "a/b".
   if (reply.ok() && reply->status == 301 && request.method == "GET") {
     http::Request moved = request;

@@ -4,6 +4,7 @@
 
 #include "cmd/konsulctl/chaos.h"
 #include "cmd/konsulctl/namespace.h"
+#include "cmd/konsulctl/quota.h"
 #include "cmd/konsulctl/segment.h"
 
 namespace konsul::ctl {
@@ -76,6 +77,7 @@ std::vector<Command> Commands() {
   add(BackupReadCommands());
   add(ReplicationCommands());
   add(NamespaceCommands());
+  add(QuotaCommands());
   add(SegmentCommands());
   add(AclSetupCommands());
   add(AclObjectCommands());

@@ -36,7 +36,7 @@ constexpr QuotaFlag kQuotas[] = {
     {"quota-sessions", "Sessions", "Maximum number of sessions."},
     {"quota-watches", "Watches", "Maximum blocking queries and streams per server."},
     {"quota-rate", "RequestsPerSecond", "Maximum requests per second per server."},
-    {"quota-burst", "Burst", "Requests allowed at once above the rate."}};
+    {"quota-burst", "Burst", "Requests allowed at once; 0 is one second of the rate."}};
 
 struct DefaultsFlag {
   const char *noun, *key, *title;

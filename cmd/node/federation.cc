@@ -7,6 +7,7 @@
 #include "cmd/node/common.h"
 #include "cmd/node/pool.h"
 #include "cmd/node/security.h"
+#include "core/api/admission.h"
 #include "core/base/status.h"
 #include "core/http/await.h"
 #include "core/http/uri.h"
@@ -140,7 +141,7 @@ std::string Federation::DestinationOf(const http::Request& request) const {
 }
 
 http::Response Federation::Handle(const http::Request& request, const http::Handler& local) {
-  if (wan_ == nullptr) return local(request);
+  if (wan_ == nullptr || api::Admission::IsDelayed(request)) return local(request);
   const std::string named = DestinationOf(request);
   const std::string datacenter = named.empty() ? runtime_.OwnerOf(request) : named;
   if (datacenter.empty() && !request.body.empty() && request.HasQuery("dc") &&

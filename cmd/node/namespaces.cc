@@ -110,7 +110,10 @@ struct Namespaces::Space {
 };
 
 Namespaces::Namespaces(const api::TaskContext& root, state::Scopes& scopes)
-    : root_(root), scopes_(scopes), closing_(root.node.env.scheduler) {
+    : root_(root),
+      scopes_(scopes),
+      meter_(root.node, root.watches),
+      closing_(root.node.env.scheduler) {
   root.node.namespaces = this;
 }
 
@@ -125,6 +128,7 @@ void Namespaces::Start(fiber::Group& fibers) {
       [this] { UpdateAll(); });
   UpdateAll();
   fibers.Spawn("namespaces", [this] { Collect(); });
+  fibers.Spawn("metering", [this] { meter_.Run(); });
 }
 
 std::shared_ptr<api::Node> Namespaces::Find(absl::string_view name) const {

@@ -1,4 +1,5 @@
-// Keeps an api::Node, with its caches and leader tasks, for each namespace in a server's tables.
+// Keeps an api::Node, with its caches and leader tasks, for each namespace in a server's tables,
+// and the quotas and metering of all of them.
 //
 // Owned by the composition root. It outlives all requests, and its destructor suspends.
 #ifndef KONSUL_CMD_NODE_NAMESPACES_H_
@@ -14,6 +15,7 @@
 #include "core/api/feature.h"
 #include "core/api/namespaces.h"
 #include "core/fiber/scheduler.h"
+#include "core/quota/meter.h"
 #include "core/state/scopes.h"
 
 namespace konsul::node {
@@ -44,6 +46,7 @@ class Namespaces final : public api::Namespaces {
   state::Scopes& scopes_;
   std::map<std::string, std::shared_ptr<Space>, std::less<>> open_;
   std::vector<std::shared_ptr<Space>> closed_;
+  quota::Meter meter_;
   fiber::WaitList closing_;
   bool stopped_ = false;
 };

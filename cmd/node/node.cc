@@ -140,6 +140,7 @@ absl::Status AwaitEnd(const env::Env& env, const Options& options, api::Node& no
   watchers.Spawn("stop", [&] {
     if (options.stop == nullptr || !options.stop->Await().ok()) return;
     env.logger.Info("server", "stopping in good order");
+    node.metering->Stop(env.After(1s));
     server.PrepareToStop();
     if (!options.stop->pauses()) {
       federation.Stop(env.After(1s));

@@ -2,11 +2,17 @@
 
 #include <algorithm>
 #include <memory>
+#include <optional>
+#include <string>
 #include <utility>
+#include <vector>
 
+#include "core/api/admission.h"
 #include "core/api/all_namespaces.h"
 #include "core/api/audit.h"
+#include "core/api/events.h"
 #include "core/api/guard.h"
+#include "core/api/metering.h"
 #include "core/api/namespaces.h"
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
@@ -23,14 +29,56 @@ struct ParkedRead : http::Parked {
     deadline = query.deadline();
   }
   BlockingQuery query;
+  WatchSlot slot;
+};
+
+// A stream without an end of its own. It counts as a watch, and ends when it is suspended.
+class AdmittedStream final : public http::BodyStream {
+ public:
+  AdmittedStream(std::shared_ptr<BodyStream> inner, bool events, Metering* metering)
+      : inner_(std::move(inner)), events_(events), metering_(metering) {}
+  ~AdmittedStream() override { wakes.reset(); }
+
+  absl::StatusOr<Step> Next(std::string& out) override {
+    wakes.reset();
+    const size_t before = out.size();
+    inner_->answer_now = answer_now;
+    KONSUL_ASSIGN_OR_RETURN(const Step step, inner_->Next(out));
+    if (slot.IsSuspended()) {
+      out.resize(before);
+      if (events_) AppendEvent({.name = "access-changed", .data = "{}", .last = true}, out);
+      return Step::kEnd;
+    }
+    for (const Metering::Item item : items) metering_->Use(item);
+    if (step == Step::kWaits) {
+      wakes = std::move(inner_->wakes);
+      deadline = inner_->deadline;
+      slot.WakeOnSuspension(*wakes);
+    }
+    return step;
+  }
+
+  WatchSlot slot;
+  std::vector<Metering::Item> items;
+
+ private:
+  const std::shared_ptr<BodyStream> inner_;
+  const bool events_;
+  Metering* const metering_;
 };
 
 // Runs the handler; while its answer is the one that the client has already, the request is parked,
 // and comes again when there may be more to say.
-Answer AnswerOrWait(const Endpoint& endpoint, Call& call, const ReadParameters& parameters) {
+Answer AnswerOrWait(const Endpoint& endpoint, Call& call, const ReadParameters& parameters,
+                    bool deferred) {
   auto parked = std::static_pointer_cast<ParkedRead>(call.request.parked);
   if (parked == nullptr) {
     parked = std::make_shared<ParkedRead>(call.node.blocking, parameters.index, parameters.wait);
+  }
+  if (deferred) {
+    parked->wakes = std::make_unique<fiber::Continuation>(call.node.env.scheduler);
+    parked->deadline = call.node.env.After(Admission::kDeferral);
+    return http::Response{.parked = std::move(parked)};
   }
   if (parked->answer_now) parked->query.AnswerNow();
   call.read.blocking = &parked->query;
@@ -40,15 +88,16 @@ Answer AnswerOrWait(const Endpoint& endpoint, Call& call, const ReadParameters& 
   if (Segments* segments = call.node.segments; segments != nullptr && IsDiscovery(endpoint)) {
     parked->wakes->WaitIn(segments->changed);
   }
+  parked->deadline = parked->query.deadline();
   if (const auto& identity = call.caller.identity) {
-    parked->deadline = std::min(parked->query.deadline(), identity->Watch(*parked->wakes));
+    parked->deadline = std::min(parked->deadline, identity->Watch(*parked->wakes));
   }
   http::Response waits;
   waits.parked = std::move(parked);
   return waits;
 }
 
-Answer Run(const Endpoint& endpoint, Call& call) {
+Answer Run(const Endpoint& endpoint, Call& call, bool deferred) {
   if (endpoint.reads == Reads::kNothing) return Handle(endpoint, call);
   if (endpoint.reads == Reads::kConsistency) {
     KONSUL_ASSIGN_OR_RETURN(call.read.consistency, ParseConsistency(call.request));
@@ -58,7 +107,51 @@ Answer Run(const Endpoint& endpoint, Call& call) {
   call.read.consistency = parameters.consistency;
   call.read.stale_max = parameters.stale_max;
   const bool waits = endpoint.reads == Reads::kBlocking && parameters.index > 0;
-  return waits ? AnswerOrWait(endpoint, call, parameters) : Handle(endpoint, call);
+  return waits ? AnswerOrWait(endpoint, call, parameters, deferred) : Handle(endpoint, call);
+}
+
+// Runs the handler within the caller's quotas, and meters it.
+Answer RunAdmitted(const Endpoint& endpoint, Call& call, Ticket& ticket) {
+  Admission* admission = call.node.admission;
+  if (admission == nullptr || endpoint.needs.scope == Permission::Scope::kPublic) {
+    return Run(endpoint, call, false);
+  }
+  // Not as an error, which the guard would confirm with the leader.
+  const auto refusal = [&](const absl::Status& why) {
+    call.meta.reset();
+    return ErrorReply(why);
+  };
+  if (const absl::Status why = admission->Admit(endpoint, call, ticket); !why.ok()) {
+    return refusal(why);
+  }
+  Answer answer = Run(endpoint, call, ticket.deferred);
+  if (IsDenial(answer.status())) Admission::Refund(ticket);
+  AdmittedStream* stream = nullptr;
+  if (answer.ok()) {
+    absl::Status why;
+    if (endpoint.method == "GET") why = admission->CheckSuspension(endpoint, call, ticket);
+    if (why.ok() && answer->parked != nullptr && endpoint.reads == Reads::kBlocking) {
+      auto& parked = static_cast<ParkedRead&>(*answer->parked);
+      why = admission->Watch(ticket, parked.slot);
+      parked.slot.WakeOnSuspension(*parked.wakes);
+    } else if (why.ok() && answer->stream != nullptr) {
+      const bool events = answer->headers.Get("Content-Type") == "text/event-stream";
+      if (events || endpoint.name == "agentMonitor") {
+        auto outer = std::make_shared<AdmittedStream>(answer->stream, events, call.node.metering);
+        stream = outer.get();
+        answer->stream = std::move(outer);
+        why = admission->Watch(ticket, stream->slot);
+      }
+    }
+    if (!why.ok()) return refusal(why);
+  }
+  if (call.node.metering != nullptr && !ticket.metered) {
+    ticket.metered = answer.ok();
+    call.node.metering->Count(endpoint, call, answer.ok() ? answer->status : 0,
+                              ticket.limiters.payer.get(),
+                              stream == nullptr ? nullptr : &stream->items);
+  }
+  return answer;
 }
 
 }  // namespace
@@ -83,9 +176,10 @@ Endpoints With(Tenancy tenancy, Endpoints endpoints) {
 namespace {
 
 // Reports `refusal` only to an authorized caller, so that others cannot probe for namespaces.
-http::Response MakeAnswer(const Endpoint& endpoint, Call& call, const absl::Status& refusal) {
-  Answer answer =
-      Guarded(endpoint, call, [&] { return refusal.ok() ? Run(endpoint, call) : refusal; });
+http::Response MakeAnswer(const Endpoint& endpoint, Call& call, const absl::Status& refusal,
+                          Ticket& ticket) {
+  Answer answer = Guarded(
+      endpoint, call, [&] { return refusal.ok() ? RunAdmitted(endpoint, call, ticket) : refusal; });
   if (!answer.ok()) {
     http::Response error = ErrorReply(answer.status());
     if (absl::IsFailedPrecondition(answer.status())) error.status = endpoint.conflict_status;
@@ -163,7 +257,8 @@ absl::StatusOr<std::shared_ptr<Node>> Locate(const Endpoint& endpoint, Node& roo
 
 // An empty `name` stands for the token's namespace.
 http::Response AnswerIn(const Endpoint& endpoint, Node& root, const http::Request& request,
-                        absl::string_view rest, const absl::StatusOr<std::string>& name) {
+                        absl::string_view rest, const absl::StatusOr<std::string>& name,
+                        Ticket& ticket) {
   const Instant begin = root.env.clock.Now();
   const bool named = name.ok() && !name->empty();
   const absl::string_view name_space = named ? *name : kDefaultNamespace;
@@ -177,37 +272,63 @@ http::Response AnswerIn(const Endpoint& endpoint, Node& root, const http::Reques
   call.inherits_namespace = name.ok() && !named;
   if (node != nullptr) call.held.push_back(node);
   if (name_space != kDefaultNamespace) request.name_space = std::string(name_space);
-  http::Response response = MakeAnswer(endpoint, call, located.status());
+  http::Response response = MakeAnswer(endpoint, call, located.status(), ticket);
   const auto& identity = call.caller.identity;
   if (call.inherits_namespace && identity != nullptr && identity->home != name_space) {
-    return AnswerIn(endpoint, root, request, rest, identity->home);
+    return AnswerIn(endpoint, root, request, rest, identity->home, ticket);
   }
   // The read has waited for its replica, which has deleted or replaced the namespace meanwhile.
   if (node != nullptr && endpoint.method == "GET" && root.namespaces->Find(name_space) != node &&
       !mutation::On(Mutation::kReadOutlivesNamespace)) {
     response = {};
-    return AnswerIn(endpoint, root, request, rest, name);
+    return AnswerIn(endpoint, root, request, rest, name, ticket);
   }
   Finish(endpoint, call, begin, response);
   return response;
+}
+
+// One request and one watch, however many namespaces there are.
+http::Response AnswerInAll(const Endpoint& endpoint, Node& root, const http::Request& request,
+                           absl::string_view rest, Ticket& ticket) {
+  // Only the agent knows in which namespaces it has services, so its lists merge them.
+  if (endpoint.own && endpoint.needs.scope == Permission::Scope::kRows) {
+    return AnswerIn(endpoint, root, request, rest, std::string(), ticket);
+  }
+  ticket.all_namespaces = true;
+  std::optional<Limiters> first;
+  http::Response response = AnswerForAll(
+      endpoint, root, request, [&](const http::Request& part, const std::string& each) {
+        http::Response one = AnswerIn(endpoint, root, part, rest, each, ticket);
+        if (!first && ticket.charged) first = ticket.limiters;
+        return one;
+      });
+  if (response.parked == nullptr || !response.parked->held.empty() || !first ||
+      root.admission == nullptr) {
+    return response;
+  }
+  ticket.limiters = {first->token, first->payer, nullptr};
+  const auto slot = std::make_shared<WatchSlot>();
+  response.parked->held.push_back(slot);
+  const absl::Status room = root.admission->Watch(ticket, *slot);
+  return room.ok() ? std::move(response) : ErrorReply(room);
 }
 
 }  // namespace
 
 http::Response AnswerTo(const Endpoint& endpoint, Node& node, const http::Request& request,
                         absl::string_view rest) {
+  if (Admission::IsDelayed(request)) return node.admission->Resume(request);
   const bool global = endpoint.tenancy != Tenancy::kScoped && endpoint.tenancy != Tenancy::kNamed;
   const absl::StatusOr<std::string> name =
       global ? std::string(kDefaultNamespace) : NamespaceOf(endpoint, request);
-  if (!name.ok() || *name != kAllNamespaces) return AnswerIn(endpoint, node, request, rest, name);
-  // Only the agent knows in which namespaces it has services, so its lists merge them.
-  if (endpoint.own && endpoint.needs.scope == Permission::Scope::kRows) {
-    return AnswerIn(endpoint, node, request, rest, std::string());
+  Ticket ticket{.charged = request.parked != nullptr, .metered = request.parked != nullptr};
+  http::Response response = name.ok() && *name == kAllNamespaces
+                                ? AnswerInAll(endpoint, node, request, rest, ticket)
+                                : AnswerIn(endpoint, node, request, rest, name, ticket);
+  if (ticket.slowed && response.status >= 400) {
+    return node.admission->Delay(request, std::move(response));
   }
-  return AnswerForAll(endpoint, node, request,
-                      [&](const http::Request& part, const std::string& each) {
-                        return AnswerIn(endpoint, node, part, rest, each);
-                      });
+  return response;
 }
 
 std::string AskedNode(const Call& call) {

@@ -9,6 +9,7 @@
 #include "core/acl/runtime.h"
 #include "core/acl/user_sync.h"
 #include "core/api/federation.h"
+#include "core/api/metering.h"
 #include "core/api/segments.h"
 #include "core/base/status.h"
 #include "core/catalog/node.h"
@@ -381,6 +382,9 @@ absl::StatusOr<std::vector<Metric>> Metrics(api::Node& node) {
   AddDns(node.dns_load(), out);
   AddSecurity(node, out);
   AddFederation(node, out);
+  if (node.metering != nullptr) {
+    for (const api::Replication::Reading& each : node.metering->Readings()) out.Append(each);
+  }
   AddAnswers(node, out);
   return out.Take();
 }

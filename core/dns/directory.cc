@@ -164,6 +164,8 @@ Directory::~Directory() {
 
 bool Directory::IsFresh(const Entry& entry) const {
   if (entry.news == nullptr || entry.news->woken()) return false;
+  // A query that a quota has deferred or refused watches nothing, and waits only for this.
+  if (env_.clock.Now() >= entry.watch->deadline) return false;
   const bool any_age = options_.stale_max >= Options().stale_max;
   return any_age || env_.clock.Now() < entry.looked + kAgeLook;
 }
@@ -259,7 +261,7 @@ absl::StatusOr<std::shared_ptr<const Places>> Directory::LookUp(const std::strin
       news = ask_(Since(With(request, {{"cached", ""}, {"index", absl::StrCat(index)}}), kind,
                         places.get()));
     }
-    if (!can_wait || news.parked != nullptr || env_.clock.Now() >= end) {
+    if (!can_wait || news.parked != nullptr || news.status == 429 || env_.clock.Now() >= end) {
       // Without a watch it is for the next delta, and for the time when no server answers.
       auto entry = std::make_unique<Entry>();
       entry->places = places;

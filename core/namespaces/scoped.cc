@@ -45,7 +45,7 @@ using state::OutcomeOr;
 using state::Table;
 using state::Usage;
 
-constexpr absl::string_view kQuotaExceeded = "Quota exceeded";
+constexpr absl::string_view kQuotaExceeded = "Quota exceeded", kDenied = "Permission denied";
 
 // These add no key that could be too long, and are exempt from quotas.
 constexpr uint8_t kRemovals[] = {kv::Delete::kCommand,      session::Destroy::kCommand,
@@ -194,6 +194,12 @@ OutcomeOr Apply(Effects& root, const Scoped& scoped, ApplyInner apply) {
     return Outcome::Refused(std::string(api::NoSuchNamespace(scoped.name).message()));
   }
   const uint8_t kind = state::CommandKind(scoped.command);
+  // Also through a server that has not applied the suspension yet. Sessions and events still
+  // expire.
+  if (space->suspended && (kind == kv::Delete::kCommand || absl::c_linear_search(kOthers, kind))) {
+    return Outcome::Refused(absl::StrCat(kDenied, ": namespace \"", space->name,
+                                         "\" is suspended; an operator can resume it"));
+  }
   if (absl::c_linear_search(kRemovals, kind)) {
     return Application(root, space->id, apply).Inside(scoped.command);
   }
@@ -231,6 +237,7 @@ OutcomeOr Apply(Effects& root, const Scoped& scoped, ApplyInner apply) {
 
 absl::Status StatusOfRefusal(absl::string_view error) {
   if (absl::StartsWith(error, kQuotaExceeded)) return absl::ResourceExhaustedError(error);
+  if (absl::StartsWith(error, kDenied)) return absl::PermissionDeniedError(error);
   if (absl::StartsWith(error, "Namespace \"") || absl::StartsWith(error, "Key or name too long")) {
     return absl::InvalidArgumentError(error);
   }

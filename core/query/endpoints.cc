@@ -14,6 +14,7 @@
 #include "core/api/execute.h"
 #include "core/api/federation.h"
 #include "core/api/list.h"
+#include "core/api/metering.h"
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
@@ -214,6 +215,9 @@ absl::StatusOr<Result> RunWhole(Call& call, Resolved resolved, uint64_t failover
 
 Answer Execute(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(Resolved resolved, ResolveCall(call));
+  if (api::Metering* metering = call.node.metering) {
+    metering->UseService(call.node, resolved.query.service.service);
+  }
   const std::vector<std::string> targets =
       TargetsOf(resolved.query.service.failover, call.node.datacenters);
   if (targets.empty()) return Run(call, std::move(resolved), 0, std::make_shared<bool>());

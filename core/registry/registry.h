@@ -11,6 +11,7 @@
 #include "core/kv/feature.h"
 #include "core/namespaces/feature.h"
 #include "core/query/feature.h"
+#include "core/quota/feature.h"
 #include "core/segment/feature.h"
 #include "core/session/feature.h"
 #include "core/txn/feature.h"
@@ -20,7 +21,7 @@ namespace konsul::registry {
 using Features =
     api::FeatureList<kv::Feature, txn::Feature, session::Feature, event::Feature, catalog::Feature,
                      query::Feature, acl::Feature, federation::Feature, history::Feature,
-                     browse::Feature, namespaces::Feature, segment::Feature>;
+                     browse::Feature, namespaces::Feature, segment::Feature, quota::Feature>;
 
 }  // namespace konsul::registry
 

@@ -9,6 +9,7 @@
 #include "core/api/endpoint.h"
 #include "core/api/execute.h"
 #include "core/api/long_reads.h"
+#include "core/api/metering.h"
 #include "core/api/node.h"
 #include "core/api/reply.h"
 #include "core/api/segments.h"
@@ -127,6 +128,12 @@ absl::StatusOr<Outcome> RunTxn(Call& call, Txn& txn) {
   KONSUL_ASSIGN_OR_RETURN(std::vector<state::TxnError> denied, Authorize(call, txn));
   if (!denied.empty()) return Outcome{.success = false, .txn_errors = std::move(denied)};
   const bool discovers = std::any_of(txn.ops.begin(), txn.ops.end(), GetsFromCatalog);
+  for (const Op& op : txn.ops) {
+    if (const auto* key = std::get_if<kv::Op>(&op);
+        key != nullptr && call.node.metering != nullptr) {
+      call.node.metering->UseKey(call.node, key->key, key->verb == kv::Verb::kGetTree);
+    }
+  }
   if (!IsReadOnly(txn)) {
     if (discovers) {
       KONSUL_ASSIGN_OR_RETURN(Outcome visible, ReadInSegment(call, txn));

@@ -38,6 +38,8 @@ tags:
   - {name: agent, description: 'Local agent; docs/reference/api/agent.md, docs/reference/metrics.md.'}
   - {name: operator, description: Consul-compatible operator API; docs/reference/api/operator.md.}
   - {name: segment, description: Network segments; docs/guides/segments.md.}
+  - {name: quota, description: Rate limits and suspension; docs/reference/api/quotas.md.}
+  - {name: usage, description: Metering; docs/reference/api/metering.md.}
   - {name: acl, description: Access control; docs/reference/api/acl.md.}
   - {name: replication, description: Replication between datacenters and disaster recovery; docs/reference/api/replication.md.}
   - {name: cluster, description: Konsul-specific cluster management; docs/reference/api/cluster.md.}
@@ -3707,6 +3709,312 @@ paths:
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
         - {step: 2801, name: operatorSegmentList, target: '/v1/operator/segment', status: 200}
+
+  /v1/quota:
+    get:
+      tags: [quota]
+      operationId: quotaRead
+      summary: Read a namespace's rate and watch limits, and their use on this server.
+      x-permission: any token
+      parameters:
+        - {name: ns, in: query, description: 'The namespace; by default that of the token.', schema: {type: string}, example: 'default'}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The limits and their use.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object, required: [Namespace, Server, Suspended, Limits, Use, Refused], properties: {Namespace: {type: string}, Server: {type: string}, Suspended: {type: boolean}, Limits: {type: object, required: [Watches, RequestsPerSecond, Burst], properties: {Watches: {type: integer}, RequestsPerSecond: {type: integer}, Burst: {type: integer}}}, Use: {type: object, required: [Watches, RequestsPerSecond], properties: {Watches: {type: integer}, RequestsPerSecond: {type: integer}}}, Refused: {type: object, required: [Rate, Watches, Suspended], properties: {Rate: {type: integer}, Watches: {type: integer}, Suspended: {type: integer}}}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2701, name: quotaRead, target: '/v1/quota', status: 200}
+
+  /v1/quota/token/{id}:
+    parameters:
+      - {name: id, in: path, required: true, description: The accessor ID., schema: {type: string}, example: 00000000-0000-0000-0000-000000000002}
+    get:
+      tags: [quota]
+      operationId: quotaTokenRead
+      summary: Read a token's limits, and their use on this server.
+      x-permission: any token
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The limits and their use.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: &tokenQuota {type: object, required: [AccessorID, Namespace, Description, Operator, Team, Suspended, Limits, Use, Refused], properties: {AccessorID: {type: string}, Namespace: {type: string}, Description: {type: string}, Operator: {$ref: '#/components/schemas/TokenLimits'}, Team: {$ref: '#/components/schemas/TokenLimits'}, Suspended: {type: boolean}, Limits: {type: object, required: [Watches, RequestsPerSecond, Burst], properties: {Watches: {type: integer}, RequestsPerSecond: {type: integer}, Burst: {type: integer}}}, Use: {type: object, required: [Watches, RequestsPerSecond], properties: {Watches: {type: integer}, RequestsPerSecond: {type: integer}}}, Refused: {type: object, required: [Rate, Watches, Suspended], properties: {Rate: {type: integer}, Watches: {type: integer}, Suspended: {type: integer}}}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404':
+          description: No token has this accessor ID.
+          content:
+            text/plain:
+              schema: {type: string}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_quotas.py
+    put:
+      tags: [quota]
+      operationId: quotaTokenUpdate
+      summary: Limit, suspend or resume a token.
+      x-permission: any token
+      parameters:
+        - $ref: '#/components/parameters/dc'
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/TokenLimits'}
+            example: {Watches: 10, RequestsPerSecond: 20, Burst: 0, Suspended: false}
+      responses:
+        '200':
+          description: The new limits.
+          content:
+            application/json:
+              schema: *tokenQuota
+        '400': {$ref: '#/components/responses/BadBody'}
+        '404':
+          description: No token has this accessor ID.
+          content:
+            text/plain:
+              schema: {type: string}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_quotas.py
+    delete:
+      tags: [quota]
+      operationId: quotaTokenDelete
+      summary: Remove a token's limits and suspension.
+      x-permission: any token
+      parameters:
+        - $ref: '#/components/parameters/dc'
+      responses:
+        '200':
+          description: They are removed.
+          content:
+            application/json:
+              schema: {type: boolean}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404':
+          description: No token has this accessor ID.
+          content:
+            text/plain:
+              schema: {type: string}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_quotas.py
+
+  /v1/quota/tokens:
+    get:
+      tags: [quota]
+      operationId: quotaTokenList
+      summary: List the tokens that have limits or are suspended.
+      x-permission: any token
+      parameters:
+        - {name: ns, in: query, description: 'Only the tokens of this namespace.', schema: {type: string}, example: 'default'}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The tokens, by accessor ID.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: *tokenQuota }
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_quotas.py
+
+  /v1/usage:
+    get:
+      tags: [usage]
+      operationId: usageRead
+      summary: Report metered use and its cost.
+      x-permission: any token
+      parameters:
+        - {name: ns, in: query, description: 'A namespace, or `*` for all; by default that of the token.', schema: {type: string}, example: 'default'}
+        - {name: from, in: query, description: 'A date or an RFC 3339 time; by default the start of this month.', schema: {type: string}, example: '1970-01-01'}
+        - {name: to, in: query, description: 'Likewise, exclusive; by default now.', schema: {type: string}, example: '2100-01-01'}
+        - {name: step, in: query, description: '`day` or `hour`.', schema: {type: string}, example: 'day'}
+        - {name: by, in: query, description: '`namespace` or `service`.', schema: {type: string}, example: 'service'}
+        - {name: service, in: query, description: 'Only this service.', schema: {type: string}, example: 'web'}
+        - {name: format, in: query, description: '`json` or `csv`.', schema: {type: string}, example: 'json'}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The report.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object, required: [From, To, Currency, ObservedSince, Total, Rows], properties: {From: {type: string}, To: {type: string}, Currency: {type: string}, ObservedSince: {type: string}, Total: &usageAmounts {type: object, required: [Reads, Writes, GiBHours, InstanceHours, Cost], properties: {Reads: {type: integer}, Writes: {type: integer}, GiBHours: {type: number}, InstanceHours: {type: number}, Cost: {type: number}}}, Rows: {type: array, items: {type: object, required: [Namespace, Deleted, Total], properties: {Namespace: {type: string}, Deleted: {type: boolean}, Total: *usageAmounts , Service: {type: string}, Points: {type: array, items: {type: object, required: [Time, Reads, Writes, GiBHours, InstanceHours, Cost], properties: {Time: {type: string}, Reads: {type: integer}, Writes: {type: integer}, GiBHours: {type: number}, InstanceHours: {type: number}, Cost: {type: number}}}}}}}}}
+            text/csv:
+              schema: {type: string}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '413':
+          description: The report is too large.
+          content:
+            text/plain:
+              schema: {type: string}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2702, name: usageRead, target: '/v1/usage', status: 200}
+
+  /v1/usage/settings:
+    get:
+      tags: [usage]
+      operationId: usageSettings
+      summary: Read the price list and metering settings.
+      x-permission: any token
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The settings.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: &usageSettings {type: object, required: [Currency, Prices, FlushInterval, RetentionDays], properties: {Currency: {type: string}, Prices: {type: object, required: [MillionReads, MillionWrites, GiBMonth, InstanceMonth], properties: {MillionReads: {type: number}, MillionWrites: {type: number}, GiBMonth: {type: number}, InstanceMonth: {type: number}}}, FlushInterval: {type: string}, RetentionDays: {type: integer}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2703, name: usageSettings, target: '/v1/usage/settings', status: 200}
+    put:
+      tags: [usage]
+      operationId: usageConfigure
+      summary: Update the price list and metering settings.
+      x-permission: operator:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+      requestBody:
+        content:
+          application/json:
+            schema: {type: object, properties: {Currency: {type: string}, Prices: {type: object, properties: {MillionReads: {type: number}, MillionWrites: {type: number}, GiBMonth: {type: number}, InstanceMonth: {type: number}}}, FlushInterval: {type: string}, RetentionDays: {type: integer}}}
+            example: {Currency: EUR, Prices: {MillionReads: 0.1}}
+      responses:
+        '200':
+          description: The new settings.
+          content:
+            application/json:
+              schema: *usageSettings
+        '400': {$ref: '#/components/responses/BadBody'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2704, name: usageConfigure, target: '/v1/usage/settings', body: '{"Currency":"EUR"}', status: 200}
+
+  /v1/usage/budget/{name}:
+    parameters:
+      - {name: name, in: path, required: true, description: The namespace., schema: {type: string}, example: default}
+    put:
+      tags: [usage]
+      operationId: usageBudgetSet
+      summary: Set a namespace's monthly budget.
+      x-permission: operator:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+      requestBody:
+        content:
+          application/json:
+            schema: {type: object, required: [Amount], properties: {Amount: {type: number}}}
+            example: {Amount: 200}
+      responses:
+        '200':
+          description: The budget is stored.
+          content:
+            application/json:
+              schema: {type: boolean}
+        '400': {$ref: '#/components/responses/BadBody'}
+        '404':
+          description: The namespace does not exist.
+          content:
+            text/plain:
+              schema: {type: string}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2705, name: usageBudgetSet, target: '/v1/usage/budget/default', body: '{"Amount":200}', status: 200}
+    delete:
+      tags: [usage]
+      operationId: usageBudgetDelete
+      summary: Remove a namespace's budget.
+      x-permission: operator:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+      responses:
+        '200':
+          description: The budget is removed.
+          content:
+            application/json:
+              schema: {type: boolean}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404':
+          description: The namespace does not exist.
+          content:
+            text/plain:
+              schema: {type: string}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2711, name: usageBudgetDelete, target: '/v1/usage/budget/default', status: 200}
+
+  /v1/usage/budgets:
+    get:
+      tags: [usage]
+      operationId: usageBudgetList
+      summary: List budgets with this month's cost.
+      x-permission: any token
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The budgets, by namespace.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {type: object, required: [Namespace, Month, Currency, Amount, Spent, Forecast, State], properties: {Namespace: {type: string}, Month: {type: string}, Currency: {type: string}, Amount: {type: number}, Spent: {type: number}, Forecast: {type: number}, State: {type: string}}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2707, name: usageBudgetList, target: '/v1/usage/budgets', status: 200}
+
+  /v1/usage/idle:
+    get:
+      tags: [usage]
+      operationId: usageIdle
+      summary: List the services, keys and tokens that have not been used for some time.
+      x-permission: any token
+      parameters:
+        - {name: for, in: query, description: 'The minimum time without use; by default 720h.', schema: {type: string}, example: '24h'}
+        - {name: limit, in: query, description: 'The maximum entries of each kind; by default 100.', schema: {type: string}, example: '10'}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The idle entries that the token may read.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object, required: [Namespace, For, ObservedSince, Observed, Services, Keys, Tokens], properties: {Namespace: {type: string}, For: {type: string}, ObservedSince: {type: string}, Observed: {type: boolean}, Services: {type: object, required: [Items, Count], properties: {Items: {type: array, items: {type: object, required: [Name, Instances, LastUsed], properties: {Name: {type: string}, Instances: {type: integer}, LastUsed: {type: string}}}}, Count: {type: integer}}}, Keys: {type: object, required: [Items, Count], properties: {Items: {type: array, items: {type: object, required: [Key, Bytes, LastUsed], properties: {Key: {type: string}, Bytes: {type: integer}, LastUsed: {type: string}}}}, Count: {type: integer}}}, Tokens: {type: object, required: [Items, Count], properties: {Items: {type: array, items: {type: object, required: [AccessorID, Description, LastUsed], properties: {AccessorID: {type: string}, Description: {type: string}, LastUsed: {type: string}}}}, Count: {type: integer}}}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2708, name: usageIdle, target: '/v1/usage/idle', status: 200}
 
   /v1/segments:
     get:

@@ -54,6 +54,10 @@ const std::map<std::string, std::string> kExempt = {
      "aclBindingRuleCreate aclBindingRuleRead aclBindingRuleUpdate aclBindingRuleDelete aclImport "
      "aclLoginMethods aclOidcAuthUrl aclOidcCallback "
      "aclSamlMetadata aclLogin aclLogout aclExplain aclAuthorize"},
+    {"reads only the tables of quotas and usage",
+     "quotaRead quotaTokenList quotaTokenRead quotaTokenUpdate quotaTokenDelete usageRead "
+     "usageSettings usageConfigure usageBudgetList usageBudgetSet usageBudgetDelete"},
+    {"checks every key, token and service name of the namespace", "usageIdle"},
     {"carries other requests and streams", "webSocket"},
 };
 

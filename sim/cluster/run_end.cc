@@ -63,7 +63,8 @@ checkers::ResourceLimits LimitsOf(const chaos::Experiment& experiment, const Tun
                           "snapshot-taker", "tables-flush",     "wal-compaction",
                           "wal-segments",   "digest-check",     "diverged",
                           "level-update",   "mark-level",       "acl-maintenance",
-                          "acl-resolver",   "acl-user-sync",    "agent-ca"}) {
+                          "acl-resolver",   "acl-user-sync",    "agent-ca",
+                          "metering"}) {
     limits.fibers[one] = 1;
   }
   for (const char* each : {"peer", "rpc-in", "rpc-in-writer", "rpc-out-ping", "rpc-out-writer"}) {

@@ -1,0 +1,44 @@
+// Counts requests, and notes which keys, services and tokens are in use
+// (docs/reference/api/metering.md). core/quota implements it. Owned by the composition root;
+// outlives every request. Fibers of the node's scheduler only; only Stop suspends.
+#ifndef KONSUL_CORE_API_METERING_H_
+#define KONSUL_CORE_API_METERING_H_
+
+#include <cstdint>
+#include <vector>
+
+#include "absl/strings/string_view.h"
+#include "core/api/endpoint.h"
+#include "core/api/federation.h"
+#include "core/api/node.h"
+#include "core/base/time.h"
+
+namespace konsul::api {
+
+struct Limiter;
+
+class Metering {
+ public:
+  // The hash of a key, folder, service or token.
+  using Item = uint64_t;
+
+  virtual ~Metering() = default;
+
+  // An admitted request. `status` is 0 after an error. `payer` may be null. Appends what the
+  // request uses to `items`, if given, so that a stream can call Use for as long as it is open.
+  virtual void Count(const Endpoint& endpoint, const Call& call, int status, const Limiter* payer,
+                     std::vector<Item>* items) = 0;
+  virtual void Use(Item item) = 0;
+  // For handlers whose path does not name what they read. `node` is that of the namespace.
+  virtual void UseKey(const Node& node, absl::string_view key, bool prefix) = 0;
+  virtual void UseService(const Node& node, absl::string_view name) = 0;
+
+  // The metrics of all namespaces. Equal names are adjacent.
+  virtual std::vector<Replication::Reading> Readings() = 0;
+  // Before a graceful shutdown: tries to store what has been counted.
+  virtual void Stop(Instant deadline) = 0;
+};
+
+}  // namespace konsul::api
+
+#endif  // KONSUL_CORE_API_METERING_H_
