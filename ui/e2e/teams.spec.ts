@@ -58,7 +58,7 @@ const register = (agent: Agent, ns: string, Service: string, Address = '192.0.2.
   agent.put(`/v1/catalog/register?ns=${ns}`, {
     Node: `host-${Address}`,
     Address,
-    Service: { Service },
+    Service: { Service, Port: 8080 },
   });
 
 test('switching namespaces never mixes data or drafts', async ({ page, agent, guard }) => {

@@ -138,7 +138,7 @@ export function ErrorState(props: { error: ApiError; retry?: () => void; require
     return (
       <Empty icon={CirclePause} tone="warning" title="Access is suspended">
         <p>{error.message}</p>
-        <p>This page resumes when an administrator lifts the suspension.</p>
+        <p>Retrying automatically.</p>
       </Empty>
     );
   }

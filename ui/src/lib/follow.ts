@@ -96,6 +96,7 @@ export function follow<T>(
     if (mode !== 'live') {
       if (mode > 0) loadAfter(mode);
       else if (state.error?.transient) loadAfter(FALLBACK_POLL_MS);
+      else if (state.error?.suspended) loadAfter(DENIED_POLL_MS);
     } else if (canSubscribe() && state.index > 0) {
       const fields = { Topic: 'query', Path: path, Index: state.index, Token: token || undefined };
       cancel = subscribe(fields, receive);

@@ -20,9 +20,19 @@ import {
   toast,
   type Column,
 } from '../../components';
-import { api, href, navigate, useAction, useLeaveGuard, useLive } from '../../lib';
+import {
+  api,
+  DEFAULT_NS,
+  href,
+  navigate,
+  useAction,
+  useLeaveGuard,
+  useLive,
+  useNs,
+} from '../../lib';
 import { BindingRules } from './BindingRules';
 import { useCanWrite } from './checks';
+import { Rows } from './Identities';
 import { Header } from './Lists';
 import { pageHref } from './model';
 import {
@@ -43,6 +53,7 @@ interface AuthMethod {
   MaxTokenTTL?: string;
   TokenLocality?: string;
   Config?: Config;
+  NamespaceRules?: { Selector?: string; BindNamespace: string }[];
   ModifyIndex?: number;
 }
 
@@ -171,6 +182,34 @@ function MethodFields({
         value={other}
         onChange={(text) => onChange({ ...draft, other: text })}
       />
+      {useNs() === DEFAULT_NS && (
+        <Rows
+          title="Namespace rules"
+          noun="namespace rule"
+          hint="The first matching rule chooses the namespace of the token."
+          items={method.NamespaceRules}
+          blank={{ BindNamespace: '' }}
+          onChange={(NamespaceRules) => edit({ NamespaceRules })}
+        >
+          {(rule, change) => (
+            <>
+              <TextField
+                label="Selector"
+                mono
+                value={rule.Selector ?? ''}
+                onChange={(Selector) => change({ Selector })}
+              />
+              <TextField
+                label="Token namespace"
+                mono
+                required
+                value={rule.BindNamespace}
+                onChange={(BindNamespace) => change({ BindNamespace })}
+              />
+            </>
+          )}
+        </Rows>
+      )}
     </>
   );
 }

@@ -12,7 +12,7 @@ import {
   useLocalPages,
   type Column,
 } from '../../components';
-import { apiPath, DEFAULT_NS, usePolled, type Query } from '../../lib';
+import { apiPath, currentNs, DEFAULT_NS, usePolled, type Query } from '../../lib';
 import { Header } from './Lists';
 import { pageHref } from './model';
 
@@ -30,8 +30,10 @@ interface Permissions {
   Policies: { Source: string; Namespace?: string; Rules?: string }[] | null;
 }
 
-const otherNs = ({ Namespace }: { Namespace?: string }) =>
-  Namespace && Namespace !== DEFAULT_NS && <Tag>{Namespace}</Tag>;
+function otherNs(item: { Namespace?: string }) {
+  const ns = item.Namespace || DEFAULT_NS;
+  return ns !== currentNs() && <Tag>namespace {ns}</Tag>;
+}
 
 const COLUMNS: Column<Role>[] = [
   {

@@ -82,12 +82,10 @@ export function formatValue(value: number | null | undefined, unit: Unit, short 
   if (value == null) return '–';
   if (unit === 'seconds') return formatDuration(value);
   if (unit === 'bytes') return formatBytes(value);
-  if (unit === 'amount' && !short)
-    return value.toLocaleString(
-      'en-US',
-      value < 1 ? { maximumSignificantDigits: 3 } : { maximumFractionDigits: 2 },
-    );
-  const maximumFractionDigits = value < 1 ? 3 : value < 100 ? 1 : 0;
+  if (unit === 'amount' && value > 0 && value < 0.001)
+    return short ? value.toExponential(1) : '< 0.001';
+  const maximumFractionDigits =
+    value < 1 ? (short && unit === 'amount' ? 4 : 3) : unit === 'amount' ? 2 : value < 100 ? 1 : 0;
   const text =
     short && value >= 1000
       ? compact.format(value)

@@ -132,7 +132,7 @@ function Use({ space: { Name: ns, Quota } }: { space: Namespace }) {
           ))}
         </div>
       </Card>
-      <Card title="Traffic" description={traffic.data && `On ${traffic.data.Server}.`}>
+      <Card title="Traffic" description={traffic.data && `On the server ${traffic.data.Server}.`}>
         <Async resource={traffic} requires="operator:read">
           {(data) => <KeyValues items={trafficItems(data)} />}
         </Async>

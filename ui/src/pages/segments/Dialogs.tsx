@@ -116,8 +116,8 @@ export function RulesDialog({ row, onClose }: DialogProps) {
     >
       <div class="stack">
         <p>
-          The rules enforce the policy for <strong>{row.Name}</strong> in a host's firewall. Review
-          them, and load them with <code>nft -f</code>.
+          The rules let only the segments that may discover <strong>{row.Name}</strong> connect to
+          its registered service ports. Review them, and load them with <code>nft -f</code>.
         </p>
         <TextField
           label="Node"

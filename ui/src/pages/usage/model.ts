@@ -56,9 +56,11 @@ export function rangeOf(
     : { from: month(0), step: 'day' };
 }
 
-/** Small amounts keep two digits, so that they do not look free. */
-export const formatMoney = (amount: number, currency: string) =>
-  `${amount.toLocaleString('en-US', amount > 0 && amount < 0.01 ? { maximumSignificantDigits: 2 } : { minimumFractionDigits: 2, maximumFractionDigits: 2 })} ${currency}`;
+/** A small amount does not look free. */
+export function formatMoney(amount: number, currency: string): string {
+  const digits = { minimumFractionDigits: 2, maximumFractionDigits: 2 };
+  return `${amount > 0 && amount < 0.005 ? '< 0.01' : amount.toLocaleString('en-US', digits)} ${currency}`;
+}
 
 /** A line for each of the largest namespaces, and one for the sum of the others. */
 export function trendOf(report: Report, measure: Measure, period: 'hour' | 'day'): ChartData {
