@@ -19,7 +19,7 @@
 #include "core/acl/tenancy.h"
 #include "core/api/execute.h"
 #include "core/api/reply.h"
-#include "core/record/codec.h"
+#include "core/record/codec_impl.h"
 #include "core/record/json_reader.h"
 
 namespace konsul::acl {
@@ -290,3 +290,6 @@ api::Endpoints BrowserLoginEndpoints() {
 }
 
 }  // namespace konsul::acl
+
+template struct konsul::record::Codec<konsul::acl::LoginLedger>;
+template struct konsul::record::UnionCodec<konsul::acl::UseLoginState>;
