@@ -22,6 +22,7 @@
 #include "core/snapshot/records.h"
 #include "core/snapshot/restoration.h"
 #include "core/state/no_tables.h"
+#include "core/state/scope.h"
 #include "core/state/table_info.h"
 
 namespace konsul::ctl {
@@ -76,11 +77,14 @@ class Digests {
   };
 
   absl::Status Add(state::Table table, absl::string_view key, absl::string_view value) {
-    if (!state::InfoOf(table).restored) return absl::OkStatus();
+    const auto scoped =
+        table == state::Table::kScoped ? state::ScopedKey::Parse(key) : std::nullopt;
+    const state::Table seen = scoped ? scoped->table : table;
+    if (!state::InfoOf(seen).restored) return absl::OkStatus();
     Digest& digest = tables_[static_cast<size_t>(table)];
     ++digest.rows;
     digest.hash.Add(key);
-    return snapshot::VisitRecord(table, absl::OkStatus(), [&]<typename Record>() -> absl::Status {
+    return snapshot::VisitRecord(seen, absl::OkStatus(), [&]<typename Record>() -> absl::Status {
       KONSUL_ASSIGN_OR_RETURN(Record row, record::Decode<Record>(value));
       // A restore reassigns these.
       if constexpr (requires { row.create_index; }) row.create_index = row.modify_index = 0;

@@ -134,9 +134,11 @@ absl::StatusOr<Outcome> ListConflicts(Api& api, const flags::Parsed& parsed, boo
     if (lost_only && Text(each, "Kind") != "lost") continue;
     last = std::max(last, Number(each, "ID"));
     listed.push_back(each);
+    const std::string space = Text(each, "Namespace");
     rows.push_back({absl::StrCat(Number(each, "ID")), Text(each, "Kind"), Text(each, "Type"),
-                    Printable(Text(each, "Key")), Text(each, "Datacenter"), Text(each, "Time"),
-                    Text(each, "Winner"), ValueText(each)});
+                    Printable((space.empty() ? "" : "[" + space + "] ") + Text(each, "Key")),
+                    Text(each, "Datacenter"), Text(each, "Time"), Text(each, "Winner"),
+                    ValueText(each)});
   }
   Outcome outcome = Outcome::Ok(WantsJson(parsed) ? serialize(listed) + "\n"
                                 : !listed.empty() ? Table(rows)

@@ -15,6 +15,8 @@
 #include "core/base/status.h"
 #include "core/kv/entry.h"
 #include "core/record/codec.h"
+#include "core/state/scope.h"
+#include "core/tenant/namespace.h"
 
 namespace konsul::ctl {
 namespace {
@@ -39,14 +41,23 @@ struct Plan {
 };
 
 // Verifies the whole archive, and returns its keys under `prefix` as additions.
-absl::StatusOr<Changes> ReadKeys(const std::string& path, const std::string& prefix,
-                                 fiber::Scheduler& scheduler) {
+absl::StatusOr<Changes> ReadKeys(const std::string& path, const std::string& space,
+                                 const std::string& prefix, fiber::Scheduler& scheduler) {
   KONSUL_ASSIGN_OR_RETURN(const auto reader, OpenSnapshot(path, scheduler));
   Changes keys;
+  // Of the namespace's keys, once its row has been read.
+  std::optional<std::string> scope;
   for (state::Row row;;) {
     KONSUL_ASSIGN_OR_RETURN(const bool more, reader->Next(row));
     if (!more) break;
-    if (row.table != state::Table::kKv || !absl::StartsWith(row.key, prefix)) continue;
+    if (row.table == tenant::Namespace::kTable && row.key == space) {
+      KONSUL_ASSIGN_OR_RETURN(const auto found, record::Decode<tenant::Namespace>(row.value));
+      scope = state::ScopedKey{found.id, state::Table::kKv, ""}.Stored();
+    }
+    const bool inside = space == "default" ? row.table == state::Table::kKv
+                                           : row.table == state::Table::kScoped && scope &&
+                                                 absl::ConsumePrefix(&row.key, *scope);
+    if (!inside || !absl::StartsWith(row.key, prefix)) continue;
     KONSUL_ASSIGN_OR_RETURN(const auto entry, record::Decode<kv::EntryView>(row.value));
     keys[std::string(row.key)] = {std::string(entry.value), entry.flags};
   }
@@ -58,10 +69,13 @@ absl::StatusOr<Changes> ReadKeys(const std::string& path, const std::string& pre
 
 absl::StatusOr<Plan> MakePlan(Api& api, const flags::Parsed& parsed, const std::string& prefix) {
   Plan plan;
-  KONSUL_ASSIGN_OR_RETURN(plan.changes,
-                          ReadKeys(parsed.positional[0], prefix, api.env().scheduler));
+
   KONSUL_ASSIGN_OR_RETURN(const http::Response reply,
                           api.Call("GET", "/v1/kv/" + prefix, {{"recurse", ""}}));
+  // The token may have chosen the namespace.
+  const std::string space(reply.headers.Get("X-Consul-Namespace").value_or("default"));
+  KONSUL_ASSIGN_OR_RETURN(plan.changes,
+                          ReadKeys(parsed.positional[0], space, prefix, api.env().scheduler));
   if (reply.headers.Get("X-Consul-Results-Filtered-By-ACLs") == "true") {
     return absl::PermissionDeniedError(
         absl::StrCat("the token cannot read all keys under \"", prefix, "\""));

@@ -84,6 +84,7 @@ Answer Concatenate(Node& root, const http::Request& request, AnswerPart part, ui
     if (!all || response.headers.Has(kFilteredHeader)) all = std::move(response);
   }
   http::Response result = all ? *std::move(all) : std::move(absent).value_or(http::Response());
+  result.headers.Remove(kNamespaceHeader);
   if (result.status == 200) result.body = absl::StrCat("[", items, "]");
   // Deleting a namespace removes its index from the maximum.
   KONSUL_ASSIGN_OR_RETURN(const Index changed,

@@ -211,6 +211,7 @@ void Finish(const Endpoint& endpoint, Call& call, Instant begin, http::Response&
   }
   if (response.parked != nullptr) return;
   response.endpoint = endpoint.name;
+  if (call.node.scope != 0) response.headers.Set(kNamespaceHeader, call.node.name_space);
   api::Node::Answers& answers = node.answers[endpoint.name];
   answers.method = endpoint.method;
   answers.path = endpoint.path;
@@ -277,8 +278,14 @@ http::Response AnswerIn(const Endpoint& endpoint, Node& root, const http::Reques
   if (call.inherits_namespace && identity != nullptr && identity->home != name_space) {
     return AnswerIn(endpoint, root, request, rest, identity->home, ticket);
   }
-  // The read has waited for its replica, which has deleted or replaced the namespace meanwhile.
-  if (node != nullptr && endpoint.method == "GET" && root.namespaces->Find(name_space) != node &&
+  // This server may have lagged behind the deletion or replacement of the namespace. Then a write
+  // was refused without effect, and a read has seen no rows.
+  const bool refused =
+      node != nullptr && response.status == 400 &&
+      response.body == NoSuchNamespace(name_space).message() &&
+      root.consensus.ReadBarrier(server::Consistency::kDefault, root.ReadDeadline()).ok();
+  if (node != nullptr && (endpoint.method == "GET" || refused) &&
+      root.namespaces->Find(name_space) != node &&
       !mutation::On(Mutation::kReadOutlivesNamespace)) {
     response = {};
     return AnswerIn(endpoint, root, request, rest, name, ticket);

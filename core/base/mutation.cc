@@ -166,8 +166,6 @@ const std::vector<Named>& All() {
        "what a recursor says of another name is taken for the answer"},
       {Mutation::kDnsPointerLoops, "dns-pointer-loops",
        "a name in a DNS message may have a pointer to itself, which is followed for ever"},
-      {Mutation::kCommandOutlivesNamespace, "command-outlives-namespace",
-       "a write to a deleted namespace goes to its successor of the same name"},
       {Mutation::kReadOutlivesNamespace, "read-outlives-namespace",
        "a read that waits for its replica is answered from a namespace that was deleted meanwhile"},
       {Mutation::kQuotaUnchecked, "quota-unchecked", "storage quotas are not enforced"},

@@ -98,7 +98,7 @@ enum class Mutation {
   kDnsWeightLost,
   kDnsOtherAnswer,
   kDnsPointerLoops,
-  kCommandOutlivesNamespace,
+
   kReadOutlivesNamespace,
   kQuotaUnchecked,
   kAssignmentNeverExpires,

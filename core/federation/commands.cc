@@ -11,8 +11,11 @@
 #include "core/base/status.h"
 #include "core/federation/journal.h"
 #include "core/federation/streams.h"
+#include "core/history/recorder.h"
 #include "core/kv/rules.h"
 #include "core/state/rows.h"
+#include "core/state/scope.h"
+#include "core/tenant/namespace.h"
 
 namespace konsul::federation {
 namespace {
@@ -25,6 +28,19 @@ absl::Status ReleaseLocks(Effects& effects, absl::string_view prefix) {
   for (const std::string& key : LockedKeys(effects.read(), prefix))
     KONSUL_RETURN_IF_ERROR(kv::Release(effects, key));
   return absl::OkStatus();
+}
+
+absl::Status ReleaseLocksEverywhere(Effects& effects) {
+  KONSUL_ASSIGN_OR_RETURN(const auto spaces, state::ListRows<tenant::Namespace>(effects.read()));
+  const auto release = [](Effects& inside) {
+    KONSUL_RETURN_IF_ERROR(ReleaseLocks(inside, ""));
+    return history::FinishCommand(inside);
+  };
+  for (const tenant::Namespace& space : spaces.rows) {
+    if (space.id != 0)
+      KONSUL_RETURN_IF_ERROR(state::RunInScope(effects, space.id, release).status());
+  }
+  return ReleaseLocks(effects, "");
 }
 
 absl::Status DeleteCursors(Effects& effects, const std::string& stream) {
@@ -169,7 +185,7 @@ state::OutcomeOr Apply(Effects& effects, const Configure& configure) {
                                  : effects.Delete(Table::kMeta, acl::kMetaReplica));
   KONSUL_RETURN_IF_ERROR(effects.Put(Settings::kTable, after.Key(), record::Encode(after)));
   if (before.dr.IsLedBy(after.self) && after.dr.standby == after.self)
-    KONSUL_RETURN_IF_ERROR(ReleaseLocks(effects, ""));
+    KONSUL_RETURN_IF_ERROR(ReleaseLocksEverywhere(effects));
   return Outcome::Done();
 }
 
@@ -190,12 +206,16 @@ state::OutcomeOr Apply(Effects& effects, const Replicate& replicate) {
   // A restore may have brought locks, whose sessions would delete replicated keys.
   if (!stored.complete && cursor.stream != kAclStream) {
     const Rule* rule = RuleOf(settings, cursor.stream);
-    KONSUL_RETURN_IF_ERROR(ReleaseLocks(effects, rule == nullptr ? "" : rule->prefix));
+    KONSUL_RETURN_IF_ERROR(rule == nullptr ? ReleaseLocksEverywhere(effects)
+                                           : ReleaseLocks(effects, rule->prefix));
   }
   bool changed = false;
   for (const Change& change : replicate.changes) {
     const Kind* kind = KindOf(change.row);
+    // Older servers do not know these tables.
     if (kind == nullptr ||
+        (kind->table >= Table::kNamespaces &&
+         state::LevelOf(effects.read()) < state::kLevelTenancy) ||
         StreamOfRow(settings, kind->table, change.row.substr(1)) != cursor.stream)
       continue;
     KONSUL_ASSIGN_OR_RETURN(const std::string present, PortableOf(effects.read(), change.row));

@@ -8,12 +8,16 @@
 namespace konsul::federation {
 
 inline bool MayRead(const policy::Authorizer& rights, const Conflict& conflict) {
-  return conflict.type == "key" ? rights.Reads(policy::Resource::kKey, conflict.key)
-                                : rights.Reads(policy::Resource::kAcl, "");
+  return conflict.type == "key" && conflict.name_space.empty()
+             ? rights.Reads(policy::Resource::kKey, conflict.key)
+             : rights.Reads(policy::Resource::kAcl, "");
 }
 
-// The ID of a prepared query can be its secret, so reading everything is not enough.
-inline bool NeedsAclWrite(const Conflict& conflict) { return conflict.type == "prepared query"; }
+// The ID of a prepared query can be its secret, so reading everything is not enough. And the
+// caller's rights are those of the default namespace.
+inline bool NeedsAclWrite(const Conflict& conflict) {
+  return conflict.type == "prepared query" || !conflict.name_space.empty();
+}
 
 }  // namespace konsul::federation
 

@@ -20,17 +20,27 @@ inline constexpr state::Trigger kJournals = {
       return NoteWrite(effects, kTable, key, !value);
     }};
 
+inline constexpr state::Trigger kNamespaceEnd = {state::Table::kNamespaces, &NoteNamespaceEnd,
+                                                 true};
+
 struct Feature : api::Feature {
   using Table = state::Table;
   using Commands = std::tuple<Configure, Replicate, Prune, PublishRoot>;
   using Records = std::tuple<Settings, Cursor, Conflict, Root>;
   static constexpr std::array kEndpoints = {&StatusEndpoints, &SetupEndpoints};
-  static constexpr std::array kTriggers = {
-      &kJournals<Table::kKv>,          &kJournals<Table::kQueries>,
-      &kJournals<Table::kAclPolicies>, &kJournals<Table::kAclRoles>,
-      &kJournals<Table::kAclMethods>,  &kJournals<Table::kAclBindingRules>,
-      &kJournals<Table::kAclTokens>,   &kJournals<Table::kAclBootstrap>,
-      &kJournals<Table::kRoots>};
+  static constexpr std::array kTriggers = {&kJournals<Table::kKv>,
+                                           &kJournals<Table::kQueries>,
+                                           &kJournals<Table::kAclPolicies>,
+                                           &kJournals<Table::kAclRoles>,
+                                           &kJournals<Table::kAclMethods>,
+                                           &kJournals<Table::kAclBindingRules>,
+                                           &kJournals<Table::kAclTokens>,
+                                           &kJournals<Table::kAclBootstrap>,
+                                           &kJournals<Table::kRoots>,
+                                           &kJournals<Table::kNamespaces>,
+                                           &kJournals<Table::kScoped>,
+                                           &kNamespaceEnd,
+                                           &kJournals<Table::kAclAssignments>};
 };
 
 }  // namespace konsul::federation

@@ -9,9 +9,12 @@
 #include "core/federation/streams.h"
 #include "core/history/commands.h"
 #include "core/kv/entry.h"
+#include "core/namespaces/commands.h"
+#include "core/namespaces/scoped.h"
 #include "core/query/query.h"
 #include "core/state/command.h"
 #include "core/state/rows.h"
+#include "core/state/scope.h"
 #include "core/txn/txn.h"
 
 namespace konsul::federation {
@@ -113,6 +116,16 @@ absl::StatusOr<Writes> WritesOf(const state::ReadTxn& txn, absl::string_view com
     KONSUL_RETURN_IF_ERROR(AddRemoval(txn, Table::kQueries, query.query.id, writes));
   } else if (query::Remove removal; is(removal)) {
     KONSUL_RETURN_IF_ERROR(AddRemoval(txn, Table::kQueries, removal.id, writes));
+  } else if (namespaces::Store space; is(space)) {
+    writes.push_back({Table::kNamespaces, space.row.name});
+  } else if (namespaces::Remove deletion; is(deletion)) {
+    writes.push_back({Table::kNamespaces, deletion.name});
+  } else if (namespaces::Scoped scoped; is(scoped) && state::CommandKind(scoped.command) != kind) {
+    KONSUL_ASSIGN_OR_RETURN(writes, WritesOf(state::ScopedTables(txn, scoped.id), scoped.command));
+    for (Write& write : writes) {
+      write.key = state::ScopedKey{scoped.id, std::exchange(write.table, Table::kScoped), write.key}
+                      .Stored();
+    }
   }
   return writes;
 }
@@ -145,7 +158,9 @@ state::OutcomeOr ApplyFenced(state::Effects& effects, absl::string_view command,
     return state::Outcome::Refused(std::move(refusal));
   KONSUL_ASSIGN_OR_RETURN(state::Outcome outcome, apply());
   for (const Write& write : writes) {
-    if (write.table == Table::kQueries && effects.read().Get(write.table, write.key)) {
+    if (SeenTable(write.table, write.key) == Table::kQueries &&
+        write.key.size() <= state::TableStore::kMaxKeySize &&
+        effects.read().Get(write.table, write.key)) {
       // A query that got a session is no longer replicated.
       KONSUL_ASSIGN_OR_RETURN(const std::string portable,
                               PortableOf(effects.read(), RowId(write.table, write.key)));

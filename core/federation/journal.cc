@@ -12,6 +12,9 @@
 #include "core/record/codec.h"
 #include "core/record/text.h"
 #include "core/state/meta.h"
+#include "core/state/rows.h"
+#include "core/state/scope.h"
+#include "core/tenant/namespace.h"
 
 namespace konsul::federation {
 namespace {
@@ -174,6 +177,26 @@ absl::Status NoteWrite(Effects& effects, Table table, absl::string_view key, boo
                 {.deleted = deleted, .version = before.version.Next(settings.self, now)});
 }
 
+absl::Status NoteNamespaceEnd(Effects& effects, absl::string_view name,
+                              std::optional<absl::string_view> value) {
+  KONSUL_ASSIGN_OR_RETURN(const Settings settings, SettingsOf(effects.read()));
+  KONSUL_ASSIGN_OR_RETURN(const auto before, tenant::Find(effects.read(), name));
+  if (SourceSince(settings, kDrStream) == 0 || !before || before->id == 0) return absl::OkStatus();
+  if (value && record::Decode<tenant::Namespace>(*value).value_or(*before).id == before->id)
+    return absl::OkStatus();
+  std::vector<std::string> keys;  // a scan does not survive a write
+  for (const Table table : {Table::kKv, Table::kQueries}) {
+    effects.read().ScanPrefix(Table::kScoped, state::ScopedKey{before->id, table, ""}.Stored(),
+                              [&](absl::string_view key, absl::string_view) {
+                                keys.emplace_back(key);
+                                return true;
+                              });
+  }
+  for (const std::string& key : keys)
+    KONSUL_RETURN_IF_ERROR(NoteWrite(effects, Table::kScoped, key, true));
+  return absl::OkStatus();
+}
+
 absl::Status ForgetDeletions(Effects& effects, absl::string_view stream, uint64_t through) {
   KONSUL_ASSIGN_OR_RETURN(Head head, HeadOf(effects.read(), stream));
   KONSUL_RETURN_IF_ERROR(Forget(effects, kDeletions, stream, through, head,
@@ -201,8 +224,19 @@ absl::Status AddConflict(Effects& effects, absl::string_view kind, absl::string_
       .time = Duration(stamp.time) < 24h ? "" : acl::FormatTime({static_cast<int64_t>(stamp.time)}),
       .winner = winner,
       .index = mark.index};
-  if (const auto stored = effects.read().Get(Table::kKv, conflict.key);
-      stored && KindOf(row)->table == Table::kKv) {
+  const Table table = KindOf(row)->table, seen = SeenTable(table, row.substr(1));
+  if (const auto scoped =
+          table == Table::kScoped ? state::ScopedKey::Parse(row.substr(1)) : std::nullopt) {
+    conflict.type = std::string(KindOf(RowId(seen, scoped->key))->noun);
+    conflict.key = std::string(scoped->key);
+    conflict.name_space = "(deleted)";
+    KONSUL_RETURN_IF_ERROR(
+        state::ScanRows<tenant::Namespace>(effects.read(), "", [&](const auto& each) {
+          if (each.id == scoped->scope) conflict.name_space = each.name;
+          return each.id != scoped->scope;
+        }));
+  }
+  if (const auto stored = effects.read().Get(table, row.substr(1)); stored && seen == Table::kKv) {
     KONSUL_ASSIGN_OR_RETURN(const auto entry, record::Decode<kv::EntryView>(*stored));
     conflict.value = std::string(entry.value);
     conflict.flags = entry.flags;

@@ -67,6 +67,10 @@ absl::StatusOr<bool> ReplicatesUnder(const state::ReadTxn& txn, absl::string_vie
 absl::Status NoteWrite(state::Effects& effects, state::Table table, absl::string_view key,
                        bool deleted);
 
+// The trigger before a namespace is deleted or replaced. Its rows go as a range, without triggers.
+absl::Status NoteNamespaceEnd(state::Effects& effects, absl::string_view name,
+                              std::optional<absl::string_view> value);
+
 absl::Status ForgetDeletions(state::Effects& effects, absl::string_view stream, uint64_t through);
 // Empties the stream's journal, calling `visit` for each row first.
 absl::Status Purge(state::Effects& effects, absl::string_view stream,

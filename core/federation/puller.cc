@@ -73,6 +73,9 @@ class Puller {
   absl::StatusOr<Pull> NextPull() {
     const std::unique_ptr<state::ReadTxn> txn = node_.store.Read();
     KONSUL_ASSIGN_OR_RETURN(cursor_, CursorOf(*txn, inflow_));
+    const bool tenancy = state::LevelOf(*txn) >= state::kLevelTenancy;
+    // The source has left out rows until now.
+    if (tenancy && !std::exchange(tenancy_, true)) verify_at_ = Instant::Past();
     const bool due =
         node_.env.clock.Now() >= verify_at_ || cursor_.verification < settings_.verifications;
     if (cursor_.history.empty()) scan_.reset();
@@ -92,7 +95,8 @@ class Puller {
                 .waits = !scan_ && cursor_.refusal.empty() && (role_ == nullptr || !role_->pending),
                 .scans = scan_.has_value(),
                 .fetches = fetches_,
-                .after = scan_.value_or("")};
+                .after = scan_.value_or(""),
+                .tenancy = tenancy};
   }
 
   absl::StatusOr<Page> Fetch(const Pull& pull) {
@@ -217,6 +221,7 @@ class Puller {
   const Inflow& inflow_;
   const Role* const role_;
   Cursor cursor_;
+  bool tenancy_ = state::LevelOf(*node_.store.Read()) >= state::kLevelTenancy;
   uint64_t page_bytes_;
   Instant verify_at_;
   std::optional<std::string> scan_;  // the last row that the comparison under way has passed

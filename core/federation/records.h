@@ -151,6 +151,7 @@ struct Conflict {
   bool deleted = false;
   std::string datacenter, time, winner;
   uint64_t index = 0;
+  std::string name_space = {};  // of a key or query; empty: the default one
 
   static constexpr state::Table kTable = state::Table::kConflicts;
   static constexpr uint64_t kLevel = state::kLevelFederation;
@@ -162,7 +163,8 @@ struct Conflict {
         record::Bytes("Value", &Conflict::value, 4), Field("Flags", &Conflict::flags, 5),
         Field("Deleted", &Conflict::deleted, 6), Field("Datacenter", &Conflict::datacenter, 7),
         Field("Time", &Conflict::time, 8), Field("Winner", &Conflict::winner, 9),
-        Field("Index", &Conflict::index, 10));
+        Field("Index", &Conflict::index, 10),
+        Field("Namespace", &Conflict::name_space, 11).WhenEmpty(record::Empty::kLeftOut));
   }
   friend bool operator==(const Conflict&, const Conflict&) = default;
 };
@@ -233,15 +235,17 @@ struct Pull {
   uint64_t bytes_max = 0;
   bool waits = false;  // for a change
   bool scans = false, fetches = false;
-  std::string after;  // the range begins behind this row
+  std::string after;     // the range begins behind this row
+  bool tenancy = false;  // the destination is at state::kLevelTenancy
 
   static constexpr absl::string_view kNoun = "replication request";
   static constexpr auto Fields() {
-    return record::List(
-        Hidden(&Pull::stream, 0), Hidden(&Pull::from, 1), Hidden(&Pull::shared, 2),
-        Hidden(&Pull::acls, 3), Hidden(&Pull::history, 4), Hidden(&Pull::sequence, 5),
-        Hidden(&Pull::own_history, 6), Hidden(&Pull::bytes_max, 7), Hidden(&Pull::waits, 8),
-        Hidden(&Pull::scans, 9), Hidden(&Pull::fetches, 10), record::Bytes("", &Pull::after, 11));
+    return record::List(Hidden(&Pull::stream, 0), Hidden(&Pull::from, 1), Hidden(&Pull::shared, 2),
+                        Hidden(&Pull::acls, 3), Hidden(&Pull::history, 4),
+                        Hidden(&Pull::sequence, 5), Hidden(&Pull::own_history, 6),
+                        Hidden(&Pull::bytes_max, 7), Hidden(&Pull::waits, 8),
+                        Hidden(&Pull::scans, 9), Hidden(&Pull::fetches, 10),
+                        record::Bytes("", &Pull::after, 11), Hidden(&Pull::tenancy, 12));
   }
 };
 

@@ -54,6 +54,7 @@ class Pager {
       Change change{std::string(id)};
       const absl::StatusOr<Mark> mark = MarkOf(txn_, change.row, settings_.self);
       absl::StatusOr<std::string> value = PortableOf(txn_, change.row);
+      if (value.ok() && !pull_.tenancy) value = WithoutTenancy(id, *std::move(value));
       status = mark.ok() ? value.status() : mark.status();
       if (!status.ok()) return false;
       // A transaction is not split, unless it alone is larger than two pages.
@@ -69,7 +70,8 @@ class Pager {
       ++seen;
       page.sequence = sequence;
       page.index = mark->index;
-      if (mark->via == theirs) return true;
+      if (mark->via == theirs || (!pull_.tenancy && KindOf(id)->table >= state::Table::kNamespaces))
+        return true;
       change.value = *std::move(value);
       if (pull_.shared) change.version = mark->version;
       bytes_ += change.row.size() + change.value.size();
@@ -87,6 +89,11 @@ class Pager {
     KONSUL_RETURN_IF_ERROR(
         ScanStream(txn_, pull_.stream, pull_.after, [&](std::string id, std::string value) {
           Change row{std::move(id), std::move(value)};
+          if (!pull_.tenancy) {
+            absl::StatusOr<std::string> older = WithoutTenancy(row.row, std::move(row.value));
+            if (status = older.status(); !older.ok() || older->empty()) return status.ok();
+            row.value = *std::move(older);
+          }
           if (pull_.shared) {
             const absl::StatusOr<Mark> mark = MarkOf(txn_, row.row, settings_.self);
             if (status = mark.status(); !status.ok()) return false;

@@ -7,10 +7,13 @@
 #include "core/acl/commands.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
+#include "core/history/recorder.h"
 #include "core/kv/rules.h"
 #include "core/query/query.h"
 #include "core/state/meta.h"
 #include "core/state/rows.h"
+#include "core/state/scope.h"
+#include "core/tenant/namespace.h"
 
 namespace konsul::federation {
 namespace {
@@ -26,7 +29,7 @@ Text ErrorOf(const state::OutcomeOr& outcome) {
   return outcome->error;
 }
 
-Text PortableKey(absl::string_view stored) {
+Text PortableKey(absl::string_view, absl::string_view stored) {
   KONSUL_ASSIGN_OR_RETURN(const auto entry, record::Decode<kv::EntryView>(stored));
   return record::Encode(kv::EntryView{.value = entry.value, .flags = entry.flags});
 }
@@ -46,7 +49,7 @@ bool IsLocal(const Record& row) {
 }
 
 template <typename Record>
-Text Portable(absl::string_view stored) {
+Text Portable(absl::string_view, absl::string_view stored) {
   KONSUL_ASSIGN_OR_RETURN(Record row, record::Decode<Record>(stored));
   if constexpr (requires { row.create_index; }) row.create_index = row.modify_index = 0;
   return IsLocal(row) ? "" : record::Encode(row);
@@ -83,6 +86,52 @@ Text StoreRoot(Effects& effects, absl::string_view key, absl::string_view portab
   return "";
 }
 
+Text StoreNamespace(Effects& effects, absl::string_view key, absl::string_view portable) {
+  using tenant::Namespace;
+  if (portable.empty()) {
+    KONSUL_RETURN_IF_ERROR(effects.Delete(Namespace::kTable, key));
+    return "";
+  }
+  const auto row = record::Decode<Namespace>(portable);
+  if (!row.ok() || row->Key() != key || !row->Validate().ok()) return "it is malformed";
+  KONSUL_ASSIGN_OR_RETURN(auto before, state::FindRow<Namespace>(effects.read(), key));
+  if (before && before->id != row->id) before.reset();
+  KONSUL_RETURN_IF_ERROR(state::StoreRow(effects, *row, before));
+  return "";
+}
+
+Text PortableScoped(absl::string_view key, absl::string_view stored) {
+  const Table table = SeenTable(Table::kScoped, key);
+  if (table == Table::kKv) return PortableKey(key, stored);
+  return table == Table::kQueries ? Portable<query::PreparedQuery>(key, stored) : "";
+}
+
+// The namespace itself may arrive later, in another stream.
+Text StoreScoped(Effects& effects, absl::string_view key, absl::string_view portable) {
+  const std::optional<state::ScopedKey> seen = state::ScopedKey::Parse(key);
+  if (!seen || seen->scope == 0) return "it is malformed";
+  const auto store = seen->table == Table::kKv ? &StoreKey : &Store<query::PreparedQuery>;
+  std::string why;
+  const auto run = [&](Effects& inside) -> absl::Status {
+    KONSUL_ASSIGN_OR_RETURN(why, store(inside, seen->key, portable));
+    return history::FinishCommand(inside);
+  };
+  KONSUL_RETURN_IF_ERROR(state::RunInScope(effects, seen->scope, run).status());
+  return why;
+}
+
+template <typename Record>
+Text WithoutTenancyFields(const std::string& portable) {
+  KONSUL_ASSIGN_OR_RETURN(Record row, record::Decode<Record>(portable));
+  if (!row.name_space.empty()) return "";
+  if constexpr (requires { row.inherits; }) row.inherits.clear();
+  if constexpr (requires { row.user; }) row.user.clear();
+  if constexpr (requires { row.namespace_rules; }) {
+    if (!row.namespace_rules.empty()) return "";
+  }
+  return record::Encode(row);
+}
+
 bool Never(absl::string_view) { return false; }
 bool Always(absl::string_view) { return true; }
 
@@ -103,6 +152,10 @@ constexpr Kind kKinds[] = {
     Of<acl::Token>(kAclStream),
     Of<acl::Bootstrap>(kAclStream, &Always),
     {Root::kTable, kAclStream, Root::kNoun, &Portable<Root>, &StoreRoot, &Always},
+    {Table::kNamespaces, kAclStream, tenant::Namespace::kNoun, &Portable<tenant::Namespace>,
+     &StoreNamespace, &Never},
+    {Table::kScoped, kDrStream, "namespaced row", &PortableScoped, &StoreScoped, &Never},
+    Of<acl::Assignment>(kAclStream),
 };
 
 const Kind* KindOf(Table table) {
@@ -112,7 +165,36 @@ const Kind* KindOf(Table table) {
   return nullptr;
 }
 
+// Without an ACL primary, a standby still needs the namespaces of its keys.
+absl::string_view StreamOf(const Settings& settings, const Kind& kind) {
+  return kind.table == Table::kNamespaces && settings.acl.epoch == 0 ? kDrStream : kind.stream;
+}
+
 }  // namespace
+
+Table SeenTable(Table table, absl::string_view key) {
+  if (table != Table::kScoped || key.size() < state::kScopeBytes) return table;
+  return static_cast<Table>(key[state::kScopeBytes - 1]);
+}
+
+Text WithoutTenancy(absl::string_view row, std::string portable) {
+  const auto table = static_cast<Table>(row.front());
+  if (portable.empty() || table >= Table::kNamespaces) return "";
+  switch (table) {
+    case Table::kAclPolicies:
+      return WithoutTenancyFields<acl::Policy>(portable);
+    case Table::kAclRoles:
+      return WithoutTenancyFields<acl::Role>(portable);
+    case Table::kAclMethods:
+      return WithoutTenancyFields<acl::AuthMethod>(portable);
+    case Table::kAclBindingRules:
+      return WithoutTenancyFields<acl::BindingRule>(portable);
+    case Table::kAclTokens:
+      return WithoutTenancyFields<acl::Token>(portable);
+    default:
+      return portable;
+  }
+}
 
 std::string StreamOf(const Rule& rule) { return absl::StrCat(kRulePrefix, rule.prefix); }
 
@@ -134,8 +216,11 @@ std::string StreamOfRow(const Settings& settings, Table table, absl::string_view
     if (table == Table::kKv && absl::StartsWith(key, rule.prefix)) return StreamOf(rule);
   }
   const Kind* kind = KindOf(table);
-  return kind != nullptr && RoleOf(settings, kind->stream) != nullptr ? std::string(kind->stream)
-                                                                      : "";
+  if (kind == nullptr) return "";
+  const Table seen = SeenTable(table, key);
+  if (table == Table::kScoped && seen != Table::kKv && seen != Table::kQueries) return "";
+  const absl::string_view stream = StreamOf(settings, *kind);
+  return RoleOf(settings, stream) != nullptr ? std::string(stream) : "";
 }
 
 uint64_t SourceSince(const Settings& settings, absl::string_view stream) {
@@ -200,7 +285,7 @@ const Kind* KindOf(absl::string_view row) {
 Text PortableOf(const state::ReadTxn& txn, absl::string_view row) {
   const Kind* kind = KindOf(row);
   const auto stored = kind == nullptr ? std::nullopt : txn.Get(kind->table, row.substr(1));
-  return stored ? kind->portable(*stored) : "";
+  return stored ? kind->portable(row.substr(1), *stored) : "";
 }
 
 absl::Status ScanStream(const state::ReadTxn& txn, absl::string_view stream,
@@ -211,8 +296,10 @@ absl::Status ScanStream(const state::ReadTxn& txn, absl::string_view stream,
   if (!by_rule) prefix = "";
   absl::Status status;
   bool more = true;
+  KONSUL_ASSIGN_OR_RETURN(const Settings settings, SettingsOf(txn));
   for (const Kind& kind : kKinds) {
-    if (!more || (by_rule ? kind.table != Table::kKv : kind.stream != stream)) continue;
+    if (!more || (by_rule ? kind.table != Table::kKv : StreamOf(settings, kind) != stream))
+      continue;
     const std::string first = std::max(RowId(kind.table, prefix), std::string(after));
     if (first.front() != static_cast<char>(kind.table)) continue;
     txn.Scan(kind.table, first.substr(1, state::TableStore::kMaxKeySize),
@@ -220,7 +307,7 @@ absl::Status ScanStream(const state::ReadTxn& txn, absl::string_view stream,
                if (!absl::StartsWith(key, prefix)) return false;
                std::string row = RowId(kind.table, key);
                if (row <= after) return true;
-               Text portable = kind.portable(stored);
+               Text portable = kind.portable(key, stored);
                status = portable.status();
                more = portable.ok() &&
                       (portable->empty() || visit(std::move(row), *std::move(portable)));

@@ -51,7 +51,7 @@ struct Kind {
   absl::string_view stream;  // unless a rule says otherwise
   absl::string_view noun;
   // The row without what is local to a datacenter; empty when it is not replicated.
-  absl::StatusOr<std::string> (*portable)(absl::string_view stored);
+  absl::StatusOr<std::string> (*portable)(absl::string_view key, absl::string_view stored);
   // An empty value deletes. Returns why the row cannot be stored here, or nothing.
   absl::StatusOr<std::string> (*store)(state::Effects&, absl::string_view key,
                                        absl::string_view portable);
@@ -63,6 +63,13 @@ const Kind* KindOf(absl::string_view row);
 
 // Empty when the row is missing or not replicated.
 absl::StatusOr<std::string> PortableOf(const state::ReadTxn& txn, absl::string_view row);
+
+// The table that a row is seen in: for one of Table::kScoped, that within its namespace.
+state::Table SeenTable(state::Table table, absl::string_view key);
+
+// The portable form for a datacenter below state::kLevelTenancy, which would take a namespace's
+// objects for those of the default one. Empty if it must not have the row.
+absl::StatusOr<std::string> WithoutTenancy(absl::string_view row, std::string portable);
 
 // Visits the stream's rows behind `after` in order, with their portable form, until `visit` returns
 // false.

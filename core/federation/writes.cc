@@ -34,12 +34,14 @@ std::string Runtime::PortableToken(const std::string& secret) const {
 
 std::string Runtime::OwnerOf(const http::Request& request) const {
   absl::string_view path = request.path;
-  if (request.method == "GET" || !absl::ConsumePrefix(&path, "/v1/acl/") ||
-      node_.access == nullptr || OwnsAcls())
+  const bool space = path == "/v1/namespace" || absl::StartsWith(path, "/v1/namespace/");
+  if (request.method == "GET" ||
+      !(space || (absl::ConsumePrefix(&path, "/v1/acl/") && node_.access != nullptr)) || OwnsAcls())
     return "";
   absl::ConsumePrefix(&path, "import/");
   const absl::string_view kind = path.substr(0, path.find('/'));
-  bool global = kind == "policy" || kind == "role" || kind == "assignment" || kind == "bootstrap";
+  bool global =
+      space || kind == "policy" || kind == "role" || kind == "assignment" || kind == "bootstrap";
   if (kind == "token" || kind == "logout") {
     const std::unique_ptr<state::ReadTxn> txn = node_.store.Read();
     const std::string id = absl::AsciiStrToLower(

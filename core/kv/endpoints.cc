@@ -146,7 +146,7 @@ absl::Status CheckValueSize(const api::Node& node, absl::string_view value) {
 Origin OriginOfWrite(const Call& call) {
   const api::Node& node = call.node;
   Origin origin = OriginOf(call);
-  if (node.replication != nullptr && node.replication->IsConfigured()) {
+  if (node.root.replication != nullptr && node.root.replication->IsConfigured()) {
     origin.time = Duration(node.env.clock.WallNow().ns);
   }
   return origin;

@@ -9,12 +9,30 @@
 #include "core/record/codec_impl.h"
 #include "core/state/meta.h"
 #include "core/state/rows.h"
+#include "core/state/scope.h"
+#include "core/state/table_info.h"
 #include "core/state/tombstones.h"
 
 namespace konsul::namespaces {
 
 using state::Outcome;
 using tenant::Namespace;
+
+namespace {
+
+// Clients may still hold the indexes of an earlier namespace with this name.
+absl::Status StartIndexes(state::Effects& effects) {
+  const std::string index = state::EncodeU64(effects.index().value);
+  for (const state::TableInfo& info : state::kTables) {
+    for (const absl::string_view key : {info.changed, info.removed}) {
+      if (info.scoped && !key.empty())
+        KONSUL_RETURN_IF_ERROR(effects.Put(state::Table::kMeta, key, index));
+    }
+  }
+  return state::Tombstones::AddRange(effects);
+}
+
+}  // namespace
 
 state::OutcomeOr Apply(state::Effects& effects, const Store& store) {
   if (const absl::Status valid = store.row.Validate(); !valid.ok()) {
@@ -56,14 +74,19 @@ state::OutcomeOr Apply(state::Effects& effects, const Remove& remove) {
 absl::Status DeleteContents(state::Effects& effects, absl::string_view name,
                             std::optional<absl::string_view> value) {
   KONSUL_ASSIGN_OR_RETURN(const auto before, tenant::Find(effects.read(), name));
-  if (!before || before->id == 0) return absl::OkStatus();
+  Namespace after;
   if (value) {
-    KONSUL_ASSIGN_OR_RETURN(const Namespace after, record::Decode<Namespace>(*value));
-    if (after.id == before->id) return absl::OkStatus();
+    KONSUL_ASSIGN_OR_RETURN(after, record::Decode<Namespace>(*value));
   }
-  KONSUL_RETURN_IF_ERROR(DetachNodes(effects, before->id));
-  effects.tombstones().Forget(before->id);
-  return effects.DeletePrefix(state::Table::kScoped, state::EncodeU64(before->id));
+  if (before && before->id == after.id) return absl::OkStatus();
+  if (before && before->id != 0) {
+    KONSUL_RETURN_IF_ERROR(DetachNodes(effects, before->id));
+    effects.tombstones().Forget(before->id);
+    KONSUL_RETURN_IF_ERROR(
+        effects.DeletePrefix(state::Table::kScoped, state::EncodeU64(before->id)));
+  }
+  return after.id == 0 ? absl::OkStatus()
+                       : state::RunInScope(effects, after.id, &StartIndexes).status();
 }
 
 }  // namespace konsul::namespaces

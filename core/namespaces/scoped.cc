@@ -102,7 +102,8 @@ class Application {
     for (catalog::Check& check : std::exchange(inside.checks, {})) {
       KONSUL_ASSIGN_OR_RETURN(const auto other, InDefault(check.node, check.id));
       // The caller was authorized against the namespace's rows, not against this one.
-      if (other && other->service_id.empty() != check.service_id.empty()) {
+      KONSUL_ASSIGN_OR_RETURN(const bool of_node, IsOfNode(check.node, check.id));
+      if (check.service_id.empty() ? other && !other->service_id.empty() : of_node) {
         return CheckOfNode(check.id);
       }
       (check.service_id.empty() ? outside : inside).checks.push_back(std::move(check));
@@ -189,8 +190,7 @@ std::string Exceeded(const tenant::Namespace& space, const Usage& before, const 
 
 OutcomeOr Apply(Effects& root, const Scoped& scoped, ApplyInner apply) {
   KONSUL_ASSIGN_OR_RETURN(const auto space, tenant::Find(root.read(), scoped.name));
-  if (!space || space->id == 0 ||
-      (space->id != scoped.id && !mutation::On(Mutation::kCommandOutlivesNamespace))) {
+  if (!space || space->id == 0 || space->id != scoped.id) {
     return Outcome::Refused(std::string(api::NoSuchNamespace(scoped.name).message()));
   }
   const uint8_t kind = state::CommandKind(scoped.command);

@@ -243,13 +243,14 @@ Answer ExecuteRemote(Call& call) {
 }  // namespace
 
 api::Endpoint RemoteEndpoint() {
-  return {"POST",
-          kRemotePath,
-          "queryExecuteRemote",
-          "",
-          api::kServiceRead,
-          &ExecuteRemote,
-          api::Reads::kConsistency};
+  return {.method = "POST",
+          .path = kRemotePath,
+          .name = "queryExecuteRemote",
+          .about = "",
+          .needs = api::kServiceRead,
+          .handler = &ExecuteRemote,
+          .reads = api::Reads::kConsistency,
+          .tenancy = api::Tenancy::kScoped};
 }
 
 api::Endpoints MakeEndpoints() {

@@ -36,19 +36,21 @@ http::Response FailOver(const api::Call& call, PreparedQuery query,
                         const std::vector<std::string>& targets, http::Response empty) {
   std::vector<http::QueryParameter> parameters = call.request.query;
   std::erase_if(parameters, [](const auto& each) {
-    return each.key == "dc" || each.key == "token" || each.key == "near" ||
+    return each.key == "dc" || each.key == "token" || each.key == "near" || each.key == "ns" ||
            each.key == "failovers" || each.key == kRemoteCursor;
   });
   const auto cursor = call.request.Query(subscription::kParameter);
   if (cursor && subscription::IsPossible(call.request)) {
     parameters.push_back({kRemoteCursor, std::string(*cursor)});
   }
+  if (call.node.scope != 0 || call.request.HasQuery("ns"))
+    parameters.push_back({"ns", call.node.name_space});
   parameters.push_back({"failovers", ""});
   // Coordinates mean nothing in another datacenter.
   query.service.near.clear();
   const std::string token =
       query.token.empty() ? call.caller.secret : std::exchange(query.token, "");
-  const std::string portable = call.node.replication->PortableToken(token);
+  const std::string portable = call.node.root.replication->PortableToken(token);
   size_t counted = 0;  // the failovers that `empty` says
   for (size_t i = 1; i <= targets.size(); ++i) {
     parameters.back().value = absl::StrCat(i);

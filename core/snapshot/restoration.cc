@@ -87,7 +87,7 @@ void Restoration::Note(Table table, absl::string_view key, bool is_there, bool i
                         : !is_incoming ? Change::kRemoved
                                        : Change::kChanged;
   counts.Add(change);
-  if (on_change_) on_change_(change, table, key);
+  if (on_change_) on_change_(change, table, history::NameOfRow(table, key));
 }
 
 bool Restoration::UsesNode(absl::string_view node) {

@@ -47,7 +47,8 @@ class Restoration {
   // the restore, `seen` as in snapshot::Restore and below it.
   Restoration(const state::ReadTxn& present, Index index, uint64_t seen, size_t max_tombstones);
 
-  // Told of each row that people know and that will differ. Optional.
+  // Told of each row that people know and that will differ, with "[NAMESPACE] " before its name
+  // outside the default one. Optional.
   using OnChange = std::function<void(Change, state::Table, absl::string_view key)>;
   void OnEachChange(OnChange on_change) { on_change_ = std::move(on_change); }
 

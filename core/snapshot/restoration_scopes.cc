@@ -20,7 +20,8 @@ namespace konsul::snapshot {
 using state::ScopedKey;
 using state::Table;
 
-// The snapshot's rows of one namespace, without its kMeta.
+// The snapshot's rows of one namespace, without its kMeta. Skips those of lower IDs: a DR standby
+// can have keys whose namespace is yet to arrive.
 class Restoration::ScopeRows final : public state::RowSource {
  public:
   ScopeRows(Incoming& all, uint64_t scope) : all_(all), scope_(scope) {}
@@ -30,10 +31,11 @@ class Restoration::ScopeRows final : public state::RowSource {
       if (std::exchange(taken_, false)) KONSUL_RETURN_IF_ERROR(all_.Advance());
       if (!all_.Has(Table::kScoped)) return false;
       const std::optional<ScopedKey> key = ScopedKey::Parse(all_.key());
-      if (!key || key->scope != scope_) return false;
+      if (!key) return InvalidRow(Table::kScoped, all_.key(), "of no table of a namespace");
+      if (key->scope > scope_) return false;
       taken_ = true;
       row = {key->table, key->key, all_.value()};
-      if (key->table != Table::kMeta) return true;
+      if (key->scope == scope_ && key->table != Table::kMeta) return true;
     }
   }
 
@@ -88,8 +90,8 @@ absl::Status Restoration::MergeScopes(Incoming& incoming, Emit emit, Yield yield
     KONSUL_RETURN_IF_ERROR(MergeScope(scope, name, incoming, emit, yield));
     KONSUL_RETURN_IF_ERROR(yield());
   }
-  if (!incoming.Has(Table::kScoped)) return absl::OkStatus();
-  return InvalidRow(Table::kScoped, incoming.key(), "its namespace is missing");
+  while (incoming.Has(Table::kScoped)) KONSUL_RETURN_IF_ERROR(incoming.Advance());
+  return absl::OkStatus();
 }
 
 }  // namespace konsul::snapshot

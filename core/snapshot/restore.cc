@@ -116,7 +116,7 @@ absl::StatusOr<Preview> PreviewFile(api::Node& node, server::SnapshotFile& file,
   Restoration restoration(*present, Index(1), 0, 1);
   restoration.OnEachChange([&](Change change, state::Table table, absl::string_view key) {
     if (preview.first.size() < changes_max) {
-      preview.first.push_back({change, table, history::NameOfRow(table, key)});
+      preview.first.push_back({change, table, std::string(key)});
     }
   });
   const std::unique_ptr<state::RowSource> rows = file.Rows();

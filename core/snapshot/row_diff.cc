@@ -1,12 +1,16 @@
 #include "core/snapshot/row_diff.h"
 
+#include <map>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "core/base/status.h"
 #include "core/record/diff.h"
+#include "core/state/meta.h"
+#include "core/state/scope.h"
 #include "core/state/table_info.h"
+#include "core/tenant/namespace.h"
 
 namespace konsul::snapshot {
 namespace {
@@ -23,6 +27,13 @@ absl::StatusOr<std::vector<std::string>> FieldsThatDiffer(const Row& before, con
   });
 }
 
+// The row as its namespace sees it.
+Row Seen(const Row& row) {
+  const auto scoped =
+      row.table == state::Table::kScoped ? state::ScopedKey::Parse(row.key) : std::nullopt;
+  return scoped ? Row{scoped->table, scoped->key, row.value} : row;
+}
+
 // A source with the row that it stands at.
 class Side {
  public:
@@ -32,7 +43,7 @@ class Side {
   absl::Status Advance() {
     do {
       KONSUL_ASSIGN_OR_RETURN(there_, source_.Next(row_));
-    } while (there_ && state::InfoOf(row_.table).noun.empty());
+    } while (there_ && state::InfoOf(Seen(row_).table).noun.empty());
     return absl::OkStatus();
   }
   bool there() const { return there_; }
@@ -55,27 +66,42 @@ class Comparer {
   explicit Comparer(size_t first_max) : first_max_(first_max) {}
 
   absl::Status OneSided(const Row& row, Change change) {
-    diff_.tables.of(row.table).Add(change);
+    KONSUL_RETURN_IF_ERROR(Learn(row));
+    diff_.tables.of(Seen(row).table).Add(change);
     return Keep(row, change, {});
   }
   absl::Status Both(const Row& before, const Row& after) {
+    KONSUL_RETURN_IF_ERROR(Learn(before));
+    KONSUL_RETURN_IF_ERROR(Learn(after));
     if (before.value == after.value) return absl::OkStatus();
-    KONSUL_ASSIGN_OR_RETURN(std::vector<std::string> fields, FieldsThatDiffer(before, after));
-    diff_.tables.of(before.table).Add(Change::kChanged);
+    KONSUL_ASSIGN_OR_RETURN(std::vector<std::string> fields,
+                            FieldsThatDiffer(Seen(before), Seen(after)));
+    diff_.tables.of(Seen(before).table).Add(Change::kChanged);
     return Keep(after, Change::kChanged, std::move(fields));
   }
   RowDiff Take() { return std::move(diff_); }
 
  private:
+  absl::Status Learn(const Row& row) {
+    if (row.table != tenant::Namespace::kTable) return absl::OkStatus();
+    KONSUL_ASSIGN_OR_RETURN(const auto space, record::Decode<tenant::Namespace>(row.value));
+    namespaces_[state::EncodeU64(space.id)] = space.name;
+    return absl::OkStatus();
+  }
   absl::Status Keep(const Row& row, Change change, std::vector<std::string> fields) {
     if (diff_.first.size() >= first_max_) return absl::OkStatus();
-    KONSUL_ASSIGN_OR_RETURN(std::string name, NameOf(row));
-    diff_.first.push_back({row.table, std::move(name), change, std::move(fields)});
+    KONSUL_ASSIGN_OR_RETURN(std::string name, NameOf(Seen(row)));
+    if (row.table == state::Table::kScoped) {
+      name = absl::StrCat("[", namespaces_[std::string(row.key.substr(0, sizeof(uint64_t)))], "] ",
+                          name);
+    }
+    diff_.first.push_back({Seen(row).table, std::move(name), change, std::move(fields)});
     return absl::OkStatus();
   }
 
   const size_t first_max_;
   RowDiff diff_;
+  std::map<std::string, std::string> namespaces_;  // names by encoded ID
 };
 
 }  // namespace

@@ -151,6 +151,8 @@ std::vector<Mutant> MakeAll() {
       InCode(M::kAgentStaysAlone, "Konsul", {"forwarding"}),
       InCode(M::kLevelUnchecked, "Konsul", {"levels"}),
       InCode(M::kCoordinateKept, "Konsul", {"levels"}),
+      InCode(M::kReadOutlivesNamespace, "Konsul", {"namespaces"}),
+      InCode(M::kQuotaUnchecked, "Konsul", {"namespaces"}),
       InCode(M::kStreamOutlivesToken, "Konsul", {"secure"}),
       InCode(M::kDenialNotRechecked, "Konsul", {"secure"}),
       InCode(M::kTokenCachedForever, "Konsul", {"secure"}),

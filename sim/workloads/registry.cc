@@ -33,6 +33,7 @@ WorkloadType Events();
 WorkloadType VersionedKeys();
 WorkloadType Trees();
 WorkloadType Segments();
+WorkloadType Namespaces();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
@@ -42,7 +43,7 @@ const std::vector<WorkloadType>& WorkloadTypes() {
       Agents(),       Members(),          Programs(),     Upgrades(),      Tokens(),
       Certificates(), Federation(),       Standby(),      CatalogModel(),  AclModel(),
       AgentModel(),   ReplicationModel(), Events(),       VersionedKeys(), Trees(),
-      Segments()};
+      Segments(),     Namespaces()};
   return *all;
 }
 
