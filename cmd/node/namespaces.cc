@@ -177,7 +177,7 @@ void Namespaces::Collect() {
   }
   stopped_ = true;
   for (const auto& [name, space] : open_) {
-    scopes_.Close(space->node.scope);
+    scopes_.Drop(space->node.scope);
     space->tasks.Cancel();
   }
   for (const auto& [name, space] : open_) space->tasks.Join();

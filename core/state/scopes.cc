@@ -13,13 +13,20 @@ std::shared_ptr<Scopes::Listeners> Scopes::Open(uint64_t scope) {
   return open_[scope] = std::move(listeners);
 }
 
-void Scopes::Close(uint64_t scope) {
+void Scopes::Drop(uint64_t scope) {
   const auto entry = open_.extract(scope);
   if (entry.empty()) return;
   std::erase(in_command_, entry.mapped());
   std::erase(in_transaction_, entry.mapped());
-  entry.mapped()->changes.Close();
-  entry.mapped()->watches.PublishAll();
+}
+
+void Scopes::Close(uint64_t scope) {
+  const auto found = open_.find(scope);
+  if (found == open_.end()) return;
+  const std::shared_ptr<Listeners> listeners = found->second;
+  Drop(scope);
+  listeners->changes.Close();
+  listeners->watches.PublishAll();
 }
 
 void Scopes::Enlist(const std::shared_ptr<Listeners>& listeners) {

@@ -40,6 +40,8 @@ class Scopes {
   std::shared_ptr<Listeners> Open(uint64_t scope);
   // Wakes all watches and ends all streams of the scope.
   void Close(uint64_t scope);
+  // At shutdown, when the followers of its watches may be gone: only stops routing to the scope.
+  void Drop(uint64_t scope);
 
   // For the state machine, as in ChangeLog and WatchIndex, and with the stored tables and keys.
   void Begin(Index index) { command_ = index; }
