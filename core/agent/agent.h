@@ -62,6 +62,8 @@ class Agent {
   const Namespaces& namespaces() const { return namespaces_; }
   // If the namespace has none, an empty one that must not be given a service.
   std::shared_ptr<Agent> In(absl::string_view name_space);
+  // The namespaces that are missing, or have refused a service that is still registered here.
+  size_t CountRefusing() const;
   // Starts one if necessary.
   absl::StatusOr<std::shared_ptr<Agent>> Open(absl::string_view name_space);
 

@@ -7,6 +7,8 @@
 
 #include "absl/strings/str_join.h"
 #include "absl/strings/substitute.h"
+#include "core/agent/remote_catalog.h"
+#include "core/http/uri.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/support/core/agent/world.h"
@@ -38,6 +40,26 @@ TEST_F(AgentTest, AServiceThatReturnsBeforeItsRemovalIsSentLosesItsOldChecks) {
   stall.WakeAll();
   Pass(1s);
   EXPECT_EQ(catalog_.Show(), "db web");
+}
+
+// A server without namespaces ignores parameters that it does not know, but no paths.
+TEST_F(AgentTest, AnOlderServerGetsNoWriteOfAnotherNamespace) {
+  CatalogService older(clock_, catalog_);
+  RemoteCatalog remote(
+      "n1",
+      [&](http::Request request, size_t, Instant) {
+        http::ParseTarget(request.method, request.target, request.path, request.query)
+            .IgnoreError();
+        return request.path == kCatalogPath ? older.Handle(request) : http::Response::Text(404, "");
+      },
+      nullptr);
+  const catalog::Register command{
+      .node = {.name = "n1"}, .skip_node = true, .services = {{.id = "web", .name = "web"}}};
+  EXPECT_THAT(Do([&] { return remote.In("team")->Write(command, "", Instant::Never()); }),
+              HasSubstr("upgrade the servers"));
+  EXPECT_EQ(catalog_.Show(), "");
+  EXPECT_EQ(Do([&] { return remote.In("default")->Write(command, "", Instant::Never()); }), "");
+  EXPECT_EQ(catalog_.Show(), "web");
 }
 
 TEST_F(AgentTest, WhatIsSaidAgainCostsNoWrite) {
@@ -302,6 +324,7 @@ TEST_F(AgentTest, AFindingIsNoneOfTheCheckThatTookThePlace) {
   Pass(6s);
   EXPECT_EQ(catalog_.Show(), "web service:web:passing");
   EXPECT_EQ(most, 1);
+  Stop();  // the checks under way refer to this frame
 }
 
 // More than are looked at at a time.
@@ -337,6 +360,7 @@ TEST_F(AgentTest, ChecksThatHangKeepNobodyAway) {
   grpc_.clear();
   Pass(1s);
   EXPECT_EQ(catalog_.Show(), "web service:web:passing");
+  Stop();  // the checks under way refer to this frame
 }
 
 TEST_F(AgentTest, FollowsRedirects) {

@@ -1,10 +1,10 @@
 // The agents of the other namespaces, which the default namespace's agent owns (agent.h).
 #include "core/api/namespaces.h"
 
+#include <cstddef>
 #include <memory>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -49,6 +49,12 @@ absl::StatusOr<std::shared_ptr<Agent>> Agent::Open(absl::string_view name_space)
   namespaces_.emplace(name_space, agent);
   if (running_ != nullptr) Start(agent);
   return agent;
+}
+
+size_t Agent::CountRefusing() const {
+  size_t count = 0;
+  for (const auto& [name, agent] : namespaces_) count += agent->syncer_.has_refusals() ? 1U : 0U;
+  return count;
 }
 
 void Agent::Start(const std::shared_ptr<Agent>& agent) {

@@ -111,6 +111,7 @@ absl::Status Syncer::Compare() {
       const std::string key = absl::AsciiStrToLower(row.id);
       state_.changes.services.erase(key);
       same_services.insert(key);
+      refusals_.erase(key);
       tokens_["s" + key] = state_.TokenOf(*own);
     } else {
       state_.NoteService(row.id);

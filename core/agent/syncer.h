@@ -63,6 +63,7 @@ class Syncer {
   std::function<void(const std::string&)> found_namespace = [](const std::string&) {};
   // Why the namespace refused this service at the last attempt. Always OK in the default one.
   absl::Status RefusalOf(absl::string_view service_id) const;
+  bool has_refusals() const { return !refusals_.empty(); }
   // Drops that error, and makes another attempt.
   void RetryIfRefused(absl::string_view service_id);
 

@@ -8,6 +8,7 @@
 
 #include "core/acl/runtime.h"
 #include "core/acl/user_sync.h"
+#include "core/agent/agent.h"
 #include "core/api/federation.h"
 #include "core/api/metering.h"
 #include "core/api/segments.h"
@@ -380,6 +381,10 @@ absl::StatusOr<std::vector<Metric>> Metrics(api::Node& node) {
   if (node.pool != nullptr) AddGossip(node.pool->gossip(), out);
   AddHttp(node.http_load(), node.options.server, out);
   AddDns(node.dns_load(), out);
+  if (node.agent != nullptr && !node.agent->namespaces().empty()) {
+    out.Gauge("konsul_agent_refused_namespaces", "Namespaces that refuse local services.",
+              static_cast<double>(node.agent->CountRefusing()));
+  }
   AddSecurity(node, out);
   AddFederation(node, out);
   if (node.metering != nullptr) {

@@ -3,6 +3,7 @@
 // acknowledged, and the catalog what the agents have: nothing that is gone, nothing missing, and no
 // status of before. Since no program says anything any more, all their checks are critical then,
 // whatever clocks have done. And what is found out about a check is not taken for its successor's.
+// The same IDs are used in two namespaces, of which one is created only after a refusal.
 #include <algorithm>
 #include <array>
 #include <boost/json.hpp>
@@ -24,6 +25,8 @@ namespace konsul::workloads {
 namespace {
 
 constexpr std::array kIds = {"cat", "dog", "owl"};
+constexpr std::array kNamespaces = {"default", "programs"};
+constexpr char kNamespace[] = R"({"Name":"programs"})";
 constexpr std::array kWays = {"pass", "warn", "fail"};
 constexpr char kService[] = R"({"Name":"$0","Port":$1,"Check":{"TTL":"$2s"}})";
 constexpr uint64_t kTtlMax = 10;  // seconds
@@ -94,14 +97,22 @@ class AgentWorkload final : public Workload {
     host_.Kill();
     if (context_.may_be_ruined()) return;
     context_.Phase("agents and the catalog agree");
-    context_.WhenAllIsWell("the catalog of the agents' services", kAgreement + kTimeout,
-                           [this](const env::Env& env) -> absl::Status {
-                             const Instant end = env.After(kAgreement);
-                             for (size_t i = 0; i < context_.servers.size(); ++i) {
-                               KONSUL_RETURN_IF_ERROR(AwaitAgreement(env, i, end));
-                             }
-                             return absl::OkStatus();
-                           });
+    context_.WhenAllIsWell(
+        "the catalog of the agents' services", kAgreement + kTimeout,
+        [this](const env::Env& env) -> absl::Status {
+          const Instant end = env.After(kAgreement);
+          http::Client client(env, context_.servers[0]);
+          // It usually exists already.
+          client.Do(http::Request::Make("PUT", "/v1/namespace", kNamespace), end).IgnoreError();
+          for (size_t i = 0; i < context_.servers.size(); ++i) {
+            for (const char* name_space : kNamespaces) {
+              KONSUL_RETURN_IF_ERROR(AwaitAgreement(env, i, name_space, end));
+            }
+          }
+          const std::string target = "/v1/namespace/programs";
+          return Answered(target, client,
+                          client.Do(http::Request::Make("DELETE", target), env.After(kTimeout)));
+        });
     if (context_.failed()) return;
     context_.WhenAllIsWell(
         "the look at a check that was replaced", kSlowBegins + kBothEnd + kTimeout,
@@ -125,12 +136,14 @@ class AgentWorkload final : public Workload {
   void Step(const env::Env& env, size_t server, env::Random& random) {
     http::Client client(env, context_.servers[server]);
     const std::string id = kIds[random.Below(kIds.size())];
-    const auto put = [&](const std::string& target, std::string body = "") {
+    const char* name_space = kNamespaces[random.Below(kNamespaces.size())];
+    const auto put = [&](const std::string& path, std::string body = "") {
+      const std::string target = absl::StrCat(path, "?ns=", name_space);
       const auto reply =
           client.Do(http::Request::Make("PUT", target, std::move(body)), env.After(kTimeout));
       return reply.ok() ? reply->status : 0;
     };
-    Service& known = known_[server][id];
+    Service& known = known_[server][name_space][id];
     const uint64_t what = random.Below(8);
     if (what < 5) {
       put(absl::StrCat("/v1/agent/check/", kWays[random.Below(kWays.size())], "/service:", id));
@@ -147,6 +160,7 @@ class AgentWorkload final : public Workload {
                                  absl::Substitute(kService, id, port, random.Between(1, kTtlMax)));
     if (status == 0) return;
     --known.open;
+    if (status == 400) put("/v1/namespace", kNamespace);
     if (status != 200) return;
     ++acked_;
     if (alone && change == known.changes) known.port = what == 5 ? "" : port;
@@ -174,7 +188,9 @@ class AgentWorkload final : public Workload {
     return seen;
   }
 
-  absl::Status AwaitAgreement(const env::Env& env, size_t server, Instant end) {
+  absl::Status AwaitAgreement(const env::Env& env, size_t server, const std::string& name_space,
+                              Instant end) {
+    const std::string query = "?ns=" + name_space;
     http::Client client(env, context_.servers[server]);
     const auto self = [&]() -> absl::StatusOr<std::string> {
       KONSUL_ASSIGN_OR_RETURN(const auto value, Get(env, client, "/v1/agent/self"));
@@ -184,13 +200,14 @@ class AgentWorkload final : public Workload {
     while (env.clock.Now() < end) {
       const absl::StatusOr<std::string> name = self();
       if (name.ok()) {
-        const auto own = Ask(env, client, "/v1/agent/services", "/v1/agent/checks");
-        const auto there = Ask(env, client, absl::StrCat("/v1/catalog/node/", *name),
-                               absl::StrCat("/v1/health/node/", *name));
+        const auto own = Ask(env, client, "/v1/agent/services" + query, "/v1/agent/checks" + query);
+        const auto there = Ask(env, client, absl::StrCat("/v1/catalog/node/", *name, query),
+                               absl::StrCat("/v1/health/node/", *name, query));
         if (own.ok() && there.ok()) {
-          KONSUL_RETURN_IF_ERROR(CheckKnown(*name, known_[server], own->services));
+          KONSUL_RETURN_IF_ERROR(CheckKnown(*name, known_[server][name_space], own->services));
           if (*own == *there && AllCritical(*own)) return absl::OkStatus();
-          difference = absl::StrCat(*name, " has", Shown(*own), " and the catalog", Shown(*there));
+          difference = absl::StrCat(*name, " has in ", name_space, Shown(*own), " and the catalog",
+                                    Shown(*there));
         }
       }
       KONSUL_RETURN_IF_ERROR(env.Sleep(kBetweenLooks));
@@ -245,7 +262,7 @@ class AgentWorkload final : public Workload {
   Context& context_;
   sim::Host& host_;
   const uint64_t programs_;
-  std::vector<Known> known_;  // by server
+  std::vector<std::map<std::string, Known>> known_;  // by server and namespace
   uint64_t acked_ = 0, judged_ = 0;
 };
 

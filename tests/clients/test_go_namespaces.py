@@ -15,13 +15,20 @@ class GoNamespaces(ClientTest):
         agent = self.agent(cluster)
         source = os.path.join(self.directory, "program")
         shutil.copytree(os.path.join(os.path.dirname(__file__), "namespaces"), source)
-        env = {**os.environ, "GOFLAGS": "-mod=mod", "GOCACHE": os.path.join(PACKAGES, "go-cache"),
-               "CONSUL_HTTP_ADDR": agent.http_address()}
+        env = {
+            **os.environ,
+            "GOFLAGS": "-mod=mod",
+            "GOCACHE": os.path.join(PACKAGES, "go-cache"),
+            "CONSUL_HTTP_ADDR": agent.http_address(),
+        }
         self.client(["go", "mod", "init", "konsul.io/tests/namespaces"], cwd=source, env=env)
         code, output = self.client(["go", "get", MODULE], cwd=source, env=env)
         if code != 0:
             self.skipTest(f"{MODULE} cannot be downloaded: {output[-200:]}")
-        wait_until("the node in the catalog", lambda: agent.api.request("GET", f"/v1/catalog/node/{agent.name}").json())
+        wait_until(
+            "the node in the catalog",
+            lambda: agent.api.request("GET", f"/v1/catalog/node/{agent.name}").json(),
+        )
         code, output = self.client(["go", "run", "."], cwd=source, env=env)
         self.assertEqual((code, counted(r"^ok ", output)), (0, 20), output)
 

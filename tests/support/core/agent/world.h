@@ -142,6 +142,7 @@ class AgentTest : public ::testing::Test {
     Pass(Duration::zero());
   }
   void Stop() {
+    if (group_ == nullptr) return;
     group_->Cancel();
     Pass(Duration::zero());
     group_.reset();
