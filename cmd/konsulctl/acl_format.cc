@@ -106,6 +106,7 @@ void AppendLinks(const json::object& object, const std::string& indent, std::str
   const auto named = [](const auto& link) { return Text(link, "ID") + " - " + Text(link, "Name"); };
   section("Policies", "Policies", named);
   section("Roles", "Roles", named);
+  section("Inherits", "Inherits", named);
   section("Service Identities", "ServiceIdentities", [](const json::object& link) {
     return absl::StrCat(Text(link, "ServiceName"), " (Datacenters: ", DatacentersOf(link), ")");
   });

@@ -96,6 +96,9 @@ constexpr LinkFlag kLinkFlags[] = {
     {"policy-name", "NAME", "Policy by name.", "Policies", "merge-policies", ByName},
     {"role-id", "ID", "Role by ID or unique prefix.", "Roles", "merge-roles", ById<kRole>},
     {"role-name", "NAME", "Role by name.", "Roles", "merge-roles", ByName},
+    {"inherit-id", "ID", "Role to inherit from, by ID or unique prefix.", "Inherits", nullptr,
+     ById<kRole>},
+    {"inherit-name", "NAME", "Role to inherit from, by name.", "Inherits", nullptr, ByName},
     {"service-identity", "NAME[:DC,...]", "Service identity.", "ServiceIdentities",
      "merge-service-identities", Service},
     {"node-identity", "NAME:DC", "Node identity.", "NodeIdentities", "merge-node-identities", Node},
@@ -106,7 +109,8 @@ constexpr LinkFlag kLinkFlags[] = {
 };
 
 bool Applies(const LinkFlag& link, const AclKind& kind) {
-  return &kind == &kToken || (&kind == &kRole && link.list != std::string("Roles"));
+  const absl::string_view list = link.list;
+  return &kind == &kToken ? list != "Inherits" : &kind == &kRole && list != "Roles";
 }
 
 // Whether `added` takes the place of `old`.
@@ -177,6 +181,8 @@ std::vector<flags::Flag> AclLinkFlags(const AclKind& kind, bool update) {
           {link.merge_flag, Kind::kBool, "", "Extend that list instead of replacing it."});
     }
   }
+  if (update && &kind == &kRole)
+    all.push_back({"no-inherit", Kind::kBool, "", "Stop inheriting from the current roles."});
   if (!all.empty()) {
     all.push_back({"var", Kind::kList, "name:VALUE", "Variable of the templated policy."});
   }
@@ -191,6 +197,9 @@ absl::Status ApplyAclLinks(Api& api, const AclKind& kind, bool update, const fla
     return absl::InvalidArgumentError(absl::StrCat(
         "a ", kind.noun, " needs at least one link, such as -policy-name or -service-identity"));
   }
+  // The server keeps a list that the request omits.
+  if (&kind == &kRole && (parsed.GetBool("no-inherit") || parsed.GetBool("no-merge")))
+    body["Inherits"].emplace_array();
   for (const auto& [list, change] : changes) {
     if (change.appends && change.replaces) {
       return absl::InvalidArgumentError(absl::StrCat("cannot both replace and append to ", list));

@@ -81,6 +81,7 @@ std::vector<Command> Commands() {
   add(SegmentCommands());
   add(AclSetupCommands());
   add(AclObjectCommands());
+  add(AclRoleCommands());
   add(AclTemplatedCommands());
   add({AclExplain(), AclSuggest()});
   add(LoginCommands());

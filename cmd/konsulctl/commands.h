@@ -72,6 +72,7 @@ std::vector<Command> ReplicationCommands();
 std::vector<Command> AclSetupCommands();
 std::vector<Command> AclObjectCommands();
 std::vector<Command> AclTemplatedCommands();
+std::vector<Command> AclRoleCommands();
 Command AclExplain();
 Command AclSuggest();
 std::vector<Command> LoginCommands();

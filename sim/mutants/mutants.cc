@@ -158,6 +158,7 @@ std::vector<Mutant> MakeAll() {
       InCode(M::kTokenCachedForever, "Konsul", {"secure"}),
       InCode(M::kCutOffServerTrusts, "Konsul", {"secure"}),
       InCode(M::kCertificateNotRenewed, "Konsul", {"secure"}),
+      InCode(M::kAssignmentNeverExpires, "Konsul", {"roles"}),
 
       InCode(M::kReplicatorNotRestarted, "Consul #12295", {"federation"}),
       InCode(M::kTokenBlocksReplication, "Consul #9351", {"continents"}),

@@ -34,6 +34,7 @@ WorkloadType VersionedKeys();
 WorkloadType Trees();
 WorkloadType Segments();
 WorkloadType Namespaces();
+WorkloadType Roles();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
@@ -43,7 +44,7 @@ const std::vector<WorkloadType>& WorkloadTypes() {
       Agents(),       Members(),          Programs(),     Upgrades(),      Tokens(),
       Certificates(), Federation(),       Standby(),      CatalogModel(),  AclModel(),
       AgentModel(),   ReplicationModel(), Events(),       VersionedKeys(), Trees(),
-      Segments(),     Namespaces()};
+      Segments(),     Namespaces(),       Roles()};
   return *all;
 }
 
