@@ -5252,6 +5252,123 @@ paths:
       responses: {'200': {description: The objects., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/AclRole'}}}}}, default: *aclError}
       x-untried: tests/cluster/test_acl.py
 
+  /v1/acl/assignment:
+    put:
+      tags: [acl]
+      operationId: aclAssignmentCreate
+      summary: Assign a role to a user, group or token, permanently or until a given time.
+      x-permission: acl:write
+      requestBody: {required: true, content: {application/json: {schema: {allOf: [{$ref: '#/components/schemas/AclAssignment'}, {type: object, properties: {ExpirationTTL: {$ref: '#/components/schemas/Duration'}}}]}}}}
+      responses: &isAclAssignment {'200': {description: The assignment., content: {application/json: {schema: {$ref: '#/components/schemas/AclAssignment'}}}}, default: *aclError}
+      x-untried: tests/cluster/test_roles.py
+
+  /v1/acl/assignment/{id}:
+    parameters: *aclPath_id
+    get:
+      tags: [acl]
+      operationId: aclAssignmentRead
+      summary: Read a role assignment.
+      x-permission: acl:read
+      parameters: *read
+      responses: *isAclAssignment
+      x-untried: tests/cluster/test_roles.py
+    delete:
+      tags: [acl]
+      operationId: aclAssignmentDelete
+      summary: Delete a role assignment.
+      x-permission: acl:write
+      responses: *aclTrue
+      x-untried: tests/cluster/test_roles.py
+
+  /v1/acl/assignment/{id}/extend:
+    parameters: *aclPath_id
+    put:
+      tags: [acl]
+      operationId: aclAssignmentExtend
+      summary: Postpone the expiration of a temporary role assignment.
+      x-permission: acl:write
+      requestBody: {required: true, content: {application/json: {schema: {type: object, properties: {ExpirationTTL: {$ref: '#/components/schemas/Duration'}, ExpirationTime: {type: string}}}}}}
+      responses: *isAclAssignment
+      x-untried: tests/cluster/test_roles.py
+
+  /v1/acl/assignments:
+    get:
+      tags: [acl]
+      operationId: aclAssignmentList
+      summary: List role assignments.
+      x-permission: acl:read
+      parameters: [*acl_stale, *acl_consistent, *acl_max_stale, *acl_index, *acl_wait, *acl_cached, &roles_role {name: role, in: query, description: A role name or ID., schema: {type: string}}, &roles_method {name: authmethod, in: query, description: An auth method., schema: {type: string}}, &roles_user {name: user, in: query, description: A user name., schema: {type: string}}, &roles_group {name: group, in: query, description: A group name., schema: {type: string}}, &roles_accessor {name: accessor, in: query, description: An accessor ID., schema: {type: string}}, {name: expires-within, in: query, description: Only assignments that expire within this duration., schema: {type: string}}]
+      responses: {'200': {description: The assignments., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/AclAssignment'}}}}}, default: *aclError}
+      x-untried: tests/cluster/test_roles.py
+
+  /v1/acl/users:
+    get:
+      tags: [acl]
+      operationId: aclUserList
+      summary: List the users who have logged in, with their groups.
+      x-permission: acl:read
+      parameters: [*acl_stale, *acl_consistent, *acl_max_stale, *acl_index, *acl_wait, *acl_cached, *roles_method, *roles_user, *roles_group]
+      responses: {'200': {description: The users., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/AclUser'}}}}}, default: *aclError}
+      x-untried: tests/cluster/test_users.py
+
+  /v1/acl/user/{id}:
+    parameters: *aclPath_id
+    get:
+      tags: [acl]
+      operationId: aclUserRead
+      summary: Read a user.
+      x-permission: acl:read
+      parameters: *read
+      responses: {'200': {description: The user., content: {application/json: {schema: {$ref: '#/components/schemas/AclUser'}}}}, default: *aclError}
+      x-untried: tests/cluster/test_users.py
+    delete:
+      tags: [acl]
+      operationId: aclUserDelete
+      summary: Delete a user and revoke their tokens.
+      x-permission: acl:write
+      responses: *aclTrue
+      x-untried: tests/cluster/test_users.py
+
+  /v1/acl/groups:
+    get:
+      tags: [acl]
+      operationId: aclGroupList
+      summary: List the groups of the users who have logged in.
+      x-permission: acl:read
+      parameters: [*acl_stale, *acl_consistent, *acl_max_stale, *acl_index, *acl_wait, *acl_cached, *roles_method]
+      responses: {'200': {description: The groups., content: {application/json: {schema: {type: array, items: {type: object, properties: {AuthMethod: {type: string}, Name: {type: string}, Users: {type: integer}, Namespace: {type: string}}}}}}}, default: *aclError}
+      x-untried: tests/cluster/test_users.py
+
+  /v1/acl/sync:
+    get:
+      tags: [acl]
+      operationId: aclSyncList
+      summary: Show the last user sync of each auth method.
+      x-permission: acl:read
+      parameters: [*acl_stale, *acl_consistent, *roles_method]
+      responses: {'200': {description: The results., content: {application/json: {schema: {type: array, items: {type: object, properties: {AuthMethod: {type: string}, Interval: {type: string}, LastAttempt: {type: string}, LastSuccess: {type: string}, Error: {type: string}, Users: {type: integer}, Changed: {type: integer}, Removed: {type: integer}, Failed: {type: integer}, Latest: {type: boolean}, Namespace: {type: string}}}}}}}, default: *aclError}
+      x-untried: tests/cluster/test_users.py
+
+  /v1/acl/sync/{name}:
+    parameters: *aclPath_name
+    put:
+      tags: [acl]
+      operationId: aclSyncNow
+      summary: Refresh an auth method's users from its identity provider now.
+      x-permission: acl:write
+      responses: {'200': {description: The result., content: {application/json: {schema: {type: object, properties: {AuthMethod: {type: string}, Interval: {type: string}, LastAttempt: {type: string}, LastSuccess: {type: string}, Error: {type: string}, Users: {type: integer}, Changed: {type: integer}, Removed: {type: integer}, Failed: {type: integer}, Latest: {type: boolean}, Namespace: {type: string}}}}}}, default: *aclError}
+      x-untried: tests/cluster/test_users.py
+
+  /v1/acl/effective:
+    get:
+      tags: [acl]
+      operationId: aclEffective
+      summary: Show the effective roles and policies of a token, role, user or group.
+      x-permission: any token
+      parameters: [*acl_stale, *acl_consistent, *roles_accessor, *roles_role, *roles_method, *roles_user, *roles_group]
+      responses: {'200': {description: The permissions., content: {application/json: {schema: {type: object, properties: {Roles: {type: array, items: {type: object, properties: {ID: {type: string}, Name: {type: string}, Namespace: {type: string}, Path: {type: array, items: {type: string}}, Assignment: {type: string}, ExpirationTime: {type: string}}}}, Policies: {type: array, items: {type: object, properties: {Source: {type: string}, Namespace: {type: string}, Rules: {type: string}, ExpirationTime: {type: string}}}}, Groups: {type: array, items: {type: string}}}}}}}, default: *aclError}
+      x-untried: tests/cluster/test_roles.py
+
   /v1/acl/token:
     put:
       tags: [acl]
@@ -6403,6 +6520,23 @@ components:
         SplitBrain: {type: array, items: {type: string}}
         LostWrites: {type: integer}
     # Records, written by net/api/openapi_test.cc.
+    AclAssignment:
+      type: object
+      properties:
+        ID: {type: string}
+        Description: {type: string}
+        Role: {type: object, properties: {ID: {type: string}, Name: {type: string}}}
+        AuthMethod: {type: string, description: Missing when empty.}
+        AuthMethodNamespace: {type: string, description: Missing when empty.}
+        User: {type: string, description: Missing when empty.}
+        Group: {type: string, description: Missing when empty.}
+        AccessorID: {type: string, description: Missing when empty.}
+        ExpirationTime: {type: string, description: Missing when empty.}
+        CreateTime: {type: string, description: Missing when empty.}
+        CreatedBy: {type: string, description: Missing when empty.}
+        CreateIndex: {type: integer}
+        ModifyIndex: {type: integer}
+        Namespace: {type: string, description: Missing when empty.}
     AclAuthMethod:
       type: object
       properties:
@@ -6469,6 +6603,17 @@ components:
         Hash: {type: [string, 'null'], contentEncoding: base64}
         CreateIndex: {type: integer}
         ModifyIndex: {type: integer}
+    AclUser:
+      type: object
+      properties:
+        ID: {type: string}
+        AuthMethod: {type: string}
+        Name: {type: string}
+        Groups: {type: array, items: {type: string}}
+        LastLogin: {type: string}
+        CreateIndex: {type: integer}
+        ModifyIndex: {type: integer}
+        Namespace: {type: string, description: Missing when empty.}
     AgentMember:
       type: object
       properties:

@@ -50,6 +50,8 @@ const std::map<std::string, std::string> kExempt = {
     {"reads only ACL tables",
      "aclBootstrap aclPolicyRead aclPolicyUpdate aclPolicyDelete aclPolicyReadByName aclRoleRead "
      "aclRoleUpdate aclRoleDelete aclRoleReadByName aclTokenRead aclTokenUpdate aclTokenDelete "
+     "aclAssignmentCreate aclAssignmentRead aclAssignmentExtend aclAssignmentDelete aclEffective "
+     "aclAssignmentList aclUserList aclUserRead aclUserDelete aclGroupList aclSyncList aclSyncNow "
      "aclTokenClone aclAuthMethodCreate aclAuthMethodRead aclAuthMethodUpdate aclAuthMethodDelete "
      "aclBindingRuleCreate aclBindingRuleRead aclBindingRuleUpdate aclBindingRuleDelete aclImport "
      "aclLoginMethods aclOidcAuthUrl aclOidcCallback "

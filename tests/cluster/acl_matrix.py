@@ -196,6 +196,22 @@ ROWS = [
     Row("aclTokenSelf", "GET /v1/acl/token/self", "AccessorID", needs="a secret"),
     Row("aclTokenClone", "PUT /v1/acl/token/$aclToken/clone {}"),
     Row("aclRoleReadByName", "GET /v1/acl/role/name/role", "hush-acl"),
+    *extension(
+        Row("aclAssignmentCreate",
+            'PUT /v1/acl/assignment {"Role":{"Name":"role"},"AccessorID":"$aclToken"}'),
+        Row("aclAssignmentRead", "GET /v1/acl/assignment/$aclAssignment", "hush-acl"),
+        Row("aclAssignmentExtend", 'PUT /v1/acl/assignment/$aclAssignment/extend {"ExpirationTTL":"2h"}'),
+        Row("aclAssignmentDelete", "DELETE /v1/acl/assignment/$aclAssignment"),
+        Row("aclAssignmentList", "GET /v1/acl/assignments", "hush-acl"),
+        Row("aclUserList", "GET /v1/acl/users"),
+        Row("aclUserRead", f"GET /v1/acl/user/{NO_ID}", "No such user", allowed=404),
+        Row("aclUserDelete", f"DELETE /v1/acl/user/{NO_ID}"),
+        Row("aclGroupList", "GET /v1/acl/groups"),
+        Row("aclSyncList", "GET /v1/acl/sync"),
+        Row("aclSyncNow", "PUT /v1/acl/sync/missing", allowed=404),
+        Row("aclEffective", "GET /v1/acl/effective", "Roles"),
+        Row("aclEffective", "GET /v1/acl/effective?accessor=$aclToken", "hush-rule", needs="acl:read"),
+    ),
     *acl_object("Token", "token", "tokens", "{}", '{"Description":"d"}'),
     *acl_object("Role", "role", "roles", '{"Name":"new"}', '{"Name":"renamed"}'),
     *acl_object("Policy", "policy", "policies", '{"Name":"new"}', '{"Name":"renamed"}'),
@@ -372,6 +388,9 @@ class Fixture:
         self._add_acl_objects()
         self._add_catalog()
         if not is_consul:
+            self.names["aclAssignment"] = root.put("/v1/acl/assignment", {
+                "Description": "hush-acl", "Role": {"Name": "role"}, "AuthMethod": "method", "Group": "g",
+                "ExpirationTTL": "1h"})["ID"]
             for x in ("app", "hush"):
                 root.put(f"/v1/history/rules?prefix={x}/", {})
             self.names["history"] = root.get("/v1/history/rules")[-1]["OldestIndex"]

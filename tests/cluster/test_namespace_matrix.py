@@ -23,13 +23,14 @@ OTHERS = ("default", "team-b")
 STATE = ("kv/?recurse", "session/list", "event/list", "query", "catalog/nodes", "catalog/services",
          "catalog/node/same-node", "health/state/any", "coordinate/node/same-node", "agent/services",
          "agent/checks", "acl/policies", "acl/roles", "acl/auth-methods", "acl/binding-rules", "acl/tokens",
-         "history/rules", "namespaces", "operator/autopilot/configuration", "operator/keyring")
+         "acl/assignments", "history/rules", "namespaces", "operator/autopilot/configuration",
+         "operator/keyring")
 # These must show the team its own data, or the test proves nothing about them.
 SHOWING = {"kvGet", "kvSearch", "historyGet", "sessionList", "eventList", "queryList", "queryExecute",
            "catalogServices", "catalogService", "catalogNode", "healthService", "healthState",
            "agentServices", "agentChecks", "aclTokenList", "aclPolicyRead", "aclRoleList",
            "aclAuthMethodList", "aclBindingRuleList", "browseServices", "browseKv", "browseTokens",
-           "stream", "streamServices", "eurekaApps", "discoveryPrometheus"}
+           "stream", "streamServices", "eurekaApps", "discoveryPrometheus", "aclAssignmentList"}
 
 
 def send(node: Server, secret: str, request: str, way: str = "", name: str = "", mode: str = "") -> Reply:
@@ -95,7 +96,9 @@ class Matrix(AclTest):
                     ("aclPolicy", "policy", {"Name": "policy"}), ("aclRole", "role", {"Name": "role"}),
                     ("aclToken", "token", {}),
                     ("aclAuthMethod", "auth-method", kubernetes_method("method", self.node)),
-                    ("aclBindingRule", "binding-rule", json.loads(BINDING))):
+                    ("aclBindingRule", "binding-rule", json.loads(BINDING)),
+                    ("aclAssignment", "assignment", {"Role": {"Name": "role"}, "AuthMethod": "method",
+                                                     "Group": marker, "ExpirationTTL": "1h"})):
                 made = client.put(f"/v1/acl/{kind}", {"Description": marker, **fields})
                 ids[variable] = made.get("AccessorID") or made.get("ID") or made["Name"]
         for target, text in (("/v1/health/checks/same-local", "passing"), ("/v1/event/list", marker),
