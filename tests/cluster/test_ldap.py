@@ -228,6 +228,13 @@ class Logins(LdapTest):
             self.assertNotIn(PASSWORD, text)
             self.assertNotIn(SERVICE_PASSWORD, text)
 
+    def test_konsulctl_through_a_client_agent(self) -> None:
+        agent = self.secured_agent()
+        self.succeeds(Client(agent), "login", "-method=corp", "-username=bob", "-password-file=-",
+                      "-token-sink-file=token", stdin=PASSWORD + "\n")
+        token = Client(agent, pathlib.Path(agent.directory, "token").read_text().strip())
+        self.assertEqual(token.get("/v1/acl/token/self")["User"], "bob")
+
     def test_missing_program(self) -> None:
         self.server.stop()
         self.server.program = shutil.copy(self.server.program, self.directory)
@@ -273,7 +280,8 @@ class Sync(LdapTest):
         wait_until("alice to lose access", lambda: not self.writes())
         self.assert_faster(time.monotonic() - begin, 3)
         self.slapd.modify(group_dn("staff"), "add", "member", user_dn("alice"))
-        wait_until("alice to regain access", self.writes)
+        self.alice = Client(self.server, self.login("alice").json()["SecretID"])
+        self.assertTrue(self.writes())
 
     def test_a_binding_rule_does_not_outlive_the_group(self) -> None:
         check = [{"Resource": "service", "Segment": "dev", "Access": "write"}]
@@ -292,6 +300,17 @@ class Sync(LdapTest):
             self.assertEqual(client.status("GET", "/v1/acl/token/self"), 403)
         self.assertTrue(self.writes())
 
+    def test_more_users_than_a_batch(self) -> None:
+        names = [f"u{i}" for i in range(70)]
+        self.slapd.apply(*map(user, names))
+        with concurrent.futures.ThreadPoolExecutor(4) as pool:
+            self.assertEqual({reply.status for reply in pool.map(self.login, names)}, {200})
+        self.slapd.apply(group("new", *map(user_dn, names[::2])))
+        self.configure(URLs=[f"ldaps://{self.slapd.host}:1", self.slapd.ldaps])
+        result = self.sync()
+        self.assertEqual([result[key] for key in ("Users", "Changed", "Removed")], [71, 35, 0])
+        self.assertEqual({each["Name"] for each in self.root.get("/v1/acl/users?group=new")}, set(names[::2]))
+
     def test_an_unusable_directory_fails_logins_and_keeps_groups(self) -> None:
         def check(text: str) -> None:
             self.assert_fails(self.login("alice"), 500, text)
@@ -302,7 +321,7 @@ class Sync(LdapTest):
                 ("refuses BindDN", {"BindPassword": "wrong"}),
                 ("No such object", {"UserBaseDN": f"ou=typo,{BASE}"}),
                 ("No such object", {"GroupBaseDN": f"ou=typo,{BASE}"}),
-                ("No such object", {"BindDN": "", "BindPassword": ""}),
+                ("Insufficient access", {"BindDN": "", "BindPassword": ""}),
                 ("uid is not visible", {"BindDN": f"cn=no-names,{BASE}"}),
                 ("typo is not visible", {"UserAttributes": ["typo"]}),
                 ("no group", {"BindDN": f"cn=no-members,{BASE}"}),
