@@ -10,8 +10,8 @@ info:
   summary: Configuration, coordination and cluster operation; compatible with Consul's API.
   description: |
     Any server accepts requests and forwards them to the leader when necessary. Errors are plain
-    text. There is one namespace and one partition: any other `ns`, `partition`,
-    `X-Consul-Namespace` or `X-Consul-Partition` returns 400. Every path returns `Allow` for
+    text. `?ns=` or `X-Consul-Namespace` selects a namespace, except on cluster-wide operations.
+    There is one partition: any other `partition` or `X-Consul-Partition` returns 400. Every path returns `Allow` for
     `OPTIONS`, and 405 with `Allow` for unsupported methods. Every response carries
     `Konsul-Version` and `X-Request-Id` (echoed from the request if present). JSON keys in bodies
     are case-insensitive. Durations are strings (`"10s"`) or nanoseconds. Responses of 1,400 bytes
@@ -37,6 +37,7 @@ tags:
   - {name: status, description: Raft leader and peers; docs/reference/api/status.md.}
   - {name: agent, description: 'Local agent; docs/reference/api/agent.md, docs/reference/metrics.md.'}
   - {name: operator, description: Consul-compatible operator API; docs/reference/api/operator.md.}
+  - {name: namespace, description: Namespaces; docs/reference/api/namespaces.md.}
   - {name: segment, description: Network segments; docs/guides/segments.md.}
   - {name: quota, description: Rate limits and suspension; docs/reference/api/quotas.md.}
   - {name: usage, description: Metering; docs/reference/api/metering.md.}
@@ -4042,6 +4043,167 @@ paths:
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
         - {step: 2802, name: segmentList, target: '/v1/segments', status: 200}
+
+  /v1/namespace:
+    put:
+      tags: [namespace]
+      operationId: namespaceCreate
+      summary: Create a namespace.
+      x-permission: operator:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Namespace'}
+            example: {Name: payments, Quota: {Keys: 10000}}
+      responses:
+        '200':
+          description: The namespace.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Namespace'}
+        '400': {$ref: '#/components/responses/BadBody'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2200, name: namespaceCreate, target: '/v1/namespace', body: '{"Name":"payments","Quota":{"Keys":10000}}', status: 200}
+
+  /v1/namespace/{name}:
+    parameters:
+      - {name: name, in: path, required: true, description: The name of the namespace., schema: {type: string}, example: payments}
+    get:
+      tags: [namespace]
+      operationId: namespaceRead
+      summary: Read a namespace.
+      x-permission: any token
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The namespace.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Namespace'}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404':
+          description: The namespace does not exist, or the token has no permissions in it.
+          content:
+            text/plain:
+              schema: {type: string}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2202, name: namespaceRead, target: '/v1/namespace/payments', status: 200}
+    put:
+      tags: [namespace]
+      operationId: namespaceUpdate
+      summary: Update a namespace, its quotas or its suspension.
+      x-permission: operator:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Namespace'}
+            example: {Description: Payments team}
+      responses:
+        '200':
+          description: The namespace.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Namespace'}
+        '400': {$ref: '#/components/responses/BadBody'}
+        '404':
+          description: The namespace does not exist, or the token has no permissions in it.
+          content:
+            text/plain:
+              schema: {type: string}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2201, name: namespaceUpdate, target: '/v1/namespace/payments', body: '{"Description":"Payments team"}', status: 200}
+    delete:
+      tags: [namespace]
+      operationId: namespaceDelete
+      summary: Delete a namespace and everything in it.
+      x-permission: operator:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+      responses:
+        '200':
+          description: The namespace does not exist any more.
+          content:
+            application/json:
+              schema: {type: boolean}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2205, name: namespaceDelete, target: '/v1/namespace/payments', status: 200}
+
+  /v1/namespace/{name}/usage:
+    parameters:
+      - {name: name, in: path, required: true, description: The name of the namespace., schema: {type: string}, example: payments}
+    get:
+      tags: [namespace]
+      operationId: namespaceUsage
+      summary: Read what a namespace stores, and its quotas.
+      x-permission: any token
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The use in this datacenter.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object, required: [Keys, Instances, Sessions, Quota], properties: {Keys: {type: integer}, Bytes: {type: integer}, Instances: {type: integer}, Sessions: {type: integer}, Quota: {type: object, additionalProperties: {type: integer}}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404':
+          description: The namespace does not exist, or the token has no permissions in it.
+          content:
+            text/plain:
+              schema: {type: string}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2203, name: namespaceUsage, target: '/v1/namespace/payments/usage', status: 200}
+
+  /v1/namespaces:
+    get:
+      tags: [namespace]
+      operationId: namespaceList
+      summary: List the namespaces in which the token has permissions.
+      x-permission: any token
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The default namespace, and then the others by name.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Namespace'}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 2204, name: namespaceList, target: '/v1/namespaces', status: 200}
 
   /v1/segment/{name}:
     parameters:

@@ -274,7 +274,6 @@ TEST_F(RoutesTest, MethodsAndPaths) {
   EXPECT_EQ(Full("GET /v1/kv?recurse"), "301\nLocation: /v1/kv/?recurse\n\n");
 }
 
-// Data of another namespace or partition is not to be read from this one, nor written into it.
 TEST_F(RoutesTest, AnOperationThatIsWrongIsNotReplacedByTheNext) {
   EXPECT_THAT(
       Brief("PUT /v1/txn", R"([{"KV":5,"Node":{"Verb":"set","Node":{"Node":"a","Address":"b"}}}])"),
@@ -282,11 +281,14 @@ TEST_F(RoutesTest, AnOperationThatIsWrongIsNotReplacedByTheNext) {
   EXPECT_EQ(Brief("GET /v1/catalog/nodes"), "200 []");
 }
 
-TEST_F(RoutesTest, OtherNamespacesAndPartitionsAreRefused) {
+// Data of another namespace or partition is not to be read from this one, nor written into it.
+TEST_F(RoutesTest, MissingNamespacesAndOtherPartitionsAreRefused) {
+  for (const char* path : {"GET /v1/kv/a", "GET /v1/catalog/nodes", "GET /v1/session/list",
+                           "PUT /v1/txn", "PUT /v1/kv/a"}) {
+    EXPECT_EQ(Brief(absl::StrCat(path, "?ns=x")), "400 Namespace \"x\" does not exist");
+  }
   for (const char* path : {"GET /v1/kv/a", "GET /v1/status/leader", "GET /v1/catalog/nodes",
                            "GET /v1/session/list", "PUT /v1/txn", "PUT /v1/kv/a", "GET /v1/nix"}) {
-    EXPECT_EQ(Brief(absl::StrCat(path, "?ns=x")),
-              "400 Invalid query parameter: \"ns\" - Namespaces are a Consul Enterprise feature");
     EXPECT_EQ(Brief(absl::StrCat(path, "?partition=x")),
               "400 Invalid query parameter: \"partition\" - Partitions are a Consul Enterprise "
               "feature");
@@ -295,9 +297,8 @@ TEST_F(RoutesTest, OtherNamespacesAndPartitionsAreRefused) {
   request_headers_.Set("x-consul-namespace", "default");
   EXPECT_THAT(Brief("GET /v1/status/leader"), StartsWith("200 "));
   request_headers_.Set("x-consul-namespace", "x");
-  EXPECT_EQ(Brief("GET /v1/status/leader"),
-            "400 Invalid header: \"X-Consul-Namespace\" - Namespaces are a Consul Enterprise "
-            "feature");
+  EXPECT_THAT(Brief("GET /v1/status/leader"), StartsWith("200 "));
+  EXPECT_EQ(Brief("GET /v1/kv/a"), "400 Namespace \"x\" does not exist");
   request_headers_ = {};
   request_headers_.Set("X-Consul-Partition", "x");
   EXPECT_EQ(Brief("GET /v1/status/leader"),
