@@ -263,6 +263,12 @@ ROWS = [
         Row("agentChaosList", "GET /v1/agent/chaos/faults"),
         Row("agentChaosPut", 'PUT /v1/agent/chaos/faults/f {"Kind":"clock","Lease":"10m"}', "ExpiresIn"),
         Row("agentChaosDelete", "DELETE /v1/agent/chaos/faults/f", "ExpiresIn"),
+        filtered("namespaceList", "GET /v1/namespaces", "hush-space", needs="operator:read"),
+        Row("namespaceRead", "GET /v1/namespace/$space", "Quota", denied=404, needs="operator:read"),
+        Row("namespaceUsage", "GET /v1/namespace/$space/usage", "Keys", denied=404, needs="operator:read"),
+        Row("namespaceCreate", 'PUT /v1/namespace {"Name":"new"}'),
+        Row("namespaceUpdate", 'PUT /v1/namespace/$space {"Description":"d"}'),
+        Row("namespaceDelete", "DELETE /v1/namespace/$space"),
         Row("agentVersion", "GET /v1/agent/version"),
         Row("agentUi", "GET /v1/agent/ui", "ACLsEnabled"),
         Row("agentMetricsHistory", "GET /v1/agent/metrics/history", "Series"),
@@ -393,6 +399,7 @@ class Fixture:
                 "ExpirationTTL": "1h"})["ID"]
             for x in ("app", "hush"):
                 root.put(f"/v1/history/rules?prefix={x}/", {})
+            self.names["space"] = root.put("/v1/namespace", {"Name": "hush-space"})["Name"]
             self.names["history"] = root.get("/v1/history/rules")[-1]["OldestIndex"]
         for x in ("app", "hush"):
             self._add_data(x, is_consul)

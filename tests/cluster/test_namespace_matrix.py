@@ -105,7 +105,7 @@ class Matrix(AclTest):
                              ("/v1/health/checks/same-java", "passing")):
             wait_until(f"{text} in {target} of {name}",
                        lambda target=target, text=text: text in json.dumps(client.get(target)))
-        return {**self.fixture.names, **ids, "x": "same"}
+        return {**self.fixture.names, **ids, "x": "same", "space": name}
 
     def prepare(self, node: Server) -> None:
         self.node, self.fixture, self.problems, self.showing = node, Fixture(node), [], set()
