@@ -35,6 +35,7 @@ WorkloadType Trees();
 WorkloadType Segments();
 WorkloadType Namespaces();
 WorkloadType Roles();
+WorkloadType Quotas();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
@@ -44,7 +45,7 @@ const std::vector<WorkloadType>& WorkloadTypes() {
       Agents(),       Members(),          Programs(),     Upgrades(),      Tokens(),
       Certificates(), Federation(),       Standby(),      CatalogModel(),  AclModel(),
       AgentModel(),   ReplicationModel(), Events(),       VersionedKeys(), Trees(),
-      Segments(),     Namespaces(),       Roles()};
+      Segments(),     Namespaces(),       Roles(),        Quotas()};
   return *all;
 }
 

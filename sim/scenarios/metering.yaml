@@ -1,0 +1,63 @@
+# Namespaces are suspended and their requests metered while servers fail and leaders change.
+apiVersion: konsul.io/v1alpha1
+kind: Experiment
+metadata: {name: metering, labels: {suite: search}}
+spec:
+  mode: sim
+  seed: random
+  duration: 15s
+  sim: {runs: 100, swarm: true}
+  topology:
+    datacenters:
+      - {name: dc1, servers: 3, clients: 2}
+    defaults: {latency: 300us, jitter: 100us, disk: {size: 64MiB, fsync: 1ms}}
+  workload:
+    - {name: kv, type: kv, keys: 12, rate: 20/s, meteredClients: 4, mix: {get: 1, put: 4, delete: 2}}
+  operator: {rate: 2/s, mix: {snapshot: 2, transfer: 1}}
+  faults:
+    - name: leave-one-behind
+      swarm: {weight: 3}
+      type: NetworkChaos
+      networkChaos:
+        action: partition
+        mode: one
+        selector: {labelSelectors: {component: server}}
+        direction: both
+        target: {mode: all, selector: {labelSelectors: {component: server}}}
+        duration: 3s
+    - name: cut-leader
+      swarm: {weight: 2}
+      type: NetworkChaos
+      networkChaos:
+        action: partition
+        mode: one
+        selector: {labelSelectors: {raft: leader}}
+        direction: both
+        target: {mode: all, selector: {labelSelectors: {component: server}}}
+        duration: 2s
+    - name: reset
+      swarm: {weight: 1}
+      type: NetworkChaos
+      networkChaos:
+        action: reset
+        mode: one
+        selector: {labelSelectors: {component: server}}
+        direction: to
+        target: {mode: random-max-percent, value: "100", selector: {labelSelectors: {component: server}}}
+    - name: kill
+      swarm: {weight: 2}
+      type: PodChaos
+      podChaos: {action: pod-kill, mode: random-max-percent, value: "100", selector: {labelSelectors: {component: server}}}
+      restart: {after: 0s-2s}
+    - name: power-loss
+      swarm: {weight: 1}
+      type: PodChaos
+      podChaos: {action: pod-kill, mode: one, selector: {labelSelectors: {component: server}}}
+      restart: {after: 0s-2s, loseUnsynced: true}
+    - name: pause
+      swarm: {weight: 1}
+      type: ProcessChaos
+      processChaos: {action: pause, mode: one, selector: {labelSelectors: {component: server}}, duration: 2s}
+  safety:
+    blastRadius: {perDatacenter: all, allowQuorumLoss: true, onExceed: skip}
+  liveness: {heal: all, within: 60s, require: [leader-per-dc, acked-write, logs-equal]}
