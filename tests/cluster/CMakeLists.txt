@@ -3,7 +3,7 @@ if(KONSUL_TESTS AND TARGET konsul)
   # One for each feature.
   konsul_script_tests(cluster SMOKE acl acl_matrix agent autopilot basics blocking browse cli configuration datacenters discovery
                       divergence dns forwarding gossip http2 lock namespace_matrix operations_page quotas released roles saml segments secure snapshot stream stress
-                      tls_checks chaos_schema ui_serving websocket)
+                      oidc tls_checks chaos_schema ui_serving websocket)
   set_tests_properties(cluster.upgrade PROPERTIES LABELS upgrades)
   # The experiments have objectives for the failover time.
   set_tests_properties(cluster.chaos_experiments PROPERTIES RUN_SERIAL ON TIMEOUT 1200)
