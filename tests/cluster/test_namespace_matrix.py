@@ -24,7 +24,11 @@ STATE = ("kv/?recurse", "session/list", "event/list", "query", "catalog/nodes", 
          "catalog/node/same-node", "health/state/any", "coordinate/node/same-node", "agent/services",
          "agent/checks", "acl/policies", "acl/roles", "acl/auth-methods", "acl/binding-rules", "acl/tokens",
          "acl/assignments", "history/rules", "namespaces", "operator/autopilot/configuration",
-         "operator/keyring")
+         "operator/keyring",
+         "acl/assignments", "quota/tokens")
+# The rows of these routes name no existing token.
+MORE_ROWS = [Row("quotaTokenRead", "GET /v1/quota/token/$aclToken"),
+             Row("quotaTokenUpdate", 'PUT /v1/quota/token/$aclToken {"Suspended":true}')]
 # These must show the team its own data, or the test proves nothing about them.
 SHOWING = {"kvGet", "kvSearch", "historyGet", "sessionList", "eventList", "queryList", "queryExecute",
            "catalogServices", "catalogService", "catalogNode", "healthService", "healthState",
@@ -160,8 +164,8 @@ class Matrix(AclTest):
 
     def run_matrix(self, node: Server) -> None:
         self.prepare(node)
-        reads = [row for row in ROWS if row.request.startswith("GET")]
-        writes = [row for row in ROWS if row not in reads]
+        reads = [row for row in MORE_ROWS + ROWS if row.request.startswith("GET")]
+        writes = [row for row in MORE_ROWS + ROWS if row not in reads]
         before = self.state()
         for row, mode in itertools.product(reads, ("", "cached")):
             request = self.expand(row, OWN)
