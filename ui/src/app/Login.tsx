@@ -4,8 +4,11 @@ import { Button, Checkbox, Form, Modal, TextField, toast } from '../components';
 import {
   api,
   ApiError,
+  DEFAULT_NS,
   errorText,
   openLogin,
+  route,
+  setQuery,
   setToken,
   useAction,
   useAgent,
@@ -29,9 +32,19 @@ export interface Token {
 export const useSelf = (wanted: boolean) =>
   useLive<Token>(useAgent().ACLsEnabled && wanted ? SELF : null);
 
+/** Selects the team's namespace for a person who has roles only there, unless the URL names one. */
+async function selectTeam() {
+  const { Policies } = await api.get<{ Policies: { Namespace?: string }[] | null }>(
+    '/v1/acl/effective',
+  );
+  const names = (Policies ?? []).map(({ Namespace }) => Namespace || DEFAULT_NS).sort();
+  if (!names.includes(DEFAULT_NS) && !route.get().query.has('ns')) setQuery({ ns: names[0] });
+}
+
 export function acceptToken(secret: string, token: Token, remember: boolean) {
   setToken(secret, remember, token.Namespace);
   toast.success('Logged in.');
+  if (token.User && !token.Namespace) selectTeam().catch(() => {}); // The picker remains.
 }
 
 export function LoginDialog({ onClose }: { onClose: () => void }) {

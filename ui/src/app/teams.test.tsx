@@ -69,7 +69,11 @@ it('does not poll before Retry-After has passed', async () => {
 });
 
 it('logs in with a password, and revokes the token at logout', async () => {
-  mockApi({ 'POST /v1/acl/login': alice, 'POST /v1/acl/logout': true });
+  mockApi({
+    '/v1/acl/effective': { Policies: [{ Namespace: 'b' }] },
+    'POST /v1/acl/login': alice,
+    'POST /v1/acl/logout': true,
+  });
   const { user } = open('/ui/dc1/kv');
   await user.click(screen.getByText('Log in'));
   await user.type(await screen.findByLabelText('Username'), 'a');
@@ -80,6 +84,7 @@ it('logs in with a password, and revokes the token at logout', async () => {
     Username: 'a',
     Password: ' b',
   });
+  await screen.findByText('data of b');
   await user.click(screen.getByLabelText('Log out'));
   expect(requestsTo('/v1/acl/logout', 'POST').map((request) => request.token)).toEqual(['issued']);
 });

@@ -101,7 +101,7 @@ export function Forbidden({ requires, error }: { requires?: string; error?: ApiE
       action={
         <>
           {login}
-          {loggedIn && <HomeLink />}
+          {error?.message.includes('no permissions in namespace') && <HomeLink />}
         </>
       }
     >

@@ -167,7 +167,8 @@ export function Users() {
   const paged = useLocalPages(matches, 50);
   const empty = (
     <Empty title="No users">
-      A user appears here after the first login through LDAP, OIDC, GitHub or SAML.
+      A user appears here after the first login through LDAP, OIDC, GitHub or SAML, in the namespace
+      of the auth method.
     </Empty>
   );
   return (
