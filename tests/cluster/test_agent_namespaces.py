@@ -175,7 +175,9 @@ class LocalServices(NamespaceTest):
         self.assert_refused(team, service, {"Name": "db"}, 429, "1 of 1 Instances")
         self.assertEqual(list(team.get("/v1/agent/services")), ["web"])
         self.register(team, 3)
-        self.assertEqual([self.ports(name) for name in ("default", "a")], [[1], [3]])
+        self.assertEqual(self.ports("a"), [3])
+        # The first sync is retried until the leader has registered the node.
+        wait_until("the default namespace's service", lambda: self.ports("default") == [1])
 
         wait_until("the warning", lambda: "namespace=late" in self.node.log())
         metrics, gauge = "/v1/agent/metrics?format=prometheus", b"\nkonsul_agent_refused_namespaces 1\n"
