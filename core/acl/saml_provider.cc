@@ -122,7 +122,16 @@ struct SamlProvider final : Provider {
     std::string xml;
     if (response.size() > kResponseBytesMax || !absl::Base64Unescape(response, &xml))
       return LoginDenied("the SAML response is not base64 of at most 256 KiB");
-    KONSUL_ASSIGN_OR_RETURN(const SamlIdp idp, Idp(node));
+    KONSUL_ASSIGN_OR_RETURN(const SamlIdp cached, Idp(node));
+    absl::StatusOr<Verified> verified = Check(node, login, xml, cached);
+    if (!absl::IsPermissionDenied(verified.status())) return verified;
+    // The provider may sign with a key that it has only just published.
+    KONSUL_ASSIGN_OR_RETURN(const SamlIdp fresh, Idp(node, kFetchPause));
+    return fresh.certificates == cached.certificates ? verified : Check(node, login, xml, fresh);
+  }
+
+  absl::StatusOr<Verified> Check(api::Node& node, const BrowserLogin& login, const std::string& xml,
+                                 const SamlIdp& idp) const {
     const absl::StatusOr<json::value> person =
         RunHelper(node, env::IdentityHelper::Purpose::kLogin,
                   {{"Operation", "saml"},
@@ -144,7 +153,7 @@ struct SamlProvider final : Provider {
   }
 
   // Downloaded metadata is cached like signing keys, with the SSO URL as the last of them.
-  absl::StatusOr<SamlIdp> Idp(api::Node& node) const {
+  absl::StatusOr<SamlIdp> Idp(api::Node& node, Duration age_max = kMetadataAgeMax) const {
     if (metadata_url.empty()) return configured;
     const auto* known = node.acl->key_sets.Find(method);
     const bool current = known != nullptr && (*known)->method_index == method_index;
@@ -152,8 +161,7 @@ struct SamlProvider final : Provider {
     cache->method_index = method_index;
     if (!current) node.acl->key_sets.Put(method, cache);
     while (cache->fetching) KONSUL_RETURN_IF_ERROR(node.env.Sleep(20ms));
-    if (node.env.clock.Now() >=
-        cache->tried + (cache->status.ok() ? kMetadataAgeMax : kFetchPause)) {
+    if (node.env.clock.Now() >= cache->tried + (cache->status.ok() ? age_max : kFetchPause)) {
       cache->fetching = true;
       const absl::StatusOr<SamlIdp> idp = Download(node);
       cache->fetching = false;
