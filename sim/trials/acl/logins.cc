@@ -359,6 +359,7 @@ void CheckBindings(Bench& bench) {
 }  // namespace
 
 void Logins(TrialRun& run) {
+  BrowserLogins(run);
   CheckConfigurations(run);
   Machine(run).Run({}, [&](Bench& bench) {
     for (const bool large : {false, false, true})

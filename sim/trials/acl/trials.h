@@ -10,6 +10,7 @@ void AgentCache(TrialRun& run);   // caches.cc
 void ServerCache(TrialRun& run);  // caches.cc
 void Upkeep(TrialRun& run);
 void Logins(TrialRun& run);
+void BrowserLogins(TrialRun& run);  // a part of Logins
 void Agents(TrialRun& run);
 void Objects(TrialRun& run);
 
