@@ -88,7 +88,7 @@ class Selection {
   // `admin`: the token has acl:write in the default namespace, and this is another.
   Selection(const Rights& rights, absl::string_view name_space, bool admin)
       : name_space_(name_space) {
-    for (const Rights::Part& part : rights.parts) AddPart(part);
+    for (const Rights::Part& part : rights.parts) AddPart(part, admin);
     if (admin) Open("acl:write in the default namespace", ImpliedAclWrite(), "admin");
     // `policy = "deny"` yields only to a more specific block.
     const bool closed = denied_ && denied_ >= opened_;
@@ -105,7 +105,7 @@ class Selection {
   bool default_allow = false, permitted = false;
 
  private:
-  void AddPart(const Rights::Part& part) {
+  void AddPart(const Rights::Part& part, bool admin) {
     Compiler::Parsed& parsed = *part.parsed;
     const bool here =
         part.name_space == api::kAllNamespaces ||
@@ -113,7 +113,14 @@ class Selection {
     if (part.confined) {
       if (!here) return;
       if (parsed.confined == nullptr) parsed.confined = Confined(*parsed.whole);
-      return Open(part.label, parsed.confined, parsed.digest + " confined");
+      constexpr auto kAcl = static_cast<size_t>(Resource::kAcl);
+      if (!admin || parsed.confined->all[kAcl].exact.empty()) {
+        return Open(part.label, parsed.confined, parsed.digest + " confined");
+      }
+      // A team cannot keep the cluster's administrators from managing its ACLs.
+      const auto rules = std::make_shared<Rules>(*parsed.confined);
+      rules->all[kAcl] = {};
+      return Open(part.label, rules, parsed.digest + " confined without acl");
     }
     here ? Open(part.label, parsed.whole, parsed.digest) : AddShared(part);
     for (const Rules::Block& block : parsed.whole->blocks) {

@@ -99,7 +99,7 @@ absl::Status RoleSet::Resolve() {
     return absl::OkStatus();
   };
   size_t next = 0;
-  for (const Origin& origin : origins_) {
+  const auto follow = [&](const Origin& origin) -> absl::Status {
     KONSUL_RETURN_IF_ERROR(visit(origin.role, origin, 1, 0));
     for (; next < held_.size(); ++next) {
       const size_t level = held_[next].level;
@@ -108,6 +108,19 @@ absl::Status RoleSet::Resolve() {
       for (const Link& link : links)
         KONSUL_RETURN_IF_ERROR(visit(link.id, origin, level + 1, next));
     }
+    return absl::OkStatus();
+  };
+  for (const Origin& origin : origins_) {
+    const absl::Status status = follow(origin);
+    if (status.ok()) continue;
+    if (!absl::IsPermissionDenied(status) || origin.assignment.empty() || origin.name_space.empty())
+      return status;
+    // A team must not lock users out of other namespaces, so only its assignments are dropped.
+    std::erase_if(origins_, [team = origin.name_space](const Origin& each) {
+      return each.name_space == team && !each.assignment.empty();
+    });
+    held_.clear();
+    return Resolve();
   }
   return absl::OkStatus();
 }

@@ -124,7 +124,10 @@ template <typename Record>
 Text WithoutTenancyFields(const std::string& portable) {
   KONSUL_ASSIGN_OR_RETURN(Record row, record::Decode<Record>(portable));
   if (!row.name_space.empty()) return "";
-  if constexpr (requires { row.inherits; }) row.inherits.clear();
+  // The role alone would lack the deny rules that it inherits.
+  if constexpr (requires { row.inherits; }) {
+    if (!row.inherits.empty()) return "";
+  }
   if constexpr (requires { row.user; }) row.user.clear();
   if constexpr (requires { row.namespace_rules; }) {
     if (!row.namespace_rules.empty()) return "";

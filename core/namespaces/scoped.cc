@@ -121,8 +121,8 @@ class Application {
     root_.SetAsked(command.asked);
     if (command.check.empty()) return catalog::Apply(root_, command);
     KONSUL_ASSIGN_OR_RETURN(const bool of_node, IsOfNode(command.node, command.check));
-    // Either way the caller was authorized for the node.
-    return of_node ? catalog::Apply(root_, command) : Inside(bytes);
+    // The caller may have been authorized for a service's check that had the same ID.
+    return of_node ? CheckOfNode(command.check) : Inside(bytes);
   }
 
   OutcomeOr Run(const txn::Txn& txn, absl::string_view bytes) {

@@ -85,8 +85,9 @@ class Namespaces(AclTest):
                 *[("PUT", "/v1/catalog/register", {**on_node, "Service": {"Service": service}, "Checks": [
                     {"CheckID": "alive", "Name": "alive", "Status": status},
                     {"CheckID": service, "Name": "c", "ServiceID": service, "Status": "warning"}]})] * 3,
-                ("PUT", "/v1/catalog/deregister", {"Node": node, **draw.choice(
-                    [{}, {"ServiceID": service}, {"CheckID": "alive"}, {"CheckID": service}])})])
+                ("PUT", "/v1/catalog/deregister", {"Node": node, **draw.choice([
+                    {}, {"ServiceID": service}, {"CheckID": service},
+                    {"CheckID": "alive", "Namespace": "default"}])})])
             replies = both(*write)
             if write[1] == "/v1/session/create" and replies[0].status == 200:
                 sessions.append(tuple(each.json()["ID"] for each in replies))
@@ -118,7 +119,7 @@ class Namespaces(AclTest):
         self.api.call("DELETE", "/v1/namespace/team")
         self.assertEqual(key.getresponse().status, 400)
         self.create("team")
-                self.assertGreater(int(self.api.request("GET", target).headers["X-Consul-Index"]), int(index))
+        self.assertGreater(int(self.api.request("GET", target).headers["X-Consul-Index"]), int(index))
         self.api.put("/v1/kv/k?ns=team", "successor")
         events = "".join(iter(lambda: next_event(stream), ""))
         self.assertIn("MQ==", events)
@@ -174,6 +175,8 @@ class Namespaces(AclTest):
         self.refused(self.register("team", Check={"Name": "disk", "ServiceID": "web"}), 500, "disk")
         self.refused(self.register("team", Check={"Name": "theirs"}), 500, "theirs")
         self.api.put("/v1/catalog/deregister?ns=team", {"Node": "n", "CheckID": "theirs"})
+        self.refused(self.api.request("PUT", "/v1/catalog/deregister?ns=team", {"Node": "n", "CheckID": "disk"}),
+                     500, "belongs to the node")
         self.assertEqual(len(self.api.get("/v1/health/node/n")), 2)
 
     def test_survives_restarts_and_restores(self):

@@ -27,7 +27,7 @@ class Federated(FederationTest):
                  {"Name": "q", "Service": {"Service": "web", "Failover": {"Datacenters": ["dc2"]}}})
         self.assertEqual([each["Node"]["Node"] for each in one.get("/v1/query/q/execute?ns=team")["Nodes"]],
                          ["far"])
-                role = two.put("/v1/acl/role?ns=team", {"Name": "reader"})
+        role = two.put("/v1/acl/role?ns=team", {"Name": "reader"})
         token = one.put("/v1/acl/token?ns=team", {})
         two.put("/v1/acl/assignment?ns=team", {"Role": {"ID": role["ID"]}, "AccessorID": token["AccessorID"]})
         self.assertEqual([len(each.get("/v1/acl/assignments?ns=team")) for each in (one, two)], [1, 1])

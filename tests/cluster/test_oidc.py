@@ -128,6 +128,33 @@ class Flow(MockTest):
         self.assert_denied(self.finish(body), "state is not valid")
         self.assertEqual(anyone.call("POST", "/v1/acl/oidc/callback?ns=team", body)["Namespace"], "team")
 
+    def test_a_team_cannot_restrict_a_cluster_administrator(self) -> None:
+        self.start()
+        self.root.put("/v1/namespace", {"Name": "team"})
+        self.root.put("/v1/acl/role", {"Name": "root", "Policies": [{"Name": "global-management"}]})
+
+        def assign(name_space: str, role: str) -> None:
+            self.root.put(f"/v1/acl/assignment?ns={name_space}",
+                          {"Role": {"Name": role}, "AuthMethod": "corp", "Group": "dev"})
+
+        def role(name: str, **fields: object) -> str:
+            return self.root.put("/v1/acl/role?ns=team", {"Name": name, **fields})["ID"]
+
+        assign("default", "root")
+        administrator = Client(self.server, self.login())
+        self.root.put("/v1/acl/policy?ns=team", {"Name": "closed", "Rules": 'acl = "deny"'})
+        role("closed", Policies=[{"Name": "closed"}])
+        assign("team", "closed")
+        self.assertEqual(administrator.status("GET", "/v1/acl/assignments?ns=team"), 200)
+        # Links to deleted roles count towards the roles of a token.
+        for heir in range(17):
+            parents = [role(f"parent-{each}") for each in range(256)]
+            role(f"heir-{heir}", Inherits=[{"ID": each} for each in parents])
+            for each in parents:
+                self.root.call("DELETE", f"/v1/acl/role/{each}?ns=team")
+            assign("team", f"heir-{heir}")
+        self.assertEqual(administrator.status("DELETE", "/v1/namespace/team"), 200)
+
     def test_the_cli(self) -> None:
         self.start()
         agent = self.secured_agent()
