@@ -9,6 +9,7 @@
 
 #include "absl/algorithm/container.h"
 #include "core/agent/remote_catalog.h"
+#include "core/api/admission.h"
 #include "core/api/long_reads.h"
 #include "core/api/namespaces.h"
 #include "core/base/status.h"
@@ -99,6 +100,8 @@ absl::StatusOr<const api::Caller*> ServerCatalog::CallerOf(const Token& token,
     KONSUL_ASSIGN_OR_RETURN(
         resolved.identity,
         node_.access->ResolveIn(name_space_, *token, api::AccessControl::Freshness::kLatest));
+    if (node_.admission != nullptr)
+      KONSUL_RETURN_IF_ERROR(node_.admission->CheckSuspension(*resolved.identity));
   }
   return &resolved;
 }

@@ -151,9 +151,17 @@ absl::Status Admission::CheckSuspension(const Endpoint& endpoint, const Call& ca
     if (each->kind == Kind::kNamespace) {
       const bool inspects = (endpoint.method == "GET" || IsAcl(endpoint)) && IsOperator(call) &&
                             call.caller.identity->accessor != kAnonymousAccessor;
-      if (inspects || IsControl(endpoint)) continue;
+      if (inspects || (IsControl(endpoint) && endpoint.method == "GET")) continue;
     }
     return Refuse(*each, each->while_suspended, ticket, Suspended(*each));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status Admission::CheckSuspension(const Identity& identity) {
+  for (const auto& each :
+       {Find(Kind::kToken, identity.accessor), Find(Kind::kNamespace, identity.home)}) {
+    if (each->limits.suspended) return Suspended(*each);
   }
   return absl::OkStatus();
 }

@@ -125,6 +125,8 @@ class Admission {
   absl::Status Admit(const Endpoint& endpoint, const Call& call, Ticket& ticket);
   // The first part of Admit, for a read whose replica has caught up since.
   absl::Status CheckSuspension(const Endpoint& endpoint, const Call& call, Ticket& ticket);
+  // For a token that acts without a request of its own. Never suspends.
+  absl::Status CheckSuspension(const Identity& identity);
   // For a request that access control has denied: its namespace does not pay.
   static void Refund(Ticket& ticket);
   // Takes the slot, unless it is taken. Errors as Admit. Never suspends.

@@ -134,6 +134,13 @@ Answer RunAdmitted(const Endpoint& endpoint, Call& call, Ticket& ticket) {
       auto& parked = static_cast<ParkedRead&>(*answer->parked);
       why = admission->Watch(ticket, parked.slot);
       parked.slot.WakeOnSuspension(*parked.wakes);
+    } else if (why.ok() && answer->parked != nullptr && endpoint.own) {
+      // A query that waits for a hash. Its first evaluation's slot lasts.
+      auto& held = answer->parked->held;
+      if (held.empty()) (held = call.held).push_back(std::make_shared<WatchSlot>());
+      auto& slot = *static_cast<WatchSlot*>(held.back().get());
+      why = admission->Watch(ticket, slot);
+      slot.WakeOnSuspension(*answer->parked->wakes);
     } else if (why.ok() && answer->stream != nullptr) {
       const bool events = answer->headers.Get("Content-Type") == "text/event-stream";
       if (events || endpoint.name == "agentMonitor") {
@@ -145,10 +152,11 @@ Answer RunAdmitted(const Endpoint& endpoint, Call& call, Ticket& ticket) {
     }
     if (!why.ok()) return refusal(why);
   }
-  if (call.node.metering != nullptr && !ticket.metered) {
-    ticket.metered = answer.ok();
-    call.node.metering->Count(endpoint, call, answer.ok() ? answer->status : 0,
-                              ticket.limiters.payer.get(),
+  // Each part of `?ns=*` uses keys or services, but only one counts as a request.
+  if (call.node.metering != nullptr && (!ticket.metered || ticket.all_namespaces)) {
+    const Limiter* payer = ticket.metered ? nullptr : ticket.limiters.payer.get();
+    ticket.metered |= answer.ok();
+    call.node.metering->Count(endpoint, call, answer.ok() ? answer->status : 0, payer,
                               stream == nullptr ? nullptr : &stream->items);
   }
   return answer;

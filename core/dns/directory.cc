@@ -304,7 +304,8 @@ absl::StatusOr<std::shared_ptr<Places>> Directory::Read(Kind kind, absl::string_
   KONSUL_ASSIGN_OR_RETURN(const std::string rest,
                           places->Apply(env_, answer, options_.name_bytes_max, decode));
   if (answer.status == 404 || answer.status == 403 || rest == "No path to datacenter" ||
-      (answer.status == 400 && absl::StartsWith(rest, "Namespace \""))) {
+      (answer.status == 400 &&
+       (absl::StartsWith(rest, "Namespace \"") || absl::StrContains(rest, "Namespaces are a")))) {
     return places;
   }
   if (answer.status != 200) return absl::UnavailableError(rest);

@@ -75,13 +75,14 @@ class Puller {
     KONSUL_ASSIGN_OR_RETURN(cursor_, CursorOf(*txn, inflow_));
     const bool tenancy = state::LevelOf(*txn) >= state::kLevelTenancy;
     // The source has left out rows until now.
-    if (tenancy && !std::exchange(tenancy_, true)) verify_at_ = Instant::Past();
+    if (tenancy && !cursor_.tenancy && cursor_.complete) verify_at_ = Instant::Past();
     const bool due =
         node_.env.clock.Now() >= verify_at_ || cursor_.verification < settings_.verifications;
     if (cursor_.history.empty()) scan_.reset();
     if (!scan_ && (!cursor_.complete || due)) {
       scan_ = cursor_.complete ? "" : cursor_.scan;
       from_start_ = scan_->empty();
+      with_tenancy_ = tenancy;
       fetches_ = false;
     }
     return Pull{.stream = inflow_.stream,
@@ -180,6 +181,7 @@ class Puller {
     if (!repairs) cursor_.scan = page.until;
     if (ends) cursor_.complete = true;
     if (ends && from_start_) cursor_.verification = settings_.verifications;
+    if (ends && from_start_) cursor_.tenancy = with_tenancy_;
     if (ends) cursor_.verified = record::FormatRfc3339(node_.env.clock.WallNow());
     if (ends || !changes.empty()) KONSUL_RETURN_IF_ERROR(Commit(std::move(changes), repairs));
     scan_ = ends ? std::nullopt : std::optional(page.until);
@@ -221,12 +223,13 @@ class Puller {
   const Inflow& inflow_;
   const Role* const role_;
   Cursor cursor_;
-  bool tenancy_ = state::LevelOf(*node_.store.Read()) >= state::kLevelTenancy;
+
   uint64_t page_bytes_;
   Instant verify_at_;
   std::optional<std::string> scan_;  // the last row that the comparison under way has passed
   bool from_start_ = false;          // it did not resume an earlier one
   bool fetches_ = false;             // the last range differed
+  bool with_tenancy_ = false;        // the comparison began at that level
 };
 
 }  // namespace

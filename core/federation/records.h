@@ -125,6 +125,7 @@ struct Cursor {
   uint64_t repairs = 0;
   uint64_t verification = 0;  // Settings::verifications when the last comparison began
   std::string verified;       // when it ended, in RFC 3339
+  bool tenancy = false;       // one has covered the rows of state::kLevelTenancy
 
   static constexpr state::Table kTable = state::Table::kCursors;
   static constexpr uint64_t kLevel = state::kLevelFederation;
@@ -137,7 +138,8 @@ struct Cursor {
         record::Bytes("", &Cursor::scan, 9), Hidden(&Cursor::accepted, 10),
         Hidden(&Cursor::refusal, 11), Hidden(&Cursor::held, 12), Hidden(&Cursor::skipped, 13),
         Hidden(&Cursor::repairs, 14), Hidden(&Cursor::verification, 15),
-        Hidden(&Cursor::verified, 16), Hidden(&Cursor::skipped_rows, 17));
+        Hidden(&Cursor::verified, 16), Hidden(&Cursor::skipped_rows, 17),
+        Hidden(&Cursor::tenancy, 18));
   }
   friend bool operator==(const Cursor&, const Cursor&) = default;
 };

@@ -7,6 +7,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
+#include "core/api/admission.h"
 #include "core/api/list.h"
 #include "core/api/parameters.h"
 #include "core/base/status.h"
@@ -78,6 +79,9 @@ absl::StatusOr<std::optional<api::Call>> AsQuery(const api::Call& call,
   KONSUL_ASSIGN_OR_RETURN(
       as_query.caller.identity,
       call.node.access->Resolve(query.token, api::AccessControl::Freshness::kCached));
+  if (call.node.admission != nullptr) {
+    KONSUL_RETURN_IF_ERROR(call.node.admission->CheckSuspension(*as_query.caller.identity));
+  }
   return as_query;
 }
 

@@ -126,12 +126,14 @@ void Meter::Count(const api::Endpoint& endpoint, const api::Call& call, int stat
   }
   const bool in_namespace =
       endpoint.tenancy == api::Tenancy::kScoped || endpoint.tenancy == api::Tenancy::kNamed;
-  if (payer == nullptr || !in_namespace || endpoint.own || status == 0 ||
-      (status >= 400 && status != 404) || absl::StartsWith(endpoint.path, "/agent/")) {
+  if (!in_namespace || endpoint.own || status == 0 || (status >= 400 && status != 404) ||
+      absl::StartsWith(endpoint.path, "/agent/")) {
     return;
   }
-  Counts& counts = CountsOf(payer->scope, payer->name);
-  ++(endpoint.method == "GET" ? counts.reads : counts.writes);
+  if (payer != nullptr) {
+    Counts& counts = CountsOf(payer->scope, payer->name);
+    ++(endpoint.method == "GET" ? counts.reads : counts.writes);
+  }
   if (status == 404) return;
 
   const http::Request& request = call.request;

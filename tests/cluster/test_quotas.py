@@ -244,5 +244,22 @@ class Suspension(QuotaTest):
         self.assertEqual(robot.status("PUT", "/v1/kv/k"), 200)
 
 
+class IndirectUse(TeamTest):
+    def test_suspension_reaches_stored_tokens_and_hash_queries(self) -> None:
+        self.begin("a")
+        team, other = self.team("a"), self.team("a")
+        self.register("a", "web")
+        team.call("POST", "/v1/query", {"Name": "q", "Token": team.secret, "Service": {"Service": "web"}})
+        self.assertEqual(len(other.get("/v1/query/q/execute")["Nodes"]), 1)
+        other.put("/v1/agent/service/register", {"Name": "local"})
+        digest = team.get("/v1/agent/service/local")["ContentHash"]
+        with contextlib.closing(team.send(f"/v1/agent/service/local?hash={digest}&wait=5m")) as waiting:
+            self.root.put(team.quota, {"Suspended": True})
+            self.assertEqual(waiting.getresponse().status, 403)
+        self.assertEqual(other.status("GET", "/v1/query/q/execute"), 403)
+        self.root.put("/v1/namespace/a", {"Suspended": True})
+        self.assertEqual(other.status("PUT", other.quota, {"Watches": 1}), 403)
+
+
 if __name__ == "__main__":
     unittest.main()
