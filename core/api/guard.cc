@@ -128,9 +128,11 @@ Answer Guarded(const Endpoint& endpoint, Call& call, absl::FunctionRef<Answer()>
   const bool denied = IsDenial(answer.status()) &&
                       !absl::StrContains(first.status().message(), "acl.down_policy") &&
                       !mutation::On(Mutation::kDenialNotRechecked);
-  const bool outdated = endpoint.method == "GET" && answer.ok() && answer->parked == nullptr &&
-                        !caller.identity->IsCurrent();
-  if (!caller.confirmed && (denied || outdated)) {
+  const auto outdated = [&] {
+    return endpoint.method == "GET" && answer.ok() && answer->parked == nullptr &&
+           !caller.identity->IsCurrent();
+  };
+  if (!caller.confirmed && (denied || outdated())) {
     const Resolved second = node.access->ResolveIn(
         caller.name_space, caller.secret, denied ? Freshness::kRefreshed : Freshness::kCached);
     if (denied && !second.ok() && !IsDenial(second.status()) && first.ok()) {
@@ -140,6 +142,14 @@ Answer Guarded(const Endpoint& endpoint, Call& call, absl::FunctionRef<Answer()>
     } else if (!first.ok() || !second.ok() || (*first)->fingerprint != (*second)->fingerprint) {
       answer = http::Response();  // releases the first one's tables and stream
       answer = attempt(second);
+      // That read has waited, too.
+      while (outdated()) {
+        const Resolved next =
+            node.access->ResolveIn(caller.name_space, caller.secret, Freshness::kCached);
+        if (next.ok() && (*next)->fingerprint == caller.identity->fingerprint) break;
+        answer = http::Response();
+        answer = attempt(next);
+      }
     }
   }
   if (IsDenial(answer.status())) ++node.access->stats.denied;
