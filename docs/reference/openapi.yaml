@@ -780,7 +780,7 @@ paths:
               examples:
                 would-change:
                   value:
-                    {"SnapshotIndex":19,"Keys":{"Added":0,"Changed":0,"Removed":1,"Unchanged":0},"Sessions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Nodes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Checks":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Services":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Queries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Policies":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Roles":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AuthMethods":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"BindingRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Tokens":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"HistoryRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Versions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"LocksLost":0,"Changes":[{"Change":"removed","Kind":"key","Key":"since"}]}
+                    {"SnapshotIndex":19,"Keys":{"Added":0,"Changed":0,"Removed":1,"Unchanged":0},"Sessions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Nodes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Checks":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Services":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Queries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Policies":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Roles":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AuthMethods":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"BindingRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Tokens":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"HistoryRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Versions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Namespaces":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Assignments":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Users":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Segments":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"TokenQuotas":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Usage":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"UsageSettings":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"LocksLost":0,"Changes":[{"Change":"removed","Kind":"key","Key":"since"}]}
         '400':
           description: The body is not an archive.
           content:
@@ -3706,6 +3706,7 @@ paths:
           content:
             application/json:
               schema: {type: array, items: {type: string}}
+              examples: {operatorSegmentList: {value: ["","web"]}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
@@ -3715,7 +3716,7 @@ paths:
     get:
       tags: [quota]
       operationId: quotaRead
-      summary: Read a namespace's rate and watch limits, and their use on this server.
+      summary: 'Read a namespace''s rate and watch limits, and their use on this server.'
       x-permission: any token
       parameters:
         - {name: ns, in: query, description: 'The namespace; by default that of the token.', schema: {type: string}, example: 'default'}
@@ -3730,6 +3731,7 @@ paths:
           content:
             application/json:
               schema: {type: object, required: [Namespace, Server, Suspended, Limits, Use, Refused], properties: {Namespace: {type: string}, Server: {type: string}, Suspended: {type: boolean}, Limits: {type: object, required: [Watches, RequestsPerSecond, Burst], properties: {Watches: {type: integer}, RequestsPerSecond: {type: integer}, Burst: {type: integer}}}, Use: {type: object, required: [Watches, RequestsPerSecond], properties: {Watches: {type: integer}, RequestsPerSecond: {type: integer}}}, Refused: {type: object, required: [Rate, Watches, Suspended], properties: {Rate: {type: integer}, Watches: {type: integer}, Suspended: {type: integer}}}}}
+              examples: {quotaRead: {value: {"Namespace":"default","Server":"","Suspended":false,"Limits":{"Watches":0,"RequestsPerSecond":0,"Burst":0},"Use":{"Watches":0,"RequestsPerSecond":0},"Refused":{"Rate":0,"Watches":0,"Suspended":0}}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
@@ -3741,7 +3743,7 @@ paths:
     get:
       tags: [quota]
       operationId: quotaTokenRead
-      summary: Read a token's limits, and their use on this server.
+      summary: 'Read a token''s limits, and their use on this server.'
       x-permission: any token
       parameters:
         - $ref: '#/components/parameters/dc'
@@ -3766,7 +3768,7 @@ paths:
     put:
       tags: [quota]
       operationId: quotaTokenUpdate
-      summary: Limit, suspend or resume a token.
+      summary: 'Limit, suspend or resume a token.'
       x-permission: any token
       parameters:
         - $ref: '#/components/parameters/dc'
@@ -3859,6 +3861,7 @@ paths:
           content:
             application/json:
               schema: {type: object, required: [From, To, Currency, ObservedSince, Total, Rows], properties: {From: {type: string}, To: {type: string}, Currency: {type: string}, ObservedSince: {type: string}, Total: &usageAmounts {type: object, required: [Reads, Writes, GiBHours, InstanceHours, Cost], properties: {Reads: {type: integer}, Writes: {type: integer}, GiBHours: {type: number}, InstanceHours: {type: number}, Cost: {type: number}}}, Rows: {type: array, items: {type: object, required: [Namespace, Deleted, Total], properties: {Namespace: {type: string}, Deleted: {type: boolean}, Total: *usageAmounts , Service: {type: string}, Points: {type: array, items: {type: object, required: [Time, Reads, Writes, GiBHours, InstanceHours, Cost], properties: {Time: {type: string}, Reads: {type: integer}, Writes: {type: integer}, GiBHours: {type: number}, InstanceHours: {type: number}, Cost: {type: number}}}}}}}}}
+              examples: {usageRead: {value: {"From":"2017-08-01T00:00:00Z","To":"2017-09-01T00:00:00Z","Currency":"USD","ObservedSince":"","Total":{"Reads":0,"Writes":0,"GiBHours":0,"InstanceHours":0,"Cost":0},"Rows":[]}}}
             text/csv:
               schema: {type: string}
         '400': {$ref: '#/components/responses/BadRequest'}
@@ -3869,7 +3872,7 @@ paths:
               schema: {type: string}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
-        - {step: 2702, name: usageRead, target: '/v1/usage', status: 200}
+        - {step: 2702, name: usageRead, target: '/v1/usage?from=2017-08-01&to=2017-09-01', status: 200}
 
   /v1/usage/settings:
     get:
@@ -3889,6 +3892,7 @@ paths:
           content:
             application/json:
               schema: &usageSettings {type: object, required: [Currency, Prices, FlushInterval, RetentionDays], properties: {Currency: {type: string}, Prices: {type: object, required: [MillionReads, MillionWrites, GiBMonth, InstanceMonth], properties: {MillionReads: {type: number}, MillionWrites: {type: number}, GiBMonth: {type: number}, InstanceMonth: {type: number}}}, FlushInterval: {type: string}, RetentionDays: {type: integer}}}
+              examples: {usageSettings: {value: {"Currency":"USD","Prices":{"MillionReads":0,"MillionWrites":0,"GiBMonth":0,"InstanceMonth":0},"FlushInterval":"5m0s","RetentionDays":400}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
@@ -3904,17 +3908,18 @@ paths:
         content:
           application/json:
             schema: {type: object, properties: {Currency: {type: string}, Prices: {type: object, properties: {MillionReads: {type: number}, MillionWrites: {type: number}, GiBMonth: {type: number}, InstanceMonth: {type: number}}}, FlushInterval: {type: string}, RetentionDays: {type: integer}}}
-            example: {Currency: EUR, Prices: {MillionReads: 0.1}}
+            examples: {usageConfigure: {value: {"Currency":"EUR"}}}
       responses:
         '200':
           description: The new settings.
           content:
             application/json:
               schema: *usageSettings
+              examples: {usageConfigure: {value: {"Currency":"EUR","Prices":{"MillionReads":0,"MillionWrites":0,"GiBMonth":0,"InstanceMonth":0},"FlushInterval":"5m0s","RetentionDays":400}}}
         '400': {$ref: '#/components/responses/BadBody'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
-        - {step: 2704, name: usageConfigure, target: '/v1/usage/settings', body: '{"Currency":"EUR"}', status: 200}
+        - {step: 2704, name: usageConfigure, target: '/v1/usage/settings', status: 200}
 
   /v1/usage/budget/{name}:
     parameters:
@@ -3930,13 +3935,14 @@ paths:
         content:
           application/json:
             schema: {type: object, required: [Amount], properties: {Amount: {type: number}}}
-            example: {Amount: 200}
+            examples: {usageBudgetSet: {value: {"Amount":200}}}
       responses:
         '200':
           description: The budget is stored.
           content:
             application/json:
               schema: {type: boolean}
+              examples: {usageBudgetSet: {value: true}}
         '400': {$ref: '#/components/responses/BadBody'}
         '404':
           description: The namespace does not exist.
@@ -3945,7 +3951,7 @@ paths:
               schema: {type: string}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
-        - {step: 2705, name: usageBudgetSet, target: '/v1/usage/budget/default', body: '{"Amount":200}', status: 200}
+        - {step: 2705, name: usageBudgetSet, target: '/v1/usage/budget/default', status: 200}
     delete:
       tags: [usage]
       operationId: usageBudgetDelete
@@ -3959,6 +3965,7 @@ paths:
           content:
             application/json:
               schema: {type: boolean}
+              examples: {usageBudgetDelete: {value: true}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '404':
           description: The namespace does not exist.
@@ -3987,6 +3994,7 @@ paths:
           content:
             application/json:
               schema: {type: array, items: {type: object, required: [Namespace, Month, Currency, Amount, Spent, Forecast, State], properties: {Namespace: {type: string}, Month: {type: string}, Currency: {type: string}, Amount: {type: number}, Spent: {type: number}, Forecast: {type: number}, State: {type: string}}}}
+              examples: {usageBudgetList: {value: [{"Namespace":"default","Month":"2017-08","Currency":"EUR","Amount":200,"Spent":0,"Forecast":0,"State":"ok"}]}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
@@ -3996,7 +4004,7 @@ paths:
     get:
       tags: [usage]
       operationId: usageIdle
-      summary: List the services, keys and tokens that have not been used for some time.
+      summary: 'List the services, keys and tokens that have not been used for some time.'
       x-permission: any token
       parameters:
         - {name: for, in: query, description: 'The minimum time without use; by default 720h.', schema: {type: string}, example: '24h'}
@@ -4012,6 +4020,7 @@ paths:
           content:
             application/json:
               schema: {type: object, required: [Namespace, For, ObservedSince, Observed, Services, Keys, Tokens], properties: {Namespace: {type: string}, For: {type: string}, ObservedSince: {type: string}, Observed: {type: boolean}, Services: {type: object, required: [Items, Count], properties: {Items: {type: array, items: {type: object, required: [Name, Instances, LastUsed], properties: {Name: {type: string}, Instances: {type: integer}, LastUsed: {type: string}}}}, Count: {type: integer}}}, Keys: {type: object, required: [Items, Count], properties: {Items: {type: array, items: {type: object, required: [Key, Bytes, LastUsed], properties: {Key: {type: string}, Bytes: {type: integer}, LastUsed: {type: string}}}}, Count: {type: integer}}}, Tokens: {type: object, required: [Items, Count], properties: {Items: {type: array, items: {type: object, required: [AccessorID, Description, LastUsed], properties: {AccessorID: {type: string}, Description: {type: string}, LastUsed: {type: string}}}}, Count: {type: integer}}}}}
+              examples: {usageIdle: {value: {"Namespace":"default","For":"720h0m0s","ObservedSince":"","Observed":false,"Services":{"Items":[],"Count":0},"Keys":{"Items":[],"Count":0},"Tokens":{"Items":[],"Count":0}}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
@@ -4039,6 +4048,7 @@ paths:
           content:
             application/json:
               schema: {type: array, items: {$ref: '#/components/schemas/Segment'}}
+              examples: {segmentList: {value: [{"Name":"web","Description":"","CIDRs":["10.1.0.0/16"],"Discover":["db"],"CreateIndex":40,"ModifyIndex":40}]}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
@@ -4056,18 +4066,19 @@ paths:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/Namespace'}
-            example: {Name: payments, Quota: {Keys: 10000}}
+            examples: {namespaceCreate: {value: {"Name":"payments","Quota":{"Keys":10000}}}}
       responses:
         '200':
           description: The namespace.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Namespace'}
+              examples: {namespaceCreate: {value: {"Name":"payments","Description":"","ACLs":{"PolicyDefaults":[],"RoleDefaults":[]},"Meta":null,"Quota":{"Keys":10000,"Bytes":0,"Instances":0,"Sessions":0,"Watches":0,"RequestsPerSecond":0,"Burst":0},"Suspended":false,"CreateIndex":34,"ModifyIndex":34}}}
         '400': {$ref: '#/components/responses/BadBody'}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
-        - {step: 2200, name: namespaceCreate, target: '/v1/namespace', body: '{"Name":"payments","Quota":{"Keys":10000}}', status: 200}
+        - {step: 2200, name: namespaceCreate, target: '/v1/namespace', status: 200}
 
   /v1/namespace/{name}:
     parameters:
@@ -4093,6 +4104,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Namespace'}
+              examples: {namespaceRead: {value: {"Name":"payments","Description":"Payments team","ACLs":{"PolicyDefaults":[],"RoleDefaults":[]},"Meta":null,"Quota":{"Keys":10000,"Bytes":0,"Instances":0,"Sessions":0,"Watches":0,"RequestsPerSecond":0,"Burst":0},"Suspended":false,"CreateIndex":34,"ModifyIndex":35}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '404':
           description: The namespace does not exist, or the token has no permissions in it.
@@ -4105,7 +4117,7 @@ paths:
     put:
       tags: [namespace]
       operationId: namespaceUpdate
-      summary: Update a namespace, its quotas or its suspension.
+      summary: 'Update a namespace, its quotas or its suspension.'
       x-permission: operator:write
       parameters:
         - $ref: '#/components/parameters/dc'
@@ -4113,13 +4125,14 @@ paths:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/Namespace'}
-            example: {Description: Payments team}
+            examples: {namespaceUpdate: {value: {"Description":"Payments team"}}}
       responses:
         '200':
           description: The namespace.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Namespace'}
+              examples: {namespaceUpdate: {value: {"Name":"payments","Description":"Payments team","ACLs":{"PolicyDefaults":[],"RoleDefaults":[]},"Meta":null,"Quota":{"Keys":10000,"Bytes":0,"Instances":0,"Sessions":0,"Watches":0,"RequestsPerSecond":0,"Burst":0},"Suspended":false,"CreateIndex":34,"ModifyIndex":35}}}
         '400': {$ref: '#/components/responses/BadBody'}
         '404':
           description: The namespace does not exist, or the token has no permissions in it.
@@ -4129,7 +4142,7 @@ paths:
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
-        - {step: 2201, name: namespaceUpdate, target: '/v1/namespace/payments', body: '{"Description":"Payments team"}', status: 200}
+        - {step: 2201, name: namespaceUpdate, target: '/v1/namespace/payments', status: 200}
     delete:
       tags: [namespace]
       operationId: namespaceDelete
@@ -4143,6 +4156,7 @@ paths:
           content:
             application/json:
               schema: {type: boolean}
+              examples: {namespaceDelete: {value: true}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
@@ -4154,7 +4168,7 @@ paths:
     get:
       tags: [namespace]
       operationId: namespaceUsage
-      summary: Read what a namespace stores, and its quotas.
+      summary: 'Read what a namespace stores, and its quotas.'
       x-permission: any token
       parameters:
         - $ref: '#/components/parameters/dc'
@@ -4168,6 +4182,7 @@ paths:
           content:
             application/json:
               schema: {type: object, required: [Keys, Instances, Sessions, Quota], properties: {Keys: {type: integer}, Bytes: {type: integer}, Instances: {type: integer}, Sessions: {type: integer}, Quota: {type: object, additionalProperties: {type: integer}}}}
+              examples: {namespaceUsage: {value: {"Keys":0,"Bytes":0,"Instances":0,"Sessions":0,"Quota":{"Keys":10000,"Bytes":0,"Instances":0,"Sessions":0,"Watches":0,"RequestsPerSecond":0,"Burst":0}}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '404':
           description: The namespace does not exist, or the token has no permissions in it.
@@ -4200,6 +4215,7 @@ paths:
           content:
             application/json:
               schema: {type: array, items: {$ref: '#/components/schemas/Namespace'}}
+              examples: {namespaceList: {value: [{"Name":"default","Description":"Builtin Default Namespace","ACLs":{"PolicyDefaults":[],"RoleDefaults":[]},"Meta":null,"Quota":{"Keys":0,"Bytes":0,"Instances":0,"Sessions":0,"Watches":0,"RequestsPerSecond":0,"Burst":0},"Suspended":false,"CreateIndex":1,"ModifyIndex":1},{"Name":"payments","Description":"Payments team","ACLs":{"PolicyDefaults":[],"RoleDefaults":[]},"Meta":null,"Quota":{"Keys":10000,"Bytes":0,"Instances":0,"Sessions":0,"Watches":0,"RequestsPerSecond":0,"Burst":0},"Suspended":false,"CreateIndex":34,"ModifyIndex":35}]}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
@@ -4229,6 +4245,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Segment'}
+              examples: {segmentRead: {value: {"Name":"web","Description":"","CIDRs":["10.1.0.0/16"],"Discover":["db"],"CreateIndex":40,"ModifyIndex":40}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '404':
           description: The segment is not defined.
@@ -4249,18 +4266,19 @@ paths:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/Segment'}
-            example: {Description: Front ends, CIDRs: [10.1.0.0/16], Discover: [db]}
+            examples: {segmentWrite: {value: {"CIDRs":["10.1.0.0/16"],"Discover":["db"]}}}
       responses:
         '200':
           description: The segment is stored.
           content:
             application/json:
               schema: {type: boolean}
+              examples: {segmentWrite: {value: true}}
         '400': {$ref: '#/components/responses/BadBody'}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
-        - {step: 2800, name: segmentWrite, target: '/v1/segment/web', body: '{"CIDRs":["10.1.0.0/16"],"Discover":["db"]}', status: 200}
+        - {step: 2800, name: segmentWrite, target: '/v1/segment/web', status: 200}
     delete:
       tags: [segment]
       operationId: segmentDelete
@@ -4274,6 +4292,7 @@ paths:
           content:
             application/json:
               schema: {type: boolean}
+              examples: {segmentDelete: {value: true}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
@@ -4299,6 +4318,7 @@ paths:
           content:
             application/json:
               schema: {type: object, required: [From, To, Allowed, Reason], properties: {From: {type: string}, To: {type: string}, Allowed: {type: boolean}, Reason: {type: string}}}
+              examples: {segmentCheck: {value: {"From":"web","To":"db","Allowed":true,"Reason":"the Discover list of web contains db"}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
@@ -4322,6 +4342,7 @@ paths:
           content:
             application/json:
               schema: {type: object, required: [Segment, Source, Restricted, Discover], properties: {Segment: {type: string}, Source: {type: string, enum: [cidr, node, unassigned]}, Restricted: {type: boolean}, Discover: {type: array, items: {type: string}}}}
+              examples: {segmentSelf: {value: {"Segment":"default","Source":"node","Restricted":true,"Discover":["default"]}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
@@ -4345,6 +4366,7 @@ paths:
           content:
             application/json:
               schema: {type: array, items: {type: object, required: [Name, Defined, Nodes, Instances], properties: {Name: {type: string}, Defined: {type: boolean}, Nodes: {type: integer}, Instances: {type: integer}}}}
+              examples: {segmentMembers: {value: [{"Name":"default","Defined":false,"Nodes":2,"Instances":1},{"Name":"web","Defined":true,"Nodes":0,"Instances":0}]}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
@@ -4370,6 +4392,7 @@ paths:
           content:
             text/plain:
               schema: {type: string}
+              examples: {segmentNftables: {value: "# Generated by Konsul from the network segments.\ntable inet konsul_segments\ndelete table inet konsul_segments\ntable inet konsul_segments {\n}\n"}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '404':
           description: There is no such node or segment.
@@ -5418,7 +5441,7 @@ paths:
     put:
       tags: [acl]
       operationId: aclAssignmentCreate
-      summary: Assign a role to a user, group or token, permanently or until a given time.
+      summary: 'Assign a role to a user, group or token, permanently or until a given time.'
       x-permission: acl:write
       requestBody: {required: true, content: {application/json: {schema: {allOf: [{$ref: '#/components/schemas/AclAssignment'}, {type: object, properties: {ExpirationTTL: {$ref: '#/components/schemas/Duration'}}}]}}}}
       responses: &isAclAssignment {'200': {description: The assignment., content: {application/json: {schema: {$ref: '#/components/schemas/AclAssignment'}}}}, default: *aclError}
@@ -5467,7 +5490,7 @@ paths:
     get:
       tags: [acl]
       operationId: aclUserList
-      summary: List the users who have logged in, with their groups.
+      summary: 'List the users who have logged in, with their groups.'
       x-permission: acl:read
       parameters: [*acl_stale, *acl_consistent, *acl_max_stale, *acl_index, *acl_wait, *acl_cached, *roles_method, *roles_user, *roles_group]
       responses: {'200': {description: The users., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/AclUser'}}}}}, default: *aclError}
@@ -5525,7 +5548,7 @@ paths:
     get:
       tags: [acl]
       operationId: aclEffective
-      summary: Show the effective roles and policies of a token, role, user or group.
+      summary: 'Show the effective roles and policies of a token, role, user or group.'
       x-permission: any token
       parameters: [*acl_stale, *acl_consistent, *roles_accessor, *roles_role, *roles_method, *roles_user, *roles_group]
       responses: {'200': {description: The permissions., content: {application/json: {schema: {type: object, properties: {Roles: {type: array, items: {type: object, properties: {ID: {type: string}, Name: {type: string}, Namespace: {type: string}, Path: {type: array, items: {type: string}}, Assignment: {type: string}, ExpirationTime: {type: string}}}}, Policies: {type: array, items: {type: object, properties: {Source: {type: string}, Namespace: {type: string}, Rules: {type: string}, ExpirationTime: {type: string}}}}, Groups: {type: array, items: {type: string}}}}}}}, default: *aclError}
@@ -5706,7 +5729,7 @@ paths:
     post:
       tags: [acl]
       operationId: aclLogin
-      summary: Exchange a bearer token, or a user name and password, for an ACL token.
+      summary: 'Exchange a bearer token, or a user name and password, for an ACL token.'
       x-permission: anyone
       requestBody: {required: true, content: {application/json: {schema: {type: object, properties: {AuthMethod: {type: string}, BearerToken: {type: string}, Username: {type: string}, Password: {type: string}, Meta: {$ref: '#/components/schemas/Texts'}}}}}}
       responses: *isAclToken
@@ -5735,7 +5758,7 @@ paths:
     post:
       tags: [acl]
       operationId: aclOidcCallback
-      summary: 'Exchange the identity provider''s response for an ACL token.'
+      summary: Exchange the identity provider's response for an ACL token.
       x-permission: anyone
       requestBody: {required: true, content: {application/json: {schema: {type: object, properties: {AuthMethod: {type: string}, State: {type: string}, Code: {type: string}, ClientNonce: {type: string}, Meta: {$ref: '#/components/schemas/Texts'}}}}}}
       responses: *isAclToken
@@ -6280,6 +6303,13 @@ components:
         Tokens: {$ref: '#/components/schemas/SnapshotCounts'}
         HistoryRules: {$ref: '#/components/schemas/SnapshotCounts'}
         Versions: {$ref: '#/components/schemas/SnapshotCounts'}
+        Namespaces: {$ref: '#/components/schemas/SnapshotCounts'}
+        Assignments: {$ref: '#/components/schemas/SnapshotCounts'}
+        Users: {$ref: '#/components/schemas/SnapshotCounts'}
+        Segments: {$ref: '#/components/schemas/SnapshotCounts'}
+        TokenQuotas: {$ref: '#/components/schemas/SnapshotCounts'}
+        Usage: {$ref: '#/components/schemas/SnapshotCounts'}
+        UsageSettings: {$ref: '#/components/schemas/SnapshotCounts'}
         LocksLost: {type: integer}
         Changes:
           type: array
@@ -6709,8 +6739,10 @@ components:
         MaxTokenTTL: {type: string, description: Missing when empty.}
         TokenLocality: {type: string, description: Missing when empty.}
         Config: {type: object, additionalProperties: {}, description: Missing when empty.}
+        NamespaceRules: {type: array, items: {type: object, properties: {Selector: {type: string}, BindNamespace: {type: string}}}, description: Missing when empty.}
         CreateIndex: {type: integer}
         ModifyIndex: {type: integer}
+        Namespace: {type: string, description: Missing when empty.}
     AclBindingRule:
       type: object
       properties:
@@ -6723,6 +6755,7 @@ components:
         BindVars: {type: object, properties: {Name: {type: string}}, description: Missing when empty.}
         CreateIndex: {type: integer}
         ModifyIndex: {type: integer}
+        Namespace: {type: string, description: Missing when empty.}
     AclPolicy:
       type: object
       properties:
@@ -6734,12 +6767,14 @@ components:
         Hash: {type: [string, 'null'], contentEncoding: base64}
         CreateIndex: {type: integer}
         ModifyIndex: {type: integer}
+        Namespace: {type: string, description: Missing when empty.}
     AclRole:
       type: object
       properties:
         ID: {type: string}
         Name: {type: string}
         Description: {type: string}
+        Inherits: {type: array, items: {type: object, properties: {ID: {type: string}, Name: {type: string}}}, description: Missing when empty.}
         Policies: {type: array, items: {type: object, properties: {ID: {type: string}, Name: {type: string}}}, description: Missing when empty.}
         ServiceIdentities: {type: array, items: {type: object, properties: {ServiceName: {type: string}, Datacenters: {type: array, items: {type: string}}}}, description: Missing when empty.}
         NodeIdentities: {type: array, items: {type: object, properties: {NodeName: {type: string}, Datacenter: {type: string}}}, description: Missing when empty.}
@@ -6747,6 +6782,7 @@ components:
         Hash: {type: [string, 'null'], contentEncoding: base64}
         CreateIndex: {type: integer}
         ModifyIndex: {type: integer}
+        Namespace: {type: string, description: Missing when empty.}
     AclToken:
       type: object
       properties:
@@ -6758,6 +6794,8 @@ components:
         AuthMethod: {type: string, description: Missing when empty.}
         ExpirationTime: {type: string, description: Missing when empty.}
         CreateTime: {type: string}
+        User: {type: string, description: Missing when empty.}
+        AuthMethodNamespace: {type: string, description: Missing when empty.}
         Policies: {type: array, items: {type: object, properties: {ID: {type: string}, Name: {type: string}}}, description: Missing when empty.}
         ServiceIdentities: {type: array, items: {type: object, properties: {ServiceName: {type: string}, Datacenters: {type: array, items: {type: string}}}}, description: Missing when empty.}
         NodeIdentities: {type: array, items: {type: object, properties: {NodeName: {type: string}, Datacenter: {type: string}}}, description: Missing when empty.}
@@ -6765,6 +6803,7 @@ components:
         Hash: {type: [string, 'null'], contentEncoding: base64}
         CreateIndex: {type: integer}
         ModifyIndex: {type: integer}
+        Namespace: {type: string, description: Missing when empty.}
     AclUser:
       type: object
       properties:
@@ -7048,6 +7087,17 @@ components:
         Before: {type: string, description: Up to 40 bytes before the match.}
         Match: {type: string, description: The first match in the value; empty without one.}
         After: {type: string, description: Up to 40 bytes after the match.}
+    Namespace:
+      type: object
+      properties:
+        Name: {type: string}
+        Description: {type: string}
+        ACLs: {type: object, properties: {PolicyDefaults: {type: array, items: {type: object, properties: {ID: {type: string}, Name: {type: string}}}}, RoleDefaults: {type: array, items: {type: object, properties: {ID: {type: string}, Name: {type: string}}}}}}
+        Meta: {type: [object, 'null'], additionalProperties: {type: string}}
+        Quota: {type: object, properties: {Keys: {type: integer}, Bytes: {type: integer}, Instances: {type: integer}, Sessions: {type: integer}, Watches: {type: integer}, RequestsPerSecond: {type: integer}, Burst: {type: integer}}}
+        Suspended: {type: boolean}
+        CreateIndex: {type: integer}
+        ModifyIndex: {type: integer}
     Node:
       type: object
       properties:
@@ -7085,6 +7135,7 @@ components:
         Time: {type: string}
         Winner: {type: string}
         Index: {type: integer}
+        Namespace: {type: string, description: Missing when empty.}
     ReplicationRole:
       type: object
       properties:
@@ -7111,6 +7162,15 @@ components:
         Mode: {type: string}
         Writer: {type: string}
         Datacenters: {type: array, items: {type: string}}
+    Segment:
+      type: object
+      properties:
+        Name: {type: string}
+        Description: {type: string}
+        CIDRs: {type: array, items: {type: string}, description: Networks whose clients and nodes belong to it.}
+        Discover: {type: array, items: {type: string}, description: Other segments that it may discover; * for all.}
+        CreateIndex: {type: integer}
+        ModifyIndex: {type: integer}
     Service:
       type: object
       properties:
@@ -7181,4 +7241,11 @@ components:
         Version: {type: integer}
         LTime: {type: integer}
         Time: {type: string, description: RFC 3339; empty below feature level 4.}
+    TokenLimits:
+      type: object
+      properties:
+        Watches: {type: integer}
+        RequestsPerSecond: {type: integer}
+        Burst: {type: integer}
+        Suspended: {type: boolean}
     # End of the records.

@@ -16,6 +16,8 @@
 #include "absl/strings/str_split.h"
 #include "core/http/uri.h"
 #include "core/server/node_uuid.h"
+#include "core/state/command.h"
+#include "core/state/level.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/support/core/gossip/fake_pool.h"
@@ -26,6 +28,8 @@ namespace konsul::net_api {
 namespace {
 
 namespace json = boost::json;
+
+constexpr int kFirstTenancyStep = 2200;
 
 class OpenApiTest : public RoutesTest {
  protected:
@@ -55,6 +59,12 @@ class OpenApiTest : public RoutesTest {
   }
 
   http::Response Replay(const TriedExample& tried) {
+    // Raised late, so that it shifts no index of an earlier example.
+    if (tried.step >= kFirstTenancyStep && state::LevelOf(*store_.Read()) < state::kLevelTenancy) {
+      const std::string raise = state::EncodeCommand(state::RaiseLevel{state::kLevelTenancy});
+      const state::Committed entry{consensus_.applied() + 1, raise};
+      EXPECT_TRUE(consensus_.machine().Apply({&entry, 1}).ok());
+    }
     http::Response response = Ask(absl::StrCat(tried.method, " ", tried.target),
                                   tried.sends.empty() ? tried.body : streamed_[tried.sends]);
     if (response.stream != nullptr && tried.status == 200) Drain(tried.name, *response.stream);
