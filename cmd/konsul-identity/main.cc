@@ -51,14 +51,18 @@ json::value ToJson(const absl::StatusOr<Person>& person) {
 json::value Refresh(LdapUsers& directory, const std::vector<std::string>& users, Duration budget) {
   const auto end = std::chrono::steady_clock::now() + budget;
   json::array out;
-  size_t bytes = 0;
+  size_t bytes = 0, answered = 0;
   for (const std::string& name : users) {
     const absl::StatusOr<Person> person = directory.Lookup(name);
-    if (absl::IsUnavailable(person.status())) return ToJson(person.status());
     out.push_back(absl::IsPermissionDenied(person.status()) ? json::value() : ToJson(person));
+    if (!absl::IsUnavailable(person.status())) answered = out.size();
     bytes += json::serialize(out.back()).size();
     if (bytes > kPersonBytesMax || std::chrono::steady_clock::now() > end) break;
   }
+  // Errors that no result follows may be those of the connection. The agent retries these users
+  // on a new one, and tries the next URL if all fail.
+  if (answered == 0 && !out.empty()) return out.front();
+  out.resize(answered);
   return out;
 }
 

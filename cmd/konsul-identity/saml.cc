@@ -1,5 +1,7 @@
 #include "cmd/konsul-identity/saml.h"
 
+#include <libxml/tree.h>
+
 #include <algorithm>
 #include <cstdint>
 
@@ -21,6 +23,18 @@ absl::Status Refused(absl::string_view why) { return absl::PermissionDeniedError
 
 std::string Quoted(const std::string& text) {
   return absl::StrCat("\"", absl::CEscape(text.substr(0, 200)), "\"");
+}
+
+// Text() trims, so "alice " would log in as "alice". Padding with a line break is indentation.
+absl::Status CheckPadding(Element name) {
+  xmlChar* content = xmlNodeGetContent(name.node);
+  std::string padding = content == nullptr ? "" : reinterpret_cast<const char*>(content);
+  xmlFree(content);
+  const std::string text = name.Text();
+  padding.erase(padding.find(text), text.size());
+  if (text.empty() || padding.empty() || padding.find('\n') != padding.npos)
+    return absl::OkStatus();
+  return Refused("its user name begins or ends with whitespace");
 }
 
 absl::Status Expect(absl::string_view what, const std::string& found, const std::string& expected) {
@@ -151,6 +165,7 @@ absl::StatusOr<Person> ReadAssertion(Element assertion, const SamlSettings& sett
   Person person;
   if (settings.name_attribute.empty()) {
     const Element name = subject.Child(Saml("NameID"));
+    KONSUL_RETURN_IF_ERROR(CheckPadding(name));
     person.name = name.Text();
     if (person.name.empty() || name.Attribute("Format").ends_with(":transient"))
       return Refused("its NameID is missing or transient; set NameIDFormat or UsernameAttribute");
@@ -158,6 +173,13 @@ absl::StatusOr<Person> ReadAssertion(Element assertion, const SamlSettings& sett
     const std::vector<std::string>& names = attributes[settings.name_attribute];
     if (names.size() != 1) return Refused("its UsernameAttribute must have exactly one value");
     person.name = names[0];
+    for (const Element statement : assertion.Children(Saml("AttributeStatement"))) {
+      for (const Element attribute : statement.Children(Saml("Attribute"))) {
+        if (attribute.Attribute("Name") != settings.name_attribute) continue;
+        for (const Element value : attribute.Children(Saml("AttributeValue")))
+          KONSUL_RETURN_IF_ERROR(CheckPadding(value));
+      }
+    }
   }
   const std::vector<std::string>& groups = attributes[settings.groups_attribute];
   person.groups.insert(groups.begin(), groups.end());

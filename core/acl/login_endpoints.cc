@@ -38,8 +38,20 @@ absl::StatusOr<User> UserOf(api::Node& node, const AuthMethod& method, const Sub
   user.SetGroups(subject.groups);
   user.credential = subject.credential;
   user.last_login = FormatTime(now);
+  KONSUL_ASSIGN_OR_RETURN(const auto stored, state::FindRow<User>(*node.store.Read(), user.id));
+  if (stored && method.type == "oidc") {
+    // oidc_provider.cc writes these credentials.
+    const boost::json::value before = record::ParseJson(stored->credential).value_or(nullptr);
+    const boost::json::value after = record::ParseJson(user.credential).value_or(nullptr);
+    if (!stored->credential.empty() && TextAt(before, "/sub") != TextAt(after, "/sub")) {
+      return LoginDenied(
+          "the user name belongs to another account (sub); an administrator must delete that user "
+          "first");
+    }
+    if (TextAt(after, "/token").empty()) user.credential = stored->credential;
+  }
   KONSUL_RETURN_IF_ERROR(user.Validate());
-  if (!node.store.Read()->Get(User::kTable, user.id)) {
+  if (!stored) {
     KONSUL_RETURN_IF_ERROR(
         CheckRoom(node.store, User::kTable, User::kNoun, kUsersMax, user.name_space));
   }
@@ -131,28 +143,34 @@ Answer IssueToken(Call& call, const AuthMethod& method, const Verified& login,
   std::optional<Duration> ttl = record::ParseDuration(method.token_ttl);
   if (!ttl && login.subject) ttl = kUserTokenTtl;
   if (ttl) token.expires = FormatTime({(Instant{now.ns} + *ttl).ns});
-  KONSUL_RETURN_IF_ERROR(BindNamespace(method, login.claims, token));
-  KONSUL_RETURN_IF_ERROR(BindAll(node, login.claims, token));
+  absl::Status bound = BindNamespace(method, login.claims, token);
+  if (bound.ok()) bound = BindAll(node, login.claims, token);
+  KONSUL_ASSIGN_OR_RETURN(const auto current,
+                          state::FindRow<AuthMethod>(*node.store.Read(), method.Key()));
+  if (!current || current->modify_index != method.modify_index)
+    return LoginDenied("the auth method has changed during the login; log in again");
   bool granted = !TemplatesOf(token).empty() || !token.roles.empty() || !token.policies.empty();
   std::vector<Row> with;
   if (login.subject) {
     KONSUL_ASSIGN_OR_RETURN(const User user, UserOf(node, method, *login.subject, now));
     token.user = user.name;
     with.emplace_back(user);
-    if (!granted) {
+    if (bound.ok() && !granted) {
       KONSUL_ASSIGN_OR_RETURN(granted, HasAssignment(node, user, token));
     }
-    if (!granted) {
+    if (!bound.ok() || !granted) {
       // The user's earlier tokens must not keep groups that this login shows to be gone.
       if (node.store.Read()->Get(User::kTable, user.id)) {
         KONSUL_RETURN_IF_ERROR(
             api::ExecuteAsServer(node, Store{Store::Mode::kUpdate, with}).status());
       }
+      KONSUL_RETURN_IF_ERROR(bound);
       return LoginDenied(absl::StrCat(
           "no binding rule or role assignment of the auth method grants anything to user \"",
           absl::Utf8SafeCEscape(user.name), "\""));
     }
   }
+  KONSUL_RETURN_IF_ERROR(bound);
   if (!granted) {
     return LoginDenied("no binding rule of the auth method grants anything to this login");
   }

@@ -83,7 +83,10 @@ absl::StatusOr<json::value> OAuthProvider::Get(api::Node& node, const std::strin
   const absl::Status error =
       Unusable(url, reply.status == 200 ? "the response is not JSON"
                                         : absl::StrCat("status ", reply.status));
-  return reply.status == 401 ? absl::UnauthenticatedError(error.message()) : error;
+  // GitHub responds with 403 to rate limits too.
+  const bool suspended = reply.status == 403 &&
+                         absl::StrContains(TextAt(reply.body, "/message"), "account was suspended");
+  return reply.status == 401 || suspended ? absl::UnauthenticatedError(error.message()) : error;
 }
 
 absl::StatusOr<json::value> OAuthProvider::Grant(api::Node& node, const std::string& url, Form form,

@@ -48,10 +48,16 @@ struct OidcProvider final : OAuthProvider {
     if (subject.name.empty())
       return LoginDenied(absl::StrCat("the UserClaim \"", user_claim, "\" is missing"));
     const json::value verified = ClaimAt(claims, "email_verified");
-    if (user_claim == "email" && (verified == false || verified == "false"))
+    if ((user_claim == "email" || user_claim == "/email") &&
+        (verified == false || verified == "false"))
       return LoginDenied("the identity provider has not verified the email address");
     KONSUL_ASSIGN_OR_RETURN(subject.groups, GroupsIn(claims));
-    subject.credential = Credential(TextAt(claims, "/sub"), TextAt(tokens, "/refresh_token"));
+    const std::string refresh_token = TextAt(tokens, "/refresh_token");
+    // The user can remove the scope from the URL, which would exempt them from the sync.
+    if (refresh_token.empty() && interval != Duration::zero() &&
+        absl::c_linear_search(scopes, "offline_access"))
+      return LoginDenied("the identity provider issued no refresh token; allow offline_access");
+    subject.credential = Credential(TextAt(claims, "/sub"), refresh_token);
     KONSUL_ASSIGN_OR_RETURN(const Claims mapped, jwt->Map(claims));
     return Verified{WithSubject(mapped, subject), subject};
   }

@@ -56,6 +56,7 @@ class Provider(http.server.ThreadingHTTPServer):
         self.edit_token: Callable[[str], str | None] = str
         self.failures: dict[str, tuple[int, Any]] = {}  # by path
         self.reusable_codes = False
+        self.offline = True  # whether it issues refresh tokens
         self.codes: dict[str, Fields] = {}
         self.refresh_tokens: set[str] = set()  # each works once
         self.access_tokens: set[str] = set()
@@ -120,5 +121,5 @@ class Provider(http.server.ThreadingHTTPServer):
         self.refresh_tokens.add(refresh)
         claims = {"iss": self.url, "aud": CLIENT, "sub": "alice", "nonce": request.get("nonce"),
                   **self.claims}
-        return 200, {"access_token": access, "refresh_token": refresh,
+        return 200, {"access_token": access, "refresh_token": refresh if self.offline else None,
                      "id_token": self.edit_token(self.key.sign(**claims))}

@@ -300,6 +300,14 @@ class Sync(LdapTest):
             self.assertEqual(client.status("GET", "/v1/acl/token/self"), 403)
         self.assertTrue(self.writes())
 
+    def test_an_error_for_one_user_does_not_keep_another(self) -> None:
+        bob = Client(self.server, self.login("bob").json()["SecretID"])
+        self.slapd.apply(f"dn: {user_dn('bob')}\nchangetype: delete\n\n")
+        self.configure(GroupFilter="(objectClass=typo)")  # an error for alice only
+        self.assertIn("no group", self.sync()["Error"])
+        self.assertEqual(bob.status("GET", "/v1/acl/token/self"), 403)
+        self.assertTrue(self.writes())
+
     def test_more_users_than_a_batch(self) -> None:
         names = [f"u{i}" for i in range(70)]
         self.slapd.apply(*map(user, names))

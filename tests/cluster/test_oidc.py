@@ -266,6 +266,48 @@ class Oidc(MockTest):
         self.sync()
         self.assert_denied(Client(self.server, secret).request("GET", "/v1/acl/token/self"), "ACL not found")
 
+    def test_a_login_without_a_refresh_token(self) -> None:
+        self.start()
+        self.login()
+        self.provider.offline = False
+        self.login()
+        self.assertEqual(self.sync(), "")
+        self.configure(OIDCScopes=["offline_access"])
+        self.assert_denied(self.finish(self.begin()), "no refresh token")
+        self.configure(OIDCScopes=["offline_access"], SyncInterval="0s")
+        self.assertTrue(self.may_write(self.login()))
+
+    def test_a_name_stays_with_its_account(self) -> None:
+        self.start()
+        self.configure(UserClaim="/email")
+        self.provider.claims.update(email="a@corp.invalid", email_verified=False)
+        self.assert_denied(self.finish(self.begin()), "not verified")
+        self.provider.claims["email_verified"] = True
+        self.login()
+        self.provider.claims["sub"] = self.provider.user_info["sub"] = "bob"
+        self.assert_denied(self.finish(self.begin()), "another account")
+        self.root.call("DELETE", f"/v1/acl/user/{self.root.get('/v1/acl/users')[0]['ID']}")
+        self.assertTrue(self.may_write(self.login()))
+
+    def test_a_binding_error_still_updates_the_groups(self) -> None:
+        self.start()
+        self.login()
+        self.root.put("/v1/acl/binding-rule",
+                      {"AuthMethod": "corp", "BindType": "service", "BindName": "${value.team}"})
+        self.provider.claims = {"groups": ["ops"], "team": "not a name!"}
+        self.assertNotEqual(self.finish(self.begin()).status, 200)
+        self.assertEqual(self.groups(), ["ops"])
+
+    def test_the_method_changes_during_the_token_request(self) -> None:
+        self.start()
+
+        def change(token: str) -> str:
+            self.configure(OIDCACRValues=["mfa"])
+            return token
+
+        self.provider.edit_token = change
+        self.assert_denied(self.finish(self.begin()), "changed during the login")
+
     def test_an_unreachable_provider(self) -> None:
         self.start()
         secret, body = self.login(), self.begin()
@@ -278,6 +320,15 @@ class Oidc(MockTest):
 
 
 class Github(MockTest):
+    def test_a_suspended_account(self) -> None:
+        self.start("github")
+        secret = self.login()
+        self.provider.failures = {"/api/v3/user": (403, {"message": "API rate limit exceeded"})}
+        self.assertIn("status 403", self.sync())
+        self.provider.failures = {"/api/v3/user": (403, {"message": "Sorry. Your account was suspended."})}
+        self.assertEqual(self.sync(), "")
+        self.assertFalse(self.may_write(secret))
+
     def test_login_and_refresh(self) -> None:
         self.start("github")
         provider = self.provider

@@ -175,6 +175,12 @@ class SamlTest(AclTest):
         self.assertEqual(self.granted(self.login(transient)), {"user-a-lice", "dev-team"})
         self.assert_denied(self.login(replace("urn:login", "other")), "UsernameAttribute")
 
+    def test_padded_names(self) -> None:
+        self.assertEqual(self.granted(self.login(replace(">alice<", ">\n  alice\n<"))), ALICE)
+        self.assert_denied(self.login(replace(">alice<", ">alice <")), "whitespace")
+        self.configure(UsernameAttribute="urn:login")
+        self.assert_denied(self.login(replace(">a-lice<", "> a-lice<")), "whitespace")
+
     def test_replay(self) -> None:
         self.assertEqual(self.granted(self.login()), ALICE)
         first = self.sent
