@@ -247,7 +247,7 @@ test.describe(() => {
 
     await page.goto('../oidc/callback?state=foreign&code=foreign');
     await expect(page.getByRole('alert')).toContainText('not started in this tab');
-    await page.goto('kv/welcome/edit?ns=sso');
+    await page.goto('kv/welcome/edit');
     await button(page.getByRole('banner'), 'Log in').click();
     await expect(button(page, `Log in with ${MARKUP}`)).toBeVisible();
     await audit(page);

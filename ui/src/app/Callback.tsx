@@ -12,8 +12,7 @@ async function exchange({ pending, state, code, refusal }: CallbackParameters) {
   if (!state || !code) throw new Error("The identity provider's response is incomplete.");
   const json = { AuthMethod: pending.method, State: state, Code: code, ClientNonce: pending.nonce };
   const options = { json, token: '', local: true };
-  const token = await api.post<Token>(`/v1/acl/oidc/callback${pending.scope}`, options);
-  acceptToken(token.SecretID, token, pending.remember);
+  return api.post<Token>(`/v1/acl/oidc/callback${pending.scope}`, options);
 }
 
 /** Exchanges the provider's response for a token, and returns to the page where the login began. */
@@ -23,8 +22,12 @@ export default function Callback(props: CallbackParameters & { onDone: () => voi
     navigate(props.pending?.returnTo ?? basePath(), { replace: true });
     props.onDone();
   }
+  function finish(token: Token) {
+    leave(); // First, because requests take their datacenter from the URL.
+    acceptToken(token.SecretID, token, props.pending!.remember);
+  }
   useLayoutEffect(() => {
-    exchange(props).then(leave, (cause) => setError(errorText(cause)));
+    exchange(props).then(finish, (cause) => setError(errorText(cause)));
     // eslint-disable-next-line react-hooks/exhaustive-deps -- A code is valid only once.
   }, []);
   const actions = (
