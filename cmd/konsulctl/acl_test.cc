@@ -98,7 +98,7 @@ TEST_F(AclTest, UpdatesReplaceAppendOrClear) {
   EXPECT_THAT(sent("token", {"-policy-name=q", "-append-policy-name=p"}), HasSubstr("cannot both"));
   EXPECT_THAT(sent("role", {"-policy-name=q"}), HasSubstr(both));
   EXPECT_EQ(sent("role", {"-no-merge", "-name=s"}),
-            R"(PUT /v1/acl/role/a1 {"ID":"a1","Name":"s"})");
+            R"(PUT /v1/acl/role/a1 {"ID":"a1","Name":"s","Inherits":[]})");
 }
 
 TEST_F(AclTest, TemplatedPoliciesComeFromFiles) {

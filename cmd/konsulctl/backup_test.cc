@@ -182,7 +182,7 @@ TEST_F(BackupTest, PrefixRestoreWritesOnlyDifferencesAndDeletesOnlyWithPrune) {
               HasSubstr("no keys under \"typo\""));
   EXPECT_EQ(Run({"snapshot", "restore", "-prefix=", file}).code, kExitUsage);
   EXPECT_EQ(Run({"snapshot", "restore", "-prune", file}).code, kExitUsage);
-  EXPECT_THAT(requests, ElementsAre("GET /v1/kv/app/?recurse"));
+  EXPECT_THAT(requests, ElementsAre("GET /v1/kv/app/?recurse", "GET /v1/kv/typo?recurse"));
   EXPECT_THAT(Run({"snapshot", "restore", "-prefix=app/", file}).out, HasSubstr("snapshot: 1"));
   EXPECT_EQ(requests.back(),
             R"(PUT /v1/txn [{"KV":{"Verb":"set","Key":"app/b","Value":"Mg==","Flags":0}}])");

@@ -45,11 +45,12 @@ absl::StatusOr<bool> CopyObject(Api& source, Api& destination, const AclKind& ki
   if (read.status != 200) return refuse(Describe(read));
   KONSUL_ASSIGN_OR_RETURN(boost::json::object object, ParseObject(read.body));
   if (Text(object, "SecretID") == kHiddenSecret) return NeedsAclWrite("-from-token");
-  object.erase("Namespace");  // it would override -namespace
-  KONSUL_ASSIGN_OR_RETURN(const http::Response written,
-                          destination.Send({.method = "PUT",
-                                            .path = absl::StrCat("/v1/acl/import/", kind.word),
-                                            .body = boost::json::serialize(object)}));
+  // The member would override -namespace.
+  const std::string body = object.erase("Namespace") == 0 ? read.body : serialize(object);
+  KONSUL_ASSIGN_OR_RETURN(
+      const http::Response written,
+      destination.Send(
+          {.method = "PUT", .path = absl::StrCat("/v1/acl/import/", kind.word), .body = body}));
   if (written.status == 403) return NeedsAclWrite("-token");
   return written.status == 200 || refuse(Describe(written));
 }

@@ -47,7 +47,7 @@ constexpr std::pair<const char*, const char*> kTopics[] = {
     {"Members", "members join leave force-leave reload monitor debug keyring keygen rtt"},
     {"Servers", "status info cluster operator snapshot backup migrate"},
     {"Datacenters", "replication dr"},
-    {"Namespaces", "namespace"},
+    {"Teams", "namespace quota usage"},
     {"Network segments", "segment"},
     {"Security", "acl login logout tls audit"},
     {"Chaos experiments", "chaos"},
