@@ -21,7 +21,6 @@ class GoNamespaces(ClientTest):
             "GOCACHE": os.path.join(PACKAGES, "go-cache"),
             "CONSUL_HTTP_ADDR": agent.http_address(),
         }
-        self.client(["go", "mod", "init", "konsul.io/tests/namespaces"], cwd=source, env=env)
         code, output = self.client(["go", "get", MODULE], cwd=source, env=env)
         if code != 0:
             self.skipTest(f"{MODULE} cannot be downloaded: {output[-200:]}")
@@ -29,6 +28,7 @@ class GoNamespaces(ClientTest):
             "the node in the catalog",
             lambda: agent.api.request("GET", f"/v1/catalog/node/{agent.name}").json(),
         )
+        self.assertEqual(self.client(["go", "vet", "."], cwd=source, env=env)[0], 0)
         code, output = self.client(["go", "run", "."], cwd=source, env=env)
         self.assertEqual((code, counted(r"^ok ", output)), (0, 20), output)
 

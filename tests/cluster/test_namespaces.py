@@ -175,8 +175,8 @@ class Namespaces(AclTest):
         self.refused(self.register("team", Check={"Name": "disk", "ServiceID": "web"}), 500, "disk")
         self.refused(self.register("team", Check={"Name": "theirs"}), 500, "theirs")
         self.api.put("/v1/catalog/deregister?ns=team", {"Node": "n", "CheckID": "theirs"})
-        self.refused(self.api.request("PUT", "/v1/catalog/deregister?ns=team", {"Node": "n", "CheckID": "disk"}),
-                     500, "belongs to the node")
+        reply = self.api.request("PUT", "/v1/catalog/deregister?ns=team", {"Node": "n", "CheckID": "disk"})
+        self.refused(reply, 500, "belongs to the node")
         self.assertEqual(len(self.api.get("/v1/health/node/n")), 2)
 
     def test_survives_restarts_and_restores(self):

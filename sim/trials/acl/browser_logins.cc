@@ -36,7 +36,8 @@ Started Start(Bench& bench) {
 void Check(Bench& bench) {
   TrialRun& run = bench.run;
   bench.Send("PUT auth-method", R"({"Name":"m","Type":"github","Config":{"URL":"https://p",
-      "ClientID":"c","ClientSecret":"s","AllowedOrganizations":["o"],"AllowedRedirectURIs":["r"]}})");
+      "ClientID":"c","ClientSecret":"s","AllowedOrganizations":["o"],
+      "AllowedRedirectURIs":["r"]}})");
   bench.Store(acl::BindingRule{{}, Uuid(1), "m", "", "service", "web"});
   std::vector<Started> logins = {Start(bench)};
   for (uint64_t step = 0; step < 60 && run.ok(); ++step) {

@@ -1,0 +1,3 @@
+module konsul.io/tests/namespaces
+
+go 1.19
