@@ -130,6 +130,10 @@ function(konsul_precompile target)
      "konsulctl|chaos|^konsul_sim_commands$|^sim_(report|trials|workloads)|^cmd_(agent|cloud)$|_support$|^contract_suite$")
     target_compile_options(${target} PRIVATE -O1
                            "SHELL:-mllvm -inline-threshold=10" "SHELL:-mllvm -inlinehint-threshold=10")
+  elseif(CMAKE_BUILD_TYPE STREQUAL Release AND CMAKE_CXX_COMPILER_ID MATCHES Clang AND target MATCHES
+         "^core_(acl|agent|cluster|eureka|federation|hcl|segment|template|watch)$")
+    # Little of this runs for each request, and all code counts towards an idle agent's memory.
+    target_compile_options(${target} PRIVATE "SHELL:-mllvm -inline-threshold=25" "SHELL:-mllvm -inlinehint-threshold=40")
   endif()
     if(TARGET konsul_sim_headers AND target MATCHES
      "^sim_(workloads|cluster|checkers)$|^chaos_(real|results)$|^konsul_sim_commands$|^cmd_konsul_chaos$")
