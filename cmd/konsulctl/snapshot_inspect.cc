@@ -17,7 +17,10 @@
 #include "cmd/konsulctl/snapshot_text.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
+#include "core/record/codec.h"
+#include "core/state/scope.h"
 #include "core/state/table_info.h"
+#include "core/tenant/namespace.h"
 
 namespace konsul::ctl {
 namespace {
@@ -66,12 +69,23 @@ class Survey {
 
   void Add(const state::Row& row) {
     tables_[static_cast<size_t>(row.table)].Add(row);
-    if (!wanted_.keys || row.table != state::Table::kKv) return;
-    if (!absl::StartsWith(row.key, wanted_.filter)) return;
-    auto found = prefixes_.find(PrefixOf(row.key, wanted_.depth));
+    if (!wanted_.keys) return;
+    if (row.table == tenant::Namespace::kTable) {
+      if (const auto space = record::Decode<tenant::Namespace>(row.value); space.ok())
+        labels_[space->id] = absl::StrCat("[", space->name, "] ");
+    }
+    const auto scoped =
+        row.table == state::Table::kScoped ? state::ScopedKey::Parse(row.key) : std::nullopt;
+    const absl::string_view key = scoped ? scoped->key : row.key;
+    if ((scoped ? scoped->table : row.table) != state::Table::kKv ||
+        !absl::StartsWith(key, wanted_.filter))
+      return;
+    const std::string prefix =
+        absl::StrCat(scoped ? labels_[scoped->scope] : "", PrefixOf(key, wanted_.depth));
+    auto found = prefixes_.find(prefix);
     if (found == prefixes_.end()) {
       const bool full = prefixes_.size() >= kPrefixesMax;
-      const std::string name(full ? kOtherPrefixes : PrefixOf(row.key, wanted_.depth));
+      const std::string name(full ? kOtherPrefixes : prefix);
       found = prefixes_.try_emplace(name, Stat{.name = name}).first;
     }
     found->second.Add(row);
@@ -99,6 +113,7 @@ class Survey {
   const Wanted wanted_;
   std::array<Stat, state::kTableCount> tables_;
   std::map<std::string, Stat, std::less<>> prefixes_;
+  std::map<uint64_t, std::string> labels_;  // of namespaces, by ID
 };
 
 uint64_t TotalOf(const std::vector<Stat>& stats) {

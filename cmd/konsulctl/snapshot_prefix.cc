@@ -63,7 +63,7 @@ absl::StatusOr<Changes> ReadKeys(const std::string& path, const std::string& spa
   }
   if (!keys.empty()) return keys;
   return absl::NotFoundError(
-      absl::StrCat(path, " has no keys under \"", prefix,
+      absl::StrCat(path, " has no keys under \"", prefix, "\" in namespace \"", space,
                    "\"; `konsulctl snapshot inspect -kvdetails` lists its prefixes"));
 }
 

@@ -114,6 +114,10 @@ absl::StatusOr<Outcome> RunRestore(Api& api, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const uint64_t lines, CountOf(parsed, "limit", kLinesDefault, kLinesMax));
   if (parsed.Has("prefix")) return RestorePrefix(api, parsed, lines);
   if (parsed.Has("prune")) return absl::InvalidArgumentError("-prune needs -prefix");
+  if (parsed.Has("namespace")) {
+    return absl::InvalidArgumentError(
+        "-namespace needs -prefix: without it, a restore replaces all namespaces");
+  }
   std::string skipped;
   const absl::StatusOr<archive::Meta> meta = CheckFile(path, api.env().scheduler, skipped);
   const std::string notice =

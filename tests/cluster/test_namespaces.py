@@ -194,6 +194,11 @@ class Namespaces(AclTest):
         self.api.call("DELETE", "/v1/kv/large?ns=team")
         self.succeeds(self.api, "snapshot", "save", f"{file}.2")
         self.assertIn("- key [team] large", self.api.ctl("snapshot", "diff", file, f"{file}.2").stdout)
+        self.assertIn("[team] large", self.succeeds(self.api, "snapshot", "inspect", "-kvdetails", file))
+        self.assertIn("needs -prefix", self.api.ctl("snapshot", "restore", "-namespace=team", file).stderr)
+        self.assertIn("1 added", self.succeeds(
+            self.api, "snapshot", "restore", "-namespace=team", "-prefix=la", file))
+        self.assertEqual(self.api.get("/v1/kv/?keys&ns=*"), ["large", "lock"])
         self.api.call("DELETE", "/v1/namespace/team")
         self.create("team")
         self.api.put("/v1/kv/successor?ns=team", "1")
