@@ -251,8 +251,12 @@ Access SegmentName() {
   return {[](const Values& values, Config& config) {
             // Earlier versions accepted and ignored "false".
             config.segment = values.empty() || values.back() == "false" ? "" : values.back();
-            return config.segment.empty() ? absl::OkStatus()
-                                          : segment::ValidateName(config.segment);
+            const absl::Status valid = segment::ValidateName(config.segment);
+            // They also accepted any other text.
+            if (!valid.ok() && !std::exchange(config.segment, "").empty()) {
+              config.warnings.push_back(absl::StrCat("segment has no effect: ", valid.message()));
+            }
+            return absl::OkStatus();
           },
           [](const Config& config) { return config.segment; }};
 }

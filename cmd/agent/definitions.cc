@@ -26,9 +26,15 @@ absl::Status Permit(CheckDefinition& check, const Config& config) {
 }
 
 // Those of the namespace that a definition, or a check in it, names.
-absl::StatusOr<Definitions*> DefinitionsFor(const std::string& json, Definitions& all) {
-  KONSUL_ASSIGN_OR_RETURN(const std::string name,
-                          api::NamespaceOf({.needs = api::kAnyone}, {.body = json}));
+Definitions* DefinitionsFor(const Defined& one, Config& config) {
+  Definitions& all = config.definitions;
+  const auto named = api::NamespaceOf({.needs = api::kAnyone}, {.body = one.json});
+  // Earlier versions accepted any text.
+  if (!named.ok()) {
+    config.warnings.push_back(
+        absl::StrCat(one.origin, ": `namespace` has no effect: ", named.status().message()));
+  }
+  const std::string name = named.value_or("");
   if (name.empty() || name == api::kDefaultNamespace) return &all;
   for (Definitions& each : all.namespaces) {
     if (each.name_space == name) return &each;
@@ -48,14 +54,13 @@ absl::Status Define(const Defined& one, Config& config) {
   }
   if (absl::StartsWith(one.key, "check")) {
     KONSUL_ASSIGN_OR_RETURN(CheckDefinition check, ReadCheck(one.json, true));
-    Definitions* all = &config.definitions;  // has the checks of the node
-    if (!check.service_id.empty()) {
-      KONSUL_ASSIGN_OR_RETURN(all, DefinitionsFor(one.json, *all));
-    }
+    // The checks of the node are in the default namespace.
+    Definitions* const all =
+        check.service_id.empty() ? &config.definitions : DefinitionsFor(one, config);
     return Permit(all->checks.emplace_back(std::move(check)), config);
   }
   KONSUL_ASSIGN_OR_RETURN(Registration service, ReadService(one.json, config.node_name, true));
-  KONSUL_ASSIGN_OR_RETURN(Definitions* const all, DefinitionsFor(one.json, config.definitions));
+  Definitions* const all = DefinitionsFor(one, config);
   service.configured = true;
   const std::string plain = absl::StrReplaceAll(absl::AsciiStrToLower(one.json), {{"_", ""}});
   if (absl::StrContains(plain, "\"sidecarservice\"")) {

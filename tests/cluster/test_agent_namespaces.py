@@ -195,14 +195,10 @@ class LocalServices(NamespaceTest):
         self.node.signal(signal.SIGHUP)
         wait_until("the service to move", lambda: (self.ports("late"), self.ports("b")) == ([], [7]))
         config["services"][0]["namespace"] = "no good"
-        done = self.konsul(
-            "agent",
-            "-dev",
-            "-config-file=" + self.file("bad.json", json.dumps(config)),
-            f"-bind={self.node.host}",
-            f"-client={self.node.host}",
-        )
-        self.assertIn('Invalid namespace name "no good"', done.stderr)
+        # Earlier versions started with any text in these keys.
+        odd = self.single("-config-file=" + self.file("odd.json", json.dumps({**config, "segment": "a b"})))
+        self.assertIn('`namespace` has no effect: Invalid namespace name "no good"', odd.log())
+        self.assertIn('segment has no effect: Invalid segment name "a b"', odd.log())
 
     def test_strays_are_removed_with_the_agents_own_token(self) -> None:
         self.begin()
