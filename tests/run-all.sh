@@ -144,9 +144,12 @@ phase_ui() {
   npm_tests ui test
 }
 
+# Unit tests that run every scenario or state, and so belong to the search phase.
+exhaustive='^(ScheduleTest\.(ACopyRunsAsTheOriginal|AnExplicitScheduleIsTheSameRun)|ExplorerTest\.OldEntries)$'
+
 phase_unit() {
   build release
-  RC_PARAMS=${RC_PARAMS:-seed=1} ctests unit release -LE .
+  RC_PARAMS=${RC_PARAMS:-seed=1} ctests unit release -LE . -E "$exhaustive"
 }
 
 phase_seeds() {
@@ -209,7 +212,8 @@ phase_packages() {
 }
 
 phase_search() {
-  build release konsul-sim
+  build release
+  ctests exhaustive release -R "$exhaustive"
   counted search build/release/bin/konsul-sim search all --seeds "${KONSUL_SEARCH_SEEDS:-50}" \
     --coverage --cover --bundle "$logs/search.bundle.yaml"
   grep -E '^(seeds|simulated|never|verdict|finding|repeat|[0-9]+ cells)' "$logs/search.log"
