@@ -88,6 +88,7 @@ find_package(pugixml REQUIRED)
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS context json url)
 pkg_check_modules(CARES REQUIRED IMPORTED_TARGET libcares)
 pkg_check_modules(CJOSE REQUIRED IMPORTED_TARGET cjose)
+find_path(KONSUL_PROTOZERO protozero/pbf_writer.hpp REQUIRED)
 find_library(KONSUL_MSGPUCK msgpuck REQUIRED)
 if(KONSUL_TESTS)
   enable_testing()
@@ -126,16 +127,20 @@ endif()
 # konsul_precompile(<target>): files of the target start from what is precompiled. Command-line tools
 # and test drivers are optimised less, which saves a fifth of their compile time.
 function(konsul_precompile target)
-  if(CMAKE_BUILD_TYPE STREQUAL Release AND CMAKE_CXX_COMPILER_ID MATCHES Clang AND target MATCHES
-     "konsulctl|chaos|^konsul_sim_commands$|^sim_(report|trials|workloads)|^cmd_(agent|cloud)$|_support$|^contract_suite$")
+  set(tools "konsulctl|chaos|^konsul_sim_commands$|^sim_(report|trials|workloads)|^cmd_(agent|cloud)$|_support$|^contract_suite$")
+  # Little of this runs for each request, and all code counts towards an idle agent's memory.
+  set(cold acl agent archive browse ca cluster envoy eureka event federation hcl history intention mesh
+           namespaces proxycfg query segment snapshot template tenant watch xds yaml)
+  list(TRANSFORM cold PREPEND core_)
+  list(APPEND cold cmd_addresses cmd_node net_faults net_tls net_ui net_wan net_websocket)
+  if(NOT CMAKE_BUILD_TYPE STREQUAL Release OR NOT CMAKE_CXX_COMPILER_ID MATCHES Clang)
+  elseif(target MATCHES ${tools})
     target_compile_options(${target} PRIVATE -O1
                            "SHELL:-mllvm -inline-threshold=10" "SHELL:-mllvm -inlinehint-threshold=10")
-  elseif(CMAKE_BUILD_TYPE STREQUAL Release AND CMAKE_CXX_COMPILER_ID MATCHES Clang AND target MATCHES
-         "^core_(acl|agent|cluster|eureka|federation|hcl|segment|template|watch)$")
-    # Little of this runs for each request, and all code counts towards an idle agent's memory.
+  elseif(target IN_LIST cold)
     target_compile_options(${target} PRIVATE "SHELL:-mllvm -inline-threshold=25" "SHELL:-mllvm -inlinehint-threshold=40")
   endif()
-    if(TARGET konsul_sim_headers AND target MATCHES
+  if(TARGET konsul_sim_headers AND target MATCHES
      "^sim_(workloads|cluster|checkers)$|^chaos_(real|results)$|^konsul_sim_commands$|^cmd_konsul_chaos$")
     target_precompile_headers(${target} REUSE_FROM konsul_sim_headers)
   elseif(KONSUL_PCH)

@@ -78,6 +78,7 @@ Frontend::Frontend(api::Node& node, const Options& options, const net_api::Route
       options_(options),
       api_(std::move(api)),
       for_clients_(!options.wan.translates ? api_ : [this](const http::Request& request) { return wan::Translated(node_.env, node_.options.datacenter, request, api_); }),
+      mesh_(node, options, api_),
       policy_(options.http_policy),
       access_log_(node.env, options.access_log == nullptr ? access_defaults_ : *options.access_log),
       websockets_({.env = node.env,
@@ -153,6 +154,7 @@ void Frontend::Start(ClientPorts ports, std::function<void(const Options&)> on_r
         return WithToken(node_.tokens.dns, request, for_clients_);
       },
       node_.segments);
+  mesh_.Start();
   Watch(options_.watches);
   if (metric_history_) {
     fibers_.Spawn("metric-history",
@@ -179,6 +181,7 @@ void Frontend::Close() {
   fibers_.Join();
   watches_.clear();
   dns_.reset();
+  mesh_.Close();
 }
 
 absl::Status Frontend::Reload() {

@@ -14,6 +14,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "cmd/node/dns.h"
+#include "cmd/node/mesh.h"
 #include "cmd/node/node.h"
 #include "core/api/node.h"
 #include "core/cluster/metric_history.h"
@@ -68,6 +69,7 @@ class Frontend {
   const http::Handler api_;
   const http::Handler for_clients_;  // the same with translate_wan_addrs
   std::optional<cluster::MetricHistory> metric_history_;
+  Mesh mesh_;
   net_api::Policy policy_;
   const http::AccessLogOptions access_defaults_;
   http::AccessLog access_log_;

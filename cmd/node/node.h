@@ -16,6 +16,7 @@
 #include "cmd/node/signal.h"
 #include "core/acl/enrollment.h"
 #include "core/api/agent_process.h"
+#include "core/api/mesh.h"
 #include "core/api/streams.h"
 #include "core/dns/options.h"
 #include "core/env/env.h"
@@ -79,6 +80,7 @@ struct Options {
   // After which a member that has failed is removed from the catalog.
   Duration reconnect_timeout = std::chrono::hours(72);
   WanOptions wan;
+  api::MeshOptions mesh;
   raft::Options raft;
   // How many times longer than on a LAN an answer of another server may take; 1 or more. As the
   // times in `raft` were multiplied.

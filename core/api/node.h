@@ -53,6 +53,7 @@ namespace konsul::api {
 
 class Admission;
 class Datacenters;
+struct Mesh;
 class Metering;
 class Namespaces;
 class Replication;
@@ -198,7 +199,8 @@ struct Node {
   Admission* admission = nullptr;                    // null: no quotas apply
   Metering* metering = nullptr;                      // null: requests are not metered
   Segments* segments = nullptr;                      // null: discovery is not restricted
-  std::function<void()> stop = [] {};                // asks the process to end in good order
+  Mesh* mesh = nullptr;  // null: this node serves no clients, or is that of a namespace
+  std::function<void()> stop = [] {};  // asks the process to end in good order
   // Keeps on the disk whether this server is about to leave its cluster: if it is ended before it
   // knows that it has, it finds out when it is started again. And that it has left: it comes back
   // as a new one.

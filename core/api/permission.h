@@ -89,6 +89,12 @@ inline constexpr Permission kKeyringWrite =
     Needs("keyring:write", Resource::kKeyring, Access::kWrite);
 inline constexpr Permission kAclRead = Needs("acl:read", Resource::kAcl, Access::kRead);
 inline constexpr Permission kAclWrite = Needs("acl:write", Resource::kAcl, Access::kWrite);
+inline constexpr Permission kMeshRead = Needs("mesh:read", Resource::kMesh, Access::kRead);
+inline constexpr Permission kMeshWrite = Needs("mesh:write", Resource::kMesh, Access::kWrite);
+inline constexpr Permission kIntentionRead =
+    Needs("intention:read", Resource::kIntention, Access::kRead);
+inline constexpr Permission kIntentionWrite =
+    Needs("intention:write", Resource::kIntention, Access::kWrite);
 // A snapshot contains every token.
 inline constexpr Permission kManagement = Needs("management", Resource::kAcl, Access::kWrite);
 

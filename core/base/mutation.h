@@ -102,6 +102,11 @@ enum class Mutation {
   kReadOutlivesNamespace,
   kQuotaUnchecked,
   kAssignmentNeverExpires,
+  kLeafNotRenewed,
+  kIntermediateNotRenewed,
+  kLeafBeforeRoot,
+  kDenyNotPushed,
+  kEndpointUpdateLost,
   kTemplateBeforeAnswers,
   kHashOrder,
 };

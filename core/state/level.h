@@ -29,8 +29,10 @@ inline constexpr uint64_t kLevelHistory = 4;
 inline constexpr uint64_t kLevelRangeDelete = 5;
 // Namespaces, role inheritance and assignments, single sign-on, quotas, segments and metering.
 inline constexpr uint64_t kLevelTenancy = 6;
+// The service mesh: config entries, its CA, and reports of proxies.
+inline constexpr uint64_t kLevelMesh = 7;
 // The highest that this version supports.
-inline constexpr uint64_t kLevelMax = kLevelTenancy;
+inline constexpr uint64_t kLevelMax = kLevelMesh;
 
 inline constexpr absl::string_view kMetaLevel = "level";  // u64, in Table::kMeta
 

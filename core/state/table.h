@@ -61,6 +61,10 @@ enum class Table : uint8_t {
   kTokenQuotas = 47,     // accessor ID -> limits and suspension of a token
   kUsage = 48,           // metered use
   kUsageSettings = 49,   // prices and budgets
+  kConfigEntries = 50,   // kind, zero byte, name -> mesh::Entry
+  kCaRoots = 51,         // the trusted roots of the mesh, without keys
+  kCaState = 52,         // the configuration, keys and intermediates of this datacenter's CA
+  kProxyReports = 53,    // node, proxy -> the updates that the proxy rejects
   kCount,
 };
 inline constexpr int kTableCount = static_cast<int>(Table::kCount);

@@ -192,6 +192,16 @@ inline constexpr std::array<TableInfo, kTableCount> kTables = {{
      .noun = "usage setting",
      .nouns = "UsageSettings",
      .restored = true},
+    {.table = Table::kConfigEntries,
+     .type = "ConfigEntry",
+     .changed = "config",
+     .removed = "config.gone"},
+    {.table = Table::kCaRoots, .type = "ConnectCA", .changed = "ca.roots"},
+    {.table = Table::kCaState, .type = "ConnectCAConfig", .changed = "ca.state"},
+    {.table = Table::kProxyReports,
+     .type = "ProxyReport",
+     .owner = Table::kNodes,
+     .changed = "proxy.reports"},
 }};
 
 constexpr const TableInfo& InfoOf(Table table) { return kTables[static_cast<size_t>(table)]; }

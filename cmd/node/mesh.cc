@@ -1,0 +1,43 @@
+#include "cmd/node/mesh.h"
+
+#include <memory>
+#include <utility>
+
+#include "cmd/node/node.h"
+#include "core/api/mesh.h"
+#include "core/api/node.h"
+#include "core/fiber/scheduler.h"
+#include "core/http/message.h"
+
+namespace konsul::node {
+
+struct Mesh::Parts {
+  Parts(api::Node& node, const Options& options, http::Handler ask)
+      : mesh{.options = options.mesh, .ask = std::move(ask)}, fibers(node.env.scheduler) {}
+
+  api::Mesh mesh;
+  fiber::Group fibers;  // last: they use everything above
+};
+
+Mesh::Mesh(api::Node& node, const Options& options, http::Handler ask)
+    : node_(node),
+      options_(options),
+      parts_(std::make_unique<Parts>(node, options, std::move(ask))) {
+  node.mesh = &parts_->mesh;
+}
+
+Mesh::~Mesh() {
+  Close();
+  node_.mesh = nullptr;
+}
+
+void Mesh::Start() {
+  if (!options_.mesh.enabled) return;
+}
+
+void Mesh::Close() {
+  parts_->fibers.Cancel();
+  parts_->fibers.Join();
+}
+
+}  // namespace konsul::node

@@ -1,0 +1,72 @@
+// A node's service mesh settings, and the parts of the mesh that handlers reach through Node::mesh
+// (docs/internals/mesh.md). The composition root owns all of it, and it outlives every request.
+#ifndef KONSUL_CORE_API_MESH_H_
+#define KONSUL_CORE_API_MESH_H_
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/string_view.h"
+#include "core/env/network.h"
+#include "core/http/message.h"
+
+namespace konsul::env {
+class Names;
+class Pki;
+class Tls;
+}  // namespace konsul::env
+namespace konsul::ca {
+class Leaves;
+class Runtime;
+}  // namespace konsul::ca
+namespace konsul::xds {
+class Proxies;
+}
+
+namespace konsul::api {
+
+// Inclusive. With 0 for both, no port is assigned.
+struct PortRange {
+  uint16_t min = 0, max = 0;
+  friend bool operator==(const PortRange&, const PortRange&) = default;
+};
+
+struct MeshOptions {
+  bool enabled = true;                        // connect.enabled
+  std::string ca_provider;                    // connect.ca_provider; empty: the built-in one
+  std::string ca_config;                      // connect.ca_config as a JSON object; may be empty
+  std::vector<std::string> entries;           // config_entries.bootstrap, each a JSON object
+  PortRange sidecar_ports = {21000, 21255};   // ports.sidecar_{min,max}_port
+  PortRange expose_ports = {21500, 21755};    // ports.expose_{min,max}_port
+  std::vector<env::Endpoint> grpc, grpc_tls;  // where xDS is served
+  bool grpc_port_chosen = false;              // false: it is the default of -dev, and may be taken
+  env::Pki* pki = nullptr;                    // null: this node issues and requests no certificates
+  env::Tls* tls = nullptr;                    // for the Vault provider, as is `names`; may be null
+  env::Names* names = nullptr;
+};
+
+struct Mesh {
+  struct Reading {
+    absl::string_view name, help;  // of a metric
+    std::vector<std::pair<std::string, std::string>> labels;
+    double value = 0;
+    bool counter = false;  // otherwise a gauge
+  };
+
+  const MeshOptions& options;
+  // This node's HTTP API as clients see it, including ACLs and forwarding. Suspends, and may return
+  // a parked or streamed response.
+  http::Handler ask;
+  // Each appends its current readings to /v1/agent/metrics. None suspends.
+  std::vector<std::function<void(std::vector<Reading>&)>> metrics = {};
+  ca::Runtime* ca = nullptr;        // null: not a server
+  ca::Leaves* leaves = nullptr;     // the certificates of local services
+  xds::Proxies* proxies = nullptr;  // the xDS clients of this node
+};
+
+}  // namespace konsul::api
+
+#endif  // KONSUL_CORE_API_MESH_H_
