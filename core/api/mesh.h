@@ -22,6 +22,9 @@ namespace konsul::ca {
 class Leaves;
 class Runtime;
 }  // namespace konsul::ca
+namespace konsul::intention {
+class Cache;
+}
 namespace konsul::xds {
 class Proxies;
 }
@@ -39,6 +42,7 @@ struct MeshOptions {
   std::string ca_provider;                    // connect.ca_provider; empty: the built-in one
   std::string ca_config;                      // connect.ca_config as a JSON object; may be empty
   std::vector<std::string> entries;           // config_entries.bootstrap, each a JSON object
+  std::string default_intention_policy;       // "allow", "deny", or empty: that of the ACLs
   PortRange sidecar_ports = {21000, 21255};   // ports.sidecar_{min,max}_port
   PortRange expose_ports = {21500, 21755};    // ports.expose_{min,max}_port
   std::vector<env::Endpoint> grpc, grpc_tls;  // where xDS is served
@@ -65,6 +69,7 @@ struct Mesh {
   ca::Runtime* ca = nullptr;        // null: not a server
   ca::Leaves* leaves = nullptr;     // the certificates of local services
   xds::Proxies* proxies = nullptr;  // the xDS clients of this node
+  intention::Cache* intentions = nullptr;
 };
 
 }  // namespace konsul::api
