@@ -22,9 +22,6 @@ namespace konsul::ca {
 class Leaves;
 class Runtime;
 }  // namespace konsul::ca
-namespace konsul::intention {
-class Cache;
-}
 namespace konsul::xds {
 class Proxies;
 }
@@ -69,7 +66,8 @@ struct Mesh {
   ca::Runtime* ca = nullptr;        // null: not a server
   ca::Leaves* leaves = nullptr;     // the certificates of local services
   xds::Proxies* proxies = nullptr;  // the xDS clients of this node
-  intention::Cache* intentions = nullptr;
+  // Responses of /v1/agent/connect/authorize.
+  uint64_t connections_allowed = 0, connections_denied = 0;
 };
 
 }  // namespace konsul::api
