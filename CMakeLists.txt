@@ -129,7 +129,7 @@ endif()
 function(konsul_precompile target)
   set(tools "konsulctl|chaos|^konsul_sim_commands$|^sim_(report|trials|workloads)|^cmd_(agent|cloud)$|_support$|^contract_suite$")
   # Little of this runs for each request, and all code counts towards an idle agent's memory.
-  set(cold acl agent archive browse ca cluster envoy eureka event federation hcl history intention mesh
+  set(cold acl agent archive browse ca central cluster envoy eureka event federation hcl history intention mesh
            namespaces proxycfg query segment snapshot template tenant watch xds yaml)
   list(TRANSFORM cold PREPEND core_)
   list(APPEND cold cmd_addresses cmd_node net_faults net_tls net_ui net_wan net_websocket)
