@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cmd/konsulctl/chaos.h"
+#include "cmd/konsulctl/connect_ca.h"
 #include "cmd/konsulctl/namespace.h"
 #include "cmd/konsulctl/quota.h"
 #include "cmd/konsulctl/segment.h"
@@ -79,6 +80,7 @@ std::vector<Command> Commands() {
   add(NamespaceCommands());
   add(QuotaCommands());
   add(SegmentCommands());
+  add(ConnectCaCommands());
   add(AclSetupCommands());
   add(AclObjectCommands());
   add(AclRoleCommands());

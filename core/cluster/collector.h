@@ -7,6 +7,7 @@
 
 #include "absl/strings/match.h"
 #include "core/api/federation.h"
+#include "core/api/mesh.h"
 #include "core/cluster/metrics.h"
 
 namespace konsul::cluster {
@@ -34,6 +35,14 @@ class Collector {
           absl::EndsWith(reading.name, "_total") ? MetricType::kCounter : MetricType::kGauge, {});
     }
     metrics_.back().samples.push_back({.labels = reading.labels, .value = reading.value});
+  }
+  void Append(const api::Mesh& mesh) {
+    std::vector<api::Mesh::Reading> readings;
+    for (const auto& source : mesh.metrics) source(readings);
+    for (const auto& each : readings) {
+      Append(api::Replication::Reading{each.name, each.help, each.labels, each.value});
+      if (each.counter) metrics_.back().type = MetricType::kCounter;
+    }
   }
   void Summaries(std::string name, std::string help, std::vector<Sample> samples) {
     Add(std::move(name), std::move(help), MetricType::kSummary, std::move(samples));
