@@ -233,6 +233,12 @@ ssize_t Session::Supply(Exchange& exchange, uint8_t* buffer, size_t size, uint32
     exchange.sent = 0;
     if (exchange.sends_all) {
       *flags |= NGHTTP2_DATA_FLAG_EOF;
+      if (const LibraryFields fields = ForLibrary(exchange.trailers_to_send); !fields.empty()) {
+        *flags |= NGHTTP2_DATA_FLAG_NO_END_STREAM;
+        if (nghttp2_submit_trailer(session_, exchange.id, fields.data(), fields.size()) != 0) {
+          return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;
+        }
+      }
     } else if (n == 0) {
       return NGHTTP2_ERR_DEFERRED;
     }

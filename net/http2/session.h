@@ -48,7 +48,8 @@ struct Exchange {
   std::string to_send;  // what the peer has not taken yet, from `sent` on
   size_t sent = 0;
   http::ReplyMemory::Part counted;
-  bool sends_all = false;  // nothing is added any more
+  bool sends_all = false;   // nothing is added any more
+  Fields trailers_to_send;  // set before the last Send; empty: there are none
   // It is over, whether complete or not; `error` is the reason that either side gave.
   bool over = false;
   uint32_t error = NGHTTP2_NO_ERROR;
