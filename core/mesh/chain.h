@@ -19,7 +19,7 @@ namespace konsul::mesh {
 // The limits of one chain.
 inline constexpr size_t kChainDepthMax = 32;       // nested splitters, or consecutive redirects
 inline constexpr size_t kChainTargetsMax = 1024;   // including those of failovers
-inline constexpr size_t kChainBytesMax = 4 << 20;  // of routes, splits and targets
+inline constexpr size_t kChainBytesMax = 2 << 20;  // of its routes, splits, targets and redirects
 
 struct ChainRequest {
   std::string service, datacenter, trust_domain;
