@@ -90,6 +90,11 @@ void SimClock::StepWall(Duration by) {
   Changed("wall step ns", by.count());
 }
 
+void SimClock::SkipCalendar(Duration by) {
+  skipped_ += by.count();
+  Changed("calendar skip ns", by.count());
+}
+
 void SimClock::StepMonotonic(Duration by) {
   KONSUL_CHECK(by >= Duration::zero(), "a monotonic clock cannot step back by ", by.count());
   monotonic_.Step(engine_.now(), by.count());
@@ -107,7 +112,7 @@ void SimClock::Repair() {
 }
 
 Duration SimClock::wall_error() const {
-  return Duration(WallNow().ns - kWallEpochNs - engine_.now().ns);
+  return Duration(WallNow().ns - skipped_ - kWallEpochNs - engine_.now().ns);
 }
 
 Time SimClock::WhenReaches(Instant local) const {

@@ -63,7 +63,7 @@ class SimClock : public env::Clock {
   SimClock(Engine& engine, HostId host);
 
   Instant Now() const override { return Instant{monotonic_.At(engine_.now())}; }
-  WallTime WallNow() const override { return WallTime{wall_.At(engine_.now())}; }
+  WallTime WallNow() const override { return WallTime{wall_.At(engine_.now()) + skipped_}; }
 
   // Faults. Each is one trace record. Drift is clamped to +-kMaxDriftPpm.
   void SetDrift(int64_t ppm);      // both clocks: one oscillator drives them
@@ -72,6 +72,9 @@ class SimClock : public env::Clock {
   void SetWallFrozen(bool frozen);
   void StepWall(Duration by);
   void StepMonotonic(Duration by);  // not negative
+  // No fault: the calendar of the whole world moves ahead, so call it for every host. Repair and
+  // wall_error take the new date as true.
+  void SkipCalendar(Duration by);
   // No drift, no freeze, and the wall clock true again. The monotonic clock keeps its reading.
   void Repair();
 
@@ -92,6 +95,7 @@ class SimClock : public env::Clock {
   const HostId host_;
   Timeline monotonic_;
   Timeline wall_;
+  int64_t skipped_ = 0;
   std::function<void()> changed_;
 };
 
