@@ -40,14 +40,13 @@ struct Assignment {
   std::string cluster;            // the resource name
   proxycfg::Instances instances;  // never null
   bool wan = false;               // use the WAN addresses
-  bool only_passing = false;      // a warning makes an instance unhealthy
   bool unhealthy = false;         // these are gateways, and no instance behind them is healthy
   bool failover = false;          // keep all traffic while any instance is healthy
   bool grpc = false;              // for a proxyless client
   friend bool operator==(const Assignment&, const Assignment&) = default;
 };
 
-// One for each EDS cluster of Generate, sorted by name. It builds no JSON.
+// One for each cluster of Generate whose instances are known, by name. It builds no JSON.
 std::vector<Assignment> Assignments(const proxycfg::Snapshot& snapshot);
 
 // envoy.config.endpoint.v3.ClusterLoadAssignment
