@@ -4,6 +4,7 @@
 
 #include "cmd/konsulctl/chaos.h"
 #include "cmd/konsulctl/connect_ca.h"
+#include "cmd/konsulctl/connect_envoy.h"
 #include "cmd/konsulctl/namespace.h"
 #include "cmd/konsulctl/quota.h"
 #include "cmd/konsulctl/segment.h"
@@ -81,6 +82,8 @@ std::vector<Command> Commands() {
   add(QuotaCommands());
   add(SegmentCommands());
   add(ConnectCaCommands());
+  add({ConnectEnvoyCommand()});
+  add(ConnectGrpcCommands());
   add(AclSetupCommands());
   add(AclObjectCommands());
   add(AclRoleCommands());

@@ -1,0 +1,96 @@
+#include "cmd/konsulctl/xds_client.h"
+
+#include <cstdint>
+#include <cstdlib>
+#include <cstring>
+#include <utility>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "cmd/client/address.h"
+#include "cmd/konsulctl/common_flags.h"
+#include "cmd/konsulctl/json.h"
+#include "core/base/status.h"
+#include "core/envoy/message.h"
+#include "re2/re2.h"
+
+namespace konsul::ctl {
+namespace {
+
+using envoy::View;
+using flags::Kind;
+
+constexpr uint16_t kGrpcPort = 8502;
+
+}  // namespace
+
+std::optional<std::string> Environment(const std::string& name) {
+  const char* value = std::getenv(name.c_str());
+  return value == nullptr ? std::nullopt : std::optional<std::string>(value);
+}
+
+absl::StatusOr<boost::json::value> GetJson(Api& api, const std::string& path,
+                                           std::vector<http::QueryParameter> query) {
+  KONSUL_ASSIGN_OR_RETURN(const http::Response reply, api.Call("GET", path, std::move(query)));
+  if (reply.status == 404) return boost::json::value();
+  KONSUL_ASSIGN_OR_RETURN(boost::json::object object, ParseObject(reply.body));
+  return boost::json::value(std::move(object));
+}
+
+std::vector<flags::Flag> WithXdsFlags(std::vector<flags::Flag> own) {
+  own.push_back({"grpc-addr", Kind::kString, "ADDR",
+                 "The agent's xDS address: HOST:PORT, https://HOST:PORT or unix://PATH. Default: "
+                 "CONSUL_GRPC_ADDR, else the port that the agent reports, else 8502."});
+  own.push_back({"grpc-ca-file", Kind::kString, "FILE",
+                 "CA certificates for the xDS port. Default: CONSUL_GRPC_CACERT, else -ca-file."});
+  return own;
+}
+
+absl::StatusOr<XdsServer> FindXdsServer(Api& api, const flags::Parsed& parsed) {
+  const auto setting = [&](const char* flag, const char* variable) {
+    return parsed.Get(flag, Variable(Environment, variable).value_or(""));
+  };
+  const client::TlsSettings& http = api.options().tls;
+  XdsServer server{.ca_file = setting("grpc-ca-file", "GRPC_CACERT"),
+                   .ca_path = setting("grpc-ca-path", "GRPC_CAPATH"),
+                   .cert_file = http.cert_file,
+                   .key_file = http.key_file,
+                   .server_name = http.server_name};
+  const bool own_ca = !server.ca_file.empty() || !server.ca_path.empty();
+  if (!own_ca) {
+    server.ca_file = http.ca_file;
+    server.ca_path = http.ca_path;
+  }
+  const std::string given = setting("grpc-addr", "GRPC_ADDR");
+  if (absl::StartsWith(given, "unix://")) {
+    server.socket = given.substr(std::strlen("unix://"));
+    server.tls = own_ca;
+    return server;
+  }
+  if (!given.empty()) {
+    const bool has_port = RE2::PartialMatch(given, R"(:\d+/?$)");
+    KONSUL_ASSIGN_OR_RETURN(
+        const client::HttpAddress address,
+        client::ResolveAgentAddress(has_port ? given : absl::StrCat(given, ":", kGrpcPort)));
+    server.address = address.endpoint;
+    server.tls = address.https || (!absl::StartsWith(given, "http://") && (own_ca || http.enabled));
+    return server;
+  }
+  server.address = {api.server().port == 0 ? "127.0.0.1" : api.server().host, kGrpcPort};
+  server.tls = own_ca;
+  // A service's token usually lacks agent:read.
+  const absl::StatusOr<boost::json::value> self = GetJson(api, "/v1/agent/self");
+  if (absl::IsPermissionDenied(self.status())) return server;
+  KONSUL_RETURN_IF_ERROR(self.status());
+  const View ports = View(&*self)["xDS"]["Ports"];
+  const int64_t plain = ports["Plaintext"].Count(), secure = ports["TLS"].Count();
+  if (plain == 0 && secure == 0) {
+    return absl::FailedPreconditionError(
+        "The agent does not serve xDS. Set ports.grpc or ports.grpc_tls in its configuration.");
+  }
+  server.tls = secure != 0 && (plain == 0 || !server.ca_file.empty() || !server.ca_path.empty());
+  server.address.port = static_cast<uint16_t>(server.tls ? secure : plain);
+  return server;
+}
+
+}  // namespace konsul::ctl
