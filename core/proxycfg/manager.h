@@ -21,8 +21,8 @@ struct Identity {
   std::string id;     // of a service that is registered with the agent
   std::string token;  // empty: the agent's default token
   // A gRPC client without a proxy. Its upstreams are those passed to Subscription::AddUpstream, and
-  // it gets no intentions. If `id` is not registered, it gets no roots or leaves either, and
-  // Snapshot::service is an empty object.
+  // it gets no intentions. It gets roots, a leaf and instances in the mesh if `id` is a native
+  // service. If `id` is not registered, Snapshot::service is an empty object.
   bool proxyless = false;
   // Used instead of the registration, in the form of GET /v1/agent/service/ID. Usually null.
   Json service = nullptr;
@@ -63,15 +63,16 @@ class Subscription {
 class Manager {
  public:
   struct Options {
-    std::string datacenter;  // of the agent
+    std::string datacenter;         // of the agent
+    std::string domain = "consul";  // of DNS, for the certificates of ingress gateways
     // Whether `ask` is a Konsul node in this process, which may park its responses. Otherwise it
-    // blocks, and may be any version of Consul.
+    // blocks, and is cancelled when its response is no longer needed.
     bool in_process = true;
     size_t proxies_max = 16384;
   };
   struct Stats {
-    size_t proxies = 0;  // including those that are kept without a subscriber
-    size_t watches = 0;
+    size_t proxies = 0;
+    size_t watches = 0;  // including those that are kept for a while without a subscriber
     size_t failing_watches = 0;
   };
 
@@ -82,7 +83,8 @@ class Manager {
   Manager(const Manager&) = delete;
   Manager& operator=(const Manager&) = delete;
 
-  // Never suspends. ResourceExhausted beyond `proxies_max`, Unavailable after Close.
+  // Never suspends. ResourceExhausted beyond `proxies_max`, Unavailable after Close,
+  // InvalidArgument for a malformed identity.
   absl::StatusOr<std::unique_ptr<Subscription>> Subscribe(const Identity& identity);
   // Ends all subscriptions and watches. Suspends; may be repeated.
   void Close();
