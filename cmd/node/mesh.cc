@@ -3,6 +3,7 @@
 #include <memory>
 #include <utility>
 
+#include "cmd/node/grpc.h"
 #include "cmd/node/node.h"
 #include "core/api/mesh.h"
 #include "core/api/node.h"
@@ -13,10 +14,14 @@ namespace konsul::node {
 
 struct Mesh::Parts {
   Parts(api::Node& node, const Options& options, http::Handler ask)
-      : mesh{.options = options.mesh, .ask = std::move(ask)}, fibers(node.env.scheduler) {}
+      : settings(options.mesh),
+        mesh{.options = settings, .ask = std::move(ask)},
+        fibers(node.env.scheduler) {}
 
+  api::MeshOptions settings;
   api::Mesh mesh;
-  fiber::Group fibers;  // last: they use everything above
+  std::unique_ptr<Grpc> grpc;  // null: there is no gRPC port
+  fiber::Group fibers;         // last: they use everything above
 };
 
 Mesh::Mesh(api::Node& node, const Options& options, http::Handler ask)
@@ -33,9 +38,13 @@ Mesh::~Mesh() {
 
 void Mesh::Start() {
   if (!options_.mesh.enabled) return;
+  if (!options_.mesh.grpc.empty() || !options_.mesh.grpc_tls.empty()) {
+    parts_->grpc = std::make_unique<Grpc>(node_, options_, parts_->settings);
+  }
 }
 
 void Mesh::Close() {
+  if (parts_->grpc != nullptr) parts_->grpc->Close();
   parts_->fibers.Cancel();
   parts_->fibers.Join();
 }

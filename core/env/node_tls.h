@@ -1,4 +1,4 @@
-// A node's own TLS: its certificate and the CAs that it trusts for RPC and HTTPS. net/tls
+// A node's own TLS: its certificate and the CAs that it trusts for RPC, HTTPS and gRPC. net/tls
 // implements it with OpenSSL, and the simulator without ciphers. Fibers of the node's scheduler
 // only.
 #ifndef KONSUL_CORE_ENV_NODE_TLS_H_
@@ -42,7 +42,7 @@ struct Subject {
 // Owned by the composition root; outlives its streams. Changes apply to new connections.
 class NodeTls {
  public:
-  enum class Port { kRpc, kHttps };
+  enum class Port { kRpc, kHttps, kGrpc };
   // What is configured for RPC now.
   struct RpcPolicy {
     bool has_ca = false, has_certificate = false;

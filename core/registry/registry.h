@@ -15,13 +15,15 @@
 #include "core/segment/feature.h"
 #include "core/session/feature.h"
 #include "core/txn/feature.h"
+#include "core/xds/feature.h"
 
 namespace konsul::registry {
 
 using Features =
     api::FeatureList<kv::Feature, txn::Feature, session::Feature, event::Feature, catalog::Feature,
                      query::Feature, acl::Feature, federation::Feature, history::Feature,
-                     browse::Feature, namespaces::Feature, segment::Feature, quota::Feature>;
+                     browse::Feature, namespaces::Feature, segment::Feature, quota::Feature,
+                     xds::Feature>;
 
 }  // namespace konsul::registry
 

@@ -1,0 +1,102 @@
+// The ADS streams of one node (docs/reference/xds.md). Each follows its proxy's snapshots, and has
+// a fiber only while it works. Fibers of the node's scheduler only.
+#ifndef KONSUL_CORE_XDS_PROXIES_H_
+#define KONSUL_CORE_XDS_PROXIES_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "core/api/mesh.h"
+#include "core/api/node.h"
+#include "core/base/time.h"
+#include "core/fiber/scheduler.h"
+#include "core/http/message.h"
+#include "core/proxycfg/manager.h"
+#include "core/xds/messages.h"
+#include "core/xds/peer.h"
+#include "core/xds/report.h"
+#include "core/xds/reporter.h"
+#include "core/xds/resources.h"
+#include "core/xds/transport.h"
+#include "core/xds/types.h"
+
+namespace konsul::xds {
+
+struct Stream {
+  // "waiting", "pending", "synced" or "rejected".
+  absl::string_view State() const;
+
+  const uint64_t number;
+  const std::shared_ptr<Transport> transport;
+  const Protocol protocol;
+  const std::string address;
+  const WallTime connected;
+  const Instant first_request_due;
+  std::string token;
+  Peer peer;
+  // From the first request.
+  std::string proxy_id = {}, user_agent = {};
+  bool proxyless = false;
+  std::unique_ptr<proxycfg::Subscription> subscription = nullptr;
+  // From the snapshots. `service` is empty for a proxyless client that is not registered.
+  std::string service = {}, kind = {};
+  ProxyConfig config = {};
+  std::optional<std::vector<Rejection>> rejections = {};  // nothing until the client has answered
+};
+
+// Owned by the composition root.
+class Proxies {
+ public:
+  static constexpr size_t kStreamsMax = 16'384;
+  static constexpr Duration kFirstRequestTimeout = 30s;
+
+  // `ask` is the API of `node`, which outlives this. `domain` is that of its DNS interface.
+  Proxies(api::Node& node, const http::Handler& ask, const std::string& domain);
+  ~Proxies() { Close(); }
+  Proxies(const Proxies&) = delete;
+  Proxies& operator=(const Proxies&) = delete;
+
+  // Serves the stream until it ends. `address` is the client's. Never suspends.
+  void Serve(std::shared_ptr<Transport> transport, Protocol protocol, std::string token,
+             std::string address);
+  // Ends all streams with Unavailable, and all watches. Suspends; may be repeated.
+  void Close();
+
+  // In the order of their arrival. Valid until the caller suspends.
+  const std::map<uint64_t, Stream>& streams() const { return streams_; }
+  void AddMetrics(std::vector<api::Mesh::Reading>& readings) const;
+
+ private:
+  // Runs `Step` whenever there is something to do.
+  void Park(Stream& stream, Instant deadline);
+  // Returns when to run again at the latest, or why the stream ends.
+  absl::StatusOr<Instant> Step(Stream& stream);
+  absl::Status Handle(Stream& stream, const Request& request);
+  absl::Status Subscribe(Stream& stream, const Request::Node& node);
+  void UpdateRejections(Stream& stream);
+  bool MayWarn();
+  void End(Stream& stream, const absl::Status& status);
+
+  api::Node& node_;
+  env::Random random_;
+  proxycfg::Manager manager_;
+  EndpointCache endpoints_;
+  Reporter reporter_;
+  std::map<uint64_t, Stream> streams_;
+  uint64_t started_ = 0, refused_ = 0;
+  ByType<uint64_t> responses_, nacks_;
+  Instant warned_until_ = Instant::Past();  // each warning takes an interval
+  bool closed_ = false;
+  fiber::Group fibers_;  // last: they use everything above
+};
+
+}  // namespace konsul::xds
+
+#endif  // KONSUL_CORE_XDS_PROXIES_H_

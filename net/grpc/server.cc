@@ -1,0 +1,235 @@
+#include "net/grpc/server.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/string_view.h"
+#include "core/base/status.h"
+#include "core/base/time.h"
+#include "core/env/env.h"
+#include "core/env/network.h"
+#include "core/fiber/continuation.h"
+#include "core/fiber/scheduler.h"
+#include "core/http/reply_memory.h"
+#include "core/xds/transport.h"
+#include "core/xds/types.h"
+#include "net/grpc/framing.h"
+#include "net/http2/limits.h"
+#include "net/http2/session.h"
+
+namespace konsul::grpc {
+namespace {
+
+constexpr Duration kAcceptPause = 100ms;  // when the process has no descriptor left
+constexpr int32_t kWindowBytes = 64 << 10;
+constexpr http2::Limits kLimits = {
+    .requests_max = Server::kStreamsMax,
+    .head_bytes_max = 16 << 10,
+    .body_window = kWindowBytes,
+    .session_bytes_max = 1 << 20,
+    .idle_frames_burst = 4096,
+    .stall = Duration::max(),  // a stream may be idle for as long as its client answers pings
+    .write = Server::kWriteTimeout,
+    .silence = Server::kSilenceMax};
+
+}  // namespace
+
+class Server::Call final : public http2::Exchange, public xds::Transport {
+ public:
+  Call(Server& server, http2::Session& session)
+      : Exchange(server.env_.scheduler, server.unsent_),
+        arrived(server.env_.scheduler),
+        server_(server),
+        session_(session),
+        held_(server.incomplete_) {}
+
+  absl::StatusOr<std::optional<std::string>> Receive() override {
+    if (over) return absl::CancelledError("the client closed the stream");
+    held_.Remove(buffer_.size());
+    absl::StatusOr<std::optional<std::string>> message = TakeMessage(buffer_, kMessageBytesMax);
+    if (message.ok() && !*message) {
+      session_.Take(*this, buffer_);
+      message = TakeMessage(buffer_, kMessageBytesMax);
+    }
+    held_.Add(buffer_.size());
+    if (!message.ok() || *message) return message;
+    if (received_all) {
+      return buffer_.empty() ? absl::OutOfRangeError("the client sends no more requests")
+                             : absl::InvalidArgumentError("the last message is truncated");
+    }
+    if (buffer_.size() > kWindowBytes && server_.incomplete_.full()) {
+      return absl::ResourceExhaustedError("too many large requests are being received; try again");
+    }
+    return message;
+  }
+
+  void Send(absl::string_view message) override {
+    if (over || sends_all) return;
+    if (!std::exchange(answered_, true)) session_.Answer(*this, Head(), /*has_body=*/true);
+    session_.Send(*this, Prefix(message.size()), /*last=*/false);
+    session_.Send(*this, message, /*last=*/false);
+  }
+
+  bool congested() const override { return unsent() > http2::Session::kSendAhead; }
+
+  void Finish(const absl::Status& status) override {
+    if (over || sends_all) return;
+    if (answered_) {
+      AddStatus(status, trailers_to_send);
+      return session_.Send(*this, "", /*last=*/true);
+    }
+    http2::Fields fields = Head();
+    AddStatus(status, fields);
+    session_.Answer(*this, fields, /*has_body=*/false);
+  }
+
+  void WakeOnChange(fiber::Continuation& continuation) override {
+    continuation.WaitIn(congested() ? changed : arrived);
+  }
+
+  fiber::WaitList arrived;  // as `changed`, but not woken by sending
+
+ private:
+  static http2::Fields Head() {
+    http2::Fields fields;
+    fields.Add(":status", "200");
+    fields.Add("content-type", "application/grpc");
+    return fields;
+  }
+
+  Server& server_;
+  http2::Session& session_;  // valid until `over`
+  std::string buffer_;
+  http::ReplyMemory::Part held_;
+  bool answered_ = false;
+};
+
+class Server::Connection final : public http2::Session::Events {
+ public:
+  Connection(Server& server, std::unique_ptr<env::Stream> stream)
+      : server_(server),
+        stream_(std::move(stream)),
+        session_(server.env_, *stream_, http2::Session::Side::kServer, kLimits, *this) {}
+
+  void Run() {
+    const absl::Status status = session_.Run();
+    server_.env_.logger.Debug("xds", "gRPC connection closed",
+                              {{"from", stream_->peer().ToString()}, {"reason", status.message()}});
+  }
+
+  // Closes a connection that has had no ADS stream since the previous call.
+  void KeepAlive() {
+    bool serves = false;
+    session_.ForEach([&](const http2::Exchange& each) {
+      serves = serves || (each.has_head && !each.sends_all);
+    });
+    if (!std::exchange(used_, serves) && !serves) return session_.Close();
+    session_.Ping();
+  }
+
+ private:
+  std::shared_ptr<http2::Exchange> OnBegin() override {
+    return std::make_shared<Call>(server_, session_);
+  }
+
+  void OnHead(const std::shared_ptr<http2::Exchange>& exchange) override {
+    const std::shared_ptr<Call> call = std::static_pointer_cast<Call>(exchange);
+    const http2::Fields head = std::exchange(call->head, {});
+    if (call->head_too_large) {
+      return call->Finish(absl::ResourceExhaustedError("the metadata is too large"));
+    }
+    if (head.Get(":method") != "POST" ||
+        !absl::StartsWith(head.Get("content-type").value_or(""), "application/grpc")) {
+      http2::Fields fields;
+      fields.Add(":status", "415");
+      return session_.Answer(*call, fields, /*has_body=*/false);
+    }
+    for (const xds::Protocol protocol : {xds::Protocol::kDelta, xds::Protocol::kStateOfTheWorld}) {
+      if (head.Get(":path") != xds::MethodOf(protocol)) continue;
+      used_ = true;
+      return server_.handler_(call, protocol, std::string(head.Get("x-consul-token").value_or("")),
+                              stream_->peer().ToString());
+    }
+    call->Finish(absl::UnimplementedError(
+        absl::StrCat("unknown method ", head.Get(":path").value_or(""),
+                     ": this port serves only Envoy's aggregated discovery service, version 3")));
+  }
+
+  void OnBody(const std::shared_ptr<http2::Exchange>& exchange) override {
+    static_cast<Call&>(*exchange).arrived.WakeAll();
+  }
+  void OnOver(const std::shared_ptr<http2::Exchange>& exchange) override { OnBody(exchange); }
+
+  Server& server_;
+  const std::unique_ptr<env::Stream> stream_;
+  http2::Session session_;
+  bool used_ = true;
+};
+
+Server::Server(const env::Env& env, size_t connections_max, Handler handler)
+    : env_(env),
+      connections_max_(std::min(connections_max, kConnectionsMax)),
+      handler_(std::move(handler)),
+      incomplete_(kIncompleteBytesMax),
+      fibers_(env.scheduler) {}
+
+void Server::Serve(std::unique_ptr<env::Listener> listener, Wrap wrap) {
+  fibers_.Spawn("grpc-server", [this, listener = std::move(listener), wrap = std::move(wrap)] {
+    Accept(*listener, wrap);
+    listener->Close();
+  });
+}
+
+void Server::Close() {
+  fibers_.Cancel();
+  fibers_.Join();
+}
+
+void Server::Accept(env::Listener& listener, const Wrap& wrap) {
+  while (true) {
+    absl::StatusOr<std::unique_ptr<env::Stream>> stream = listener.Accept(Instant::Never());
+    if (absl::IsResourceExhausted(stream.status()) && env_.Sleep(kAcceptPause).ok()) continue;
+    if (!stream.ok()) return;
+    if (connections_.size() >= connections_max_) {
+      if (refused_++ == 0) {
+        env_.logger.Warn("xds", "refusing gRPC connections: the limit is reached",
+                         {{"limit", connections_max_}});
+      }
+    } else {
+      const uint64_t id = accepted_++;
+      Connection& connection = *(connections_[id] = std::make_shared<Connection>(
+                                     *this, wrap ? wrap(*std::move(stream)) : *std::move(stream)));
+      fibers_.Spawn("grpc-connection", [this, id, &connection] {
+        connection.Run();
+        connections_.erase(id);
+      });
+      if (!std::exchange(pinging_, true)) fibers_.Spawn("grpc-pings", [this] { KeepAlive(); });
+    }
+    if (!env_.scheduler.Yield().ok()) return;
+  }
+}
+
+void Server::KeepAlive() {
+  constexpr int kPingsPerSlice = 32;
+  while (!connections_.empty() && env_.Sleep(kPingInterval).ok()) {
+    int pinged = 0;
+    for (auto it = connections_.begin(); it != connections_.end();) {
+      const uint64_t id = it->first;
+      it->second->KeepAlive();
+      if (++pinged % kPingsPerSlice == 0 && !env_.scheduler.YieldInBackground().ok()) break;
+      it = connections_.upper_bound(id);
+    }
+  }
+  pinging_ = false;
+}
+
+}  // namespace konsul::grpc

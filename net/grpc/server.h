@@ -1,0 +1,70 @@
+// Serves the two ADS methods over gRPC, as full-duplex streams on HTTP/2 (docs/reference/xds.md).
+// Other methods get UNIMPLEMENTED. Fibers of env's scheduler only.
+#ifndef KONSUL_NET_GRPC_SERVER_H_
+#define KONSUL_NET_GRPC_SERVER_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "core/base/time.h"
+#include "core/env/env.h"
+#include "core/env/network.h"
+#include "core/fiber/scheduler.h"
+#include "core/http/reply_memory.h"
+#include "core/xds/transport.h"
+#include "core/xds/types.h"
+
+namespace konsul::grpc {
+
+// Owned by the composition root; outlives the transports that it hands out.
+class Server {
+ public:
+  static constexpr size_t kConnectionsMax = 16'384;
+  static constexpr uint32_t kStreamsMax = 128;  // of one connection
+  static constexpr size_t kMessageBytesMax = 4 << 20;
+  static constexpr size_t kIncompleteBytesMax = 64 << 20;  // of all incomplete requests
+  static constexpr Duration kPingInterval = 30s, kSilenceMax = 90s, kWriteTimeout = 30s;
+
+  // Is given each new stream with its x-consul-token and the client's address. Must not suspend.
+  using Handler = std::function<void(std::shared_ptr<xds::Transport>, xds::Protocol,
+                                     std::string token, std::string address)>;
+  // Wraps a new connection, in TLS for example.
+  using Wrap = std::function<std::unique_ptr<env::Stream>(std::unique_ptr<env::Stream>)>;
+
+  Server(const env::Env& env, size_t connections_max, Handler handler);
+  ~Server() { Close(); }
+  Server(const Server&) = delete;
+  Server& operator=(const Server&) = delete;
+
+  // Accepts connections until Close. `wrap` may be null. Never suspends.
+  void Serve(std::unique_ptr<env::Listener> listener, Wrap wrap);
+  // Closes the listeners and connections. Suspends; may be repeated.
+  void Close();
+
+  size_t connection_count() const { return connections_.size(); }
+  uint64_t refused_count() const { return refused_; }
+
+ private:
+  class Call;
+  class Connection;
+
+  void Accept(env::Listener& listener, const Wrap& wrap);
+  void KeepAlive();
+
+  const env::Env env_;
+  const size_t connections_max_;
+  const Handler handler_;
+  http::ReplyMemory unsent_, incomplete_;
+  std::map<uint64_t, std::shared_ptr<Connection>> connections_;  // by order of arrival
+  uint64_t accepted_ = 0, refused_ = 0;
+  bool pinging_ = false;
+  fiber::Group fibers_;  // last: they use everything above
+};
+
+}  // namespace konsul::grpc
+
+#endif  // KONSUL_NET_GRPC_SERVER_H_
