@@ -63,6 +63,9 @@ absl::StatusOr<std::unique_ptr<Security>> Security::Open(const env::Env& env, co
 void Security::Attach(const Config& config, node::Options& options) {
   options.tls = client_.get();
   options.node_tls = &node_;
+  options.mesh.pki = &pki_;
+  options.mesh.tls = options.tls;
+  options.mesh.names = options.names;
   if (audit_ != nullptr)
     options.audit = [this](std::string entry) { audit_->Write(std::move(entry)); };
   options.security_load = [this] {

@@ -9,6 +9,7 @@
 #include "cmd/node/node.h"
 #include "net/tls/client.h"
 #include "net/tls/node.h"
+#include "net/tls/pki.h"
 
 namespace konsul::agent {
 
@@ -35,12 +36,14 @@ class Security {
   Security(const env::Env& env, tls::RunAside run_aside)
       : clock_(env.clock),
         run_aside_(std::move(run_aside)),
-        node_(env.clock, env.scheduler, env.logger) {}
+        node_(env.clock, env.scheduler, env.logger),
+        pki_(run_aside_) {}
 
   const env::Clock& clock_;
   int32_t https_port_ = 0;  // as at the start
   const tls::RunAside run_aside_;
   tls::Node node_;
+  tls::Pki pki_;
   std::unique_ptr<tls::Client> client_;
   std::unique_ptr<AuditLog> audit_;
 };

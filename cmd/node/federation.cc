@@ -9,6 +9,7 @@
 #include "cmd/node/security.h"
 #include "core/api/admission.h"
 #include "core/base/status.h"
+#include "core/ca/feature.h"
 #include "core/http/await.h"
 #include "core/http/uri.h"
 #include "core/query/feature.h"
@@ -61,7 +62,7 @@ Federation::Federation(api::Node& node, const Options& options, state::WatchInde
     : node_(node),
       options_(options),
       runtime_(node, watches, options.wan.replication),
-      internal_(node, {query::RemoteEndpoint()}) {
+      internal_(node, {query::RemoteEndpoint(), ca::FollowEndpoint()}) {
   if (lan == nullptr || (!ports && !options.wan.gateway)) return;
   wan::Wan::Options wan{
       .self = {node.cluster.Stats().id, options.name, node.options.datacenter},

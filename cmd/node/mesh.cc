@@ -3,10 +3,13 @@
 #include <memory>
 #include <utility>
 
+#include "cmd/node/fetch.h"
 #include "cmd/node/grpc.h"
 #include "cmd/node/node.h"
 #include "core/api/mesh.h"
 #include "core/api/node.h"
+#include "core/ca/runtime.h"
+#include "core/federation/runtime.h"
 #include "core/fiber/scheduler.h"
 #include "core/http/message.h"
 
@@ -20,8 +23,9 @@ struct Mesh::Parts {
 
   api::MeshOptions settings;
   api::Mesh mesh;
-  std::unique_ptr<Grpc> grpc;  // null: there is no gRPC port
-  fiber::Group fibers;         // last: they use everything above
+  std::unique_ptr<ca::Runtime> ca;  // null: not a server
+  std::unique_ptr<Grpc> grpc;       // null: there is no gRPC port
+  fiber::Group fibers;              // last: they use everything above
 };
 
 Mesh::Mesh(api::Node& node, const Options& options, http::Handler ask)
@@ -29,6 +33,11 @@ Mesh::Mesh(api::Node& node, const Options& options, http::Handler ask)
       options_(options),
       parts_(std::make_unique<Parts>(node, options, std::move(ask))) {
   node.mesh = &parts_->mesh;
+  if (node.replication == nullptr) return;
+  parts_->ca = std::make_unique<ca::Runtime>(node, parts_->mesh, FetchWith(node.env), [&node] {
+    const federation::Role acl = federation::Runtime::Of(node).settings().acl;
+    return acl.epoch > 0 ? acl.primary : node.options.acl.primary_datacenter;
+  });
 }
 
 Mesh::~Mesh() {
@@ -38,6 +47,7 @@ Mesh::~Mesh() {
 
 void Mesh::Start() {
   if (!options_.mesh.enabled) return;
+  if (parts_->ca != nullptr) parts_->ca->Start();
   if (!options_.mesh.grpc.empty() || !options_.mesh.grpc_tls.empty()) {
     parts_->grpc = std::make_unique<Grpc>(node_, options_, parts_->settings);
   }
@@ -45,6 +55,7 @@ void Mesh::Start() {
 
 void Mesh::Close() {
   if (parts_->grpc != nullptr) parts_->grpc->Close();
+  if (parts_->ca != nullptr) parts_->ca->Close();
   parts_->fibers.Cancel();
   parts_->fibers.Join();
 }

@@ -17,7 +17,7 @@
 
 namespace konsul::env {
 
-// Owned by the composition root; outlives the node. Only CreateKey suspends.
+// Owned by the composition root; outlives the node. Only CreateKey and ReadFile suspend.
 class Pki {
  public:
   struct KeyType {
@@ -63,6 +63,9 @@ class Pki {
   // Whether the first certificate in `chain` leads, through any of the others, to one in `roots`,
   // with each certificate on the way valid at `now`. FailedPrecondition gives the reason if not.
   virtual absl::Status Verify(absl::string_view chain, absl::string_view roots, WallTime now) = 0;
+
+  // A provider's CA file or credential. Suspends.
+  virtual absl::StatusOr<std::string> ReadFile(const std::string& path) = 0;
 };
 
 }  // namespace konsul::env

@@ -4,6 +4,7 @@
 
 #include "core/acl/feature.h"
 #include "core/browse/feature.h"
+#include "core/ca/feature.h"
 #include "core/catalog/feature.h"
 #include "core/event/feature.h"
 #include "core/federation/feature.h"
@@ -23,7 +24,7 @@ using Features =
     api::FeatureList<kv::Feature, txn::Feature, session::Feature, event::Feature, catalog::Feature,
                      query::Feature, acl::Feature, federation::Feature, history::Feature,
                      browse::Feature, namespaces::Feature, segment::Feature, quota::Feature,
-                     xds::Feature>;
+                     xds::Feature, ca::Feature>;
 
 }  // namespace konsul::registry
 

@@ -1,5 +1,6 @@
 #include "core/snapshot/consul_records.h"
 
+#include <boost/json/serialize.hpp>
 #include <map>
 
 #include "absl/strings/escaping.h"
@@ -8,6 +9,8 @@
 #include "core/acl/import.h"
 #include "core/api/caller.h"
 #include "core/base/status.h"
+#include "core/ca/config.h"
+#include "core/ca/records.h"
 #include "core/catalog/alive.h"
 #include "core/record/codec.h"
 #include "core/record/json.h"
@@ -152,7 +155,7 @@ absl::StatusOr<std::string> TimeText(absl::string_view bytes) {
     seconds = number(5, 8);
     nanoseconds = number(1, 4);
   } else {
-    return absl::InvalidArgumentError("a time of an ACL token has an unknown form");
+    return absl::InvalidArgumentError("a time has an unknown form");
   }
   const absl::Time time =
       absl::FromUnixSeconds(static_cast<int64_t>(seconds)) + absl::Nanoseconds(nanoseconds);
@@ -179,6 +182,41 @@ absl::Status ImportAcl(const json::value& value, ImportedRows& rows) {
   return absl::OkStatus();
 }
 
+absl::Status ImportCaRoot(const json::value& value, ImportedRows& rows) {
+  ca::Root root;
+  KONSUL_RETURN_IF_ERROR(record::ReadJson(value, kAllowed, root));
+  KONSUL_ASSIGN_OR_RETURN(root.not_before, TimeText(root.not_before));
+  KONSUL_ASSIGN_OR_RETURN(root.not_after, TimeText(root.not_after));
+  root.certificate = ca::NormalizePem(root.certificate);
+  for (std::string& each : root.intermediates) each = ca::NormalizePem(each);
+  return Add(root, rows);
+}
+
+// Consul keeps every key that it has used. The CA adopts the current one and deletes these rows.
+absl::Status ImportCaKey(const json::value& value, ImportedRows& rows) {
+  std::string id, key, root, intermediate;
+  JsonReader reader(value);
+  reader.Read("ID", id);
+  reader.Read("PrivateKey", key);
+  reader.Read("RootCert", root);
+  reader.Read("IntermediateCert", intermediate);
+  KONSUL_RETURN_IF_ERROR(reader.status());
+  ca::State state{.name = "consul/" + id};
+  state.root = {ca::NormalizePem(root), ca::NormalizePem(key)};
+  state.signer = {ca::NormalizePem(intermediate), state.root.key};
+  return Add(state, rows);
+}
+
+absl::Status ImportCaConfig(const json::value& value, ImportedRows& rows) {
+  ca::State state;
+  JsonReader reader(value);
+  reader.Read("Provider", state.provider);
+  const json::value* config = reader.Object("Config");
+  KONSUL_RETURN_IF_ERROR(reader.status());
+  state.config = config == nullptr ? "{}" : json::serialize(*config);
+  return Add(state, rows);
+}
+
 }  // namespace
 
 ConsulType ConsulTypeOf(uint8_t type) {
@@ -193,9 +231,9 @@ ConsulType ConsulTypeOf(uint8_t type) {
                                      {9, {"Autopilot"}},
                                      {11, {"ACLBootstrap"}},
                                      {12, {"Intention"}},
-                                     {13, {"ConnectCA"}},
-                                     {14, {"ConnectCAProviderState"}},
-                                     {15, {"ConnectCAConfig"}},
+                                     {13, {"ConnectCA", ImportCaRoot}},
+                                     {14, {"ConnectCAProviderState", ImportCaKey}},
+                                     {15, {"ConnectCAConfig", ImportCaConfig}},
                                      {16, {"Index"}},
                                      {17, {"ACLToken", ImportAcl<acl::Token>}},
                                      {19, {"ACLPolicy", ImportAcl<acl::Policy>}},

@@ -52,13 +52,14 @@ Cluster::Cluster(sim::World& world, const chaos::Experiment& experiment, const T
 void Cluster::AddAgent(size_t datacenter, uint32_t number) {
   const std::string name = experiment_.NodeName(datacenter, 'a', number);
   const std::string ip = AddressIn(datacenter, 1, 0, number);
-  agents_.push_back({&world_.AddHost(ip, {.name = name}), number, {}});
+  agents_.push_back({&world_.AddHost(ip, {.name = name}), number, {}, sim::Pki(name)});
   node::Options& options = agents_.back().options;
   options.name = absl::StrCat("a", number);
   options.datacenter = experiment_.datacenters[datacenter].name;
   options.http = {{ip, kHttpPort}};
   options.server_address = {ip, 0};
   options.gossip_port = 0;
+  options.mesh.pki = &agents_.back().pki;
   context_.sites[datacenter].entrances.push_back(options.http.front());
   context_.sites[datacenter].agents.push_back({name, options.http.front()});
   if (datacenter == 0) context_.agents.push_back({.name = name, .http = options.http.front()});

@@ -18,6 +18,7 @@
 #include "sim/cluster/server_host.h"
 #include "sim/cluster/tunables.h"
 #include "sim/host.h"
+#include "sim/pki.h"
 #include "sim/workloads/context.h"
 #include "sim/workloads/workload.h"
 #include "sim/world.h"
@@ -68,6 +69,7 @@ class Cluster {
     sim::Host* host;
     uint32_t number;  // in its datacenter, from 1
     node::Options options;
+    sim::Pki pki;
   };
   struct Client {
     sim::Host* host;

@@ -64,7 +64,7 @@ checkers::ResourceLimits LimitsOf(const chaos::Experiment& experiment, const Tun
                           "wal-segments",   "digest-check",     "diverged",
                           "level-update",   "mark-level",       "acl-maintenance",
                           "acl-resolver",   "acl-user-sync",    "agent-ca",
-                          "metering"}) {
+                          "metering",       "mesh-ca"}) {
     limits.fibers[one] = 1;
   }
   for (const char* each : {"peer", "rpc-in", "rpc-in-writer", "rpc-out-ping", "rpc-out-writer"}) {

@@ -59,6 +59,7 @@ ServerHost::ServerHost(sim::World& world, std::string name, std::string ip,
   options_.tables_in_memory = true;
   options_.observer = &observer_;
   options_.meter = &meter_;
+  options_.mesh.pki = &pki_;
   options_.process = &TheMachine();
   options_.on_serving = [this] { Serving(); };
 }

@@ -21,6 +21,7 @@
 #include "sim/cluster/server_meter.h"
 #include "sim/cluster/tunables.h"
 #include "sim/host.h"
+#include "sim/pki.h"
 #include "sim/world.h"
 
 namespace konsul::cluster {
@@ -95,6 +96,7 @@ class ServerHost {
   sim::Host& host_;
   NodeObserver observer_;
   ServerMeter meter_;
+  sim::Pki pki_{name_};
   node::Options options_;
   const std::string tables_path_;
   uint32_t version_ = 0;

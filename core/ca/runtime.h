@@ -1,0 +1,98 @@
+// The mesh CA of one server (docs/reference/api/ca.md).
+#ifndef KONSUL_CORE_CA_RUNTIME_H_
+#define KONSUL_CORE_CA_RUNTIME_H_
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "core/api/mesh.h"
+#include "core/api/node.h"
+#include "core/base/time.h"
+#include "core/ca/provider.h"
+#include "core/ca/records.h"
+#include "core/env/pki.h"
+#include "core/fiber/mutex.h"
+#include "core/fiber/scheduler.h"
+
+namespace konsul::ca {
+
+// Owned by the composition root; outlives every request. Any server signs and updates; the leader
+// also renews, in a fiber that starts once the tables hold a CA. Functions suspend unless stated
+// otherwise, and their errors are fit for clients.
+class Runtime {
+ public:
+  // Enters itself in `mesh`. `primary` returns the name of the primary datacenter, or an empty one.
+  Runtime(api::Node& node, api::Mesh& mesh, Fetch fetch, std::function<std::string()> primary);
+  Runtime(const Runtime&) = delete;
+  Runtime& operator=(const Runtime&) = delete;
+  // An error if the mesh is disabled. Does not suspend.
+  static absl::StatusOr<Runtime*> Of(api::Node& node);
+
+  void Start();
+  // May be repeated.
+  void Close();
+
+  absl::Status Initialize();
+  // The configuration from the agent's files, which applies until one is stored. Does not suspend.
+  State Bootstrap() const;
+  // Takes the provider, config and `forced` of `settings`. After an error the CA is unchanged.
+  absl::Status Configure(const State& settings);
+
+  struct Leaf {
+    std::string chain;
+    env::Pki::Info info;
+    WallTime issued;
+    Root root;
+  };
+  // `service` is empty for a mesh gateway. ResourceExhausted above the rate limit.
+  absl::StatusOr<Leaf> Sign(const std::string& request, const std::string& service,
+                            std::vector<std::string> dns_names);
+
+  absl::StatusOr<Grant> Serve(const Report& report);
+
+ private:
+  struct Change {
+    const State* settings = nullptr;
+    const Report* report = nullptr;
+    Grant* grant = nullptr;
+    bool check_root = false;
+    bool only_if_missing = false;
+  };
+
+  std::string Primary() const;
+  absl::StatusOr<Set> Current();
+  std::shared_ptr<Provider> Make(Config config) const;
+  absl::StatusOr<std::shared_ptr<Provider>> ProviderOf(const State& state);
+  absl::StatusOr<Grant> Ask(const std::string& primary, const Report& report);
+  absl::Status Update(const Change& change);
+  absl::StatusOr<bool> TryUpdate(const Change& change);
+  absl::StatusOr<bool> Commit(const Set& before, const Set& after);
+  void StartIfUsed();
+  void Run();
+  absl::Status Maintain(bool check_root);
+  void AddReadings(std::vector<api::Mesh::Reading>& readings);
+
+  api::Node& node_;
+  const api::MeshOptions& options_;
+  const Fetch fetch_;
+  const std::function<std::string()> primary_;
+  fiber::Mutex updating_;
+  std::shared_ptr<Provider> provider_;
+  std::string provider_settings_;  // from which `provider_` was made
+  absl::Status failure_;           // of the last initialization, which is not retried at once
+  Instant retry_at_ = Instant::Past();
+  Instant next_signature_ = Instant::Past();
+  uint64_t signed_ = 0, limited_ = 0, shortened_ = 0, failures_ = 0;
+  bool running_ = false;
+  std::shared_ptr<bool> open_;  // shared with the callbacks that outlive this
+  fiber::Group fibers_;
+};
+
+}  // namespace konsul::ca
+
+#endif  // KONSUL_CORE_CA_RUNTIME_H_
