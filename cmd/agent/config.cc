@@ -17,6 +17,7 @@
 #include "cmd/agent/config_file.h"
 #include "cmd/agent/consul_keys.h"
 #include "cmd/agent/definitions.h"
+#include "cmd/agent/mesh_settings.h"
 #include "cmd/agent/secure.h"
 #include "cmd/agent/security_settings.h"
 #include "cmd/agent/settings.h"
@@ -137,7 +138,7 @@ absl::Status Take(const std::string& source, FileItems items,
     const bool is_list = setting.flag.kind == flags::Kind::kList;
     if (!is_list && values.size() != 1) {
       const std::string problem = absl::StrCat(origin, ": one value is expected, not a list");
-      if (!IsUiKey(key)) return absl::InvalidArgumentError(problem);
+      if (!IsUiKey(key) && !IsMeshKey(key)) return absl::InvalidArgumentError(problem);
       sources.warnings.push_back(UiWarning(problem));
       continue;
     }
@@ -258,6 +259,7 @@ absl::Status Complete(bool has_bind, Config& config) {
   // Whoever has to do with other machines has to be reached by them.
   if (!has_bind && !is_alone) config.bind_addr = "0.0.0.0";
   KONSUL_RETURN_IF_ERROR(CheckSecurity(config));
+  CompleteMesh(config);
   KONSUL_RETURN_IF_ERROR(Check(config));
   KONSUL_RETURN_IF_ERROR(CheckDefinitions(config));
   if (config.server && config.bootstrap_expect == 0 && config.retry_join.empty() &&
@@ -273,51 +275,7 @@ absl::Status Complete(bool has_bind, Config& config) {
   return absl::OkStatus();
 }
 
-// A wildcard serves every address of both families, so other addresses would collide with it.
-std::vector<env::Endpoint> WithoutOverlap(const std::vector<env::Endpoint>& all) {
-  const auto any = absl::c_find_if(all, [](const env::Endpoint& each) { return IsAny(each.host); });
-  std::vector<env::Endpoint> kept;
-  for (const env::Endpoint& each : all) {
-    const bool covered = any != all.end() && each != *any && !each.host.starts_with('/');
-    if (!covered && !absl::c_linear_search(kept, each)) kept.push_back(each);
-  }
-  return kept;
-}
-
 }  // namespace
-
-std::vector<env::Endpoint> Config::HttpAddresses() const {
-  std::vector<env::Endpoint> all;
-  if (http_port < 0) return all;
-  for (const std::string& host : client_addrs) {
-    // With -secure, tokens cross the network only over HTTPS.
-    const bool stays =
-        !secure || host.starts_with('/') || host.starts_with("127.") || host == "::1";
-    all.push_back(
-        {stays ? host : "127.0.0.1", static_cast<uint16_t>(host.starts_with('/') ? 0 : http_port)});
-  }
-  return WithoutOverlap(all);
-}
-
-std::vector<env::Endpoint> Config::HttpsAddresses() const {
-  std::vector<env::Endpoint> all;
-  if (https_port <= 0) return all;
-  for (const std::string& host : https_addrs.empty() ? client_addrs : https_addrs) {
-    if (!host.starts_with('/')) all.push_back({host, static_cast<uint16_t>(https_port)});
-  }
-  return WithoutOverlap(all);
-}
-
-std::vector<env::Endpoint> Config::DnsAddresses() const {
-  constexpr uint16_t kDefaultPort = 8600;
-  std::vector<env::Endpoint> all;
-  if (dns_port < 0) return all;
-  const uint16_t port = dns_port == 0 ? kDefaultPort : static_cast<uint16_t>(dns_port);
-  for (const std::string& host : dns_addrs.empty() ? client_addrs : dns_addrs) {
-    if (!host.starts_with('/')) all.push_back({host, port});
-  }
-  return WithoutOverlap(all);
-}
 
 std::vector<std::string> AgentVariables() {
   std::vector<std::string> names;
@@ -369,11 +327,13 @@ absl::StatusOr<Config> LoadConfig(const flags::Parsed& flags, const Environment&
          one.values.back().starts_with("unix:"))) {
       config.dns_addrs = config.client_addrs;
     }
-    if (Settings()[i].key == "addresses.http") config.https_addrs = config.client_addrs;
+    if (Settings()[i].key == "addresses.http") {
+      config.https_addrs = config.shared_addrs = config.client_addrs;
+    }
     const absl::Status applied = Settings()[i].apply(one.values, config);
     if (applied.ok()) continue;
     std::string problem = absl::StrCat(one.origin, ": ", applied.message());
-    if (IsUiKey(Settings()[i].key)) {
+    if (IsUiKey(Settings()[i].key) || IsMeshKey(Settings()[i].key)) {
       config.warnings.push_back(UiWarning(problem));
     } else {
       wrong.push_back(std::move(problem));

@@ -19,6 +19,7 @@
 #include "cmd/cloud/query.h"
 #include "cmd/flags/flags.h"
 #include "core/agent/definition.h"
+#include "core/api/mesh.h"
 #include "core/base/log.h"
 #include "core/base/time.h"
 #include "core/dns/options.h"
@@ -104,8 +105,12 @@ struct Config {
   std::vector<std::string> https_addrs;  // empty: client_addrs
   record::Texts security;                // by current key (security_settings.h)
   bool secure = false;
-  std::string join_token;       // or the name of its file
-  std::string join_acl_secret;  // the ACL token in it
+  api::MeshOptions mesh;
+  int32_t grpc_port = 0, grpc_tls_port = 0;  // 0: not given; -1: none
+  std::optional<std::vector<std::string>> grpc_addrs, grpc_tls_addrs;
+  std::vector<std::string> shared_addrs;  // client_addr, if addresses.http has replaced it
+  std::string join_token;                 // or the name of its file
+  std::string join_acl_secret;            // the ACL token in it
   net_api::Policy http_policy;
   uint32_t http_max_header_bytes = 0;  // 0: the default
   Duration session_ttl_min{};          // likewise
@@ -122,6 +127,9 @@ struct Config {
   bool leaves_on_terminate() const { return leave_on_terminate.value_or(!server); }
   bool leaves_on_interrupt() const { return !skip_leave_on_interrupt.value_or(server); }
   env::Endpoint ServerAddress() const { return {bind_addr, server_port}; }
+  // None unless `port` is positive. With -secure, plaintext ports stay on loopback.
+  std::vector<env::Endpoint> ListenAddresses(const std::vector<std::string>& hosts, int32_t port,
+                                             bool is_plaintext) const;
   std::vector<env::Endpoint> HttpAddresses() const;
   std::vector<env::Endpoint> HttpsAddresses() const;
   std::vector<env::Endpoint> DnsAddresses() const;

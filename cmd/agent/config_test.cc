@@ -224,7 +224,7 @@ telemetry { statsd_address = "127.0.0.1:8125" prometheus_retention_time = "60s" 
               ElementsAre(env::Endpoint{"db1", 8300}, env::Endpoint{"10.0.0.3", 8301},
                           env::Endpoint{"10.0.0.4", 8300}));
   EXPECT_TRUE(Load({"-dev", "-config-file", File("empty.json", "\n")}).ok());
-  ASSERT_THAT(config->warnings, SizeIs(3));
+  ASSERT_THAT(config->warnings, SizeIs(2));
   EXPECT_EQ(config->warnings[0], "telemetry.statsd_address (config file " + file +
                                      ", line 10) has no effect: metrics are not sent to "
                                      "anybody; /v1/agent/metrics?format=prometheus has them");

@@ -20,7 +20,7 @@ struct Keys {
   absl::string_view missing;
 };
 
-constexpr absl::string_view kNoMesh = "there is no service mesh yet";
+constexpr absl::string_view kNoMesh = "the service mesh has no such setting";
 constexpr absl::string_view kNoPush =
     "metrics are not sent to anybody; /v1/agent/metrics?format=prometheus has them";
 constexpr absl::string_view kEnterprise = "only Consul Enterprise has this";
@@ -31,7 +31,6 @@ constexpr Keys kKeys[] = {
     {"acl", "tokens.managed_service_provider tokens.managed_service_provider.*", "", kEnterprise},
     {"", "acl_enforce_version_8", "true", "all rule types are always enforced"},
     {"", "enable_acl_replication", "*", ""},
-    {"addresses", "grpc grpc_tls", "", kNoMesh},
     {"",
      "advertise_addr_ipv4 advertise_addr_ipv6 advertise_addr_wan_ipv4 advertise_addr_wan_ipv6 "
      "tagged_addresses",
@@ -47,6 +46,8 @@ constexpr Keys kKeys[] = {
     {"", "check_update_interval", "", "a changed output is told once a minute"},
     {"cloud", "*", "", "there is no such cloud service"},
     {"config_entries", "*", "", kNoMesh},
+    {"connect", "enable_mesh_gateway_wan_federation", "false",
+     "`wan_gateway` routes the traffic between servers through a gateway"},
     {"connect", "*", "false", kNoMesh},
     {"dns_config", "disable_compression", "false", "names are always compressed"},
     {"dns_config", "use_cache cache_max_age", "*", ""},
@@ -86,10 +87,7 @@ constexpr Keys kKeys[] = {
     {"peering", "*", "false", "there is no cluster peering yet; WAN federation joins datacenters"},
     {"performance", "leave_drain_time rpc_hold_timeout", "", kFixed},
 
-    {"ports",
-     "expose_max_port expose_min_port grpc grpc_tls proxy_max_port proxy_min_port "
-     "sidecar_max_port sidecar_min_port",
-     "-1", kNoMesh},
+    {"ports", "proxy_max_port proxy_min_port", "-1", "there are no managed proxies"},
 
     {"", "primary_gateways_interval", "", "`retry_interval_wan` applies to gateways too"},
     {"", "protocol raft_protocol", "*", ""},
@@ -120,11 +118,12 @@ constexpr Keys kKeys[] = {
      "circonus_check_search_tag circonus_check_tags circonus_submission_interval "
      "circonus_submission_url dogstatsd_addr dogstatsd_tags statsd_address statsite_address",
      "", kNoPush},
+    {"tls", "grpc.use_auto_cert", "*", ""},
     {"tls", "grpc.*", "false", kNoMesh},
     {"ui_config",
      "metrics_provider metrics_provider_files metrics_provider_options_json metrics_proxy.*", "",
      "the web UI charts the agent's built-in metric history"},
-    {"xds", "*", "", kNoMesh},
+    {"xds", "*", "", kFixed},
     {"", "snapshot_agent.*", "", kEnterprise},
     {"audit", "rpc_enabled", "*", ""},
     {"reporting", "*", "*", ""},
@@ -182,7 +181,6 @@ const std::vector<ConsulFlag>& ConsulFlags() {
          "non-voting-server:read_replica read-replica syslog:enable_syslog"},
         {Kind::kString,
          "default-query-time "
-         "grpc-port:ports.grpc grpc-tls-port:ports.grpc_tls "
          "max-query-time protocol raft-protocol retry-interval "
          "retry-max retry-max-wan serf-lan-bind:serf_lan"},
         {Kind::kList,

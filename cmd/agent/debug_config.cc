@@ -11,6 +11,7 @@
 #include "absl/strings/str_replace.h"
 #include "cmd/agent/security_settings.h"
 #include "core/env/unix_socket.h"
+#include "core/record/json_reader.h"
 #include "core/record/text.h"
 
 namespace konsul::agent {
@@ -26,6 +27,19 @@ json::array Addresses(const std::vector<env::Endpoint>& all,
       list.emplace_back((env::IsUnixSocket(each) ? "" : scheme) + each.ToString());
   }
   return list;
+}
+
+// Shows only the values that cannot be secret.
+json::value CaConfig(const std::string& text) {
+  json::value config = record::ParseJson(text).value_or(json::object());
+  for (auto& member : config.as_object()) {
+    const std::string key(member.key());
+    const bool is_public = key.ends_with("TTL") || key.ends_with("PKIPath") ||
+                           key.starts_with("CSR") || key == "PrivateKeyType" ||
+                           key == "PrivateKeyBits";
+    if (!is_public) member.value() = "hidden";
+  }
+  return config;
 }
 
 }  // namespace
@@ -48,6 +62,10 @@ std::string DebugConfig(const Config& config) {
       {"BootstrapExpect", config.bootstrap_expect == 1 ? 0 : config.bootstrap_expect},
       {"CheckOutputMaxSize", config.check_output_max_size},
       {"ClientAddrs", json::value_from(config.client_addrs)},
+      {"ConnectCAConfig", CaConfig(config.mesh.ca_config)},
+      {"ConnectCAProvider", config.mesh.ca_provider},
+      {"ConnectSidecarMaxPort", config.mesh.sidecar_ports.max},
+      {"ConnectSidecarMinPort", config.mesh.sidecar_ports.min},
       {"DNSARecordLimit", dns.a_record_limit},
       {"DNSAddrs", Addresses(config.DnsAddresses(), {"tcp://", "udp://"})},
       {"DNSAllowStale", dns.directory.allow_stale},
@@ -71,7 +89,8 @@ std::string DebugConfig(const Config& config) {
       {"EnableDebug", false},
       {"EnableLocalScriptChecks", config.enable_local_script_checks || config.enable_script_checks},
       {"EnableRemoteScriptChecks", config.enable_script_checks},
-      {"GRPCPort", -1},
+      {"ExposeMaxPort", config.mesh.expose_ports.max},
+      {"ExposeMinPort", config.mesh.expose_ports.min},
       {"HTTPAddrs", Addresses(config.HttpAddresses(), {"tcp://"})},
       {"HTTPBlockEndpoints", json::value_from(config.http_policy.blocked_prefixes)},
       {"HTTPMaxConnsPerClient", config.http_max_conns_per_client},

@@ -36,7 +36,7 @@ constexpr Deployment kDeployments[] = {
   "ports": {"grpc": -1, "grpc_tls": 8502, "serf_lan": 8301},
   "recursors": [], "retry_join": ["c-server.default.svc:8301"], "server": true,
   "leave_on_terminate": true, "autopilot": {"min_quorum": 2, "disable_upgrade_migration": true}})",
-     "connect.enabled ports.grpc_tls"},
+     ""},
     {"chart: web interface", "json", R"({"ui_config": {"enabled": true, "metrics_provider": "p",
   "metrics_proxy": {"base_url": "http://prometheus", "path_allowlist": ["/a"]}}})",
      "ui_config.metrics_provider ui_config.metrics_proxy.base_url "
@@ -74,7 +74,6 @@ constexpr Deployment kDeployments[] = {
   "raft_protocol": 3, "retry_interval": "30s", "retry_interval_wan": "30s",
   "retry_join": ["10.1.42.220", "10.1.42.230"], "retry_max": 0, "retry_max_wan": 0, "server": true,
   "translate_wan_addrs": false, "ui_config": {"enabled": true}})",
-     "addresses.grpc "
      "performance.leave_drain_time performance.rpc_hold_timeout "
      "retry_interval"},
     {"role: agent", "json", R"({"bind_addr": "0.0.0.0", "client_addr": "127.0.0.1",
@@ -153,7 +152,7 @@ connect { enabled = true }
 addresses { grpc = "127.0.0.1" }
 ports { grpc = 8502, grpc_tls = 8503 }
 ui_config { enabled = true })",
-     "addresses.grpc connect.enabled ports.grpc ports.grpc_tls"},
+     ""},
     {"guide: agent beside Nomad", "hcl", R"(
 datacenter = "dc1"
 data_dir = "/opt/consul"
@@ -161,7 +160,7 @@ retry_join = ["10.0.0.1"]
 ports { grpc = 8502 }
 connect { enabled = true }
 service { name = "nomad-client" port = 4646 check { http = "http://127.0.0.1:4646/v1/agent/health" interval = "10s" } })",
-     "connect.enabled ports.grpc"},
+     ""},
     {"guide: agent beside Vault", "json", R"({"server": false, "datacenter": "us-east-1",
   "node_name": "vault-1", "data_dir": "/var/consul/data", "bind_addr": "10.1.42.201",
   "client_addr": "127.0.0.1", "retry_join": ["10.1.42.101", "10.1.42.102"], "log_level": "DEBUG",
@@ -212,9 +211,9 @@ serf_wan = "0.0.0.0"
 reconnect_timeout_wan = "72h"
 primary_gateways = ["10.1.0.9:8443"]
 connect { enabled = true enable_mesh_gateway_wan_federation = true })",
-     "connect.enable_mesh_gateway_wan_federation connect.enabled"},
+     "connect.enable_mesh_gateway_wan_federation"},
     {"peered clusters", "hcl", "peering { enabled = true }\nports { grpc_tls = 8503 }",
-     "peering.enabled ports.grpc_tls"},
+     "peering.enabled"},
     {"the log's store", "hcl", R"(raft_logstore {
   backend = "wal"
   verification { enabled = true interval = "60s" }
@@ -284,8 +283,7 @@ snapshot_agent { snapshot { interval = "1h" } })",
   "acl": {"enabled": false, "tokens": {}}, "connect": {"enabled": true,
   "ca_config": {"cluster_id": "11111111-2222-3333-4444-555555555555"}}, "peering": {"enabled": true},
   "enable_debug": true, "skip_leave_on_interrupt": true, "raft_protocol": 3})",
-     "connect.ca_config.cluster_id connect.enabled enable_debug peering.enabled "
-     "ports.grpc ports.grpc_tls ports.proxy_max_port ports.proxy_min_port"},
+     "enable_debug peering.enabled ports.proxy_max_port ports.proxy_min_port"},
     {"an empty file", "json", "", ""},
     {"values of a chart in YAML", "yaml", R"(
 server: true

@@ -38,7 +38,57 @@ absl::Status ResponseHeaders(const Values& values, Config& config) {
   return absl::OkStatus();
 }
 
+// A wildcard serves every address of both families, so other addresses would collide with it.
+std::vector<env::Endpoint> WithoutOverlap(const std::vector<env::Endpoint>& all) {
+  const auto any = absl::c_find_if(
+      all, [](const env::Endpoint& each) { return each.host == "0.0.0.0" || each.host == "::"; });
+  std::vector<env::Endpoint> kept;
+  for (const env::Endpoint& each : all) {
+    const bool covered = any != all.end() && each != *any && !each.host.starts_with('/');
+    if (!covered && !absl::c_linear_search(kept, each)) kept.push_back(each);
+  }
+  return kept;
+}
+
 }  // namespace
+
+std::vector<env::Endpoint> Config::ListenAddresses(const std::vector<std::string>& hosts,
+                                                   int32_t port, bool is_plaintext) const {
+  std::vector<env::Endpoint> all;
+  if (port <= 0) return all;
+  for (const std::string& host : hosts) {
+    // With -secure, tokens cross the network only over TLS.
+    const bool stays = !secure || !is_plaintext || host.starts_with('/') ||
+                       host.starts_with("127.") || host == "::1";
+    all.push_back(
+        {stays ? host : "127.0.0.1", static_cast<uint16_t>(host.starts_with('/') ? 0 : port)});
+  }
+  return WithoutOverlap(all);
+}
+
+std::vector<env::Endpoint> Config::HttpAddresses() const {
+  return ListenAddresses(client_addrs, http_port, true);
+}
+
+std::vector<env::Endpoint> Config::HttpsAddresses() const {
+  std::vector<env::Endpoint> all;
+  if (https_port <= 0) return all;
+  for (const std::string& host : https_addrs.empty() ? client_addrs : https_addrs) {
+    if (!host.starts_with('/')) all.push_back({host, static_cast<uint16_t>(https_port)});
+  }
+  return WithoutOverlap(all);
+}
+
+std::vector<env::Endpoint> Config::DnsAddresses() const {
+  constexpr uint16_t kDefaultPort = 8600;
+  std::vector<env::Endpoint> all;
+  if (dns_port < 0) return all;
+  const uint16_t port = dns_port == 0 ? kDefaultPort : static_cast<uint16_t>(dns_port);
+  for (const std::string& host : dns_addrs.empty() ? client_addrs : dns_addrs) {
+    if (!host.starts_with('/')) all.push_back({host, port});
+  }
+  return WithoutOverlap(all);
+}
 
 std::vector<Setting> HttpSettings() {
   const flags::Flag list{"", flags::Kind::kList};

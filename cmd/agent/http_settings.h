@@ -1,4 +1,5 @@
-// The rows of the table of settings for Consul's `http_config`.
+// The rows of the table of settings for Consul's `http_config`. The source file also defines the
+// listen addresses of a Config.
 #ifndef KONSUL_CMD_AGENT_HTTP_SETTINGS_H_
 #define KONSUL_CMD_AGENT_HTTP_SETTINGS_H_
 

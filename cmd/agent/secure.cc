@@ -229,6 +229,9 @@ absl::Status ReadSecure(Config& config) {
                    {"auto_encrypt.allow_tls", "true"}});
     if (TlsSettingsOf(config).https.cert_file.empty())
       forced.insert({{"tls.https.cert_file", own}, {"tls.https.key_file", own}});
+    if (const tls::PortSettings grpc = TlsSettingsOf(config).grpc;
+        (grpc.cert_file + grpc.key_file).empty())
+      config.security["tls.grpc.cert_file"] = config.security["tls.grpc.key_file"] = own;
   } else {
     forced.emplace("auto_encrypt.tls", "true");
   }

@@ -108,11 +108,11 @@ std::vector<Row> Rows() {
       {"audit.rotate_duration", kDuration},
       {"audit.rotate_max_files", kNumber},
   };
-  for (const std::string section : {"tls.internal_rpc.", "tls.https."}) {
+  for (const std::string section : {"tls.internal_rpc.", "tls.https.", "tls.grpc."}) {
     for (const char* key : {"ca_file", "ca_path", "cert_file", "key_file"})
       rows.push_back({section + key, kText, kLive});
     for (const char* key : {"verify_incoming", "verify_outgoing"})
-      rows.push_back({section + key, kBool, kLive});
+      rows.push_back({section + key, section == "tls.grpc." ? kText : kBool, kLive});
     rows.push_back({section + "tls_min_version", kChoice, kLive, kVersions});
     rows.push_back({section + "tls_cipher_suites", kList, kLive});
   }
@@ -132,7 +132,7 @@ Names ListOf(const std::string& value) {
 // Of a section of `tls`, or else of its defaults.
 std::string TlsValue(const Config& config, absl::string_view section, absl::string_view key) {
   std::string value = SecurityValue(config, absl::StrCat("tls.", section, ".", key));
-  if (value.empty() && key == "verify_incoming" &&
+  if (value.empty() && key == "verify_incoming" && section != "grpc" &&
       IsTrue(config, section == "https" ? "verify_incoming_https" : "verify_incoming_rpc")) {
     return "true";
   }
@@ -144,11 +144,12 @@ std::string TlsValue(const Config& config, absl::string_view section, absl::stri
 
 tls::PortSettings PortOf(const Config& config, absl::string_view section) {
   const auto value = [&](absl::string_view key) { return TlsValue(config, section, key); };
+  const std::string verifies = value("verify_incoming");  // for gRPC any text; a typo counts as on
   return {value("ca_file"),
           value("ca_path"),
           value("cert_file"),
           value("key_file"),
-          value("verify_incoming") == "true",
+          flags::ParseBool(verifies).value_or(!verifies.empty()),
           value("tls_min_version").ends_with("3"),
           ListOf(value("tls_cipher_suites"))};
 }
@@ -350,11 +351,13 @@ tls::NodeSettings TlsSettingsOf(const Config& config) {
   return {
       .rpc = PortOf(config, "internal_rpc"),
       .https = PortOf(config, "https"),
+      .grpc = PortOf(config, "grpc"),
       .verify_outgoing = TlsValue(config, "internal_rpc", "verify_outgoing") == "true",
       .verify_server_hostname =
           TlsValue(config, "internal_rpc", "verify_server_hostname") == "true",
       .serves_rpc = config.server,
       .serves_https = !config.HttpsAddresses().empty(),
+      .serves_grpc = !config.mesh.grpc_tls.empty(),
       .auto_encrypt = IsTrue(config, "auto_encrypt.tls"),
       .handshake_timeout = timeout > Duration() ? timeout : tls::NodeSettings().handshake_timeout};
 }

@@ -8,6 +8,7 @@
 #include "cmd/agent/access.h"
 #include "cmd/agent/dns_settings.h"
 #include "cmd/agent/http_settings.h"
+#include "cmd/agent/mesh_settings.h"
 #include "cmd/agent/security_settings.h"
 #include "cmd/agent/ui_settings.h"
 
@@ -279,6 +280,7 @@ const std::vector<Setting>& Settings() {
     for (Setting& each : HttpSettings()) all.push_back(std::move(each));
     for (Setting& each : UiSettings()) all.push_back(std::move(each));
     for (Setting& each : SecuritySettings()) all.push_back(std::move(each));
+    for (Setting& each : MeshSettings()) all.push_back(std::move(each));
     return all;
   }();
   return settings;

@@ -96,6 +96,7 @@ node::Options NodeOptions(const Config& config, const env::Env& env) {
   options.advertised_host = config.advertise_addr;
   options.advertised_wan = config.advertise_addr_wan;
   options.wan = WanOptions(config);
+  options.mesh = config.mesh;
   options.http = config.HttpAddresses();
   options.dns_addresses = config.DnsAddresses();
   options.dns_port_chosen = config.dns_port != 0;

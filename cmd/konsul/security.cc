@@ -66,6 +66,7 @@ void Security::Attach(const Config& config, node::Options& options) {
   options.mesh.pki = &pki_;
   options.mesh.tls = options.tls;
   options.mesh.names = options.names;
+  if (!node_.serves_grpc()) options.mesh.grpc_tls.clear();
   if (audit_ != nullptr)
     options.audit = [this](std::string entry) { audit_->Write(std::move(entry)); };
   options.security_load = [this] {

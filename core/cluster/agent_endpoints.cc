@@ -15,6 +15,7 @@
 #include "core/api/federation.h"
 #include "core/api/filtering.h"
 #include "core/api/long_reads.h"
+#include "core/api/mesh.h"
 #include "core/api/reply.h"
 #include "core/api/segments.h"
 #include "core/base/status.h"
@@ -174,6 +175,36 @@ void WriteTelemetry(const api::Options& options, JsonWriter& json) {
   json.EndObject();
 }
 
+// -1: the port is closed. 0: it has only Unix sockets.
+int PortOf(const std::vector<env::Endpoint>& addresses) {
+  int port = -1;
+  for (const env::Endpoint& each : addresses) port = std::max<int>(port, each.port);
+  return port;
+}
+
+void WriteGrpc(absl::string_view prefix, const std::vector<env::Endpoint>& addresses,
+               JsonWriter& json) {
+  json.Key(absl::StrCat(prefix, "Port"));
+  json.Decimal(PortOf(addresses));
+  json.Key(absl::StrCat(prefix, "Addrs"));
+  json.BeginArray();
+  for (const env::Endpoint& each : addresses) {
+    json.String(absl::StrCat(each.host.starts_with('/') ? "" : "tcp://", each.ToString()));
+  }
+  json.EndArray();
+}
+
+// Nomad chooses the image of its sidecars by the first version.
+void WriteXds(const api::MeshOptions& mesh, JsonWriter& json) {
+  const int plaintext = PortOf(mesh.grpc), tls = PortOf(mesh.grpc_tls);
+  if (plaintext < 0 && tls < 0) return;
+  json.Key("xDS");
+  catalog::CopyJson({{"SupportedProxies", {{"envoy", boost::json::array(1, "1.40.2")}}},
+                     {"Port", tls < 0 ? plaintext : tls},
+                     {"Ports", {{"Plaintext", plaintext}, {"TLS", tls}}}},
+                    json);
+}
+
 Answer Self(Call& call) {
   const api::Options& options = call.node.options;
   KONSUL_ASSIGN_OR_RETURN(const auto members, AgentMembers(call.node));
@@ -182,6 +213,8 @@ Answer Self(Call& call) {
   const auto self = std::find_if(members.begin(), members.end(), [&](const AgentMember& member) {
     return member.name == stats.name;
   });
+  const api::MeshOptions none{.enabled = false};
+  const api::MeshOptions& mesh = call.node.mesh == nullptr ? none : call.node.mesh->options;
   const auto ttl_min = [&](JsonWriter& json) {
     json.Add("SessionTTLMin", static_cast<uint64_t>(options.session_ttl_min.count()));
     json.EndObject();
@@ -201,7 +234,9 @@ Answer Self(Call& call) {
     ttl_min(json);
     json.Key("DebugConfig");
     json.BeginObject();
-    json.Add("ConnectEnabled", false);
+    json.Add("ConnectEnabled", mesh.enabled);
+    WriteGrpc("GRPC", mesh.grpc, json);
+    WriteGrpc("GRPCTLS", mesh.grpc_tls, json);
     const boost::json::value settings =
         record::ParseJson(options.debug_config).value_or(boost::json::object());
     for (const auto& [name, value] : settings.as_object()) {
@@ -227,6 +262,7 @@ Answer Self(Call& call) {
     WriteStats(call.node, stats, servers, json);
     json.Key("Meta");
     options.meta.empty() ? json.Null() : WriteTexts(options.meta, json);
+    WriteXds(mesh, json);
     json.EndObject();
   });
 }

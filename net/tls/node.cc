@@ -37,6 +37,16 @@ absl::StatusOr<Material> LoadPort(const PortSettings& settings, bool serves, boo
   return material;
 }
 
+int SelectHttp2(SSL*, const unsigned char** chosen, unsigned char* size,
+                const unsigned char* offered, unsigned int offered_size, void*) {
+  static constexpr unsigned char kHttp2[] = {2, 'h', '2'};
+  unsigned char* found = nullptr;
+  const int result =
+      SSL_select_next_proto(&found, size, kHttp2, sizeof(kHttp2), offered, offered_size);
+  *chosen = found;
+  return result == OPENSSL_NPN_NEGOTIATED ? SSL_TLSEXT_ERR_OK : SSL_TLSEXT_ERR_NOACK;
+}
+
 }  // namespace
 
 absl::StatusOr<Loaded> Loaded::From(const NodeSettings& settings, WallTime now) {
@@ -54,7 +64,9 @@ absl::StatusOr<Loaded> Loaded::From(const NodeSettings& settings, WallTime now) 
                                        ? LoadPort(settings.https, true, settings.auto_encrypt, now)
                                        : Material();
   if (!https.ok()) return Annotate(https.status(), "TLS for HTTPS");
-  return Loaded{settings, *std::move(rpc), *std::move(https)};
+  return Loaded{settings, *std::move(rpc), *std::move(https),
+                settings.serves_grpc ? LoadPort(settings.grpc, true, settings.auto_encrypt, now)
+                                     : Material()};
 }
 
 class Node::Secured final : public env::SecureStream {
@@ -166,6 +178,10 @@ absl::Status Node::Build(Loaded loaded, env::KeyPair issued, std::string agent_a
   rpc.authorities += agent_authority;
   KONSUL_ASSIGN_OR_RETURN(Context rpc_in, MakeContext(settings.rpc, rpc));
   KONSUL_ASSIGN_OR_RETURN(https_, MakeContext(settings.https, complete(loaded.https)));
+  if (settings.serves_grpc) {
+    KONSUL_ASSIGN_OR_RETURN(grpc_, MakeContext(settings.grpc, complete(*loaded.grpc)));
+    SSL_CTX_set_alpn_select_cb(grpc_.get(), &SelectHttp2, nullptr);
+  }
   rpc_in_ = std::move(rpc_in);
   rpc_out_ = std::move(rpc_out);
   const X509* own = SSL_CTX_get0_certificate(rpc_out_.get());
@@ -177,8 +193,10 @@ absl::Status Node::Build(Loaded loaded, env::KeyPair issued, std::string agent_a
              .verify_server_hostname = settings.verify_server_hostname,
              .own_names = own == nullptr ? std::vector<std::string>() : DnsNamesOf(*own)};
   expiry_ = own == nullptr ? WallTime() : ExpiryOf(*own);
-  if (const X509* other = SSL_CTX_get0_certificate(https_.get())) {
-    expiry_ = own == nullptr ? ExpiryOf(*other) : std::min(expiry_, ExpiryOf(*other));
+  for (const SSL_CTX* context : {https_.get(), grpc_.get()}) {
+    const X509* other = context == nullptr ? nullptr : SSL_CTX_get0_certificate(context);
+    if (other == nullptr) continue;
+    expiry_ = expiry_ == WallTime() ? ExpiryOf(*other) : std::min(expiry_, ExpiryOf(*other));
   }
   loaded_ = std::move(loaded);
   issued_ = std::move(issued);
@@ -190,6 +208,18 @@ absl::Status Node::Build(Loaded loaded, env::KeyPair issued, std::string agent_a
 }
 
 absl::Status Node::Use(Loaded loaded) {
+  if (!loaded.grpc.ok()) {
+    logger_.Error("tls",
+                  grpc_ == nullptr ? "ports.grpc_tls stays closed"
+                                   : "ports.grpc_tls keeps its previous TLS settings",
+                  {{"error", loaded.grpc.status().message()}});
+  }
+  // An open port stays open until the next start.
+  if (!loaded.grpc.ok() || !loaded.settings.serves_grpc) {
+    loaded.grpc = loaded_.grpc;
+    loaded.settings.grpc = loaded_.settings.grpc;
+    loaded.settings.serves_grpc = loaded_.settings.serves_grpc;
+  }
   KONSUL_RETURN_IF_ERROR(Build(std::move(loaded), issued_, agent_authority_));
   if (loaded_.rpc.certificate.empty() || !policy_.has_ca) return absl::OkStatus();
   const std::unique_ptr<X509_STORE_CTX, Free<X509_STORE_CTX_free>> check(X509_STORE_CTX_new());
@@ -230,9 +260,10 @@ std::unique_ptr<env::SecureStream> Node::Accept(Port port, std::unique_ptr<env::
     return std::make_unique<Secured>(*this, *rpc_in_, std::move(stream),
                                      Secured::Role{&rpc_pace_, policy_.verify_incoming});
   }
-  return std::make_unique<Secured>(
-      *this, *https_, std::move(stream),
-      Secured::Role{&https_pace_, loaded_.settings.https.verify_incoming, true});
+  const bool is_grpc = port == Port::kGrpc;
+  const PortSettings& settings = is_grpc ? loaded_.settings.grpc : loaded_.settings.https;
+  return std::make_unique<Secured>(*this, is_grpc ? *grpc_ : *https_, std::move(stream),
+                                   Secured::Role{&https_pace_, settings.verify_incoming, true});
 }
 
 std::unique_ptr<env::SecureStream> Node::Connect(std::unique_ptr<env::Stream> stream,

@@ -13,9 +13,9 @@
 namespace konsul::tls {
 
 struct NodeSettings {
-  PortSettings rpc = {}, https = {};
+  PortSettings rpc = {}, https = {}, grpc = {};
   bool verify_outgoing = false, verify_server_hostname = false;
-  bool serves_rpc = false, serves_https = false;
+  bool serves_rpc = false, serves_https = false, serves_grpc = false;
   bool auto_encrypt = false;  // the certificate comes from the servers
   Duration handshake_timeout = 5s;
 };
@@ -28,6 +28,8 @@ struct Loaded {
 
   NodeSettings settings;
   Material rpc, https;
+  // Earlier versions ignored the settings of gRPC, so an error in them does not stop a node.
+  absl::StatusOr<Material> grpc = Material();
 };
 
 // The references outlive it, and it outlives its streams.
@@ -41,9 +43,11 @@ class Node final : public env::NodeTls {
         https_pace_{clock, fiber::Mutex(scheduler)} {}
 
   // Before the first connection, and at each reload. Never suspends; an error changes nothing.
+  // Unusable settings for gRPC are logged, and the previous ones stay in effect.
   // Warns of a certificate that peers with the same settings would reject.
   absl::Status Use(Loaded loaded);
 
+  bool serves_grpc() const { return grpc_ != nullptr; }  // Accept needs it for Port::kGrpc
   WallTime expiry() const { return expiry_; }  // of the first of its certificates; 0: it has none
   uint64_t failed_handshakes() const { return failed_; }
 
@@ -75,7 +79,7 @@ class Node final : public env::NodeTls {
   env::KeyPair issued_;  // by auto_encrypt
   std::string agent_authority_;
   std::unique_ptr<X509, Free<X509_free>> agent_root_;  // the same, parsed
-  Context rpc_in_, rpc_out_, https_;
+  Context rpc_in_, rpc_out_, https_, grpc_;
   RpcPolicy policy_;
   WallTime expiry_;
   Pace rpc_pace_, https_pace_;
