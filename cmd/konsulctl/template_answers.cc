@@ -37,7 +37,10 @@ absl::StatusOr<const templates::Value*> TemplateAnswers::Find(const TemplateQuer
     }
     question = std::make_unique<Question>(api_.env().scheduler);
     question->query = query;
-    if (questions_.size() > kTemplateConnectionsMax) question->trigger = &TriggerFor(query);
+    // No trigger moves when a certificate is renewed.
+    if (questions_.size() > kTemplateConnectionsMax &&
+        !absl::StartsWith(query.path, "/v1/agent/connect/"))
+      question->trigger = &TriggerFor(query);
     question->fiber.Spawn("template", [this, asked = question.get()] { Ask(*asked); });
   }
   question->used = true;

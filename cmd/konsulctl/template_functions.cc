@@ -129,6 +129,14 @@ class World {
     return Answer(arguments, TemplateQuery::Datacenters()).value_or(None());
   }
 
+  Value CaRoots(Arguments& arguments) const {
+    return Answer(arguments, TemplateQuery::CaRoots()).value_or(None());
+  }
+
+  Value CaLeaf(Arguments& arguments) const {
+    return Answer(arguments, TemplateQuery::CaLeaf(arguments.Text(0))).value_or(Value());
+  }
+
   Value Node(Arguments& arguments) const {
     std::string name = Joined(arguments, "");
     if (name.empty() || name[0] == '@') {
@@ -211,6 +219,8 @@ templates::Functions WorldFunctions(TemplateAnswers& answers, const env::Clock& 
       {"nodes", {0, kAnyNumber, list(&TemplateQuery::Nodes)}},
       {"node", {0, kAnyNumber, [=](Arguments& a) { return world.Node(a); }}},
       {"datacenters", {0, 1, [=](Arguments& a) { return world.Datacenters(a); }}},
+      {"caRoots", {0, 0, [=](Arguments& a) { return world.CaRoots(a); }}},
+      {"caLeaf", {1, 1, [=](Arguments& a) { return world.CaLeaf(a); }}},
       {"file", {1, 1, [=](Arguments& a) { return world.File(a); }}},
       {"timestamp", {0, 1, [=](Arguments& a) { return world.Timestamp(a); }}},
       {"sockaddr", {1, kAnyNumber, Sockaddr}},

@@ -100,6 +100,18 @@ TemplateQuery TemplateQuery::Datacenters() {
   return {"datacenters", "/v1/catalog/datacenters", {}, ReadDatacenters};
 }
 
+TemplateQuery TemplateQuery::CaRoots() {
+  return {"caRoots", "/v1/agent/connect/ca/roots", {}, ReadCaRoots};
+}
+
+absl::StatusOr<TemplateQuery> TemplateQuery::CaLeaf(absl::string_view service) {
+  if (service.empty()) return absl::InvalidArgumentError("the name of the service is missing");
+  return TemplateQuery{absl::StrCat("caLeaf \"", service, "\""),
+                       absl::StrCat("/v1/agent/connect/ca/leaf/", service),
+                       {},
+                       ReadCaLeaf};
+}
+
 TemplateQuery TemplateQuery::OwnName() {
   return {"the own node", "/v1/agent/self", {}, ReadOwnName};
 }

@@ -31,6 +31,8 @@ struct TemplateQuery {
   // NAME[@DC].
   static absl::StatusOr<TemplateQuery> Node(absl::string_view text);
   static TemplateQuery Datacenters();
+  static TemplateQuery CaRoots();
+  static absl::StatusOr<TemplateQuery> CaLeaf(absl::string_view service);
   // The name of the node that is asked.
   static TemplateQuery OwnName();
 };

@@ -238,6 +238,33 @@ absl::StatusOr<Value> ReadDatacenters(const http::Response& reply) {
   return TextsOf(&value);
 }
 
+absl::StatusOr<Value> ReadCaRoots(const http::Response& reply) {
+  KONSUL_ASSIGN_OR_RETURN(const json::object all, ParseObject(reply.body));
+  Value::List roots;
+  for (const json::object& root : Objects(all, "Roots")) {
+    roots.push_back(Value::Of("CARoot", {{"ID", TextOf(root, "ID")},
+                                         {"Name", TextOf(root, "Name")},
+                                         {"RootCertPEM", TextOf(root, "RootCert")},
+                                         {"Active", Value(Bool(root, "Active"))},
+                                         {"CreateIndex", NumberOf(root, "CreateIndex")},
+                                         {"ModifyIndex", NumberOf(root, "ModifyIndex")}}));
+  }
+  return Value::Of(std::move(roots));
+}
+
+absl::StatusOr<Value> ReadCaLeaf(const http::Response& reply) {
+  KONSUL_ASSIGN_OR_RETURN(const json::object leaf, ParseObject(reply.body));
+  return Value::Of("LeafCert", {{"SerialNumber", TextOf(leaf, "SerialNumber")},
+                                {"CertPEM", TextOf(leaf, "CertPEM")},
+                                {"PrivateKeyPEM", TextOf(leaf, "PrivateKeyPEM")},
+                                {"Service", TextOf(leaf, "Service")},
+                                {"ServiceURI", TextOf(leaf, "ServiceURI")},
+                                {"ValidAfter", TextOf(leaf, "ValidAfter")},
+                                {"ValidBefore", TextOf(leaf, "ValidBefore")},
+                                {"CreateIndex", NumberOf(leaf, "CreateIndex")},
+                                {"ModifyIndex", NumberOf(leaf, "ModifyIndex")}});
+}
+
 absl::StatusOr<Value> ReadOwnName(const http::Response& reply) {
   KONSUL_ASSIGN_OR_RETURN(const json::object self, ParseObject(reply.body));
   const std::string name = Text(ObjectIn(self, "Config"), "NodeName");

@@ -29,6 +29,9 @@ TemplateReader ReadNearNodes;
 TemplateReader ReadNodeServices;
 // Texts.
 TemplateReader ReadDatacenters;
+// CARoot records, and a LeafCert.
+TemplateReader ReadCaRoots;
+TemplateReader ReadCaLeaf;
 // A text.
 TemplateReader ReadOwnName;
 

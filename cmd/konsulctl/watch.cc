@@ -67,8 +67,8 @@ class Watcher {
  private:
   absl::StatusOr<http::Response> Poll() {
     std::vector<http::QueryParameter> query = view_.query();
-    if (index_ > 0) {
-      query.push_back({"index", absl::StrCat(index_)});
+    if (!position_.value.empty()) {
+      query.push_back(position_);
       query.push_back({"wait", absl::StrCat(kWait / 1s, "s")});
     }
     return api_.Call("GET", view_.path(), std::move(query), "", kWait + kReplyTimeout);
@@ -77,14 +77,17 @@ class Watcher {
   absl::StatusOr<bool> Report(const http::Response& reply) {
     const uint64_t index = IndexOf(reply);
     // A server that cannot wait must not be asked all the time.
-    if (index == 0) KONSUL_RETURN_IF_ERROR(api_.env().Sleep(told_ ? kRetryMin : 0s));
+    const http::QueryParameter position = view_.PositionOf(reply);
+    if (position.value.empty() || position.value == "0")
+      KONSUL_RETURN_IF_ERROR(api_.env().Sleep(told_ ? kRetryMin : 0s));
     // An index that goes back means that the data was replaced.
+    position_ = index < index_ ? http::QueryParameter() : position;
     index_ = index < index_ ? 0 : index;
     KONSUL_ASSIGN_OR_RETURN(const auto news, view_.Update(reply));
     if (!news) return false;
     told_ = true;
     if (!parsed_.positional.empty()) {
-      KONSUL_RETURN_IF_ERROR(RunHandler(*news, index));
+      KONSUL_RETURN_IF_ERROR(RunHandler(*news, position.value.empty() ? "0" : position.value));
       return false;
     }
     const bool follow = parsed_.GetBool("follow");
@@ -93,8 +96,7 @@ class Watcher {
     return !follow;
   }
 
-  absl::Status RunHandler(const boost::json::value& news, uint64_t index) {
-    const std::string number = absl::StrCat(index);
+  absl::Status RunHandler(const boost::json::value& news, const std::string& number) {
     KONSUL_ASSIGN_OR_RETURN(
         handler_, host_.Start({.words = ProgramOf(parsed_, parsed_.positional),
                                .environment = {{"CONSUL_INDEX", number}, {"KONSUL_INDEX", number}},
@@ -110,6 +112,7 @@ class Watcher {
   const flags::Parsed& parsed_;
   watch::View view_;
   uint64_t index_ = 0;
+  http::QueryParameter position_;
   bool told_ = false;
   std::unique_ptr<client::Child> handler_;
 };
@@ -149,11 +152,13 @@ Command WatchCommand() {
       WithReadFlags(
           {{"type", Kind::kString, "TYPE",
             "Watch type: key (with -key), keyprefix (with -prefix), services, service (with "
-            "-service), nodes, checks or event. Required.",
+            "-service), nodes, checks, event, connect_roots, connect_leaf (with -service) or "
+            "agent_service (with -service_id). Required.",
             watch::View::Types()},
            {"key", Kind::kString, "KEY", "Key for -type=key."},
            {"prefix", Kind::kString, "PREFIX", "Prefix for -type=keyprefix; may be empty."},
-           {"service", Kind::kString, "NAME", "Service for -type=service or -type=checks."},
+           {"service", Kind::kString, "NAME", "Service for -type=service, checks or connect_leaf."},
+           {"service_id", Kind::kString, "ID", "Local service for -type=agent_service."},
            {"passingonly", Kind::kBool, "", "With -type=service: only healthy instances."},
            {"tag", Kind::kList, "TAG",
             "With -type=service: only instances with this tag; may be repeated."},

@@ -188,7 +188,8 @@ TEST_F(WatchTest, WrongUse) {
   EXPECT_THAT(Run({"watch", "-type=service"}).error, HasSubstr("needs -service"));
   EXPECT_THAT(Run({"watch", "-type=checks", "-service=web", "-state=critical"}).error,
               HasSubstr("not both"));
-  EXPECT_THAT(Run({"watch", "-type=connect_roots"}).error, HasSubstr("not connect_roots"));
+  EXPECT_THAT(Run({"watch", "-type=connect_leaf"}).error, HasSubstr("needs -service"));
+  EXPECT_THAT(Run({"watch", "-type=roots"}).error, HasSubstr("not roots"));
   EXPECT_TRUE(requests.empty());
 }
 

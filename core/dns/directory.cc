@@ -72,9 +72,11 @@ http::Request RequestFor(absl::string_view key, const Directory::Options& option
   switch (Kind{key.front()}) {
     case Kind::kService:
     case Kind::kConnected:
-      request.path = absl::StrCat(
-          Kind{key.front()} == Kind::kService ? "/v1/health/service/" : "/v1/health/connect/",
-          name);
+    case Kind::kIngress:
+      request.path = absl::StrCat(Kind{key.front()} == Kind::kService     ? "/v1/health/service/"
+                                  : Kind{key.front()} == Kind::kConnected ? "/v1/health/connect/"
+                                                                          : "/v1/health/ingress/",
+                                  name);
       if (options.only_passing) request.query.push_back({"passing", ""});
       break;
     case Kind::kQuery:

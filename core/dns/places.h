@@ -24,6 +24,7 @@ namespace konsul::dns {
 enum class Kind : char {
   kService,      // by its name: the instances that are not critical
   kConnected,    // the same of those by which it can be reached in a service mesh
+  kIngress,      // the same of the ingress gateways that expose it
   kQuery,        // the instances that a prepared query finds, by its name or id
   kNode,         // by its name
   kNodesAt,      // by their address

@@ -186,7 +186,12 @@ absl::StatusOr<Rcode> Zone::ResolveBelow(Question& question, const Name& domain,
       return known == Rcode::kNoError ? Address(question, what) : known;
     }
     if (node) return Node(question, domain, what);
-    if (Is(word, "virtual") || Is(word, "ingress")) return Rcode::kNxDomain;
+    if (Is(word, "virtual")) return Rcode::kNxDomain;
+    if (Is(word, "ingress")) {
+      // Gateways expose only services of the default namespace.
+      if (!where->name_space.empty() && !Is(where->name_space, "default")) return Rcode::kNxDomain;
+      return Service(question, domain, Kind::kIngress, what);
+    }
     if (query) return PreparedQuery(question, domain, what);
     return Service(question, domain, Is(word, "connect") ? Kind::kConnected : Kind::kService, what);
   }

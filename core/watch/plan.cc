@@ -60,12 +60,12 @@ absl::Status Handle(const env::Env& env, agent::CheckDefinition handler, const a
 absl::StatusOr<std::optional<json::value>> Poll(const env::Env& env, Plan& plan,
                                                 const http::Handler& api, std::string& index) {
   http::Request request{.path = plan.view.path(), .query = plan.view.query()};
-  request.query.push_back({"index", std::exchange(index, "")});
+  request.query.push_back({plan.view.PositionOf({}).key, std::exchange(index, "")});
   request.target = http::BuildTarget(request.path, request.query);
   if (!plan.token.empty()) request.headers.Set("X-Consul-Token", plan.token);
   KONSUL_ASSIGN_OR_RETURN(http::Response response, http::Await(env, api, std::move(request)));
   KONSUL_RETURN_IF_ERROR(http::GatherBody(env, response, Plan::kResultBytesMax));
-  index = std::string(response.headers.Get("X-Consul-Index").value_or(""));
+  index = plan.view.PositionOf(response).value;
   if (index.empty())
     return absl::UnavailableError(absl::StrCat(response.status, " ", response.body));
   return plan.view.Update(response);
@@ -89,6 +89,7 @@ absl::StatusOr<Plan> Plan::Read(absl::string_view definition) {
   for (const char* key : {"type", "key", "prefix", "service", "state", "name", "filter"}) {
     if (reader.IsThere(key)) parameters.values.emplace(key, text(key));
   }
+  if (reader.IsThere("serviceid")) parameters.values.emplace("service_id", text("serviceid"));
   std::vector<std::string> tags;
   if (JsonReader(value).List("tag") != nullptr) {
     reader.Read("tag", tags);

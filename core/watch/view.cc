@@ -29,7 +29,10 @@ constexpr Type kTypes[] = {{"key", "/v1/kv/", "key"},
                            {"service", "/v1/health/service/", "service"},
                            {"nodes", "/v1/catalog/nodes", nullptr},
                            {"checks", "/v1/health/state/", nullptr},
-                           {"event", "/v1/event/list", nullptr}};
+                           {"event", "/v1/event/list", nullptr},
+                           {"connect_roots", "/v1/agent/connect/ca/roots", nullptr},
+                           {"connect_leaf", "/v1/agent/connect/ca/leaf/", "service"},
+                           {"agent_service", "/v1/agent/service/", "service_id"}};
 
 absl::StatusOr<std::string> Need(const Parameters& parsed, const std::string& flag) {
   std::string value = parsed.Get(flag);
@@ -105,12 +108,21 @@ absl::StatusOr<View> View::Of(const Parameters& parsed) {
   return view;
 }
 
+http::QueryParameter View::PositionOf(const http::Response& reply) const {
+  const bool by_hash = type_ == "agent_service";
+  return {by_hash ? "hash" : "index",
+          std::string(
+              reply.headers.Get(by_hash ? "X-Consul-ContentHash" : "X-Consul-Index").value_or(""))};
+}
+
 absl::StatusOr<json::value> View::Read(const http::Response& reply) const {
+  const bool is_local = absl::StartsWith(path_, "/v1/agent/"),
+             is_object = is_local || type_ == "services";
   if (reply.status == 404)
-    return type_ == "key" ? json::value(nullptr) : json::value(json::array());
+    return is_local || type_ == "key" ? json::value(nullptr) : json::value(json::array());
   json::value body = record::ParseJson(reply.body).value_or(nullptr);
-  if (type_ == "services" && body.is_object()) return body;
-  if (type_ == "services" || !body.is_array()) return NotUnderstood();
+  if (is_object && body.is_object()) return body;
+  if (is_object || !body.is_array()) return NotUnderstood();
   json::array& list = body.get_array();
   // The API leaves out what a key does not have; commands of Consul's watches find it empty.
   for (json::value& entry : list) {
