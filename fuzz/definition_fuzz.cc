@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "core/agent/definition.h"
+#include "core/agent/proxy.h"
 #include "core/base/check.h"
 #include "core/record/codec.h"
 
@@ -20,8 +21,17 @@ void CheckStored(const agent::Registration& registration) {
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const absl::string_view body(reinterpret_cast<const char*>(data), size);
-  if (const auto service = agent::ReadService(body, "n"); service.ok()) {
+  if (auto service = agent::ReadService(body, "n"); service.ok()) {
     KONSUL_CHECK(service->service.Validate().ok());
+    // Normalizing is repeated at each start, so it must change nothing.
+    catalog::Service again = service->service;
+    KONSUL_CHECK(agent::NormalizeProxy(again).ok() && again == service->service);
+    if (!service->sidecar.empty()) {
+      const auto sidecar = agent::SidecarOf(*service, 21000);
+      KONSUL_CHECK(sidecar.ok() && sidecar->service.Validate().ok());
+      CheckStored(*sidecar);
+      service->sidecar.clear();
+    }
     CheckStored(*service);
   }
   if (const auto check = agent::ReadCheck(body); check.ok()) CheckStored({.checks = {*check}});

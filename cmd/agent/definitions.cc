@@ -2,11 +2,10 @@
 
 #include <filesystem>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_replace.h"
 #include "core/agent/agent.h"
+#include "core/agent/proxy.h"
 #include "core/api/namespaces.h"
 #include "core/base/status.h"
 #include "core/watch/plan.h"
@@ -59,15 +58,18 @@ absl::Status Define(const Defined& one, Config& config) {
         check.service_id.empty() ? &config.definitions : DefinitionsFor(one, config);
     return Permit(all->checks.emplace_back(std::move(check)), config);
   }
-  KONSUL_ASSIGN_OR_RETURN(Registration service, ReadService(one.json, config.node_name, true));
+  std::vector<std::string> warnings;
+  KONSUL_ASSIGN_OR_RETURN(Registration service,
+                          ReadService(one.json, config.node_name, true, &warnings));
   Definitions* const all = DefinitionsFor(one, config);
   service.configured = true;
-  const std::string plain = absl::StrReplaceAll(absl::AsciiStrToLower(one.json), {{"_", ""}});
-  if (absl::StrContains(plain, "\"sidecarservice\"")) {
-    config.warnings.push_back(absl::StrCat(one.origin, ": `sidecar_service` of ",
-                                           service.service.name,
-                                           " has no effect: there is no service mesh yet"));
+  if (all != &config.definitions && !service.sidecar.empty()) {
+    service.sidecar.clear();
+    warnings.push_back(absl::StrCat("`sidecar_service` of ", service.service.name,
+                                    " is ignored: ", SidecarOutsideMesh().message()));
   }
+  for (const std::string& each : warnings)
+    config.warnings.push_back(absl::StrCat(one.origin, ": ", each));
   for (CheckDefinition& check : service.checks) KONSUL_RETURN_IF_ERROR(Permit(check, config));
   const auto same_id = [&](const Registration& other) {
     return absl::EqualsIgnoreCase(other.service.id, service.service.id);

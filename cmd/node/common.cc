@@ -106,7 +106,9 @@ agent::Self SelfOf(const env::Env& env, const Options& options, const std::strin
           .name_is_taken = name_is_taken,
           .id_taken_by = id_taken_by,
           .output_max = options.check_output_max,
-          .tokens = &tokens};
+          .tokens = &tokens,
+          .sidecar_ports = options.mesh.sidecar_ports,
+          .expose_ports = options.mesh.expose_ports};
 }
 
 agent::Means MeansOf(const env::Env& env, const Options& options) {

@@ -3,6 +3,7 @@
 #include <memory>
 #include <utility>
 
+#include "core/agent/proxy.h"
 #include "core/base/status.h"
 #include "core/catalog/access.h"
 
@@ -19,6 +20,32 @@ absl::Status RequireReplaced(api::Call& call, const LocalState& state,
 Agent& Hold(api::Call& call, const std::shared_ptr<Agent>& agent) {
   if (call.held.empty() || call.held.back() != agent) call.held.push_back(agent);
   return *agent;
+}
+
+absl::Status RequireWrite(api::Call& call, const Registration& registration) {
+  KONSUL_RETURN_IF_ERROR(catalog::RequireServiceWrite(call.caller, registration.service));
+  const LocalState& state = AgentOf(call).state();
+  if (state.FindService(registration.service.id) != nullptr) {
+    KONSUL_RETURN_IF_ERROR(RequireOwner(call, registration.service.id, api::Access::kWrite));
+  }
+  for (const CheckDefinition& check : registration.checks)
+    KONSUL_RETURN_IF_ERROR(RequireReplaced(call, state, check));
+  return absl::OkStatus();
+}
+
+// With the sidecar's own token, if it has one.
+absl::Status RequireSidecar(api::Call& call, const Registration& parent) {
+  if (call.caller.name_space != api::kDefaultNamespace) return SidecarOutsideMesh();
+  KONSUL_ASSIGN_OR_RETURN(const Registration sidecar, SidecarOf(parent, 1));
+  api::Call own = call;
+  if (call.caller.identity != nullptr && sidecar.token != parent.token) {
+    KONSUL_ASSIGN_OR_RETURN(
+        own.caller.identity,
+        call.node.root.access->Resolve(sidecar.token, api::AccessControl::Freshness::kRefreshed));
+  }
+  absl::Status status = RequireWrite(own, sidecar);
+  call.caller.uses = std::move(own.caller.uses);
+  return status;
 }
 
 }  // namespace
@@ -56,15 +83,9 @@ absl::Status RequireOwner(api::Call& call, absl::string_view service_id, api::Ac
 }
 
 absl::Status Admit(api::Call& call, Registration& registration) {
-  KONSUL_RETURN_IF_ERROR(catalog::RequireServiceWrite(call.caller, registration.service));
-  const LocalState& state = AgentOf(call).state();
-  if (state.FindService(registration.service.id) != nullptr) {
-    KONSUL_RETURN_IF_ERROR(RequireOwner(call, registration.service.id, api::Access::kWrite));
-  }
-  for (const CheckDefinition& check : registration.checks)
-    KONSUL_RETURN_IF_ERROR(RequireReplaced(call, state, check));
+  KONSUL_RETURN_IF_ERROR(RequireWrite(call, registration));
   registration.token = api::TokenOf(call.request);
-  return absl::OkStatus();
+  return registration.sidecar.empty() ? absl::OkStatus() : RequireSidecar(call, registration);
 }
 
 absl::Status Admit(api::Call& call, CheckDefinition& check) {

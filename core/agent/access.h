@@ -1,5 +1,5 @@
 // Which of an agent's own services and checks a request means, and the permissions that changes to
-// them need. Errors are denials; only RunIn suspends.
+// them need. Errors are denials; only RunIn suspends, and Admit for a sidecar with its own token.
 #ifndef KONSUL_CORE_AGENT_ACCESS_H_
 #define KONSUL_CORE_AGENT_ACCESS_H_
 

@@ -9,6 +9,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "core/agent/proxy.h"
 #include "core/base/status.h"
 #include "core/catalog/instances.h"
 #include "core/http/uri.h"
@@ -94,7 +95,11 @@ Agent::Agent(const env::Env& env, Self self, Catalog& catalog, Means means, Agen
 
 absl::Status Agent::LoadFiles() {
   KONSUL_ASSIGN_OR_RETURN(const std::vector<Registration> all, files_.Load());
-  for (const Registration& registration : all) state_.Put(registration, true);
+  for (Registration registration : all) {
+    // Earlier versions stored any block as it was sent.
+    NormalizeProxy(registration.service).IgnoreError();
+    state_.Put(registration, true);
+  }
   // A crash while a check moved to another service leaves it in both files. The older copy would
   // bring it back once it is deregistered.
   for (const Registration& stored : all) {
@@ -143,10 +148,11 @@ void Agent::Run() {
 }
 
 // What the configuration defines is in its files. A service of it has one here when clients have
-// registered checks for it.
+// registered checks for it, and a sidecar always, to keep its port.
 absl::Status Agent::Save(Registration registration) {
   std::erase_if(registration.checks, [](const CheckDefinition& each) { return each.configured; });
-  const bool is_elsewhere = registration.configured || registration.service.id.empty();
+  const bool is_elsewhere =
+      (registration.configured && !registration.is_sidecar) || registration.service.id.empty();
   if (is_elsewhere && registration.checks.empty()) return files_.Remove(registration.service.id);
   return files_.Store(std::move(registration));
 }
@@ -154,6 +160,7 @@ absl::Status Agent::Save(Registration registration) {
 absl::Status Agent::Store(Registration registration, bool loaded) {
   std::sort(registration.checks.begin(), registration.checks.end(),
             [](const CheckDefinition& a, const CheckDefinition& b) { return a.id < b.id; });
+  registration.sidecar.clear();
   // Many programs say the same again and again.
   if (registration == state_.RegistrationOf(registration.service.id)) return absl::OkStatus();
   if (registration.checks.size() > catalog::kChecksMax) {
@@ -181,22 +188,37 @@ absl::Status Agent::Store(Registration registration, bool loaded) {
   return absl::OkStatus();
 }
 
-absl::Status Agent::RegisterService(Registration registration, bool replace_checks) {
+absl::Status Agent::Accepts(const Registration& registration) const {
   KONSUL_RETURN_IF_ERROR(RefuseServers(registration));
   KONSUL_RETURN_IF_ERROR(ValidateId(registration.service.id));
-  std::vector<CheckDefinition>& checks = registration.checks;
-  for (const CheckDefinition& check : checks) {
+  for (const CheckDefinition& check : registration.checks) {
     KONSUL_RETURN_IF_ERROR(ValidateId(check.id));
     KONSUL_RETURN_IF_ERROR(RefuseIdOfNode(check));
     KONSUL_RETURN_IF_ERROR(probe_.Permits(check));
+    if (registration.is_sidecar) KONSUL_RETURN_IF_ERROR(Validate(state_.node(), check));
   }
+  return absl::OkStatus();
+}
+
+absl::Status Agent::RegisterService(Registration registration, bool replace_checks) {
+  KONSUL_RETURN_IF_ERROR(Accepts(registration));
   KONSUL_RETURN_IF_ERROR(root_.changing_.Lock());
   const fiber::MutexLock lock(root_.changing_);
-  for (CheckDefinition& before : state_.RegistrationOf(registration.service.id).checks) {
-    const bool stays = !replace_checks || catalog::IsMaintenance(before.id);
-    if (stays && !Has(checks, before.id)) checks.push_back(std::move(before));
+  std::vector<Registration> all;
+  all.push_back(std::move(registration));
+  // Under the lock, so that concurrent registrations get different ports.
+  if (!all[0].sidecar.empty()) {
+    KONSUL_ASSIGN_OR_RETURN(Registration sidecar, PlaceSidecar(all[0], nullptr));
+    KONSUL_RETURN_IF_ERROR(Accepts(all.emplace_back(std::move(sidecar))));
   }
-  return Store(std::move(registration));
+  for (Registration& each : all) {
+    for (CheckDefinition& before : state_.RegistrationOf(each.service.id).checks) {
+      const bool stays = !replace_checks || catalog::IsMaintenance(before.id);
+      if (stays && !Has(each.checks, before.id)) each.checks.push_back(std::move(before));
+    }
+    KONSUL_RETURN_IF_ERROR(Store(std::move(each)));
+  }
+  return absl::OkStatus();
 }
 
 absl::Status Agent::RegisterCheck(CheckDefinition check) {
@@ -214,6 +236,9 @@ absl::Status Agent::RegisterCheck(CheckDefinition check) {
 }
 
 absl::Status Agent::Remove(const std::string& service_id) {
+  // First, so that a crash leaves no sidecar without its service.
+  const std::string sidecar = absl::StrCat(service_id, kSidecarSuffix);
+  if (state_.RegistrationOf(sidecar).is_sidecar) KONSUL_RETURN_IF_ERROR(Remove(sidecar));
   KONSUL_RETURN_IF_ERROR(files_.Remove(service_id));
   state_.RemoveService(service_id);
   return absl::OkStatus();
@@ -259,6 +284,7 @@ absl::StatusOr<Agent::Wanted> Agent::Sort(const Definitions& definitions) const 
     KONSUL_RETURN_IF_ERROR(RefuseServers(each));
     wanted[absl::AsciiStrToLower(each.service.id)] = each;
   }
+  AddSidecars(definitions, wanted);
   for (const CheckDefinition& each : definitions.checks) {
     const std::string key = absl::AsciiStrToLower(each.service_id);
     if (!key.empty() && wanted.count(key) == 0) {
@@ -266,6 +292,7 @@ absl::StatusOr<Agent::Wanted> Agent::Sort(const Definitions& definitions) const 
       if (before.service.id.empty() || before.configured) return NoSuchService(each);
       wanted[key].service = before.service;
       wanted[key].token = before.token;
+      wanted[key].is_sidecar = before.is_sidecar;
     }
     std::vector<CheckDefinition>& checks = wanted[key].checks;
     Drop(checks, each.id);
@@ -290,6 +317,7 @@ absl::Status Agent::Adopt(const Definitions& definitions, bool loaded) {
   for (const auto& [key, service] : state_.services()) keys.push_back(key);
   for (const std::string& key : keys) {
     Registration before = state_.RegistrationOf(key);
+    if (!key.empty() && before.service.id.empty()) continue;  // removed with its parent
     const auto it = wanted.find(key);
     if (it == wanted.end() && before.configured) {
       KONSUL_RETURN_IF_ERROR(Remove(key));
@@ -329,6 +357,8 @@ absl::Status ValidateDefinitions(const std::string& node, const Definitions& def
     KONSUL_RETURN_IF_ERROR(RefuseServers(each));
     for (const CheckDefinition& check : each.checks) KONSUL_RETURN_IF_ERROR(Validate(node, check));
     ids.insert(absl::AsciiStrToLower(each.service.id));
+    if (!each.sidecar.empty())
+      ids.insert(absl::AsciiStrToLower(absl::StrCat(each.service.id, kSidecarSuffix)));
   }
   for (const CheckDefinition& check : definitions.checks)
     KONSUL_RETURN_IF_ERROR(Validate(node, check));

@@ -68,7 +68,7 @@ class Agent {
   absl::StatusOr<std::shared_ptr<Agent>> Open(absl::string_view name_space);
 
   // In the place of a service with the same id. Its checks that `registration` does not name stay,
-  // unless they are to be replaced.
+  // unless they are to be replaced. Registers its sidecar, too.
   absl::Status RegisterService(Registration registration, bool replace_checks);
   absl::Status RegisterCheck(CheckDefinition check);
   // In the place of all that the configuration has defined so far, and of what clients have
@@ -76,7 +76,7 @@ class Agent {
   absl::Status Configure(const Definitions& definitions);
   // Has the process read its configuration, and follows it. Errors are in the log.
   absl::Status Reload(api::AgentProcess& process);
-  // Done also when it is not there.
+  // Done also when it is not there. A service takes its sidecar with it.
   absl::Status DeregisterService(const std::string& id);
   absl::Status DeregisterCheck(const std::string& id);
   // What its program says of a check with a TTL.
@@ -106,6 +106,16 @@ class Agent {
   absl::StatusOr<Wanted> Sort(const Definitions& definitions) const;
   absl::Status Adopt(const Definitions& definitions, bool loaded);
   absl::Status LoadFiles();
+
+  // Whether this agent can store the registration and run its checks.
+  absl::Status Accepts(const Registration& registration) const;
+
+  // sidecars.cc
+  // The sidecar of `parent`, on the port that it has, or else on a free one. `wanted` replaces the
+  // configured services; null: they stay.
+  absl::StatusOr<Registration> PlaceSidecar(const Registration& parent, const Wanted* wanted) const;
+  // A sidecar that cannot be registered is logged and left out.
+  void AddSidecars(const Definitions& definitions, Wanted& wanted) const;
 
   // namespaces.cc
   const std::string& name_space() const { return state_.self().name_space; }

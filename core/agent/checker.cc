@@ -149,7 +149,7 @@ void Checker::Look(const std::string& id, uint64_t version) {
   if (it == jobs_.end() || it->second.version != version) return;
   it->second.look = env_.scheduler.current();
   const Instant begun = env_.clock.Now();
-  const CheckDefinition definition = state_.FindCheck(id)->definition;
+  const CheckDefinition definition = state_.Routed(*state_.FindCheck(id));
   absl::StatusOr<Finding> finding = probe_.Look(definition);
 
   // What was found says nothing of a check that took its place meanwhile.

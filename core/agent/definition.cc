@@ -7,6 +7,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "core/agent/proxy.h"
 #include "core/agent/url.h"
 #include "core/api/namespaces.h"
 #include "core/base/status.h"
@@ -182,20 +183,6 @@ absl::Status ReadHeader(const boost::json::value& value, std::vector<HeaderLine>
   return reader.status();
 }
 
-// HCL makes a list of a block that is repeated, and so do programs that turn HCL into JSON.
-boost::json::value Merged(const boost::json::value& value) {
-  const auto* const list = value.if_array();
-  if (list == nullptr || list->empty() ||
-      !absl::c_all_of(*list, [](const auto& each) { return each.is_object(); })) {
-    return value;
-  }
-  boost::json::object merged;
-  for (const boost::json::value& block : *list) {
-    for (const auto& member : block.get_object()) merged[member.key()] = member.value();
-  }
-  return merged;
-}
-
 // For a service with this id, or of whichever service it names.
 absl::StatusOr<CheckDefinition> ReadDefinition(const boost::json::value& written,
                                                const std::string& service_id) {
@@ -270,6 +257,19 @@ absl::Status AddCheck(const boost::json::value& value, size_t place, size_t coun
 
 }  // namespace
 
+boost::json::value MergeBlocks(const boost::json::value& value) {
+  const auto* const list = value.if_array();
+  if (list == nullptr || list->empty() ||
+      !absl::c_all_of(*list, [](const auto& each) { return each.is_object(); })) {
+    return value;
+  }
+  boost::json::object merged;
+  for (const boost::json::value& block : *list) {
+    for (const auto& member : block.get_object()) merged[member.key()] = member.value();
+  }
+  return merged;
+}
+
 boost::json::value PlainDefinition(const boost::json::value& definition) {
   if (!definition.is_object()) return definition;
   boost::json::object plain;
@@ -281,9 +281,9 @@ boost::json::value PlainDefinition(const boost::json::value& definition) {
       plain[key] = member.is_object() ? boost::json::array(1, member) : member;
       continue;
     }
-    boost::json::value& value = plain[key] = Merged(member);
+    boost::json::value& value = plain[key] = MergeBlocks(member);
     if (!value.is_object() || !absl::EqualsIgnoreCase(key, "TaggedAddresses")) continue;
-    for (auto& address : value.get_object()) address.value() = Merged(address.value());
+    for (auto& address : value.get_object()) address.value() = MergeBlocks(address.value());
   }
   return plain;
 }
@@ -309,10 +309,16 @@ Duration CheckDefinition::Period() const {
 }
 
 absl::StatusOr<Registration> ReadService(absl::string_view body, absl::string_view node,
-                                         bool of_file) {
+                                         bool of_file, std::vector<std::string>* warnings) {
   KONSUL_ASSIGN_OR_RETURN(const boost::json::value written, record::ParseJson(body));
+  Registration registration{.service = {.node = std::string(node)}};
+  KONSUL_RETURN_IF_ERROR(ReadServiceInto(written, of_file, warnings, registration));
+  return registration;
+}
+
+absl::Status ReadServiceInto(const boost::json::value& written, bool of_file,
+                             std::vector<std::string>* warnings, Registration& registration) {
   const boost::json::value value = PlainDefinition(written);
-  Registration registration;
   catalog::Service& service = registration.service;
   KONSUL_RETURN_IF_ERROR(record::ReadJson(value, record::Others::kAllowed, service));
   JsonReader reader(value);
@@ -325,17 +331,12 @@ absl::StatusOr<Registration> ReadService(absl::string_view body, absl::string_vi
     if (!JsonReader(*weights).IsThere("Passing")) service.weights.passing = 1;
     if (!JsonReader(*weights).IsThere("Warning")) service.weights.warning = 1;
   }
-  if (const auto* connect = reader.Object("Connect");
-      connect != nullptr && !of_file &&
-      JsonReader(PlainDefinition(*connect)).IsThere("SidecarService")) {
-    return Invalid(
-        "Connect.SidecarService is not supported: Konsul has no service mesh; remove it");
-  }
   KONSUL_RETURN_IF_ERROR(reader.status());
   if (service.name.empty()) return Invalid("Missing service name");
   if (weighted) KONSUL_RETURN_IF_ERROR(ValidateWeights(service.weights));
-  service.node = std::string(node);
   service.create_index = service.modify_index = 0;
+  if (service.id.empty()) service.id = service.name;
+  KONSUL_RETURN_IF_ERROR(ReadMesh(value, registration, warnings));
   KONSUL_RETURN_IF_ERROR(catalog::Complete(service));
   KONSUL_RETURN_IF_ERROR(service.Validate());
   AddAddresses(service);
@@ -354,7 +355,7 @@ absl::StatusOr<Registration> ReadService(absl::string_view body, absl::string_vi
   for (size_t i = 0; i < checks.size(); ++i) {
     KONSUL_RETURN_IF_ERROR(AddCheck(*checks[i], i + 1, checks.size(), registration));
   }
-  return registration;
+  return absl::OkStatus();
 }
 
 absl::StatusOr<CheckDefinition> ReadCheck(absl::string_view body, bool of_file) {

@@ -122,14 +122,17 @@ struct Registration {
   uint64_t sequence = 0;
   bool configured = false;  // the service, by a file of the agent's configuration
   std::string token = {};   // for anti-entropy; empty: the agent's default
+  bool is_sidecar = false;  // from a `sidecar_service` block, so it is removed with its parent
+  // That block with its defaults, as JSON (proxy.h). Not stored: the agent registers it separately.
+  std::string sidecar = {};
 
   static constexpr absl::string_view kNoun = "registration";
   static constexpr auto Fields() {
-    return record::List(record::Embedded("", &Registration::service, 0),
-                        record::Field("", &Registration::checks, 1),
-                        record::Field("", &Registration::sequence, 2),
-                        record::Field("", &Registration::configured, 3),
-                        record::Field("", &Registration::token, 4));
+    return record::List(
+        record::Embedded("", &Registration::service, 0),
+        record::Field("", &Registration::checks, 1), record::Field("", &Registration::sequence, 2),
+        record::Field("", &Registration::configured, 3), record::Field("", &Registration::token, 4),
+        record::Field("", &Registration::is_sidecar, 5));
   }
   friend bool operator==(const Registration&, const Registration&) = default;
 };
@@ -145,15 +148,22 @@ struct Definitions {
 
 // Bodies of PUT /v1/agent/service/register and /v1/agent/check/register, and definitions in files,
 // which write "service_id" for "ServiceID"; what they leave open is filled in. `node` is this
-// agent's. InvalidArgument, in Consul's words, when they make no sense.
+// agent's. InvalidArgument, in Consul's words, when they make no sense. With `warnings`, an invalid
+// `proxy` or `connect` block is left out and reported there.
 absl::StatusOr<Registration> ReadService(absl::string_view body, absl::string_view node,
-                                         bool of_file = false);
+                                         bool of_file = false,
+                                         std::vector<std::string>* warnings = nullptr);
+// The same, into a registration that has its node.
+absl::Status ReadServiceInto(const boost::json::value& written, bool of_file,
+                             std::vector<std::string>* warnings, Registration& registration);
 // A check `of_file` needs only one of ID and name.
 absl::StatusOr<CheckDefinition> ReadCheck(absl::string_view body, bool of_file = false);
 
 // A definition with the spellings of files undone: keys without underscores, repeated blocks
 // merged, and no empty strings.
 boost::json::value PlainDefinition(const boost::json::value& definition);
+// One object for a list of them, which HCL makes of a repeated block. Other values are unchanged.
+boost::json::value MergeBlocks(const boost::json::value& value);
 
 }  // namespace konsul::agent
 

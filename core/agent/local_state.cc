@@ -48,6 +48,7 @@ Registration LocalState::RegistrationOf(absl::string_view service_id) const {
   Registration registration;
   if (const catalog::Service* service = FindService(service_id)) registration.service = *service;
   registration.configured = configured_.count(KeyOf(service_id)) > 0;
+  registration.is_sidecar = sidecars_.contains(KeyOf(service_id));
   if (const auto it = tokens_.find(KeyOf(service_id)); it != tokens_.end())
     registration.token = it->second;
   for (const LocalCheck* check : ChecksOf(service_id)) {
@@ -101,8 +102,20 @@ void LocalState::Put(const Registration& registration, bool loaded) {
     } else {
       configured_.erase(key);
     }
+    sidecars_.erase(key);
+    if (registration.is_sidecar) sidecars_.insert(key);
+    NoteProxy(key, &service);
   }
   for (const CheckDefinition& check : checks) PutCheck(check, service, loaded);
+  if (!exposing_.empty()) Expose(KeyOf(service.id));
+}
+
+fiber::WaitList& LocalState::WatchersOf(const catalog::Service& service) const {
+  return watchers_.try_emplace(KeyOf(service.id), changed.scheduler()).first->second;
+}
+
+void LocalState::WakeWatchers(const std::string& key) {
+  if (const auto watchers = watchers_.extract(key)) watchers.mapped().WakeAll();
 }
 
 void LocalState::PutCheck(const CheckDefinition& definition, const catalog::Service& service,
@@ -172,6 +185,9 @@ void LocalState::RemoveService(absl::string_view id) {
   }
   configured_.erase(KeyOf(id));
   tokens_.erase(KeyOf(id));
+  sidecars_.erase(KeyOf(id));
+  NoteProxy(KeyOf(id), nullptr);
+  Expose(KeyOf(id));
   if (services_.erase(KeyOf(id)) > 0) NoteService(id);
 }
 
@@ -221,11 +237,15 @@ void LocalState::DoubtUnheard() {
 
 void LocalState::AdoptTags(const catalog::Service& row) {
   const auto it = services_.find(KeyOf(row.id));
-  if (it != services_.end() && it->second.enable_tag_override) it->second.tags = row.tags;
+  if (it == services_.end() || !it->second.enable_tag_override || it->second.tags == row.tags)
+    return;
+  it->second.tags = row.tags;
+  WakeWatchers(it->first);
 }
 
 void LocalState::NoteService(absl::string_view id) {
   changes.services.insert(KeyOf(id));
+  WakeWatchers(KeyOf(id));
   ++change_count_;
   changed.WakeAll();
 }

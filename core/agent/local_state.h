@@ -17,6 +17,7 @@
 #include "absl/strings/string_view.h"
 #include "core/agent/definition.h"
 #include "core/api/caller.h"
+#include "core/api/mesh.h"
 #include "core/base/time.h"
 #include "core/catalog/node.h"
 #include "core/catalog/service.h"
@@ -45,6 +46,7 @@ struct LocalCheck {
   bool heard = false;
   Instant critical_since = Instant::Never();  // Never: it is not critical
   std::deque<CheckResult> results;            // the last ones, the newest first
+  uint16_t exposed_port = 0;  // of the proxy through which it runs; 0: it runs directly
 };
 
 // The agent's own node, as the catalog is to know it.
@@ -61,6 +63,7 @@ struct Self {
   size_t output_max = catalog::kOutputMax;   // bytes that are kept of any check's output
   const api::AgentTokens* tokens = nullptr;  // outlives the agent; null: there are none
   std::string name_space = {};               // of the services; empty: the default one
+  api::PortRange sidecar_ports = {}, expose_ports = {};
 };
 
 // Whether the catalog need not be told of a change from one to the other: it says itself which
@@ -98,6 +101,15 @@ class LocalState {
   }
   // As it was registered last; empty when nothing is there.
   Registration RegistrationOf(absl::string_view service_id) const;
+
+  bool IsConfigured(const std::string& key) const { return configured_.contains(key); }
+
+  // For `expose.checks` (sidecars.cc): the check with its proxy as the target, if it has one; and
+  // the configuration of one of services() with the paths of the checks that it exposes.
+  CheckDefinition Routed(const LocalCheck& check) const;
+  catalog::Proxy ProxyWithChecks(const catalog::Service& service) const;
+  // Woken when this one of services() changes or is removed. Valid until then.
+  fiber::WaitList& WatchersOf(const catalog::Service& service) const;
 
   // The token with which the catalog is told of a service or check.
   std::string TokenOf(const catalog::Service& service) const;
@@ -138,6 +150,11 @@ class LocalState {
 
  private:
   std::string TokenOr(const std::string& token, bool configured) const;
+  void WakeWatchers(const std::string& key);
+  // After a service has changed; null: it is removed.
+  void NoteProxy(const std::string& key, const catalog::Service* service);
+  // Assigns or releases the exposed ports of a service's checks.
+  void Expose(const std::string& service_key);
   void PutCheck(const CheckDefinition& definition, const catalog::Service& service, bool loaded);
   void RemoveCheck(const std::string& id);
   // It is no longer among the checks of its service.
@@ -152,8 +169,11 @@ class LocalState {
   std::map<std::string, LocalCheck> checks_;
   // The ids of the checks of each service by its key; of the node itself by "".
   std::map<std::string, std::set<std::string>> checks_of_;
-  std::set<std::string> configured_;           // keys of services
-  std::map<std::string, std::string> tokens_;  // likewise
+  std::set<std::string> configured_;             // keys of services
+  std::map<std::string, std::string> tokens_;    // likewise
+  std::set<std::string> sidecars_;               // likewise
+  std::map<std::string, std::string> exposing_;  // the proxy that exposes each service's checks
+  mutable std::map<std::string, fiber::WaitList> watchers_;
   uint64_t last_version_ = 0;
   uint64_t change_count_ = 0;
 };

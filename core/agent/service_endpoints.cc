@@ -87,6 +87,10 @@ Answer ListOne(Call& call) {
 
 Answer List(Call& call) { return ListNamespaces(call, &ListOne); }
 
+struct ParkedShow : http::Parked {
+  Instant until;
+};
+
 // Waits, without a fiber, while the service is as the client knows it.
 Answer Show(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const api::ReadParameters parameters, api::ParseRead(call.request));
@@ -98,22 +102,27 @@ Answer Show(Call& call) {
   KONSUL_RETURN_IF_ERROR(
       call.caller.Require(api::Resource::kService, service->name, api::Access::kRead));
   AgentService shown = ShownOf(*service, call.node.options.datacenter);
+  shown.proxy = state.ProxyWithChecks(*service);
   JsonWriter json(false);
   record::WriteJson(shown, json);
   shown.content_hash = absl::StrFormat("%x", HashName(json.Take(), 0));
 
-  std::shared_ptr<http::Parked> parked = call.request.parked;
+  auto parked = std::dynamic_pointer_cast<ParkedShow>(call.request.parked);
   const env::Env& env = call.node.env;
   if (call.request.Query("hash") == shown.content_hash) {
     if (parked == nullptr) {
-      parked = std::make_shared<http::Parked>();
+      parked = std::make_shared<ParkedShow>();
       const Duration wait =
           parameters.wait > Duration::zero() ? parameters.wait : api::Blocking::kDefaultWait;
-      parked->deadline = env.After(std::min(wait, api::Blocking::kLongestWait));
+      parked->until = env.After(std::min(wait, api::Blocking::kLongestWait));
     }
-    if (!parked->answer_now && env.clock.Now() < parked->deadline) {
+    if (!parked->answer_now && env.clock.Now() < parked->until) {
       parked->wakes = std::make_unique<fiber::Continuation>(env.scheduler);
-      parked->wakes->WaitIn(state.changed);
+      parked->wakes->WaitIn(state.WatchersOf(*service));
+      parked->deadline = parked->until;
+      if (const auto& identity = call.caller.identity) {
+        parked->deadline = std::min(parked->until, identity->Watch(*parked->wakes));
+      }
       Response waits;
       waits.parked = std::move(parked);
       return waits;

@@ -62,7 +62,8 @@ TEST_F(AgentApiTest, OnlyTtlChecksAreTold) {
 TEST_F(AgentApiTest, GivesBackWhatIsForAMesh) {
   const std::string proxy =
       R"("Proxy":{"DestinationServiceName":"web","LocalServicePort":80,)"
-      R"("Config":{"limits":[1,-2,0.5,null]},"Upstreams":[{"DestinationName":"db"}],)"
+      R"("Config":{"limits":[1,-2,0.5,null]},"Upstreams":[{"DestinationType":"service",)"
+      R"("DestinationName":"db","LocalBindPort":9191,"MeshGateway":{}}],)"
       R"("Mode":"","MeshGateway":{},"Expose":{}})";
   EXPECT_EQ(Brief("PUT /v1/agent/service/register",
                   R"({"Name":"web-proxy","Kind":"connect-proxy","Port":21000,)"

@@ -246,7 +246,7 @@ class DefinitionCase : Generator {
       const std::string token = AddText(members, "Token", {"", "t"});
       if (of_file_) meant.token = token;
       AddAddresses(members, service);
-      AddOthers(members, service);
+      AddOthers(members, meant);
       AddChecks(members, meant);
     }
     if (error_.empty() && OneIn(60)) {
@@ -255,11 +255,15 @@ class DefinitionCase : Generator {
       error_ = "too long";
     }
     auto read = agent::ReadService(Object(members), kNode, of_file_);
-    if (read.ok()) read->service.connect = {};
+    if (read.ok()) {
+      read->service.connect = {};
+      if (!read->sidecar.empty()) read->sidecar = "yes";
+    }
     Judge(Object(members), read, meant);
   }
 
-  void AddOthers(Members& members, catalog::Service& service) {
+  void AddOthers(Members& members, agent::Registration& meant) {
+    catalog::Service& service = meant.service;
     if (OneIn(4)) Add(members, "Tags", "[]");
     service.weights = {1, 1};
     if (const uint64_t form = Below(4); form == 0) {
@@ -280,7 +284,7 @@ class DefinitionCase : Generator {
     if (OneIn(4)) {
       const bool sidecar = OneIn(2);
       Add(members, "Connect", sidecar ? R"({"sidecar_service":{}})" : R"({"Native":true})");
-      if (sidecar && !of_file_) error_ = "SidecarService";
+      if (sidecar) meant.sidecar = "yes";
     }
   }
 
