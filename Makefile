@@ -1,6 +1,6 @@
 # The commands that people type. The build itself is CMake's (CMakePresets.json).
 .DEFAULT_GOAL := help
-.PHONY: help run run-federation chaos bench bench-programs test test-full build programs chaos-program dist install asan mutation format clean
+.PHONY: help run run-federation run-mesh chaos bench bench-programs test test-full build programs chaos-program dist install asan mutation format clean
 PREFIX ?= /usr/local
 # UI=OFF builds without the web UI, and so without Node.js.
 UI = ON
@@ -9,6 +9,7 @@ PACKAGES = UI=$(UI) .ci/install-packages
 help:
 	@echo "make run        install dependencies, build, and run a local cluster until Ctrl-C"
 	@echo "make run-federation  the same with two federated datacenters"
+	@echo "make run-mesh   the same with one server and two services in a service mesh"
 	@echo "make chaos      run a chaos experiment in the simulator and on a real cluster"
 	@echo "make test       install dependencies, build, lint, and run the quick tests"
 	@echo "make test-full  run all tests; PHASES='fuzz clients' selects some (tests/run-all.sh)"
@@ -37,6 +38,9 @@ run: programs
 
 run-federation: programs
 	@exec cmd/dev-federation.sh build/release/bin run/federation
+
+run-mesh: programs
+	@exec cmd/dev-mesh.sh build/release/bin run/mesh
 
 chaos: chaos-program
 	@exec build/release/bin/konsulctl chaos run $(or $(EXPERIMENT),leader-kill) -mode both

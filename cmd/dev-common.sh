@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # shellcheck disable=SC2154
-# Functions of dev-cluster.sh and dev-federation.sh. They use the script's `data`, `http_port`,
+# Functions of the other dev-*.sh scripts. They use the script's `data`, `http_port`,
 # `hosts` (of the servers) and `names` (of the processes, in the order of `pids`).
 pids=()
 

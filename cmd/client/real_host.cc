@@ -18,6 +18,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "core/base/status.h"
+#include "net/reactor/names.h"
 #include "net/reactor/socket.h"
 
 namespace konsul::client {
@@ -269,5 +270,9 @@ absl::StatusOr<int> RealHost::NextSignal(Instant deadline) { return world_.NextS
 void RealHost::Print(absl::string_view text) { std::cout << text << std::flush; }
 
 void RealHost::PrintError(absl::string_view line) { std::cerr << line << "\n" << std::flush; }
+
+std::unique_ptr<env::Names> RealHost::MakeNames() {
+  return std::make_unique<reactor::RealNames>(world_.reactor());
+}
 
 }  // namespace konsul::client

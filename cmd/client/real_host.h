@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "cmd/client/host.h"
+#include "core/env/names.h"
 #include "net/reactor/real_world.h"
 
 namespace konsul::client {
@@ -18,6 +19,8 @@ class RealHost final : public Host {
   absl::StatusOr<int> NextSignal(Instant deadline) override;
   void Print(absl::string_view text) override;
   void PrintError(absl::string_view line) override;
+  // A resolver that does not block the event loop.
+  std::unique_ptr<env::Names> MakeNames();
 
  private:
   reactor::RealWorld& world_;

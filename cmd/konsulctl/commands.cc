@@ -5,6 +5,7 @@
 #include "cmd/konsulctl/chaos.h"
 #include "cmd/konsulctl/connect_ca.h"
 #include "cmd/konsulctl/connect_envoy.h"
+#include "cmd/konsulctl/connect_proxy.h"
 #include "cmd/konsulctl/namespace.h"
 #include "cmd/konsulctl/quota.h"
 #include "cmd/konsulctl/segment.h"
@@ -82,7 +83,7 @@ std::vector<Command> Commands() {
   add(QuotaCommands());
   add(SegmentCommands());
   add(ConnectCaCommands());
-  add({ConnectEnvoyCommand()});
+  add({ConnectProxyCommand(), ConnectEnvoyCommand()});
   add(ConnectGrpcCommands());
   add(AclSetupCommands());
   add(AclObjectCommands());

@@ -63,7 +63,7 @@ class Subscription {
 class Manager {
  public:
   struct Options {
-    std::string datacenter;         // of the agent
+    std::string datacenter;         // of the agent; empty: taken from the first leaf
     std::string domain = "consul";  // of DNS, for the certificates of ingress gateways
     // Whether `ask` is a Konsul node in this process, which may park its responses. Otherwise it
     // blocks, and is cancelled when its response is no longer needed.

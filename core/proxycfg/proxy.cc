@@ -125,6 +125,8 @@ bool Proxy::AddService(const Json& registration, Draft& draft) {
     }
     AddEntry("mesh", "mesh", draft);
   }
+  if (registry_.datacenter.empty()) return false;
+
   Json config;
   if (!identity_.proxyless) {
     AddEntry("proxy-defaults", "global", draft);
@@ -179,6 +181,12 @@ bool Proxy::AddCredentials(const std::string& name, const Watch& certificate, bo
   snapshot.roots = JsonOf(*roots);
   if (snapshot.roots == nullptr && snapshot_ != nullptr) snapshot.roots = snapshot_->roots;
   Json leaf = JsonOf(certificate);
+  if (leaf != nullptr && registry_.datacenter.empty()) {  // /v1/agent/self would need agent:read
+    const std::string uri = TextOf(AsObject(*leaf), "ServiceURI");
+    const size_t end = uri.rfind("/svc/");
+    const size_t begin = uri.rfind('/', end - 1) + 1;
+    if (end != std::string::npos) registry_.datacenter = uri.substr(begin, end - begin);
+  }
   // The agent has a leaf's root before it serves the leaf, but responses arrive in any order.
   if (leaf != nullptr && !roots->Confirm(certificate, number_)) {
     leaf = snapshot_ == nullptr ? nullptr : Find(snapshot_->leaves, name);

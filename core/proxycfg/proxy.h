@@ -23,7 +23,8 @@ namespace konsul::proxycfg {
 
 // What the proxies of a Manager share.
 struct Registry {
-  const std::string datacenter, domain;
+  std::string datacenter;  // empty until a leaf has told it
+  const std::string domain;
   Watches watches;
   fiber::Group fibers;
   std::map<uint64_t, Proxy*> proxies = {};  // that have not ended, by number

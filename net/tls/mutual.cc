@@ -1,0 +1,101 @@
+#include "net/tls/mutual.h"
+
+#include <openssl/asn1.h>
+#include <openssl/ssl.h>
+#include <openssl/x509.h>
+#include <openssl/x509v3.h>
+
+#include <cstddef>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "absl/strings/str_cat.h"
+#include "core/base/status.h"
+#include "core/base/time.h"
+#include "core/env/network.h"
+#include "core/fiber/scheduler.h"
+#include "net/tls/context.h"
+#include "net/tls/stream.h"
+
+namespace konsul::tls {
+namespace {
+
+absl::StatusOr<std::string> UriOf(X509* certificate) {
+  if (certificate == nullptr || X509_check_ca(certificate) != 0) {
+    return absl::UnavailableError("the peer presented no leaf certificate");
+  }
+  const std::unique_ptr<GENERAL_NAMES, Free<GENERAL_NAMES_free>> names(static_cast<GENERAL_NAMES*>(
+      X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr)));
+  std::string uri;
+  int count = 0;
+  for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i) {
+    const GENERAL_NAME* name = sk_GENERAL_NAME_value(names.get(), i);
+    if (name->type != GEN_URI) continue;
+    ++count;
+    const ASN1_STRING* text = name->d.uniformResourceIdentifier;
+    uri.assign(reinterpret_cast<const char*>(ASN1_STRING_get0_data(text)),
+               static_cast<size_t>(ASN1_STRING_length(text)));
+  }
+  if (count == 1) return uri;
+  return absl::UnavailableError(
+      absl::StrCat("the peer's ", Describe(*certificate), " has ", count, " URIs instead of one"));
+}
+
+absl::StatusOr<Mutual::Connection> Handshake(fiber::Scheduler& scheduler, Session session,
+                                             std::unique_ptr<env::Stream> below, Instant deadline) {
+  const SSL* const ssl = session.get();
+  auto stream = std::make_unique<Stream>(scheduler, std::move(below), std::move(session));
+  if (absl::Status status = stream->Handshake(deadline); !status.ok()) {
+    if (const auto result = static_cast<int>(SSL_get_verify_result(ssl)); result != X509_V_OK) {
+      return absl::UnavailableError(absl::StrCat("the peer's certificate is not valid: ",
+                                                 X509_verify_cert_error_string(result)));
+    }
+    if (absl::IsUnavailable(status) && !stream->has_received()) {
+      return absl::AbortedError("the peer closed the connection before the TLS handshake");
+    }
+    return Annotate(status, "TLS handshake");
+  }
+  KONSUL_ASSIGN_OR_RETURN(std::string peer, UriOf(SSL_get0_peer_certificate(ssl)));
+  return Mutual::Connection{std::move(stream), std::move(peer)};
+}
+
+}  // namespace
+
+absl::StatusOr<std::unique_ptr<Mutual>> Mutual::Make(fiber::Scheduler& scheduler,
+                                                     const PortSettings& settings,
+                                                     const Material& material) {
+  if (material.certificate.empty()) return absl::InvalidArgumentError("the certificate is empty");
+  KONSUL_ASSIGN_OR_RETURN(Context context, MakeContext(settings, material));
+  SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
+  return std::make_unique<Mutual>(scheduler, std::move(context));
+}
+
+Mutual::Mutual(fiber::Scheduler& scheduler, Context context)
+    : scheduler_(scheduler), context_(std::move(context)) {}
+
+absl::StatusOr<Mutual::Connection> Mutual::Accept(std::unique_ptr<env::Stream> below,
+                                                  Instant deadline) const {
+  Session session(SSL_new(context_.get()));
+  if (session == nullptr) return absl::UnavailableError(LastError());
+  SSL_set_accept_state(session.get());
+  return Handshake(scheduler_, std::move(session), std::move(below), deadline);
+}
+
+absl::StatusOr<Mutual::Connection> Mutual::Connect(std::unique_ptr<env::Stream> below,
+                                                   const std::string& sni, Instant deadline) const {
+  Session session(SSL_new(context_.get()));
+  if (session == nullptr) return absl::UnavailableError(LastError());
+  SSL_set_connect_state(session.get());
+  // As SSL_set_tlsext_host_name, which has a C cast. The library copies the name.
+  std::string name = sni;
+  if (!name.empty() && SSL_ctrl(session.get(), SSL_CTRL_SET_TLSEXT_HOSTNAME,
+                                TLSEXT_NAMETYPE_host_name, name.data()) != 1) {
+    return absl::UnavailableError(absl::StrCat("SNI \"", sni, "\" is unusable: ", LastError()));
+  }
+  return Handshake(scheduler_, std::move(session), std::move(below), deadline);
+}
+
+}  // namespace konsul::tls
