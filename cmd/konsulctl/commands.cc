@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cmd/konsulctl/chaos.h"
+#include "cmd/konsulctl/config.h"
 #include "cmd/konsulctl/connect_ca.h"
 #include "cmd/konsulctl/connect_envoy.h"
 #include "cmd/konsulctl/connect_proxy.h"
@@ -82,6 +83,7 @@ std::vector<Command> Commands() {
   add(NamespaceCommands());
   add(QuotaCommands());
   add(SegmentCommands());
+  add(ConfigCommands());
   add(ConnectCaCommands());
   add({ConnectProxyCommand(), ConnectEnvoyCommand()});
   add(ConnectGrpcCommands());

@@ -86,6 +86,7 @@ struct Item {
 };
 constexpr char kAgents[] = "/v1/health/state/any";  // with kOfAgents: a check for each agent
 constexpr char kOfAgents[] = "CheckID == serfHealth";
+constexpr char kMesh[] = "not copied; restoring a snapshot of Consul imports them";
 constexpr Item kItems[] = {
     {"keys", "/v1/kv/", "copied", "by `konsulctl migrate copy`, without the locks on them"},
     {"sessions", "/v1/session/list", "made anew", "by the programs that hold them"},
@@ -97,9 +98,9 @@ constexpr Item kItems[] = {
     {"ACL auth methods", "/v1/acl/auth-methods", "copied", "with their configurations"},
     {"ACL binding rules", "/v1/acl/binding-rules", "copied", "with their IDs"},
     {"ACL tokens", "/v1/acl/tokens", "copied", "with their IDs and secrets"},
-    {"intentions", "/v1/connect/intentions", "missing", "there is no service mesh yet"},
-    {"service-defaults", "/v1/config/service-defaults", "missing", "there is no service mesh yet"},
-    {"proxy-defaults", "/v1/config/proxy-defaults", "missing", "there is no service mesh yet"},
+    {"intentions", "/v1/connect/intentions", "missing", kMesh},
+    {"service-defaults", "/v1/config/service-defaults", "missing", kMesh},
+    {"proxy-defaults", "/v1/config/proxy-defaults", "missing", kMesh},
 };
 
 absl::StatusOr<Outcome> RunCheck(Api& api, const flags::Parsed& parsed) {

@@ -2,6 +2,7 @@
 
 #include <memory>
 #include <utility>
+#include <vector>
 
 #include "cmd/node/fetch.h"
 #include "cmd/node/grpc.h"
@@ -12,6 +13,8 @@
 #include "core/federation/runtime.h"
 #include "core/fiber/scheduler.h"
 #include "core/http/message.h"
+#include "core/mesh/bootstrap.h"
+#include "core/state/table.h"
 
 namespace konsul::node {
 
@@ -33,6 +36,11 @@ Mesh::Mesh(api::Node& node, const Options& options, http::Handler ask)
       options_(options),
       parts_(std::make_unique<Parts>(node, options, std::move(ask))) {
   node.mesh = &parts_->mesh;
+  node.mesh->metrics.emplace_back([&node](std::vector<api::Mesh::Reading>& readings) {
+    if (!node.options.server) return;
+    const auto count = static_cast<double>(node.store.CountRows(state::Table::kConfigEntries));
+    readings.push_back({"konsul_config_entries", "Config entries that are stored.", {}, count});
+  });
   if (node.replication == nullptr) return;
   parts_->ca = std::make_unique<ca::Runtime>(node, parts_->mesh, FetchWith(node.env), [&node] {
     const federation::Role acl = federation::Runtime::Of(node).settings().acl;
@@ -46,6 +54,10 @@ Mesh::~Mesh() {
 }
 
 void Mesh::Start() {
+  if (node_.options.server && !options_.mesh.entries.empty()) {
+    parts_->fibers.Spawn("config-bootstrap",
+                         [this] { mesh::BootstrapEntries(node_, options_.mesh.entries); });
+  }
   if (!options_.mesh.enabled) return;
   if (parts_->ca != nullptr) parts_->ca->Start();
   if (!options_.mesh.grpc.empty() || !options_.mesh.grpc_tls.empty()) {

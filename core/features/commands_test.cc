@@ -7,6 +7,8 @@
 #include "core/catalog/node.h"
 #include "core/event/event.h"
 #include "core/kv/entry.h"
+#include "core/mesh/entry.h"
+#include "core/mesh/write.h"
 #include "core/record/codec.h"
 #include "core/segment/segment.h"
 #include "core/session/session.h"
@@ -171,6 +173,9 @@ TEST_F(StoredTest, RowsOfOlderServersAreReadable) {
   const segment::Segment web{"web", "d", {"10.0.0.0/8"}, {"db"}, 1, 2};
   ExpectRow("segment", web);
   ExpectCommand("segment-write", segment::Write{web, true});
+  const mesh::Entry entry{"service-defaults", "Web", "{}", 1, 2};
+  ExpectRow("config-entry", entry);
+  ExpectCommand("config-write", mesh::Write{entry, true, 3, {"a", ""}, "d"});
   ExpectRow("event", kEvent);
   ExpectRow("event-empty", event::Event());
   ExpectRow("session", kSession);

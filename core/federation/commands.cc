@@ -216,6 +216,8 @@ state::OutcomeOr Apply(Effects& effects, const Replicate& replicate) {
     if (kind == nullptr ||
         (kind->table >= Table::kNamespaces &&
          state::LevelOf(effects.read()) < state::kLevelTenancy) ||
+        (kind->table >= Table::kConfigEntries &&
+         state::LevelOf(effects.read()) < state::kLevelMesh) ||
         StreamOfRow(settings, kind->table, change.row.substr(1)) != cursor.stream)
       continue;
     KONSUL_ASSIGN_OR_RETURN(const std::string present, PortableOf(effects.read(), change.row));

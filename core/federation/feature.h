@@ -40,7 +40,8 @@ struct Feature : api::Feature {
                                            &kJournals<Table::kNamespaces>,
                                            &kJournals<Table::kScoped>,
                                            &kNamespaceEnd,
-                                           &kJournals<Table::kAclAssignments>};
+                                           &kJournals<Table::kAclAssignments>,
+                                           &kJournals<Table::kConfigEntries>};
 };
 
 }  // namespace konsul::federation

@@ -9,6 +9,7 @@
 #include "core/federation/streams.h"
 #include "core/history/commands.h"
 #include "core/kv/entry.h"
+#include "core/mesh/write.h"
 #include "core/namespaces/commands.h"
 #include "core/namespaces/scoped.h"
 #include "core/query/query.h"
@@ -120,6 +121,8 @@ absl::StatusOr<Writes> WritesOf(const state::ReadTxn& txn, absl::string_view com
     writes.push_back({Table::kNamespaces, space.row.name});
   } else if (namespaces::Remove deletion; is(deletion)) {
     writes.push_back({Table::kNamespaces, deletion.name});
+  } else if (mesh::Write config; is(config)) {
+    writes.push_back({Table::kConfigEntries, config.entry.Key()});
   } else if (namespaces::Scoped scoped; is(scoped) && state::CommandKind(scoped.command) != kind) {
     KONSUL_ASSIGN_OR_RETURN(writes, WritesOf(state::ScopedTables(txn, scoped.id), scoped.command));
     for (Write& write : writes) {

@@ -225,6 +225,8 @@ absl::Status AddConflict(Effects& effects, absl::string_view kind, absl::string_
       .winner = winner,
       .index = mark.index};
   const Table table = KindOf(row)->table, seen = SeenTable(table, row.substr(1));
+  if (table == Table::kConfigEntries)
+    std::replace(conflict.key.begin(), conflict.key.end(), '\0', '/');
   if (const auto scoped =
           table == Table::kScoped ? state::ScopedKey::Parse(row.substr(1)) : std::nullopt) {
     conflict.type = std::string(KindOf(RowId(seen, scoped->key))->noun);

@@ -74,8 +74,10 @@ class Puller {
     const std::unique_ptr<state::ReadTxn> txn = node_.store.Read();
     KONSUL_ASSIGN_OR_RETURN(cursor_, CursorOf(*txn, inflow_));
     const bool tenancy = state::LevelOf(*txn) >= state::kLevelTenancy;
+    const bool mesh = state::LevelOf(*txn) >= state::kLevelMesh;
     // The source has left out rows until now.
-    if (tenancy && !cursor_.tenancy && cursor_.complete) verify_at_ = Instant::Past();
+    if (((tenancy && !cursor_.tenancy) || (mesh && !cursor_.mesh)) && cursor_.complete)
+      verify_at_ = Instant::Past();
     const bool due =
         node_.env.clock.Now() >= verify_at_ || cursor_.verification < settings_.verifications;
     if (cursor_.history.empty()) scan_.reset();
@@ -83,6 +85,7 @@ class Puller {
       scan_ = cursor_.complete ? "" : cursor_.scan;
       from_start_ = scan_->empty();
       with_tenancy_ = tenancy;
+      with_mesh_ = mesh;
       fetches_ = false;
     }
     return Pull{.stream = inflow_.stream,
@@ -97,7 +100,8 @@ class Puller {
                 .scans = scan_.has_value(),
                 .fetches = fetches_,
                 .after = scan_.value_or(""),
-                .tenancy = tenancy};
+                .tenancy = tenancy,
+                .mesh = mesh};
   }
 
   absl::StatusOr<Page> Fetch(const Pull& pull) {
@@ -181,7 +185,7 @@ class Puller {
     if (!repairs) cursor_.scan = page.until;
     if (ends) cursor_.complete = true;
     if (ends && from_start_) cursor_.verification = settings_.verifications;
-    if (ends && from_start_) cursor_.tenancy = with_tenancy_;
+    if (ends && from_start_) cursor_.tenancy = with_tenancy_, cursor_.mesh = with_mesh_;
     if (ends) cursor_.verified = record::FormatRfc3339(node_.env.clock.WallNow());
     if (ends || !changes.empty()) KONSUL_RETURN_IF_ERROR(Commit(std::move(changes), repairs));
     scan_ = ends ? std::nullopt : std::optional(page.until);
@@ -230,6 +234,7 @@ class Puller {
   bool from_start_ = false;          // it did not resume an earlier one
   bool fetches_ = false;             // the last range differed
   bool with_tenancy_ = false;        // the comparison began at that level
+  bool with_mesh_ = false;
 };
 
 }  // namespace

@@ -126,6 +126,7 @@ struct Cursor {
   uint64_t verification = 0;  // Settings::verifications when the last comparison began
   std::string verified;       // when it ended, in RFC 3339
   bool tenancy = false;       // one has covered the rows of state::kLevelTenancy
+  bool mesh = false;          // likewise of state::kLevelMesh
 
   static constexpr state::Table kTable = state::Table::kCursors;
   static constexpr uint64_t kLevel = state::kLevelFederation;
@@ -139,7 +140,7 @@ struct Cursor {
         Hidden(&Cursor::refusal, 11), Hidden(&Cursor::held, 12), Hidden(&Cursor::skipped, 13),
         Hidden(&Cursor::repairs, 14), Hidden(&Cursor::verification, 15),
         Hidden(&Cursor::verified, 16), Hidden(&Cursor::skipped_rows, 17),
-        Hidden(&Cursor::tenancy, 18));
+        Hidden(&Cursor::tenancy, 18), Hidden(&Cursor::mesh, 19));
   }
   friend bool operator==(const Cursor&, const Cursor&) = default;
 };
@@ -239,15 +240,16 @@ struct Pull {
   bool scans = false, fetches = false;
   std::string after;     // the range begins behind this row
   bool tenancy = false;  // the destination is at state::kLevelTenancy
+  bool mesh = false;     // and at state::kLevelMesh
 
   static constexpr absl::string_view kNoun = "replication request";
   static constexpr auto Fields() {
-    return record::List(Hidden(&Pull::stream, 0), Hidden(&Pull::from, 1), Hidden(&Pull::shared, 2),
-                        Hidden(&Pull::acls, 3), Hidden(&Pull::history, 4),
-                        Hidden(&Pull::sequence, 5), Hidden(&Pull::own_history, 6),
-                        Hidden(&Pull::bytes_max, 7), Hidden(&Pull::waits, 8),
-                        Hidden(&Pull::scans, 9), Hidden(&Pull::fetches, 10),
-                        record::Bytes("", &Pull::after, 11), Hidden(&Pull::tenancy, 12));
+    return record::List(
+        Hidden(&Pull::stream, 0), Hidden(&Pull::from, 1), Hidden(&Pull::shared, 2),
+        Hidden(&Pull::acls, 3), Hidden(&Pull::history, 4), Hidden(&Pull::sequence, 5),
+        Hidden(&Pull::own_history, 6), Hidden(&Pull::bytes_max, 7), Hidden(&Pull::waits, 8),
+        Hidden(&Pull::scans, 9), Hidden(&Pull::fetches, 10), record::Bytes("", &Pull::after, 11),
+        Hidden(&Pull::tenancy, 12), Hidden(&Pull::mesh, 13));
   }
 };
 

@@ -70,8 +70,7 @@ class Pager {
       ++seen;
       page.sequence = sequence;
       page.index = mark->index;
-      if (mark->via == theirs || (!pull_.tenancy && KindOf(id)->table >= state::Table::kNamespaces))
-        return true;
+      if (mark->via == theirs || !HasTableOf(id)) return true;
       change.value = *std::move(value);
       if (pull_.shared) change.version = mark->version;
       bytes_ += change.row.size() + change.value.size();
@@ -88,6 +87,7 @@ class Pager {
     uint64_t rows = 0, bytes = 0;
     KONSUL_RETURN_IF_ERROR(
         ScanStream(txn_, pull_.stream, pull_.after, [&](std::string id, std::string value) {
+          if (!HasTableOf(id)) return true;
           Change row{std::move(id), std::move(value)};
           if (!pull_.tenancy) {
             absl::StatusOr<std::string> older = WithoutTenancy(row.row, std::move(row.value));
@@ -113,6 +113,13 @@ class Pager {
   }
 
  private:
+  // Whether the destination's feature level has the row's table.
+  bool HasTableOf(absl::string_view row) const {
+    const state::Table table = KindOf(row)->table;
+    return (pull_.tenancy || table < state::Table::kNamespaces) &&
+           (pull_.mesh || table < state::Table::kConfigEntries);
+  }
+
   const state::ReadTxn& txn_;
   const Options& options_;
   const Settings& settings_;

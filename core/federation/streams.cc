@@ -9,6 +9,7 @@
 #include "core/base/status.h"
 #include "core/history/recorder.h"
 #include "core/kv/rules.h"
+#include "core/mesh/entry.h"
 #include "core/query/query.h"
 #include "core/state/meta.h"
 #include "core/state/rows.h"
@@ -100,6 +101,20 @@ Text StoreNamespace(Effects& effects, absl::string_view key, absl::string_view p
   return "";
 }
 
+// Without the checks between entries: the source has made them, and rows arrive in any order.
+Text StoreEntry(Effects& effects, absl::string_view key, absl::string_view portable) {
+  using mesh::Entry;
+  if (portable.empty()) {
+    KONSUL_RETURN_IF_ERROR(effects.Delete(Entry::kTable, key));
+    return "";
+  }
+  const auto row = record::Decode<Entry>(portable);
+  if (!row.ok() || row->Key() != key || !row->Validate().ok()) return "it is malformed";
+  KONSUL_ASSIGN_OR_RETURN(const auto before, state::FindRow<Entry>(effects.read(), key));
+  KONSUL_RETURN_IF_ERROR(state::StoreRow(effects, *row, before));
+  return "";
+}
+
 Text PortableScoped(absl::string_view key, absl::string_view stored) {
   const Table table = SeenTable(Table::kScoped, key);
   if (table == Table::kKv) return PortableKey(key, stored);
@@ -159,6 +174,8 @@ constexpr Kind kKinds[] = {
      &StoreNamespace, &Never},
     {Table::kScoped, kDrStream, "namespaced row", &PortableScoped, &StoreScoped, &Never},
     Of<acl::Assignment>(kAclStream),
+    {Table::kConfigEntries, kAclStream, mesh::Entry::kNoun, &Portable<mesh::Entry>, &StoreEntry,
+     &Never},
 };
 
 const Kind* KindOf(Table table) {
@@ -168,9 +185,10 @@ const Kind* KindOf(Table table) {
   return nullptr;
 }
 
-// Without an ACL primary, a standby still needs the namespaces of its keys.
+// Without an ACL primary, a standby still needs the namespaces of its keys, and the mesh.
 absl::string_view StreamOf(const Settings& settings, const Kind& kind) {
-  return kind.table == Table::kNamespaces && settings.acl.epoch == 0 ? kDrStream : kind.stream;
+  const bool needed = kind.table == Table::kNamespaces || kind.table == Table::kConfigEntries;
+  return needed && settings.acl.epoch == 0 ? kDrStream : kind.stream;
 }
 
 }  // namespace

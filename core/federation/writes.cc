@@ -1,6 +1,7 @@
 // Where a write has to go, and whether this datacenter may acknowledge it.
 #include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "core/acl/commands.h"
@@ -17,6 +18,8 @@ namespace konsul::federation {
 namespace {
 
 constexpr Duration kLeasePatience = 2s, kPoll = 10ms;
+constexpr absl::string_view kOwnedPaths[] = {"/v1/namespace", "/v1/config",
+                                             "/v1/connect/intentions"};
 
 }  // namespace
 
@@ -34,14 +37,17 @@ std::string Runtime::PortableToken(const std::string& secret) const {
 
 std::string Runtime::OwnerOf(const http::Request& request) const {
   absl::string_view path = request.path;
-  const bool space = path == "/v1/namespace" || absl::StartsWith(path, "/v1/namespace/");
-  if (request.method == "GET" ||
-      !(space || (absl::ConsumePrefix(&path, "/v1/acl/") && node_.access != nullptr)) || OwnsAcls())
+  if (request.method == "GET") return "";
+  // With or without ACLs.
+  const bool owned = absl::c_any_of(kOwnedPaths, [path](absl::string_view each) {
+    return absl::StartsWith(path, each) && (path.size() == each.size() || path[each.size()] == '/');
+  });
+  if (!(owned || (absl::ConsumePrefix(&path, "/v1/acl/") && node_.access != nullptr)) || OwnsAcls())
     return "";
   absl::ConsumePrefix(&path, "import/");
   const absl::string_view kind = path.substr(0, path.find('/'));
   bool global =
-      space || kind == "policy" || kind == "role" || kind == "assignment" || kind == "bootstrap";
+      owned || kind == "policy" || kind == "role" || kind == "assignment" || kind == "bootstrap";
   if (kind == "token" || kind == "logout") {
     const std::unique_ptr<state::ReadTxn> txn = node_.store.Read();
     const std::string id = absl::AsciiStrToLower(

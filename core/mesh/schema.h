@@ -4,6 +4,7 @@
 #define KONSUL_CORE_MESH_SCHEMA_H_
 
 #include <boost/json/value.hpp>
+#include <cstddef>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -12,13 +13,19 @@
 
 namespace konsul::mesh {
 
+inline constexpr size_t kEntryBytesMax = 1 << 20;  // of Entry::body
+inline constexpr size_t kServiceNameMax = 256;
+// Starts the errors for unknown keys, wrong types and unsupported features.
+inline constexpr absl::string_view kDecodingFailed = "Request decoding failed: ";
+
 enum class Origin {
   // /v1/config, and intentions by name: LegacyID and the legacy times of sources are dropped, and
   // LegacyMeta is refused.
   kConfig,
   // Intentions by ID: every source needs a LegacyID, and none may have Permissions.
   kLegacy,
-  // A snapshot of Consul: legacy fields are kept, and unknown keys are dropped.
+  // A snapshot of Consul: legacy fields are kept, and unknown keys are dropped. A reference to
+  // a peer, another namespace or another partition is Unimplemented.
   kImport,
 };
 

@@ -10,6 +10,7 @@
 #include "core/federation/feature.h"
 #include "core/history/feature.h"
 #include "core/kv/feature.h"
+#include "core/mesh/feature.h"
 #include "core/namespaces/feature.h"
 #include "core/query/feature.h"
 #include "core/quota/feature.h"
@@ -24,7 +25,7 @@ using Features =
     api::FeatureList<kv::Feature, txn::Feature, session::Feature, event::Feature, catalog::Feature,
                      query::Feature, acl::Feature, federation::Feature, history::Feature,
                      browse::Feature, namespaces::Feature, segment::Feature, quota::Feature,
-                     xds::Feature, ca::Feature>;
+                     xds::Feature, ca::Feature, mesh::Feature>;
 
 }  // namespace konsul::registry
 

@@ -16,6 +16,7 @@
 #include "core/record/json.h"
 #include "core/record/json_reader.h"
 #include "core/record/text.h"
+#include "core/snapshot/consul_entries.h"
 #include "core/snapshot/records.h"
 #include "core/state/keys.h"
 #include "core/state/table_store.h"
@@ -134,34 +135,6 @@ absl::Status ImportQuery(const json::value& value, ImportedRows& rows) {
   return Add(query, rows);
 }
 
-// Go's binary form of a time, or MessagePack's timestamp extension behind its type byte.
-absl::StatusOr<std::string> TimeText(absl::string_view bytes) {
-  const auto number = [&](size_t at, size_t size) {
-    uint64_t value = 0;
-    for (const char c : bytes.substr(at, size)) value = value << 8 | static_cast<uint8_t>(c);
-    return value;
-  };
-  constexpr uint64_t kSecondsBeforeEpoch = 62'135'596'800;
-  uint64_t seconds = 0, nanoseconds = 0;
-  if (bytes.size() == 15 || bytes.size() == 16) {
-    seconds = number(1, 8) - kSecondsBeforeEpoch;
-    nanoseconds = number(9, 4);
-  } else if (bytes.size() == 5) {
-    seconds = number(1, 4);
-  } else if (bytes.size() == 9) {
-    seconds = number(1, 8) & ((1ULL << 34) - 1);
-    nanoseconds = number(1, 8) >> 34;
-  } else if (bytes.size() == 13) {
-    seconds = number(5, 8);
-    nanoseconds = number(1, 4);
-  } else {
-    return absl::InvalidArgumentError("a time has an unknown form");
-  }
-  const absl::Time time =
-      absl::FromUnixSeconds(static_cast<int64_t>(seconds)) + absl::Nanoseconds(nanoseconds);
-  return absl::FormatTime("%E4Y-%m-%dT%H:%M:%E*SZ", time, absl::UTCTimeZone());
-}
-
 template <typename Object>
 absl::Status ImportAcl(const json::value& value, ImportedRows& rows) {
   json::value fields = value;
@@ -219,6 +192,33 @@ absl::Status ImportCaConfig(const json::value& value, ImportedRows& rows) {
 
 }  // namespace
 
+absl::StatusOr<std::string> TimeText(absl::string_view bytes) {
+  const auto number = [&](size_t at, size_t size) {
+    uint64_t value = 0;
+    for (const char c : bytes.substr(at, size)) value = value << 8 | static_cast<uint8_t>(c);
+    return value;
+  };
+  constexpr uint64_t kSecondsBeforeEpoch = 62'135'596'800;
+  uint64_t seconds = 0, nanoseconds = 0;
+  if (bytes.size() == 15 || bytes.size() == 16) {
+    seconds = number(1, 8) - kSecondsBeforeEpoch;
+    nanoseconds = number(9, 4);
+  } else if (bytes.size() == 5) {
+    seconds = number(1, 4);
+  } else if (bytes.size() == 9) {
+    seconds = number(1, 8) & ((1ULL << 34) - 1);
+    nanoseconds = number(1, 8) >> 34;
+  } else if (bytes.size() == 13) {
+    seconds = number(5, 8);
+    nanoseconds = number(1, 4);
+  } else {
+    return absl::InvalidArgumentError("a time has an unknown form");
+  }
+  const absl::Time time =
+      absl::FromUnixSeconds(static_cast<int64_t>(seconds)) + absl::Nanoseconds(nanoseconds);
+  return absl::FormatTime("%E4Y-%m-%dT%H:%M:%E*SZ", time, absl::UTCTimeZone());
+}
+
 ConsulType ConsulTypeOf(uint8_t type) {
   static const auto& types =
       *new std::map<int, ConsulType>{{0, {"Register", ImportRegistration}},
@@ -230,14 +230,14 @@ ConsulType ConsulTypeOf(uint8_t type) {
                                      {7, {"PreparedQuery", ImportQuery}},
                                      {9, {"Autopilot"}},
                                      {11, {"ACLBootstrap"}},
-                                     {12, {"Intention"}},
+                                     {12, {"Intention", ImportIntention}},
                                      {13, {"ConnectCA", ImportCaRoot}},
                                      {14, {"ConnectCAProviderState", ImportCaKey}},
                                      {15, {"ConnectCAConfig", ImportCaConfig}},
                                      {16, {"Index"}},
                                      {17, {"ACLToken", ImportAcl<acl::Token>}},
                                      {19, {"ACLPolicy", ImportAcl<acl::Policy>}},
-                                     {22, {"ConfigEntry"}},
+                                     {22, {"ConfigEntry", ImportConfigEntry}},
                                      {23, {"ACLRole", ImportAcl<acl::Role>}},
                                      {25, {"ACLBindingRule", ImportAcl<acl::BindingRule>}},
                                      {27, {"ACLAuthMethod", ImportAcl<acl::AuthMethod>}},

@@ -8,6 +8,8 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "absl/strings/string_view.h"
 #include "core/state/table.h"
 
 namespace konsul::snapshot {
@@ -21,10 +23,15 @@ using ImportedRows = std::vector<ImportedRow>;
 struct ConsulType {
   std::string name;  // as `consul snapshot inspect` has it
   // Null: records of this type are skipped. An error says why the record cannot be stored.
+  // Unimplemented is no failure: it names a part of the record that was skipped.
   absl::Status (*import)(const boost::json::value& record, ImportedRows& rows) = nullptr;
 };
 
 ConsulType ConsulTypeOf(uint8_t type);
+
+// RFC 3339 for Go's binary form of a time, or MessagePack's timestamp extension behind its type
+// byte.
+absl::StatusOr<std::string> TimeText(absl::string_view bytes);
 
 }  // namespace konsul::snapshot
 

@@ -7,6 +7,7 @@
 #include "absl/strings/strip.h"
 #include "core/base/status.h"
 #include "core/record/json_reader.h"
+#include "core/snapshot/consul_entries.h"
 #include "core/state/table_store.h"
 
 namespace konsul::snapshot {
@@ -14,6 +15,7 @@ namespace {
 
 constexpr size_t kRowOverhead = 160;  // of an entry of the map
 constexpr uint64_t kRowsPerSlice = 64;
+constexpr size_t kSkippedNamesMax = 32;
 
 // Of a peer, or of another namespace or partition: it must not be merged into the local data.
 bool IsOfOtherTenant(const boost::json::value& record) {
@@ -83,7 +85,11 @@ absl::Status ConsulState::ReadRecord(const ConsulType& type, absl::string_view& 
     return absl::OkStatus();
   }
   ImportedRows rows;
-  KONSUL_RETURN_IF_ERROR(type.import(*record, rows));
+  const absl::Status imported = type.import(*record, rows);
+  if (!imported.ok() && !absl::IsUnimplemented(imported)) return imported;
+  if (!imported.ok()) {
+    ++skipped_[skipped_.size() < kSkippedNamesMax ? std::string(imported.message()) : type.name];
+  }
   for (ImportedRow& row : rows) {
     const size_t size = row.key.size() + row.value.size();
     if (row.key.empty() || row.key.size() > state::TableStore::kMaxKeySize ||
@@ -107,6 +113,8 @@ absl::Status ConsulState::Finish(const archive::Meta& meta) {
     return absl::InvalidArgumentError(
         absl::StrCat("Consul's snapshot ends within record ", records_, ". Save it again"));
   }
+  KONSUL_RETURN_IF_ERROR(Annotate(MergeIntentions(rows_, scheduler_),
+                                  "the intentions of Consul's snapshot cannot be imported"));
   meta_.point.last = {Index(meta.index), Term(meta.term)};
   meta_.bytes = meta.size;
   return absl::OkStatus();

@@ -33,6 +33,7 @@ tags:
   - {name: browse, description: Paged lists for user interfaces; docs/reference/api/browse.md.}
   - {name: coordinate, description: Network coordinates; docs/reference/api/coordinate.md.}
   - {name: query, description: Prepared queries; docs/reference/api/query.md.}
+  - {name: config, description: Config entries of the service mesh; docs/reference/config-entries.md.}
   - {name: eureka, description: Eureka-compatible API; docs/reference/api/eureka.md.}
   - {name: status, description: Raft leader and peers; docs/reference/api/status.md.}
   - {name: agent, description: 'Local agent; docs/reference/api/agent.md, docs/reference/metrics.md.'}
@@ -4490,6 +4491,90 @@ paths:
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
         - {step: 1029, name: targets, target: '/v1/discovery/prometheus?service=web', status: 200}
+
+  /v1/config:
+    put:
+      tags: [config]
+      operationId: configWrite
+      summary: Create or replace a config entry.
+      x-permission: per-kind
+      parameters:
+        - {name: cas, in: query, description: 'Write only if the entry has this ModifyIndex; 0: only if it does not exist.', schema: {type: integer}, example: 0}
+        - $ref: '#/components/parameters/dc'
+      requestBody:
+        content:
+          application/json:
+            schema: &configEntry {type: object, description: 'A config entry; docs/reference/config-entries.md lists the fields of each kind.', additionalProperties: true}
+            examples: {configWrite: {value: {"Kind":"service-defaults","Name":"billing","Protocol":"http"}}}
+      responses:
+        '200':
+          description: Whether the entry is stored; false if `cas` does not match.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples: {configWrite: {value: true}}
+        '400': {$ref: '#/components/responses/BadBody'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 3000, name: configWrite, target: '/v1/config?cas=0', status: 200}
+
+  /v1/config/{entry}:
+    parameters:
+      - {name: entry, in: path, required: true, description: 'KIND/NAME; to list entries, KIND or nothing.', schema: {type: string}, example: service-defaults/billing}
+    get:
+      tags: [config]
+      operationId: configRead
+      summary: Read a config entry, or list the entries of a kind.
+      x-permission: per-kind
+      parameters:
+        - {name: filter, in: query, description: List only the entries that match this expression., schema: {type: string}, example: 'Protocol == http'}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The entry, or a list of entries.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {oneOf: [*configEntry, {type: array, items: *configEntry}]}
+              examples:
+                configRead: {value: {"Kind":"service-defaults","Name":"billing","Protocol":"http","TransparentProxy":{},"MeshGateway":{},"Expose":{},"CreateIndex":0,"ModifyIndex":0}}
+                configList: {value: [{"Kind":"service-defaults","Name":"billing","Protocol":"http","TransparentProxy":{},"MeshGateway":{},"Expose":{},"CreateIndex":0,"ModifyIndex":0}]}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404':
+          description: The entry does not exist.
+          content:
+            text/plain:
+              schema: {type: string}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 3001, name: configRead, target: '/v1/config/service-defaults/billing', status: 200}
+        - {step: 3002, name: configList, target: '/v1/config/service-defaults', status: 200}
+    delete:
+      tags: [config]
+      operationId: configDelete
+      summary: Delete a config entry.
+      x-permission: per-kind
+      parameters:
+        - {name: cas, in: query, description: 'Delete only if the entry has this ModifyIndex.', schema: {type: integer}, example: 0}
+        - $ref: '#/components/parameters/dc'
+      responses:
+        '200':
+          description: An empty object; with `cas`, whether the entry was deleted.
+          content:
+            application/json:
+              schema: {oneOf: [{type: object}, {type: boolean}]}
+              examples: {configDelete: {value: {}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 3003, name: configDelete, target: '/v1/config/service-defaults/billing', status: 200}
 
   /v1/query:
     parameters:

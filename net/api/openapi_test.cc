@@ -29,7 +29,7 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr int kFirstTenancyStep = 2200;
+constexpr int kFirstTenancyStep = 2200, kFirstMeshStep = 3000;
 
 class OpenApiTest : public RoutesTest {
  protected:
@@ -60,8 +60,9 @@ class OpenApiTest : public RoutesTest {
 
   http::Response Replay(const TriedExample& tried) {
     // Raised late, so that it shifts no index of an earlier example.
-    if (tried.step >= kFirstTenancyStep && state::LevelOf(*store_.Read()) < state::kLevelTenancy) {
-      const std::string raise = state::EncodeCommand(state::RaiseLevel{state::kLevelTenancy});
+    const uint64_t level = tried.step >= kFirstMeshStep ? state::kLevelMesh : state::kLevelTenancy;
+    if (tried.step >= kFirstTenancyStep && state::LevelOf(*store_.Read()) < level) {
+      const std::string raise = state::EncodeCommand(state::RaiseLevel{level});
       const state::Committed entry{consensus_.applied() + 1, raise};
       EXPECT_TRUE(consensus_.machine().Apply({&entry, 1}).ok());
     }

@@ -290,6 +290,14 @@ ROWS = [
         Row("usageBudgetList", "GET /v1/usage/budgets"),
         Row("usageBudgetDelete", "DELETE /v1/usage/budget/default"),
         Row("usageIdle", "GET /v1/usage/idle", "Observed"),
+        Row("configRead", "GET /v1/config/service-defaults/$x-svc", "$x-meta", needs="service:read"),
+        filtered("configRead", "GET /v1/config/service-defaults", "$x-meta", needs="service:read"),
+        Row("configRead", "GET /v1/config/mesh/mesh", allowed=404, needs="any token"),
+        Row("configWrite", 'PUT /v1/config {"Kind":"service-resolver","Name":"$x-entry"}',
+            needs="service:write"),
+        Row("configWrite", 'PUT /v1/config {"Kind":"mesh"}', needs="mesh:write"),
+        Row("configDelete", "DELETE /v1/config/service-resolver/$x-entry", needs="service:write"),
+        Row("configDelete", "DELETE /v1/config/mesh/mesh", needs="mesh:write"),
         Row("segmentWrite", 'PUT /v1/segment/default {"Discover":["*"]}'),
         Row("segmentRead", "GET /v1/segment/none", "not defined", allowed=404),
         Row("segmentDelete", "DELETE /v1/segment/default"),
@@ -452,6 +460,8 @@ class Fixture:
             "Check": {"TTL": "1h", "Status": "passing", "Notes": f"{x}-notes"}})
         if not is_consul:
             root.call("POST", f"/eureka/apps/{x}-java", INSTANCE.replace("$x", x))
+            root.put("/v1/config", {"Kind": "service-defaults", "Name": f"{x}-svc",
+                                    "Meta": {"m": f"{x}-meta"}})
         root.call("POST", "/v1/query", {
             "Name": f"{x}-with-token", "Token": self.other_secret, "Service": {"Service": f"{x}-svc"}})
         self.ids[x] = {

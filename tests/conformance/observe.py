@@ -122,6 +122,10 @@ class Subject:
         self.start()
         return {row: self._send(row) for row in rows("requests.txt")}
 
+    def config_entries(self):
+        self.start({**CONFIG, "connect": {"enabled": True}})
+        return {row: self._send(row) for row in rows("config_entries.txt")}
+
     def ui(self):
         self._file("index.html", "page")
         self._file("app.js", "script")

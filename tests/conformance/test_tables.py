@@ -50,6 +50,9 @@ class Tables(ClusterTest):
     def test_requests(self):
         self.compare("requests")
 
+    def test_config_entries(self):
+        self.compare("config_entries")
+
     def test_ui(self):
         self.compare("ui")
 

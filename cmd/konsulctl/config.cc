@@ -1,0 +1,177 @@
+#include "cmd/konsulctl/config.h"
+
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+#include <boost/json/serialize.hpp>
+#include <boost/json/value.hpp>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/string_view.h"
+#include "absl/strings/strip.h"
+#include "cmd/flags/flags.h"
+#include "cmd/konsulctl/api.h"
+#include "cmd/konsulctl/command.h"
+#include "cmd/konsulctl/common_flags.h"
+#include "cmd/konsulctl/input.h"
+#include "cmd/konsulctl/json.h"
+#include "core/base/status.h"
+#include "core/hcl/hcl.h"
+#include "core/http/message.h"
+#include "core/record/json_reader.h"
+
+namespace konsul::ctl {
+namespace {
+
+using flags::Kind;
+using flags::Parsed;
+using Query = std::vector<http::QueryParameter>;
+using Result = absl::StatusOr<Outcome>;
+
+struct File {
+  std::string json, kind, name;
+};
+
+absl::StatusOr<File> ReadEntry(const std::string& path) {
+  KONSUL_ASSIGN_OR_RETURN(const std::string content,
+                          path == "-" ? ReadValue(path) : ReadFile(path));
+  const absl::string_view text = absl::StripPrefix(content, "\xef\xbb\xbf");
+  const auto malformed = [&](const absl::Status& error) {
+    return absl::FailedPreconditionError(
+        absl::StrCat("Failed to decode config entry input ", path, ": ",
+                     absl::StripPrefix(error.message(), record::kDecodeFailed)));
+  };
+  File file = {.json = std::string(text)};
+  if (!absl::StartsWith(absl::StripLeadingAsciiWhitespace(text), "{")) {
+    const absl::StatusOr<boost::json::object> parsed = hcl::Parse(text);
+    if (!parsed.ok()) return malformed(parsed.status());
+    file.json = boost::json::serialize(*parsed);
+  }
+  const absl::StatusOr<boost::json::value> value = record::ParseJson(file.json);
+  if (!value.ok()) return malformed(value.status());
+  record::JsonReader reader(*value);
+  reader.Read("Kind", file.kind);
+  reader.Read("Name", file.name);
+  if (file.name.empty() && file.kind == "proxy-defaults") file.name = "global";
+  if (file.name.empty() && file.kind == "mesh") file.name = "mesh";
+  return file;
+}
+
+// Unlike Api::Call, it takes 404 for an error.
+absl::StatusOr<std::string> Request(Api& api, absl::string_view method, const std::string& path,
+                                    Query query, std::string body = "") {
+  KONSUL_ASSIGN_OR_RETURN(http::Response reply,
+                          api.Call(method, path, std::move(query), std::move(body)));
+  if (reply.status != 200) return UnexpectedReply(reply);
+  return std::move(reply.body);
+}
+
+Result Change(Api& api, const Parsed& parsed, const File& file, bool remove) {
+  if (parsed.Has("modify-index") && !parsed.GetBool("cas")) {
+    return absl::InvalidArgumentError("-modify-index needs -cas");
+  }
+  KONSUL_ASSIGN_OR_RETURN(const std::string index, NumberOf(parsed, "modify-index"));
+  if (remove && parsed.GetBool("cas") && index == "0") {
+    return absl::InvalidArgumentError("-cas needs a -modify-index greater than 0");
+  }
+  const Query query = parsed.GetBool("cas") ? Query{{"cas", index}} : Query();
+  const std::string name = absl::StrCat(file.kind, "/", file.name);
+  KONSUL_ASSIGN_OR_RETURN(const std::string body,
+                          remove ? Request(api, "DELETE", "/v1/config/" + name, query)
+                                 : Request(api, "PUT", "/v1/config", query, file.json));
+  const char* done = remove ? "deleted" : "written";
+  if (absl::StartsWith(body, "false")) {
+    return Outcome::Failed(absl::StrCat("Config entry not ", done, ": ", name,
+                                        " does not have the modify index ", index));
+  }
+  return Outcome::Ok(absl::StrCat("Config entry ", done, ": ", name, "\n"));
+}
+
+Result Write(Api& api, const Parsed& parsed) {
+  KONSUL_ASSIGN_OR_RETURN(const File file, ReadEntry(parsed.positional[0]));
+  return Change(api, parsed, file, false);
+}
+
+Result Delete(Api& api, const Parsed& parsed) {
+  File file = {.kind = parsed.Get("kind"), .name = parsed.Get("name")};
+  const bool by_file = parsed.Has("filename");
+  if (file.kind.empty() != by_file || file.name.empty() != by_file) {
+    return absl::InvalidArgumentError("use either -kind and -name, or -filename");
+  }
+  if (by_file) {
+    KONSUL_ASSIGN_OR_RETURN(file, ReadEntry(parsed.Get("filename")));
+  }
+  return Change(api, parsed, file, true);
+}
+
+Result Read(Api& api, const Parsed& parsed) {
+  const std::string kind = parsed.Get("kind"), name = parsed.Get("name");
+  if (kind.empty() || name.empty())
+    return absl::InvalidArgumentError("-kind and -name are required");
+  KONSUL_ASSIGN_OR_RETURN(const Query query, WithMode(parsed, {{"pretty", ""}}));
+  KONSUL_ASSIGN_OR_RETURN(std::string body,
+                          Request(api, "GET", absl::StrCat("/v1/config/", kind, "/", name), query));
+  return Outcome::Ok(std::move(body));
+}
+
+Result List(Api& api, const Parsed& parsed) {
+  const std::string kind = parsed.Get("kind");
+  KONSUL_ASSIGN_OR_RETURN(Query query, WithMode(parsed, {}));
+  if (parsed.Has("filter")) query.push_back({"filter", parsed.Get("filter")});
+  KONSUL_ASSIGN_OR_RETURN(const std::string body, Request(api, "GET", "/v1/config/" + kind, query));
+  if (WantsJson(parsed)) return Outcome::Ok(body + "\n");
+  KONSUL_ASSIGN_OR_RETURN(const boost::json::array entries, ParseArray(body));
+  std::string out;
+  for (const boost::json::value& each : entries) {
+    if (!each.is_object()) return NotUnderstood();
+    if (kind.empty()) absl::StrAppend(&out, Text(each.get_object(), "Kind"), "/");
+    absl::StrAppend(&out, Text(each.get_object(), "Name"), "\n");
+  }
+  return Outcome::Ok(std::move(out));
+}
+
+}  // namespace
+
+std::vector<Command> ConfigCommands() {
+  const flags::Flag kind = {"kind", Kind::kString, "KIND",
+                            "Kind of entry, such as service-defaults."};
+  const flags::Flag name = {"name", Kind::kString, "NAME", "Name of the entry."};
+  const flags::Flag cas = {"cas", Kind::kBool, "",
+                           "Change the entry only if it has -modify-index."};
+  const flags::Flag index = {"modify-index", Kind::kString, "N",
+                             "ModifyIndex for -cas. With 0, the entry must not exist."};
+  return {
+      {"config write",
+       "FILE",
+       "Create or replace a config entry.\n\nFILE holds one entry in HCL or JSON; - is standard "
+       "input.",
+       {cas, index},
+       1,
+       1,
+       Write},
+      {"config read", "", "Show a config entry as JSON.", WithReadFlags({kind, name}), 0, 0, Read},
+      {"config list", "", "List the names of config entries.\n\nWithout -kind, it lists all kinds.",
+       WithReadFlags(
+           {kind, {"filter", Kind::kString, "EXPRESSION", "List only matching entries."}}),
+       0, 0, List},
+      {"config delete",
+       "",
+       "Delete a config entry.",
+       {kind,
+        name,
+        {"filename", Kind::kString, "FILE", "Take the kind and name from this file."},
+        cas,
+        index},
+       0,
+       0,
+       Delete},
+  };
+}
+
+}  // namespace konsul::ctl

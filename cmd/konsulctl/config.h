@@ -1,0 +1,15 @@
+// `konsulctl config`: the config entries of the service mesh.
+#ifndef KONSUL_CMD_KONSULCTL_CONFIG_H_
+#define KONSUL_CMD_KONSULCTL_CONFIG_H_
+
+#include <vector>
+
+#include "cmd/konsulctl/command.h"
+
+namespace konsul::ctl {
+
+std::vector<Command> ConfigCommands();
+
+}  // namespace konsul::ctl
+
+#endif  // KONSUL_CMD_KONSULCTL_CONFIG_H_

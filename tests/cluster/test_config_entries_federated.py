@@ -1,0 +1,67 @@
+"""Config entries across datacenters of real servers."""
+
+import unittest
+
+from entry_support import SAMPLES, entries, entry, write_samples
+from federated import DR, FederationTest, acls
+from harness import wait_until
+from secured import configure
+
+
+class Federated(FederationTest):
+    def test_writes_go_to_the_primary_and_replicate_in_any_order(self) -> None:
+        for settings in ({"primary_datacenter": "dc1"}, acls()):
+            one = self.datacenter("dc1", **settings)
+            # The gateway sorts before the defaults that it needs.
+            written = write_samples(one)
+            two = self.datacenter("dc2", one, **settings,
+                                  config_entries={"bootstrap": [entry("service-defaults", "own")]})
+            two.wait_for_stream("acl")
+            self.assertEqual(entries(two), written)
+            self.client_agent(two).put("/v1/config?cas=0", entry("service-defaults", "db"))
+            two.call("DELETE", "/v1/config/mesh/mesh")
+            for each in (one, two):
+                self.assertEqual(set(entries(each)) ^ set(written), {"service-defaults/db", "mesh/mesh"})
+            self.assert_verified(two)
+
+            one.kill()
+            self.assertEqual(two.status("PUT", "/v1/config", SAMPLES["mesh"]), 500)
+            self.assertEqual(len(entries(two)), len(written))
+
+    def test_a_standby_without_a_primary_datacenter(self) -> None:
+        one, two = self.federation()
+        written = write_samples(one)
+        one.put(DR, {"Standby": "dc2"})
+        two.wait_for_stream("dr")
+        self.assertEqual(entries(two), written)
+        self.assert_fails(two.request("DELETE", "/v1/config/mesh/mesh"), 500, "read-only")
+
+        two.kill()
+        one.put("/v1/config", entry("service-defaults", "lost"))
+        one.kill()
+        two.start().put(f"{DR}/promote?force")
+        two.call("DELETE", "/v1/config/mesh/mesh")
+        del written["mesh/mesh"]
+        one.start().wait_for_role("standby")
+        self.assertEqual([each["Key"] for each in one.conflicts()], ["service-defaults/lost"])
+        wait_until("the old primary to follow", lambda: entries(one) == written)
+
+    def test_a_datacenter_below_the_level_gets_the_entries_after_its_upgrade(self) -> None:
+        one = self.datacenter("dc1", **acls())
+        one.put("/v1/config", entry("service-defaults", "early"))
+        two = self.datacenter("dc2", one, feature_level_max=6, **acls())
+        two.wait_for_stream("acl")
+        write_samples(one)
+        two.policy("", "later")
+        self.assert_verified(two)
+        self.assertEqual((entries(two), two.status("GET", "/v1/acl/policy/name/later")), ({}, 200))
+
+        two.kill()
+        del two.node.settings["feature_level_max"]
+        configure(two.node, **two.node.settings)
+        two.start()
+        wait_until("the entries", lambda: entries(two) == entries(one))
+
+
+if __name__ == "__main__":
+    unittest.main()
