@@ -26,36 +26,21 @@ using api::Answer;
 using api::Call;
 using state::Table;
 
-Answer HealthOfInstances(Call& call, bool connected) {
+Answer HealthOfService(Call& call) {
   if (call.rest.empty()) return absl::InvalidArgumentError("Missing service name");
-  KONSUL_ASSIGN_OR_RETURN(const Wanted wanted, Wanted::Read(call.request));
-  KONSUL_ASSIGN_OR_RETURN(const auto filter, api::RecordFilter::Make<Instance>(call.request));
-  const auto write = [=](const api::FrozenTables& tables, Node node, Service service,
-                         record::JsonWriter& json) -> absl::Status {
-    KONSUL_ASSIGN_OR_RETURN(const auto instance,
-                            wanted.Pick(tables, std::move(node), std::move(service)));
-    if (!instance) return absl::OkStatus();
-    KONSUL_ASSIGN_OR_RETURN(const bool kept, filter.Keeps(tables, *instance));
-    if (kept) record::WriteJson(*instance, json);
-    return absl::OkStatus();
-  };
+  KONSUL_ASSIGN_OR_RETURN(const WriteInstance write, HealthWriter(call.request));
   bool subscribes = false;
   const auto query = [&](const state::ReadTxn& txn, state::WatchSet& watches) {
-    subscribes = !connected && Subscribes(call, call.rest);
-    return connected ? WatchTables(txn, watches, {Table::kServices, Table::kNodes, Table::kChecks})
-                     : WatchHealth(txn, watches, call.rest);
+    subscribes = Subscribes(call, call.rest);
+    return WatchHealth(txn, watches, call.rest);
   };
-  if (connected || !subscription::IsRequested(call.request)) {
-    return ReplyWithInstances(call, connected, query, write);
-  }
+  if (!subscription::IsRequested(call.request)) return ReplyWithInstances(call, query, write);
   KONSUL_ASSIGN_OR_RETURN(auto tables, api::Freeze(call, query));
   api::Rows rows = InstancesOf(call.rest, write);
   rows.lasting = true;
   if (subscribes) return HealthSubscriptionReply(call, std::move(tables), std::move(rows));
   return api::ListReply(call, std::move(tables), NearestFirst(call, std::move(rows)));
 }
-Answer HealthOfService(Call& call) { return HealthOfInstances(call, false); }
-Answer HealthOfConnected(Call& call) { return HealthOfInstances(call, true); }
 
 // Those of its instances alone, not of their nodes.
 Answer ChecksOfService(Call& call) {
@@ -75,7 +60,7 @@ Answer ChecksOfService(Call& call) {
   const auto query = [&](const state::ReadTxn& txn, state::WatchSet& watches) {
     return WatchHealth(txn, watches, call.rest);
   };
-  return ReplyWithInstances(call, false, query, write);
+  return ReplyWithInstances(call, query, write);
 }
 
 // Those whose keys begin with `prefix`, in this state or any, of nodes that have the pairs.
@@ -120,6 +105,20 @@ Answer ChecksInState(Call& call) {
 
 }  // namespace
 
+absl::StatusOr<WriteInstance> HealthWriter(const http::Request& request) {
+  KONSUL_ASSIGN_OR_RETURN(const Wanted wanted, Wanted::Read(request));
+  KONSUL_ASSIGN_OR_RETURN(const auto filter, api::RecordFilter::Make<Instance>(request));
+  return [=](const api::FrozenTables& tables, Node node, Service service,
+             record::JsonWriter& json) -> absl::Status {
+    KONSUL_ASSIGN_OR_RETURN(const auto instance,
+                            wanted.Pick(tables, std::move(node), std::move(service)));
+    if (!instance) return absl::OkStatus();
+    KONSUL_ASSIGN_OR_RETURN(const bool kept, filter.Keeps(tables, *instance));
+    if (kept) record::WriteJson(*instance, json);
+    return absl::OkStatus();
+  };
+}
+
 api::Endpoints HealthEndpoints() {
   const api::Schema check = {"Check", &record::Describe<Check>};
   return {
@@ -129,15 +128,6 @@ api::Endpoints HealthEndpoints() {
        .about = "List a service's instances with their nodes and health checks.",
        .needs = api::kServiceRead.RowsOnPath(api::Resource::kNode),
        .handler = &HealthOfService,
-       .reads = api::Reads::kBlocking,
-       .parameters = {"passing", "tag", "near", "filter", "node-meta"},
-       .records = {{"Instance", &record::Describe<Instance>}}},
-      {.method = "GET",
-       .path = "/v1/health/connect/{service}",
-       .name = "healthConnect",
-       .about = "List a service's mesh-capable instances with their health checks.",
-       .needs = api::kServiceRead.RowsOnPath(api::Resource::kNode),
-       .handler = &HealthOfConnected,
        .reads = api::Reads::kBlocking,
        .parameters = {"passing", "tag", "near", "filter", "node-meta"},
        .records = {{"Instance", &record::Describe<Instance>}}},

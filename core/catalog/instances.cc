@@ -12,7 +12,6 @@
 #include "core/catalog/near.h"
 #include "core/catalog/reader.h"
 #include "core/catalog/scans.h"
-#include "core/catalog/secondary_index.h"
 #include "core/state/keys.h"
 #include "core/state/meta.h"
 #include "core/state/rows.h"
@@ -211,15 +210,11 @@ api::Rows ConnectedTo(absl::string_view name, std::optional<std::vector<std::str
           .keys = std::move(keys)};
 }
 
-api::Answer ReplyWithInstances(api::Call& call, bool connected, api::Query query,
-                               const WriteInstance& write) {
-  api::Rows rows =
-      connected ? ConnectedTo(call.rest, std::nullopt, write) : InstancesOf(call.rest, write);
-  rows.lasting = !connected;
-  KONSUL_ASSIGN_OR_RETURN(
-      auto tables, connected ? FreezeAndFind(call, By::kConnectedName, call.rest, rows.keys, query)
-                   : IsSelective(call) ? FreezeAndSelect(call, query, rows)
-                                       : api::Freeze(call, query));
+api::Answer ReplyWithInstances(api::Call& call, api::Query query, const WriteInstance& write) {
+  api::Rows rows = InstancesOf(call.rest, write);
+  rows.lasting = true;
+  KONSUL_ASSIGN_OR_RETURN(auto tables, IsSelective(call) ? FreezeAndSelect(call, query, rows)
+                                                         : api::Freeze(call, query));
   return api::ListReply(call, std::move(tables), NearestFirst(call, std::move(rows)));
 }
 

@@ -71,10 +71,14 @@ std::string ConnectedName(const Service& service);
 api::Rows ConnectedTo(absl::string_view name, std::optional<std::vector<std::string>> keys,
                       WriteInstance write);
 
-// Responds with the instances of the service in the request's path, or with `connected` those that
-// ConnectedTo lists. `query` is the list's blocking query. Suspends.
-api::Answer ReplyWithInstances(api::Call& call, bool connected, api::Query query,
-                               const WriteInstance& write);
+// Write the instances that match the request's filters, as /v1/health/service and
+// /v1/catalog/service show them. Errors are fit for the client.
+absl::StatusOr<WriteInstance> HealthWriter(const http::Request& request);
+absl::StatusOr<WriteInstance> CatalogWriter(const http::Request& request);
+
+// Responds with the instances of the service in the request's path. `query` is the list's blocking
+// query. Suspends.
+api::Answer ReplyWithInstances(api::Call& call, api::Query query, const WriteInstance& write);
 
 }  // namespace konsul::catalog
 

@@ -25,26 +25,14 @@ using api::Answer;
 using api::Call;
 using state::Table;
 
-Answer ListInstances(Call& call, bool connected) {
+Answer ListService(Call& call) {
   if (call.rest.empty()) return absl::InvalidArgumentError("Missing service name");
-  KONSUL_ASSIGN_OR_RETURN(const Wanted wanted, Wanted::Read(call.request));
-  KONSUL_ASSIGN_OR_RETURN(const auto filter, api::RecordFilter::Make<ServiceNode>(call.request));
-  const auto write = [=](const api::FrozenTables& tables, const Node& node, const Service& service,
-                         record::JsonWriter& json) -> absl::Status {
-    if (!wanted.Has(node, service)) return absl::OkStatus();
-    const ServiceNode joined = Join(node, service);
-    KONSUL_ASSIGN_OR_RETURN(const bool kept, filter.Keeps(tables, joined));
-    if (kept) record::WriteJson(joined, json);
-    return absl::OkStatus();
-  };
+  KONSUL_ASSIGN_OR_RETURN(const WriteInstance write, CatalogWriter(call.request));
   const auto query = [&](const state::ReadTxn& txn, state::WatchSet& watches) {
-    return connected ? WatchTables(txn, watches, {Table::kServices, Table::kNodes})
-                     : WatchService(txn, watches, call.rest);
+    return WatchService(txn, watches, call.rest);
   };
-  return ReplyWithInstances(call, connected, query, write);
+  return ReplyWithInstances(call, query, write);
 }
-Answer ListService(Call& call) { return ListInstances(call, false); }
-Answer ListConnected(Call& call) { return ListInstances(call, true); }
 
 // A node, which may be called by its ID, with its services: under their ids, or in a list.
 Answer ServicesOfNode(Call& call, bool by_id) {
@@ -108,6 +96,19 @@ Answer NodeServicesInList(Call& call) { return ServicesOfNode(call, false); }
 
 }  // namespace
 
+absl::StatusOr<WriteInstance> CatalogWriter(const http::Request& request) {
+  KONSUL_ASSIGN_OR_RETURN(const Wanted wanted, Wanted::Read(request));
+  KONSUL_ASSIGN_OR_RETURN(const auto filter, api::RecordFilter::Make<ServiceNode>(request));
+  return [=](const api::FrozenTables& tables, const Node& node, const Service& service,
+             record::JsonWriter& json) -> absl::Status {
+    if (!wanted.Has(node, service)) return absl::OkStatus();
+    const ServiceNode joined = Join(node, service);
+    KONSUL_ASSIGN_OR_RETURN(const bool kept, filter.Keeps(tables, joined));
+    if (kept) record::WriteJson(joined, json);
+    return absl::OkStatus();
+  };
+}
+
 api::Endpoints ServiceEndpoints() {
   return {
       {.method = "GET",
@@ -124,15 +125,6 @@ api::Endpoints ServiceEndpoints() {
        .about = "List a service's instances with their nodes.",
        .needs = api::kServiceRead.RowsOnPath(api::Resource::kNode),
        .handler = &ListService,
-       .reads = api::Reads::kBlocking,
-       .parameters = {"tag", "near", "filter", "node-meta"},
-       .records = {{"ServiceNode", &record::Describe<ServiceNode>}}},
-      {.method = "GET",
-       .path = "/v1/catalog/connect/{service}",
-       .name = "catalogConnect",
-       .about = "List a service's mesh-capable instances.",
-       .needs = api::kServiceRead.RowsOnPath(api::Resource::kNode),
-       .handler = &ListConnected,
        .reads = api::Reads::kBlocking,
        .parameters = {"tag", "near", "filter", "node-meta"},
        .records = {{"ServiceNode", &record::Describe<ServiceNode>}}},

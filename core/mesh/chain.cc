@@ -24,6 +24,7 @@
 #include "core/central/json.h"
 #include "core/mesh/chain_parts.h"
 #include "core/mesh/entry.h"
+#include "core/mesh/place.h"
 #include "core/record/text.h"
 
 namespace konsul::mesh {
@@ -80,7 +81,7 @@ class Compiler {
   absl::StatusOr<json::object> Compile() {
     KONSUL_ASSIGN_OR_RETURN(const std::string start, Start());
     if (routes_ && !IsHttp(protocol_)) {
-      return Refusal(" uses a protocol ", Quoted(protocol_),
+      return Refusal(" uses a protocol ", InQuotes(protocol_),
                      " that does not permit advanced routing or splitting behavior");
     }
     if (!request_.protocol.empty() && request_.protocol != protocol_) {
@@ -116,7 +117,7 @@ class Compiler {
   absl::Status Refusal(const absl::AlphaNum& a, const absl::AlphaNum& b,
                        const absl::AlphaNum& c) const {
     return absl::FailedPreconditionError(
-        absl::StrCat("discovery chain ", Quoted(request_.service), a, b, c));
+        absl::StrCat("discovery chain ", InQuotes(request_.service), a, b, c));
   }
 
   // Bounds both the result and the work: nested splitters multiply.
@@ -149,8 +150,9 @@ class Compiler {
     KONSUL_ASSIGN_OR_RETURN(const std::string protocol, ProtocolOf(entries_, service));
     if (protocol_.empty()) protocol_ = protocol;
     if (protocol == protocol_) return absl::OkStatus();
-    return Refusal(" uses inconsistent protocols; service ", Quoted(service),
-                   absl::StrCat(" has ", Quoted(protocol), " which is not ", Quoted(protocol_)));
+    return Refusal(
+        " uses inconsistent protocols; service ", InQuotes(service),
+        absl::StrCat(" has ", InQuotes(protocol), " which is not ", InQuotes(protocol_)));
   }
 
   absl::StatusOr<std::string> Start() {
@@ -305,7 +307,7 @@ class Compiler {
     const std::string id = target.Id();
     if (const auto known = targets_.find(id); known != targets_.end()) {
       if (TextOf(known->second, "Service") == target.service) return absl::OkStatus();
-      return Refusal(" has two targets with the ID ", Quoted(id), "; rename a service or subset");
+      return Refusal(" has two targets with the ID ", InQuotes(id), "; rename a service or subset");
     }
     if (targets_.size() == kChainTargetsMax) {
       return Refusal(" has more than ", kChainTargetsMax, " targets");
@@ -313,8 +315,8 @@ class Compiler {
     const json::object& subsets = ObjectOf(resolver, "Subsets");
     if (!target.subset.empty() && !subsets.contains(target.subset)) {
       return absl::FailedPreconditionError(
-          absl::StrCat("service ", Quoted(target.service), " does not have a subset named ",
-                       Quoted(target.subset), " (used by ", from, ")"));
+          absl::StrCat("service ", InQuotes(target.service), " does not have a subset named ",
+                       InQuotes(target.subset), " (used by ", from, ")"));
     }
     Duration timeout = DurationOf(resolver, "ConnectTimeout");
     if (timeout <= Duration()) timeout = kDefaultConnectTimeout;
@@ -361,7 +363,7 @@ class Compiler {
     for (const auto& [member, noun] :
          {std::pair("Redirect", "redirects"), {"Subsets", "subsets"}, {"Failover", "failover"}}) {
       if (IsEmpty(MemberOf(resolver, member))) continue;
-      return absl::FailedPreconditionError(absl::StrCat("service ", Quoted(service),
+      return absl::FailedPreconditionError(absl::StrCat("service ", InQuotes(service),
                                                         " has an external SNI set; cannot define ",
                                                         noun, " for external services"));
     }

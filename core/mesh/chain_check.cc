@@ -18,6 +18,7 @@
 #include "core/mesh/chain.h"
 #include "core/mesh/chain_parts.h"
 #include "core/mesh/entry.h"
+#include "core/mesh/place.h"
 
 namespace konsul::mesh {
 namespace {
@@ -98,7 +99,7 @@ absl::Status CheckIntentions(Entries& entries, const json::object& intentions) {
   KONSUL_ASSIGN_OR_RETURN(const ChainOutline chain, OutlineOf(entries, service));
   if (IsHttp(chain.protocol)) return absl::OkStatus();
   return absl::FailedPreconditionError(
-      absl::StrCat("service ", Quoted(service), " has protocol ", Quoted(chain.protocol),
+      absl::StrCat("service ", InQuotes(service), " has protocol ", InQuotes(chain.protocol),
                    ", which is incompatible with L7 intentions permissions"));
 }
 
@@ -115,8 +116,8 @@ absl::Status CheckIngress(Entries& entries, const json::object& gateway, const N
       KONSUL_ASSIGN_OR_RETURN(const ChainOutline chain, OutlineOf(entries, service));
       if (chain.protocol == protocol || (!strict && protocol == "tcp" && !chain.routes)) continue;
       return absl::FailedPreconditionError(
-          absl::StrCat("service ", Quoted(service), " has protocol ", Quoted(chain.protocol),
-                       ", which does not match defined listener protocol ", Quoted(protocol),
+          absl::StrCat("service ", InQuotes(service), " has protocol ", InQuotes(chain.protocol),
+                       ", which does not match defined listener protocol ", InQuotes(protocol),
                        " (in ", NameOf(kIngressGateway, TextOf(gateway, "Name")), ")"));
     }
   }
@@ -129,8 +130,8 @@ absl::Status CheckGateway(Entries& entries, absl::string_view kind, const json::
   KONSUL_ASSIGN_OR_RETURN(const json::object* clash, entries.Find(other, name));
   if (clash == nullptr) return CheckIngress(entries, gateway, nullptr, true);
   return absl::FailedPreconditionError(
-      absl::StrCat("cannot create a ", Quoted(kind), " config entry with name ", Quoted(name),
-                   ", a ", Quoted(other), " config entry with that name already exists"));
+      absl::StrCat("cannot create a ", InQuotes(kind), " config entry with name ", InQuotes(name),
+                   ", a ", InQuotes(other), " config entry with that name already exists"));
 }
 
 absl::Status CheckAll(Entries& entries) {

@@ -11,7 +11,6 @@
 
 #include "absl/status/statusor.h"
 #include "absl/strings/ascii.h"
-#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "core/base/status.h"
@@ -19,6 +18,7 @@
 #include "core/central/json.h"
 #include "core/mesh/chain.h"
 #include "core/mesh/entry.h"
+#include "core/mesh/place.h"
 
 namespace konsul::mesh {
 namespace {
@@ -54,12 +54,8 @@ float WeightOf(const json::object& split) {
 
 }  // namespace
 
-std::string Quoted(absl::string_view text) {
-  return absl::StrCat("\"", absl::Utf8SafeCHexEscape(text), "\"");
-}
-
 std::string NameOf(absl::string_view kind, absl::string_view name) {
-  return absl::StrCat(kind, " ", Quoted(name));
+  return absl::StrCat(kind, " ", InQuotes(name));
 }
 
 // Consul hashes a Go struct: the hash of its type's name, XORed with that of each field.

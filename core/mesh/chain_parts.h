@@ -12,8 +12,7 @@
 
 namespace konsul::mesh {
 
-// For error messages: `"web"`, and `service-router "web"`.
-std::string Quoted(absl::string_view text);
+// For error messages: `service-router "web"`.
 std::string NameOf(absl::string_view kind, absl::string_view name);
 
 // Of the overrides in the request, equal to Consul's; empty without any.

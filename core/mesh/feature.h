@@ -13,11 +13,15 @@
 namespace konsul::mesh {
 
 api::Endpoints ConfigEndpoints();
+api::Endpoints ChainEndpoints();
+api::Endpoints GatewayEndpoints();
+api::Endpoints InstanceEndpoints();
 
 struct Feature : api::Feature {
   using Commands = std::tuple<Write>;
   using Records = std::tuple<Entry>;
-  static constexpr std::array kEndpoints = {&ConfigEndpoints};
+  static constexpr std::array kEndpoints = {&ConfigEndpoints, &ChainEndpoints, &GatewayEndpoints,
+                                            &InstanceEndpoints};
 };
 
 }  // namespace konsul::mesh

@@ -14,10 +14,10 @@
 #include "core/catalog/access.h"
 #include "core/catalog/instances.h"
 #include "core/catalog/near.h"
-#include "core/catalog/secondary_index.h"
 #include "core/catalog/subscription.h"
 #include "core/catalog/views.h"
 #include "core/env/random.h"
+#include "core/mesh/gateways.h"
 #include "core/query/execute.h"
 #include "core/query/failover.h"
 #include "core/record/codec.h"
@@ -105,21 +105,21 @@ api::Answer Run(api::Call& call, Resolved resolved, uint64_t failovers,
   absl::string_view near = call.request.Query("near").value_or("");
   if (near.empty()) near = service.near;
 
-  std::optional<catalog::SecondaryIndex::Keys> keys;
+  const catalog::WriteInstance write = Writer(service, limit, found);
+  api::Rows rows;
   if (connect) {
     resolved.tables.reset();
     const auto same_index = [&](const state::ReadTxn& txn, state::WatchSet&) {
       return state::LastChange(txn, state::Table::kQueries);
     };
-    KONSUL_ASSIGN_OR_RETURN(
-        resolved.tables, catalog::FreezeAndFind(call, catalog::By::kConnectedName, service.service,
-                                                keys, same_index));
+    KONSUL_ASSIGN_OR_RETURN(mesh::InstanceList list,
+                            mesh::ListConnected(call, service.service, same_index, write));
+    resolved.tables = std::move(list.tables);
+    rows = std::move(list.rows);
+  } else {
+    rows = catalog::InstancesOf(service.service, write);
   }
-  const catalog::WriteInstance write = Writer(service, limit, found);
-  api::Rows rows =
-      InEnvelope(call, query, failovers,
-                 connect ? catalog::ConnectedTo(service.service, std::move(keys), write)
-                         : catalog::InstancesOf(service.service, write));
+  rows = InEnvelope(call, query, failovers, std::move(rows));
   KONSUL_ASSIGN_OR_RETURN(const std::optional<api::Call> as_query, AsQuery(call, query));
   const api::Call& reader = as_query ? *as_query : call;
   env::Random random(call.node.ids.NewRandom());

@@ -30,6 +30,7 @@ tags:
   - {name: event, description: User events; docs/reference/api/event.md.}
   - {name: catalog, description: Node and service catalog; docs/reference/api/catalog.md.}
   - {name: health, description: Node and service health; docs/reference/api/health.md.}
+  - {name: chain, description: Discovery chains and central configuration; docs/reference/api/discovery-chain.md.}
   - {name: browse, description: Paged lists for user interfaces; docs/reference/api/browse.md.}
   - {name: coordinate, description: Network coordinates; docs/reference/api/coordinate.md.}
   - {name: query, description: Prepared queries; docs/reference/api/query.md.}
@@ -1454,6 +1455,7 @@ paths:
       x-permission: service:read
       parameters:
         - {name: tag, in: query, description: 'Filter by tag (case-insensitive). If repeated, all must match.', schema: {type: string}, example: v1}
+        - {name: merge-central-config, in: query, description: Merge proxy-defaults and service-defaults into Proxy., allowEmptyValue: true, schema: {type: string}, example: '1'}
         - $ref: '#/components/parameters/near'
         - $ref: '#/components/parameters/filter'
         - $ref: '#/components/parameters/node_meta'
@@ -1615,6 +1617,7 @@ paths:
       parameters:
         - {name: passing, in: query, description: Only instances whose service and node checks all pass., allowEmptyValue: true, schema: {type: string}, example: '1'}
         - {name: tag, in: query, description: 'Filter by tag (case-insensitive). If repeated, all must match.', schema: {type: string}, example: v1}
+        - {name: merge-central-config, in: query, description: Merge proxy-defaults and service-defaults into Proxy., allowEmptyValue: true, schema: {type: string}, example: '1'}
         - $ref: '#/components/parameters/near'
         - $ref: '#/components/parameters/filter'
         - $ref: '#/components/parameters/node_meta'
@@ -1640,6 +1643,241 @@ paths:
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
         - {step: 1024, name: none, target: /v1/health/connect/web, status: 200}
+
+  /v1/health/ingress/{service}:
+    parameters:
+      - {name: service, in: path, required: true, description: The name of a service., schema: {type: string}}
+    get:
+      tags: [health]
+      operationId: healthIngress
+      summary: List the ingress gateways that expose a service, with their health checks.
+      x-permission: service:read
+      parameters:
+        - {name: passing, in: query, description: Only instances whose service and node checks all pass., allowEmptyValue: true, schema: {type: string}, example: '1'}
+        - {name: tag, in: query, description: 'Filter by tag (case-insensitive). If repeated, all must match.', schema: {type: string}, example: v1}
+        - {name: merge-central-config, in: query, description: Merge proxy-defaults and service-defaults into Proxy., allowEmptyValue: true, schema: {type: string}, example: '1'}
+        - $ref: '#/components/parameters/near'
+        - $ref: '#/components/parameters/filter'
+        - $ref: '#/components/parameters/node_meta'
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The gateway instances, by node.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Instance'}}
+              examples:
+                none:
+                  value: []
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 3100, name: none, target: '/v1/health/ingress/billing', status: 200}
+
+  /v1/health/kind/{kind}:
+    parameters:
+      - {name: kind, in: path, required: true, description: 'connect-proxy, mesh-gateway, ingress-gateway or terminating-gateway.', schema: {type: string}}
+    get:
+      tags: [health]
+      operationId: healthKind
+      summary: List all proxies or gateways of one kind with their health checks.
+      x-permission: service:read
+      parameters:
+        - {name: passing, in: query, description: Only instances whose service and node checks all pass., allowEmptyValue: true, schema: {type: string}, example: '1'}
+        - {name: tag, in: query, description: 'Filter by tag (case-insensitive). If repeated, all must match.', schema: {type: string}, example: v1}
+        - {name: merge-central-config, in: query, description: Merge proxy-defaults and service-defaults into Proxy., allowEmptyValue: true, schema: {type: string}, example: '1'}
+        - $ref: '#/components/parameters/near'
+        - $ref: '#/components/parameters/filter'
+        - $ref: '#/components/parameters/node_meta'
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The instances, by node.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Instance'}}
+              examples:
+                none:
+                  value: []
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 3101, name: none, target: '/v1/health/kind/mesh-gateway', status: 200}
+
+  /v1/catalog/gateway-services/{gateway}:
+    parameters:
+      - {name: gateway, in: path, required: true, description: The name of a gateway., schema: {type: string}}
+    get:
+      tags: [catalog]
+      operationId: catalogGatewayServices
+      summary: List the services of an ingress or terminating gateway.
+      x-permission: service:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The services, by name and port; docs/reference/api/discovery-chain.md.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {type: object}}
+              examples:
+                none:
+                  value: []
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 3102, name: none, target: '/v1/catalog/gateway-services/edge', status: 200}
+
+  /v1/mesh/services:
+    get:
+      tags: [chain]
+      operationId: meshServices
+      summary: List the names of the services in the mesh.
+      x-permission: service:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The names, sorted.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {type: string}}
+              examples:
+                none:
+                  value: []
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 3103, name: none, target: '/v1/mesh/services', status: 200}
+
+  /v1/mesh/service-config/{service}:
+    parameters:
+      - {name: service, in: path, required: true, description: The name of a proxy's destination service or of a gateway., schema: {type: string}}
+    get:
+      tags: [chain]
+      operationId: meshServiceConfig
+      summary: Resolve proxy-defaults and service-defaults for a service and its upstreams.
+      x-permission: service:read
+      parameters:
+        - {name: upstream, in: query, description: The name of an upstream service; may be repeated., schema: {type: string}, example: db}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The central configuration.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object, required: [ProxyConfig, UpstreamConfigs]}
+              examples:
+                defaults:
+                  value: {ProxyConfig: {}, MeshGateway: {}, Expose: {}, TransparentProxy: {}, UpstreamConfigs: {'*': {}, ledger: {}}}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 3104, name: defaults, target: '/v1/mesh/service-config/billing?upstream=ledger', status: 200}
+
+  /v1/discovery-chain/{service}:
+    parameters:
+      - {name: service, in: path, required: true, description: The name of a service., schema: {type: string}}
+    get:
+      tags: [chain]
+      operationId: discoveryChain
+      summary: Read a service's compiled discovery chain.
+      x-permission: service:read
+      parameters:
+        - {name: compile-dc, in: query, description: Compile for an upstream in this datacenter., schema: {type: string}, example: dc2}
+        - {name: override-protocol, in: query, description: The upstream's protocol., schema: {type: string}, example: tcp}
+        - {name: override-connect-timeout, in: query, description: The upstream's connect timeout., schema: {type: string}, example: 2s}
+        - {name: override-mesh-gateway, in: query, description: 'The mesh gateway mode of the upstream: none, local or remote.', schema: {type: string}, example: local}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The chain; docs/reference/api/discovery-chain.md.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object, required: [Chain], properties: {Chain: {type: object}}}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_chain.py
+    post:
+      tags: [chain]
+      operationId: discoveryChainOverride
+      summary: Read a service's discovery chain, compiled with an upstream's overrides.
+      x-permission: service:read
+      parameters:
+        - {name: compile-dc, in: query, description: Compile for an upstream in this datacenter., schema: {type: string}, example: dc2}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                OverrideProtocol: {type: string}
+                OverrideConnectTimeout: {type: string}
+                OverrideMeshGateway: {type: object, properties: {Mode: {type: string, enum: [none, local, remote]}}}
+      responses:
+        '200':
+          description: The chain; docs/reference/api/discovery-chain.md.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object, required: [Chain], properties: {Chain: {type: object}}}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_chain.py
 
   /v1/health/explain/{service}:
     parameters:

@@ -185,8 +185,8 @@ TEST_F(OpenApiTest, EveryEndpointDemandsAPermission) {
   std::map<std::string, std::string> needs;
   for (const api::Endpoint& endpoint : routes_.router().endpoints()) {
     needs[endpoint.name] = std::string(endpoint.needs.text());
-    const bool writes =
-        endpoint.method != "GET" && std::string(endpoint.name) != "aclTemplatePreview";
+    const bool writes = endpoint.method != "GET" && endpoint.name != "aclTemplatePreview" &&
+                        endpoint.name != "discoveryChainOverride";
     EXPECT_FALSE(writes && absl::EndsWith(endpoint.needs.text(), ":read")) << endpoint.name;
   }
   EXPECT_EQ(needs["kvPut"], "key:write");

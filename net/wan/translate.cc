@@ -14,9 +14,9 @@ namespace konsul::wan {
 namespace {
 
 bool ListsNodes(const http::Request& request) {
-  static constexpr absl::string_view kPaths[] = {"/v1/catalog/node", "/v1/catalog/service/",
-                                                 "/v1/catalog/connect/", "/v1/health/service/",
-                                                 "/v1/health/connect/"};
+  static constexpr absl::string_view kPaths[] = {
+      "/v1/catalog/node",    "/v1/catalog/service/", "/v1/catalog/connect/", "/v1/health/service/",
+      "/v1/health/connect/", "/v1/health/ingress/",  "/v1/health/kind/"};
   if (request.method != "GET") return false;
   if (absl::StartsWith(request.path, "/v1/query/")) return absl::EndsWith(request.path, "/execute");
   return request.HasQuery("dc") && absl::c_any_of(kPaths, [&](absl::string_view each) {

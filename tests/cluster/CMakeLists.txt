@@ -1,7 +1,7 @@
 # Real processes on loopback. Each file is one test; harness.py tells how they are made.
 if(KONSUL_TESTS AND TARGET konsul)
   # One for each feature.
-  konsul_script_tests(cluster SMOKE acl acl_matrix agent autopilot basics blocking browse cli config_entries configuration datacenters discovery
+  konsul_script_tests(cluster SMOKE acl acl_matrix agent autopilot basics blocking browse chain cli config_entries configuration datacenters discovery
                       divergence dns forwarding gossip http2 lock namespace_matrix namespaces operations_page proxy quotas released roles saml segments secure snapshot stream stress
                       oidc tls_checks chaos_schema ui_serving websocket)
   set_tests_properties(cluster.upgrade PROPERTIES LABELS upgrades)

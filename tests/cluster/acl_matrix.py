@@ -134,6 +134,14 @@ ROWS = [
     filtered("catalogNodeServices", "GET /v1/catalog/node-services/$x-node", "$x-meta"),
     filtered("healthService", "GET /v1/health/service/$x-svc", "$x-meta"),
     filtered("healthConnect", "GET /v1/health/connect/$x-svc", "$x-meta"),
+    *extension(
+        filtered("healthIngress", "GET /v1/health/ingress/$x-svc", "$x-gate"),
+        filtered("healthKind", "GET /v1/health/kind/ingress-gateway", "$x-gate"),
+        Row("catalogGatewayServices", "GET /v1/catalog/gateway-services/$x-gate", "$x-svc"),
+        filtered("meshServices", "GET /v1/mesh/services", "$x-svc"),
+        Row("meshServiceConfig", "GET /v1/mesh/service-config/$x-svc", "ProxyConfig"),
+        Row("discoveryChain", "GET /v1/discovery-chain/$x-svc", "StartNode"),
+        Row("discoveryChainOverride", "POST /v1/discovery-chain/$x-svc {}", "StartNode")),
     filtered("healthChecks", "GET /v1/health/checks/$x-svc", "$x-output"),
     filtered("healthNode", "GET /v1/health/node/$x-node", "$x-output"),
     filtered("healthState", "GET /v1/health/state/passing", "$x-output"),
@@ -462,6 +470,12 @@ class Fixture:
             root.call("POST", f"/eureka/apps/{x}-java", INSTANCE.replace("$x", x))
             root.put("/v1/config", {"Kind": "service-defaults", "Name": f"{x}-svc",
                                     "Meta": {"m": f"{x}-meta"}})
+            root.put("/v1/catalog/register", {"Node": "app-node", "SkipNodeUpdate": True, "Service": {
+                "Kind": "ingress-gateway", "Service": f"{x}-gate", "Port": 80}})
+            # The app's gateway also has a service that the app's token must not see.
+            root.put("/v1/config", {"Kind": "ingress-gateway", "Name": f"{x}-gate", "Listeners": [
+                {"Port": port, "Services": [{"Name": name}]}
+                for port, name in ((1, f"{x}-svc"), (2, "hush-db"))]})
         root.call("POST", "/v1/query", {
             "Name": f"{x}-with-token", "Token": self.other_secret, "Service": {"Service": f"{x}-svc"}})
         self.ids[x] = {
