@@ -9,6 +9,7 @@
 #include "cmd/node/node.h"
 #include "core/api/mesh.h"
 #include "core/api/node.h"
+#include "core/ca/leaves.h"
 #include "core/ca/runtime.h"
 #include "core/federation/runtime.h"
 #include "core/fiber/scheduler.h"
@@ -26,9 +27,10 @@ struct Mesh::Parts {
 
   api::MeshOptions settings;
   api::Mesh mesh;
-  std::unique_ptr<ca::Runtime> ca;  // null: not a server
-  std::unique_ptr<Grpc> grpc;       // null: there is no gRPC port
-  fiber::Group fibers;              // last: they use everything above
+  std::unique_ptr<ca::Runtime> ca;     // null: not a server
+  std::unique_ptr<ca::Leaves> leaves;  // null: the mesh is disabled
+  std::unique_ptr<Grpc> grpc;          // null: there is no gRPC port
+  fiber::Group fibers;                 // last: they use everything above
 };
 
 Mesh::Mesh(api::Node& node, const Options& options, http::Handler ask)
@@ -41,6 +43,11 @@ Mesh::Mesh(api::Node& node, const Options& options, http::Handler ask)
     const auto count = static_cast<double>(node.store.CountRows(state::Table::kConfigEntries));
     readings.push_back({"konsul_config_entries", "Config entries that are stored.", {}, count});
   });
+  if (options.mesh.enabled && options.mesh.pki != nullptr) {
+    parts_->leaves = std::make_unique<ca::Leaves>(node.env, parts_->mesh);
+    parts_->mesh.leaves = parts_->leaves.get();
+    parts_->mesh.metrics.emplace_back([this](auto& out) { parts_->leaves->AppendMetrics(out); });
+  }
   if (node.replication == nullptr) return;
   parts_->ca = std::make_unique<ca::Runtime>(node, parts_->mesh, FetchWith(node.env), [&node] {
     const federation::Role acl = federation::Runtime::Of(node).settings().acl;
@@ -67,6 +74,7 @@ void Mesh::Start() {
 
 void Mesh::Close() {
   if (parts_->grpc != nullptr) parts_->grpc->Close();
+  if (parts_->leaves != nullptr) parts_->leaves->Close();
   if (parts_->ca != nullptr) parts_->ca->Close();
   parts_->fibers.Cancel();
   parts_->fibers.Join();

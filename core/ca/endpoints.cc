@@ -36,16 +36,7 @@ constexpr size_t kRequestBytesMax = 16 << 10, kServiceBytesMax = 511, kDnsNamesM
 constexpr size_t kNameBytesMax = 253;
 
 absl::StatusOr<Runtime*> RuntimeOf(const Call& call) {
-  const http::Request& request = call.request;
-  for (const auto& value :
-       {request.Query("ns"), request.Query("partition"), request.Query("peer"),
-        request.Query("sameness-group"), request.headers.Get("X-Consul-Namespace"),
-        request.headers.Get("X-Consul-Partition")}) {
-    if (value && !value->empty() && *value != "default") {
-      return absl::InvalidArgumentError(
-          "the service mesh supports only the default namespace and partition, and no peers");
-    }
-  }
+  KONSUL_RETURN_IF_ERROR(CheckTenancy(call.request));
   return Runtime::Of(call.node);
 }
 
@@ -208,6 +199,23 @@ Answer ServeSecondary(Call& call) {
 }
 
 }  // namespace
+
+absl::Status CheckTenancy(const http::Request& request) {
+  for (const auto& value :
+       {request.Query("ns"), request.Query("partition"), request.Query("peer"),
+        request.Query("sameness-group"), request.headers.Get("X-Consul-Namespace"),
+        request.headers.Get("X-Consul-Partition")}) {
+    if (value && !value->empty() && *value != "default") {
+      return absl::InvalidArgumentError(
+          "the service mesh supports only the default namespace and partition, and no peers");
+    }
+  }
+  return absl::OkStatus();
+}
+
+http::Response ValueReply(const http::Request& request, const boost::json::value& value) {
+  return api::JsonReply(request, [&](JsonWriter& json) { Write(value, json); });
+}
 
 api::Endpoint FollowEndpoint() {
   return {"POST", kFollowPath, "caFollow", "", api::kAnyone, &ServeSecondary};

@@ -3,6 +3,7 @@
 #define KONSUL_CORE_CA_FEATURE_H_
 
 #include <array>
+#include <boost/json/value.hpp>
 #include <tuple>
 
 #include "core/api/endpoint.h"
@@ -11,14 +12,19 @@
 
 namespace konsul::ca {
 
+// InvalidArgument for another namespace or partition, a peer or a sameness group.
+absl::Status CheckTenancy(const http::Request& request);
+http::Response ValueReply(const http::Request& request, const boost::json::value& value);
+
 api::Endpoints MakeEndpoints();
+api::Endpoints LeafEndpoints();
 // Served only to the servers of other datacenters.
 api::Endpoint FollowEndpoint();
 
 struct Feature : api::Feature {
   using Commands = std::tuple<Set>;
   using Records = std::tuple<Root, State>;
-  static constexpr std::array kEndpoints = {&MakeEndpoints};
+  static constexpr std::array kEndpoints = {&MakeEndpoints, &LeafEndpoints};
 };
 
 }  // namespace konsul::ca

@@ -244,6 +244,8 @@ absl::StatusOr<std::shared_ptr<const Places>> Directory::LookUp(const std::strin
     const bool delta = subscription::IsDelta(answer);
     KONSUL_ASSIGN_OR_RETURN(places, Read(kind, DatacenterOf(key), std::move(answer), places));
     places->name_space = std::string(NamespaceOf(key));
+    if (kind == Kind::kConnected || kind == Kind::kIngress)
+      places->destination = std::string(LineOf(key, 0).substr(1));
     if (delta && places->depleted()) {
       places->cursor.clear();
       KONSUL_ASSIGN_OR_RETURN(answer, Ask(Since(first, kind, nullptr)));

@@ -72,6 +72,7 @@ class Places final : public subscription::View<Place> {
   bool in_order = false;             // the best first
   std::optional<uint32_t> ttl = {};  // seconds, as a prepared query says
   std::string datacenter = {};       // empty: this one
+  std::string destination = {};      // of proxies and gateways: the service that was looked up
   std::string name_space = {};       // empty: the default one
   size_t bytes = 0;                  // of memory, about
   size_t parsed = 0;                 // elements so far, including unhealthy ones

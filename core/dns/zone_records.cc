@@ -47,7 +47,9 @@ const Chosen& Zone::RecordsOf(const Places& places, absl::string_view tag, const
   const auto slot = static_cast<size_t>(2 * (&domain - domains_.data()) + (name_servers ? 1 : 0));
   std::unique_ptr<Derived>& records = places.derived.at(slot);
   if (records == nullptr) {
-    const uint32_t ttl = places.ttl ? *places.ttl : TtlOf(places.all.front().service);
+    const std::string& name =
+        places.destination.empty() ? places.all.front().service : places.destination;
+    const uint32_t ttl = places.ttl ? *places.ttl : TtlOf(name);
     Naming naming = NamingOf(domain, ttl, places.datacenter);
     naming.name_servers = name_servers;
     naming.name_space = places.name_space;

@@ -2085,7 +2085,7 @@ paths:
               schema: {$ref: '#/components/schemas/AgentSelf'}
               examples:
                 n1:
-                  value: {"Config":{"Datacenter":"dc1","PrimaryDatacenter":"dc1","NodeName":"n1","NodeID":"00000000-0000-0001-8000-6b6f6e73756c","Server":true,"Revision":"","Version":"1.16.1+konsul.","SessionTTLMin":10000000000},"DebugConfig":{"ConnectEnabled":false,"SerfAdvertiseAddrLAN":"tcp://127.0.0.1:8301","AdvertiseAddrLAN":"127.0.0.1","AdvertiseAddrWAN":"127.0.0.1","TaggedAddresses":{"lan":"127.0.0.1","lan_ipv4":"127.0.0.1","wan":"127.0.0.1","wan_ipv4":"127.0.0.1"},"Telemetry":{"MetricsPrefix":"consul","DisableHostname":true,"PrometheusOpts":{"Expiration":"0s"}},"SessionTTLMin":10000000000},"Coord":null,"Member":{"Name":"n1","Addr":"127.0.0.1","Port":8301,"Tags":{"acls":"0","build":"0.1.0","dc":"dc1","id":"00000000-0000-0001-8000-6b6f6e73756c","port":"8300","raft_vsn":"3","role":"consul","segment":"","vsn":"2","vsn_max":"3","vsn_min":"2"},"Status":1,"ProtocolMin":1,"ProtocolMax":5,"ProtocolCur":2,"DelegateMin":2,"DelegateMax":5,"DelegateCur":4},"Stats":{"agent":{"check_monitors":"0","check_ttls":"0","checks":"0","services":"0"},"serf_lan":{"encrypted":"false","failed":"1","health_score":"0","left":"0","members":"3"},"runtime":{},"build":{"prerelease":"","revision":"","version":"","version_metadata":""},"consul":{"acl":"disabled","bootstrap":"false","known_datacenters":"1","leader":"true","leader_addr":"127.0.0.1:8300","server":"true"},"raft":{"applied_index":"119","commit_index":"119","feature_level":"0","last_contact":"0","last_log_index":"120","last_snapshot_index":"0","num_peers":"2","protocol_version":"3","state":"Leader","term":"3"}},"Meta":null}
+                  value: {"Config":{"Datacenter":"dc1","PrimaryDatacenter":"dc1","NodeName":"n1","NodeID":"00000000-0000-0001-8000-6b6f6e73756c","Server":true,"Revision":"","Version":"1.16.1+konsul.","SessionTTLMin":10000000000},"DebugConfig":{"ConnectEnabled":false,"GRPCPort":-1,"GRPCAddrs":[],"GRPCTLSPort":-1,"GRPCTLSAddrs":[],"SerfAdvertiseAddrLAN":"tcp://127.0.0.1:8301","AdvertiseAddrLAN":"127.0.0.1","AdvertiseAddrWAN":"127.0.0.1","TaggedAddresses":{"lan":"127.0.0.1","lan_ipv4":"127.0.0.1","wan":"127.0.0.1","wan_ipv4":"127.0.0.1"},"Telemetry":{"MetricsPrefix":"consul","DisableHostname":true,"PrometheusOpts":{"Expiration":"0s"}},"SessionTTLMin":10000000000},"Coord":null,"Member":{"Name":"n1","Addr":"127.0.0.1","Port":8301,"Tags":{"acls":"0","build":"0.1.0","dc":"dc1","id":"00000000-0000-0001-8000-6b6f6e73756c","port":"8300","raft_vsn":"3","role":"consul","segment":"","vsn":"2","vsn_max":"3","vsn_min":"2"},"Status":1,"ProtocolMin":1,"ProtocolMax":5,"ProtocolCur":2,"DelegateMin":2,"DelegateMax":5,"DelegateCur":4},"Stats":{"agent":{"check_monitors":"0","check_ttls":"0","checks":"0","services":"0"},"serf_lan":{"encrypted":"false","failed":"1","health_score":"0","left":"0","members":"3"},"runtime":{},"build":{"prerelease":"","revision":"","version":"","version_metadata":""},"consul":{"acl":"disabled","bootstrap":"false","known_datacenters":"1","leader":"true","leader_addr":"127.0.0.1:8300","server":"true"},"raft":{"applied_index":"119","commit_index":"119","feature_level":"0","last_contact":"0","last_log_index":"120","last_snapshot_index":"0","num_peers":"2","protocol_version":"3","state":"Leader","term":"3"}},"Meta":null}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
         - {step: 700, name: n1, target: /v1/agent/self, status: 200}
@@ -3164,6 +3164,68 @@ paths:
       x-tried:
         - {step: 1132, name: web, target: '/v1/agent/health/service/name/web?format=text', status: 200, content: text/plain}
         - {step: 1152, name: moving, target: '/v1/agent/health/service/name/web?format=text', status: 503, content: text/plain}
+
+  /v1/agent/connect/ca/roots:
+    parameters:
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    get:
+      tags: [agent]
+      operationId: agentConnectCARoots
+      summary: 'List the mesh''s CA roots from the agent''s cache.'
+      x-permission: anyone
+      parameters:
+        - {name: index, in: query, description: Block until X-Consul-Index differs from this value., schema: {$ref: '#/components/schemas/Unsigned'}, example: '1'}
+        - $ref: '#/components/parameters/wait'
+      responses:
+        '200':
+          description: The response of /v1/connect/ca/roots.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  ActiveRootID: {type: string}
+                  TrustDomain: {type: string}
+                  Roots: {type: array, items: {type: object}}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_leaves.py
+
+  /v1/agent/connect/ca/leaf/{service}:
+    parameters:
+      - {name: service, in: path, required: true, description: The name of a service., schema: {type: string}}
+      - $ref: '#/components/parameters/dc'
+      - $ref: '#/components/parameters/pretty'
+    get:
+      tags: [agent]
+      operationId: agentConnectCALeaf
+      summary: 'Read a service''s leaf certificate and private key, which the agent renews.'
+      x-permission: service:write
+      parameters:
+        - {name: dns-name, in: query, description: A DNS name to add to the certificate. May be repeated., schema: {type: string}, example: web.example}
+        - {name: index, in: query, description: Block until X-Consul-Index differs from this value., schema: {$ref: '#/components/schemas/Unsigned'}, example: '1'}
+        - $ref: '#/components/parameters/wait'
+      responses:
+        '200':
+          description: A certificate that has not expired.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  SerialNumber: {type: string}
+                  CertPEM: {type: string, description: The certificate and its intermediates.}
+                  PrivateKeyPEM: {type: string}
+                  Service: {type: string}
+                  ServiceURI: {type: string}
+                  ValidAfter: {type: string}
+                  ValidBefore: {type: string}
+                  CreateIndex: {type: integer}
+                  ModifyIndex: {type: integer}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_leaves.py
 
   /v1/agent/checks:
     get:
@@ -6736,6 +6798,10 @@ components:
           type: object
           properties:
             ConnectEnabled: {type: boolean}
+            GRPCPort: {type: integer, description: -1 if the port is closed.}
+            GRPCAddrs: {type: array, items: {type: string}}
+            GRPCTLSPort: {type: integer}
+            GRPCTLSAddrs: {type: array, items: {type: string}}
             SerfAdvertiseAddrLAN: {type: string}
             AdvertiseAddrLAN: {type: string}
             AdvertiseAddrWAN: {type: string}
@@ -6753,6 +6819,13 @@ components:
           oneOf: [{$ref: '#/components/schemas/AgentMember'}, {type: 'null'}]
         Stats: {type: object, additionalProperties: {type: object, additionalProperties: {type: string}}}
         Meta: {type: 'null'}
+        xDS:
+          type: object
+          description: Only with an open gRPC port.
+          properties:
+            SupportedProxies: {type: object, additionalProperties: {type: array, items: {type: string}}}
+            Port: {type: integer}
+            Ports: {type: object, properties: {Plaintext: {type: integer}, TLS: {type: integer}}}
     Metrics:
       type: object
       required: [Timestamp, Gauges, Points, Counters, Samples]

@@ -37,6 +37,7 @@ const std::map<std::string, std::string> kExempt = {
     {"its hash code counts every instance; computed once per index", "eurekaDelta"},
     {"its filters are regular expressions over all nodes or instances", "eventFire"},
     {"reads no tables",
+     "agentConnectCARoots agentConnectCALeaf "
      "chaosRunList chaosRunRead agentChaosList agentChaosPut agentChaosDelete agentMetricsHistory "
      "agentToken aclTemplateList aclTemplateRead aclTemplatePreview"},
     {"reads only config entries and the CA roots", "discoveryChain discoveryChainOverride"},

@@ -70,6 +70,7 @@ checkers::ResourceLimits LimitsOf(const chaos::Experiment& experiment, const Tun
   for (const char* each : {"peer", "rpc-in", "rpc-in-writer", "rpc-out-ping", "rpc-out-writer"}) {
     limits.fibers[each] = peers;
   }
+  for (const char* one : {"ca-leaves", "ca-request", "ca-roots"}) limits.fibers[one] = 1;
   for (const char* one : {"grpc-server", "grpc-pings", "xds-reports"}) limits.fibers[one] = 1;
   // One of each for every namespace with services on the node.
   for (const char* each : {"namespace-agent", "namespace-checker"}) limits.fibers[each] = 8;

@@ -160,6 +160,8 @@ ROWS = [
     Row("agentService", "GET /v1/agent/service/$x-local", "$x-meta"),
     Row("agentServiceHealth", "GET /v1/agent/health/service/id/$x-local", "$x-meta"),
     Row("agentServiceHealthByName", "GET /v1/agent/health/service/name/$x-local", "$x-meta"),
+    Row("agentConnectCARoots", "GET /v1/agent/connect/ca/roots", consul=False),
+    Row("agentConnectCALeaf", "GET /v1/agent/connect/ca/leaf/$x-local", "PRIVATE KEY", consul=False),
     Row("agentServiceRegister", 'PUT /v1/agent/service/register {"Name":"$x-new"}'),
     Row("agentCheckRegister", 'PUT /v1/agent/check/register {"Name":"$x-c","ServiceID":"$x-local",'
         '"TTL":"1h"}'),

@@ -2,6 +2,7 @@
 
 import http.server
 import json
+import select
 import socket
 import threading
 import unittest
@@ -100,7 +101,7 @@ class Registration(AclTest):
             (meshed("", ID="x"), "cannot specify an ID"),
             (meshed("", Connect={"SidecarService": {}}), "nested SidecarService"),
             (meshed("", Check={"Args": ["true"], "Interval": "1s"}), "Scripts are disabled"),
-            ({**meshed(""), "Namespace": "team"}, "namespace"),
+            ({**meshed(""), "Namespace": "team"}, 'Namespace "team"'),
             ({"Kind": "mesh-gateway"}, "Port must be non-zero"),
             ({"Kind": "ingress-gateway", "Proxy": {"Upstreams": [db]}}, "invalid for a ingress-gateway")]
         services = [{**service, "Name": f"s{i}"} for i, (service, _) in enumerate(cases)]
@@ -109,7 +110,7 @@ class Registration(AclTest):
         self.assertEqual(node.log().count(" is ignored"), len(cases), node.log())
         for service, text in cases:
             reply = client.request("PUT", REGISTER, {**service, "Name": "new"})
-            self.assertIn(text, reply.body.decode().replace("Namespace not", "namespace not"))
+            self.assertIn(text, reply.body.decode())
         self.assertEqual(client.status("GET", "/v1/agent/service/new"), 404)
 
     def test_both_services_need_write_access_and_watchers_see_each_end(self) -> None:
@@ -129,8 +130,7 @@ class Registration(AclTest):
                 (self.root, lambda: web.put("/v1/agent/service/deregister/web"), 404)):
             waiting = watcher.send(f"{target}?hash={self.root.get(target)['ContentHash']}")
             self.addCleanup(waiting.close)
-            wait_until("the request to wait", lambda: b"konsul_http_parked_connections 1" in self.root.request(
-                "GET", "/v1/agent/metrics?format=prometheus").body)
+            self.assertEqual(select.select([waiting.sock], [], [], 0.1)[0], [])
             change()
             self.assertEqual(waiting.getresponse().status, status)
 

@@ -126,6 +126,16 @@ class Subject:
         self.start({**CONFIG, "connect": {"enabled": True}})
         return {row: self._send(row) for row in rows("config_entries.txt")}
 
+    def sidecars(self):
+        self.start({**CONFIG, "datacenter": "dc1", "connect": {"enabled": True}})
+        wait_until("the CA", lambda: self.server.api.request("GET", "/v1/connect/ca/roots").json()["Roots"])
+
+        def shape(target):
+            fields = self.server.api.request("GET", target).json()
+            return {key: type(value).__name__ for key, value in fields.items()}
+        return {row: shape(row.split()[1]) if row.startswith("shape ") else self._send(row)
+                for row in rows("sidecars.txt")}
+
     def ui(self):
         self._file("index.html", "page")
         self._file("app.js", "script")

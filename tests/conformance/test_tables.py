@@ -53,6 +53,9 @@ class Tables(ClusterTest):
     def test_config_entries(self):
         self.compare("config_entries")
 
+    def test_sidecars(self):
+        self.compare("sidecars")
+
     def test_ui(self):
         self.compare("ui")
 
