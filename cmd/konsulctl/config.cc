@@ -2,12 +2,16 @@
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
+#include <boost/json/parser.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
+#include <boost/system/error_code.hpp>
+#include <cstddef>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/ascii.h"
@@ -42,20 +46,25 @@ absl::StatusOr<File> ReadEntry(const std::string& path) {
   KONSUL_ASSIGN_OR_RETURN(const std::string content,
                           path == "-" ? ReadValue(path) : ReadFile(path));
   const absl::string_view text = absl::StripPrefix(content, "\xef\xbb\xbf");
-  const auto malformed = [&](const absl::Status& error) {
+  const auto malformed = [&](const auto&... why) {
     return absl::FailedPreconditionError(
-        absl::StrCat("Failed to decode config entry input ", path, ": ",
-                     absl::StripPrefix(error.message(), record::kDecodeFailed)));
+        absl::StrCat("Failed to decode config entry input ", path, ": ", why...));
   };
   File file = {.json = std::string(text)};
   if (!absl::StartsWith(absl::StripLeadingAsciiWhitespace(text), "{")) {
     const absl::StatusOr<boost::json::object> parsed = hcl::Parse(text);
-    if (!parsed.ok()) return malformed(parsed.status());
+    if (!parsed.ok()) return malformed(parsed.status().message());
     file.json = boost::json::serialize(*parsed);
   }
-  const absl::StatusOr<boost::json::value> value = record::ParseJson(file.json);
-  if (!value.ok()) return malformed(value.status());
-  record::JsonReader reader(*value);
+  boost::json::parser parser;
+  boost::system::error_code error;
+  const size_t end = parser.write(file.json, error);
+  if (error) {
+    return malformed("line ", 1 + absl::c_count(file.json.substr(0, end), '\n'), ": JSON ",
+                     error.message());
+  }
+  const boost::json::value value = parser.release();
+  record::JsonReader reader(value);
   reader.Read("Kind", file.kind);
   reader.Read("Name", file.name);
   if (file.name.empty() && file.kind == "proxy-defaults") file.name = "global";

@@ -48,7 +48,7 @@ constexpr Field kExtension[] = {
 constexpr Field kAccessLogs[] = {
     {"Enabled", kBool}, {"DisableListenerLogs", kBool}, Choice("Type", "stdout stderr file"),
     {"Path"},           {"JSONFormat", kProse},         {"TextFormat", kProse}};
-constexpr Field kFailoverPolicy[] = {Choice("Mode", "sequential order-by-locality"),
+constexpr Field kFailoverPolicy[] = {Choice("Mode", "default sequential order-by-locality"),
                                      {"Regions", kText, kList}};
 constexpr Field kLocality[] = {Choice("Mode", "none failover")};
 constexpr Field kProxyMode = Choice("Mode", "direct transparent");

@@ -40,6 +40,7 @@ using absl::OkStatus;
 using absl::Status;
 
 constexpr size_t kMetaPairsMax = 64, kMetaKeyMax = 128, kMetaValueMax = 512, kSubsetsMax = 100;
+constexpr size_t kFilterStepsMax = 20'000;                         // of all subsets
 constexpr double kRingSizeMax = 8 << 20, kRingSizeDefault = 1024;  // Envoy's
 
 bool ConsistsOf(absl::string_view text, absl::string_view punctuation) {
@@ -161,6 +162,7 @@ Status CheckResolver(const Place& entry, Origin origin) {
   KONSUL_REFUSE_IF(subsets.size() > kSubsetsMax, subsets, "exceeds maximum element count ",
                    kSubsetsMax);
   const filter::Type instance = api::TypeOf(record::Describe<catalog::Instance>());
+  size_t steps = 0;
   for (const Place& each : subsets.items()) {
     const std::string& name = each.key();
     KONSUL_REFUSE_IF(!ConsistsOf(name, "-") || name != absl::AsciiStrToLower(name) ||
@@ -168,8 +170,12 @@ Status CheckResolver(const Place& entry, Origin origin) {
                      each, "is invalid: use up to 63 lower case letters, digits and inner hyphens");
     // Consul stores filters that cannot be evaluated.
     if (!each["Filter"] || origin == Origin::kImport) continue;
-    const Status valid = filter::Filter::Make(each["Filter"].text(), instance).status();
-    KONSUL_REFUSE_IF(!valid.ok(), each["Filter"], "is not a valid expression: ", valid.message());
+    const auto made = filter::Filter::Make(each["Filter"].text(), instance);
+    KONSUL_REFUSE_IF(!made.ok(), each["Filter"],
+                     "is not a valid expression: ", made.status().message());
+    steps += made->steps();
+    KONSUL_REFUSE_IF(steps > kFilterStepsMax, subsets, "have filters of more than ",
+                     kFilterStepsMax, " steps");
   }
   const auto check_subset = [&](const Place& service, const Place& subset) {
     const bool own = !service || absl::EqualsIgnoreCase(service.text(), entry["Name"].text());

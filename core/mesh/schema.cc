@@ -45,6 +45,7 @@ using Result = absl::StatusOr<json::value>;
 using enum Field::Type;
 using enum Field::Flag;
 
+constexpr size_t kItemsMax = 10'000;       // of all lists and maps of an entry
 constexpr size_t kRegexStepsMax = 50'000;  // of all regular expressions of an entry
 constexpr int kOpaqueDepthMax = 20;        // responses wrap it, and parsers take 32 levels
 
@@ -218,6 +219,9 @@ class Decoder {
   }
 
   Result One(const Field& field, const json::value& value, const std::string& path) {
+    if ((field.flags & (kList | kMap)) != 0 && ++items_ > kItemsMax) {
+      return Invalid(path, absl::StrCat(" exceeds the limit of ", kItemsMax, " items in an entry"));
+    }
     if (field.type == kObject) return Object(field.members, value, path);
     if (field.type == kOpaque) return Opaque(value, path, 0);
     if (field.type == kIgnored || (field.type == kRefused && IsZero(value))) return json::value();
@@ -279,7 +283,7 @@ class Decoder {
   }
 
   const bool imports_;
-  size_t regex_steps_ = 0;
+  size_t items_ = 0, regex_steps_ = 0;
 };
 
 // As Consul: exact destinations come before `*`, and within these, exact sources do.

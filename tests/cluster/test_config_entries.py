@@ -55,6 +55,9 @@ REFUSED = [
         {"Weight": 100, "RequestHeaders": {"Set": {"Host": "a"}}}])),
     (500, "PathRegex is invalid", route(PathRegex="(?=a)")),
     (500, "50000 steps", route(Header=[{"Name": "a", "Regex": "a{1000}"}] * 60)),
+    (500, "10000 items", entry("service-router", "web", Routes=[{}] * 10001)),
+    (500, "20000 steps", entry("service-resolver", "web", Subsets={
+        f"s{n}": {"Filter": "Service.ID matches `a{999}`"} for n in range(30)})),
     (500, "not a valid expression", entry("service-resolver", "web", Subsets={"a": {"Filter": "a b c"}})),
     (500, "needs the Policy ring_hash", balancer(HashPolicies=[{"SourceIP": True}])),
     (500, "either Field and FieldValue", balancer(Policy="maglev", HashPolicies=[{"Field": "header"}])),
@@ -226,6 +229,7 @@ class ConfigEntries(AclTest):
         index = json.loads(self.succeeds(client, "config", "read", *names))["ModifyIndex"]
         for code, text, *args in ((1, "not written", "write", "-cas", hcl),
                                   (1, "line 1", "write", self.file("bad.hcl", "Kind = = 1")),
+                                  (1, "line 2", "write", self.file("bad.json", '{"Kind": 1,\n}\n\n')),
                                   (1, "not deleted", "delete", "-cas", f"-modify-index={index + 1}", *names),
                                   (1, "not found", "read", names[0], "-name=other"),
                                   (2, "-filename", "delete", names[0])):
