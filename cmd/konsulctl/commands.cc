@@ -7,6 +7,7 @@
 #include "cmd/konsulctl/connect_ca.h"
 #include "cmd/konsulctl/connect_envoy.h"
 #include "cmd/konsulctl/connect_proxy.h"
+#include "cmd/konsulctl/connect_status.h"
 #include "cmd/konsulctl/namespace.h"
 #include "cmd/konsulctl/quota.h"
 #include "cmd/konsulctl/segment.h"
@@ -87,6 +88,7 @@ std::vector<Command> Commands() {
   add(ConnectCaCommands());
   add({ConnectProxyCommand(), ConnectEnvoyCommand()});
   add(ConnectGrpcCommands());
+  add({ConnectStatusCommand()});
   add(AclSetupCommands());
   add(AclObjectCommands());
   add(AclRoleCommands());

@@ -16,6 +16,7 @@
 #include "core/state/command.h"
 #include "core/state/outcome.h"
 #include "core/txn/txn.h"
+#include "core/xds/report.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "rapidcheck/gtest.h"
@@ -176,6 +177,9 @@ TEST_F(StoredTest, RowsOfOlderServersAreReadable) {
   const mesh::Entry entry{"service-defaults", "Web", "{}", 1, 2};
   ExpectRow("config-entry", entry);
   ExpectCommand("config-write", mesh::Write{entry, true, 3, {"a", ""}, "d"});
+  const xds::Report report{"n", "p", "web", {{"LDS", "no"}}, 1, 2};
+  ExpectRow("proxy-report", report);
+  ExpectCommand("proxy-report-write", report);
   ExpectRow("event", kEvent);
   ExpectRow("event-empty", event::Event());
   ExpectRow("session", kSession);

@@ -71,6 +71,7 @@ class Rows {
       case Table::kServiceNames:
         return ShowsOwner(Head(Tail(key)), Tail(Tail(key)));
       case Table::kServiceChecks:
+      case Table::kProxyReports:
         return ShowsOwner(Head(key), Head(Tail(key)));
       case Table::kChecks: {
         const auto check = record::Decode<CheckPlace>(value);

@@ -68,7 +68,7 @@ FILES = """
     envoy.extensions.upstreams.http.v3.http_protocol_options
     udpa.type.v1.typed_struct
     xds.type.v3.typed_struct
-""".split()
+"""
 
 # By FieldDescriptor.type: double, float, int64, uint64, int32, bool, string, bytes, uint32.
 SCALARS = {1: "d", 2: "f", 3: "I", 4: "U", 5: "i", 8: "b", 9: "s", 12: "y", 13: "u"}
@@ -151,7 +151,7 @@ def main() -> None:
     json_format = importlib.import_module("google.protobuf.json_format")
     types: dict[str, Any] = {}
     roots = []
-    for file in FILES:
+    for file in FILES.split():
         module = importlib.import_module(file + "_pb2")
         for name, descriptor in module.DESCRIPTOR.message_types_by_name.items():
             collect(descriptor, types)

@@ -106,7 +106,8 @@ class Datacenter:
     """
 
     def __init__(self, stack: contextlib.ExitStack, name: str = "konsul", size: int = 3,
-                 secure: bool = False) -> None:
+                 secure: bool = False, settings: dict[str, Any] | None = None) -> None:
+        self.settings = settings or {}
         self.stack, self.name, self.program = stack, name, program(name)
         self.directory, self.subnet = scratch(stack), fresh_subnet()
         self.authority = Authority(self.directory) if secure else None
@@ -137,7 +138,7 @@ class Datacenter:
                 "verify_outgoing": True, "verify_server_hostname": True,
                 "acl": {"enabled": True, "default_policy": "deny",
                         "tokens": {"master": MANAGEMENT, "agent": MANAGEMENT}}}
-        configure(node, **settings).start(env={**os.environ, "CHECKPOINT_DISABLE": "1"})
+        configure(node, **settings | self.settings).start(env={**os.environ, "CHECKPOINT_DISABLE": "1"})
         self.stack.callback(node.kill)
         # A join that is refused is retried only much later.
         wait_until(f"{node.name} to listen", lambda: not node.alive() or node.api.request("GET", "/"))
@@ -173,7 +174,8 @@ class Datacenter:
 
     def client(self, node: Server) -> contextlib.closing[Client]:
         """A connection with all permissions."""
-        return contextlib.closing(Client(node.host, self.tls, MANAGEMENT if self.tls else None))
+        return contextlib.closing(Client(node.host, self.tls,
+                                         MANAGEMENT if self.tls or "acl" in self.settings else None))
 
     def url(self, node: Server) -> str:
         return f"https://{node.host}:{HTTPS_PORT}" if self.tls else f"http://{node.host}:{HTTP_PORT}"
