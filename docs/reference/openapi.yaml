@@ -40,6 +40,7 @@ tags:
   - {name: agent, description: 'Local agent; docs/reference/api/agent.md, docs/reference/metrics.md.'}
   - {name: operator, description: Consul-compatible operator API; docs/reference/api/operator.md.}
   - {name: namespace, description: Namespaces; docs/reference/api/namespaces.md.}
+  - {name: xds, description: Status of proxies; docs/reference/xds.md.}
   - {name: segment, description: Network segments; docs/guides/segments.md.}
   - {name: quota, description: Rate limits and suspension; docs/reference/api/quotas.md.}
   - {name: usage, description: Metering; docs/reference/api/metering.md.}
@@ -3226,6 +3227,123 @@ paths:
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-untried: tests/cluster/test_leaves.py
+
+  /v1/agent/connect/proxies:
+    get:
+      tags: [xds]
+      operationId: agentConnectProxies
+      summary: List the xDS streams of this agent.
+      x-permission: service:read
+      parameters:
+        - $ref: '#/components/parameters/pretty'
+      responses:
+        '200':
+          description: The streams, oldest first.
+          content:
+            application/json:
+              schema:
+                type: array
+                items:
+                  type: object
+                  required: [ProxyID, Service, Kind, Protocol, Address, UserAgent, Connected, Status, Problems, Types]
+                  properties:
+                    ProxyID: {type: string}
+                    Service: {type: string}
+                    Kind: {type: string}
+                    Protocol: {type: string, enum: [delta, sotw]}
+                    Address: {type: string}
+                    UserAgent: {type: string}
+                    Connected: {type: string}
+                    Status: {type: string, enum: [waiting, pending, synced, rejected]}
+                    Problems: {type: array, items: {type: string}}
+                    Types: {type: array, items: {type: object, required: [Type, Resources, Status, Sent, Accepted, Error], properties: {Type: {type: string, enum: [SDS, CDS, EDS, LDS, RDS]}, Resources: {type: integer}, Status: {type: string, enum: [waiting, pending, synced, rejected]}, Sent: {type: string}, Accepted: {type: string}, Error: {type: string}}}}
+              examples: {none: {value: []}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+      x-tried:
+        - {step: 3500, name: none, target: /v1/agent/connect/proxies, status: 200}
+
+  /v1/agent/connect/xds/{id}:
+    parameters:
+      - {name: id, in: path, required: true, description: 'The service ID of the proxy.', schema: {type: string}, example: web-sidecar-proxy}
+    get:
+      tags: [xds]
+      operationId: agentConnectXds
+      summary: 'Read the xDS resources of a connected proxy, without private keys.'
+      x-permission: service:write
+      parameters:
+        - $ref: '#/components/parameters/pretty'
+      responses:
+        '200':
+          description: Envoy's resources as proto3 JSON.
+          content:
+            application/json:
+              schema: {type: object, required: [Secrets, Clusters, Endpoints, Listeners, Routes], properties: {Secrets: {type: array, items: {type: object}}, Clusters: {type: array, items: {type: object}}, Endpoints: {type: array, items: {type: object}}, Listeners: {type: array, items: {type: object}}, Routes: {type: array, items: {type: object}}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404':
+          description: The proxy is not connected to this agent, or has no configuration yet.
+          content:
+            text/plain:
+              schema: {type: string}
+      x-untried: tests/cluster/test_xds.py
+
+  /v1/connect/rejections:
+    get:
+      tags: [xds]
+      operationId: connectRejections
+      summary: List the proxies that currently reject part of their configuration.
+      x-permission: service:read
+      parameters:
+        - {name: service, in: query, description: 'Only the proxies of this service, or this gateway.', schema: {type: string}, example: web}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The reports, by node and proxy.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/ProxyReport'}}
+              examples: {none: {value: []}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 3503, name: none, target: /v1/connect/rejections, status: 200}
+
+  /v1/internal/connect/rejections:
+    put:
+      tags: [xds]
+      operationId: connectReportRejections
+      summary: Store or clear the rejections of a proxy. Agents call this.
+      x-permission: service:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ProxyReport'}
+            examples: {clear: {value: {"Node":"app1","ProxyID":"web-sidecar-proxy","Service":"web","Rejections":[]}}}
+      responses:
+        '200':
+          description: The report is stored, or removed if it has no rejections.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples: {clear: {value: true}}
+        '400': {$ref: '#/components/responses/BadBody'}
+        '404':
+          description: The proxy is not in the catalog.
+          content:
+            text/plain:
+              schema: {type: string}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 3502, name: clear, target: /v1/internal/connect/rejections, status: 200}
 
   /v1/agent/checks:
     get:
@@ -7516,6 +7634,15 @@ components:
         Template: {type: object, properties: {Type: {type: string}, Regexp: {type: string}, RemoveEmptyTags: {type: boolean}}}
         Service: {type: object, properties: {Service: {type: string}, SamenessGroup: {type: string}, Failover: {type: object, properties: {NearestN: {type: integer}, Datacenters: {type: [array, 'null'], items: {type: string}}, Targets: {type: [array, 'null'], items: {type: object, properties: {Peer: {type: string}, Datacenter: {type: string}}}}}}, OnlyPassing: {type: boolean}, IgnoreCheckIDs: {type: [array, 'null'], items: {type: string}}, Near: {type: string}, Tags: {type: [array, 'null'], items: {type: string}}, NodeMeta: {type: [object, 'null'], additionalProperties: {type: string}}, ServiceMeta: {type: [object, 'null'], additionalProperties: {type: string}}, Connect: {type: boolean}, Peer: {type: string}}}
         DNS: {type: object, properties: {TTL: {type: string}}}
+        CreateIndex: {type: integer}
+        ModifyIndex: {type: integer}
+    ProxyReport:
+      type: object
+      properties:
+        Node: {type: string}
+        ProxyID: {type: string}
+        Service: {type: string, description: 'The proxy''s destination, or the gateway.'}
+        Rejections: {type: array, items: {type: object, properties: {Type: {type: string}, Message: {type: string}}}}
         CreateIndex: {type: integer}
         ModifyIndex: {type: integer}
     ReplicationConflict:

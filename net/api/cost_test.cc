@@ -41,6 +41,7 @@ const std::map<std::string, std::string> kExempt = {
      "chaosRunList chaosRunRead agentChaosList agentChaosPut agentChaosDelete agentMetricsHistory "
      "agentToken aclTemplateList aclTemplateRead aclTemplatePreview"},
     {"reads only config entries and the CA roots", "discoveryChain discoveryChainOverride"},
+    {"reads only the agent's xDS streams", "agentConnectXds"},
     {"reads only the KV history",
      "historyRuleList historyRulePut historyRuleDelete historyChanges historyGet historyDiff "
      "historyRollback"},

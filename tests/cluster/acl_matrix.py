@@ -319,6 +319,12 @@ ROWS = [
         Row("operatorSegmentList", "GET /v1/operator/segment"),
         Row("raftTransferLeader", "POST /v1/operator/raft/transfer-leader", allowed=500),
         Row("raftTransferLeaderPut", "PUT /v1/operator/raft/transfer-leader", allowed=500),
+        # test_xds.py has connected proxies.
+        Row("agentConnectProxies", "GET /v1/agent/connect/proxies", needs="any token"),
+        Row("agentConnectXds", "GET /v1/agent/connect/xds/none", allowed=404, needs="any token"),
+        Row("connectReportRejections", 'PUT /v1/internal/connect/rejections {"Node":"$x-node",'
+            '"ProxyID":"$x-svc","Service":"$x-svc","Rejections":[{"Type":"LDS","Message":"$x-error"}]}'),
+        filtered("connectRejections", "GET /v1/connect/rejections", "$x-error"),
         Row("clusterStatus", "GET /v1/cluster/status"),
         Row("clusterLeader", "GET /v1/cluster/leader"),
         Row("clusterPeers", "GET /v1/cluster/peers"),
