@@ -123,6 +123,7 @@ Answer RunWith(const View& view, Call& call, absl::FunctionRef<Answer(Call&)> re
   call.caller = std::move(inner.caller);
   call.meta = inner.meta;
   call.data_index = inner.data_index;
+  call.held.insert(call.held.end(), inner.held.begin(), inner.held.end());
   if (answer.ok() && answer->stream != nullptr) call.held.push_back(filtered);
   return answer;
 }

@@ -123,7 +123,7 @@ class Compiler {
   // Bounds both the result and the work: nested splitters multiply.
   absl::Status Charge(size_t bytes) {
     bytes_ += bytes;
-    if (bytes_ <= kChainBytesMax) return absl::OkStatus();
+    if (bytes_ <= kChainBytesMax) return entries_.Work(bytes);
     return Refusal(" is larger than ", kChainBytesMax, " bytes; use fewer splits and failovers");
   }
   absl::Status Charge(const json::object& part) { return Charge(json::serialize(part).size()); }

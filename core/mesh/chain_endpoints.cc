@@ -2,6 +2,8 @@
 #include <algorithm>
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
+#include <cstddef>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -39,6 +41,8 @@ namespace {
 
 namespace json = boost::json;
 
+constexpr size_t kProtocolBytesMax = 64;
+
 absl::Status Undecodable(absl::string_view name, absl::string_view expected) {
   return absl::InvalidArgumentError(
       absl::StrCat("Request decoding failed: ", name, " must be ", expected));
@@ -72,7 +76,9 @@ absl::Status ReadOverrides(const http::Request& request, ChainRequest& chain) {
                                          {&mode, "override-mesh-gateway"}}) {
     if (value->is_null()) *value = std::string(request.Query(parameter).value_or(""));
   }
-  if (!protocol.is_string()) return Undecodable("OverrideProtocol", "a string");
+  if (!protocol.is_string() || protocol.get_string().size() > kProtocolBytesMax) {
+    return Undecodable("OverrideProtocol", "the name of a protocol");
+  }
   chain.protocol = central::AsText(protocol);
   if (mode != "" && mode != "none" && mode != "local" && mode != "remote") {
     return absl::InvalidArgumentError("Invalid OverrideMeshGateway.Mode parameter");
@@ -87,6 +93,19 @@ absl::Status ReadOverrides(const http::Request& request, ChainRequest& chain) {
   return absl::OkStatus();
 }
 
+// A parked request comes again without its body, so it holds the overrides.
+absl::StatusOr<ChainRequest> OverridesOf(api::Call& call) {
+  const bool posted = call.request.method == "POST";
+  if (const auto& parked = call.request.parked; posted && parked != nullptr) {
+    if (!parked->held.empty()) return *static_cast<ChainRequest*>(parked->held.front().get());
+    return absl::ResourceExhaustedError("The request was delayed by a rate limit; send it again");
+  }
+  ChainRequest overrides;
+  KONSUL_RETURN_IF_ERROR(ReadOverrides(call.request, overrides));
+  if (posted) call.held.push_back(std::make_shared<ChainRequest>(overrides));
+  return overrides;
+}
+
 // EntryWatch does not count its reads, so pipelined requests need this to yield.
 api::Answer Respond(api::Call& call, const json::value& value) {
   http::Response response = ValueReply(call.request, value);
@@ -97,11 +116,10 @@ api::Answer Respond(api::Call& call, const json::value& value) {
 api::Answer ReadChain(api::Call& call) {
   if (call.rest.empty()) return absl::InvalidArgumentError("Missing chain name");
   KONSUL_RETURN_IF_ERROR(CheckTenancy(call.request));
-  ChainRequest request;
+  KONSUL_ASSIGN_OR_RETURN(ChainRequest request, OverridesOf(call));
   request.service = std::string(call.rest);
   request.datacenter = std::string(call.request.Query("compile-dc").value_or(""));
   if (request.datacenter.empty()) request.datacenter = call.node.options.datacenter;
-  KONSUL_RETURN_IF_ERROR(ReadOverrides(call.request, request));
   KONSUL_RETURN_IF_ERROR(ca::EnsureInitialized(call.node.root));
   json::object response;
   const auto query = [&](const state::ReadTxn& txn,

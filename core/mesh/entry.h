@@ -4,6 +4,7 @@
 #define KONSUL_CORE_MESH_ENTRY_H_
 
 #include <boost/json/object.hpp>
+#include <cstddef>
 #include <cstdint>
 #include <string>
 
@@ -68,6 +69,8 @@ class Entries {
   virtual absl::Status ForEach(
       absl::string_view kind,
       absl::FunctionRef<absl::Status(const boost::json::object&)> visit) = 0;
+  // Counts a computation that takes as long as reading so many bytes; may suspend like a read.
+  virtual absl::Status Work(size_t /*bytes*/) { return absl::OkStatus(); }
 };
 
 }  // namespace konsul::mesh

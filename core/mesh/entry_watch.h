@@ -39,6 +39,13 @@ class EntryWatch final : public state::ReadTxn {
     for (const state::Table table : wide_) watches_.Prefix(table, "");
   }
 
+  // Counts other work of the query. Returns the tables that have to pace it, once it may suspend.
+  const state::ReadTxn* Spend(size_t bytes) const {
+    room_ -= std::min(room_, bytes);
+    if (room_ == 0) Widen();
+    return direct_ == nullptr ? &txn_ : nullptr;
+  }
+
   // A result is valid until the next call.
   std::optional<absl::string_view> Get(state::Table table, absl::string_view key) const override {
     if (room_ == 0) Widen();

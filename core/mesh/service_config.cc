@@ -93,7 +93,9 @@ absl::StatusOr<json::object> ResolveUpstreams(Entries& entries, const central::S
     if (const auto found = overrides.find(absl::AsciiStrToLower(name)); found != overrides.end()) {
       AddUpstreamConfig(*found->second, "mesh_gateway_override", config);
     }
-    bytes += json::serialize(config).size();
+    const size_t size = json::serialize(config).size();
+    KONSUL_RETURN_IF_ERROR(entries.Work(size));
+    bytes += size;
     if (bytes > kUpstreamConfigBytesMax) {
       return absl::OutOfRangeError(absl::StrCat("The configuration of the upstreams exceeds ",
                                                 kUpstreamConfigBytesMax,

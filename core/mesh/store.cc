@@ -17,6 +17,7 @@
 #include "absl/strings/string_view.h"
 #include "core/api/blocking.h"
 #include "core/api/execute.h"
+#include "core/api/long_reads.h"
 #include "core/api/node.h"
 #include "core/base/hash.h"
 #include "core/base/ids.h"
@@ -24,6 +25,7 @@
 #include "core/base/time.h"
 #include "core/mesh/chain.h"
 #include "core/mesh/entry.h"
+#include "core/mesh/entry_watch.h"
 #include "core/mesh/place.h"
 #include "core/mesh/write.h"
 #include "core/record/codec.h"
@@ -84,6 +86,8 @@ class Changed final : public Entries {
     return pending ? visit(json_) : absl::OkStatus();
   }
 
+  absl::Status Work(size_t bytes) override { return before_.Work(bytes); }
+
  private:
   Entries& before_;
   const Change& change_;
@@ -143,6 +147,13 @@ absl::Status StoredEntries::ForEach(absl::string_view kind, Visit visit) {
     return status.ok();
   }));
   return status;
+}
+
+absl::Status StoredEntries::Work(size_t bytes) {
+  const auto* watch = dynamic_cast<const EntryWatch*>(&txn_);
+  const auto* tables =
+      dynamic_cast<const api::FrozenTables*>(watch != nullptr ? watch->Spend(bytes) : &txn_);
+  return tables != nullptr ? tables->Work(bytes) : absl::OkStatus();
 }
 
 state::OutcomeOr Apply(state::Effects& effects, const Write& write) {

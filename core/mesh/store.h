@@ -3,6 +3,7 @@
 #define KONSUL_CORE_MESH_STORE_H_
 
 #include <boost/json/object.hpp>
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -33,6 +34,7 @@ class StoredEntries final : public Entries {
   // What `visit` gets is valid until it returns. It may call Find and ForEach.
   absl::Status ForEach(absl::string_view kind,
                        absl::FunctionRef<absl::Status(const boost::json::object&)> visit) override;
+  absl::Status Work(size_t bytes) override;
 
   // For a blocking query: the last change to anything that was read so far, at least 1.
   Index index() const { return Index(index_); }

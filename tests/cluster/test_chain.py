@@ -26,6 +26,9 @@ class MeshTest(ClusterTest):
         self.servers = self.cluster(1, ["-raft-multiplier=1"])
         self.node: Server = self.servers[0]
         wait_until("the feature level", lambda: self.write("mesh", "mesh").status == 200)
+        # Until then, the server's own registration would end blocking queries.
+        wait_until("the first sync", lambda: "consul-network-segment" in str(
+            self.get("/v1/health/service/consul")))
 
     def write(self, kind: str, name: str, **members: Any) -> Reply:
         return self.node.api.request("PUT", "/v1/config", json.dumps({"Kind": kind, "Name": name, **members}))
@@ -205,6 +208,7 @@ class Chains(MeshTest):
                            unrelated,
                            body='{"OverrideProtocol":"http"}')
         self.assertEqual(chain["Chain"]["Targets"]["db.default.default.dc1"]["ConnectTimeout"], "8s")
+        self.assertEqual(chain["Chain"]["Protocol"], "http")
         self.assertTrue(self.wakes(target, lambda: self.delete("service-resolver", "web"),
                                    unrelated)["Chain"]["Default"])
         config = self.wakes("/v1/mesh/service-config/app?upstream=api",

@@ -52,9 +52,9 @@ def comparable(text: str) -> Any:
     for node in chain["Nodes"].values():
         for split in node.get("Splits", ()):
             split.pop("Definition", None)
-        for route in node.get("Routes", ())[-1:]:
+        for route in node.get("Routes", ()):
             for name in ("Namespace", "Partition"):
-                route["Definition"]["Destination"].pop(name, None)
+                route["Definition"].get("Destination", {}).pop(name, None)
     return without_zeros(chain)
 
 
