@@ -76,5 +76,6 @@ konsul_fuzz_target(wan SRCS wan_fuzz.cc DEPS core/features_support net/wan net/h
 konsul_fuzz_target(fault_spec SRCS fault_spec_fuzz.cc DEPS net/faults)
 konsul_fuzz_target(cidr SRCS cidr_fuzz.cc DEPS core/segment)
 konsul_fuzz_target(xds SRCS xds_fuzz.cc DEPS net/grpc)
+konsul_fuzz_target(mesh_ca SRCS mesh_ca_fuzz.cc DEPS core/ca)
 konsul_fuzz_target(cron SRCS cron_fuzz.cc DEPS chaos)
 konsul_fuzz_target(experiment SRCS experiment_fuzz.cc DEPS chaos)

@@ -169,6 +169,7 @@ absl::StatusOr<std::shared_ptr<Provider>> Runtime::ProviderOf(const State& state
     KONSUL_ASSIGN_OR_RETURN(Config config, ParseConfig(state.provider, state.config));
     provider_ = Make(std::move(config));
     provider_settings_ = std::move(settings);
+    next_signature_ = Instant::Past();
   }
   return provider_;
 }
@@ -318,7 +319,7 @@ absl::StatusOr<Runtime::Leaf> Runtime::Sign(const std::string& request, const st
   if (absl::IsInvalidArgument(certificate.status())) return certificate.status();
   KONSUL_RETURN_IF_ERROR(AsServerError(certificate.status()));
   KONSUL_ASSIGN_OR_RETURN(leaf.info, options_.pki->Inspect(*certificate));
-  // Vault parses the names, and splits them at commas.
+  // Vault parses and rewrites the names.
   if (leaf.info.uris != std::vector{profile.uri}) {
     return absl::InvalidArgumentError("the CA provider cannot sign the ID " + profile.uri);
   }

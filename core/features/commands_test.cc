@@ -4,6 +4,7 @@
 #include <string>
 
 #include "absl/strings/escaping.h"
+#include "core/ca/records.h"
 #include "core/catalog/node.h"
 #include "core/event/event.h"
 #include "core/kv/entry.h"
@@ -180,6 +181,12 @@ TEST_F(StoredTest, RowsOfOlderServersAreReadable) {
   const xds::Report report{"n", "p", "web", {{"LDS", "no"}}, 1, 2};
   ExpectRow("proxy-report", report);
   ExpectCommand("proxy-report-write", report);
+  const ca::Root root{"i", "n", 1, "k", "c", "b", "a", "r", {"m"}, true, "ec", 256, 2, 3};
+  const ca::State authority{"current",    "consul",          "{}", true, {"r", "k"}, {"m", "l"},
+                            {{"o", "x"}}, {{"o", "dc2", 4}}, 5,    6,    7};
+  ExpectRow("ca-root", root);
+  ExpectRow("ca-state", authority);
+  ExpectCommand("ca-set", ca::Set{authority, {root}});
   ExpectRow("event", kEvent);
   ExpectRow("event-empty", event::Event());
   ExpectRow("session", kSession);

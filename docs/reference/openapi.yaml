@@ -42,6 +42,7 @@ tags:
   - {name: namespace, description: Namespaces; docs/reference/api/namespaces.md.}
   - {name: xds, description: Status of proxies; docs/reference/xds.md.}
   - {name: segment, description: Network segments; docs/guides/segments.md.}
+  - {name: ca, description: Mesh certificate authority; docs/reference/api/ca.md.}
   - {name: quota, description: Rate limits and suspension; docs/reference/api/quotas.md.}
   - {name: usage, description: Metering; docs/reference/api/metering.md.}
   - {name: acl, description: Access control; docs/reference/api/acl.md.}
@@ -2766,6 +2767,128 @@ paths:
       x-tried:
         - {step: 1340, name: gone, target: '/v1/agent/force-leave/n3?prune', status: 200}
         - {step: 1341, name: unknown, target: /v1/agent/force-leave/n9, status: 500}
+
+  /v1/connect/ca/roots:
+    get:
+      tags: [ca]
+      operationId: caRoots
+      summary: List the trusted roots of the service mesh.
+      x-permission: anyone
+      parameters:
+        - {name: pem, in: query, description: Return the roots and intermediates as a PEM bundle., schema: {type: string}, example: 'true'}
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The roots. The first request initializes the CA.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  ActiveRootID: {type: string}
+                  TrustDomain: {type: string}
+                  Roots: {type: array, items: {$ref: '#/components/schemas/CARoot'}}
+            application/pem-certificate-chain:
+              schema: {type: string}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_mesh_ca.py
+
+  /v1/connect/ca/configuration:
+    get:
+      tags: [ca]
+      operationId: caGetConfiguration
+      summary: Read the mesh CA configuration.
+      x-permission: operator:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The configuration, including the secrets that were supplied with it.
+          content:
+            application/json:
+              schema: &caConfiguration
+                type: object
+                properties:
+                  Provider: {type: string, enum: [consul, vault]}
+                  Config: {type: object, additionalProperties: true}
+                  ForceWithoutCrossSigning: {type: boolean}
+                  CreateIndex: {$ref: '#/components/schemas/Unsigned'}
+                  ModifyIndex: {$ref: '#/components/schemas/Unsigned'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_mesh_ca.py
+    put:
+      tags: [ca]
+      operationId: caSetConfiguration
+      summary: 'Replace the mesh CA configuration, rotating the root if it changes.'
+      x-permission: operator:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: *caConfiguration
+      responses:
+        '200': {description: The configuration is in use.}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_mesh_ca.py
+
+  /v1/connect/ca/sign:
+    post:
+      tags: [ca]
+      operationId: caSign
+      summary: Sign a leaf certificate for a service.
+      x-permission: service:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [CSR]
+              properties:
+                CSR: {type: string, description: A PEM certificate request. Only its public key is used.}
+                Service: {type: string}
+                Kind: {type: string, enum: [mesh-gateway], description: Instead of Service.}
+                DNSNames: {type: array, items: {type: string}}
+      responses:
+        '200':
+          description: The leaf and its chain.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  SerialNumber: {type: string}
+                  CertPEM: {type: string}
+                  Service: {type: string}
+                  ServiceURI: {type: string}
+                  Kind: {type: string}
+                  KindURI: {type: string}
+                  ValidAfter: {type: string}
+                  ValidBefore: {type: string}
+                  IssuedAt: {type: string}
+                  RootID: {type: string}
+                  SigningKeyID: {type: string}
+                  CreateIndex: {$ref: '#/components/schemas/Unsigned'}
+                  ModifyIndex: {$ref: '#/components/schemas/Unsigned'}
+        '429': {description: Above CSRMaxPerSecond., content: {text/plain: {schema: {type: string}}}}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_mesh_ca.py
 
   /v1/coordinate/datacenters:
     get:
@@ -7463,6 +7586,23 @@ components:
         Services: {type: object, properties: {Total: {type: integer}, Passing: {type: integer}, Warning: {type: integer}, Critical: {type: integer}}}
         Instances: {type: object, properties: {Total: {type: integer}, Passing: {type: integer}, Warning: {type: integer}, Critical: {type: integer}}}
         Nodes: {type: object, properties: {Total: {type: integer}, Passing: {type: integer}, Warning: {type: integer}, Critical: {type: integer}}}
+    CARoot:
+      type: object
+      properties:
+        ID: {type: string}
+        Name: {type: string}
+        SerialNumber: {type: integer}
+        SigningKeyID: {type: string}
+        ExternalTrustDomain: {type: string}
+        NotBefore: {type: string}
+        NotAfter: {type: string}
+        RootCert: {type: string}
+        IntermediateCerts: {type: [array, 'null'], items: {type: string}}
+        Active: {type: boolean}
+        PrivateKeyType: {type: string}
+        PrivateKeyBits: {type: integer}
+        CreateIndex: {type: integer}
+        ModifyIndex: {type: integer}
     Check:
       type: object
       properties:

@@ -42,6 +42,7 @@ const std::map<std::string, std::string> kExempt = {
      "agentToken aclTemplateList aclTemplateRead aclTemplatePreview"},
     {"reads only config entries and the CA roots", "discoveryChain discoveryChainOverride"},
     {"reads only the agent's xDS streams", "agentConnectXds"},
+    {"reads only the CA's tables", "caRoots caGetConfiguration caSetConfiguration caSign"},
     {"reads only the KV history",
      "historyRuleList historyRulePut historyRuleDelete historyChanges historyGet historyDiff "
      "historyRollback"},

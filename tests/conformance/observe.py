@@ -136,6 +136,10 @@ class Subject:
         return {row: shape(row.split()[1]) if row.startswith("shape ") else self._send(row)
                 for row in rows("sidecars.txt")}
 
+    def ca(self):
+        self.start({**CONFIG, "connect": {"enabled": True}})
+        return {row: self._send(row) for row in rows("ca.txt")}
+
     def ui(self):
         self._file("index.html", "page")
         self._file("app.js", "script")

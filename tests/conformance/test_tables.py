@@ -56,6 +56,9 @@ class Tables(ClusterTest):
     def test_sidecars(self):
         self.compare("sidecars")
 
+    def test_ca(self):
+        self.compare("ca")
+
     def test_ui(self):
         self.compare("ui")
 

@@ -1,0 +1,22 @@
+// SPIFFE IDs, which round-trip for any service name, and the CA's configuration.
+#include <cstddef>
+#include <cstdint>
+#include <string>
+
+#include "core/base/check.h"
+#include "core/ca/config.h"
+#include "core/ca/spiffe.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+  namespace ca = konsul::ca;
+  const std::string text(data, data + size);
+  if (const auto id = ca::ParseServiceUri(text)) KONSUL_CHECK(!id->service.empty());
+  const auto id = ca::ParseServiceUri(ca::ServiceUri("t.consul", "dc1", text));
+  KONSUL_CHECK(id ? id->service == text && id->datacenter == "dc1" : text.empty());
+  for (const auto provider : {ca::kBuiltIn, ca::kVault}) {
+    const auto config = ca::ParseConfig(provider, text);
+    KONSUL_CHECK(!config.ok() ||
+                 (config->leaf_ttl.count() > 0 && config->leaf_ttl < config->root_ttl));
+  }
+  return 0;
+}
