@@ -2,6 +2,7 @@
 #include "core/ca/provider.h"
 
 #include <algorithm>
+#include <array>
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
@@ -167,7 +168,14 @@ class Vault final : public Provider {
     }
     // The path that the policies written for Consul allow.
     body["issuer_ref"] = issuer.key.substr(issuer.key.rfind('/') + 1);
-    return CertificateOf(vault_.root_path + "/root/sign-intermediate", body);
+    // Vault does not backdate beyond the start of the root, which the operator may just have made.
+    absl::StatusOr<std::string> certificate;
+    for (const Duration backdate : std::array<Duration, 4>{kClockSkew, 5min, 30s, 1s}) {
+      body["not_before_duration"] = Seconds(backdate);
+      certificate = CertificateOf(vault_.root_path + "/root/sign-intermediate", body);
+      if (!absl::StrContains(certificate.status().message(), "notBefore")) break;
+    }
+    return certificate;
   }
 
   absl::StatusOr<std::string> CrossSign(const Issuer& issuer, const std::string& root) override {
