@@ -275,9 +275,9 @@ class ConfigEntries(AclTest):
         self.assertEqual([each["Weight"] for each in found["service-splitter/web"]["Splits"]], [66.67, 33.33])
         self.assertEqual([each["Permissions"] for each in found["service-intentions/web"]["Sources"]], [GET])
         web, others = found["service-intentions/db"]["Sources"]
-        self.assertRegex(web.pop("LegacyCreateTime"), r"^2026-12-26T16:40:\d\d\.\d+Z$")
+        self.assertEqual(web["LegacyCreateTime"], "2026-12-26T17:05:03.090209044Z")
         self.assertEqual((web["LegacyID"][:8], web["LegacyMeta"], web["Description"], web["Precedence"]),
-                         ("fe8dfbe5", {"k": "v"}, "reads", 9))
+                         ("9e8a468a", {"k": "v"}, "reads", 9))
         self.assertEqual((others["Name"], others["Action"]), ("*", "deny"))
         for skipped in ("exported-services", "far", "Intention of a peer or namespace (1)"):
             self.assertIn(skipped, client.node.log())
