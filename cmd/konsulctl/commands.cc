@@ -8,6 +8,7 @@
 #include "cmd/konsulctl/connect_envoy.h"
 #include "cmd/konsulctl/connect_proxy.h"
 #include "cmd/konsulctl/connect_status.h"
+#include "cmd/konsulctl/intention.h"
 #include "cmd/konsulctl/namespace.h"
 #include "cmd/konsulctl/quota.h"
 #include "cmd/konsulctl/segment.h"
@@ -83,6 +84,7 @@ std::vector<Command> Commands() {
   add(ReplicationCommands());
   add(NamespaceCommands());
   add(QuotaCommands());
+  add(IntentionCommands());
   add(SegmentCommands());
   add(ConfigCommands());
   add(ConnectCaCommands());

@@ -19,6 +19,7 @@
 #include "core/catalog/alive.h"
 #include "core/features/endpoints.h"
 #include "core/fiber/mutex.h"
+#include "core/intention/intention.h"
 #include "core/server/no_server.h"
 #include "core/state/change_log.h"
 #include "core/state/no_tables.h"
@@ -128,7 +129,13 @@ absl::Status RunAgent(const env::Env& env, const Options& options) {
     const api::Endpoint* endpoint = routes.router().Find(request);
     const bool cached = endpoint != nullptr && endpoint->reads == api::Reads::kBlocking &&
                         request.HasQuery("cached");
-    return cached ? cache.Handle(request) : forwarder.Handle(request);
+    http::Response response = cached ? cache.Handle(request) : forwarder.Handle(request);
+    // This agent's proxies follow its own default intention policy, if that is the stricter one.
+    if (options.mesh.default_intention_policy == "deny" &&
+        response.headers.Has(intention::kDefaultHeader)) {
+      response.headers.Set(intention::kDefaultHeader, "deny");
+    }
+    return response;
   };
   const auto handle = [&](const http::Request& request) {
     const api::Endpoint* endpoint = routes.router().Find(request);

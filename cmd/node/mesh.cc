@@ -38,6 +38,17 @@ Mesh::Mesh(api::Node& node, const Options& options, http::Handler ask)
       options_(options),
       parts_(std::make_unique<Parts>(node, options, std::move(ask))) {
   node.mesh = &parts_->mesh;
+  node.mesh->metrics.emplace_back([mesh = node.mesh](std::vector<api::Mesh::Reading>& out) {
+    if (mesh->connections_allowed + mesh->connections_denied == 0) return;
+    for (const auto& [result, count] :
+         {std::pair("allow", mesh->connections_allowed), {"deny", mesh->connections_denied}}) {
+      out.push_back({"konsul_connect_authorizations_total",
+                     "Decisions of /v1/agent/connect/authorize.",
+                     {{"result", result}},
+                     static_cast<double>(count),
+                     true});
+    }
+  });
   node.mesh->metrics.emplace_back([&node](std::vector<api::Mesh::Reading>& readings) {
     if (!node.options.server) return;
     const auto count = static_cast<double>(node.store.CountRows(state::Table::kConfigEntries));

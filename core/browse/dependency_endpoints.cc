@@ -5,10 +5,12 @@
 #include <cstdint>
 #include <limits>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "absl/strings/match.h"
 #include "core/api/page.h"
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
@@ -16,7 +18,11 @@
 #include "core/browse/feature.h"
 #include "core/browse/view.h"
 #include "core/catalog/dependencies.h"
+#include "core/catalog/instances.h"
+#include "core/intention/intention.h"
+#include "core/mesh/store.h"
 #include "core/record/json_impl.h"
+#include "core/state/keys.h"
 
 namespace konsul::browse {
 namespace {
@@ -44,11 +50,15 @@ struct Vertex {
 struct Edge {
   std::string from, to;
   bool cycle = false;
+  std::string intention = {};
 
   static constexpr auto Fields() {
     return record::List(Field("From", &Edge::from, kNotStored).About("Depends on To."),
                         Field("To", &Edge::to, kNotStored),
-                        Field("Cycle", &Edge::cycle, kNotStored));
+                        Field("Cycle", &Edge::cycle, kNotStored),
+                        Field("Intention", &Edge::intention, kNotStored)
+                            .WhenEmpty(record::Empty::kLeftOut)
+                            .About("For the upstream of a proxy: allow, deny, l7 or unknown."));
   }
 };
 
@@ -85,7 +95,8 @@ std::vector<size_t> Distances(const Dependencies& all, Places starts,
 // Reads the graph for one request. All methods may suspend.
 class GraphReader {
  public:
-  explicit GraphReader(View& view) : view_(view) {}
+  GraphReader(const api::Call& call, View& view)
+      : call_(call), view_(view), entries_(view.tables()) {}
 
   absl::Status Read() {
     Dependencies::Builder builder;
@@ -93,6 +104,7 @@ class GraphReader {
       for (const Labels* labels : rollup.labels) {
         KONSUL_RETURN_IF_ERROR(view_.tables().Work(kEntryWork * labels->depends_on.size()));
         KONSUL_RETURN_IF_ERROR(builder.Add(labels->name, labels->depends_on));
+        KONSUL_RETURN_IF_ERROR(AddUpstreams(*labels, builder));
       }
       return absl::OkStatus();
     }));
@@ -136,6 +148,36 @@ class GraphReader {
   }
 
  private:
+  absl::Status AddUpstreams(const Labels& labels, Dependencies::Builder& builder) {
+    if (call_.node.scope != 0) return absl::OkStatus();  // the mesh is in the default namespace
+    for (const auto& [name, datacenter] : labels.upstreams) {
+      KONSUL_RETURN_IF_ERROR(view_.tables().Work(api::LongReads::kRowBytes));
+      if (!datacenter.empty() &&
+          !absl::EqualsIgnoreCase(datacenter, call_.node.options.datacenter)) {
+        continue;
+      }
+      KONSUL_RETURN_IF_ERROR(builder.AddOne(labels.proxied, name));
+      upstreams_.emplace(state::ServiceNameKey(labels.proxied), state::ServiceNameKey(name));
+    }
+    return absl::OkStatus();
+  }
+
+  // Needs the same permission as /v1/connect/intentions/check.
+  absl::Status SetIntention(Edge& edge) {
+    if (!upstreams_.contains({state::ServiceNameKey(edge.from), state::ServiceNameKey(edge.to)})) {
+      return absl::OkStatus();
+    }
+    edge.intention = "unknown";
+    if (!call_.caller.Allows(api::Resource::kService, edge.to, api::Access::kRead)) {
+      return absl::OkStatus();
+    }
+    KONSUL_ASSIGN_OR_RETURN(const auto found, intention::Deciding(entries_, edge.from, edge.to));
+    edge.intention = std::string(found ? intention::TextOf(*found, "Action")
+                                       : intention::DefaultPolicy::Of(call_.node).action());
+    if (edge.intention.empty()) edge.intention = "l7";
+    return view_.tables().Work(8 * api::LongReads::kRowBytes);
+  }
+
   absl::Status AddVertex(absl::string_view name) {
     vertices_.push_back({std::string(name)});
     statuses_.push_back(Status::kPassing);
@@ -175,12 +217,16 @@ class GraphReader {
         if (!shown[to]) continue;
         graph.edges.push_back({vertices_[from].name, vertices_[to].name,
                                cycles[from] != Dependencies::kNone && cycles[from] == cycles[to]});
+        KONSUL_RETURN_IF_ERROR(SetIntention(graph.edges.back()));
       }
     }
     return graph;
   }
 
+  const api::Call& call_;
   View& view_;
+  mesh::StoredEntries entries_;
+  std::set<std::pair<std::string, std::string>> upstreams_;  // from, to; in lower case
   Dependencies all_;
   // By place in all_.services(). A service without visible instances counts as passing.
   std::vector<Vertex> vertices_;
@@ -193,8 +239,13 @@ api::Answer ReadGraph(api::Call& call) {
   const auto depth = api::ParseNumber(call.request, "depth");
   if (!depth.ok()) return absl::InvalidArgumentError("Invalid depth: use a number, or omit it");
   View view(call);
-  KONSUL_RETURN_IF_ERROR(view.Open(WatchCatalog));
-  GraphReader reader(view);
+  KONSUL_RETURN_IF_ERROR(view.Open([&](const state::ReadTxn& txn, state::WatchSet& watches) {
+    using enum state::Table;
+    return call.node.scope != 0
+               ? WatchCatalog(txn, watches)
+               : catalog::WatchTables(txn, watches, {kNodes, kServices, kChecks, kConfigEntries});
+  }));
+  GraphReader reader(call, view);
   KONSUL_RETURN_IF_ERROR(reader.Read());
   KONSUL_ASSIGN_OR_RETURN(const Graph graph,
                           service.empty()

@@ -10,6 +10,7 @@
 #include "core/catalog/instances.h"
 #include "core/catalog/reader.h"
 #include "core/record/codec_impl.h"
+#include "core/record/json_reader.h"
 #include "core/state/keys.h"
 #include "core/state/rows.h"
 
@@ -22,13 +23,14 @@ using state::Table;
 
 // The fields of catalog::Service and catalog::Check that the model needs, by their stored slots.
 struct ServiceRow {
-  absl::string_view name, kind;
+  absl::string_view name, kind, proxy;
   std::vector<std::string> tags;
   record::Texts meta;
 
   static constexpr auto Fields() {
     return record::List(Hidden(&ServiceRow::name, 2), Hidden(&ServiceRow::tags, 3),
-                        Hidden(&ServiceRow::meta, 6), Hidden(&ServiceRow::kind, 13));
+                        Hidden(&ServiceRow::meta, 6), Hidden(&ServiceRow::kind, 13),
+                        Hidden(&ServiceRow::proxy, 14));
   }
 };
 struct CheckRow {
@@ -55,6 +57,24 @@ absl::StatusOr<Health> ReadHealth(const FrozenTables& tables, absl::string_view 
   Health health;
   for (const catalog::Check& check : checks) health = health.With(HealthOf(check.id, check.status));
   return health;
+}
+
+void ReadUpstreams(absl::string_view proxy, Labels& labels) {
+  const absl::StatusOr<boost::json::value> parsed = record::ParseJson(proxy);
+  if (!parsed.ok()) return;
+  record::JsonReader reader(*parsed);
+  reader.Read("DestinationServiceName", labels.proxied);
+  const boost::json::array* upstreams = reader.List("Upstreams");
+  if (upstreams == nullptr || labels.proxied.empty()) return;
+  for (const boost::json::value& each : *upstreams) {
+    record::JsonReader upstream(each);
+    std::string type, name, datacenter;
+    upstream.Read("DestinationType", type);
+    upstream.Read("DestinationName", name);
+    upstream.Read("Datacenter", datacenter);
+    if (type == "prepared_query" || name.empty() || name == "*") continue;
+    labels.upstreams.emplace_back(std::move(name), std::move(datacenter));
+  }
 }
 
 absl::Status ScanAll(const FrozenTables& tables, Table table,
@@ -208,6 +228,7 @@ absl::Status Model::Add(absl::string_view key, absl::string_view bytes, Health o
   if (const auto found = row.meta.find(catalog::kDependsOn); found != row.meta.end()) {
     labels.depends_on = std::move(found->second);
   }
+  if (row.kind == catalog::kConnectProxy) ReadUpstreams(row.proxy, labels);
   const auto entry = services.try_emplace(state::ServiceNameKey(row.name)).first;
   Service& service = entry->second;
   const auto shared = service.labels.try_emplace(std::move(labels)).first;

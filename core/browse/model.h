@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -49,6 +50,9 @@ inline constexpr size_t kEntryWork = 32;
 struct Labels {
   std::string name, kind, depends_on;
   std::vector<std::string> tags;
+  // Of a sidecar proxy: its service, and the service and datacenter of each upstream.
+  std::string proxied = {};
+  std::vector<std::pair<std::string, std::string>> upstreams = {};
 
   friend auto operator<=>(const Labels&, const Labels&) = default;
 };

@@ -51,10 +51,14 @@ Dependencies::Builder::Named& Dependencies::Builder::Find(absl::string_view name
 absl::Status Dependencies::Builder::Add(absl::string_view service, absl::string_view depends_on) {
   for (const absl::string_view each : absl::StrSplit(depends_on, ',')) {
     const absl::string_view need = absl::StripAsciiWhitespace(each);
-    if (need.empty()) continue;
-    Find(need);
-    count_ += Find(service).needs.insert(ServiceNameKey(need)).second;
+    if (!need.empty()) KONSUL_RETURN_IF_ERROR(AddOne(service, need));
   }
+  return absl::OkStatus();
+}
+
+absl::Status Dependencies::Builder::AddOne(absl::string_view service, absl::string_view need) {
+  Find(need);
+  count_ += Find(service).needs.insert(ServiceNameKey(need)).second;
   if (count_ <= kMost) return absl::OkStatus();
   return absl::OutOfRangeError(
       absl::StrCat("Services have more than ", kMost, " dependencies on each other"));

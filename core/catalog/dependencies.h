@@ -62,6 +62,8 @@ class Dependencies {
    public:
     // `depends_on` is the Meta value. OutOfRange when there are more than kMost dependencies.
     absl::Status Add(absl::string_view service, absl::string_view depends_on);
+    // The same for one dependency, whose name may contain commas.
+    absl::Status AddOne(absl::string_view service, absl::string_view need);
     // Leaves `registered` false. Calls `pace` for each service, and returns its error.
     absl::StatusOr<Dependencies> Build(absl::FunctionRef<absl::Status()> pace) const;
 

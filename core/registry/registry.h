@@ -9,6 +9,7 @@
 #include "core/event/feature.h"
 #include "core/federation/feature.h"
 #include "core/history/feature.h"
+#include "core/intention/feature.h"
 #include "core/kv/feature.h"
 #include "core/mesh/feature.h"
 #include "core/namespaces/feature.h"
@@ -25,7 +26,7 @@ using Features =
     api::FeatureList<kv::Feature, txn::Feature, session::Feature, event::Feature, catalog::Feature,
                      query::Feature, acl::Feature, federation::Feature, history::Feature,
                      browse::Feature, namespaces::Feature, segment::Feature, quota::Feature,
-                     xds::Feature, ca::Feature, mesh::Feature>;
+                     xds::Feature, ca::Feature, mesh::Feature, intention::Feature>;
 
 }  // namespace konsul::registry
 

@@ -35,6 +35,7 @@ tags:
   - {name: coordinate, description: Network coordinates; docs/reference/api/coordinate.md.}
   - {name: query, description: Prepared queries; docs/reference/api/query.md.}
   - {name: config, description: Config entries of the service mesh; docs/reference/config-entries.md.}
+  - {name: intention, description: Service mesh intentions; docs/reference/api/intentions.md.}
   - {name: eureka, description: Eureka-compatible API; docs/reference/api/eureka.md.}
   - {name: status, description: Raft leader and peers; docs/reference/api/status.md.}
   - {name: agent, description: 'Local agent; docs/reference/api/agent.md, docs/reference/metrics.md.'}
@@ -5117,6 +5118,315 @@ paths:
       x-tried:
         - {step: 3003, name: configDelete, target: '/v1/config/service-defaults/billing', status: 200}
 
+  /v1/connect/intentions:
+    get:
+      tags: [intention]
+      operationId: intentionList
+      summary: List intentions by precedence.
+      x-permission: intention:read
+      parameters:
+        - {name: filter, in: query, description: 'A filter expression.', schema: {type: string}, example: 'Action == deny'}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The readable intentions.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Intention'}}
+              examples: {intentionList: {value: [{"SourceNS":"default","SourceName":"web","DestinationNS":"default","DestinationName":"db","SourceType":"consul","Action":"deny","Precedence":9,"Hash":"HASH","CreateIndex":9999,"ModifyIndex":9999}]}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 3202, name: intentionList, target: '/v1/connect/intentions', status: 200}
+    post:
+      tags: [intention]
+      operationId: intentionCreate
+      summary: Create an intention with an ID.
+      x-permission: intention:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Intention'}
+      responses:
+        '200':
+          description: The ID of the new intention.
+          content:
+            application/json:
+              schema: {type: object, required: [ID], properties: {ID: {type: string}}}
+        '400': {$ref: '#/components/responses/BadBody'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_intentions.py
+
+  /v1/connect/intentions/{id}:
+    parameters:
+      - {name: id, in: path, required: true, description: The ID of the intention., schema: {type: string}}
+    get:
+      tags: [intention]
+      operationId: intentionRead
+      summary: Read an intention by ID.
+      x-permission: intention:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The intention.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Intention'}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404':
+          description: There is no such intention.
+          content:
+            text/plain:
+              schema: {type: string}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_intentions.py
+    put:
+      tags: [intention]
+      operationId: intentionUpdate
+      summary: Update an intention by ID.
+      x-permission: intention:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Intention'}
+      responses:
+        '200':
+          description: The ID.
+          content:
+            application/json:
+              schema: {type: object, required: [ID], properties: {ID: {type: string}}}
+        '400': {$ref: '#/components/responses/BadBody'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_intentions.py
+    delete:
+      tags: [intention]
+      operationId: intentionDelete
+      summary: Delete an intention by ID.
+      x-permission: intention:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+      responses:
+        '200':
+          description: The intention is deleted.
+          content:
+            application/json:
+              schema: {type: boolean}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_intentions.py
+
+  /v1/connect/intentions/exact:
+    get:
+      tags: [intention]
+      operationId: intentionReadExact
+      summary: Read an intention by source and destination.
+      x-permission: intention:read
+      parameters:
+        - {name: source, in: query, required: true, description: 'The name of the calling service.', schema: {type: string}, example: 'web'}
+        - {name: destination, in: query, required: true, description: 'The name of the called service.', schema: {type: string}, example: 'db'}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The intention.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Intention'}
+              examples: {intentionReadExact: {value: {"SourceNS":"default","SourceName":"web","DestinationNS":"default","DestinationName":"db","SourceType":"consul","Action":"deny","Precedence":9,"Hash":"HASH","CreateIndex":9999,"ModifyIndex":9999}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404':
+          description: There is no such intention.
+          content:
+            text/plain:
+              schema: {type: string}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 3201, name: intentionReadExact, target: '/v1/connect/intentions/exact?source=web&destination=db', status: 200}
+    put:
+      tags: [intention]
+      operationId: intentionPutExact
+      summary: Create or replace an intention by source and destination.
+      x-permission: intention:write
+      parameters:
+        - {name: source, in: query, required: true, description: 'The name of the calling service.', schema: {type: string}, example: 'web'}
+        - {name: destination, in: query, required: true, description: 'The name of the called service.', schema: {type: string}, example: 'db'}
+        - {name: cas, in: query, description: 'The Hash that the intention must have, or 0 if it must not exist.', schema: {type: string}, example: '0'}
+        - $ref: '#/components/parameters/dc'
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Intention'}
+            examples: {intentionPutExact: {value: {"Action":"deny"}}}
+      responses:
+        '200':
+          description: False if cas does not match.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples: {intentionPutExact: {value: true}}
+        '400': {$ref: '#/components/responses/BadBody'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 3200, name: intentionPutExact, target: '/v1/connect/intentions/exact?source=web&destination=db', status: 200}
+    delete:
+      tags: [intention]
+      operationId: intentionDeleteExact
+      summary: Delete an intention by source and destination.
+      x-permission: intention:write
+      parameters:
+        - {name: source, in: query, required: true, description: 'The name of the calling service.', schema: {type: string}, example: 'web'}
+        - {name: destination, in: query, required: true, description: 'The name of the called service.', schema: {type: string}, example: 'db'}
+        - {name: cas, in: query, description: 'The Hash that the intention must have, or 0 if it must not exist.', schema: {type: string}, example: '0'}
+        - $ref: '#/components/parameters/dc'
+      responses:
+        '200':
+          description: False if cas does not match.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples: {intentionDeleteExact: {value: true}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 3210, name: intentionDeleteExact, target: '/v1/connect/intentions/exact?source=web&destination=db', status: 200}
+
+  /v1/connect/intentions/match:
+    get:
+      tags: [intention]
+      operationId: intentionMatch
+      summary: List the intentions that apply to a source or destination.
+      x-permission: intention:read
+      parameters:
+        - {name: by, in: query, required: true, description: 'source or destination.', schema: {type: string}, example: 'destination'}
+        - {name: name, in: query, required: true, description: 'A service name. May be repeated.', schema: {type: string}, example: 'db'}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The intentions of each name, by precedence. The header X-Konsul-Default-Intention-Policy is allow or deny.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object, additionalProperties: {type: array, items: {$ref: '#/components/schemas/Intention'}}}
+              examples: {intentionMatch: {value: {"db":[{"SourceNS":"default","SourceName":"web","DestinationNS":"default","DestinationName":"db","SourceType":"consul","Action":"deny","Precedence":9,"Hash":"HASH","CreateIndex":9999,"ModifyIndex":9999}]}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 3203, name: intentionMatch, target: '/v1/connect/intentions/match?by=destination&name=db', status: 200}
+
+  /v1/connect/intentions/check:
+    get:
+      tags: [intention]
+      operationId: intentionCheck
+      summary: Test whether intentions allow a connection.
+      x-permission: service:read
+      parameters:
+        - {name: source, in: query, required: true, description: 'The name of the calling service.', schema: {type: string}, example: 'web'}
+        - {name: destination, in: query, required: true, description: 'The name of the called service.', schema: {type: string}, example: 'db'}
+        - {name: source-type, in: query, description: 'Only consul.', schema: {type: string}, example: 'consul'}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The decision. An intention with permissions denies.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object, required: [Allowed], properties: {Allowed: {type: boolean}}}
+              examples: {intentionCheck: {value: {"Allowed":false}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-tried:
+        - {step: 3204, name: intentionCheck, target: '/v1/connect/intentions/check?source=web&destination=db', status: 200}
+
+  /v1/connect/intentions/explain:
+    get:
+      tags: [intention]
+      operationId: intentionExplain
+      summary: Explain why one service can or cannot reach another through the mesh.
+      x-permission: service:read
+      parameters:
+        - {name: source, in: query, required: true, description: 'The name of the calling service.', schema: {type: string}, example: 'web'}
+        - {name: destination, in: query, required: true, description: 'The name of the called service.', schema: {type: string}, example: 'db'}
+        - {name: method, in: query, description: 'The method of the request; default GET.', schema: {type: string}, example: 'POST'}
+        - {name: path, in: query, description: 'The path of the request; default /.', schema: {type: string}, example: '/orders'}
+        - {name: header, in: query, description: 'NAME:VALUE. May be repeated.', schema: {type: string}, example: 'x-team:a'}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The decision, and everything else that prevents a connection.
+          content:
+            application/json:
+              schema: {type: object, properties: {Source: {type: string}, Destination: {type: string}, Allowed: {type: boolean}, Reachable: {type: boolean}, Reason: {type: string}, DefaultPolicy: {type: string}, Intention: {$ref: '#/components/schemas/Intention'}, Permission: {type: integer}, Causes: {type: array, items: {type: object, properties: {Kind: {type: string}, Blocking: {type: boolean}, Message: {type: string}, Fix: {type: string}}}}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_intentions.py
+
+  /v1/agent/connect/authorize:
+    post:
+      tags: [intention]
+      operationId: agentConnectAuthorize
+      summary: Authorize an inbound connection to a local service.
+      x-permission: service:write
+      parameters:
+        - $ref: '#/components/parameters/pretty'
+      requestBody:
+        content:
+          application/json:
+            schema: {type: object, required: [Target, ClientCertURI], properties: {Target: {type: string}, ClientCertURI: {type: string}, ClientCertSerial: {type: string}}}
+      responses:
+        '200':
+          description: The decision.
+          content:
+            application/json:
+              schema: {type: object, required: [Authorized, Reason], properties: {Authorized: {type: boolean}, Reason: {type: string}}}
+        '400': {$ref: '#/components/responses/BadBody'}
+        '500': {$ref: '#/components/responses/ServerError'}
+      x-untried: tests/cluster/test_intentions.py
+
   /v1/query:
     parameters:
       - $ref: '#/components/parameters/dc'
@@ -6793,6 +7103,25 @@ components:
       description: '`No cluster leader` or another failure. A write with an unknown outcome may still commit.'
       content: {text/plain: {schema: {type: string}}}
   schemas:
+    Intention:
+      type: object
+      properties:
+        ID: {type: string, description: Only for intentions that were created with POST.}
+        Description: {type: string}
+        SourceNS: {type: string}
+        SourceName: {type: string}
+        DestinationNS: {type: string}
+        DestinationName: {type: string}
+        SourceType: {type: string}
+        Action: {type: string, description: allow or deny; absent with Permissions.}
+        Permissions: {type: array, items: {type: object}}
+        Meta: {type: object, additionalProperties: {type: string}}
+        Precedence: {type: integer}
+        Hash: {type: string, description: For the parameter cas.}
+        CreatedAt: {type: string}
+        UpdatedAt: {type: string}
+        CreateIndex: {type: integer}
+        ModifyIndex: {type: integer}
     Unsigned: {type: integer, minimum: 0, maximum: 18446744073709551615}
     NodeId: {type: string, pattern: '^[0-9a-f]{16}$'}
     NodeUuid:
@@ -7511,7 +7840,7 @@ components:
       type: object
       properties:
         Services: {type: array, items: {type: object, properties: {Name: {type: string}, Status: {type: string}, Impacted: {type: boolean}}}}
-        Edges: {type: array, items: {type: object, properties: {From: {type: string}, To: {type: string}, Cycle: {type: boolean}}}}
+        Edges: {type: array, items: {type: object, properties: {From: {type: string}, To: {type: string}, Cycle: {type: boolean}, Intention: {type: string, description: 'For the upstream of a proxy: allow, deny, l7 or unknown.'}}}}
         Impacted: {type: integer, description: Includes omitted services.}
         Truncated: {type: boolean}
     BrowseInstance:

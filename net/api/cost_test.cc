@@ -43,6 +43,8 @@ const std::map<std::string, std::string> kExempt = {
     {"reads only config entries and the CA roots", "discoveryChain discoveryChainOverride"},
     {"reads only the agent's xDS streams", "agentConnectXds"},
     {"reads only the CA's tables", "caRoots caGetConfiguration caSetConfiguration caSign"},
+    {"reads only config entries", "intentionCreate intentionRead intentionUpdate intentionDelete"},
+    {"queries other endpoints, which are measured", "intentionExplain agentConnectAuthorize"},
     {"reads only the KV history",
      "historyRuleList historyRulePut historyRuleDelete historyChanges historyGet historyDiff "
      "historyRollback"},

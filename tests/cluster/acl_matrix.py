@@ -48,7 +48,8 @@ class Row:
     consul: bool = True  # Consul 1.7.3 has it
 
     def variants(self):
-        return ("app", "hush") if re.search(r"\$(x|session|query)", self.request + self.shows) else ("",)
+        varies = re.search(r"\$(x|session|query|intention)", self.request + self.shows)
+        return ("app", "hush") if varies else ("",)
 
 
 def filtered(operation, request, shows, **more):
@@ -308,6 +309,23 @@ ROWS = [
         Row("configWrite", 'PUT /v1/config {"Kind":"mesh"}', needs="mesh:write"),
         Row("configDelete", "DELETE /v1/config/service-resolver/$x-entry", needs="service:write"),
         Row("configDelete", "DELETE /v1/config/mesh/mesh", needs="mesh:write"),
+        Row("intentionPutExact",
+            'PUT /v1/connect/intentions/exact?source=$x-from&destination=$x-svc {"Action":"deny"}'),
+        Row("intentionDeleteExact", "DELETE /v1/connect/intentions/exact?source=$x-from&destination=$x-svc"),
+        Row("intentionCreate",
+            'POST /v1/connect/intentions {"SourceName":"$x-new","DestinationName":"$x-svc","Action":"deny"}'),
+        Row("intentionUpdate", "PUT /v1/connect/intentions/$intention "
+            '{"SourceName":"$x-client","DestinationName":"$x-svc","Action":"deny"}'),
+        Row("intentionRead", "GET /v1/connect/intentions/$intention", "$x-client"),
+        Row("intentionDelete", "DELETE /v1/connect/intentions/$intention"),
+        filtered("intentionList", "GET /v1/connect/intentions", "$x-client"),
+        Row("intentionReadExact", "GET /v1/connect/intentions/exact?source=$x-client&destination=$x-svc",
+            "Precedence"),
+        Row("intentionMatch", "GET /v1/connect/intentions/match?by=destination&name=$x-svc", "$x-client"),
+        Row("intentionCheck", "GET /v1/connect/intentions/check?source=a&destination=$x-svc", "Allowed"),
+        Row("intentionExplain", "GET /v1/connect/intentions/explain?source=a&destination=$x-svc", "Causes"),
+        Row("agentConnectAuthorize", "POST /v1/agent/connect/authorize "
+            '{"Target":"$x-svc","ClientCertURI":"spiffe://a.consul/ns/default/dc/dc1/svc/a"}', "Authorized"),
         Row("segmentWrite", 'PUT /v1/segment/default {"Discover":["*"]}'),
         Row("segmentRead", "GET /v1/segment/none", "not defined", allowed=404),
         Row("segmentDelete", "DELETE /v1/segment/default"),
@@ -393,7 +411,7 @@ class Case:
             return TOKENS[:count]
         resource, _, access = self.permission.partition(":")
         return ("management", *["read-only"] * (access == "read"),
-                *["prefix"] * (resource in NAMED and self.variant == "app"))
+                *["prefix"] * (resource in (*NAMED, "intention") and self.variant == "app"))
 
 
 def cases():
@@ -413,7 +431,8 @@ class Fixture:
         Client(node, expiring["SecretID"]).request("GET", "/v1/agent/self")  # cached while it is valid
         reader = rules(**{f"{kind}_prefix": {"": "read"} for kind in (*NAMED, "agent")},
                        acl="read", operator="read", keyring="read")
-        writer = rules(**{f"{kind}_prefix": {"app": "write"} for kind in NAMED})
+        writer = rules(**{f"{kind}_prefix": {"app": "write"} for kind in NAMED if kind != "service"})
+        writer += '\nservice_prefix "app" { policy = "write" intentions = "write" }'
         self.secrets = {
             "management": ROOT, "read-only": root.token(reader)["SecretID"],
             "prefix": root.token(writer)["SecretID"], "none": "", "unknown": NO_ID,
@@ -497,6 +516,8 @@ class Fixture:
                 "Name": f"{x}-query", "Service": {"Service": f"{x}-svc"}})["ID"]}
         if not is_consul:
             root.put(f"/v1/kv/{x}-held?acquire={self.ids[x]['session']}")
+            self.names["intention"] = self.ids[x]["intention"] = root.call("POST", "/v1/connect/intentions", {
+                "SourceName": f"{x}-client", "DestinationName": f"{x}-svc", "Action": "allow"})["ID"]
 
     def expand(self, text, variant):
         return string.Template(text).substitute(self.names, x=variant, **self.ids[variant])

@@ -140,6 +140,13 @@ class Subject:
         self.start({**CONFIG, "connect": {"enabled": True}})
         return {row: self._send(row) for row in rows("ca.txt")}
 
+    def intentions(self):
+        self.start({**CONFIG, "connect": {"enabled": True}})
+        unstable = re.compile(r'"(Hash|CreatedAt|UpdatedAt|Reason)": "[^"]+"|Created At: [^"]+')
+        return {row: json.loads(unstable.sub(lambda found: f'"{found[1]}": "set"' if found[1] else "",
+                                             json.dumps(self._send(row))))
+                for row in rows("intentions.txt")}
+
     def ui(self):
         self._file("index.html", "page")
         self._file("app.js", "script")

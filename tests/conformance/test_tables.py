@@ -59,6 +59,9 @@ class Tables(ClusterTest):
     def test_ca(self):
         self.compare("ca")
 
+    def test_intentions(self):
+        self.compare("intentions")
+
     def test_ui(self):
         self.compare("ui")
 

@@ -1,0 +1,15 @@
+// konsulctl intention: the commands of Consul, and explain (docs/reference/api/intentions.md#cli).
+#ifndef KONSUL_CMD_KONSULCTL_INTENTION_H_
+#define KONSUL_CMD_KONSULCTL_INTENTION_H_
+
+#include <vector>
+
+#include "cmd/konsulctl/command.h"
+
+namespace konsul::ctl {
+
+std::vector<Command> IntentionCommands();
+
+}  // namespace konsul::ctl
+
+#endif  // KONSUL_CMD_KONSULCTL_INTENTION_H_
