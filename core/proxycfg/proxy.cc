@@ -168,7 +168,8 @@ Proxy::WatchPtr Proxy::LeafOf(const std::string& name, const std::set<std::strin
               Lane::kCertificates});
 }
 
-Proxy::WatchPtr Proxy::IntentionsOf(const std::string& name) {
+Proxy::WatchPtr Proxy::IntentionsOf(std::string name) {
+  if (absl::StrContains(name, '/')) name.insert(0, "default/default/");  // partition and namespace
   return Use(
       {http::BuildTarget("/v1/connect/intentions/match", {{"by", "destination"}, {"name", name}}),
        Format::kIntentions, Lane::kIntentions});

@@ -89,7 +89,7 @@ class Proxy final : public Watch::User {
   // Adds the roots, the leaf and, with `inbound`, the intentions; or none of the last two.
   bool AddCredentials(const std::string& name, const Watch& certificate, bool inbound,
                       Draft& draft);
-  WatchPtr IntentionsOf(const std::string& name);
+  WatchPtr IntentionsOf(std::string name);
   void AddEntry(absl::string_view kind, absl::string_view name, Draft& draft);
   void AddUpstream(const std::string& id, const boost::json::object& definition, Draft& draft);
   void AddTargets(Route& route, bool plain);
