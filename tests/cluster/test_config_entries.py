@@ -99,8 +99,8 @@ def consul_archive(*more: dict) -> bytes:
     """What Consul 1.7.3 saved, followed by entries with the fields of later versions."""
     state = (CORPUS / "consul_state/consul-1.7.3-entries").read_bytes() + b"".join(
         b"\x16" + pack(pack(each.pop("Kind")) + pack({"Op": "", "Entry": each})) for each in more)
-    files = {"meta.json": json.dumps({"Version": 1, "ID": "a", "Index": 21, "Term": 2, "ConfigurationIndex": 1,
-                                      "Configuration": {"Servers": []},
+    files = {"meta.json": json.dumps({"Version": 1, "ID": "a", "Index": 21, "Term": 2,
+                                      "ConfigurationIndex": 1, "Configuration": {"Servers": []},
                                       "Size": len(state)}).encode(), "state.bin": state}
     files["SHA256SUMS"] = "".join(
         f"{hashlib.sha256(data).hexdigest()}  {name}\n" for name, data in files.items()).encode()

@@ -20,13 +20,15 @@ class Federated(FederationTest):
             self.assertEqual(entries(two), written)
             self.client_agent(two).put("/v1/config?cas=0", entry("service-defaults", "db"))
             two.call("DELETE", "/v1/config/mesh/mesh")
+            two.put("/v1/connect/intentions/exact?source=web&destination=db", {"Action": "deny"})
             for each in (one, two):
-                self.assertEqual(set(entries(each)) ^ set(written), {"service-defaults/db", "mesh/mesh"})
+                self.assertEqual(set(entries(each)) ^ set(written),
+                                 {"service-defaults/db", "service-intentions/db", "mesh/mesh"})
             self.assert_verified(two)
 
             one.kill()
             self.assertEqual(two.status("PUT", "/v1/config", SAMPLES["mesh"]), 500)
-            self.assertEqual(len(entries(two)), len(written))
+            self.assertEqual(len(entries(two)), len(written) + 1)
 
     def test_a_standby_without_a_primary_datacenter(self) -> None:
         one, two = self.federation()
