@@ -118,6 +118,7 @@ absl::Status SecondaryIndex::Add(Table table, absl::string_view key, absl::strin
     KONSUL_ASSIGN_OR_RETURN(const Service service, record::Decode<Service>(value));
     Add(By::kServiceAddress, service.address, key);
     Add(By::kConnectedName, ConnectedName(service), key);
+    Add(By::kKind, service.kind, key);
   }
   return absl::OkStatus();
 }

@@ -32,6 +32,7 @@ enum class By : uint8_t {
   kNodeAddress,     // a node
   kServiceAddress,  // an instance that has one of its own
   kConnectedName,   // an instance, as ConnectedName says
+  kKind,            // a proxy or gateway
 };
 
 // Owned by the composition root; outlives the state machine's last change. Fibers of one scheduler.

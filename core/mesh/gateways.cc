@@ -4,6 +4,7 @@
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -15,16 +16,12 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/match.h"
 #include "absl/strings/string_view.h"
-#include "core/api/blocking.h"
 #include "core/api/endpoint.h"
 #include "core/api/list.h"
 #include "core/api/long_reads.h"
 #include "core/base/status.h"
 #include "core/catalog/access.h"
 #include "core/catalog/instances.h"
-#include "core/catalog/scan_cache.h"
-#include "core/catalog/scan_state.h"
-#include "core/catalog/scans.h"
 #include "core/catalog/secondary_index.h"
 #include "core/catalog/service.h"
 #include "core/central/json.h"
@@ -39,6 +36,7 @@
 #include "core/state/rows.h"
 #include "core/state/table.h"
 #include "core/state/table_store.h"
+#include "core/state/watch_index.h"
 
 namespace konsul::mesh {
 namespace {
@@ -52,6 +50,15 @@ using central::TextOf;
 using state::Table;
 using Keys = std::vector<std::string>;  // in kServices
 using Predicate = std::function<bool(const Service&)>;
+
+absl::StatusOr<std::unique_ptr<FrozenTables>> Find(api::Call& call, catalog::By by,
+                                                   absl::string_view text,
+                                                   std::optional<Keys>& keys, InstanceQuery query) {
+  return catalog::FreezeAndFind(call, by, text, keys,
+                                [&](const state::ReadTxn& txn, state::WatchSet& watches) {
+                                  return query(txn, watches, keys);
+                                });
+}
 
 bool IsConnected(const Service& instance, absl::string_view service) {
   return absl::EqualsIgnoreCase(catalog::ConnectedName(instance), service);
@@ -146,11 +153,11 @@ absl::StatusOr<std::string> WildcardProtocolOf(Entries& entries, absl::string_vi
 }
 
 absl::StatusOr<InstanceList> ListConnected(api::Call& call, const std::string& service,
-                                           api::Query query, catalog::WriteInstance write) {
+                                           InstanceQuery query, catalog::WriteInstance write) {
   InstanceList list;
   std::optional<Keys> keys;
-  KONSUL_ASSIGN_OR_RETURN(
-      list.tables, catalog::FreezeAndFind(call, catalog::By::kConnectedName, service, keys, query));
+  KONSUL_ASSIGN_OR_RETURN(list.tables,
+                          Find(call, catalog::By::kConnectedName, service, keys, query));
   const FrozenTables& tables = *list.tables;
   const Predicate connected = [service](const Service& each) { return IsConnected(each, service); };
   std::set<std::string> gateways, wildcards;
@@ -182,11 +189,11 @@ absl::StatusOr<InstanceList> ListConnected(api::Call& call, const std::string& s
 }
 
 absl::StatusOr<InstanceList> ListIngress(api::Call& call, const std::string& service,
-                                         api::Query query, catalog::WriteInstance write) {
+                                         InstanceQuery query, catalog::WriteInstance write) {
   InstanceList list;
   std::optional<Keys> keys;
-  KONSUL_ASSIGN_OR_RETURN(
-      list.tables, catalog::FreezeAndFind(call, catalog::By::kConnectedName, service, keys, query));
+  KONSUL_ASSIGN_OR_RETURN(list.tables,
+                          Find(call, catalog::By::kConnectedName, service, keys, query));
   KONSUL_ASSIGN_OR_RETURN(const bool in_mesh, HasAny(*list.tables, keys, [&](const Service& each) {
                             return IsConnected(each, service);
                           }));
@@ -209,25 +216,14 @@ absl::StatusOr<InstanceList> ListIngress(api::Call& call, const std::string& ser
   return list;
 }
 
-absl::StatusOr<InstanceList> ListKind(api::Call& call, const std::string& kind, api::Query query,
+absl::StatusOr<InstanceList> ListKind(api::Call& call, const std::string& kind, InstanceQuery query,
                                       catalog::WriteInstance write) {
-  using catalog::Match;
-  const auto classify = [&](const FrozenTables&, absl::string_view,
-                            absl::string_view value) -> absl::StatusOr<Match> {
-    KONSUL_ASSIGN_OR_RETURN(const Service instance, record::Decode<Service>(value));
-    return Match{instance.kind == kind ? Match::Verdict::kMatched : Match::Verdict::kSkipped};
-  };
-  KONSUL_ASSIGN_OR_RETURN(catalog::ScanCache::Snapshot snapshot,
-                          catalog::FreezeAndScan(call, query,
-                                                 {.name = "kind " + kind,
-                                                  .table = Table::kServices,
-                                                  .classify = classify,
-                                                  .optional = true}));
+  InstanceList list;
   std::optional<Keys> keys;
-  if (snapshot.result != nullptr) keys = snapshot.result->keys;
-  return InstanceList{std::move(snapshot.tables),
-                      RowsOf([kind](const Service& each) { return each.kind == kind; },
-                             std::move(keys), std::move(write))};
+  KONSUL_ASSIGN_OR_RETURN(list.tables, Find(call, catalog::By::kKind, kind, keys, query));
+  list.rows = RowsOf([kind](const Service& each) { return each.kind == kind; }, std::move(keys),
+                     std::move(write));
+  return list;
 }
 
 }  // namespace konsul::mesh

@@ -15,7 +15,6 @@
 #include "core/api/list.h"
 #include "core/api/long_reads.h"
 #include "core/api/permission.h"
-#include "core/base/ids.h"
 #include "core/base/status.h"
 #include "core/catalog/answers.h"
 #include "core/catalog/instances.h"
@@ -27,14 +26,13 @@
 #include "core/mesh/entry.h"
 #include "core/mesh/feature.h"
 #include "core/mesh/gateways.h"
+#include "core/mesh/instance_watch.h"
 #include "core/mesh/request.h"
 #include "core/mesh/service_config.h"
 #include "core/mesh/store.h"
 #include "core/record/json.h"
 #include "core/record/json_reader.h"
 #include "core/record/json_writer.h"
-#include "core/state/meta.h"
-#include "core/state/table.h"
 #include "core/state/table_store.h"
 #include "core/state/watch_index.h"
 
@@ -42,7 +40,6 @@ namespace konsul::mesh {
 namespace {
 
 namespace json = boost::json;
-using state::Table;
 
 constexpr absl::string_view kMerge = "merge-central-config";
 
@@ -69,23 +66,19 @@ api::Answer Respond(api::Call& call, decltype(&ListConnected) list, absl::string
   KONSUL_ASSIGN_OR_RETURN(catalog::WriteInstance write, health
                                                             ? catalog::HealthWriter(call.request)
                                                             : catalog::CatalogWriter(call.request));
-  const bool has_entries = call.node.scope == 0;
-  if (has_entries && call.request.HasQuery(kMerge)) {
+  if (call.node.scope == 0 && call.request.HasQuery(kMerge)) {
     write = Merging(std::move(write));
     kind = "";
   }
-  const auto query = [&](const state::ReadTxn& txn,
-                         state::WatchSet& watches) -> absl::StatusOr<Index> {
-    if (has_entries) watches.Prefix(Entry::kTable, kind.empty() ? "" : EntryKey(kind, ""));
-    std::vector<Table> tables = {Table::kServices, Table::kNodes};
-    if (health) tables.push_back(Table::kChecks);
-    KONSUL_ASSIGN_OR_RETURN(const Index catalog, catalog::WatchTables(txn, watches, tables));
-    if (!has_entries) return catalog;
-    KONSUL_ASSIGN_OR_RETURN(const Index entries, state::LastChange(txn, Entry::kTable));
-    return std::max(catalog, entries);
+  InstanceWatch watch(call, health, kind);
+  const auto query = [&](const state::ReadTxn&, state::WatchSet& watches,
+                         const InstanceWatch::Keys& keys) {
+    // The candidates for /v1/health/ingress are not its gateways.
+    return watch.Evaluate(watches, list == &ListIngress ? InstanceWatch::Keys() : keys);
   };
   KONSUL_ASSIGN_OR_RETURN(InstanceList found,
                           list(call, std::string(call.rest), query, std::move(write)));
+  call.meta->index = std::max(call.meta->index, watch.index());
   return api::ListReply(call, std::move(found.tables),
                         catalog::NearestFirst(call, std::move(found.rows)));
 }

@@ -109,7 +109,7 @@ api::Answer Run(api::Call& call, Resolved resolved, uint64_t failovers,
   api::Rows rows;
   if (connect) {
     resolved.tables.reset();
-    const auto same_index = [&](const state::ReadTxn& txn, state::WatchSet&) {
+    const auto same_index = [&](const state::ReadTxn& txn, state::WatchSet&, const auto&) {
       return state::LastChange(txn, state::Table::kQueries);
     };
     KONSUL_ASSIGN_OR_RETURN(mesh::InstanceList list,

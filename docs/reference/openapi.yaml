@@ -1653,7 +1653,7 @@ paths:
     get:
       tags: [health]
       operationId: healthIngress
-      summary: List the ingress gateways that expose a service, with their health checks.
+      summary: 'List the ingress gateways that expose a service, with their health checks.'
       x-permission: service:read
       parameters:
         - {name: passing, in: query, description: Only instances whose service and node checks all pass., allowEmptyValue: true, schema: {type: string}, example: '1'}
@@ -1809,7 +1809,7 @@ paths:
           headers: *readHeaders
           content:
             application/json:
-              schema: {type: object, required: [ProxyConfig, UpstreamConfigs]}
+              schema: {type: object, required: [ProxyConfig, UpstreamConfigs], properties: {ProxyConfig: {type: object}, MeshGateway: {type: object}, Expose: {type: object}, TransparentProxy: {type: object}, Mode: {type: string}, MutualTLSMode: {type: string}, AccessLogs: {type: object}, UpstreamConfigs: {type: object, additionalProperties: {type: object}}}}
               examples:
                 defaults:
                   value: {ProxyConfig: {}, MeshGateway: {}, Expose: {}, TransparentProxy: {}, UpstreamConfigs: {'*': {}, ledger: {}}}
@@ -1852,7 +1852,7 @@ paths:
     post:
       tags: [chain]
       operationId: discoveryChainOverride
-      summary: Read a service's discovery chain, compiled with an upstream's overrides.
+      summary: 'Read a service''s discovery chain, compiled with an upstream''s overrides.'
       x-permission: service:read
       parameters:
         - {name: compile-dc, in: query, description: Compile for an upstream in this datacenter., schema: {type: string}, example: dc2}

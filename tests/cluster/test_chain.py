@@ -9,6 +9,7 @@ import unittest
 from collections.abc import Callable
 from typing import Any
 
+from federated import FederationTest
 from harness import Api, ClusterTest, Reply, Server, wait_until
 
 
@@ -253,6 +254,37 @@ class Catalog(MeshTest):
                          ["local", "local", "none", "remote", None])
         self.assertEqual(self.get("/v1/catalog/connect/web")[0]["ServiceProxy"]["Config"], {"b": 2})
 
+    def test_lists_ignore_changes_to_other_services(self) -> None:
+        self.sidecar("web")
+        self.register("out", Kind="terminating-gateway")
+        self.entry("terminating-gateway", "out", Services=[{"Name": "web"}])
+
+        def unrelated() -> None:
+            self.register("db", status="warning")
+            self.sidecar("db")
+            self.node.api.request("PUT", "/v1/catalog/deregister", '{"Node":"host","ServiceID":"db"}')
+
+        def after(target: str, name: str, **service: Any) -> list[str]:
+            found = self.wakes(target, lambda: self.register(name, **service), unrelated)
+            return [each["Service"]["Service"] for each in found]
+        target, proxy = "/v1/health/connect/web?passing", {"DestinationServiceName": "web"}
+        self.assertEqual(after(target, "out", Kind="terminating-gateway", status="critical"), ["web-proxy"])
+        self.assertEqual(after(target, "z", Kind="connect-proxy", Proxy=proxy), ["web-proxy", "z"])
+        self.assertEqual(after(target, "z", Kind="connect-proxy", Proxy=proxy, status="critical"),
+                         ["web-proxy"])
+        self.assertEqual(after(target, "web-proxy"), [])
+        self.assertEqual(after("/v1/health/kind/mesh-gateway", "edge", Kind="mesh-gateway"), ["edge"])
+
+        # A query that times out reports the current index, so that the next one waits.
+        index = self.node.api.request("GET", target).headers["X-Consul-Index"]
+        api = Api(self.node.host)
+        self.addCleanup(api.close)
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            pending = pool.submit(api.request, "GET", f"{target}&index={index}&wait=2s")
+            concurrent.futures.wait([pending], 0.05)
+            self.register("other")
+        self.assertGreater(int(pending.result().headers["X-Consul-Index"]), int(index))
+
     def test_terminating_gateways(self) -> None:
         self.sidecar("web")
         self.register("native", Connect={"Native": True})
@@ -323,6 +355,17 @@ class Catalog(MeshTest):
             "edge", Kind="mesh-gateway", status="critical")), [])
         self.assertEqual(self.names("/v1/health/kind/connect-proxy"), ["db-proxy", "web-proxy"])
         self.assertEqual(self.node.api.request("GET", "/v1/health/kind/other").status, 400)
+
+
+class Datacenters(FederationTest):
+    def test_gateways_and_chains_of_another_datacenter(self) -> None:
+        one, two = self.federation(primary_datacenter="dc1")
+        two.put("/v1/catalog/register", {"Node": "host", "Address": "192.0.2.1", "Service": {
+            "Kind": "mesh-gateway", "Service": "edge", "Port": 443}})
+        self.assertEqual(one.get("/v1/health/kind/mesh-gateway"), [])
+        self.assertEqual(one.get("/v1/health/kind/mesh-gateway?dc=dc2")[0]["Service"]["Port"], 443)
+        chain = wait_until("the secondary's CA", lambda: one.get("/v1/discovery-chain/web?dc=dc2"))
+        self.assertEqual(chain, one.get("/v1/discovery-chain/web?compile-dc=dc2"))
 
 
 if __name__ == "__main__":

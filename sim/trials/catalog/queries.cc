@@ -63,7 +63,9 @@ void Ask(Server& s, const Rows& rows, Query& q) {
     // The start of the history is not part of a service's state.
     const bool changed = now.body != before.body && !(q.Is("explain") && inputs == q.inputs);
     const bool woken = q.waiting->wakes->woken();
-    run.Expect(changed || inputs != q.inputs ? woken && now.index > before.index
+    // A list of proxies has the catalog's index, but watches only its own services.
+    const bool may_sleep = q.Has(kConnect) && !changed;
+    run.Expect(changed || inputs != q.inputs ? (woken || may_sleep) && now.index > before.index
                                              : now.index >= before.index,
                "missed-change", q.target, woken ? " is woken" : " is not woken",
                ", and its index goes from ", before.index, " to ", now.index);

@@ -1,0 +1,122 @@
+#include "core/mesh/instance_watch.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/string_view.h"
+#include "core/api/long_reads.h"
+#include "core/api/parameters.h"
+#include "core/api/segments.h"
+#include "core/base/hash.h"
+#include "core/base/ids.h"
+#include "core/base/status.h"
+#include "core/catalog/instances.h"
+#include "core/catalog/service.h"
+#include "core/http/message.h"
+#include "core/mesh/entry.h"
+#include "core/record/codec.h"
+#include "core/state/keys.h"
+#include "core/state/meta.h"
+#include "core/state/table.h"
+#include "core/state/table_store.h"
+#include "core/state/watch_index.h"
+
+namespace konsul::mesh {
+namespace {
+
+using state::Table;
+
+constexpr size_t kBytesMax = 256 << 10;  // that are read in one time slice
+
+// Stored as the deleter of an element of http::Parked::held, where it can be found by its type.
+struct Seen {
+  std::string digest;
+  void operator()(void*) const {}
+};
+
+const Seen* SeenBy(const http::Request& request) {
+  if (request.parked == nullptr) return nullptr;
+  for (const std::shared_ptr<void>& each : request.parked->held) {
+    if (const Seen* seen = std::get_deleter<Seen>(each)) return seen;
+  }
+  return nullptr;
+}
+
+}  // namespace
+
+// A client that is ahead of this server has a list that was not seen here.
+bool InstanceWatch::StartsWaiting() const {
+  if (call_.read.blocking == nullptr || call_.request.parked != nullptr) return false;
+  const auto& identity = call_.caller.identity;
+  return api::ParseRead(call_.request).value_or(api::ReadParameters()).index ==
+         std::max(index_, identity == nullptr ? Index() : identity->changed).value;
+}
+
+absl::StatusOr<std::string> InstanceWatch::WatchServices(
+    const state::ReadTxn& txn, state::WatchSet& watches,
+    const std::vector<std::string>& keys) const {
+  // Its own instances decide whether the wildcard of a gateway covers it.
+  std::set<std::string> names = {state::ServiceNameKey(call_.rest)};
+  size_t bytes = 0;
+  const std::string prefix = EntryKey(kTerminatingGateway, "");
+  txn.ScanPrefix(Entry::kTable, prefix, [&](absl::string_view key, absl::string_view value) {
+    names.emplace(key.substr(prefix.size()));
+    bytes += api::LongReads::kRowBytes + value.size();
+    return bytes <= kBytesMax;
+  });
+  for (const std::string& key : keys) {
+    const std::optional<absl::string_view> row = txn.Get(Table::kServices, key);
+    bytes += row.value_or("").size();
+    if (bytes > kBytesMax) break;
+    if (!row) continue;
+    KONSUL_ASSIGN_OR_RETURN(const auto instance, record::Decode<catalog::Service>(*row));
+    names.insert(state::ServiceNameKey(instance.name));
+  }
+  if (bytes > kBytesMax) return "";
+  watches.Prefix(Table::kServices, "");  // for instances under other names
+  KONSUL_ASSIGN_OR_RETURN(const Index entries, state::LastChange(txn, Entry::kTable));
+  std::string seen = ToString(entries);
+  for (const std::string& name : names) {
+    if (name.size() > state::TableStore::kMaxKeySize || !txn.Get(Table::kServiceChanges, name)) {
+      continue;
+    }
+    KONSUL_ASSIGN_OR_RETURN(const Index index, health_ ? catalog::WatchHealth(txn, watches, name)
+                                                       : catalog::WatchService(txn, watches, name));
+    absl::StrAppend(&seen, " ", index.value, " ", name.size(), ":", name);
+  }
+  return ToHex(HashContent(seen));
+}
+
+absl::StatusOr<Index> InstanceWatch::Evaluate(state::WatchSet& watches, const Keys& keys) {
+  // The same moment as the query's tables, but all watches can be named before anything suspends.
+  const std::unique_ptr<state::ReadTxn> txn = call_.node.store.Read();
+  std::vector<Table> tables = {Table::kServices, Table::kNodes};
+  if (health_) tables.push_back(Table::kChecks);
+  state::WatchSet unused(false);
+  KONSUL_ASSIGN_OR_RETURN(index_, catalog::WatchTables(*txn, unused, tables));
+  if (call_.node.scope == 0) {
+    watches.Prefix(Entry::kTable, kind_.empty() ? "" : EntryKey(kind_, ""));
+    KONSUL_ASSIGN_OR_RETURN(const Index entries, state::LastChange(*txn, Entry::kTable));
+    index_ = std::max(index_, entries);
+    const Seen* seen = SeenBy(call_.request);
+    if (keys && !api::IsRestricted(call_.caller) && (seen != nullptr || StartsWaiting())) {
+      KONSUL_ASSIGN_OR_RETURN(const std::string digest, WatchServices(*txn, watches, *keys));
+      if (seen != nullptr && seen->digest == digest) return Index();
+      if (seen == nullptr && !digest.empty()) {
+        call_.held.emplace_back(nullptr, Seen{digest});
+        return index_;
+      }
+    }
+  }
+  for (const Table table : tables) watches.Prefix(table, "");
+  return index_;
+}
+
+}  // namespace konsul::mesh
