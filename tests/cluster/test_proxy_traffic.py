@@ -206,7 +206,7 @@ class TwoDatacenters(SidecarTest, FederationTest):
         two.put("/v1/agent/service/register", {
             "Kind": "mesh-gateway", "Name": "gateway", "Port": 1,
             "TaggedAddresses": {"wan": {"Address": host, "Port": port}}})
-        upstreams = [DB, {**DB, "MeshGateway": {"Mode": "remote"}}]
+        upstreams = [DB, {**DB, "Datacenter": "dc2", "MeshGateway": {"Mode": "remote"}}]
         _, direct, gated = self.register(one, "web", upstreams=upstreams)
         self.proxy(one, "-sidecar-for", "web")
         self.wait_for(direct, "remote")
