@@ -277,10 +277,10 @@ absl::Status Editor::Lead(bool check_root) {
     }
     std::erase_if(ca_.roots, [](const Root& each) { return !each.active; });
   }
-  KONSUL_ASSIGN_OR_RETURN(Issuer signer, provider_.CreateIntermediate([&](const auto& request) {
+  KONSUL_ASSIGN_OR_RETURN(created_, provider_.CreateIntermediate([&](const auto& request) {
     return SignIntermediate(issuer, cluster, "int", request, config_.intermediate_ttl);
   }));
-  KONSUL_ASSIGN_OR_RETURN(const std::string chain, Probe(signer, root));
+  KONSUL_ASSIGN_OR_RETURN(const std::string chain, Probe(created_, root));
   if (rotates && forced) {
     state_.bridges.clear();
   } else if (rotates) {
@@ -290,7 +290,7 @@ absl::Status Editor::Lead(bool check_root) {
     }
   }
   state_.root = std::move(issuer);
-  KONSUL_RETURN_IF_ERROR(Activate(std::move(root), std::move(signer)));
+  KONSUL_RETURN_IF_ERROR(Activate(std::move(root), created_));
   Tidy();
   return absl::OkStatus();
 }
@@ -383,10 +383,10 @@ absl::Status Editor::Follow(const Ask& ask) {
   KONSUL_RETURN_IF_ERROR(exchange("").status());
   KONSUL_ASSIGN_OR_RETURN(const bool due, NeedsIntermediate(*theirs.active()));
   if (due || ca_.active()->cluster != theirs.active()->cluster) {
-    KONSUL_ASSIGN_OR_RETURN(Issuer signer, provider_.CreateIntermediate(exchange));
-    KONSUL_ASSIGN_OR_RETURN(const std::string chain, Probe(signer, *theirs.active()));
+    KONSUL_ASSIGN_OR_RETURN(created_, provider_.CreateIntermediate(exchange));
+    KONSUL_ASSIGN_OR_RETURN(const std::string chain, Probe(created_, *theirs.active()));
     KONSUL_RETURN_IF_ERROR(Merge(grant, chain));
-    KONSUL_RETURN_IF_ERROR(Activate(*theirs.active(), std::move(signer)));
+    KONSUL_RETURN_IF_ERROR(Activate(*theirs.active(), created_));
   } else {
     KONSUL_RETURN_IF_ERROR(Merge(grant, ""));
   }

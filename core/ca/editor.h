@@ -38,6 +38,11 @@ class Editor {
   using Ask = std::function<absl::StatusOr<Grant>(const Report&)>;
   absl::Status Follow(const Ask& ask);
 
+  // After an error, so that retries do not fill the provider with unused intermediates.
+  void Discard() {
+    if (!created_.key.empty()) provider_.Discard(created_);
+  }
+
  private:
   bool reconfigured() const { return previous_ != &provider_; }
   WallTime After(Duration duration) const { return {now_.ns + duration.count()}; }
@@ -68,6 +73,7 @@ class Editor {
   const Config& config_;
   Provider* const previous_;
   const WallTime now_;
+  Issuer created_;  // the intermediate of this update
 };
 
 }  // namespace konsul::ca

@@ -69,7 +69,8 @@ class BuiltIn final : public Provider {
 
 constexpr Duration kTimeout = 8s, kTokenRetry = 1min;
 constexpr size_t kResponseBytesMax = 1 << 20;
-constexpr char kRole[] = "konsul-leaf";
+// Vault does not backdate beyond the start of the issuer, so a new one may need a shorter time.
+constexpr std::array<Duration, 4> kBackdates = {kClockSkew, 5min, 30s, 1s};
 constexpr char kServiceAccountToken[] = "/var/run/secrets/kubernetes.io/serviceaccount/token";
 
 const json::value* At(const json::value& value, const std::string& pointer) {
@@ -83,6 +84,7 @@ std::string TextAt(const json::value& value, const std::string& pointer) {
 }
 
 std::string Seconds(Duration duration) { return absl::StrCat(duration / 1s, "s"); }
+std::string RoleOf(Duration backdate) { return "konsul-leaf-" + Seconds(backdate); }
 
 // Issuer::key is the path of a Vault issuer, so that the mount's default issuer does not matter.
 class Vault final : public Provider {
@@ -124,17 +126,19 @@ class Vault final : public Provider {
   absl::StatusOr<Issuer> CreateIntermediate(const Signer& sign) override {
     const std::string& mount = vault_.intermediate_path;
     KONSUL_RETURN_IF_ERROR(Mount(mount, config.intermediate_ttl));
-    KONSUL_RETURN_IF_ERROR(Call("POST", absl::StrCat(mount, "/roles/", kRole),
-                                {{"allow_any_name", true},
-                                 {"enforce_hostnames", false},
-                                 {"allowed_uri_sans", "spiffe://*"},
-                                 {"key_type", "any"},
-                                 {"use_csr_common_name", false},
-                                 {"use_csr_sans", false},
-                                 {"no_store", true},
-                                 {"max_ttl", Seconds(config.intermediate_ttl)},
-                                 {"not_before_duration", Seconds(kClockSkew)}})
-                               .status());
+    for (const Duration backdate : kBackdates) {
+      KONSUL_RETURN_IF_ERROR(Call("POST", absl::StrCat(mount, "/roles/", RoleOf(backdate)),
+                                  {{"allow_any_name", true},
+                                   {"enforce_hostnames", false},
+                                   {"allowed_uri_sans", "spiffe://*"},
+                                   {"key_type", "any"},
+                                   {"use_csr_common_name", false},
+                                   {"use_csr_sans", false},
+                                   {"no_store", true},
+                                   {"max_ttl", Seconds(config.intermediate_ttl)},
+                                   {"not_before_duration", Seconds(backdate)}})
+                                 .status());
+    }
     json::object body;
     AddKeyType(body);
     KONSUL_ASSIGN_OR_RETURN(const json::value made,
@@ -156,26 +160,30 @@ class Vault final : public Provider {
                                    const Profile& profile) override {
     json::object body = BodyOf(profile);
     body["csr"] = request;
-    if (!profile.authority) {
-      auto leaf = CertificateOf(absl::StrCat(issuer.key, "/sign/", kRole), body);
-      // Other errors, such as a missing role, are not the caller's.
-      const absl::string_view error = leaf.status().message();
-      if (!absl::IsInvalidArgument(leaf.status()) || absl::StrContains(error, "csr") ||
-          absl::StrContains(error, "certificate request")) {
-        return leaf;
-      }
-      return absl::UnavailableError(error);
-    }
-    // The path that the policies written for Consul allow.
-    body["issuer_ref"] = issuer.key.substr(issuer.key.rfind('/') + 1);
-    // Vault does not backdate beyond the start of the root, which the operator may just have made.
+    // For an intermediate, the path is one that the policies written for Consul allow.
+    if (profile.authority) body["issuer_ref"] = issuer.key.substr(issuer.key.rfind('/') + 1);
     absl::StatusOr<std::string> certificate;
-    for (const Duration backdate : std::array<Duration, 4>{kClockSkew, 5min, 30s, 1s}) {
+    for (const Duration backdate : kBackdates) {
       body["not_before_duration"] = Seconds(backdate);
-      certificate = CertificateOf(vault_.root_path + "/root/sign-intermediate", body);
+      certificate = CertificateOf(profile.authority ? vault_.root_path + "/root/sign-intermediate"
+                                                    : issuer.key + "/sign/" + RoleOf(backdate),
+                                  body);
       if (!absl::StrContains(certificate.status().message(), "notBefore")) break;
     }
-    return certificate;
+    // Other errors, such as a missing role, are not the caller's.
+    const absl::string_view error = certificate.status().message();
+    if (!absl::IsInvalidArgument(certificate.status()) || absl::StrContains(error, "csr") ||
+        absl::StrContains(error, "certificate request")) {
+      return certificate;
+    }
+    return absl::UnavailableError(error);
+  }
+
+  void Discard(const Issuer& intermediate) override {
+    const absl::StatusOr<json::value> found = Call("GET", intermediate.key);
+    if (!found.ok() || !Call("DELETE", intermediate.key).ok()) return;
+    Call("DELETE", vault_.intermediate_path + "/key/" + TextAt(*found, "/data/key_id"))
+        .IgnoreError();
   }
 
   absl::StatusOr<std::string> CrossSign(const Issuer& issuer, const std::string& root) override {

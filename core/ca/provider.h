@@ -21,8 +21,8 @@
 
 namespace konsul::ca {
 
-// One configuration in use. Several fibers may call it at once, and every call may suspend. No call
-// invalidates an Issuer that was returned earlier, so an update that fails leaves the CA working.
+// One configuration in use. Several fibers may call it at once, and every call may suspend. Only
+// Discard invalidates an Issuer, so an update that fails leaves the CA working.
 class Provider {
  public:
   explicit Provider(Config config_in) : config(std::move(config_in)) {}
@@ -36,6 +36,8 @@ class Provider {
   // A new key, and the certificate that `sign` returns for its request.
   using Signer = std::function<absl::StatusOr<std::string>(const std::string& request)>;
   virtual absl::StatusOr<Issuer> CreateIntermediate(const Signer& sign) = 0;
+  // Tries to delete one that was never stored.
+  virtual void Discard(const Issuer&) {}
   virtual absl::StatusOr<std::string> Sign(const Issuer& issuer, const std::string& request,
                                            const env::Pki::Profile& profile) = 0;
   virtual absl::StatusOr<std::string> CrossSign(const Issuer& issuer, const std::string& root) = 0;

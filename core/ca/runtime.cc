@@ -227,16 +227,21 @@ absl::StatusOr<bool> Runtime::TryUpdate(const Change& change) {
     provider = Make(std::move(config));
   }
   Editor editor(node_, ca, *provider, stored && previous.ok() ? previous->get() : nullptr);
+  const auto checked = [&](const absl::Status& status) {
+    if (!status.ok()) editor.Discard();
+    return status;
+  };
   if (const std::string primary = Primary(); primary.empty()) {
     // A secondary's report does not wait for a renewal here, which may keep failing.
     if (change.report == nullptr || ca.state.root.key.empty() || ca.active() == nullptr) {
-      KONSUL_RETURN_IF_ERROR(editor.Lead(change.check_root));
+      KONSUL_RETURN_IF_ERROR(checked(editor.Lead(change.check_root)));
     }
     if (change.report != nullptr) {
       KONSUL_ASSIGN_OR_RETURN(*change.grant, editor.Serve(*change.report));
     }
   } else if (change.report == nullptr) {
-    KONSUL_RETURN_IF_ERROR(editor.Follow([&](const Report& each) { return Ask(primary, each); }));
+    KONSUL_RETURN_IF_ERROR(
+        checked(editor.Follow([&](const Report& each) { return Ask(primary, each); })));
   } else {
     return absl::UnavailableError("this datacenter is no longer the primary");
   }

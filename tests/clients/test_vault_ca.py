@@ -99,6 +99,14 @@ class VaultCa(FederationTest):
             self.assertEqual(reply.status, 500, change)
             self.assertNotIn(config["Config"]["Token"], reply.body.decode())
         self.assertEqual((dc.get(ROOTS), dc.get(CONFIGURATION)), (before.roots, config))
+        # A failure after the new intermediate exists must not leave it in Vault.
+        self.ask("PUT", "sys/policies/acl/half", policy=POLICY + """
+            path "connect_inter/issuer/+/sign/*" { capabilities = ["deny"] }""")
+        half = self.ask("POST", "auth/token/create", policies=["half"])["auth"]["client_token"]
+        self.assert_fails(dc.request("PUT", CONFIGURATION, {"Provider": "vault", "Config": {
+            **self.settings, "Token": half, "PrivateKeyBits": 384}}), 500, "403", "/sign/")
+        for kind in ("issuers", "keys"):
+            self.assertEqual(len(self.ask("LIST", f"connect_inter/{kind}")["data"]["keys"]), 1, kind)
         self.vault.signal(signal.SIGSTOP)
         self.assert_fails(dc.request("POST", SIGN, {"CSR": CSR, "Service": "web"}), 500, "cannot reach Vault")
         self.vault.signal(signal.SIGCONT)
