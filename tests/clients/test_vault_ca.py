@@ -27,7 +27,7 @@ from mesh_ca import (
 )
 
 PAGE = pathlib.Path(__file__).parents[2] / "docs/reference/api/ca.md"
-POLICY = re.findall(r"```hcl\n(path .*?)```", PAGE.read_text(), re.S)[0]
+POLICY = re.findall(r"```text\n(path .*?)```", PAGE.read_text(), re.S)[0]
 
 
 @unittest.skipUnless(shutil.which("vault"), "vault is not on PATH")
