@@ -4,6 +4,7 @@
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
+#include <cmath>
 #include <cstdint>
 #include <set>
 #include <string>
@@ -107,10 +108,10 @@ absl::StatusOr<json::value> ReadField(const json::value& value, const Field& fie
       if (!value.is_bool()) return Invalid(where, " must be true or false");
       break;
     case kPort: {
-      int64_t port = -1;
-      const std::string text = value.is_string() ? central::AsText(value) : json::serialize(value);
-      if (absl::SimpleAtoi(text, &port) && port >= 0 && port <= UINT16_MAX)
-        return json::value(port);
+      double port = value.is_number() ? value.to_number<double>() : -1;
+      if (value.is_string() && !absl::SimpleAtod(central::AsText(value), &port)) port = -1;
+      if (port >= 0 && port <= UINT16_MAX && port == std::floor(port))
+        return json::value(static_cast<int64_t>(port));
       return Invalid(where, " must be a port from 1 to 65535");
     }
     case kMap:
@@ -151,8 +152,9 @@ absl::StatusOr<json::object> ReadBlock(const json::value& written, absl::Span<co
       return Invalid(record::kDecodeFailed, "json: unknown field \"", std::string(name), "\" in ",
                      where);
     }
-    KONSUL_ASSIGN_OR_RETURN(block[field->name],
+    KONSUL_ASSIGN_OR_RETURN(json::value read,
                             ReadField(member, *field, absl::StrCat(where, ".", field->name)));
+    if (field->type == kAny || !IsEmpty(read)) block[field->name] = std::move(read);
   }
   return block;
 }

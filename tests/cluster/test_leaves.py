@@ -28,10 +28,13 @@ class Leaves(AclTest):
     def assert_valid(self, leaf: dict[str, Any], roots: dict[str, Any]) -> None:
         def openssl(*args: str) -> str:
             return subprocess.run(["openssl", *args], capture_output=True, text=True, check=True).stdout
+
         chain, key = self.file("leaf.pem", leaf["CertPEM"]), self.file("key.pem", leaf["PrivateKeyPEM"])
         trusted = self.file("roots.pem", "".join(root["RootCert"] for root in roots["Roots"]))
         openssl("verify", "-CAfile", trusted, "-untrusted", chain, chain)
-        self.assertEqual(openssl("x509", "-in", chain, "-noout", "-pubkey"), openssl("pkey", "-in", key, "-pubout"))
+        self.assertEqual(
+            openssl("x509", "-in", chain, "-noout", "-pubkey"), openssl("pkey", "-in", key, "-pubout")
+        )
         self.assertEqual(leaf["ServiceURI"], f"spiffe://{roots['TrustDomain']}/ns/default/dc/dc1/svc/web")
 
     def watch(self, client: Client, target: str) -> Any:
@@ -46,7 +49,12 @@ class Leaves(AclTest):
             self.assert_valid(leaf, roots)
             self.assertEqual(client.get(f"{LEAF}?index={leaf['ModifyIndex']}&wait=50ms"), leaf)
         self.assertNotEqual(client.get(LEAF + "?dns-name=*.ingress.consul")["CertPEM"], leaf["CertPEM"])
-        for bad in (LEAF + "?ns=team", LEAF.removesuffix("web"), LEAF + "?index=x", LEAF + "?dns-name=" + "a" * 254):
+        for bad in (
+            LEAF + "?ns=team",
+            LEAF.removesuffix("web"),
+            LEAF + "?index=x",
+            LEAF + "?dns-name=" + "a" * 254,
+        ):
             self.assertEqual(client.status("GET", bad), 400, bad)
         self.restart(agent)
         renewed = client.get(f"{LEAF}?index={leaf['ModifyIndex']}")
@@ -57,13 +65,21 @@ class Leaves(AclTest):
     def test_rotation_reaches_the_roots_before_the_leaf(self) -> None:
         server, agent = self.pair()
         client = Client(agent)
-        old, waits_for_leaf, waits_for_roots = client.get(LEAF), self.watch(client, LEAF), self.watch(client, ROOTS)
-        Client(server).put("/v1/connect/ca/configuration",
-                           {"Provider": "consul", "Config": {"PrivateKeyType": "ec", "PrivateKeyBits": 384}})
+        old, waits_for_leaf, waits_for_roots = (
+            client.get(LEAF),
+            self.watch(client, LEAF),
+            self.watch(client, ROOTS),
+        )
+        Client(server).put(
+            "/v1/connect/ca/configuration",
+            {"Provider": "consul", "Config": {"PrivateKeyType": "ec", "PrivateKeyBits": 384}},
+        )
         roots = json.load(waits_for_roots.getresponse())
         self.assertEqual(client.get(LEAF), old)
-        self.assert_valid(json.load(waits_for_leaf.getresponse()),
-                          {**roots, "Roots": [root for root in roots["Roots"] if root["Active"]]})
+        self.assert_valid(
+            json.load(waits_for_leaf.getresponse()),
+            {**roots, "Roots": [root for root in roots["Roots"] if root["Active"]]},
+        )
 
     def test_renewed_without_a_request_and_without_the_last_callers_token(self) -> None:
         node = self.secured(enable_chaos=True)
@@ -76,8 +92,13 @@ class Leaves(AclTest):
         for other in (goes, Client(node), self.client(node, service={"web": "read", "db": "write"})):
             self.assertEqual(other.status("GET", LEAF), 403)
         shift(self.root, 51)
-        wait_until("a renewal", lambda: f"{RENEWALS} 2".encode() in self.root.request(
-            "GET", "/v1/agent/metrics?format=prometheus").body)
+        wait_until(
+            "a renewal",
+            lambda: (
+                f"{RENEWALS} 2".encode()
+                in self.root.request("GET", "/v1/agent/metrics?format=prometheus").body
+            ),
+        )
         self.assertGreater(stays.get(LEAF)["ValidBefore"], old["ValidBefore"])
 
     def test_an_outage_keeps_a_valid_leaf_but_not_an_expired_one(self) -> None:
@@ -91,31 +112,60 @@ class Leaves(AclTest):
         shift(client, 73)
         self.assertEqual(client.status("GET", f"{LEAF}?index=1&wait=50ms"), 500)
         self.start_single(server)
-        wait_until("the agent to blame its clock", lambda: b"check the clocks" in client.request("GET", LEAF).body)
+        wait_until(
+            "the agent to blame its clock", lambda: b"check the clocks" in client.request("GET", LEAF).body
+        )
         shift(Client(server), 73)
         self.assertGreater(json.load(waiting.getresponse())["ValidBefore"], old["ValidBefore"])
 
     def test_watches_and_templates(self) -> None:
         node = self.single(start=False)
         out = self.file("watched", "")
-        self.start_single(node, ["-raft-multiplier=1", "-config-file=" + self.file("w.json", json.dumps({
-            "service": {"name": "web"},
-            "watches": [{**each, "handler": f"cat >> {out}"} for each in (
-                {"type": "connect_roots"}, {"type": "connect_leaf", "service": "web"},
-                {"type": "agent_service", "service_id": "web"})]}))])
+        self.start_single(
+            node,
+            [
+                "-raft-multiplier=1",
+                "-config-file="
+                + self.file(
+                    "w.json",
+                    json.dumps(
+                        {
+                            "service": {"name": "web"},
+                            "watches": [
+                                {**each, "handler": f"cat >> {out}"}
+                                for each in (
+                                    {"type": "connect_roots"},
+                                    {"type": "connect_leaf", "service": "web"},
+                                    {"type": "agent_service", "service_id": "web"},
+                                )
+                            ],
+                        }
+                    ),
+                ),
+            ],
+        )
         client = Client(node)
 
         def seen() -> str:
             with open(out, encoding="utf-8") as file:
                 return file.read()
-        wait_until("all handlers to run", lambda: all(key in seen() for key in ("TrustDomain", "CertPEM", "ContentHash")))
+
+        wait_until(
+            "all handlers to run",
+            lambda: all(key in seen() for key in ("TrustDomain", "CertPEM", "ContentHash")),
+        )
         client.put("/v1/agent/service/register", {"Name": "web", "Port": 4711})
         wait_until("the changed service", lambda: '"Port":4711' in seen())
         leaf = client.get(LEAF)
-        self.assertEqual(json.loads(self.succeeds(client, "watch", "-type=connect_leaf", "-service=web")), leaf)
+        self.assertEqual(
+            json.loads(self.succeeds(client, "watch", "-type=connect_leaf", "-service=web")), leaf
+        )
         self.assertIn("4711", self.succeeds(client, "watch", "-type=agent_service", "-service_id=web"))
-        source = self.file("in.tmpl", '{{ range caRoots }}{{ .RootCertPEM }}{{ end }}'
-                                      '{{ with caLeaf "web" }}{{ .PrivateKeyPEM }}{{ end }}')
+        source = self.file(
+            "in.tmpl",
+            "{{ range caRoots }}{{ .RootCertPEM }}{{ end }}"
+            '{{ with caLeaf "web" }}{{ .PrivateKeyPEM }}{{ end }}',
+        )
         self.succeeds(client, "template", "-once", f"-template={source}:{source}.out")
         with open(f"{source}.out", encoding="utf-8") as file:
             self.assertEqual(file.read(), client.get(ROOTS)["Roots"][0]["RootCert"] + leaf["PrivateKeyPEM"])
@@ -124,7 +174,9 @@ class Leaves(AclTest):
         client = Client(self.single("-raft-multiplier=1", "-hcl=connect { enabled = false }"))
         for target in (LEAF, ROOTS):
             reply = client.request("GET", target)
-            self.assertEqual((reply.status, reply.body), (500, b"Connect must be enabled in order to use this endpoint"))
+            self.assertEqual(
+                (reply.status, reply.body), (500, b"Connect must be enabled in order to use this endpoint")
+            )
 
 
 if __name__ == "__main__":
