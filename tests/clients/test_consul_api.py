@@ -11,11 +11,11 @@ from clients import PACKAGES, ClientTest
 from harness import BIN
 
 MODULE = "github.com/hashicorp/consul/api@v1.34.5"
-TESTS = ("ACL|Agent|AuthMethod|Catalog|Client|Coordinate|Event|Headers|Health|KV|Lock|Operator|Options|"
+TESTS = ("ACL|Agent|AuthMethod|Catalog|Client|Connect|Coordinate|Event|Headers|Health|KV|Lock|Operator|Options|"
          "PreparedQuery|Semaphore|Session|Snapshot|Status|Token|Txn|Unix")
 # Of what Konsul has not, or has in another way (docs/reference/compatibility.md).
 MISSING = {
-    "service mesh": "Connect|ExposeChecks|Gateway|HealthIngress|Sidecar",
+    "API gateways": "APIGateway",
     "other datacenters": "Peering|MembersOpts|KeyringInstall",
     "IDs of nodes that others choose": "CatalogNodes$|LeaderTransfer|RemovePeer|AutopilotState",
     "services with several ports": "MultiPort",
@@ -34,13 +34,6 @@ class ConsulApi(ClientTest):
         shutil.copytree(json.loads(output)["Dir"], source, copy_function=shutil.copyfile)
         for folder, _, _ in os.walk(source):
             os.chmod(folder, 0o755)
-        # Each server is waited for until it has a certificate for a service mesh.
-        waits = "server.WaitForActiveCARoot(t)"
-        with open(f"{source}/api_test.go", encoding="utf-8") as file:
-            text = file.read()
-        self.assertIn(waits, text)
-        with open(f"{source}/api_test.go", "w", encoding="utf-8") as file:
-            file.write(text.replace(waits, ""))
         path = os.path.join(self.directory, "path")
         os.mkdir(path)
         os.symlink(os.path.realpath(f"{BIN}/konsul"), f"{path}/consul")

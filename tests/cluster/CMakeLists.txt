@@ -2,7 +2,7 @@
 if(KONSUL_TESTS AND TARGET konsul)
   # One for each feature.
   konsul_script_tests(cluster SMOKE acl acl_matrix agent autopilot basics blocking browse chain cli config_entries configuration datacenters discovery
-                      divergence dns forwarding gossip http2 intentions lock mesh_ca namespace_matrix namespaces operations_page proxy quotas released roles saml segments secure snapshot stream stress
+                      divergence dns forwarding gossip http2 intentions lock mesh_ca namespace_matrix namespaces operations_page proxy quotas released roles saml segments secure sidecars snapshot stream stress
                       oidc tls_checks chaos_schema ui_serving websocket)
   set_tests_properties(cluster.upgrade PROPERTIES LABELS upgrades)
   # The experiments have objectives for the failover time.

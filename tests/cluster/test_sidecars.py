@@ -36,6 +36,7 @@ class Registration(AclTest):
 
     def test_defaults_persistence_and_removal(self) -> None:
         node, client = self.started()
+        self.enterContext(socket.create_server((node.host, 21000)))
         client.put(
             REGISTER,
             {
@@ -72,8 +73,7 @@ class Registration(AclTest):
             },
         )
         self.assertNotIn("Connect", client.get("/v1/agent/service/web-1"))
-        with socket.create_server((node.host, 21000)):
-            wait_until("both checks to pass", lambda: resolve(node, "web.connect.consul")[0] == 1)
+        wait_until("both checks to pass", lambda: resolve(node, "web.connect.consul")[0] == 1)
         self.assertEqual(
             sorted(each["Type"] for each in client.get("/v1/agent/checks").values()), ["alias", "tcp"]
         )
