@@ -113,7 +113,7 @@ class Registration(AclTest):
         self.file("agent.hcl", files("a", "c", "b"))
         client.put("/v1/agent/reload")
         self.assertEqual(ports(client), {"c": 21000, "b": 21001, "a": 21002})
-        self.file("agent.hcl", files("d", "a", "b") + 'check { name = "own" ttl = "1h" }')
+        self.file("agent.hcl", files("a", "b", "d") + 'check { name = "own" ttl = "1h" }')
         self.restart(node)
         self.assertEqual(ports(client), {"d": 21000, "b": 21001, "a": 21002})
         self.file("agent.hcl", 'check { name = "own" ttl = "1h" }')
