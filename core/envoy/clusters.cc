@@ -49,7 +49,6 @@ void SetDiscovery(const Context& context, const Assignment& source, Message& clu
                            context.config.Option("envoy_dns_discovery_type").Text(), "strict_dns");
   cluster.Set("type", logical ? "LOGICAL_DNS" : "STRICT_DNS")
       .Set("dns_lookup_family", "V4_PREFERRED")
-      .Set("dns_refresh_rate", Duration(10s))
       .Set("load_assignment", std::move(assignment));
 }
 

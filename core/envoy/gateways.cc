@@ -143,11 +143,12 @@ std::vector<Message> IngressChains(Context& context, View entry, View listener) 
   for (const proxycfg::Upstream& upstream : context.snapshot.upstreams) {
     const View definition(upstream.definition.get());
     if (definition["LocalBindPort"].Count() != port) continue;
+    const View service = IngressService(context, upstream);
+    if (!service) continue;  // the upstreams follow the entry with a delay
     if (!IsHttp(protocol)) {
       chain.Add("filters", UpstreamTcpProxy(context, upstream));
       break;
     }
-    const View service = IngressService(context, upstream);
     const std::vector<std::string> domains = Domains(definition, port, domains_taken);
     if (domains.empty()) continue;
     Message host = VirtualHost(context, upstream).Set("name", upstream.id);

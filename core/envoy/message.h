@@ -46,8 +46,7 @@ class View {
 // A protobuf message under construction. A path such as "a.b" creates the messages on its way.
 class Message {
  public:
-  // NOLINTBEGIN(google-explicit-constructor): the conversions are its purpose
-  struct Value {
+  struct Value {  // converts implicitly
     Value(const char* text);
     Value(const std::string& text);
     Value(bool flag);
@@ -57,7 +56,6 @@ class Message {
     Value(Message message);
     boost::json::value json;
   };
-  // NOLINTEND(google-explicit-constructor)
 
   Message();
   explicit Message(boost::json::object json);

@@ -31,6 +31,7 @@ INSTALL = {"konsul": "make build", "konsul-bench": "make build",
            "consul": ".ci/install-tools conformance, or set CONSUL",
            "etcd": "apt-get install etcd-server", "unbound": "apt-get install unbound",
            "wrk": "apt-get install wrk", "h2load": "apt-get install nghttp2-client",
+           "nginx": "apt-get install nginx-light", "envoy": ".ci/install-tools clients",
            "dnsperf": "apt-get install dnsperf", "c++": "apt-get install g++"}
 READ_CATALOG = 'service_prefix "" { policy = "read" }\nnode_prefix "" { policy = "read" }\n'
 
