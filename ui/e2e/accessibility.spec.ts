@@ -19,6 +19,8 @@ const PAGES: [path: string, text: string, link?: string | RegExp][] = [
   ['nodes', 'shop-host-1'],
   ['nodes/shop-host-1', 'shop-leader'],
   ['dependencies', 'shop-db'],
+  ['mesh', 'No service is in the mesh'],
+  ['intentions', 'The default policy is deny'],
   ['kv/shop/', 'settings.json'],
   ['kv/shop/create', 'Empty value'],
   ['kv/shop/?tab=history', 'shop/db/url'],

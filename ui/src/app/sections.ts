@@ -1,5 +1,6 @@
 import {
   Activity,
+  ArrowRightLeft,
   Blocks,
   Boxes,
   Braces,
@@ -14,6 +15,7 @@ import {
   Server,
   ShieldCheck,
   TextSearch,
+  Waypoints,
   Workflow,
   type LucideIcon,
 } from 'lucide-preact';
@@ -44,6 +46,10 @@ export const GROUPS: Record<string, Section[]> = {
     section('services', 'Services', Boxes, 's', () => import('../pages/services')),
     section('nodes', 'Nodes', Server, 'n', () => import('../pages/nodes')),
     section('dependencies', 'Dependencies', Workflow, 'd', () => import('../pages/dependencies')),
+  ],
+  Mesh: [
+    section('mesh', 'Service mesh', Waypoints, 'h', () => import('../pages/mesh')),
+    section('intentions', 'Intentions', ArrowRightLeft, 'i', () => import('../pages/intentions')),
   ],
   Data: [
     section('kv', 'Key/Value', FolderTree, 'k', () => import('../pages/kv')),

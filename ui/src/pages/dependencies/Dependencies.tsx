@@ -24,7 +24,7 @@ import {
   type Resource,
 } from '../../lib';
 import { sameName } from '../services/model';
-import { dependents, type Edge, type Graph, type Vertex } from './graph';
+import { DECISIONS, dependents, type Edge, type Graph, type Vertex } from './graph';
 import './dependencies.css';
 
 const Diagram = lazy(() => import('./Diagram'));
@@ -48,7 +48,14 @@ interface ViewProps {
 
 function GraphTable({ graph, selected, impacted, onSelect }: ViewProps) {
   const names = (edges: Edge[], end: 'From' | 'To') =>
-    edges.map((edge) => edge[end] + (edge.Cycle ? ' (cycle)' : '')).join(', ') || '–';
+    edges
+      .map((edge) => {
+        const notes = [edge.Cycle && 'cycle', edge.Intention && DECISIONS[edge.Intention]].filter(
+          Boolean,
+        );
+        return edge[end] + (notes.length ? ` (${notes.join(', ')})` : '');
+      })
+      .join(', ') || '–';
   const columns: Column<Vertex>[] = [
     {
       header: 'Service',
@@ -201,7 +208,8 @@ export default function Dependencies({ service }: { service?: string }) {
           {(graph) =>
             empty ? (
               <Empty icon={Workflow} title="No dependencies">
-                Declare them in an instance's metadata: <code>"depends-on": "db, cache"</code>
+                Declare them in an instance's metadata: <code>"depends-on": "db, cache"</code>. The
+                upstreams of sidecar proxies appear here too.
               </Empty>
             ) : (
               <View graph={graph} selected={selected} impacted={impacted} onSelect={pick} />

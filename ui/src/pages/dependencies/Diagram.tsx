@@ -1,7 +1,8 @@
 import { CircleCheck, CircleDashed, SquareX, TriangleAlert } from 'lucide-preact';
 import { useMemo } from 'preact/hooks';
 import { cx } from '../../lib';
-import { statusText, type Graph } from './graph';
+import { explainHref } from '../intentions/model';
+import { DECISIONS, statusText, type Graph } from './graph';
 import { BOX, edgeKey, layOut, shapeOf } from './layout';
 import { Viewport } from './Viewport';
 
@@ -20,7 +21,24 @@ function shorten(name: string): string {
   return `${letters.slice(0, 9).join('')}…${letters.slice(-7).join('')}`;
 }
 
-const legend = (
+/** Centred on the origin. Each decision has its own symbol as well as its colour. */
+function Mark({ decision }: { decision: keyof typeof DECISIONS }) {
+  const tone = { allow: 'passing', deny: 'critical', l7: 'info', unknown: 'neutral' }[decision];
+  return (
+    <g class={`deps-mark tone-${tone}`}>
+      <rect x="-9" y="-9" width="18" height="18" rx={decision === 'allow' ? 9 : 3} />
+      {decision === 'allow' ? (
+        <path d="M-4,0l3,3l5,-6" />
+      ) : decision === 'deny' ? (
+        <path d="M-4,-4l8,8m0,-8l-8,8" />
+      ) : (
+        <text y="3.5">{decision === 'l7' ? 'L7' : '?'}</text>
+      )}
+    </g>
+  );
+}
+
+const legend = (graph: Graph) => (
   <div class="row grow muted small deps-legend">
     {Object.entries(LINES).map(([kind, label]) => (
       <span key={kind}>
@@ -30,6 +48,16 @@ const legend = (
         {label}
       </span>
     ))}
+    {(Object.keys(DECISIONS) as (keyof typeof DECISIONS)[])
+      .filter((decision) => graph.Edges.some((edge) => edge.Intention === decision))
+      .map((decision) => (
+        <span key={decision} class="deps-key">
+          <svg width="20" height="20" viewBox="-10 -10 20 20" aria-hidden>
+            <Mark decision={decision} />
+          </svg>
+          Upstream, {DECISIONS[decision]}
+        </span>
+      ))}
   </div>
 );
 
@@ -50,7 +78,7 @@ export default function Diagram({ graph, selected, impacted, onSelect }: Props) 
     selected === undefined ? services.get(name)?.Status === 'critical' : name === selected;
   const direct = new Set(graph.Edges.filter((e) => e.From === selected).map((e) => e.To));
 
-  const edges = graph.Edges.map(({ From, To, Cycle }) => {
+  const edges = graph.Edges.map(({ From, To, Cycle, Intention }) => {
     const hot = impacted.has(From) && (impacted.has(To) || fails(To));
     const kind = hot ? 'impact' : Cycle ? 'cycle' : 'plain';
     const dim = selected !== undefined && !hot && From !== selected;
@@ -58,9 +86,29 @@ export default function Diagram({ graph, selected, impacted, onSelect }: Props) 
       <path
         key={edgeKey(From, To)}
         d={layout.paths.get(edgeKey(From, To))}
-        class={cx('deps-edge', Cycle && 'deps-cycle', hot && 'deps-impact', dim && 'deps-dim')}
+        class={cx(
+          'deps-edge',
+          Cycle && 'deps-cycle',
+          hot && 'deps-impact',
+          Intention === 'deny' && 'deps-denied',
+          dim && 'deps-dim',
+        )}
         marker-end={`url(#deps-${kind})`}
       />
+    );
+  });
+
+  const marks = graph.Edges.map(({ From, To, Intention }) => {
+    if (!Intention) return null;
+    const { x, y } = layout.marks.get(edgeKey(From, To))!;
+    const label = `${From} to ${To}: ${DECISIONS[Intention]}`;
+    return (
+      <g key={edgeKey(From, To)} transform={`translate(${x},${y})`}>
+        <a href={explainHref(From, To)} aria-label={label}>
+          <title>{label}</title>
+          <Mark decision={Intention} />
+        </a>
+      </g>
     );
   });
 
@@ -117,7 +165,7 @@ export default function Diagram({ graph, selected, impacted, onSelect }: Props) 
       width={layout.width}
       height={layout.height}
       start={selected === undefined ? undefined : layout.boxes.get(selected)}
-      legend={legend}
+      legend={legend(graph)}
     >
       <defs>
         {Object.keys(LINES).map((kind) => (
@@ -138,6 +186,7 @@ export default function Diagram({ graph, selected, impacted, onSelect }: Props) 
       </defs>
       {edges}
       {boxes}
+      {marks}
     </Viewport>
   );
 }

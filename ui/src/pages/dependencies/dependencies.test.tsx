@@ -32,6 +32,20 @@ function show(graph: Graph, query = '', around = graph) {
   return renderAt(`/ui/dc1/dependencies${query}`, <Page />);
 }
 
+it('names the decision on each upstream, in the graph and the table', async () => {
+  const graph = graphOf('web>db web>api api>log');
+  graph.Edges[0]!.Intention = 'deny';
+  graph.Edges[1]!.Intention = 'l7';
+  const { user } = show(graph);
+  await box('web');
+  expect(screen.getByLabelText('web to db: denied').getAttribute('href')).toBe(
+    '/ui/dc1/intentions/explain?source=web&destination=db',
+  );
+  expect(screen.getAllByLabelText(/^\w+ to \w+: /)).toHaveLength(2);
+  await user.click(screen.getByRole('button', { name: 'Table' }));
+  await screen.findByText('db (denied), api (HTTP permissions)');
+});
+
 describe('dependency layout', () => {
   it('finds dependents through cycles', () => {
     expect([...dependents(graphOf('a>b b@c c@b c>d d>e').Edges, 'c')]).toEqual(['b', 'a']);

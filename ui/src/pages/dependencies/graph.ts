@@ -18,7 +18,16 @@ export interface Edge {
   From: string;
   To: string;
   Cycle: boolean;
+  /** Only for the upstream of a proxy. */
+  Intention?: keyof typeof DECISIONS;
 }
+
+export const DECISIONS = {
+  allow: 'allowed',
+  deny: 'denied',
+  l7: 'HTTP permissions',
+  unknown: 'intentions not readable',
+};
 
 /** The services that depend on `name`, directly or not. */
 export function dependents(edges: Edge[], name: string): Set<string> {

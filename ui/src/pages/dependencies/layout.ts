@@ -18,6 +18,8 @@ export interface Layout {
   boxes: Map<string, Point>;
   /** SVG paths by `edgeKey`. */
   paths: Map<string, string>;
+  /** A point on each path, for a label. */
+  marks: Map<string, Point>;
 }
 
 export const edgeKey = (from: string, to: string) => JSON.stringify([from, to]);
@@ -37,10 +39,10 @@ const curve = (points: Point[]) =>
     })
     .join('');
 
-function route(from: Point, to: Point, via: Point[]): string {
+function route(from: Point, to: Point, via: Point[]): { path: string; mark: Point } {
   if (from === to) {
     const top = from.y - BOX.height / 2;
-    return `M${from.x + 14},${top}c8,-20 -36,-20 -28,0`;
+    return { path: `M${from.x + 14},${top}c8,-20 -36,-20 -28,0`, mark: { x: from.x, y: top - 14 } };
   }
   // Edges that point left run below the centre, so both directions of a cycle stay visible.
   const side = (Math.sign(to.x - from.x) * BOX.width) / 2;
@@ -53,11 +55,12 @@ function route(from: Point, to: Point, via: Point[]): string {
       { x: x - side, y },
       { x: x + side, y },
     ]);
-  return curve([
-    { x: from.x + side, y: from.y + drop },
-    ...crossings,
-    { x: to.x - side * 1.09, y: to.y + drop },
-  ]).concat(`H${to.x - side}`);
+  const start = { x: from.x + side, y: from.y + drop };
+  const end = { x: to.x - side * 1.09, y: to.y + drop };
+  const next = crossings[0] ?? end;
+  // On the first curve, past its middle, where edges that cross would meet.
+  const mark = { x: start.x + (next.x - start.x) * 0.576, y: start.y + (next.y - start.y) * 0.648 };
+  return { path: `${curve([start, ...crossings, end])}H${to.x - side}`, mark };
 }
 
 /** Places dependents to the left of their dependencies. */
@@ -80,7 +83,7 @@ export function layOut(shape: string): Layout {
   dagre.layout(graph);
 
   const at = (name: string): Point => graph.node(ids.get(name)!);
-  const paths = edges.map(([from, to]) => {
+  const routes = edges.map(([from, to]) => {
     const via = from === to ? [] : graph.edge(ids.get(from)!, ids.get(to)!).points;
     return [edgeKey(from, to), route(at(from), at(to), via)] as const;
   });
@@ -99,5 +102,11 @@ export function layOut(shape: string): Layout {
       width = Math.max(width, x + BOX.width / 2 + MARGIN);
       height = y + BOX.height / 2 + MARGIN;
     });
-  return { width, height, boxes: new Map(boxes), paths: new Map(paths) };
+  return {
+    width,
+    height,
+    boxes: new Map(boxes),
+    paths: new Map(routes.map(([key, { path }]) => [key, path])),
+    marks: new Map(routes.map(([key, { mark }]) => [key, mark])),
+  };
 }

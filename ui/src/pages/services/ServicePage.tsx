@@ -12,6 +12,7 @@ import {
   Tags,
 } from '../../components';
 import { apiPath, formatCount, href, plural, useAgent, useDc, usePaged } from '../../lib';
+import { ServiceRejections } from '../mesh/Rejections';
 import { InstanceList } from './InstanceList';
 import { dashboardUrl, serviceTone, type Service } from './model';
 import { Counts } from './parts';
@@ -66,6 +67,7 @@ export function ServicePage({ name, tab }: { name: string; tab: 'instances' | 'd
           )
         }
       />
+      <ServiceRejections service={name} />
       <Tabs label="Service" current={tab} tabs={tabs} />
       {tab === 'dependencies' ? (
         <Dependencies service={name} />
