@@ -3297,7 +3297,7 @@ paths:
     get:
       tags: [agent]
       operationId: agentConnectCARoots
-      summary: 'List the mesh''s CA roots from the agent''s cache.'
+      summary: List the mesh's CA roots from the agent's cache.
       x-permission: anyone
       parameters:
         - {name: index, in: query, description: Block until X-Consul-Index differs from this value., schema: {$ref: '#/components/schemas/Unsigned'}, example: '1'}
@@ -5141,7 +5141,7 @@ paths:
           content:
             application/json:
               schema: {type: array, items: {$ref: '#/components/schemas/Intention'}}
-              examples: {intentionList: {value: [{"SourceNS":"default","SourceName":"web","DestinationNS":"default","DestinationName":"db","SourceType":"consul","Action":"deny","Precedence":9,"Hash":"HASH","CreateIndex":9999,"ModifyIndex":9999}]}}
+              examples: {intentionList: {value: [{"SourceNS":"default","SourceName":"web","DestinationNS":"default","DestinationName":"db","SourceType":"consul","Action":"deny","Precedence":9,"Hash":"0fe224ea76f9e7f9","CreateIndex":45,"ModifyIndex":45}]}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
@@ -5260,7 +5260,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Intention'}
-              examples: {intentionReadExact: {value: {"SourceNS":"default","SourceName":"web","DestinationNS":"default","DestinationName":"db","SourceType":"consul","Action":"deny","Precedence":9,"Hash":"HASH","CreateIndex":9999,"ModifyIndex":9999}}}
+              examples: {intentionReadExact: {value: {"SourceNS":"default","SourceName":"web","DestinationNS":"default","DestinationName":"db","SourceType":"consul","Action":"deny","Precedence":9,"Hash":"0fe224ea76f9e7f9","CreateIndex":45,"ModifyIndex":45}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '404':
           description: There is no such intention.
@@ -5342,7 +5342,7 @@ paths:
           content:
             application/json:
               schema: {type: object, additionalProperties: {type: array, items: {$ref: '#/components/schemas/Intention'}}}
-              examples: {intentionMatch: {value: {"db":[{"SourceNS":"default","SourceName":"web","DestinationNS":"default","DestinationName":"db","SourceType":"consul","Action":"deny","Precedence":9,"Hash":"HASH","CreateIndex":9999,"ModifyIndex":9999}]}}}
+              examples: {intentionMatch: {value: {"db":[{"SourceNS":"default","SourceName":"web","DestinationNS":"default","DestinationName":"db","SourceType":"consul","Action":"deny","Precedence":9,"Hash":"0fe224ea76f9e7f9","CreateIndex":45,"ModifyIndex":45}]}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
       x-tried:
@@ -7840,7 +7840,7 @@ components:
       type: object
       properties:
         Services: {type: array, items: {type: object, properties: {Name: {type: string}, Status: {type: string}, Impacted: {type: boolean}}}}
-        Edges: {type: array, items: {type: object, properties: {From: {type: string}, To: {type: string}, Cycle: {type: boolean}, Intention: {type: string, description: 'For the upstream of a proxy: allow, deny, l7 or unknown.'}}}}
+        Edges: {type: array, items: {type: object, properties: {From: {type: string}, To: {type: string}, Cycle: {type: boolean}, Intention: {type: string}}}}
         Impacted: {type: integer, description: Includes omitted services.}
         Truncated: {type: boolean}
     BrowseInstance:

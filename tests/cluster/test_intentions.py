@@ -204,8 +204,23 @@ class Open(AclTest):
         sidecar(root, "db", status="warning")
         self.assertEqual(self.succeeds(root, "intention", "explain", "web", "db"),
                          "web can reach db\n\nAllowed: The intention web => db allows the connection\n")
+        root.put("/v1/internal/connect/rejections", {
+            "Node": "host", "ProxyID": "db-sidecar", "Service": "db",
+            "Rejections": [{"Type": "LDS", "Message": "cannot bind"}]})
+        self.assertRegex(causes()["rejected"]["Message"], "db-sidecar on host .* LDS .*: cannot bind")
         root.put("/v1/config", {"Kind": "service-resolver", "Name": "db", "Redirect": {"Service": "db2"}})
         self.assertIn("may go to db2 in dc1", causes()["routed"]["Message"])
+
+    def test_explain_an_ingress_gateway(self) -> None:
+        self.root.put("/v1/catalog/register", {
+            "Node": "host", "Address": "192.0.2.1",
+            "Service": {"Kind": "ingress-gateway", "Service": "edge", "Port": 80}})
+        sidecar(self.root, "db")
+        target = url("explain", "edge", "db")
+        self.assertEqual([each["Kind"] for each in self.root.get(target)["Causes"]], ["no-upstream"])
+        self.root.put("/v1/config", {"Kind": "ingress-gateway", "Name": "edge",
+                                     "Listeners": [{"Port": 81, "Services": [{"Name": "db"}]}]})
+        self.assertEqual(self.root.get(target)["Causes"], [])
 
     def test_cli(self) -> None:
         root = self.root
