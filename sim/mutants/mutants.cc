@@ -159,6 +159,11 @@ std::vector<Mutant> MakeAll() {
       InCode(M::kCutOffServerTrusts, "Konsul", {"secure"}),
       InCode(M::kCertificateNotRenewed, "Konsul", {"secure"}),
       InCode(M::kAssignmentNeverExpires, "Konsul", {"roles"}),
+      InCode(M::kLeafNotRenewed, "Konsul", {"weeks"}),
+      InCode(M::kIntermediateNotRenewed, "Konsul", {"weeks"}),
+      InCode(M::kLeafBeforeRoot, "Konsul", {"mesh"}),
+      InCode(M::kDenyNotPushed, "Konsul", {"mesh"}),
+      InCode(M::kEndpointUpdateLost, "Konsul", {"mesh"}),
 
       InCode(M::kReplicatorNotRestarted, "Consul #12295", {"federation"}),
       InCode(M::kTokenBlocksReplication, "Consul #9351", {"continents"}),

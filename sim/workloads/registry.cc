@@ -36,6 +36,7 @@ WorkloadType Segments();
 WorkloadType Namespaces();
 WorkloadType Roles();
 WorkloadType Quotas();
+WorkloadType Mesh();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
@@ -45,7 +46,7 @@ const std::vector<WorkloadType>& WorkloadTypes() {
       Agents(),       Members(),          Programs(),     Upgrades(),      Tokens(),
       Certificates(), Federation(),       Standby(),      CatalogModel(),  AclModel(),
       AgentModel(),   ReplicationModel(), Events(),       VersionedKeys(), Trees(),
-      Segments(),     Namespaces(),       Roles(),        Quotas()};
+      Segments(),     Namespaces(),       Roles(),        Quotas(),        Mesh()};
   return *all;
 }
 

@@ -1,0 +1,183 @@
+#include "sim/workloads/mesh_proxy.h"
+
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+#include <boost/json/serialize.hpp>
+#include <boost/json/value.hpp>
+#include <chrono>
+#include <cstdlib>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/substitute.h"
+#include "core/base/status.h"
+#include "core/central/json.h"
+#include "core/http/message.h"
+#include "net/grpc/ads_client.h"
+#include "sim/workloads/token_admin.h"
+
+namespace konsul::workloads {
+namespace {
+
+using central::AsObject;
+using central::ListOf;
+using central::ObjectOf;
+using central::TextOf;
+
+constexpr char kClusters[] = "type.googleapis.com/envoy.config.cluster.v3.Cluster";
+constexpr char kEndpoints[] = "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment";
+constexpr char kListeners[] = "type.googleapis.com/envoy.config.listener.v3.Listener";
+constexpr char kSecrets[] = "type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.Secret";
+constexpr char kRegistration[] =
+    R"({"Kind":"connect-proxy","ID":"$0","Name":"app-proxy","Port":21000,"Proxy":{)"
+    R"("DestinationServiceName":"app","LocalServicePort":80,)"
+    R"("Upstreams":[{"DestinationName":"db","LocalBindPort":5432}]}})";
+constexpr Duration kSilenceMax = 100s;  // after which it reconnects, in a tenth of its streams
+
+boost::json::array Without(const std::set<std::string>& all, const std::set<std::string>& some) {
+  boost::json::array rest;
+  for (const std::string& name : all) {
+    if (!some.contains(name)) rest.emplace_back(name);
+  }
+  return rest;
+}
+
+}  // namespace
+
+MeshProxy::MeshProxy(size_t number, env::Endpoint node_in, std::string token)
+    : id(absl::StrCat("app-proxy-", number)),
+      node(std::move(node_in)),
+      delta_(number % 2 == 0),
+      token_(std::move(token)) {}
+
+void MeshProxy::Run(const env::Env& env) {
+  env::Random random = env.random.Fork(id);
+  while (env.Sleep(std::chrono::milliseconds(random.Between(100, 1000))).ok()) {
+    last_error = Follow(env, random);
+    connected = false;
+  }
+}
+
+absl::Status MeshProxy::Follow(const env::Env& env, env::Random& random) {
+  // A wiped agent has lost the registration.
+  AskWithToken(env, node, token_,
+               http::Request::Make("PUT", "/v1/agent/service/register",
+                                   absl::Substitute(kRegistration, id)));
+  KONSUL_ASSIGN_OR_RETURN(auto stream, env.network.Dial({node.host, kXdsPort}, env.After(2s)));
+  using Protocol = grpc::AdsClient::Protocol;
+  grpc::AdsClient ads(env, std::move(stream),
+                      delta_ ? Protocol::kDelta : Protocol::kStateOfTheWorld, token_);
+  ++streams;
+  subscriptions_.clear();
+  KONSUL_RETURN_IF_ERROR(Subscribe(ads, kClusters, {}));
+  KONSUL_RETURN_IF_ERROR(Subscribe(ads, kListeners, {}));
+  KONSUL_RETURN_IF_ERROR(Subscribe(ads, kSecrets, {"leaf:app", "roots"}));
+  // Reconnecting would hide a lost update, so most streams last until they fail.
+  const bool impatient = random.Chance(1, 10);
+  while (true) {
+    std::set<std::string> clusters;
+    for (const auto& [name, cluster] : Held(kClusters)) {
+      if (cluster.json.contains("eds_cluster_config")) clusters.insert(name);
+    }
+    if (!clusters.empty()) KONSUL_RETURN_IF_ERROR(Subscribe(ads, kEndpoints, clusters));
+    KONSUL_ASSIGN_OR_RETURN(const boost::json::value response,
+                            ads.Receive(impatient ? env.After(kSilenceMax) : Instant::Never()));
+    connected = true;
+    const std::string type = TextOf(AsObject(response), "type_url");
+    Apply(type, AsObject(response));
+    KONSUL_RETURN_IF_ERROR(env.Sleep(std::chrono::milliseconds(random.Below(300))));
+    KONSUL_RETURN_IF_ERROR(Acknowledge(ads, type));
+  }
+}
+
+absl::Status MeshProxy::Subscribe(grpc::AdsClient& ads, const std::string& type,
+                                  const std::set<std::string>& names) {
+  const auto [found, first] = subscriptions_.try_emplace(type);
+  const std::set<std::string> before = std::exchange(found->second.names, names);
+  if (!first && before == names) return absl::OkStatus();
+  if (!delta_) return Acknowledge(ads, type);
+  boost::json::object request;
+  request["node"].emplace_object()["id"] = id;
+  request["type_url"] = type;
+  request["resource_names_subscribe"] = Without(names, before);
+  request["resource_names_unsubscribe"] = Without(before, names);
+  if (first) {
+    boost::json::object& versions = request["initial_resource_versions"].emplace_object();
+    for (const auto& [name, resource] : Held(type)) versions[name] = resource.version;
+  }
+  return ads.Send(request);
+}
+
+absl::Status MeshProxy::Acknowledge(grpc::AdsClient& ads, const std::string& type) {
+  boost::json::object request;
+  request["node"].emplace_object()["id"] = id;
+  request["type_url"] = type;
+  request["response_nonce"] = subscriptions_[type].nonce;
+  if (!delta_) request["resource_names"] = Without(subscriptions_[type].names, {});
+  return ads.Send(request);
+}
+
+void MeshProxy::Apply(const std::string& type, const boost::json::object& response) {
+  subscriptions_[type].nonce = TextOf(response, "nonce");
+  Resources& held = held_[type];
+  if (!delta_ && (type == kClusters || type == kListeners)) held.clear();
+  for (const boost::json::value& each : ListOf(response, "resources")) {
+    const boost::json::object& json =
+        delta_ ? ObjectOf(AsObject(each), "resource") : AsObject(each);
+    held[TextOf(json, type == kEndpoints ? "cluster_name" : "name")] = {
+        TextOf(AsObject(each), "version"), json};
+  }
+  for (const boost::json::value& name : ListOf(response, "removed_resources")) {
+    held.erase(central::AsText(name));
+  }
+}
+
+const MeshProxy::Resources& MeshProxy::Held(const std::string& type) const {
+  static const auto* const none = new Resources;
+  const auto found = held_.find(type);
+  return found == held_.end() ? *none : found->second;
+}
+
+std::string MeshProxy::Leaf() const {
+  return Secret("leaf:app", "tls_certificate", "certificate_chain");
+}
+
+std::string MeshProxy::Roots() const { return Secret("roots", "validation_context", "trusted_ca"); }
+
+std::string MeshProxy::Secret(const std::string& name, const char* kind, const char* part) const {
+  const auto found = Held(kSecrets).find(name);
+  if (found == Held(kSecrets).end()) return "";
+  return TextOf(ObjectOf(ObjectOf(found->second.json, kind), part), "inline_string");
+}
+
+std::set<uint64_t> MeshProxy::Guests() const {
+  const std::string prefix = "guest";
+  std::set<uint64_t> guests;
+  for (const auto& [name, listener] : Held(kListeners)) {
+    const std::string text = boost::json::serialize(listener.json);
+    for (size_t at = text.find(prefix); at != std::string::npos; at = text.find(prefix, at)) {
+      at += prefix.size();
+      guests.insert(std::strtoull(&text[at], nullptr, 10));
+    }
+  }
+  return guests;
+}
+
+std::set<uint64_t> MeshProxy::Ports() const {
+  std::set<uint64_t> ports;
+  for (const auto& [name, assignment] : Held(kEndpoints)) {
+    for (const boost::json::value& locality : ListOf(assignment.json, "endpoints")) {
+      for (const boost::json::value& each : ListOf(AsObject(locality), "lb_endpoints")) {
+        if (TextOf(AsObject(each), "health_status") == "UNHEALTHY") continue;
+        ports.insert(
+            each.at_pointer("/endpoint/address/socket_address/port_value").to_number<uint64_t>());
+      }
+    }
+  }
+  return ports;
+}
+
+}  // namespace konsul::workloads
