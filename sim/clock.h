@@ -72,7 +72,7 @@ class SimClock : public env::Clock {
   void SetWallFrozen(bool frozen);
   void StepWall(Duration by);
   void StepMonotonic(Duration by);  // not negative
-  // No fault: the calendar of the whole world moves ahead, so call it for every host. Repair and
+  // Not a fault: the date of the whole world moves ahead, so call it for every host. Repair and
   // wall_error take the new date as true.
   void SkipCalendar(Duration by);
   // No drift, no freeze, and the wall clock true again. The monotonic clock keeps its reading.

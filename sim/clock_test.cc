@@ -106,5 +106,16 @@ TEST(Clock, WallAndMonotonicAreApart) {
   EXPECT_EQ(clock.Now().ns, Duration(1002s).count());
 }
 
+TEST(SimClock, ASkippedCalendarSurvivesARepair) {
+  World world(1);
+  SimClock& clock = world.AddHost("10.0.0.1").clock();
+  clock.StepWall(-1h);
+  clock.SkipCalendar(24h);
+  EXPECT_EQ(clock.wall_error(), Duration(-1h));
+  clock.Repair();
+  EXPECT_EQ(clock.WallNow().ns, SimClock::kWallEpochNs + Duration(24h).count());
+  EXPECT_EQ(clock.Now().ns, 0);
+}
+
 }  // namespace
 }  // namespace konsul::sim
