@@ -106,7 +106,7 @@ TEST(Clock, WallAndMonotonicAreApart) {
   EXPECT_EQ(clock.Now().ns, Duration(1002s).count());
 }
 
-TEST(SimClock, ASkippedCalendarSurvivesARepair) {
+TEST(Clock, ASkippedCalendarSurvivesARepair) {
   World world(1);
   SimClock& clock = world.AddHost("10.0.0.1").clock();
   clock.StepWall(-1h);

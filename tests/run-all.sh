@@ -217,6 +217,7 @@ phase_search() {
   counted search build/release/bin/konsul-sim search all --seeds "${KONSUL_SEARCH_SEEDS:-50}" \
     --coverage --cover --bundle "$logs/search.bundle.yaml"
   grep -E '^(seeds|simulated|never|verdict|finding|repeat|[0-9]+ cells)' "$logs/search.log"
+  counted weeks build/release/bin/konsul-sim search weeks --seeds 10 --bundle "$logs/weeks.bundle.yaml"
   counted trials build/release/bin/konsul-sim trials --seeds "${KONSUL_SEARCH_SEEDS:-50}"
 }
 

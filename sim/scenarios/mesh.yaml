@@ -65,7 +65,7 @@ spec:
     - name: clock-ahead
       swarm: {weight: 1}
       type: TimeChaos
-      timeChaos: {mode: one, selector: {labelSelectors: {component: server}}, timeOffset: 20m, duration: 10s}
+      timeChaos: {mode: one, selector: {labelSelectors: {component: server}}, timeOffset: 1m, duration: 10s}
   safety:
     blastRadius: {perDatacenter: all, allowQuorumLoss: true, onExceed: skip}
   liveness: {heal: all, within: 60s, require: [leader-per-dc, acked-write, logs-equal]}

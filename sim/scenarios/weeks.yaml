@@ -2,7 +2,7 @@
 # calendar. Partitions last up to 12 such hours, and clocks are up to 40 minutes apart.
 apiVersion: konsul.io/v1alpha1
 kind: Experiment
-metadata: {name: weeks, labels: {suite: search}}
+metadata: {name: weeks, labels: {suite: long}}
 spec:
   mode: sim
   seed: random
