@@ -178,7 +178,7 @@ const std::vector<Named>& All() {
       {Mutation::kLeafBeforeRoot, "leaf-before-root",
        "a new root signs at once, without a cross-signed certificate"},
       {Mutation::kDenyNotPushed, "deny-not-pushed",
-       "the watch of a proxy's intentions ends at its first error"},
+       "a proxy keeps the intentions that it got first"},
       {Mutation::kEndpointUpdateLost, "endpoint-update-lost",
        "a change that happens while an xDS response awaits its ACK is never sent"},
       {Mutation::kTemplateBeforeAnswers, "template-before-answers",
