@@ -11,8 +11,8 @@ from clients import PACKAGES, ClientTest
 from harness import BIN
 
 MODULE = "github.com/hashicorp/consul/api@v1.34.5"
-TESTS = ("ACL|Agent|AuthMethod|Catalog|Client|Connect|Coordinate|Event|Headers|Health|KV|Lock|Operator|Options|"
-         "PreparedQuery|Semaphore|Session|Snapshot|Status|Token|Txn|Unix")
+TESTS = ("ACL|Agent|AuthMethod|Catalog|Client|Connect|Coordinate|Event|Headers|Health|KV|Lock|Operator|"
+         "Options|PreparedQuery|Semaphore|Session|Snapshot|Status|Token|Txn|Unix")
 # Of what Konsul has not, or has in another way (docs/reference/compatibility.md).
 MISSING = {
     "API gateways": "APIGateway",

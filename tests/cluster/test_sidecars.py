@@ -279,7 +279,8 @@ class Settings(AclTest):
             connect { enabled = "maybe" ca_config = "text" other = 1 }
             config_entries { bootstrap = [1] }
             addresses { grpc = "no address" }
-            ports { grpc = 8502 grpc_tls = 8503 sidecar_min_port = 2 sidecar_max_port = 1 expose_min_port = [1, 2] }
+            ports { grpc = 8502 grpc_tls = 8503 }
+            ports { sidecar_min_port = 2 sidecar_max_port = 1 expose_min_port = [1, 2] }
             tls { grpc { cert_file = "missing" key_file = "missing" verify_incoming = "yes please" } }""",
         )
         shown = Client(node).get("/v1/agent/self")
