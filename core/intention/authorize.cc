@@ -56,9 +56,9 @@ absl::StatusOr<Decision> Decide(const api::Call& call, const ca::ServiceId& clie
                     absl::StrCat("Matched ", action.empty() ? "L7" : "L4",
                                  " intention: ", Describe(intention.get_object()))};
   }
-  const bool allowed = response.headers.Get(kDefaultHeader) == "allow";
-  return Decision{allowed, absl::StrCat("No intention matches; the default policy is ",
-                                        allowed ? "allow" : "deny")};
+  const bool configured = !call.node.mesh->options.default_intention_policy.empty();
+  return Decision{response.headers.Get(kDefaultHeader) == "allow",
+                  configured ? "Default intention policy" : "Default behavior configured by ACLs"};
 }
 
 }  // namespace

@@ -17,7 +17,6 @@ TESTS = ("ACL|Agent|AuthMethod|Catalog|Client|Connect|Coordinate|Event|Headers|H
 MISSING = {
     "API gateways": "APIGateway",
     "the test_state hook of Consul's CA": "ConnectCAConfig_get_set",
-    "the wording of a decision's reason": "AgentConnectAuthorize",
     "other datacenters": "Peering|MembersOpts|KeyringInstall",
     "IDs of nodes that others choose": "CatalogNodes$|LeaderTransfer|RemovePeer|AutopilotState",
     "services with several ports": "MultiPort",
