@@ -15,6 +15,8 @@
 #include "core/api/list.h"
 #include "core/api/long_reads.h"
 #include "core/api/permission.h"
+#include "core/api/segments.h"
+#include "core/base/ids.h"
 #include "core/base/status.h"
 #include "core/catalog/answers.h"
 #include "core/catalog/instances.h"
@@ -30,6 +32,7 @@
 #include "core/mesh/request.h"
 #include "core/mesh/service_config.h"
 #include "core/mesh/store.h"
+#include "core/policy/authorizer.h"
 #include "core/record/json.h"
 #include "core/record/json_reader.h"
 #include "core/record/json_writer.h"
@@ -59,6 +62,27 @@ catalog::WriteInstance Merging(catalog::WriteInstance write) {
   };
 }
 
+// A change wakes the queries of all proxies together, each with its own token. Their list is
+// written once for all tokens that may read every service and node, as service identities do, and
+// otherwise once for equal rights. `index` covers all tables that the list reads.
+api::Answer SharedReply(const api::Call& call, Index index, InstanceList list) {
+  api::Call shared{.node = call.node,
+                   .request = call.request,
+                   .rest = call.rest,
+                   .data_index = index,
+                   .caller = {.identity = call.caller.identity}};
+  if (const policy::Authorizer* rights = call.caller.filter();
+      rights != nullptr &&
+      rights->DecidePrefix(api::Resource::kService, "", api::Access::kRead).allowed &&
+      rights->DecidePrefix(api::Resource::kNode, "", api::Access::kRead).allowed) {
+    shared.caller.identity = nullptr;
+  }
+  list.rows.lasting = true;
+  api::Answer answer = api::ListReply(shared, std::move(list.tables), std::move(list.rows));
+  call.caller.filtered |= shared.caller.filtered;
+  return answer;
+}
+
 // `kind`: the config entries that `list` reads; empty for all.
 api::Answer Respond(api::Call& call, decltype(&ListConnected) list, absl::string_view kind,
                     bool health) {
@@ -79,8 +103,11 @@ api::Answer Respond(api::Call& call, decltype(&ListConnected) list, absl::string
   KONSUL_ASSIGN_OR_RETURN(InstanceList found,
                           list(call, std::string(call.rest), query, std::move(write)));
   call.meta->index = std::max(call.meta->index, watch.index());
-  return api::ListReply(call, std::move(found.tables),
-                        catalog::NearestFirst(call, std::move(found.rows)));
+  found.rows = catalog::NearestFirst(call, std::move(found.rows));
+  if (call.read.blocking != nullptr && !api::IsRestricted(call.caller)) {
+    return SharedReply(call, watch.index(), std::move(found));
+  }
+  return api::ListReply(call, std::move(found.tables), std::move(found.rows));
 }
 
 api::Answer CatalogConnect(api::Call& call) {

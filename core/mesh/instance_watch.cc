@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -38,6 +39,7 @@ constexpr size_t kBytesMax = 256 << 10;  // that are read in one time slice
 // Stored as the deleter of an element of http::Parked::held, where it can be found by its type.
 struct Seen {
   std::string digest;
+  std::set<std::string> names;  // of the instances
   void operator()(void*) const {}
 };
 
@@ -59,11 +61,16 @@ bool InstanceWatch::StartsWaiting() const {
          std::max(index_, identity == nullptr ? Index() : identity->changed).value;
 }
 
-absl::StatusOr<std::string> InstanceWatch::WatchServices(
-    const state::ReadTxn& txn, state::WatchSet& watches,
-    const std::vector<std::string>& keys) const {
+absl::StatusOr<std::string> InstanceWatch::WatchServices(const state::ReadTxn& txn,
+                                                         state::WatchSet& watches,
+                                                         const std::vector<std::string>& keys,
+                                                         std::set<std::string>& names) const {
+  // Known names need no decoding: another instance changes the keys in the digest, and an instance
+  // that changes its name changes the index of the old one.
+  const bool known = !names.empty();
+  std::string present;
   // Its own instances decide whether the wildcard of a gateway covers it.
-  std::set<std::string> names = {state::ServiceNameKey(call_.rest)};
+  names.insert(state::ServiceNameKey(call_.rest));
   size_t bytes = 0;
   const std::string prefix = EntryKey(kTerminatingGateway, "");
   txn.ScanPrefix(Entry::kTable, prefix, [&](absl::string_view key, absl::string_view value) {
@@ -76,13 +83,15 @@ absl::StatusOr<std::string> InstanceWatch::WatchServices(
     bytes += row.value_or("").size();
     if (bytes > kBytesMax) break;
     if (!row) continue;
+    absl::StrAppend(&present, " ", key.size(), ":", key);
+    if (known) continue;
     KONSUL_ASSIGN_OR_RETURN(const auto instance, record::Decode<catalog::Service>(*row));
     names.insert(state::ServiceNameKey(instance.name));
   }
   if (bytes > kBytesMax) return "";
   watches.Prefix(Table::kServices, "");  // for instances under other names
   KONSUL_ASSIGN_OR_RETURN(const Index entries, state::LastChange(txn, Entry::kTable));
-  std::string seen = ToString(entries);
+  std::string seen = ToString(entries) + present;
   for (const std::string& name : names) {
     if (name.size() > state::TableStore::kMaxKeySize || !txn.Get(Table::kServiceChanges, name)) {
       continue;
@@ -107,10 +116,12 @@ absl::StatusOr<Index> InstanceWatch::Evaluate(state::WatchSet& watches, const Ke
     index_ = std::max(index_, entries);
     const Seen* seen = SeenBy(call_.request);
     if (keys && !api::IsRestricted(call_.caller) && (seen != nullptr || StartsWaiting())) {
-      KONSUL_ASSIGN_OR_RETURN(const std::string digest, WatchServices(*txn, watches, *keys));
+      std::set<std::string> names;
+      if (seen != nullptr) names = seen->names;
+      KONSUL_ASSIGN_OR_RETURN(const std::string digest, WatchServices(*txn, watches, *keys, names));
       if (seen != nullptr && seen->digest == digest) return Index();
       if (seen == nullptr && !digest.empty()) {
-        call_.held.emplace_back(nullptr, Seen{digest});
+        call_.held.emplace_back(nullptr, Seen{digest, std::move(names)});
         return index_;
       }
     }

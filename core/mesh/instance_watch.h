@@ -8,6 +8,7 @@
 #define KONSUL_CORE_MESH_INSTANCE_WATCH_H_
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -37,9 +38,11 @@ class InstanceWatch {
 
  private:
   bool StartsWaiting() const;
-  // Watches the services that the list depends on. Empty if they are too large.
+  // Watches the services that the list depends on. Empty if they are too large. `names` are those
+  // of the previous evaluation, or empty, and receives those that are watched.
   absl::StatusOr<std::string> WatchServices(const state::ReadTxn& txn, state::WatchSet& watches,
-                                            const std::vector<std::string>& keys) const;
+                                            const std::vector<std::string>& keys,
+                                            std::set<std::string>& names) const;
 
   api::Call& call_;
   const bool health_;
