@@ -31,6 +31,8 @@ constexpr Duration kWait = 1min;
 constexpr Duration kIntentionsWait = 15s;
 constexpr Duration kResponseTimeout = 30s;  // in addition to the wait
 constexpr Duration kPollInterval = 10s;     // for what has no blocking queries
+constexpr Duration kPausePerWatch = 100us;
+constexpr Duration kPauseMax = 100ms;
 constexpr Duration kBackoffMin = 50ms;
 constexpr Duration kBackoffMax = 10s;
 constexpr Duration kUrgentBackoffMax = 3s;
@@ -174,7 +176,6 @@ void Watch::Step() {
     pause = Fail(absl::DeadlineExceededError("timed out"), true);
   }
   if (users_.empty() && content_ == nullptr) Stop();
-  // Also without a pause, the next request queues behind the responses of other watches.
   if (!stopped_ && !env.scheduler.cancelled()) Schedule(env.After(pause));
 }
 
@@ -214,7 +215,9 @@ Duration Watch::Take(http::Response response) {
   if (version == version_ && env.clock.Now() < sent_ + WaitOf(lane_) / 2) return BackOff();
   version_ = std::move(version);
   backoff_ = {};
-  return {};
+  if (before == nullptr || before == content_) return {};
+  // The watches that still hold the old response are about to get this change, and go first.
+  return std::min(kPausePerWatch * (before.use_count() - 1), kPauseMax);
 }
 
 Duration Watch::Fail(absl::Status error, bool outage) {

@@ -189,6 +189,22 @@ class Acls(SidecarTest):
         self.assertRaises(ConnectionRefusedError, call, public)
 
 
+class SharedLists(SidecarTest):
+    def test_waiting_tokens_get_only_their_own_view(self) -> None:
+        server = self.secured()
+        self.register(self.root, "db", "one")
+        nodes = {"": "read"}
+        clients = [(self.identity(self.root, server, "web"), 2), (self.root, 2),
+                   (self.client(server, service_prefix={"": "read"}), 0),
+                   (self.client(server, service_prefix={"": "read", "db-": "deny"}, node_prefix=nodes), 0),
+                   (self.client(server, service_prefix={"db": "read"}, node_prefix=nodes), 2)]
+        self.register(self.root, "db", "two")
+        target = "/v1/health/connect/db?index=1"
+        wait_until("both instances", lambda: len(self.root.get(target)) == 2)
+        for client, count in clients * 2:
+            self.assertEqual(len(client.get(target)), count)
+
+
 class TwoDatacenters(SidecarTest, FederationTest):
     def test_failover_directly_and_through_a_gateway(self) -> None:
         one, two = self.federation(primary_datacenter="dc1")
