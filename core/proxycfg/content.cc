@@ -139,17 +139,19 @@ void KeepIfEqual(const std::shared_ptr<const T>& previous, std::shared_ptr<const
 
 }  // namespace
 
-// The source is kept and compared in full, so that no hash collision can give one token what
+// The body is kept and compared in full, so that no hash collision can give one token what
 // another has read.
 struct Contents::Shared : Content {
-  Shared(Contents& owner_in, std::string source_in, Content content)
-      : Content(std::move(content)), owner(owner_in), source(std::move(source_in)) {}
-  ~Shared() { owner.by_source_.erase(source); }
+  Shared(Contents& owner_in, Format format_in, std::string body_in, Content content)
+      : Content(std::move(content)), owner(owner_in), format(format_in), body(std::move(body_in)) {}
+  ~Shared() { owner.by_source_.erase(key()); }
   Shared(const Shared&) = delete;
   Shared& operator=(const Shared&) = delete;
+  Key key() const { return {body.size(), format, default_allow, body}; }
 
   Contents& owner;
-  const std::string source;  // the body, the format and the default policy
+  const Format format;
+  const std::string body;
 };
 
 bool Contents::Accepts(Format format, const http::Response& response) {
@@ -164,23 +166,23 @@ absl::StatusOr<std::shared_ptr<const Content>> Contents::Parse(Format format,
   Content content;
   content.default_allow = format == Format::kIntentions &&
                           response.headers.Get("X-Konsul-Default-Intention-Policy") == "allow";
-  std::string source = std::move(response.body);
-  if (response.status == 404) source = format == Format::kQuery ? "[]" : "null";
-  const size_t size = source.size();
-  source += {static_cast<char>(format), content.default_allow ? '+' : '-'};
-  auto known = by_source_.find(source);
+  std::string body = std::move(response.body);
+  if (response.status == 404) body = format == Format::kQuery ? "[]" : "null";
+  const Key key{body.size(), format, content.default_allow, body};
+  auto known = by_source_.find(key);
   if (known == by_source_.end()) {
-    KONSUL_RETURN_IF_ERROR(ParseBody(env_, format, {source.data(), size}, content));
-    known = by_source_.find(source);  // another fiber may have been faster
+    KONSUL_RETURN_IF_ERROR(ParseBody(env_, format, body, content));
+    known = by_source_.find(key);  // another fiber may have been faster
   }
   if (known != by_source_.end()) return known->second.lock();
   if (previous != nullptr) {
     KeepIfEqual(previous->json, content.json);
     KeepIfEqual(previous->instances, content.instances);
   }
-  source.shrink_to_fit();
-  const auto shared = std::make_shared<const Shared>(*this, std::move(source), std::move(content));
-  by_source_.emplace(shared->source, shared);
+  body.shrink_to_fit();
+  const auto shared =
+      std::make_shared<const Shared>(*this, format, std::move(body), std::move(content));
+  by_source_.emplace(shared->key(), shared);
   return shared;
 }
 

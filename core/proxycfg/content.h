@@ -3,9 +3,10 @@
 #ifndef KONSUL_CORE_PROXYCFG_CONTENT_H_
 #define KONSUL_CORE_PROXYCFG_CONTENT_H_
 
+#include <cstddef>
 #include <map>
 #include <memory>
-#include <string>
+#include <tuple>
 
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
@@ -45,8 +46,10 @@ class Contents {
 
  private:
   struct Shared;
+  // The size of the body, which makes most comparisons cheap; the default policy; the body.
+  using Key = std::tuple<size_t, Format, bool, absl::string_view>;
   const env::Env& env_;
-  std::map<absl::string_view, std::weak_ptr<const Content>> by_source_;
+  std::map<Key, std::weak_ptr<const Content>> by_source_;
 };
 
 }  // namespace konsul::proxycfg
