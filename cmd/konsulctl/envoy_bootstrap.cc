@@ -244,6 +244,8 @@ absl::StatusOr<std::string> RenderBootstrap(const EnvoyBootstrap& from,
       .Set("dynamic_resources.cds_config", envoy::Ads())
       .Set("dynamic_resources.ads_config.api_type", from.delta ? "DELTA_GRPC" : "GRPC")
       .Set("dynamic_resources.ads_config.transport_api_version", "V3")
+      // The node lists all extensions, which would add some 30 KB to each ACK.
+      .Set("dynamic_resources.ads_config.set_node_on_first_message_only", true)
       .Add("dynamic_resources.ads_config.grpc_services", std::move(grpc))
       .Set("stats_config", StatsConfig(from, config, name))
       .SetTime("stats_flush_interval", config["envoy_stats_flush_interval"]);

@@ -33,11 +33,11 @@ Grpc::Grpc(api::Node& node, const Options& options, api::MeshOptions& mesh_optio
             proxies_.Serve(std::move(transport), protocol, std::move(token), std::move(address));
           }),
       proxies_(node, mesh_.ask, std::string(absl::StripSuffix(options.dns.domain, "."))) {
-  const auto serve = [&](std::vector<env::Endpoint>& addresses, const grpc::Server::Wrap& wrap) {
+  const auto serve = [&](std::vector<env::Endpoint>& addresses, env::NodeTls* tls) {
     std::erase_if(addresses, [&](const env::Endpoint& address) {
       auto listener = node.env.network.Listen(address);
       if (listener.ok()) {
-        server_.Serve(*std::move(listener), wrap);
+        server_.Serve(*std::move(listener), tls);
         return false;
       }
       const LogLevel level = mesh_options.grpc_port_chosen ? LogLevel::kError : LogLevel::kWarn;
@@ -51,9 +51,7 @@ Grpc::Grpc(api::Node& node, const Options& options, api::MeshOptions& mesh_optio
   };
   serve(mesh_options.grpc, nullptr);
   if (options.node_tls == nullptr) mesh_options.grpc_tls.clear();
-  serve(mesh_options.grpc_tls, [tls = options.node_tls](std::unique_ptr<env::Stream> stream) {
-    return tls->Accept(env::NodeTls::Port::kGrpc, std::move(stream));
-  });
+  serve(mesh_options.grpc_tls, options.node_tls);
   mesh_.proxies = &proxies_;
   mesh_.metrics.emplace_back([this](std::vector<api::Mesh::Reading>& readings) {
     proxies_.AddMetrics(readings);

@@ -20,6 +20,30 @@
 #include "core/xds/types.h"
 
 namespace konsul::xds {
+namespace {
+
+// Envoy may quote the whole resource, keys included, and gives the reason after it.
+std::string Abridge(absl::string_view error) {
+  constexpr absl::string_view kKey = "PRIVATE KEY", kGap = " [...] ";
+  constexpr size_t kHeadMax = Peer::kErrorBytesMax / 4;
+  if (error.empty()) return "rejected without a message";
+  const size_t first = error.find(kKey), last = error.rfind(kKey);
+  if (first == absl::string_view::npos && error.size() <= Peer::kErrorBytesMax) {
+    return std::string(error);
+  }
+  absl::string_view tail = error;
+  if (first != absl::string_view::npos) {
+    // Nothing is safe to show after a key whose end the client has cut off.
+    const size_t end = error.rfind("-----END");
+    tail =
+        end != absl::string_view::npos && error.find(kKey, end) == last ? error.substr(last) : "";
+  }
+  const size_t tail_max = Peer::kErrorBytesMax - kHeadMax - kGap.size();
+  tail.remove_prefix(tail.size() - std::min(tail.size(), tail_max));
+  return absl::StrCat(error.substr(0, std::min(first, kHeadMax)), kGap, tail);
+}
+
+}  // namespace
 
 bool Peer::Round::Before(Instant deadline) {
   if (now < deadline) next = std::min(next, deadline);
@@ -51,6 +75,7 @@ void Peer::Answer(Type type, const Request& request) {
   // accepted a response without it; gRPC, which names its resources, applies the valid ones anyway.
   const bool isolates =
       !IsComplete(type) || (subscription.wildcard && subscription.accepted_version != 0);
+  const std::string error = request.error ? Abridge(*request.error) : "";
   if (!request.error && !subscription.awaits_ack()) {
     subscription.accepted_version = subscription.sent_version;
   }
@@ -59,11 +84,7 @@ void Peer::Answer(Type type, const Request& request) {
     if (is_answered(*it) && request.error) {
       entry.state = isolates && count > 1 ? State::kSuspect : State::kRejected;
       entry.withheld = isolates;
-      if (entry.state == State::kRejected) {
-        entry.error = request.error->empty()
-                          ? "rejected without a message"
-                          : std::string(request.error->substr(0, kErrorBytesMax));
-      }
+      if (entry.state == State::kRejected) entry.error = error;
       entry.warm = true;
     } else if (entry.state == State::kPending && entry.nonce <= nonce) {
       // Envoy may answer only the last of several responses.

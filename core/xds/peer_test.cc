@@ -164,6 +164,24 @@ TEST_F(Delta, IsolatesARejectedResourceAndDoesNotRepeatIt) {
   EXPECT_EQ(peer.StatusOf(kListener).error, "");
 }
 
+TEST_F(Delta, AnErrorKeepsItsReasonButNoKey) {
+  const auto error_of = [&](const std::string& text) {
+    Set(kSecret, "s1");
+    Ask(kSecret, {"s"});
+    Send({.type = kSecret, .nonce = nonces[kSecret], .error = text});
+    return peer.StatusOf(kSecret).error;
+  };
+  const auto marker = [](const char* word) {
+    return absl::StrCat("-----", word, " EC PRIVATE KEY-----");
+  };
+  EXPECT_EQ(error_of("a " + marker("BEGIN") + "secret" + marker("END") + ": why"),
+            "a -----BEGIN EC  [...] PRIVATE KEY-----: why");
+  EXPECT_EQ(error_of("a " + marker("BEGIN") + "secr"), "a -----BEGIN EC  [...] ");
+  const std::string abridged = error_of("what " + std::string(9000, 'x') + " why");
+  EXPECT_EQ(abridged.size(), Peer::kErrorBytesMax);
+  EXPECT_TRUE(abridged.starts_with("what ") && abridged.ends_with(" why"));
+}
+
 TEST_F(Delta, ReconnectsWithInitialVersions) {
   for (const Type type : {kListener, kEndpoint}) Set(type, "a1");
   Set(kListener, "b2");

@@ -13,10 +13,10 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
-#include "core/base/status.h"
 #include "core/base/time.h"
 #include "core/env/env.h"
 #include "core/env/network.h"
+#include "core/env/node_tls.h"
 #include "core/fiber/continuation.h"
 #include "core/fiber/scheduler.h"
 #include "core/http/reply_memory.h"
@@ -30,6 +30,7 @@ namespace konsul::grpc {
 namespace {
 
 constexpr Duration kAcceptPause = 100ms;  // when the process has no descriptor left
+constexpr size_t kReadersMax = 16;
 constexpr int32_t kWindowBytes = 64 << 10;
 constexpr http2::Limits kLimits = {
     .requests_max = Server::kStreamsMax,
@@ -120,11 +121,8 @@ class Server::Connection final : public http2::Session::Events {
         stream_(std::move(stream)),
         session_(server.env_, *stream_, http2::Session::Side::kServer, kLimits, *this) {}
 
-  void Run() {
-    const absl::Status status = session_.Run();
-    server_.env_.logger.Debug("xds", "gRPC connection closed",
-                              {{"from", stream_->peer().ToString()}, {"reason", status.message()}});
-  }
+  env::Stream& stream() { return *stream_; }
+  http2::Session& session() { return session_; }
 
   // Closes a connection that has had no ADS stream since the previous call.
   void KeepAlive() {
@@ -180,42 +178,82 @@ Server::Server(const env::Env& env, size_t connections_max, Handler handler)
       connections_max_(std::min(connections_max, kConnectionsMax)),
       handler_(std::move(handler)),
       incomplete_(kIncompleteBytesMax),
-      fibers_(env.scheduler) {}
+      readers_(env.scheduler),
+      fibers_(env.scheduler) {
+  readers_.LimitResumed(kReadersMax);
+}
 
-void Server::Serve(std::unique_ptr<env::Listener> listener, Wrap wrap) {
-  fibers_.Spawn("grpc-server", [this, listener = std::move(listener), wrap = std::move(wrap)] {
-    Accept(*listener, wrap);
+void Server::Serve(std::unique_ptr<env::Listener> listener, env::NodeTls* tls) {
+  fibers_.Spawn("grpc-server", [this, listener = std::move(listener), tls] {
+    Accept(*listener, tls);
     listener->Close();
   });
 }
 
 void Server::Close() {
+  readers_.Cancel();
   fibers_.Cancel();
-  fibers_.Join();
+  while (!readers_.empty() || !fibers_.empty()) {
+    readers_.Join();
+    fibers_.Join();
+  }
 }
 
-void Server::Accept(env::Listener& listener, const Wrap& wrap) {
+void Server::Accept(env::Listener& listener, env::NodeTls* tls) {
   while (true) {
     absl::StatusOr<std::unique_ptr<env::Stream>> stream = listener.Accept(Instant::Never());
     if (absl::IsResourceExhausted(stream.status()) && env_.Sleep(kAcceptPause).ok()) continue;
     if (!stream.ok()) return;
-    if (connections_.size() >= connections_max_) {
-      if (refused_++ == 0) {
-        env_.logger.Warn("xds", "refusing gRPC connections: the limit is reached",
-                         {{"limit", connections_max_}});
-      }
-    } else {
-      const uint64_t id = accepted_++;
-      Connection& connection = *(connections_[id] = std::make_shared<Connection>(
-                                     *this, wrap ? wrap(*std::move(stream)) : *std::move(stream)));
-      fibers_.Spawn("grpc-connection", [this, id, &connection] {
-        connection.Run();
-        connections_.erase(id);
-      });
-      if (!std::exchange(pinging_, true)) fibers_.Spawn("grpc-pings", [this] { KeepAlive(); });
+    if (connections_.size() < connections_max_) {
+      Open(*std::move(stream), tls);
+    } else if (refused_++ == 0) {
+      env_.logger.Warn("xds", "refusing gRPC connections: the limit is reached",
+                       {{"limit", connections_max_}});
     }
     if (!env_.scheduler.Yield().ok()) return;
   }
+}
+
+void Server::Open(std::unique_ptr<env::Stream> stream, env::NodeTls* tls) {
+  const uint64_t id = accepted_++;
+  if (!std::exchange(pinging_, true)) fibers_.Spawn("grpc-pings", [this] { KeepAlive(); });
+  if (tls == nullptr) {
+    connections_[id] = std::make_shared<Connection>(*this, std::move(stream));
+    return Park(id);
+  }
+  auto secure = tls->Accept(env::NodeTls::Port::kGrpc, std::move(stream));
+  fibers_.Spawn("grpc-connection", [this, id, &secure = *secure] {
+    const absl::Status status = secure.Handshake(env_.After(kHandshakeTimeout));
+    status.ok() ? Park(id) : Drop(id, status);
+  });
+  connections_[id] = std::make_shared<Connection>(*this, std::move(secure));
+}
+
+void Server::Park(uint64_t id) {
+  Connection& connection = *connections_.at(id);
+  auto readable = std::make_unique<fiber::Continuation>(env_.scheduler);
+  connection.stream().WakeWhenReadable(*readable);
+  readers_.Park(std::move(readable), "grpc-connection", connection.session().due(),
+                [this, id] { Read(id, /*wait=*/false); });
+}
+
+void Server::Read(uint64_t id, bool wait) {
+  http2::Session& session = connections_.at(id)->session();
+  const bool was_due = session.due() <= env_.clock.Now();
+  if (env_.scheduler.cancelled()) session.Close();
+  const absl::StatusOr<bool> read = session.Step(wait);
+  if (!read.ok()) return Drop(id, read.status());
+  if (*read || was_due || wait) return Park(id);
+  // A part of a TLS record counts as readable, so parking again would be a busy loop.
+  fibers_.Spawn("grpc-connection", [this, id] { Read(id, /*wait=*/true); });
+}
+
+void Server::Drop(uint64_t id, const absl::Status& reason) {
+  const std::shared_ptr<Connection> connection = connections_.at(id);
+  env_.logger.Debug(
+      "xds", "gRPC connection closed",
+      {{"from", connection->stream().peer().ToString()}, {"reason", reason.message()}});
+  connections_.erase(id);
 }
 
 void Server::KeepAlive() {

@@ -10,9 +10,11 @@
 #include <memory>
 #include <string>
 
+#include "absl/status/status.h"
 #include "core/base/time.h"
 #include "core/env/env.h"
 #include "core/env/network.h"
+#include "core/env/node_tls.h"
 #include "core/fiber/scheduler.h"
 #include "core/http/reply_memory.h"
 #include "core/xds/transport.h"
@@ -28,20 +30,20 @@ class Server {
   static constexpr size_t kMessageBytesMax = 4 << 20;
   static constexpr size_t kIncompleteBytesMax = 64 << 20;  // of all incomplete requests
   static constexpr Duration kPingInterval = 30s, kSilenceMax = 90s, kWriteTimeout = 30s;
+  static constexpr Duration kHandshakeTimeout = 10s;
 
   // Is given each new stream with its x-consul-token and the client's address. Must not suspend.
   using Handler = std::function<void(std::shared_ptr<xds::Transport>, xds::Protocol,
                                      std::string token, std::string address)>;
-  // Wraps a new connection, in TLS for example.
-  using Wrap = std::function<std::unique_ptr<env::Stream>(std::unique_ptr<env::Stream>)>;
 
   Server(const env::Env& env, size_t connections_max, Handler handler);
   ~Server() { Close(); }
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
 
-  // Accepts connections until Close. `wrap` may be null. Never suspends.
-  void Serve(std::unique_ptr<env::Listener> listener, Wrap wrap);
+  // Accepts connections until Close. `tls` is null for plaintext, and outlives this. Never
+  // suspends.
+  void Serve(std::unique_ptr<env::Listener> listener, env::NodeTls* tls);
   // Closes the listeners and connections. Suspends; may be repeated.
   void Close();
 
@@ -52,7 +54,12 @@ class Server {
   class Call;
   class Connection;
 
-  void Accept(env::Listener& listener, const Wrap& wrap);
+  void Accept(env::Listener& listener, env::NodeTls* tls);
+  void Open(std::unique_ptr<env::Stream> stream, env::NodeTls* tls);
+  // An idle connection has no fiber, whose stack would be a quarter of a proxy's memory.
+  void Park(uint64_t id);
+  void Read(uint64_t id, bool wait);
+  void Drop(uint64_t id, const absl::Status& reason);
   void KeepAlive();
 
   const env::Env env_;
@@ -62,7 +69,9 @@ class Server {
   std::map<uint64_t, std::shared_ptr<Connection>> connections_;  // by order of arrival
   uint64_t accepted_ = 0, refused_ = 0;
   bool pinging_ = false;
-  fiber::Group fibers_;  // last: they use everything above
+  // Last: they use everything above.
+  fiber::Group readers_;  // a few at a time, so they never wait for a client
+  fiber::Group fibers_;
 };
 
 }  // namespace konsul::grpc

@@ -57,13 +57,24 @@ Session::~Session() {
 
 absl::Status Session::Run() {
   const absl::Status status = Talk();
+  EndAll();
+  return status;
+}
+
+absl::StatusOr<bool> Session::Step(bool wait) {
+  const absl::StatusOr<bool> read =
+      ReadOnce(std::make_unique_for_overwrite<char[]>(kReadBytes).get(), wait);
+  if (!read.ok()) EndAll();
+  return read;
+}
+
+void Session::EndAll() {
   ended_ = true;
   stream_.Close();
   writer_.Cancel();
   writer_.Join();
   while (!exchanges_.empty()) End(exchanges_.begin()->first, NGHTTP2_CANCEL);
   ponged_.WakeAll();
-  return status;
 }
 
 absl::Status Session::Talk() {
@@ -71,23 +82,25 @@ absl::Status Session::Talk() {
   heard_ = env_.clock.Now();
   next_tick_ = heard_;
   if (side_ == Side::kClient) Flush();
+  while (true) KONSUL_RETURN_IF_ERROR(ReadOnce(buffer.get(), /*wait=*/true).status());
+}
 
-  while (true) {
-    KONSUL_RETURN_IF_ERROR(Tick());
-    const bool small = env_.scheduler.Fires(BuggifySite::kSmallHttpRead);
-    const uint64_t switches = env_.scheduler.switches();
-    const absl::StatusOr<size_t> n =
-        stream_.Read(absl::MakeSpan(buffer.get(), small ? 1 : kReadBytes), next_tick_);
-    if (absl::IsDeadlineExceeded(n.status())) continue;
-    if (finished_ && n.ok() && *n > 0) continue;
-    if (!failure_.ok()) return failure_;
-    if (!n.ok()) return n.status();
-    if (*n == 0) return absl::UnavailableError("the peer closed the connection");
-    heard_ = env_.clock.Now();
-    begun_ = true;
-    if (env_.scheduler.switches() != switches) work_bytes_ = 0;
-    KONSUL_RETURN_IF_ERROR(Feed({buffer.get(), *n}));
-  }
+absl::StatusOr<bool> Session::ReadOnce(char* buffer, bool wait) {
+  KONSUL_RETURN_IF_ERROR(Tick());
+  const bool small = env_.scheduler.Fires(BuggifySite::kSmallHttpRead);
+  const uint64_t switches = env_.scheduler.switches();
+  const absl::StatusOr<size_t> n = stream_.Read(absl::MakeSpan(buffer, small ? 1 : kReadBytes),
+                                                wait ? next_tick_ : env_.clock.Now());
+  if (absl::IsDeadlineExceeded(n.status())) return false;
+  if (finished_ && n.ok() && *n > 0) return true;
+  if (!failure_.ok()) return failure_;
+  if (!n.ok()) return n.status();
+  if (*n == 0) return absl::UnavailableError("the peer closed the connection");
+  heard_ = env_.clock.Now();
+  begun_ = true;
+  if (env_.scheduler.switches() != switches) work_bytes_ = 0;
+  KONSUL_RETURN_IF_ERROR(Feed({buffer, *n}));
+  return true;
 }
 
 absl::Status Session::Feed(absl::string_view bytes) {

@@ -14,6 +14,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "core/env/env.h"
 #include "core/fiber/scheduler.h"
@@ -61,7 +62,8 @@ struct Exchange {
   size_t unsent() const { return to_send.size() - sent; }
 };
 
-// Owned by the connection's owner. All calls on fibers of one scheduler; only Run suspends.
+// Owned by the connection's owner. All calls on fibers of one scheduler; only Run and Step
+// suspend.
 class Session {
  public:
   // Told of what arrives. Nothing here may suspend, for the library is at work.
@@ -92,6 +94,11 @@ class Session {
   // InvalidArgument when it does not speak HTTP/2, ResourceExhausted when it went beyond a limit.
   // All exchanges are over then.
   absl::Status Run();
+  // Run, one read at a time, for a server's connections that hold no fiber while they are idle.
+  // Call it when the stream is readable or due() has come. It waits for bytes only with `wait`, and
+  // until due(). Returns whether any arrived; an error ends the session, as in Run.
+  absl::StatusOr<bool> Step(bool wait);
+  Instant due() const { return next_tick_; }
   // Ends Run. May be repeated.
   void Close() { stream_.Close(); }
   // Tells the peer to begin nothing new here. Run ends when nothing is under way any more.
@@ -130,6 +137,8 @@ class Session {
   std::shared_ptr<Exchange> Find(int32_t id) const;
   void End(int32_t id, uint32_t error);
   absl::Status Talk();
+  absl::StatusOr<bool> ReadOnce(char* buffer, bool wait);
+  void EndAll();
   // Hands bytes to the library. Suspends when that has been much work since the last suspension.
   absl::Status Feed(absl::string_view bytes);
   // What is due however much or little arrives.

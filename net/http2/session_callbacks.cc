@@ -151,6 +151,8 @@ Session::Session(const env::Env& env, env::Stream& stream, Side side, const Limi
       allowance_(limits.session_bytes_max),
       // The side that listens says nothing before it has heard the other.
       begun_(side == Side::kClient),
+      heard_(env.clock.Now()),
+      next_tick_(heard_),
       counted_(env.clock.Now()),
       idle_frames_(limits.idle_frames_burst),
       ponged_(env.scheduler),

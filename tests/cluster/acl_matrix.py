@@ -344,8 +344,8 @@ ROWS = [
         # test_xds.py has connected proxies.
         Row("agentConnectProxies", "GET /v1/agent/connect/proxies", needs="any token"),
         Row("agentConnectXds", "GET /v1/agent/connect/xds/none", allowed=404, needs="any token"),
-        Row("connectReportRejections", 'PUT /v1/internal/connect/rejections {"Node":"$x-node",'
-            '"ProxyID":"$x-svc","Service":"$x-svc","Rejections":[{"Type":"LDS","Message":"$x-error"}]}'),
+        Row("connectReportRejections", 'PUT /v1/internal/connect/rejections '
+            '{"Node":"$x-node","ProxyID":"$x-svc","Service":"$x-svc"}'),
         filtered("connectRejections", "GET /v1/connect/rejections", "$x-error"),
         Row("clusterStatus", "GET /v1/cluster/status"),
         Row("clusterLeader", "GET /v1/cluster/leader"),
@@ -499,6 +499,10 @@ class Fixture:
             "Check": {"TTL": "1h", "Status": "passing", "Notes": f"{x}-notes"}})
         if not is_consul:
             root.call("POST", f"/eureka/apps/{x}-java", INSTANCE.replace("$x", x))
+            for node, service in {(x, "app"), ("app", x)}:
+                root.put("/v1/internal/connect/rejections", {
+                    "Node": f"{node}-node", "ProxyID": f"{service}-svc", "Service": f"{service}-svc",
+                    "Rejections": [{"Type": "LDS", "Message": f"{x}-error"}]})
             root.put("/v1/config", {"Kind": "service-defaults", "Name": f"{x}-svc",
                                     "Meta": {"m": f"{x}-meta"}})
             root.put("/v1/catalog/register", {"Node": "app-node", "SkipNodeUpdate": True, "Service": {
