@@ -110,7 +110,8 @@ Answer Dump(Call& call) {
   const Stream* found = nullptr;
   if (const Proxies* const proxies = ProxiesOf(call)) {
     for (const auto& [number, stream] : proxies->streams()) {
-      if (stream.proxy_id == call.rest && stream.config.snapshot() != nullptr) found = &stream;
+      if (stream.proxy_id != call.rest || stream.config.snapshot() == nullptr) continue;
+      if (found == nullptr || stream.authorized || !found->authorized) found = &stream;
     }
   }
   if (found == nullptr) {

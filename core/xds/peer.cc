@@ -22,6 +22,8 @@
 namespace konsul::xds {
 namespace {
 
+constexpr size_t kNameOverhead = 200;  // of a name in a set or a map
+
 // Envoy may quote the whole resource, keys included, and gives the reason after it.
 std::string Abridge(absl::string_view error) {
   constexpr absl::string_view kKey = "PRIVATE KEY", kGap = " [...] ";
@@ -56,6 +58,10 @@ absl::Status Peer::Handle(const Request& request, Instant now) {
   if (!subscription.requested) subscription.requested_at = now;
   Answer(*request.type, request);
   Subscribe(*request.type, request);
+  if (NameBytes() > kSubscribedBytesMax) {
+    return absl::ResourceExhaustedError(absl::StrCat(
+        "the resource names of a stream may take at most ", kSubscribedBytesMax, " bytes"));
+  }
   if (subscription.names.size() <= kNamesMax) return absl::OkStatus();
   return absl::ResourceExhaustedError(absl::StrCat("a stream may subscribe to at most ", kNamesMax,
                                                    " ", kTypeNames[*request.type], " resources"));
@@ -128,8 +134,14 @@ void Peer::Subscribe(Type type, const Request& request) {
   const bool warms = type == Type::kEndpoint && !subscriptions_[Type::kCluster].requested;
   for (const auto& [name, version] : request.initial_versions) {
     if (!first) break;
+    subscription.initial_bytes += name.size() + kNameOverhead;
     subscription.entries[std::string(name)] = {
         .warm = true, .version = warms ? kUnknown : std::max(version, kUnknown)};
+  }
+  if (delta && request.subscribe.empty() && request.unsubscribe.empty() && !first) return;
+  subscription.name_bytes = 0;
+  for (const std::string& name : subscription.names) {
+    subscription.name_bytes += name.size() + kNameOverhead;
   }
   if (subscription.wildcard) return;
   std::erase_if(subscription.entries,
@@ -281,6 +293,13 @@ Response Peer::Stage(Type type, const std::vector<Change>& changes, Instant now)
   subscription.sent_at = now;
   subscription.due_since = Instant::Never();
   return response;
+}
+
+size_t Peer::NameBytes() const {
+  size_t bytes = 0;
+  for (const Subscription& each : subscriptions_.items)
+    bytes += each.name_bytes + each.initial_bytes;
+  return bytes;
 }
 
 Peer::Status Peer::StatusOf(Type type) const {

@@ -32,6 +32,7 @@ class Peer {
   // reconnected client would delete its copy.
   static constexpr Duration kMissingWait = 10s;
   static constexpr size_t kErrorBytesMax = 1024;
+  static constexpr size_t kSubscribedBytesMax = 8 << 20;  // of NameBytes
 
   struct Status {
     bool requested = false;
@@ -44,13 +45,15 @@ class Peer {
   // Nonces count up from `nonce`. It should be random: Envoy may repeat those of a previous stream.
   Peer(Protocol protocol, uint64_t nonce) : protocol_(protocol), nonce_(nonce) {}
 
-  // ResourceExhausted beyond kNamesMax. Ignores types that are not served.
+  // ResourceExhausted beyond kNamesMax or kSubscribedBytesMax. Ignores types that are not served.
   absl::Status Handle(const Request& request, Instant now);
   // Sends what is due of `resources`. Returns when to call again if nothing else happens.
   Instant Push(const Resources& resources, Instant now,
                absl::FunctionRef<void(const Response&)> send);
 
   Status StatusOf(Type type) const;
+  // The memory of the names that the client has sent.
+  size_t NameBytes() const;
 
  private:
   // Versions that no resource has.
@@ -84,6 +87,7 @@ class Peer {
     std::map<std::string, Entry, std::less<>> entries;
     uint64_t sent_nonce = 0, answered_nonce = 0;
     uint64_t sent_version = 0, accepted_version = 0;
+    size_t name_bytes = 0, initial_bytes = 0;
     Instant requested_at, sent_at = Instant::Past();
     Instant due_since = Instant::Never();  // of a response that is held back
   };

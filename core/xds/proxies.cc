@@ -65,7 +65,9 @@ Proxies::Proxies(api::Node& node, const http::Handler& ask, const std::string& d
 void Proxies::Serve(std::shared_ptr<Transport> transport, Protocol protocol, std::string token,
                     std::string address) {
   if (closed_) return transport->Finish(absl::UnavailableError("the agent is shutting down"));
-  if (streams_.size() >= kStreamsMax) {
+  if (streams_.size() >= kStreamsMax && !guests_.empty()) {
+    Evict(guests_.begin()->first);
+  } else if (streams_.size() >= kStreamsMax) {
     ++refused_;
     return transport->Finish(absl::ResourceExhaustedError(
         absl::StrCat("this agent serves at most ", kStreamsMax, " xDS streams")));
@@ -78,7 +80,9 @@ void Proxies::Serve(std::shared_ptr<Transport> transport, Protocol protocol, std
                 .connected = node_.env.clock.WallNow(),
                 .first_request_due = node_.env.After(kFirstRequestTimeout),
                 .token = std::move(token),
-                .peer = Peer(protocol, random_.Next() >> 1)};
+                .peer = Peer(protocol, random_.Next() >> 1),
+                .on_eviction = std::make_unique<fiber::WaitList>(node_.env.scheduler)};
+  Charge(number, 0);
   Park(streams_.emplace(number, std::move(stream)).first->second, Instant::Past());
 }
 
@@ -93,8 +97,9 @@ void Proxies::Close() {
 void Proxies::Park(Stream& stream, Instant deadline) {
   auto continuation = std::make_unique<fiber::Continuation>(node_.env.scheduler);
   stream.transport->WakeOnChange(*continuation);
+  continuation->WaitIn(*stream.on_eviction);
   if (stream.subscription != nullptr) continuation->WaitIn(stream.subscription->changed());
-  if (deadline == Instant::Past()) continuation->Wake();
+  if (deadline == Instant::Past() || stream.evicted) continuation->Wake();
   fibers_.Park(std::move(continuation), "xds-stream", deadline, [this, &stream] {
     const absl::StatusOr<Instant> next = Step(stream);
     if (node_.env.scheduler.cancelled()) {
@@ -110,20 +115,13 @@ void Proxies::Park(Stream& stream, Instant deadline) {
 absl::StatusOr<Instant> Proxies::Step(Stream& stream) {
   if (node_.env.scheduler.cancelled()) return absl::CancelledError();
   // This suspends, so it comes first: what follows sees every change until the stream is parked.
-  if (stream.subscription != nullptr) {
-    const auto snapshot = stream.subscription->snapshot();
-    if (snapshot != nullptr && snapshot != stream.config.snapshot()) {
-      KONSUL_RETURN_IF_ERROR(stream.config.Update(snapshot, endpoints_, node_.env.scheduler));
-      const boost::json::object& service = central::AsObject(*snapshot->service);
-      stream.kind = stream.proxyless ? "proxyless" : central::TextOf(service, "Kind");
-      stream.service =
-          stream.kind == "connect-proxy"
-              ? central::TextOf(central::ObjectOf(service, "Proxy"), "DestinationServiceName")
-              : central::TextOf(service, "Service");
-    }
+  if (stream.subscription != nullptr) KONSUL_RETURN_IF_ERROR(Follow(stream));
+  if (stream.evicted) {
+    return absl::ResourceExhaustedError(
+        "this agent has reached its limit for xDS clients without service:write");
   }
   int requests = 0;
-  for (; requests < kRequestsPerStep; ++requests) {
+  for (; requests < kRequestsPerStep && !stream.evicted; ++requests) {
     KONSUL_ASSIGN_OR_RETURN(const std::optional<std::string> bytes, stream.transport->Receive());
     if (!bytes) break;
     KONSUL_ASSIGN_OR_RETURN(const Request request, ParseRequest(stream.protocol, *bytes));
@@ -153,17 +151,59 @@ absl::StatusOr<Instant> Proxies::Step(Stream& stream) {
   return Instant::Past();
 }
 
+absl::Status Proxies::Follow(Stream& stream) {
+  const auto snapshot = stream.subscription->snapshot();
+  if (snapshot == nullptr || snapshot == stream.config.snapshot()) return absl::OkStatus();
+  const boost::json::object& service = central::AsObject(*snapshot->service);
+  const std::string kind = central::TextOf(service, "Kind");
+  if (stream.proxyless && !kind.empty()) {
+    return absl::FailedPreconditionError(
+        "node.id of a gRPC client must not name a proxy or gateway");
+  }
+  // A proxy gets no snapshot without service:write, and a proxyless client no certificate.
+  stream.authorized = stream.authorized || !stream.proxyless || !snapshot->leaves.empty();
+  if (stream.authorized) Charge(stream.number, std::nullopt);
+  KONSUL_RETURN_IF_ERROR(stream.config.Update(snapshot, endpoints_, node_.env.scheduler));
+  stream.kind = stream.proxyless ? "proxyless" : kind;
+  stream.service = kind == "connect-proxy" ? central::TextOf(central::ObjectOf(service, "Proxy"),
+                                                             "DestinationServiceName")
+                                           : central::TextOf(service, "Service");
+  return absl::OkStatus();
+}
+
+void Proxies::Charge(uint64_t number, std::optional<size_t> bytes) {
+  if (const auto before = guests_.extract(number)) guest_bytes_ -= before.mapped();
+  if (!bytes) return;
+  guests_[number] = *bytes;
+  guest_bytes_ += *bytes;
+  while (guest_bytes_ > kGuestBytesMax) {
+    Evict(std::ranges::max_element(guests_, {}, &decltype(guests_)::value_type::second)->first);
+  }
+}
+
+void Proxies::Evict(uint64_t number) {
+  Charge(number, std::nullopt);
+  Stream& stream = streams_.at(number);
+  stream.evicted = true;
+  stream.on_eviction->WakeAll();
+}
+
 absl::Status Proxies::Handle(Stream& stream, const Request& request) {
   if (stream.subscription == nullptr) KONSUL_RETURN_IF_ERROR(Subscribe(stream, request.node));
   if (request.type && request.error) ++nacks_[*request.type];
+  KONSUL_RETURN_IF_ERROR(stream.peer.Handle(request, node_.env.clock.Now()));
   if (stream.proxyless && request.type == Type::kListener) {
     for (const absl::string_view name : request.subscribe) {
       // A malformed name is a listener that does not exist.
       const absl::Status added = stream.subscription->AddUpstream(name);
       if (absl::IsResourceExhausted(added)) return added;
+      if (added.ok()) stream.upstreams.emplace(name);
     }
   }
-  return stream.peer.Handle(request, node_.env.clock.Now());
+  if (!stream.authorized && !stream.evicted) {
+    Charge(stream.number, stream.peer.NameBytes() + stream.upstreams.size() * kUpstreamBytes);
+  }
+  return absl::OkStatus();
 }
 
 absl::Status Proxies::Subscribe(Stream& stream, const Request::Node& node) {
@@ -214,7 +254,7 @@ void Proxies::UpdateRejections(Stream& stream) {
         {{"proxy", stream.proxy_id}, {"type", each.type}, {"error", each.message}});
   }
   stream.rejections = current;
-  if (stream.service.empty()) return;
+  if (!stream.authorized) return;
   reporter_.Set(
       stream.number, stream.token,
       {.proxy_id = stream.proxy_id, .service = stream.service, .rejections = std::move(current)});
@@ -238,6 +278,7 @@ void Proxies::End(Stream& stream, const absl::Status& status) {
     }
   }
   stream.transport->Finish(by_client ? absl::OkStatus() : status);
+  Charge(stream.number, std::nullopt);
   reporter_.Remove(stream.number, stream.proxy_id);
   streams_.erase(uint64_t{stream.number});
 }

@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -41,12 +42,16 @@ struct Stream {
   const Instant first_request_due;
   std::string token;
   Peer peer;
+  std::unique_ptr<fiber::WaitList> on_eviction;
+  bool evicted = false;
   // From the first request.
   std::string proxy_id = {}, user_agent = {};
   bool proxyless = false;
   std::unique_ptr<proxycfg::Subscription> subscription = nullptr;
+  std::set<std::string> upstreams = {};  // of a proxyless client
   // From the snapshots. `service` is empty for a proxyless client that is not registered.
   std::string service = {}, kind = {};
+  bool authorized = false;  // its token has service:write on `service`
   ProxyConfig config = {};
   std::optional<std::vector<Rejection>> rejections = {};  // nothing until the client has answered
 };
@@ -56,6 +61,9 @@ class Proxies {
  public:
   static constexpr size_t kStreamsMax = 16'384;
   static constexpr Duration kFirstRequestTimeout = 30s;
+  // What all streams that are not authorized may cost together: their names, and for each upstream
+  // of a proxyless client the watches behind it.
+  static constexpr size_t kGuestBytesMax = 128 << 20, kUpstreamBytes = 32 << 10;
 
   // `ask` is the API of `node`, which outlives this. `domain` is that of its DNS interface.
   Proxies(api::Node& node, const http::Handler& ask, const std::string& domain);
@@ -80,6 +88,10 @@ class Proxies {
   absl::StatusOr<Instant> Step(Stream& stream);
   absl::Status Handle(Stream& stream, const Request& request);
   absl::Status Subscribe(Stream& stream, const Request::Node& node);
+  absl::Status Follow(Stream& stream);
+  // Nothing: the stream no longer counts as a guest.
+  void Charge(uint64_t number, std::optional<size_t> bytes);
+  void Evict(uint64_t number);
   void UpdateRejections(Stream& stream);
   bool MayWarn();
   void End(Stream& stream, const absl::Status& status);
@@ -90,6 +102,10 @@ class Proxies {
   EndpointCache endpoints_;
   Reporter reporter_;
   std::map<uint64_t, Stream> streams_;
+  // Streams that are not authorized, with their cost. Anybody can open one, so they are evicted
+  // first.
+  std::map<uint64_t, size_t> guests_;
+  size_t guest_bytes_ = 0;
   uint64_t started_ = 0, refused_ = 0;
   ByType<uint64_t> responses_, nacks_;
   Instant warned_until_ = Instant::Past();  // each warning takes an interval

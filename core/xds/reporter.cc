@@ -104,7 +104,7 @@ void Reporter::Write(const std::string& id, Proxy& proxy) {
   proxy.reported = proxy.reported || !removes;  // also if the response is lost
   http::Response response = put(proxy.token);
   // The proxy's token may have been revoked.
-  if (response.status == 403) response = put(node_.tokens.agent);
+  if (response.status == 403 && removes) response = put(node_.tokens.agent);
   const Instant now = node_.env.clock.Now();
   const bool refused = response.status / 100 == 4 && response.status != 429;
   if (response.status == 200 || (removes && refused)) {

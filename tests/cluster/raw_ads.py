@@ -37,21 +37,24 @@ def ack(response: bytes) -> bytes:
 class RawAds:
     """Subscribes to all types. With `window` 0, the server can send it no response."""
 
-    def __init__(self, address: tuple[str, int], proxy: str, token: str = "", window: int = WINDOW) -> None:
+    def __init__(self, address: tuple[str, int], proxy: str, token: str = "", window: int = WINDOW,
+                 requests: bool = True) -> None:
         self.socket = socket.create_connection(address, timeout=60)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.frames = self.messages = b""
         self.ended = False
-        head = {b":method": b"POST", b":scheme": b"http", b":authority": b"konsul", b":path": METHOD,
-                b"content-type": b"application/grpc", b"x-consul-token": token.encode()}
+        self.head = {b":method": b"POST", b":scheme": b"http", b":authority": b"konsul", b":path": METHOD,
+                     b"content-type": b"application/grpc", b"x-consul-token": token.encode()}
         node = field(1, field(1, proxy.encode()))
         self.socket.sendall(b"".join([
             b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n",
             frame(SETTINGS, 0, 0, struct.pack(">HI", INITIAL_WINDOW_SIZE, window)),
             frame(WINDOW_UPDATE, 0, 0, struct.pack(">I", WINDOW)),
-            frame(HEADERS, END_HEADERS, 1, b"".join(
-                bytes([0, len(name)]) + name + bytes([len(value)]) + value for name, value in head.items())),
-            *(request(node + field(2, url)) for url in URLS)]))
+            self.open(1), *(request(node + field(2, url)) for url in URLS if requests)]))
+
+    def open(self, stream: int) -> bytes:
+        return frame(HEADERS, END_HEADERS, stream, b"".join(
+            bytes([0, len(name)]) + name + bytes([len(value)]) + value for name, value in self.head.items()))
 
     def receive(self) -> Iterator[bytes]:
         """Reads once, and yields the responses that are complete."""

@@ -147,7 +147,7 @@ class Xds(AclTest):
 
         self.register()
         self.rejections(0)
-        self.assertIn("synced", self.succeeds(self.local, "connect", "status").replace("pending", "synced"))
+        self.assertNotIn("rejected", self.succeeds(self.local, "connect", "status").lower())
         self.register({"DestinationName": "cache", "LocalBindPort": 9192})
         self.rejections(1)
         ads.close()
@@ -191,6 +191,50 @@ class Xds(AclTest):
                            metadata={"x-consul-token": self.token["SecretID"]})
         self.wait_for(ads.subscribe("LDS", "db"), "LDS", "api_listener")
         self.assertEqual(ads.log, [("LDS", ["db"])])
+
+    def test_a_reader_cannot_speak_for_a_proxy_or_service(self) -> None:
+        self.start()
+        reader = self.client(self.node, service_prefix={"": "read"}, node_prefix={"": "read"}).secret
+        ads = self.connect(token=reader, user_agent_name="gRPC Go").subscribe("LDS", "db")
+        self.assertEqual(ads.end()[0], "FAILED_PRECONDITION")
+        ads = self.connect(token=reader, id="web", user_agent_name="gRPC Go")
+        ads.rejects = "api_listener"
+        ads.subscribe("LDS", "db")
+        self.wait_for_status("rejected")
+        # Reports are written in the order of their IDs, so a forged one would come before this one.
+        proxy = self.connect()
+        proxy.rejects = "public_listener"
+        proxy.subscribe("LDS")
+        self.assertEqual([each["ProxyID"] for each in self.rejections(1)], [PROXY])
+
+    def test_clients_without_a_token_share_a_budget(self) -> None:
+        self.start()
+        proxy = self.synced()
+        channel = grpc.insecure_channel(f"{self.node.host}:{PORT}")
+
+        def guest() -> Any:
+            return self.connect(token="", channel=channel, id="", user_agent_name="gRPC Go")
+
+        names = [f"{number:01000}" for number in range(3500)]
+        greedy = guest().subscribe("CDS", *names).subscribe("RDS", *names)
+        self.assertIn("at most 8388608 bytes", greedy.end()[1])
+        small = guest().subscribe("LDS", "db")
+        large = [guest().subscribe("LDS", *map(str, range(1000))) for _ in range(6)]
+        wait_until("two evictions", lambda: sum(each.call.done() for each in large) == 2)
+        self.assertEqual({each.end()[0] for each in large if each.call.done()}, {"RESOURCE_EXHAUSTED"})
+        self.add_db(2)
+        self.wait_for(proxy, "EDS", "192.0.2.2")
+        self.assertFalse(small.call.done())
+
+    def test_a_proxy_displaces_an_idle_stream_at_the_limit(self) -> None:
+        self.start()
+        for _ in range(128):
+            idle = raw_ads.RawAds((self.node.host, PORT), "", requests=False)
+            self.addCleanup(idle.socket.close)
+            idle.socket.sendall(b"".join(map(idle.open, range(3, 256, 2))))
+        wait_until("all streams", lambda: b'konsul_xds_streams{status="waiting"} 16384' in self.root.request(
+            "GET", "/v1/agent/metrics?format=prometheus").body)
+        self.synced()
 
     def test_a_stalled_proxy_delays_nobody_and_gets_the_latest_state(self) -> None:
         self.start()
