@@ -82,7 +82,6 @@ void Prepend(Message& to, const char* field, Message first) {
 
 Message SecureChain(const Context& context, const std::string& protocol, View from) {
   Message chain(SnakeCase(from.json()));
-  chain.Set("transport_socket", InboundTls(context, context.identity, protocol));
   json::array* filters = chain.json["filters"].if_array();
   if (IsHttp(protocol) && filters != nullptr && !filters->empty()) {
     Message last(SnakeCase(&filters->back()));
@@ -91,11 +90,11 @@ Message SecureChain(const Context& context, const std::string& protocol, View fr
       Prepend(manager, "http_filters", HttpRbac(Rbac(context, context.identity, true)));
       Normalize(context, manager);
       filters->back() = last.Set("typed_config", std::move(manager)).json;
-      return chain;
+      return chain.Set("transport_socket", InboundTls(context, context.identity, protocol));
     }
   }
   Prepend(chain, "filters", NetworkRbac(context, context.identity));
-  return chain;
+  return chain.Set("transport_socket", InboundTls(context, context.identity, "tcp"));
 }
 
 }  // namespace

@@ -89,6 +89,10 @@ std::optional<Message> IngressTls(const Context& context, const std::vector<View
 
 // The envoy.config.rbac.v3.RBAC for connections to `service`, or with `http` for requests.
 Message Rbac(const Context& context, const std::string& service, bool http);
+// StringMatchers for the SPIFFE IDs that may complete a handshake with a TCP service; none admits
+// all. The RBAC filter alone decides only when the client sends data, so a denied client could read
+// what a server sends first.
+std::vector<Message> AdmittedPeers(const Context& context, const std::string& service);
 
 // routes.cc
 

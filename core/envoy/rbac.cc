@@ -1,5 +1,6 @@
 // Intentions as RBAC rules. The rules only ever allow, so that whatever they miss is denied.
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -17,6 +18,9 @@
 namespace konsul::envoy {
 namespace {
 
+// Keeps the expression of AdmittedPeers well within RE2's limits on size and nesting.
+constexpr size_t kDeniedBytesMax = 4096, kDeniedNameMax = 256;
+
 struct Permission {
   bool allow = false;
   Message match;
@@ -31,12 +35,16 @@ Message Join(const std::string& how, std::vector<Message> parts) {
   return joined;
 }
 
+// The last segment of the service's SPIFFE ID, in lower case.
+std::string UriName(const std::string& service) {
+  const std::string uri = ca::ServiceUri("domain", "dc", service);
+  return absl::AsciiStrToLower(uri.substr(uri.rfind('/') + 1));
+}
+
 // The service in any datacenter of the trust domain; "*" is every service.
 Message Principal(const Context& context, const std::string& source) {
-  const std::string uri = ca::ServiceUri(context.trust_domain, "dc", source);
   const std::string name =
-      source == "*" ? "[^/]+"
-                    : absl::StrCat("(?i:", RE2::QuoteMeta(uri.substr(uri.rfind('/') + 1)), ")");
+      source == "*" ? "[^/]+" : absl::StrCat("(?i:", RE2::QuoteMeta(UriName(source)), ")");
   return {"authenticated.principal_name.safe_regex.regex",
           absl::StrCat("^spiffe://", RE2::QuoteMeta(context.trust_domain),
                        "/ns/default/dc/[^/]+/svc/", name, "$")};
@@ -73,7 +81,48 @@ std::optional<Message> Allowed(absl::Span<const Permission> permissions) {
   return left ? Join("or_rules", {*std::move(left), *std::move(right)}) : right;
 }
 
+// An expression for every text but `names`. RE2 has no negation, so it follows their trie.
+std::string AllBut(const std::set<std::string>& names) {
+  std::map<std::string, std::set<std::string>> rests;  // by first character, quoted
+  for (const std::string& name : names) {
+    if (!name.empty()) rests[RE2::QuoteMeta(name.substr(0, 1))].insert(name.substr(1));
+  }
+  std::string firsts, branches;
+  for (const auto& [first, rest] : rests) {
+    firsts += first;
+    absl::StrAppend(&branches, "|", first, AllBut(rest));
+  }
+  return absl::StrCat("(?:[^/", firsts, "][^/]*", branches, names.contains("") ? ")" : "|)");
+}
+
 }  // namespace
+
+std::vector<Message> AdmittedPeers(const Context& context, const std::string& service) {
+  const auto found = context.snapshot.intentions.find(service);
+  const View list(found == context.snapshot.intentions.end() ? nullptr : found->second.get());
+  bool others = list && context.snapshot.default_allow;
+  std::set<std::string> allowed, denied;
+  size_t bytes = 0;
+  for (const View intention : list.List()) {
+    const bool allow = intention["Action"].Text() == "allow";
+    if (intention["SourceName"].Text() == "*") {
+      others = allow;
+      break;
+    }
+    const std::string name = UriName(intention["SourceName"].Text());
+    if (allowed.contains(name) || denied.contains(name)) continue;
+    (allow ? allowed : denied).insert(name);
+    if (!allow) bytes += name.size() > kDeniedNameMax ? kDeniedBytesMax + 1 : name.size();
+  }
+  if (others && (denied.empty() || bytes > kDeniedBytesMax)) return {};
+  if (others) return {Message("safe_regex.regex", absl::StrCat("(?i).*/svc/", AllBut(denied)))};
+  if (allowed.empty()) return {Message("exact", "nobody")};
+  std::vector<Message> matchers;
+  for (const std::string& name : allowed) {
+    matchers.push_back(Message("suffix", "/svc/" + name).Set("ignore_case", true));
+  }
+  return matchers;
+}
 
 Message Rbac(const Context& context, const std::string& service, bool http) {
   Message rules("action", "ALLOW");

@@ -28,6 +28,7 @@ struct Request {
 bool TextMatches(View matcher, const std::string& text) {
   if (matcher["exact"]) return text == matcher["exact"].Text();
   if (matcher["prefix"]) return absl::StartsWith(text, matcher["prefix"].Text());
+  if (matcher["suffix"]) return absl::EndsWithIgnoreCase(text, matcher["suffix"].Text());
   return RE2::FullMatch(text, matcher["safe_regex"]["regex"].Text());
 }
 
@@ -104,6 +105,7 @@ TEST(Rbac, AgreesWithPrecedence) {
         .intentions = {{"db", intentions}}};
     const bool http = random() % 3 != 0;
     const boost::json::value rules = Rbac(Context(snapshot), "db", http).json;
+    const std::vector<Message> peers = AdmittedPeers(Context(snapshot), "db");
     SCOPED_TRACE(absl::StrCat(serialize(*intentions), "\n", serialize(rules)));
     for (const std::string& source : sources) {
       Request request{ca::ServiceUri(kDomain, "dc2", source), any(methods), any(paths)};
@@ -111,6 +113,13 @@ TEST(Rbac, AgreesWithPrecedence) {
           IntentionsAllow(View(intentions.get()), snapshot.default_allow, http, source, request);
       ASSERT_EQ(RbacAllows(View(&rules), request), expected)
           << source << " " << request.method << " " << request.path;
+      const auto admits = [&](const Message& peer) {
+        const boost::json::value matcher = peer.json;
+        return TextMatches(View(&matcher), request.uri);
+      };
+      if (!http) {
+        ASSERT_EQ(peers.empty() || std::ranges::any_of(peers, admits), expected) << source;
+      }
       ++(expected ? allowed : denied);
       request.uri = ca::ServiceUri("11111111-consul", "dc2", source);
       ASSERT_FALSE(RbacAllows(View(&rules), request)) << "another trust domain";

@@ -82,7 +82,16 @@ void AddSecrets(Context& context) {
 
 Message InboundTls(const Context& context, const std::string& service,
                    const std::string& protocol) {
-  Message common("validation_context_sds_secret_config", Secret("roots"));
+  Message common("combined_validation_context.validation_context_sds_secret_config",
+                 Secret("roots"));
+  Message peers;
+  if (!IsHttp(protocol)) {
+    for (Message& peer : AdmittedPeers(context, service)) {
+      peers.Add("match_typed_subject_alt_names",
+                Message("san_type", "URI").Set("matcher", std::move(peer)));
+    }
+  }
+  common.Set("combined_validation_context.default_validation_context", std::move(peers));
   common.Add("tls_certificate_sds_secret_configs", Secret("leaf:" + service));
   SetParameters(context.Entry("mesh", "mesh")["TLS"]["Incoming"], common);
   SetAlpn(protocol, common);

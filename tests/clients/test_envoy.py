@@ -48,10 +48,11 @@ class Sidecars(EnvoyTest):
         web.wait_until_ready()
         self.assertNotIn(tokens["db"], pathlib.Path(f"/proc/{db.process.pid}/cmdline").read_text())
 
-        def denied() -> None:
-            before = sum(db.stats("rbac.denied").values())
+        def denied(counter: str = "ssl.fail_verify_san") -> None:
+            """By default in the handshake, before the server can send anything."""
+            before = sum(db.stats(counter).values())
             wait_until("a denial", lambda: self.gets(None, web.upstream) or
-                       sum(db.stats("rbac.denied").values()) > before)
+                       sum(db.stats(counter).values()) > before)
 
         db.wait_until_ready()
         denied()
@@ -61,8 +62,13 @@ class Sidecars(EnvoyTest):
         denied()
         mesh.intentions("*", {"Name": "*", "Action": "allow"})
         self.reaches("db", web.upstream)
-        mesh.intentions("db", {"Name": "web.v2", "Action": "deny"}, {"Name": "*", "Action": "allow"})
+        many = [{"Name": f"{number:03}-service", "Action": "deny"} for number in range(400)]
+        mesh.intentions("db", *many[:350], {"Name": "web.v2", "Action": "deny"})
         denied()
+        mesh.intentions("db", *many[:350], web="deny")
+        self.reaches("db", web.upstream)
+        mesh.intentions("db", *many, {"Name": "web.v2", "Action": "deny"})
+        denied("rbac.denied")  # too many names for the handshake
 
         mesh.write("service-defaults", "db", Protocol="http")
         self.gets(403, web.upstream)
