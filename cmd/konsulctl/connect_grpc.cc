@@ -15,6 +15,7 @@
 #include "cmd/konsulctl/until_signal.h"
 #include "cmd/konsulctl/xds_client.h"
 #include "core/base/status.h"
+#include "core/env/network.h"
 #include "core/envoy/message.h"
 
 namespace konsul::ctl {
@@ -59,7 +60,9 @@ absl::StatusOr<Outcome> RunBootstrap(Api& api, const flags::Parsed& parsed) {
     credentials.Set("config.certificate_file", xds.cert_file)
         .Set("config.private_key_file", xds.key_file);
   }
-  Message server("server_uri", xds.socket.empty() ? xds.address.ToString() : "unix:" + xds.socket);
+  Message server("server_uri", xds.socket.empty()
+                                   ? env::Endpoint{xds.host, xds.address.port}.ToString()
+                                   : "unix:" + xds.socket);
   server.Add("channel_creds", std::move(credentials)).Add("server_features", "xds_v3");
   Message bootstrap;
   bootstrap.Add("xds_servers", std::move(server)).Set("node.id", id.empty() ? "grpc-client" : id);

@@ -59,10 +59,14 @@ Message AgentCluster(const EnvoyBootstrap& from) {
     common.Add("tls_certificates", Message("certificate_chain.filename", server.cert_file)
                                        .Set("private_key.filename", server.key_file));
   }
-  if (!server.server_name.empty()) {
-    tls.Set("sni", server.server_name);
+  // Any other agent has a certificate of the same CA, but cannot intercept a local connection.
+  const bool local = server.address.host == "127.0.0.1" || server.address.host == "::1";
+  const std::string name = !server.server_name.empty() || local ? server.server_name : server.host;
+  if (!name.empty()) {
+    const bool numeric = env::Endpoint::Parse(env::Endpoint{name, 1}.ToString()).ok();
+    if (!numeric) tls.Set("sni", name);
     common.Add("validation_context.match_typed_subject_alt_names",
-               Message("san_type", "DNS").Set("matcher.exact", server.server_name));
+               Message("san_type", numeric ? "IP_ADDRESS" : "DNS").Set("matcher.exact", name));
   }
   return cluster.Set(
       "transport_socket",

@@ -73,10 +73,14 @@ absl::StatusOr<XdsServer> FindXdsServer(Api& api, const flags::Parsed& parsed) {
         const client::HttpAddress address,
         client::ResolveAgentAddress(has_port ? given : absl::StrCat(given, ":", kGrpcPort)));
     server.address = address.endpoint;
+    server.host = address.host;
     server.tls = address.https || (!absl::StartsWith(given, "http://") && (own_ca || http.enabled));
     return server;
   }
   server.address = {api.server().port == 0 ? "127.0.0.1" : api.server().host, kGrpcPort};
+  KONSUL_ASSIGN_OR_RETURN(const client::HttpAddress agent,
+                          client::ResolveAgentAddress(api.address()));
+  server.host = agent.host.empty() ? server.address.host : agent.host;
   server.tls = own_ca;
   // A service's token usually lacks agent:read.
   const absl::StatusOr<boost::json::value> self = GetJson(api, "/v1/agent/self");

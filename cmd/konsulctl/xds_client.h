@@ -17,6 +17,7 @@ namespace konsul::ctl {
 // The agent's xDS port.
 struct XdsServer {
   env::Endpoint address;  // unless there is a `socket`
+  std::string host;       // of the address, as written
   std::string socket;
   bool tls = false;
   std::string ca_file, ca_path, cert_file, key_file, server_name;

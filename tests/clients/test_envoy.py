@@ -252,7 +252,8 @@ class Sidecars(EnvoyTest):
                     "max_inbound_connections": "500", "balance_inbound_connections": "exact_balance",
                     "envoy_listener_tracing_json": '{"random_sampling": {"value": 1}}'})
         mesh.write("mesh", "mesh", HTTP={"SanitizeXForwardedClientCert": True, "Incoming": {
-            "RequestNormalization": {"MergeSlashes": True, "PathWithEscapedSlashesAction": "REJECT_REQUEST"}}})
+            "RequestNormalization": {"MergeSlashes": True,
+                                     "PathWithEscapedSlashesAction": "REJECT_REQUEST"}}})
         api = self.service(mesh, "api", proxy={"Expose": {"Checks": True}}, Checks=[
             {"HTTP": f"http://{mesh.host('api')}:{APP_PORT}/health", "Interval": "200ms"}])
 
@@ -279,7 +280,8 @@ class Sidecars(EnvoyTest):
         simple = mesh.run("simple", "proxy", "-sidecar-for=simple")
         web = self.service(mesh, "web", upstreams=(
             "api", {"DestinationName": "own", "Config": {"envoy_cluster_json": cluster("own", PROXY_PORT)}},
-            "simple", {"DestinationName": "db", "Config": {"envoy_cluster_json": cluster("api", PROXY_PORT)}}))
+            "simple",
+            {"DestinationName": "db", "Config": {"envoy_cluster_json": cluster("api", PROXY_PORT)}}))
 
         seen = self.reaches("api", lambda: web.upstream(0, "/a//b"))
         self.assertEqual((seen["path"], seen["headers"].get("x-forwarded-client-cert")), ("/a/b", None))

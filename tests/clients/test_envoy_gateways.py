@@ -120,6 +120,17 @@ class Gateways(EnvoyTest):
         self.gets(403, lambda: through("legacy", "/x/../admin"))
         self.assertEqual([through("legacy").status, through("secure", "/admin").status], [200, 200])
 
+    def test_the_name_of_the_xds_server_is_verified(self) -> None:
+        authority = Authority(self.directory)
+        datacenter = self.datacenter("dc1", ports={"grpc_tls": 8503},
+                                     tls={"grpc": authority.files(authority.issue("server"))})
+        mesh, trust = self.mesh(datacenter), f"-grpc-ca-file={authority.file}"
+        unnamed = self.service(mesh, "db", flags=(trust,))
+        self.faulty.append(unnamed)
+        self.service(mesh, "web", flags=(trust, "-tls-server-name=server.dc1.consul")).wait_until_ready()
+        wait_until("a refused certificate", lambda: unnamed.stats("local_agent.ssl.fail_verify_san"))
+        self.assertEqual([each["Service"] for each in datacenter.get("/v1/agent/connect/proxies")], ["web"])
+
 
 if __name__ == "__main__":
     unittest.main()
