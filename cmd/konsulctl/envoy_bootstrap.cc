@@ -13,6 +13,7 @@
 #include "absl/strings/strip.h"
 #include "cmd/konsulctl/pretty_json.h"
 #include "core/base/status.h"
+#include "core/env/cidr.h"
 #include "core/envoy/message.h"
 #include "re2/re2.h"
 
@@ -63,7 +64,7 @@ Message AgentCluster(const EnvoyBootstrap& from) {
   const bool local = server.address.host == "127.0.0.1" || server.address.host == "::1";
   const std::string name = !server.server_name.empty() || local ? server.server_name : server.host;
   if (!name.empty()) {
-    const bool numeric = env::Endpoint::Parse(env::Endpoint{name, 1}.ToString()).ok();
+    const bool numeric = env::AddressBytes(name).has_value();
     if (!numeric) tls.Set("sni", name);
     common.Add("validation_context.match_typed_subject_alt_names",
                Message("san_type", numeric ? "IP_ADDRESS" : "DNS").Set("matcher.exact", name));
@@ -79,7 +80,9 @@ absl::Status AddAdminListener(const std::string& name, const std::string& addres
                               const std::string& rewrite, const char* cluster, Message& bootstrap) {
   if (address.empty()) return absl::OkStatus();
   const auto endpoint = env::Endpoint::Parse(address[0] == ':' ? "0.0.0.0" + address : address);
-  if (!endpoint.ok()) return Faulty(name + "_bind_addr", endpoint.status().message());
+  if (!endpoint.ok() || !env::AddressBytes(endpoint->host)) {
+    return Faulty(name + "_bind_addr", absl::StrCat("\"", address, "\" is not IP:PORT"));
+  }
   Message host = Message("name", "self_admin").Add("domains", "*");
   host.Add("routes", Message("match", std::move(match))
                          .Set("route.cluster", cluster)
@@ -141,7 +144,7 @@ absl::Status AddSink(View config, const char* key, const char* type, const Varia
   } else {
     const bool udp = absl::ConsumePrefix(&where, "udp://");
     const auto endpoint = env::Endpoint::Parse(where);
-    if (!udp || !endpoint.ok()) {
+    if (!udp || !endpoint.ok() || !env::AddressBytes(endpoint->host)) {
       return Faulty(key, absl::StrCat("\"", url, "\" is not udp://IP:PORT or unix://PATH"));
     }
     address = Address(*endpoint).Set("socket_address.protocol", "UDP");

@@ -10,6 +10,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "core/env/cidr.h"
 #include "core/env/network.h"
 #include "core/envoy/message.h"
 #include "core/envoy/parts.h"
@@ -227,7 +228,7 @@ Message LoadAssignment(const Assignment& assignment, bool host_names) {
     const env::Endpoint endpoint{address.host, address.port};
     const bool healthy = IsHealthy(instance) && !assignment.unhealthy;
     if (address.port == 0 || (host_names && !healthy) ||
-        !(IsHostName(address.host) ? host_names : env::Endpoint::Parse(endpoint.ToString()).ok())) {
+        !(IsHostName(address.host) ? host_names : env::AddressBytes(address.host).has_value())) {
       continue;
     }
     uint32_t& weight = weights[endpoint];

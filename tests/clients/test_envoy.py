@@ -100,6 +100,8 @@ class Sidecars(EnvoyTest):
             "Service": "api", "Connect": True, "ServiceMeta": {"version": "2"}}})
         for version in "12":
             self.service(mesh, "api", f"api{version}", Meta={"version": version})
+        # A malformed address must not make Envoy reject the other endpoints.
+        mesh.register("api", "typo", Address="127.0.0.256", Connect={"Native": True})
         path = f"{self.directory}/api.sock"
         web = self.service(mesh, "web", upstreams=(
             {"DestinationName": "api", "Config": {"limits": {"max_connections": 77}, "passive_health_check": {
@@ -310,7 +312,7 @@ class Sidecars(EnvoyTest):
         mesh = self.mesh(self.datacenter("dc1", ports=PORTS))
         mesh.register("plain")
         mesh.register_with_sidecar("web")
-        mesh.register_with_sidecar("odd", proxy={"Config": {"envoy_statsd_url": "tcp://x"}})
+        mesh.register_with_sidecar("odd", proxy={"Config": {"envoy_statsd_url": "udp://statsd:8125"}})
         for flags, message in (
                 ((), "one of -sidecar-for"), (("-sidecar-for=plain",), "No sidecar proxy"),
                 (("-proxy-id=plain",), "not a proxy"), (("-proxy-id=none",), 'No service "none"'),
