@@ -30,7 +30,11 @@ class EntryWatch final : public state::ReadTxn {
   // `wide` are the tables that Widen watches.
   EntryWatch(api::Node& node, const state::ReadTxn& txn, state::WatchSet& watches,
              std::vector<state::Table> wide = {state::Table::kConfigEntries})
-      : txn_(txn), watches_(watches), wide_(std::move(wide)), direct_(node.store.Read()) {}
+      : txn_(txn),
+        watches_(watches),
+        wide_(std::move(wide)),
+        direct_(node.store.Read()),
+        room_(node.long_reads.options().piece_bytes) {}
 
   // Earlier results become invalid.
   void Widen() const {
@@ -69,7 +73,7 @@ class EntryWatch final : public state::ReadTxn {
   state::WatchSet& watches_;
   const std::vector<state::Table> wide_;
   mutable std::unique_ptr<state::ReadTxn> direct_;  // the same moment as txn_; null: widened
-  mutable size_t room_ = 64 << 10;
+  mutable size_t room_;
 };
 
 }  // namespace konsul::mesh

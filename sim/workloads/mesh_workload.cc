@@ -42,8 +42,8 @@ constexpr uint64_t kCalendarSpeedMax = 240;
 static_assert(kCalendarSpeedMax * kRenewalTime < kRenewalMargin);
 
 // Default leaves; intermediates and roots are replaced after 4.5 and 10 days.
-constexpr char kCaConfig[] =
-    R"({"IntermediateCertTTL":"216h","RootCertTTL":"480h","PrivateKeyType":"ec","PrivateKeyBits":$0})";
+constexpr char kCaConfig[] = R"({"IntermediateCertTTL":"216h","RootCertTTL":"480h",)"
+                             R"("PrivateKeyType":"ec","PrivateKeyBits":$0})";
 constexpr char kIntentions[] =
     R"({"Kind":"service-intentions","Name":"app","Sources":[{"Name":"guest$0","Action":"allow"},)"
     R"({"Name":"*","Action":"deny"}]})";
