@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -167,10 +168,16 @@ std::vector<Backend> Backends(const Context& context) {
       backends.push_back({.source = {.cluster = name, .instances = gateways, .wan = true}});
     }
   } else if (context.kind == Context::Kind::kTerminatingGateway) {
+    std::set<std::string> taken;
+    for (const auto& [service, leaf] : snapshot.leaves)
+      taken.insert(absl::AsciiStrToLower(service));
     for (const auto& [service, leaf] : snapshot.leaves) {
       backends.push_back(GatewayBackend(context, service, service));
       for (const auto& subset : context.Entry("service-resolver", service)["Subsets"].Members()) {
-        backends.push_back(GatewayBackend(context, service, subset.first + "." + service));
+        const std::string key = subset.first + "." + service;
+        if (!taken.contains(absl::AsciiStrToLower(key))) {  // or a service has its server name
+          backends.push_back(GatewayBackend(context, service, key));
+        }
       }
     }
   } else {

@@ -132,8 +132,12 @@ Message BackendCluster(const Context& context, const Backend& backend) {
   }
   cluster.Set("outlier_detection", Message());
   if (context.kind == Kind::kTerminatingGateway) {
-    const View linked = LinkedService(context, backend.service);
-    if (!linked["CAFile"].Text().empty()) cluster.Set("transport_socket", OriginatedTls(linked));
+    // From the list that links the service. The config entry may be older or newer than that.
+    for (const View row : context.Entry("gateway-services", context.identity).List()) {
+      if (row["Service"]["Name"].Text() == backend.service && !row["CAFile"].Text().empty()) {
+        cluster.Set("transport_socket", OriginatedTls(row));
+      }
+    }
     if (IsHttp2(ProtocolOf(context, backend.service))) UseHttp2(cluster);
   }
   if (context.kind == Kind::kTerminatingGateway || backend.source.wan) {

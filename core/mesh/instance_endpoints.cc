@@ -95,10 +95,10 @@ api::Answer Respond(api::Call& call, decltype(&ListConnected) list, absl::string
     kind = "";
   }
   InstanceWatch watch(call, health, kind);
-  const auto query = [&](const state::ReadTxn&, state::WatchSet& watches,
+  const auto query = [&](const state::ReadTxn& txn, state::WatchSet& watches,
                          const InstanceWatch::Keys& keys) {
     // The candidates for /v1/health/ingress are not its gateways.
-    return watch.Evaluate(watches, list == &ListIngress ? InstanceWatch::Keys() : keys);
+    return watch.Evaluate(txn, watches, list == &ListIngress ? InstanceWatch::Keys() : keys);
   };
   KONSUL_ASSIGN_OR_RETURN(InstanceList found,
                           list(call, std::string(call.rest), query, std::move(write)));

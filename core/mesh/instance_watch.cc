@@ -103,19 +103,26 @@ absl::StatusOr<std::string> InstanceWatch::WatchServices(const state::ReadTxn& t
   return ToHex(HashContent(seen));
 }
 
-absl::StatusOr<Index> InstanceWatch::Evaluate(state::WatchSet& watches, const Keys& keys) {
-  // The same moment as the query's tables, but all watches can be named before anything suspends.
-  const std::unique_ptr<state::ReadTxn> txn = call_.node.store.Read();
+absl::StatusOr<Index> InstanceWatch::Evaluate(const state::ReadTxn& paced, state::WatchSet& watches,
+                                              const Keys& keys) {
   std::vector<Table> tables = {Table::kServices, Table::kNodes};
   if (health_) tables.push_back(Table::kChecks);
-  state::WatchSet unused(false);
-  KONSUL_ASSIGN_OR_RETURN(index_, catalog::WatchTables(*txn, unused, tables));
-  if (call_.node.scope == 0) {
-    watches.Prefix(Entry::kTable, kind_.empty() ? "" : EntryKey(kind_, ""));
-    KONSUL_ASSIGN_OR_RETURN(const Index entries, state::LastChange(*txn, Entry::kTable));
+  const bool has_entries = call_.node.scope == 0;
+  if (has_entries) watches.Prefix(Entry::kTable, kind_.empty() ? "" : EntryKey(kind_, ""));
+  const auto read_index = [&](const state::ReadTxn& txn, state::WatchSet& named) -> absl::Status {
+    KONSUL_ASSIGN_OR_RETURN(index_, catalog::WatchTables(txn, named, tables));
+    if (!has_entries) return absl::OkStatus();
+    KONSUL_ASSIGN_OR_RETURN(const Index entries, state::LastChange(txn, Entry::kTable));
     index_ = std::max(index_, entries);
+    return absl::OkStatus();
+  };
+  if (has_entries && keys && call_.read.blocking != nullptr && !api::IsRestricted(call_.caller)) {
+    // The same moment as `paced`, but all watches can be named before anything suspends.
+    const std::unique_ptr<state::ReadTxn> txn = call_.node.store.Read();
+    state::WatchSet unused(false);
+    KONSUL_RETURN_IF_ERROR(read_index(*txn, unused));
     const Seen* seen = SeenBy(call_.request);
-    if (keys && !api::IsRestricted(call_.caller) && (seen != nullptr || StartsWaiting())) {
+    if (seen != nullptr || StartsWaiting()) {
       std::set<std::string> names;
       if (seen != nullptr) names = seen->names;
       KONSUL_ASSIGN_OR_RETURN(const std::string digest, WatchServices(*txn, watches, *keys, names));
@@ -126,7 +133,7 @@ absl::StatusOr<Index> InstanceWatch::Evaluate(state::WatchSet& watches, const Ke
       }
     }
   }
-  for (const Table table : tables) watches.Prefix(table, "");
+  KONSUL_RETURN_IF_ERROR(read_index(paced, watches));
   return index_;
 }
 

@@ -32,7 +32,8 @@ class InstanceWatch {
 
   // The body of an api::Query. `keys` in kServices include every instance of the list, other than
   // terminating gateways; nothing if they are not known. Returns 0 for an unchanged list.
-  absl::StatusOr<Index> Evaluate(state::WatchSet& watches, const Keys& keys);
+  absl::StatusOr<Index> Evaluate(const state::ReadTxn& paced, state::WatchSet& watches,
+                                 const Keys& keys);
   // For the response, after Evaluate.
   Index index() const { return index_; }
 

@@ -97,6 +97,7 @@ void Proxy::AddTerminatingGateway(const std::string& name, Draft& draft) {
   AddEntry("terminating-gateway", name, draft);
   std::vector<std::string> names;
   const Json rows = Optional(ServicesOf(name), draft);
+  if (rows != nullptr) draft.snapshot.entries["gateway-services/" + name] = rows;
   for (const json::value& row : ItemsOf(rows)) {
     if (TextOf(AsObject(row), "GatewayKind") != "terminating-gateway") continue;
     std::string service = TextOf(ObjectOf(AsObject(row), "Service"), "Name");
@@ -123,6 +124,8 @@ void Proxy::AddBackends(const std::vector<std::string>& names, absl::string_view
   const auto resolvers = ByName(Optional({"/v1/config/service-resolver"}, draft));
   const auto defaults = ByName(Optional({"/v1/config/service-defaults"}, draft));
   const json::value none;
+  std::set<std::string> taken;
+  for (const std::string& name : names) taken.insert(absl::AsciiStrToLower(name));
   for (const std::string& name : names) {
     const std::string lower = absl::AsciiStrToLower(name);
     if (const auto found = defaults.find(lower); found != defaults.end()) {
@@ -137,8 +140,10 @@ void Proxy::AddBackends(const std::vector<std::string>& names, absl::string_view
     draft.feeds.push_back(
         FeedOf(name, target, ObjectOf(subsets, TextOf(resolver, "DefaultSubset")), ""));
     for (const auto& [subset, definition] : subsets) {
-      draft.feeds.push_back(
-          FeedOf(absl::StrCat(std::string(subset), ".", name), target, AsObject(definition), ""));
+      // The subset "a" of "b" has the server name of the service "a.b", which keeps it.
+      const std::string key = absl::StrCat(std::string(subset), ".", name);
+      if (taken.contains(absl::AsciiStrToLower(key))) continue;
+      draft.feeds.push_back(FeedOf(key, target, AsObject(definition), ""));
     }
   }
 }

@@ -255,5 +255,21 @@ TEST_F(ManagerTest, ATerminatingGatewayServesOnlyWhatItsTokenMay) {
   EXPECT_EQ(PortOf(gateway, "v1.db"), 7);
 }
 
+TEST_F(ManagerTest, ASubsetDoesNotReplaceTheInstancesOfAService) {
+  Set(kService, R"({"Kind":"terminating-gateway","Service":"web"})");
+  Set("/v1/catalog/gateway-services/web",
+      R"([{"GatewayKind":"terminating-gateway","Service":{"Name":"api.db"}},
+          {"GatewayKind":"terminating-gateway","Service":{"Name":"db"}}])");
+  Set("/v1/agent/connect/ca/leaf/db", "1");
+  Set("/v1/agent/connect/ca/leaf/api.db", "2");
+  Set("/v1/config/service-resolver", R"([{"Name":"db","Subsets":{"api":{}}}])");
+  Set("/v1/config/service-defaults", "[]");
+  Set("/v1/health/service/db", Health(7));
+  Set("/v1/health/service/api.db", Health(8));
+  const Subscription& gateway = Subscribe();
+  ASSERT_NE(gateway.snapshot(), nullptr) << gateway.problem();
+  EXPECT_EQ(PortOf(gateway, "api.db"), 8);
+}
+
 }  // namespace
 }  // namespace konsul::proxycfg

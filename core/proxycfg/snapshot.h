@@ -63,6 +63,7 @@ struct Snapshot {
 
   // By "KIND/NAME", those that exist: mesh/mesh, proxy-defaults/global, the gateway's own entry,
   // and the resolvers and defaults of the services behind a mesh or terminating gateway.
+  // A terminating gateway also has its list of /v1/catalog/gateway-services, as "gateway-services".
   std::map<std::string, Json> entries;
 };
 

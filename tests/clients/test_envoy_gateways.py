@@ -120,6 +120,17 @@ class Gateways(EnvoyTest):
         self.gets(403, lambda: through("legacy", "/x/../admin"))
         self.assertEqual([through("legacy").status, through("secure", "/admin").status], [200, 200])
 
+        # A subset with the server name of another service does not open a way around its deny.
+        mesh.register("x.legacy", Port=self.app(mesh, "x.legacy"))
+        mesh.write("service-resolver", "legacy", Subsets={"x": {}})
+        mesh.intentions("x.legacy", {"Name": "*", "Action": "deny"})
+        mesh.write("terminating-gateway", "exit", Services=[{"Name": "legacy"}, {"Name": "x.legacy"}])
+        wait_until("its own certificate and intentions", lambda: [
+            "leaf:x.legacy" in str(chain)
+            for listener in datacenter.get("/v1/agent/connect/xds/exit")["Listeners"]
+            for chain in listener["filter_chains"] if "x.legacy." in str(chain["filter_chain_match"])
+        ] == [True])
+
     def test_the_name_of_the_xds_server_is_verified(self) -> None:
         authority = Authority(self.directory)
         datacenter = self.datacenter("dc1", ports={"grpc_tls": 8503},
