@@ -186,9 +186,10 @@ void LocalState::RemoveService(absl::string_view id) {
   configured_.erase(KeyOf(id));
   tokens_.erase(KeyOf(id));
   sidecars_.erase(KeyOf(id));
-  NoteProxy(KeyOf(id), nullptr);
-  Expose(KeyOf(id));
-  if (services_.erase(KeyOf(id)) > 0) NoteService(id);
+  const std::string key = KeyOf(id);
+  if (services_.erase(key) > 0) NoteService(key);
+  NoteProxy(key, nullptr);
+  Expose(key);
 }
 
 bool LocalState::ChangeStatus(LocalCheck& check, absl::string_view status, std::string output) {

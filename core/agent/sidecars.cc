@@ -14,6 +14,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "core/agent/agent.h"
@@ -59,6 +60,16 @@ absl::StatusOr<Url> TargetOf(const CheckDefinition& check) {
   absl::StatusOr<Url> url = Url::Parse(check.Kind() == CheckKind::kHttp ? check.http : "");
   if (url.ok() && url->is_secure) return absl::InvalidArgumentError("the check uses TLS");
   return url;
+}
+
+bool Names(const catalog::Service* proxy, const std::string& destination_key) {
+  return proxy != nullptr && absl::EqualsIgnoreCase(ExposedService(*proxy), destination_key);
+}
+
+// A proxy's token was checked for the name of its destination, and never for the ID.
+bool MayExpose(const catalog::Service& proxy, const catalog::Service* destination) {
+  return destination != nullptr &&
+         absl::EqualsIgnoreCase(proxy.proxy.TextOf("DestinationServiceName"), destination->name);
 }
 
 }  // namespace
@@ -164,8 +175,25 @@ absl::Status SidecarOutsideMesh() {
       "Connect.SidecarService is supported only in the default namespace");
 }
 
+// `exposing_` keeps a proxy that names the service even if it may not expose it, because the
+// service can be registered later or renamed. The checks then have no exposed ports.
 void LocalState::Expose(const std::string& service_key) {
-  const bool has_proxy = exposing_.contains(service_key);
+  bool has_proxy = false;
+  if (const auto entry = exposing_.find(service_key); entry != exposing_.end()) {
+    WakeWatchers(entry->second);
+    const catalog::Service *destination = FindService(service_key),
+                           *current = FindService(entry->second);
+    bool named = Names(current, service_key);
+    has_proxy = named && MayExpose(*current, destination);
+    for (const auto& [key, each] : services_) {
+      if (has_proxy || (named && destination == nullptr)) break;
+      if (!Names(&each, service_key)) continue;
+      entry->second = key;
+      named = true;
+      has_proxy = MayExpose(each, destination);
+    }
+    if (!named) exposing_.erase(entry);
+  }
   std::set<uint64_t> taken;
   if (has_proxy) {
     for (const auto& [id, check] : checks_) taken.insert(check.exposed_port);
@@ -188,11 +216,12 @@ void LocalState::NoteProxy(const std::string& key, const catalog::Service* servi
   for (const auto& [destination, proxy] : exposing_) {
     if (proxy != key || destination == now) continue;
     const std::string before = destination;
-    exposing_.erase(before);
     Expose(before);
     break;
   }
-  if (!now.empty() && exposing_.try_emplace(now, key).second) Expose(now);
+  if (now.empty()) return;
+  exposing_.try_emplace(now, key);
+  Expose(now);
 }
 
 CheckDefinition LocalState::Routed(const LocalCheck& check) const {

@@ -29,6 +29,25 @@ def ports(client: Client) -> dict[str, int]:
     }
 
 
+def checked(name: str, node: Server) -> dict[str, Any]:
+    return {"Name": name, "Check": {"HTTP": f"http://{node.host}:80/health", "Interval": "1s"}}
+
+
+def exposing(node: Server, proxy_id: str, name: str, service_id: str) -> dict[str, Any]:
+    proxy = {"DestinationServiceName": name, "DestinationServiceID": service_id, "Expose": {"Checks": True}}
+    place = {"Address": node.host, "Port": 1}
+    return {"Name": name, "ID": proxy_id, "Kind": "connect-proxy", "Proxy": proxy, **place}
+
+
+def exposers(client: Client) -> list[str]:
+    """The proxies through which checks run."""
+    return [
+        name
+        for name, each in client.get("/v1/agent/services").items()
+        if each.get("Kind") and client.get(f"/v1/agent/service/{name}")["Proxy"]["Expose"].get("Paths")
+    ]
+
+
 class Registration(AclTest):
     def started(self, text: str = "") -> tuple[Server, Client]:
         node = self.single("-raft-multiplier=1", "-config-file=" + self.file("agent.hcl", text))
@@ -227,6 +246,41 @@ class Registration(AclTest):
             "the check to run directly",
             lambda: f"{node.host}:80" in client.get("/v1/agent/checks")["c"]["Output"],
         )
+
+    def test_only_a_proxy_of_the_service_exposes_its_checks(self) -> None:
+        node = self.secured()
+        web, db = (self.client(node, service={name: "write"}) for name in ("web", "db"))
+        web.put(REGISTER, exposing(node, "early", "web", "db"))
+        db.put(REGISTER, checked("db", node))
+        web.put(REGISTER, exposing(node, "late", "web", "db"))
+        self.assertEqual(exposers(self.root), [])
+        wait_until(
+            "the check to run directly",
+            lambda: f"{node.host}:80" in db.get("/v1/agent/checks")["service:db"]["Output"],
+        )
+        db.put(REGISTER, exposing(node, "own", "db", "db"))
+        self.assertEqual(exposers(self.root), ["own"])
+        self.root.put(REGISTER, {**checked("other", node), "ID": "db"})
+        self.assertEqual(exposers(self.root), [])
+        db.put("/v1/agent/service/deregister/own")
+        self.root.put(REGISTER, {**checked("web", node), "ID": "db"})
+        self.assertIn(exposers(self.root), (["early"], ["late"]))
+
+    def test_exposed_checks_pass_to_a_remaining_proxy(self) -> None:
+        node, client = self.started()
+        client.put(REGISTER, exposing(node, "old", "web", "web"))
+        client.put(REGISTER, checked("web", node))
+        client.put(REGISTER, exposing(node, "new", "web", "web"))
+        self.assertEqual(exposers(client), ["old"])
+        target = "/v1/agent/service/new"
+        waiting = client.send(f"{target}?hash={client.get(target)['ContentHash']}&wait=20s")
+        self.addCleanup(waiting.close)
+        client.put("/v1/agent/service/deregister/old")
+        self.assertEqual(exposers(client), ["new"])
+        self.assertEqual(len(json.load(waiting.getresponse())["Proxy"]["Expose"]["Paths"]), 1)
+        client.put(REGISTER, exposing(node, "third", "web", "web"))
+        client.put(REGISTER, exposing(node, "new", "web", "elsewhere"))
+        self.assertEqual(exposers(client), ["third"])
 
 
 class Settings(AclTest):
