@@ -166,6 +166,15 @@ state::OutcomeOr Apply(Effects& effects, const Configure& configure) {
            absl::c_any_of(rule.datacenters, [](const auto& name) { return name.size() > 128; });
   };
   if (absl::c_any_of(after.rules, malformed)) return Outcome::Refused("malformed replication rule");
+  if (state::LevelOf(effects.read()) >= state::kLevelMesh) {
+    const std::string stream = StreamOfRow(after, Table::kConfigEntries, "");
+    const Role *was = RoleOf(before, stream), *is = RoleOf(after, stream);
+    if (was != nullptr && is != nullptr && is->IsLedBy(after.self) && !was->IsLedBy(after.self)) {
+      KONSUL_ASSIGN_OR_RETURN(const Cursor cursor,
+                              CursorOf(effects.read(), {stream, is->previous}));
+      after.inherited = was->since > 0 || cursor.mesh;
+    }
+  }
   KONSUL_RETURN_IF_ERROR(
       ChangeRole(effects, std::string(kAclStream), after.self, before.acl, after.acl));
   KONSUL_RETURN_IF_ERROR(

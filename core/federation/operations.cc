@@ -82,7 +82,9 @@ absl::Status Force(Call& call, Which which, Role role) {
 
 absl::Status CheckInSync(Call& call, const Inflow& inflow) {
   KONSUL_ASSIGN_OR_RETURN(const Cursor cursor, CursorOf(*call.node.store.Read(), inflow));
-  if (cursor.complete && cursor.refusal.empty() && cursor.skipped.empty()) return absl::OkStatus();
+  const bool compared = cursor.complete && (cursor.mesh || state::LevelOf(*call.node.store.Read()) <
+                                                               state::kLevelMesh);
+  if (compared && cursor.refusal.empty() && cursor.skipped.empty()) return absl::OkStatus();
   const std::string why = !cursor.refusal.empty()  ? cursor.refusal
                           : cursor.skipped.empty() ? "the first comparison is not finished"
                                                    : "it would lose " + cursor.skipped.front();
@@ -190,6 +192,7 @@ Answer Accept(Call& call) {
   if (selected.empty()) return Refused("the stream is not held");
   for (auto& [inflow, cursor] : selected) {
     cursor.accepted = true;
+    cursor.gives_up_entries = state::LevelOf(*call.node.store.Read()) >= state::kLevelMesh;
     cursor.held = cursor.complete = false;
     cursor.refusal.clear();
     cursor.history.clear();

@@ -48,6 +48,7 @@ class Puller {
                     true);
 
     const Cursor before = cursor_;
+    cursor_.keeps_entries = KeepsEntries(*page);
     if (page->reset || page->cluster != cursor_.cluster) {
       cursor_.complete = false;
       cursor_.scan.clear();
@@ -60,7 +61,7 @@ class Puller {
     cursor_.history = page->history;
     cursor_.sequence = page->sequence;
     cursor_.index = page->index;
-    cursor_.accepted = cursor_.held = false;
+    cursor_.accepted = cursor_.held = cursor_.gives_up_entries = false;
     cursor_.refusal.clear();
     if (cursor_ != before) KONSUL_RETURN_IF_ERROR(Commit(std::move(page->changes)));
     const std::optional<Role> fenced =
@@ -118,8 +119,23 @@ class Puller {
     return record::Decode<Page>(*body);
   }
 
+  // Whether the source lacks the config entries that are here because it never received them.
+  bool KeepsEntries(const Page& page) const {
+    const bool lacks = cursor_.keeps_entries ||
+                       (page.cluster != cursor_.cluster && page.role.epoch > 1 && !page.inherited);
+    return lacks && !cursor_.gives_up_entries &&
+           StreamOfRow(settings_, state::Table::kConfigEntries, "") == inflow_.stream &&
+           node_.store.CountRows(state::Table::kConfigEntries) > 0;
+  }
+
   // Why following this source could destroy data by accident; empty when it cannot.
   absl::StatusOr<std::string> ObjectionTo(const Page& page) {
+    if (page.mesh && KeepsEntries(page)) {
+      return absl::StrCat(
+          "datacenter ", inflow_.source,
+          " was promoted without the config entries, and its own would replace those of ",
+          settings_.self);
+    }
     const bool same_name = cursor_.source == inflow_.source;
     if (cursor_.accepted || (same_name && cursor_.cluster == page.cluster)) return "";
     if (same_name && !cursor_.cluster.empty()) {
@@ -201,6 +217,8 @@ class Puller {
     KONSUL_RETURN_IF_ERROR(
         ScanStream(tables, inflow_.stream, after, [&](std::string id, std::string value) {
           if (!until.empty() && id > until) return false;
+          if (cursor_.keeps_entries && KindOf(id)->table == state::Table::kConfigEntries)
+            return true;
           Change row{std::move(id), std::move(value)};
           if (inflow_.shared) {
             const absl::StatusOr<Mark> mark = MarkOf(tables, row.row, settings_.self);

@@ -91,6 +91,7 @@ struct Settings {
   Role acl, dr;
   std::vector<Rule> rules;     // no two overlap; none in a datacenter of a DR pair
   uint64_t verifications = 0;  // that operators have asked for
+  bool inherited = false;      // when it last took over the config entries, it had a copy of them
 
   static constexpr state::Table kTable = state::Table::kFederation;
   static constexpr uint64_t kLevel = state::kLevelFederation;
@@ -99,7 +100,8 @@ struct Settings {
   static constexpr auto Fields() {
     return record::List(Hidden(&Settings::version, 0), Hidden(&Settings::self, 1),
                         Hidden(&Settings::acl, 2), Hidden(&Settings::dr, 3),
-                        Hidden(&Settings::rules, 4), Hidden(&Settings::verifications, 5));
+                        Hidden(&Settings::rules, 4), Hidden(&Settings::verifications, 5),
+                        Hidden(&Settings::inherited, 6));
   }
   friend bool operator==(const Settings&, const Settings&) = default;
 };
@@ -127,6 +129,9 @@ struct Cursor {
   std::string verified;       // when it ended, in RFC 3339
   bool tenancy = false;       // one has covered the rows of state::kLevelTenancy
   bool mesh = false;          // likewise of state::kLevelMesh
+  // The source took over without the config entries, so those here are not compared with it.
+  bool keeps_entries = false;
+  bool gives_up_entries = false;  // an operator has accepted the next source
 
   static constexpr state::Table kTable = state::Table::kCursors;
   static constexpr uint64_t kLevel = state::kLevelFederation;
@@ -140,7 +145,8 @@ struct Cursor {
         Hidden(&Cursor::refusal, 11), Hidden(&Cursor::held, 12), Hidden(&Cursor::skipped, 13),
         Hidden(&Cursor::repairs, 14), Hidden(&Cursor::verification, 15),
         Hidden(&Cursor::verified, 16), Hidden(&Cursor::skipped_rows, 17),
-        Hidden(&Cursor::tenancy, 18), Hidden(&Cursor::mesh, 19));
+        Hidden(&Cursor::tenancy, 18), Hidden(&Cursor::mesh, 19), Hidden(&Cursor::keeps_entries, 20),
+        Hidden(&Cursor::gives_up_entries, 21));
   }
   friend bool operator==(const Cursor&, const Cursor&) = default;
 };
@@ -265,6 +271,8 @@ struct Page {
   bool scanned = false;
   std::string until, digest;
   std::vector<Change> rows;
+  bool mesh = false;       // the source is at state::kLevelMesh
+  bool inherited = false;  // of its Settings
 
   static constexpr absl::string_view kNoun = "replication response";
   static constexpr auto Fields() {
@@ -272,7 +280,8 @@ struct Page {
         Hidden(&Page::cluster, 0), Hidden(&Page::history, 1), Hidden(&Page::sequence, 2),
         Hidden(&Page::index, 3), Hidden(&Page::reset, 4), Hidden(&Page::at_head, 5),
         Hidden(&Page::changes, 6), Hidden(&Page::role, 7), Hidden(&Page::scanned, 8),
-        record::Bytes("", &Page::until, 9), Hidden(&Page::digest, 10), Hidden(&Page::rows, 11));
+        record::Bytes("", &Page::until, 9), Hidden(&Page::digest, 10), Hidden(&Page::rows, 11),
+        Hidden(&Page::mesh, 12), Hidden(&Page::inherited, 13));
   }
 };
 

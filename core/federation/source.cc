@@ -182,6 +182,8 @@ absl::StatusOr<Page> ServePull(api::Node& node, state::WatchIndex& watches, cons
             .sequence = head.sequence,
             .index = since};
   if (const Role* role = RoleOf(settings, pull.stream)) page.role = *role;
+  page.mesh = state::LevelOf(tables) >= state::kLevelMesh;
+  page.inherited = settings.inherited;
   page.reset =
       pull.history != page.history || pull.sequence < head.floor || pull.sequence > head.sequence;
   if (page.reset) page.index = std::max(since, head.index);
