@@ -1,23 +1,52 @@
 #include "cmd/node/mesh.h"
 
+#include <boost/json/object.hpp>
 #include <memory>
+#include <string>
 #include <utility>
 #include <vector>
 
+#include "absl/status/statusor.h"
+#include "absl/strings/ascii.h"
+#include "absl/strings/strip.h"
 #include "cmd/node/fetch.h"
 #include "cmd/node/grpc.h"
 #include "cmd/node/node.h"
 #include "core/api/mesh.h"
 #include "core/api/node.h"
+#include "core/base/status.h"
 #include "core/ca/leaves.h"
 #include "core/ca/runtime.h"
+#include "core/federation/records.h"
+#include "core/federation/roles.h"
 #include "core/federation/runtime.h"
 #include "core/fiber/scheduler.h"
 #include "core/http/message.h"
 #include "core/mesh/bootstrap.h"
+#include "core/mesh/entry.h"
+#include "core/mesh/store.h"
 #include "core/state/table.h"
 
 namespace konsul::node {
+namespace {
+
+ca::Runtime::Context CaContextOf(api::Node& node, const Options& options) {
+  return {.domain = absl::AsciiStrToLower(absl::StripSuffix(options.dns.domain, ".")),
+          .primary =
+              [&node] {
+                const federation::Role acl = federation::Runtime::Of(node).settings().acl;
+                return acl.epoch > 0 ? acl.primary : node.options.acl.primary_datacenter;
+              },
+          .has_intentions = [&node] { return federation::HasEntriesOfPrimary(*node.store.Read()); },
+          .ingress = [&node](const std::string& name) -> absl::StatusOr<boost::json::object> {
+            const auto txn = node.store.Read();
+            mesh::StoredEntries entries(*txn);
+            KONSUL_ASSIGN_OR_RETURN(const auto* entry, entries.Find(mesh::kIngressGateway, name));
+            return entry == nullptr ? boost::json::object() : *entry;
+          }};
+}
+
+}  // namespace
 
 struct Mesh::Parts {
   Parts(api::Node& node, const Options& options, http::Handler ask)
@@ -60,10 +89,8 @@ Mesh::Mesh(api::Node& node, const Options& options, http::Handler ask)
     parts_->mesh.metrics.emplace_back([this](auto& out) { parts_->leaves->AppendMetrics(out); });
   }
   if (node.replication == nullptr) return;
-  parts_->ca = std::make_unique<ca::Runtime>(node, parts_->mesh, FetchWith(node.env), [&node] {
-    const federation::Role acl = federation::Runtime::Of(node).settings().acl;
-    return acl.epoch > 0 ? acl.primary : node.options.acl.primary_datacenter;
-  });
+  parts_->ca = std::make_unique<ca::Runtime>(node, parts_->mesh, FetchWith(node.env),
+                                             CaContextOf(node, options));
 }
 
 Mesh::~Mesh() {

@@ -170,7 +170,7 @@ Answer Sign(Call& call) {
     return absl::InvalidArgumentError("DNSNames must be at most 100 host names, without ports");
   }
   KONSUL_ASSIGN_OR_RETURN(const Runtime::Leaf leaf,
-                          runtime->Sign(request, service, std::move(dns_names)));
+                          runtime->Sign(call.caller, request, service, std::move(dns_names)));
   return api::JsonReply(call.request, [&](JsonWriter& json) {
     json.BeginObject();
     json.Add("SerialNumber", leaf.info.serial);

@@ -10,6 +10,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -20,6 +21,7 @@
 #include "absl/time/time.h"
 #include "core/api/mesh.h"
 #include "core/base/mutation.h"
+#include "core/base/status.h"
 #include "core/base/time.h"
 #include "core/central/json.h"
 #include "core/env/env.h"
@@ -171,22 +173,14 @@ bool Leaves::IsUsable(const Entry& entry) const {
 absl::StatusOr<Leaves::Item*> Leaves::Leaf(const Subject& subject, const std::string& token,
                                            bool hurry) {
   Roots(hurry);
-  if (entries_.size() >= kLeavesMax && !entries_.contains(subject)) {
-    const Entry* oldest = nullptr;
-    for (const auto& [key, each] : entries_) {
-      const bool is_free = !each->busy && each->changed.empty();
-      if (is_free && (oldest == nullptr || each->requested < oldest->requested))
-        oldest = each.get();
-    }
-    if (oldest == nullptr) {
-      return absl::ResourceExhaustedError(absl::StrCat(
-          "this agent has ", kLeavesMax, " leaf certificates in use, which is its limit"));
-    }
-    entries_.erase(entries_.find(oldest->subject));
+  if (!entries_.contains(subject)) {
+    KONSUL_RETURN_IF_ERROR(MakeRoom(subject.first, token));
+    Entry& added = *(entries_[subject] = std::make_unique<Entry>(env_.scheduler, subject));
+    added.owner = token;
+    added.attempted = env_.clock.Now();
+    ++shares_[token].leaves;
   }
-  std::unique_ptr<Entry>& slot = entries_[subject];
-  if (slot == nullptr) slot = std::make_unique<Entry>(env_.scheduler, subject);
-  Entry& entry = *slot;
+  Entry& entry = *entries_.at(subject);
   entry.requested = env_.clock.Now();
   entry.usable = IsUsable(entry);
   const bool is_new_token = std::erase(entry.tokens, token) == 0;
@@ -222,27 +216,30 @@ void Leaves::Maintain() {
     next = entries_.empty() ? Instant::Never() : now + kClockCheck;
     std::vector<Entry*> due;
     for (auto it = entries_.begin(); it != entries_.end();) {
-      Entry& entry = *it->second;
+      Entry& entry = *(it++)->second;
       const Instant at = entry.busy ? Instant::Never() : std::max(DueAt(entry), paused_until_);
       // An unused leaf is served until it would have to be renewed.
       if (at <= now && entry.changed.empty() &&
           now - entry.requested > (entry.root.empty() ? kUnusedIfMissing : kUnused)) {
-        it = entries_.erase(it);
+        Evict(entry);
         continue;
       }
       if (at <= now) due.push_back(&entry);
       if (at > now) next = std::min(next, at);
-      ++it;
     }
-    // Missing certificates first; within each group, those that have waited the longest.
+    // Tokens take turns. For one token, certificates that are missing or close to their expiry
+    // come first, and then those that have waited the longest.
     const auto rank = [&](const Entry* each) {
-      return std::pair(IsUsable(*each), each->attempted);
+      const bool can_wait = IsUsable(*each) && Until(each->expires_wall, env_.clock.WallNow()) >
+                                                   Until(each->expires_wall, each->renews_wall) / 2;
+      return std::tuple(shares_.at(each->owner).turn, can_wait, each->attempted);
     };
     for (; signing_ < kSigningMax && !due.empty(); ++signing_) {
       const auto first =
           std::min_element(due.begin(), due.end(),
                            [&](const Entry* a, const Entry* b) { return rank(a) < rank(b); });
       (*first)->busy = true;
+      shares_.at((*first)->owner).turn = ++turns_;
       fibers_.Spawn("ca-renewal", [this, entry = *first] { Renew(*entry); });
       due.erase(first);
     }
@@ -363,36 +360,6 @@ absl::Status Leaves::Install(Entry& entry, const std::string& signed_leaf) {
   shown["ModifyIndex"] = entry.index;
   entry.request.clear();
   return absl::OkStatus();
-}
-
-void Leaves::AppendMetrics(std::vector<api::Mesh::Reading>& readings) const {
-  if (!started_) return;
-  std::optional<WallTime> earliest;
-  size_t count = 0;
-  for (const auto& [subject, entry] : entries_) {
-    if (entry->root.empty()) continue;
-    ++count;
-    earliest = std::min(earliest.value_or(entry->expires_wall), entry->expires_wall);
-  }
-  readings.push_back({"konsul_mesh_leaves",
-                      "Leaf certificates in this node's cache.",
-                      {},
-                      static_cast<double>(count)});
-  readings.push_back({"konsul_mesh_leaf_renewals_total",
-                      "Leaf certificates obtained, including first ones.",
-                      {},
-                      static_cast<double>(issued_),
-                      true});
-  readings.push_back({"konsul_mesh_leaf_renewal_failures_total",
-                      "Failed attempts to obtain a leaf certificate.",
-                      {},
-                      static_cast<double>(failed_),
-                      true});
-  if (!earliest) return;
-  readings.push_back({"konsul_mesh_leaf_expiry_seconds",
-                      "Time until the first cached leaf certificate expires.",
-                      {},
-                      ToSeconds(Until(*earliest, env_.clock.WallNow()))});
 }
 
 }  // namespace konsul::ca

@@ -31,6 +31,8 @@ namespace konsul::ca {
 class Leaves {
  public:
   static constexpr size_t kLeavesMax = 8192;
+  // Of one service, which differ in their DNS names. Only watched ones exceed the first limit.
+  static constexpr size_t kVariantsKept = 16, kVariantsMax = 256;
 
   // The roots, or one leaf. A reference to it is valid until the caller suspends.
   struct Item {
@@ -55,7 +57,7 @@ class Leaves {
   // With `hurry`, an item that is not usable is fetched without waiting for the backoff to end.
   Item& Roots(bool hurry);
   // The caller has checked that `token` may have this leaf; it may be used for renewals.
-  // ResourceExhausted if the cache is full of watched leaves.
+  // ResourceExhausted if there is no room, and no leaf that this caller may evict.
   absl::StatusOr<Item*> Leaf(const Subject& subject, const std::string& token, bool hurry);
 
   void AppendMetrics(std::vector<api::Mesh::Reading>& readings) const;
@@ -70,6 +72,7 @@ class Leaves {
 
     const Subject subject;
     std::vector<std::string> tokens;  // of authorized callers, the latest first
+    std::string owner;                // the token of the first one, whose share it counts against
     Instant requested;
     std::string root;  // the ID of the certificate's root; empty: there is no certificate
     // On both clocks, because the monotonic one stops in a suspension and the other can be set
@@ -80,7 +83,8 @@ class Leaves {
     std::string key, request;            // of the next certificate; kept across retries
     bool busy = false;
     uint64_t retries = 0;
-    Instant attempted = Instant::Past(), retry_at = Instant::Past();
+    Instant attempted;  // at first, when it was created
+    Instant retry_at = Instant::Past();
   };
 
   void Start();
@@ -93,7 +97,9 @@ class Leaves {
   // False if the response has no roots.
   bool TakeRoots(const http::Response& response, uint64_t index);
 
+  absl::Status MakeRoom(const std::string& service, const std::string& token);
   void Maintain();
+  void Evict(const Entry& entry);
   bool IsUsable(const Entry& entry) const;
   // When the entry needs a new certificate, as far as the clocks show now.
   Instant DueAt(Entry& entry);
@@ -109,6 +115,12 @@ class Leaves {
   std::string active_root_;
   std::set<std::string> root_ids_;
   std::map<Subject, std::unique_ptr<Entry>> entries_;
+  struct Share {
+    size_t leaves = 0;
+    uint64_t turn = 0;  // the value of `turns_` at its last signing request
+  };
+  std::map<std::string, Share> shares_;  // by Entry::owner
+  uint64_t turns_ = 0;
   bool started_ = false;
   size_t signing_ = 0;
   Instant paused_until_ = Instant::Past();  // by the servers' rate limit

@@ -56,12 +56,11 @@ absl::Status EnsureInitialized(api::Node& node) {
   return node.store.CountRows(Root::kTable) > 0 ? absl::OkStatus() : runtime->Initialize();
 }
 
-Runtime::Runtime(api::Node& node, api::Mesh& mesh, Fetch fetch,
-                 std::function<std::string()> primary)
+Runtime::Runtime(api::Node& node, api::Mesh& mesh, Fetch fetch, Context context)
     : node_(node),
       options_(mesh.options),
       fetch_(std::move(fetch)),
-      primary_(std::move(primary)),
+      context_(std::move(context)),
       updating_(node.env.scheduler),
       fibers_(node.env.scheduler) {
   mesh.ca = this;
@@ -139,7 +138,7 @@ absl::Status Runtime::Maintain(bool check_root) {
 }
 
 std::string Runtime::Primary() const {
-  std::string name = primary_();
+  std::string name = context_.primary();
   return name == node_.options.datacenter ? "" : name;
 }
 
@@ -170,6 +169,7 @@ absl::StatusOr<std::shared_ptr<Provider>> Runtime::ProviderOf(const State& state
     provider_ = Make(std::move(config));
     provider_settings_ = std::move(settings);
     next_signature_ = Instant::Past();
+    next_reserved_.clear();
   }
   return provider_;
 }
@@ -240,8 +240,12 @@ absl::StatusOr<bool> Runtime::TryUpdate(const Change& change) {
       KONSUL_ASSIGN_OR_RETURN(*change.grant, editor.Serve(*change.report));
     }
   } else if (change.report == nullptr) {
-    KONSUL_RETURN_IF_ERROR(
-        checked(editor.Follow([&](const Report& each) { return Ask(primary, each); })));
+    const auto ask = [&](const Report& each) -> absl::StatusOr<Grant> {
+      KONSUL_ASSIGN_OR_RETURN(Grant grant, Ask(primary, each));
+      KONSUL_RETURN_IF_ERROR(CheckAdoption(before, grant));
+      return grant;
+    };
+    KONSUL_RETURN_IF_ERROR(checked(editor.Follow(ask)));
   } else {
     return absl::UnavailableError("this datacenter is no longer the primary");
   }
@@ -285,7 +289,8 @@ absl::StatusOr<Grant> Runtime::Serve(const Report& report) {
   return grant;
 }
 
-absl::StatusOr<Runtime::Leaf> Runtime::Sign(const std::string& request, const std::string& service,
+absl::StatusOr<Runtime::Leaf> Runtime::Sign(const api::Caller& caller, const std::string& request,
+                                            const std::string& service,
                                             std::vector<std::string> dns_names) {
   // Not stale: a server that missed a rotation would extend the life of the old root unnoticed.
   KONSUL_ASSIGN_OR_RETURN(Set ca, Current());
@@ -295,15 +300,10 @@ absl::StatusOr<Runtime::Leaf> Runtime::Sign(const std::string& request, const st
   }
   if (ca.active() == nullptr) return absl::UnavailableError("the mesh CA is not initialized");
   KONSUL_ASSIGN_OR_RETURN(const std::shared_ptr<Provider> provider, ProviderOf(ca.state));
-  if (const double rate = provider->config.signatures_per_second; rate > 0) {
-    const Instant now = node_.env.clock.Now();
-    if (now < next_signature_) {
-      ++limited_;
-      return absl::ResourceExhaustedError("Rate limit reached, try again later");
-    }
-    next_signature_ =
-        std::max(next_signature_, now - 1s) + Duration(static_cast<int64_t>(1e9 / rate));
-  }
+  // After the read barrier, so this sees any entry that the gateway has seen.
+  KONSUL_RETURN_IF_ERROR(CheckNames(caller, service, dns_names));
+  KONSUL_RETURN_IF_ERROR(CheckRate(caller.identity == nullptr ? service : caller.identity->accessor,
+                                   provider->config.signatures_per_second));
   Leaf leaf{.issued = node_.env.clock.WallNow(), .root = *ca.active()};
   KONSUL_RETURN_IF_ERROR(node_.env.scheduler.YieldInBackground());
   KONSUL_ASSIGN_OR_RETURN(const auto signer, options_.pki->Inspect(ca.state.signer.certificate));

@@ -2,14 +2,17 @@
 #ifndef KONSUL_CORE_CA_RUNTIME_H_
 #define KONSUL_CORE_CA_RUNTIME_H_
 
+#include <boost/json/object.hpp>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "core/api/caller.h"
 #include "core/api/mesh.h"
 #include "core/api/node.h"
 #include "core/base/time.h"
@@ -26,8 +29,17 @@ namespace konsul::ca {
 // otherwise, and their errors are fit for clients.
 class Runtime {
  public:
-  // Enters itself in `mesh`. `primary` returns the name of the primary datacenter, or an empty one.
-  Runtime(api::Node& node, api::Mesh& mesh, Fetch fetch, std::function<std::string()> primary);
+  // What the CA needs from features above it. None of the functions suspends.
+  struct Context {
+    std::string domain;                    // of DNS, in lower case and without a final dot
+    std::function<std::string()> primary;  // the primary datacenter, or an empty name
+    std::function<bool()> has_intentions;  // whether those of the primary are replicated to here
+    // The ingress-gateway entry of that name; empty if there is none.
+    std::function<absl::StatusOr<boost::json::object>(const std::string&)> ingress;
+  };
+
+  // Enters itself in `mesh`.
+  Runtime(api::Node& node, api::Mesh& mesh, Fetch fetch, Context context);
   Runtime(const Runtime&) = delete;
   Runtime& operator=(const Runtime&) = delete;
   // An error if the mesh is disabled. Does not suspend.
@@ -49,9 +61,10 @@ class Runtime {
     WallTime issued;
     Root root;
   };
-  // `service` is empty for a mesh gateway. ResourceExhausted above the rate limit.
-  absl::StatusOr<Leaf> Sign(const std::string& request, const std::string& service,
-                            std::vector<std::string> dns_names);
+  // `service` is empty for a mesh gateway; `caller` may have that identity. PermissionDenied if it
+  // may not have the DNS names, and ResourceExhausted above the rate limit.
+  absl::StatusOr<Leaf> Sign(const api::Caller& caller, const std::string& request,
+                            const std::string& service, std::vector<std::string> dns_names);
 
   absl::StatusOr<Grant> Serve(const Report& report);
 
@@ -72,6 +85,11 @@ class Runtime {
   absl::Status Update(const Change& change);
   absl::StatusOr<bool> TryUpdate(const Change& change);
   absl::StatusOr<bool> Commit(const Set& before, const Set& after);
+  // admission.cc; only the last one suspends.
+  absl::Status CheckNames(const api::Caller& caller, const std::string& service,
+                          const std::vector<std::string>& dns_names) const;
+  absl::Status CheckRate(const std::string& requester, double rate);
+  absl::Status CheckAdoption(const Set& own, const Grant& grant) const;
   void StartIfUsed();
   void Run();
   absl::Status Maintain(bool check_root);
@@ -80,13 +98,14 @@ class Runtime {
   api::Node& node_;
   const api::MeshOptions& options_;
   const Fetch fetch_;
-  const std::function<std::string()> primary_;
+  const Context context_;
   fiber::Mutex updating_;
   std::shared_ptr<Provider> provider_;
   std::string provider_settings_;  // from which `provider_` was made
   absl::Status failure_;           // of the last initialization, which is not retried at once
   Instant retry_at_ = Instant::Past();
   Instant next_signature_ = Instant::Past();
+  std::map<std::string, Instant> next_reserved_;  // by requester; only instants in the future count
   uint64_t signed_ = 0, limited_ = 0, shortened_ = 0, failures_ = 0;
   bool running_ = false;
   std::shared_ptr<bool> open_;  // shared with the callbacks that outlive this

@@ -70,6 +70,12 @@ bool HasCopy(const state::ReadTxn& txn, const Settings& settings, absl::string_v
          !CursorOf(txn, {std::string(stream)}).value_or(Cursor()).verified.empty();
 }
 
+bool HasEntriesOfPrimary(const state::ReadTxn& txn) {
+  const Role acl = SettingsOf(txn).value_or(Settings()).acl;
+  const Cursor cursor = CursorOf(txn, {std::string(kAclStream), acl.primary}).value_or(Cursor());
+  return cursor.complete && cursor.mesh && !cursor.held;
+}
+
 void Adopt(const Contact& theirs, const std::string& configured, Settings& settings) {
   // As in Consul, a datacenter without primary_datacenter is its own primary; it takes part once
   // another one follows it.

@@ -23,6 +23,8 @@ absl::StatusOr<Settings> Update(api::Node& node, absl::FunctionRef<absl::Status(
 // Whether this datacenter has ever had all of the stream, so that it can be forced to take over.
 // Suspends as `txn` does.
 bool HasCopy(const state::ReadTxn& txn, const Settings& settings, absl::string_view stream);
+// Whether this secondary has compared its config entries with those of its present primary.
+bool HasEntriesOfPrimary(const state::ReadTxn& txn);
 
 // Takes the roles of another datacenter where they are newer. `configured` is primary_datacenter.
 void Adopt(const Contact& theirs, const std::string& configured, Settings& settings);

@@ -3,8 +3,9 @@
 import unittest
 
 from entry_support import SAMPLES, entries, entry, write_samples
-from federated import DR, FederationTest, acls
+from federated import DR, REPLICATION, FederationTest, acls
 from harness import wait_until
+from mesh_ca import ROOTS, follow
 from secured import configure
 
 
@@ -63,6 +64,58 @@ class Federated(FederationTest):
         configure(two.node, **two.node.settings)
         two.start()
         wait_until("the entries", lambda: entries(two) == entries(one))
+
+    def test_a_promotion_below_the_level_deletes_no_entries(self) -> None:
+        one = self.datacenter("dc1", **acls())
+        two = self.datacenter("dc2", one, feature_level_max=6, **acls())
+        three = self.datacenter("dc3", one, **acls())
+        self.wait_for_paths(one, two, three)
+        written = write_samples(one)
+        two.wait_for_stream("acl")
+        wait_until("the entries", lambda: entries(three) == written)
+        three.kill()  # It returns only after the upgrade.
+        two.put(f"{REPLICATION}/promote")
+        one.wait_for_stream("acl", source="dc2")
+        one.policy("", "later")
+        self.assertEqual((entries(one), one.status("GET", "/v1/acl/policy/name/later")), (written, 200))
+        self.assert_verified(one)
+
+        two.kill()
+        del two.node.settings["feature_level_max"]
+        configure(two.node, **two.node.settings)
+        two.start()
+        wait_until("the upgrade", lambda: two.put("/v1/config", SAMPLES["mesh"]))
+        for each in (one, three.start()):
+            self.assertIn("without the config entries", each.wait_for_stream("acl", "held")["LastError"])
+            self.assertEqual(entries(each), written)
+            each.put(f"{REPLICATION}/accept?stream=acl")
+            each.wait_for_stream("acl")
+            self.assertEqual(list(entries(each)), ["mesh/mesh"])
+
+        three.put(f"{REPLICATION}/promote")
+        for each in (one, two):
+            each.wait_for_stream("acl", source="dc3")
+
+    def test_a_secondary_joins_the_trust_domain_only_with_the_intentions(self) -> None:
+        one, two = self.datacenter("dc1", primary_datacenter="dc1"), self.datacenter("dc2")
+        one.put("/v1/connect/intentions/exact?source=*&destination=db", {"Action": "deny"})
+        two.put("/v1/config", entry("service-defaults", "own"))
+        alone = two.get(ROOTS)
+        two.kill()
+        configure(two.node, primary_datacenter="dc1", retry_join_wan=[one.node.host])
+        two.start().wait_for_stream("acl", "held")
+        # A change of the key makes the CA contact the primary now.
+        change = {"Provider": "consul", "Config": {"PrivateKeyType": "ec", "PrivateKeyBits": 384}}
+        self.assert_fails(two.request("PUT", "/v1/connect/ca/configuration", change), 500, "not replicated")
+        self.assertEqual(two.get(ROOTS), alone)
+        two.get("/v1/agent/connect/ca/leaf/db")
+
+        two.put(f"{REPLICATION}/accept?stream=acl")
+        follow(one, two)
+        one.kill()
+        two.kill()
+        two.start().get("/v1/agent/connect/ca/leaf/db")
+        self.assertFalse(two.get("/v1/connect/intentions/check?source=web&destination=db")["Allowed"])
 
 
 if __name__ == "__main__":

@@ -1,5 +1,6 @@
 """The agent's cache of CA roots and leaf certificates, with real processes. Clock faults age the leaves."""
 
+import itertools
 import json
 import subprocess
 import unittest
@@ -7,6 +8,7 @@ from typing import Any
 
 from acl_support import AclTest, Client
 from harness import Server, wait_until
+from mesh_ca import configure_ca
 
 LEAF, ROOTS = "/v1/agent/connect/ca/leaf/web", "/v1/agent/connect/ca/roots"
 RENEWALS, FAILURES = "konsul_mesh_leaf_renewals_total", "konsul_mesh_leaf_renewal_failures_total"
@@ -117,6 +119,43 @@ class Leaves(AclTest):
         )
         shift(Client(server), 73)
         self.assertGreater(json.load(waiting.getresponse())["ValidBefore"], old["ValidBefore"])
+
+    def test_a_backlog_of_one_token_does_not_delay_another(self) -> None:
+        node = self.secured(enable_chaos=True)
+        configure_ca(self.root, CSRMaxPerSecond=5)
+        busy = self.client(node, service_prefix={"web": "write"})
+        quiet = self.client(node, service_prefix={"z": "write"})
+        renewed, new = (LEAF.replace("web", name) for name in ("z1", "z2"))
+        old, numbers = quiet.get(renewed), itertools.count()
+
+        def under_load(target: str) -> Any:
+            for number in itertools.islice(numbers, 10):
+                busy.request("GET", f"{LEAF}{number}?index=1&wait=1ms")
+            return quiet.get(f"{target}?index=1&wait=200ms")
+
+        for number in itertools.islice(numbers, 100):
+            busy.request("GET", f"{LEAF}{number}?index=1&wait=1ms")
+        wait_until("a first leaf", lambda: under_load(new))
+        shift(self.root, 51)
+        wait_until("a renewal", lambda: under_load(renewed)["ValidBefore"] > old["ValidBefore"])
+
+    def test_dns_names_do_not_fill_the_cache(self) -> None:
+        node = self.single("-raft-multiplier=1")
+        client = Client(node)
+        plain = client.get(LEAF)
+        for number in range(40):
+            client.get(f"{LEAF}?dns-name=n{number}")
+        self.assertEqual(node.api.metrics()["konsul_mesh_leaves"], 16)
+        self.assertEqual(client.get(LEAF), plain)
+
+    def test_a_full_cache_keeps_valid_leaves_in_an_outage(self) -> None:
+        server, agent = self.pair()
+        client = Client(agent)
+        old = client.get(LEAF)
+        server.kill()
+        for number in range(8200):
+            client.request("GET", f"{LEAF}{number}?index=1&wait=1ns")
+        self.assertEqual(client.get(f"{LEAF}?index=1&wait=1ms"), old)
 
     def test_watches_and_templates(self) -> None:
         node = self.single(start=False)

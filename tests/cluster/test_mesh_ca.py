@@ -52,8 +52,8 @@ class Signing(FederationTest):
         base = f"URI:spiffe://{web.get(ROOTS)['TrustDomain']}"
         greedy = request(new_key(), "-addext", f"subjectAltName={base}/ns/default/dc/dc1/svc/db",
                          "-addext", "basicConstraints=CA:TRUE")
-        leaf = web.call("POST", SIGN, {"CSR": greedy, "Service": "web", "DNSNames": ["*.ingress.consul"]})
-        self.assertEqual(names_of(leaf), f"{base}/ns/default/dc/dc1/svc/web, DNS:*.ingress.consul")
+        leaf = web.call("POST", SIGN, {"CSR": greedy, "Service": "web"})
+        self.assertEqual(names_of(leaf), f"{base}/ns/default/dc/dc1/svc/web")
         self.assertIn("CA:FALSE", openssl("x509", "-noout", "-text", text=leaf["CertPEM"]))
         self.assertEqual(names_of(proxy(dc, "a/b,URI:c é").leaf),
                          f"{base}/ns/default/dc/dc1/svc/a%2Fb,URI:c%20%C3%A9")
@@ -67,6 +67,42 @@ class Signing(FederationTest):
                              (400, {"Service": "web", "DNSNames": ["a,URI:spiffe://b"]})):
             self.assertEqual(web.status("POST", SIGN, {"CSR": CSR, **body}), status, body)
         self.assertEqual(web.status("POST", SIGN + "?ns=a", {"CSR": CSR, "Service": "web"}), 400)
+
+    def test_dns_names_need_an_ingress_entry_or_mesh_write(self) -> None:
+        one, two = self.federation(**acls())
+        secret = one.token(rules(service={"edge": "write", "web": "write"}))["SecretID"]
+        gateway = self.client_agent(two, acl={"enabled": True, "default_policy": "deny"}).via(secret=secret)
+
+        def leaf(client: Client, service: str, *names: str):
+            query = "&".join(f"dns-name={name}" for name in names)
+            return client.request("GET", f"/v1/agent/connect/ca/leaf/{service}?{query}")
+
+        self.assert_fails(leaf(gateway, "edge", "*.ingress.consul"), 403, "mesh:write", "*.ingress.consul")
+        two.put("/v1/config", {"Kind": "service-defaults", "Name": "web", "Protocol": "http"})
+        for host in ("Pay.example.com", "*.example.org"):
+            two.put("/v1/config", {
+                "Kind": "ingress-gateway", "Name": "edge", "TLS": {"Enabled": True},
+                "Listeners": [{"Port": 443, "Protocol": "http",
+                               "Services": [{"Name": "web", "Hosts": [f"{host}:443"]}]}]})
+            names = names_of(leaf(gateway, "edge", "*.ingress.consul", "*.ingress.dc2.consul", host).json())
+            self.assertIn(f"dns:{host.lower()}", names.lower())
+            self.assertIn("DNS:*.ingress.dc2.consul", names)
+            self.assert_fails(leaf(gateway, "web", host), 403, host)
+        for name in ("pay.example.com", "*.ingress.dc1.consul", "*.org"):
+            self.assert_fails(leaf(gateway, "edge", "*.ingress.consul", name), 403, name)
+        self.assertIn("DNS:any.example", names_of(leaf(two, "web", "any.example").json()))
+        for name in ("server.dc2.consul", "Server.dc1.consul.", "*.dc1.consul", "n1.server.dc2.consul"):
+            self.assert_fails(leaf(two, "web", name), 400, "reserved")
+
+    def test_one_token_cannot_use_up_the_rate(self) -> None:
+        dc = self.datacenter("dc1", **acls())
+        configure_ca(dc, CSRMaxPerSecond=0.01)
+        greedy, other = (dc.via(secret=dc.token(rules(service_prefix={"": "write"}))["SecretID"])
+                         for _ in range(2))
+        self.assertEqual([greedy.status("POST", SIGN, {"CSR": CSR, "Service": name}) for name in "abc"],
+                         [200, 429, 429])
+        self.assertEqual(other.status("POST", SIGN, {"CSR": CSR, "Service": "db"}), 200)
+        self.assertEqual(dc.status("POST", SIGN, {"CSR": CSR, "Service": "web"}), 429)
 
     def test_rate_limit(self) -> None:
         dc = self.datacenter("dc1")
