@@ -11,11 +11,14 @@ from clients import PACKAGES, ClientTest
 from harness import BIN
 
 MODULE = "github.com/hashicorp/consul/api@v1.34.5"
-TESTS = ("ACL|Agent|AuthMethod|Catalog|Client|Connect|Coordinate|Event|Headers|Health|KV|Lock|Operator|"
-         "Options|PreparedQuery|Semaphore|Session|Snapshot|Status|Token|Txn|Unix")
+TESTS = ("ACL|Agent|AuthMethod|Catalog|Client|ConfigEntr|Connect|Coordinate|DiscoveryChain|Event|Headers|"
+         "Health|KV|Lock|Operator|Options|PreparedQuery|Semaphore|Session|Snapshot|Status|Token|Txn|Unix")
 # Of what Konsul has not, or has in another way (docs/reference/compatibility.md).
 MISSING = {
-    "API gateways": "APIGateway",
+    "API gateways": "APIGateway|HTTPRoute|InlineCertificate",
+    "JWT providers": "JWTProvider",
+    "cluster peers in config entries": "ConfigEntries_ExportedServices|ConfigEntry_DiscoveryChain",
+    "0 in responses for the unset limits in an ingress gateway's Defaults": "ConfigEntries_IngressGateway",
     "the test_state hook of Consul's CA": "ConnectCAConfig_get_set",
     "other datacenters": "Peering|MembersOpts|KeyringInstall",
     "IDs of nodes that others choose": "CatalogNodes$|LeaderTransfer|RemovePeer|AutopilotState",
