@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <cstring>
 #include <filesystem>
+#include <iostream>
 #include <optional>
 #include <string>
 #include <system_error>
@@ -25,6 +26,7 @@
 #include "cmd/konsulctl/envoy_bootstrap.h"
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/xds_client.h"
+#include "core/base/escape.h"
 #include "core/base/status.h"
 #include "core/central/merge.h"
 #include "core/envoy/message.h"
@@ -248,7 +250,16 @@ absl::StatusOr<Outcome> Run(Api& api, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const std::string id, ChooseProxy(api, parsed, gateway));
   KONSUL_RETURN_IF_ERROR(ReadRegistration(api, parsed, id, bootstrap));
   KONSUL_ASSIGN_OR_RETURN(std::string text, RenderBootstrap(bootstrap, Environment));
+  if (bootstrap.server.port_assumed) {
+    std::cerr << "Warning: Cannot read the agent's gRPC port without agent:read; assuming "
+              << bootstrap.server.address.port << ". To set the address, use -grpc-addr.\n";
+  }
   if (parsed.GetBool("bootstrap")) return Outcome::Data(std::move(text));
+  // Only a warning: the port may open, or get another certificate, while Envoy retries.
+  if (const absl::Status status = ProbeXdsServer(api.env(), bootstrap.server); !status.ok()) {
+    std::cerr << "Warning: " << EscapeControls(status.message())
+              << " Starting Envoy, which will keep retrying.\n";
+  }
   return Exec(parsed, text);
 }
 

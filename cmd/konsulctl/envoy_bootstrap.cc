@@ -60,9 +60,7 @@ Message AgentCluster(const EnvoyBootstrap& from) {
     common.Add("tls_certificates", Message("certificate_chain.filename", server.cert_file)
                                        .Set("private_key.filename", server.key_file));
   }
-  // Any other agent has a certificate of the same CA, but cannot intercept a local connection.
-  const bool local = server.address.host == "127.0.0.1" || server.address.host == "::1";
-  const std::string name = !server.server_name.empty() || local ? server.server_name : server.host;
+  const std::string name = server.ExpectedName();
   if (!name.empty()) {
     const bool numeric = env::AddressBytes(name).has_value();
     if (!numeric) tls.Set("sni", name);

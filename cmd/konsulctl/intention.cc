@@ -7,6 +7,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "absl/time/time.h"
@@ -134,6 +135,9 @@ Result Create(Api& api, const Parsed& parsed) {
         !status.ok()) {
       outcome.error =
           StrCat("Error creating intention \"", Line(intention), "\": ", status.message());
+      if (absl::StrContains(status.message(), "duplicate intention found")) {
+        outcome.error += "\nTo overwrite the existing intention, add -replace.";
+      }
       break;
     }
     absl::StrAppend(&outcome.out, "Created: ", Line(intention), "\n");
@@ -245,14 +249,16 @@ Result Explain(Api& api, const Parsed& parsed) {
   const bool reachable = Bool(*result, "Reachable");
   std::string out = StrCat(Text(*result, "Source"), reachable ? " can reach " : " cannot reach ",
                            Text(*result, "Destination"), "\n");
-  if (Bool(*result, "Allowed")) absl::StrAppend(&out, "\nAllowed: ", Text(*result, "Reason"), "\n");
+  std::string rest;
+  if (Bool(*result, "Allowed")) rest = StrCat("\nAllowed: ", Text(*result, "Reason"), "\n");
   for (const json::object& cause : Objects(*result, "Causes")) {
-    absl::StrAppend(&out,
-                    Bool(cause, "Blocking") ? "\nBlocked: " : "\nWarning: ", Text(cause, "Message"),
-                    "\n");
-    if (!Text(cause, "Fix").empty()) absl::StrAppend(&out, "  $ ", Text(cause, "Fix"), "\n");
+    // A mistyped name makes everything else irrelevant.
+    std::string& to = Text(cause, "Kind") == "not-registered" ? out : rest;
+    absl::StrAppend(
+        &to, Bool(cause, "Blocking") ? "\nBlocked: " : "\nWarning: ", Text(cause, "Message"), "\n");
+    if (!Text(cause, "Fix").empty()) absl::StrAppend(&to, "  $ ", Text(cause, "Fix"), "\n");
   }
-  return Outcome{.out = WantsJson(parsed) ? JsonLine(*result) : out,
+  return Outcome{.out = WantsJson(parsed) ? JsonLine(*result) : out + rest,
                  .code = reachable ? kExitOk : kExitFailure};
 }
 

@@ -8,6 +8,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "cmd/client/address.h"
+#include "cmd/client/tls_network.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/json.h"
 #include "core/base/status.h"
@@ -21,8 +22,15 @@ using envoy::View;
 using flags::Kind;
 
 constexpr uint16_t kGrpcPort = 8502;
+constexpr Duration kProbeTimeout = 2s;
 
 }  // namespace
+
+std::string XdsServer::ExpectedName() const {
+  // Any other agent has a certificate of the same CA, but cannot intercept a local connection.
+  const bool local = address.host == "127.0.0.1" || address.host == "::1";
+  return !server_name.empty() || local ? server_name : host;
+}
 
 std::optional<std::string> Environment(const std::string& name) {
   const char* value = std::getenv(name.c_str());
@@ -84,7 +92,8 @@ absl::StatusOr<XdsServer> FindXdsServer(Api& api, const flags::Parsed& parsed) {
   server.tls = own_ca;
   // A service's token usually lacks agent:read.
   const absl::StatusOr<boost::json::value> self = GetJson(api, "/v1/agent/self");
-  if (absl::IsPermissionDenied(self.status())) return server;
+  server.port_assumed = absl::IsPermissionDenied(self.status());
+  if (server.port_assumed) return server;
   KONSUL_RETURN_IF_ERROR(self.status());
   const View ports = View(&*self)["xDS"]["Ports"];
   const int64_t plain = ports["Plaintext"].Count(), secure = ports["TLS"].Count();
@@ -95,6 +104,41 @@ absl::StatusOr<XdsServer> FindXdsServer(Api& api, const flags::Parsed& parsed) {
   server.tls = secure != 0 && (plain == 0 || !server.ca_file.empty() || !server.ca_path.empty());
   server.address.port = static_cast<uint16_t>(server.tls ? secure : plain);
   return server;
+}
+
+absl::Status ProbeXdsServer(const env::Env& env, const XdsServer& server) {
+  env::Endpoint address = server.address;
+  std::string shown = address.ToString();
+  if (!server.socket.empty()) {
+    shown = "unix://" + server.socket;
+    KONSUL_ASSIGN_OR_RETURN(address, client::ResolveHttpAddress(shown));
+  }
+  const Instant deadline = env.After(kProbeTimeout);
+  if (const absl::Status status = env.network.Dial(address, deadline).status(); !status.ok()) {
+    return absl::UnavailableError(absl::StrCat("Nothing accepts connections at the xDS address ",
+                                               shown, " (", status.message(),
+                                               "). Set ports.grpc or ports.grpc_tls in the agent's "
+                                               "configuration, or correct -grpc-addr."));
+  }
+  if (!server.tls) return absl::OkStatus();
+  const std::string name = server.ExpectedName();
+  KONSUL_ASSIGN_OR_RETURN(
+      const auto network,
+      client::MakeTlsNetwork(env,
+                             {.ca_file = server.ca_file,
+                              .ca_path = server.ca_file.empty() ? server.ca_path : "",
+                              .cert_file = server.cert_file,
+                              .key_file = server.key_file},
+                             name.empty() ? "localhost" : name));
+  const absl::Status status = network->Dial(address, deadline).status();
+  // The TLS client always checks a name, after it has found a trusted issuer.
+  if (status.ok() ||
+      (name.empty() && absl::StrContains(status.message(), "its certificate is for "))) {
+    return absl::OkStatus();
+  }
+  return absl::UnavailableError(absl::StrCat(
+      "The TLS handshake with the xDS address ", shown, " failed (", status.message(),
+      "). Check -grpc-ca-file and -tls-server-name, and that the port is ports.grpc_tls."));
 }
 
 }  // namespace konsul::ctl

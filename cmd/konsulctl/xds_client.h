@@ -7,9 +7,11 @@
 #include <string>
 #include <vector>
 
+#include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "cmd/flags/flags.h"
 #include "cmd/konsulctl/api.h"
+#include "core/env/env.h"
 #include "core/env/network.h"
 
 namespace konsul::ctl {
@@ -20,13 +22,20 @@ struct XdsServer {
   std::string host;       // of the address, as written
   std::string socket;
   bool tls = false;
+  bool port_assumed = false;  // the token may not read the agent's ports
   std::string ca_file, ca_path, cert_file, key_file, server_name;
+
+  // The name that Envoy expects in the agent's certificate; empty if it accepts any.
+  std::string ExpectedName() const;
 };
 
 // `own` followed by the flags that FindXdsServer reads.
 std::vector<flags::Flag> WithXdsFlags(std::vector<flags::Flag> own);
 // From the flags, the environment, or else the agent. Suspends. The error says what to configure.
 absl::StatusOr<XdsServer> FindXdsServer(Api& api, const flags::Parsed& parsed);
+// Connects once, with a TLS handshake if the port has TLS. Suspends for at most two seconds. The
+// error says what to check.
+absl::Status ProbeXdsServer(const env::Env& env, const XdsServer& server);
 
 // A JSON object from the agent; null if it responds with 404. Suspends.
 absl::StatusOr<boost::json::value> GetJson(Api& api, const std::string& path,

@@ -1,5 +1,6 @@
 // /v1/connect/intentions/explain. Everything but the intentions is read through the HTTP API with
 // the caller's token, so the response shows nothing that the caller could not read itself.
+#include <algorithm>
 #include <boost/json/array.hpp>
 #include <boost/json/value.hpp>
 #include <optional>
@@ -31,11 +32,17 @@ using api::Resource;
 
 constexpr size_t kRequestBytesMax = 4096;  // of the path and the headers
 constexpr size_t kRejectionsMax = 10;      // for each service
+constexpr size_t kTargetsMax = 32;         // of the discovery chain; each costs a query
 
 const json::value& MemberOf(const json::value& object, const char* key) {
   static const auto* const kNull = new json::value();
   const json::value* member = object.is_object() ? object.get_object().if_contains(key) : nullptr;
   return member == nullptr ? *kNull : *member;
+}
+
+bool IsCritical(const json::value& check) { return TextOf(check, "Status") == "critical"; }
+bool IsHealthy(const json::value& instance) {
+  return absl::c_none_of(ListOf(instance, "Checks"), IsCritical);
 }
 
 // As one word of a shell command.
@@ -81,6 +88,10 @@ class Explainer {
     CheckSource();
     CheckDestination();
     for (const std::string& service : std::set{source_, destination_}) CheckRejections(service);
+    // A mistyped name is the likely reason for the other causes.
+    std::stable_partition(causes_.begin(), causes_.end(), [](const json::value& cause) {
+      return TextOf(cause, "Kind") == "not-registered";
+    });
     out_["Reachable"] = !blocked_;
     out_["Causes"] = std::move(causes_);
     return std::move(out_);
@@ -178,6 +189,13 @@ class Explainer {
                       "the definition of ", Quoted(service)));
   }
 
+  void AddNotRegistered(const std::string& service) {
+    AddMissing(
+        "not-registered", true,
+        StrCat("No service named ", service, " is registered in ", call_.node.options.datacenter),
+        "konsulctl catalog services  # check the name");
+  }
+
   bool IsUpstream(const json::value& upstream) const {
     return TextOf(upstream, "DestinationType") != "prepared_query" &&
            absl::EqualsIgnoreCase(TextOf(upstream, "DestinationName"), destination_);
@@ -218,8 +236,8 @@ class Explainer {
   void CheckGateway() {
     const json::value instances = Get("/v1/health/service/" + source_);
     if (!instances.is_array()) return;
-    if (instances.get_array().empty() ||
-        TextOf(MemberOf(instances.get_array()[0], "Service"), "Kind") != "ingress-gateway") {
+    if (instances.get_array().empty()) return AddNotRegistered(source_);
+    if (TextOf(MemberOf(instances.get_array()[0], "Service"), "Kind") != "ingress-gateway") {
       return AddNotInMesh("no-sidecar", true, source_);
     }
     const json::value links = Get("/v1/catalog/gateway-services/" + source_);
@@ -234,11 +252,10 @@ class Explainer {
   }
 
   // True if some traffic may go to another service or datacenter.
-  bool CheckRouting() {
+  bool CheckRouting(const json::value& chain) {
     std::set<std::pair<std::string, std::string>> others;  // service, datacenter
     for (const std::string& datacenter : remote_) others.emplace(destination_, datacenter);
-    const json::value chain = Get("/v1/discovery-chain/" + destination_);
-    if (const json::object* targets = MemberOf(MemberOf(chain, "Chain"), "Targets").if_object()) {
+    if (const json::object* targets = MemberOf(chain, "Targets").if_object()) {
       for (const auto& target : *targets) {
         const absl::string_view service = TextOf(target.value(), "Service");
         const absl::string_view datacenter = TextOf(target.value(), "Datacenter");
@@ -258,19 +275,67 @@ class Explainer {
     return !others.empty();
   }
 
+  // Warns of each target that has neither a failover nor a healthy instance.
+  void CheckTargets(const json::value& chain) {
+    const json::object* nodes = MemberOf(chain, "Nodes").if_object();
+    if (nodes == nullptr) return;
+    size_t count = 0;
+    for (const auto& node : *nodes) {
+      const json::value& resolver = MemberOf(node.value(), "Resolver");
+      if (resolver.is_null() || !MemberOf(resolver, "Failover").is_null()) continue;
+      if (++count > kTargetsMax) {
+        return Add("unchecked", false,
+                   StrCat("Only ", kTargetsMax, " targets of the discovery chain were checked"),
+                   "");
+      }
+      CheckTarget(
+          MemberOf(MemberOf(chain, "Targets"), std::string(TextOf(resolver, "Target")).c_str()));
+    }
+  }
+
+  void CheckTarget(const json::value& target) {
+    const std::string service(TextOf(target, "Service")), subset(TextOf(target, "ServiceSubset"));
+    const std::string datacenter(TextOf(target, "Datacenter"));
+    const bool local = absl::EqualsIgnoreCase(datacenter, call_.node.options.datacenter);
+    // CheckInstances covers the destination as a whole.
+    if (local && subset.empty() && absl::EqualsIgnoreCase(service, destination_)) return;
+    const json::value& selection = MemberOf(target, "Subset");
+    const std::string filter(TextOf(selection, "Filter"));
+    std::vector<http::QueryParameter> query;
+    if (!local) query.push_back({"dc", datacenter});
+    if (!filter.empty()) query.push_back({"filter", filter});
+    if (MemberOf(selection, "OnlyPassing") == true) query.push_back({"passing", ""});
+    const json::value instances = Get("/v1/health/connect/" + service, std::move(query));
+    if (!instances.is_array() || absl::c_any_of(instances.get_array(), IsHealthy)) return;
+    AddMissing(
+        "empty-target", false,
+        StrCat("Traffic that is routed to ",
+               subset.empty() ? "" : StrCat("subset ", subset, " of "), service, " in ", datacenter,
+               " fails: it has no failover and no healthy instance in the mesh",
+               filter.empty() ? "" : StrCat(" that matches ", filter)),
+        StrCat("konsulctl explain service -datacenter=", Quoted(datacenter), " ", Quoted(service)));
+  }
+
   void CheckDestination() {
-    const bool routed = CheckRouting();
+    const json::value response = Get("/v1/discovery-chain/" + destination_);
+    const json::value& chain = MemberOf(response, "Chain");
+    CheckInstances(CheckRouting(chain));
+    CheckTargets(chain);
+  }
+
+  void CheckInstances(bool routed) {
     const json::value instances = Get("/v1/health/connect/" + destination_);
     if (!instances.is_array()) return;
     const json::array& all = instances.get_array();
-    if (all.empty()) return AddNotInMesh("not-in-mesh", !routed, destination_);
-    const auto critical = [](const json::value& check) {
-      return TextOf(check, "Status") == "critical";
-    };
-    for (const json::value& instance : all) {
-      if (absl::c_none_of(ListOf(instance, "Checks"), critical)) return;
+    if (all.empty()) {
+      // A name that only routes to other services needs no registration.
+      if (!routed && Get("/v1/health/service/" + destination_) == json::array()) {
+        return AddNotRegistered(destination_);
+      }
+      return AddNotInMesh("not-in-mesh", !routed, destination_);
     }
-    const json::value& check = *absl::c_find_if(ListOf(all[0], "Checks"), critical);
+    if (absl::c_any_of(all, IsHealthy)) return;
+    const json::value& check = *absl::c_find_if(ListOf(all[0], "Checks"), IsCritical);
     AddMissing("unhealthy", !routed,
                StrCat("No instance of ", destination_, " in the mesh is healthy (", all.size(),
                       " registered); check \"", TextOf(check, "Name"), "\" on ",

@@ -81,8 +81,11 @@ class Compiler {
   absl::StatusOr<json::object> Compile() {
     KONSUL_ASSIGN_OR_RETURN(const std::string start, Start());
     if (routes_ && !IsHttp(protocol_)) {
-      return Refusal(" uses a protocol ", InQuotes(protocol_),
-                     " that does not permit advanced routing or splitting behavior");
+      return Refusal(
+          " uses a protocol ", InQuotes(protocol_),
+          absl::StrCat(" that does not permit advanced routing or splitting behavior; service ",
+                       InQuotes(first_service_), " has ", InQuotes(protocol_),
+                       ": set Protocol to http, http2 or grpc in its service-defaults entry"));
     }
     if (!request_.protocol.empty() && request_.protocol != protocol_) {
       protocol_ = customized_.protocol = request_.protocol;
@@ -148,11 +151,13 @@ class Compiler {
 
   absl::Status NoteProtocol(const std::string& service) {
     KONSUL_ASSIGN_OR_RETURN(const std::string protocol, ProtocolOf(entries_, service));
+    if (protocol_.empty()) first_service_ = service;
     if (protocol_.empty()) protocol_ = protocol;
     if (protocol == protocol_) return absl::OkStatus();
-    return Refusal(
-        " uses inconsistent protocols; service ", InQuotes(service),
-        absl::StrCat(" has ", InQuotes(protocol), " which is not ", InQuotes(protocol_)));
+    return Refusal(" uses inconsistent protocols; service ", InQuotes(service),
+                   absl::StrCat(" has ", InQuotes(protocol), " which is not ", InQuotes(protocol_),
+                                ", the protocol of service ", InQuotes(first_service_),
+                                ": set the same Protocol in their service-defaults entries"));
   }
 
   absl::StatusOr<std::string> Start() {
@@ -375,6 +380,7 @@ class Compiler {
   const json::object none_;
   ChainRequest customized_;  // the overrides that changed something
   std::string protocol_;
+  std::string first_service_;      // the one that set `protocol_`
   bool routes_ = false;            // whether it has a router or splitter
   std::vector<std::string> path_;  // the nodes that are being compiled
   std::set<std::string> routed_;   // the nodes that the router refers to

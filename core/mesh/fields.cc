@@ -259,14 +259,21 @@ constexpr Field kSds = Object("SDS", kSdsSource);
 constexpr Field kGatewayTls[] = {
     {"Enabled", kBool, kAlways}, kSds, kTlsMin, kTlsMax, kCipherSuites};
 constexpr Field kServiceTls[] = {kSds};
-constexpr Field kIngressLimits[] = {{"MaxConnections", kNumber},
-                                    {"MaxPendingRequests", kNumber},
-                                    {"MaxConcurrentRequests", kNumber},
+constexpr Field kIngressLimits[] = {{"MaxConnections", kNumber, kAlways},
+                                    {"MaxPendingRequests", kNumber, kAlways},
+                                    {"MaxConcurrentRequests", kNumber, kAlways},
                                     kPassiveHealthCheck};
-constexpr Field kIngressService[] = {
-    {"Name", kService},         {"Hosts", kText, kList}, kNamespace,         kPartition,
-    Object("TLS", kServiceTls), kRequestHeaders,         kResponseHeaders,   kIngressLimits[0],
-    kIngressLimits[1],          kIngressLimits[2],       kPassiveHealthCheck};
+constexpr Field kIngressService[] = {{"Name", kService},
+                                     {"Hosts", kText, kList},
+                                     kNamespace,
+                                     kPartition,
+                                     Object("TLS", kServiceTls),
+                                     kRequestHeaders,
+                                     kResponseHeaders,
+                                     {"MaxConnections", kNumber},
+                                     {"MaxPendingRequests", kNumber},
+                                     {"MaxConcurrentRequests", kNumber},
+                                     kPassiveHealthCheck};
 constexpr Field kListener[] = {{"Port", kPort},
                                Choice("Protocol", kProtocol.note, kLower | kAlways),
                                Object("TLS", kGatewayTls),

@@ -72,9 +72,10 @@ absl::StatusOr<Loaded> Loaded::From(const NodeSettings& settings, WallTime now) 
 class Node::Secured final : public env::SecureStream {
  public:
   struct Role {
-    Pace* pace = nullptr;  // null: this side dials
-    bool verifies = true;  // false: an invalid certificate counts as none
-    bool is_https = false;
+    Pace* pace = nullptr;   // null: this side dials
+    bool verifies = true;   // false: an invalid certificate counts as none
+    bool is_https = false;  // also for gRPC
+    bool is_grpc = false;
   };
 
   Secured(Node& node, SSL_CTX& context, std::unique_ptr<env::Stream> below, Role role)
@@ -110,7 +111,7 @@ class Node::Secured final : public env::SecureStream {
     if (absl::IsDeadlineExceeded(status))
       status = absl::UnavailableError("the TLS handshake timed out");
     if (!status.ok() && !absl::IsCancelled(status))
-      node_.NoteFailure(role_.is_https && stream_.has_received(), peer(), status);
+      node_.NoteFailure(role_.is_https && stream_.has_received(), role_.is_grpc, peer(), status);
     return shaken_.emplace(status);
   }
   const std::optional<std::vector<std::string>>& peer_names() const override { return names_; }
@@ -247,11 +248,14 @@ absl::Status Node::Use(Loaded loaded) {
   return absl::OkStatus();
 }
 
-void Node::NoteFailure(bool logs, const env::Endpoint& peer, const absl::Status& status) {
+void Node::NoteFailure(bool logs, bool is_grpc, const env::Endpoint& peer,
+                       const absl::Status& status) {
   ++failed_;
   if (!logs || clock_.Now() < log_at_) return;
   log_at_ = clock_.Now() + kLogPause;
-  logger_.Warn("tls", "an HTTPS handshake failed",
+  logger_.Warn("tls",
+               is_grpc ? "a TLS handshake failed on the gRPC listener (ports.grpc_tls)"
+                       : "an HTTPS handshake failed",
                {{"peer", peer.ToString()}, {"error", status.message()}});
 }
 
@@ -262,8 +266,9 @@ std::unique_ptr<env::SecureStream> Node::Accept(Port port, std::unique_ptr<env::
   }
   const bool is_grpc = port == Port::kGrpc;
   const PortSettings& settings = is_grpc ? loaded_.settings.grpc : loaded_.settings.https;
-  return std::make_unique<Secured>(*this, is_grpc ? *grpc_ : *https_, std::move(stream),
-                                   Secured::Role{&https_pace_, settings.verify_incoming, true});
+  return std::make_unique<Secured>(
+      *this, is_grpc ? *grpc_ : *https_, std::move(stream),
+      Secured::Role{&https_pace_, settings.verify_incoming, true, is_grpc});
 }
 
 std::unique_ptr<env::SecureStream> Node::Connect(std::unique_ptr<env::Stream> stream,

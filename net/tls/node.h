@@ -70,7 +70,7 @@ class Node final : public env::NodeTls {
   class Secured;
 
   absl::Status Build(Loaded loaded, env::KeyPair issued, std::string agent_authority);
-  void NoteFailure(bool logs, const env::Endpoint& peer, const absl::Status& status);
+  void NoteFailure(bool logs, bool is_grpc, const env::Endpoint& peer, const absl::Status& status);
 
   const env::Clock& clock_;
   fiber::Scheduler& scheduler_;

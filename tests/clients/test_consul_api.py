@@ -18,7 +18,6 @@ MISSING = {
     "API gateways": "APIGateway|HTTPRoute|InlineCertificate",
     "JWT providers": "JWTProvider",
     "cluster peers in config entries": "ConfigEntries_ExportedServices|ConfigEntry_DiscoveryChain",
-    "0 in responses for the unset limits in an ingress gateway's Defaults": "ConfigEntries_IngressGateway",
     "the test_state hook of Consul's CA": "ConnectCAConfig_get_set",
     "other datacenters": "Peering|MembersOpts|KeyringInstall",
     "IDs of nodes that others choose": "CatalogNodes$|LeaderTransfer|RemovePeer|AutopilotState",

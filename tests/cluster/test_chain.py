@@ -141,8 +141,12 @@ class Chains(MeshTest):
         self.entry("proxy-defaults", "global", Config={"protocol": "http"})
         self.entry("service-splitter", "middle", Splits=[split(100, "leaf")])
         self.entry("service-router", "top", Routes=[{"Destination": {"Service": "middle"}}])
-        self.refused(self.write("service-defaults", "leaf", Protocol="grpc"), 'chain "top" uses inconsistent')
+        self.refused(self.write("service-defaults", "leaf", Protocol="grpc"), 'chain "top" uses inconsistent',
+                     '"leaf" has "grpc" which is not "http", the protocol of service "top": set the same')
         self.refused(self.delete("proxy-defaults", "global"), "does not permit advanced routing")
+        self.entry("service-defaults", "raw", Protocol="tcp")
+        self.refused(self.write("service-splitter", "api", Splits=[split(100, "raw")]),
+                     'splitting behavior; service "raw" has "tcp": set Protocol', "service-defaults entry")
         self.entry("proxy-defaults", "global", Config={"protocol": "http", "other": 1})
 
         self.refused(self.write("ingress-gateway", "in", Listeners=[listener(80, "tcp", "web")]),

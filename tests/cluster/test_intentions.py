@@ -193,6 +193,9 @@ class Open(AclTest):
         def causes() -> dict[str, Any]:
             return {each["Kind"]: each for each in root.get(url("explain", "web", "db"))["Causes"]}
         self.succeeds(root, "intention", "create", "-deny", "*", "db")
+        for name in ("web", "db"):
+            root.put("/v1/catalog/register",
+                     {"Node": "host", "Address": "192.0.2.1", "Service": {"Service": name}})
         self.assertEqual(list(causes()), ["denied", "no-sidecar", "not-in-mesh"])
         self.succeeds(root, *causes()["denied"]["Fix"].split()[1:])
         sidecar(root, "web", "cache")
@@ -210,6 +213,39 @@ class Open(AclTest):
         self.assertRegex(causes()["rejected"]["Message"], "db-sidecar on host .* LDS .*: cannot bind")
         root.put("/v1/config", {"Kind": "service-resolver", "Name": "db", "Redirect": {"Service": "db2"}})
         self.assertIn("may go to db2 in dc1", causes()["routed"]["Message"])
+
+    def test_explain_reports_a_mistyped_name_first(self) -> None:
+        sidecar(self.root, "web", "db")
+        sidecar(self.root, "db")
+        for action in ("allow", "deny"):
+            put(self.root, "*", "*", action)
+            for source, destination, typo in (("web", "dbb", "dbb"), ("webb", "db", "webb")):
+                lines = self.root.ctl("intention", "explain", source, destination).stdout.splitlines()
+                self.assertEqual(lines[2], f"Blocked: No service named {typo} is registered in dc1")
+
+    def test_explain_warns_of_targets_without_healthy_instances(self) -> None:
+        def write(kind: str, **fields: Any) -> None:
+            self.root.put("/v1/config", {"Kind": kind, "Name": "db", **fields})
+
+        def warned() -> list[str]:
+            found = self.root.get(url("explain", "web", "db"))
+            self.assertTrue(found["Reachable"])
+            return [each["Message"].split(" routed to ")[1].split(" fails")[0]
+                    for each in found["Causes"] if each["Kind"] != "routed"]
+        sidecar(self.root, "web", "db")
+        sidecar(self.root, "db", status="warning")
+        subsets = {"all": {}, "canary": {"Filter": "Service.Meta.v == 2"}, "strict": {"OnlyPassing": True}}
+        write("proxy-defaults", Name="global", Config={"protocol": "http"})
+        write("service-resolver", Subsets=subsets)
+        write("service-splitter", Splits=[{"Weight": 25, "Service": "next"},
+                                          *({"Weight": 25, "ServiceSubset": name} for name in subsets)])
+        sidecar(self.root, "next", status="critical")
+        self.assertEqual(warned(),
+                         ["subset canary of db in dc1", "next in dc1", "subset strict of db in dc1"])
+        write("service-resolver", Subsets=subsets, Failover={"canary": {"ServiceSubset": "all"}})
+        sidecar(self.root, "next")
+        sidecar(self.root, "db")
+        self.assertEqual(warned(), [])
 
     def test_explain_an_ingress_gateway(self) -> None:
         self.root.put("/v1/catalog/register", {
@@ -229,6 +265,7 @@ class Open(AclTest):
         self.succeeds(root, "intention", "create", "-file", path)
         put(root, "api", "db", "allow")
         for source in ("web", "api"):
+            self.assertIn("add -replace", root.ctl("intention", "create", "-deny", source, "db").stderr)
             self.succeeds(root, "intention", "create", "-deny", "-replace", source, "db")
         by_id = root.get(url("exact", "web", "db"))["ID"]
         self.assertEqual([line.split() for line in self.succeeds(root, "intention", "list").splitlines()[1:]],
@@ -294,6 +331,15 @@ class Federated(FederationTest):
         seen = wait_until("replication", lambda: second.get(exact))
         self.assertTrue(put(second, "web", "db", "allow", cas=seen["Hash"]))
         wait_until("replication", lambda: second.get(url("check", "web", "db"))["Allowed"])
+
+        first.put("/v1/config", {"Kind": "service-resolver", "Name": "db", "Redirect": {"Datacenter": "dc2"}})
+        sidecar(first, "web", "db")
+        sidecar(first, "db")
+        for status, kinds in (("critical", ["routed", "empty-target"]), ("passing", ["routed"])):
+            sidecar(second, "db", status=status)
+            for client in (first, second):
+                causes = client.get(url("explain", "web", "db", dc="dc1"))["Causes"]
+                self.assertEqual([each["Kind"] for each in causes], kinds)
 
 
 if __name__ == "__main__":

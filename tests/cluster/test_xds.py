@@ -5,8 +5,11 @@ import json
 import os
 import pathlib
 import shutil
+import socketserver
+import ssl
 import struct
 import sys
+import threading
 import unittest
 from typing import Any
 
@@ -280,6 +283,44 @@ class Xds(AclTest):
         self.wait_for(self.connect(channel=channel).subscribe("SDS"), "SDS", "PRIVATE KEY")
         plain = self.connect(channel=grpc.insecure_channel(f"{self.node.host}:{TLS_PORT}"))
         self.assertEqual(plain.subscribe("SDS").end()[0], "UNAVAILABLE")
+
+    def connect_envoy(self, *flags: str) -> str:
+        """The warnings of `connect envoy`, which must succeed, with a service identity's token."""
+        done = Client(self.node, self.token["SecretID"]).ctl(
+            "connect", "envoy", "-sidecar-for=web", "-envoy-binary=true", *flags)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return str(done.stderr)
+
+    def test_connect_envoy_warns_of_an_unusable_port(self) -> None:
+        authority, other = Authority(self.directory), Authority(self.directory)
+        pair = authority.issue("server")
+        self.start(ports={"grpc_tls": TLS_PORT}, tls={"grpc": authority.files(pair)})
+        self.assertRegex(self.connect_envoy(), f"agent:read; assuming {PORT}.*\n.*Nothing accepts .*:{PORT}")
+        self.assertRegex(self.connect_envoy("-bootstrap"), f"^Warning: .*assuming {PORT}.*\n$")
+
+        address = f"-grpc-addr=https://{self.node.host}:{TLS_PORT}"
+        name = "-tls-server-name=server.dc1.consul"
+        trust, distrust = f"-grpc-ca-file={authority.file}", f"-grpc-ca-file={other.file}"
+        self.assertEqual(self.connect_envoy(address, trust, name), "")
+        self.assertEqual(self.connect_envoy(address, distrust, name, "-bootstrap"), "")
+        self.assertNotIn("handshake failed", self.node.log())
+        self.assertRegex(self.connect_envoy(address, distrust, name), "TLS handshake .* not trusted")
+        wait_until("the log entry", lambda: "handshake failed on the gRPC listener" in self.node.log())
+        self.assertIn(f"not for {self.node.host}", self.connect_envoy(address, trust))
+
+    def test_connect_envoy_checks_no_name_on_a_socket(self) -> None:
+        authority = Authority(pathlib.Path(self.directory))
+        pair, context = authority.issue("server"), ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(pair.cert, pair.key)
+        self.start()
+        path = f"{self.directory}/xds.sock"
+        server = self.enterContext(socketserver.UnixStreamServer(path, socketserver.BaseRequestHandler))
+        server.socket = context.wrap_socket(server.socket, server_side=True)
+        threading.Thread(target=server.serve_forever, args=(0.05,)).start()
+        self.addCleanup(server.shutdown)
+        flags = (f"-grpc-addr=unix://{path}", f"-grpc-ca-file={authority.file}")
+        self.assertEqual(self.connect_envoy(*flags), "")
+        self.assertIn("not for other", self.connect_envoy(*flags, "-tls-server-name=other"))
 
 
 if __name__ == "__main__":
