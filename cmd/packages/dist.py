@@ -17,7 +17,8 @@ from pathlib import Path
 from urllib.parse import quote
 
 # Libraries that are compiled in from their headers.
-HEADERS = ["boost/version.hpp", "flatbuffers/flatbuffers.h", "fmt/format.h", "spdlog/spdlog.h", "xxhash.h"]
+HEADERS = ["boost/version.hpp", "flatbuffers/flatbuffers.h", "fmt/format.h", "protozero/version.hpp",
+           "spdlog/spdlog.h", "xxhash.h"]
 
 
 def run(*command: str | Path, cwd: Path | None = None) -> str:
