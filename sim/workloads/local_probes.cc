@@ -286,7 +286,7 @@ void CheckRefusals(Episode& episode, const env::Endpoint& node) {
       {"service/register", R"({"Name":"a","Address":"::"})", "Invalid service address"},
       {"service/register", R"({"Name":"a","Weights":{"Passing":0}})", "greater than 0"},
       {"service/register", R"({"Name":"a","Weights":{"Passing":1,"Warning":65536}})", "between 0"},
-      {"service/register", R"({"Name":"a","Connect":{"sidecar_service":{}}})", "SidecarService"},
+      {"service/register", R"({"Name":"a","Connect":{"sidecar_service":{"ID":"b"}}})", "an ID"},
       {"service/register", R"({"Name":"a","Check":{"AliasService":"A"}})", "belongs to"},
       {"check/register", R"({"TTL":"1s"})", "Missing check name"},
       {"check/update/a", R"({"Status":"x"})", "Invalid check status"},
