@@ -140,6 +140,12 @@ function(konsul_precompile target)
   elseif(target IN_LIST cold)
     target_compile_options(${target} PRIVATE "SHELL:-mllvm -inline-threshold=25" "SHELL:-mllvm -inlinehint-threshold=40")
   endif()
+  # As -Os, which cannot share the precompiled headers. Not for discovery reads and xDS updates.
+  list(FILTER cold EXCLUDE REGEX "_(mesh|proxycfg|xds|query|browse|namespaces|tls)$")
+  list(APPEND cold cmd_agent cmd_cloud cmd_flags cmd_results konsul)
+  if(CMAKE_BUILD_TYPE STREQUAL Release AND CMAKE_CXX_COMPILER_ID MATCHES Clang AND target IN_LIST cold)
+    target_compile_options(${target} PRIVATE "SHELL:-mllvm -force-attribute=optsize")
+  endif()
   if(TARGET konsul_sim_headers AND target MATCHES
      "^sim_(workloads|cluster|checkers)$|^chaos_(real|results)$|^konsul_sim_commands$|^cmd_konsul_chaos$")
     target_precompile_headers(${target} REUSE_FROM konsul_sim_headers)
