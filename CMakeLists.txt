@@ -37,7 +37,8 @@ if(CMAKE_BUILD_TYPE STREQUAL Release AND NOT KONSUL_SANITIZE)
   add_compile_options(-ffunction-sections)
   add_link_options(LINKER:--gc-sections,--as-needed)
   if(KONSUL_MOLD AND CMAKE_CXX_COMPILER_ID MATCHES Clang)
-    add_link_options(LINKER:--icf=safe)
+    # Static initializers are kept together, so that they do not page in all other code.
+    add_link_options(LINKER:--icf=safe,-z,keep-text-section-prefix)
   endif()
 endif()
 # The warnings of an untested compiler must not stop a user's build.
@@ -129,10 +130,10 @@ endif()
 function(konsul_precompile target)
   set(tools "konsulctl|chaos|^konsul_sim_commands$|^sim_(report|trials|workloads)|^cmd_(agent|cloud)$|_support$|^contract_suite$")
   # Little of this runs for each request, and all code counts towards an idle agent's memory.
-  set(cold acl agent archive browse ca central cluster envoy eureka event federation hcl history intention mesh
-           namespaces proxycfg query segment snapshot template tenant watch xds yaml)
+  set(cold acl agent archive browse ca central cluster envoy eureka event federation graph graphql hcl history
+           intention jsonschema mesh namespaces proxycfg query schema segment snapshot template tenant watch xds yaml)
   list(TRANSFORM cold PREPEND core_)
-  list(APPEND cold cmd_addresses cmd_node net_faults net_tls net_ui net_wan net_websocket)
+  list(APPEND cold cmd_addresses cmd_node net_faults net_graphql net_tls net_ui net_wan net_websocket)
   if(NOT CMAKE_BUILD_TYPE STREQUAL Release OR NOT CMAKE_CXX_COMPILER_ID MATCHES Clang)
   elseif(target MATCHES ${tools})
     target_compile_options(${target} PRIVATE -O1

@@ -53,7 +53,7 @@ Grpc::Grpc(api::Node& node, const Options& options, api::MeshOptions& mesh_optio
   if (options.node_tls == nullptr) mesh_options.grpc_tls.clear();
   serve(mesh_options.grpc_tls, options.node_tls);
   mesh_.proxies = &proxies_;
-  mesh_.metrics.emplace_back([this](std::vector<api::Mesh::Reading>& readings) {
+  node.metrics.emplace_back([this](std::vector<api::Reading>& readings) {
     proxies_.AddMetrics(readings);
     readings.push_back({.name = "konsul_grpc_connections",
                         .help = "Open gRPC connections.",

@@ -67,7 +67,7 @@ Mesh::Mesh(api::Node& node, const Options& options, http::Handler ask)
       options_(options),
       parts_(std::make_unique<Parts>(node, options, std::move(ask))) {
   node.mesh = &parts_->mesh;
-  node.mesh->metrics.emplace_back([mesh = node.mesh](std::vector<api::Mesh::Reading>& out) {
+  node.metrics.emplace_back([mesh = node.mesh](std::vector<api::Reading>& out) {
     if (mesh->connections_allowed + mesh->connections_denied == 0) return;
     for (const auto& [result, count] :
          {std::pair("allow", mesh->connections_allowed), {"deny", mesh->connections_denied}}) {
@@ -78,7 +78,7 @@ Mesh::Mesh(api::Node& node, const Options& options, http::Handler ask)
                      true});
     }
   });
-  node.mesh->metrics.emplace_back([&node](std::vector<api::Mesh::Reading>& readings) {
+  node.metrics.emplace_back([&node](std::vector<api::Reading>& readings) {
     if (!node.options.server) return;
     const auto count = static_cast<double>(node.store.CountRows(state::Table::kConfigEntries));
     readings.push_back({"konsul_config_entries", "Config entries that are stored.", {}, count});
@@ -86,7 +86,7 @@ Mesh::Mesh(api::Node& node, const Options& options, http::Handler ask)
   if (options.mesh.enabled && options.mesh.pki != nullptr) {
     parts_->leaves = std::make_unique<ca::Leaves>(node.env, parts_->mesh);
     parts_->mesh.leaves = parts_->leaves.get();
-    parts_->mesh.metrics.emplace_back([this](auto& out) { parts_->leaves->AppendMetrics(out); });
+    node.metrics.emplace_back([this](auto& out) { parts_->leaves->AppendMetrics(out); });
   }
   if (node.replication == nullptr) return;
   parts_->ca = std::make_unique<ca::Runtime>(node, parts_->mesh, FetchWith(node.env),
@@ -96,6 +96,7 @@ Mesh::Mesh(api::Node& node, const Options& options, http::Handler ask)
 Mesh::~Mesh() {
   Close();
   node_.mesh = nullptr;
+  node_.metrics.clear();
 }
 
 void Mesh::Start() {

@@ -90,6 +90,8 @@ struct Endpoint {
   // everything else.
   bool own = false;
   Tenancy tenancy = Tenancy::kOfFeature;
+  // Not empty: it is deprecated in favor of this path (docs/reference/api/versions.md).
+  absl::string_view successor = {};
 };
 using Endpoints = std::vector<Endpoint>;
 // The same by PUT, which some clients of Consul send where others POST.

@@ -4,12 +4,9 @@
 #define KONSUL_CORE_API_MESH_H_
 
 #include <cstdint>
-#include <functional>
 #include <string>
-#include <utility>
 #include <vector>
 
-#include "absl/strings/string_view.h"
 #include "core/env/network.h"
 #include "core/http/message.h"
 
@@ -50,19 +47,10 @@ struct MeshOptions {
 };
 
 struct Mesh {
-  struct Reading {
-    absl::string_view name, help;  // of a metric
-    std::vector<std::pair<std::string, std::string>> labels;
-    double value = 0;
-    bool counter = false;  // otherwise a gauge
-  };
-
   const MeshOptions& options;
   // This node's HTTP API as clients see it, including ACLs and forwarding. Suspends, and may return
   // a parked or streamed response.
   http::Handler ask;
-  // Each appends its current readings to /v1/agent/metrics. None suspends.
-  std::vector<std::function<void(std::vector<Reading>&)>> metrics = {};
   ca::Runtime* ca = nullptr;        // null: not a server
   ca::Leaves* leaves = nullptr;     // the certificates of local services
   xds::Proxies* proxies = nullptr;  // the xDS clients of this node

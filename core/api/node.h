@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/api/acl_options.h"
@@ -123,6 +124,14 @@ struct SecurityLoad {
   uint64_t handshakes_failed = 0, audit_dropped = 0;
 };
 
+// One sample of a metric. The samples of a metric are consecutive.
+struct Reading {
+  absl::string_view name, help;
+  std::vector<std::pair<std::string, std::string>> labels;
+  double value = 0;
+  bool counter = false;  // otherwise a gauge
+};
+
 // Owned by the composition root; outlives every request. Fibers of the node's scheduler only.
 //
 // The root serves the default namespace. Each other namespace has a Node of its own, whose tables,
@@ -175,6 +184,8 @@ struct Node {
   std::function<HttpLoad()> http_load = [] { return HttpLoad(); };
   std::function<DnsLoad()> dns_load = [] { return DnsLoad(); };
   std::function<SecurityLoad()> security_load = [] { return SecurityLoad(); };
+  // Each appends its current readings to /v1/agent/metrics. None suspends.
+  std::vector<std::function<void(std::vector<Reading>&)>> metrics = {};
   // Of an agent that is no server: the name of the one that it asks; empty: there is none.
   std::function<std::string()> asks = [] { return std::string(); };
   // Reads the configuration anew and has it followed; may suspend. The error is fit for a client.

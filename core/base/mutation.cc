@@ -181,6 +181,8 @@ const std::vector<Named>& All() {
        "a proxy keeps the intentions that it got first"},
       {Mutation::kEndpointUpdateLost, "endpoint-update-lost",
        "a change that happens while an xDS response awaits its ACK is never sent"},
+      {Mutation::kSchemaCheckedStale, "schema-checked-stale",
+       "a write is accepted although its prefix got a new schema after the value was validated"},
       {Mutation::kTemplateBeforeAnswers, "template-before-answers",
        "a template is written before its questions are answered: a good file becomes an empty one"},
       {Mutation::kHashOrder, "hash-order",

@@ -107,6 +107,7 @@ enum class Mutation {
   kLeafBeforeRoot,
   kDenyNotPushed,
   kEndpointUpdateLost,
+  kSchemaCheckedStale,
   kTemplateBeforeAnswers,
   kHashOrder,
 };

@@ -20,6 +20,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "core/api/mesh.h"
+#include "core/api/node.h"
 #include "core/base/time.h"
 #include "core/env/env.h"
 #include "core/env/random.h"
@@ -60,7 +61,7 @@ class Leaves {
   // ResourceExhausted if there is no room, and no leaf that this caller may evict.
   absl::StatusOr<Item*> Leaf(const Subject& subject, const std::string& token, bool hurry);
 
-  void AppendMetrics(std::vector<api::Mesh::Reading>& readings) const;
+  void AppendMetrics(std::vector<api::Reading>& readings) const;
   // Ends its fibers. The cache can still be read.
   void Close();
 

@@ -54,7 +54,7 @@ absl::Status Leaves::MakeRoom(const std::string& service, const std::string& tok
   return absl::OkStatus();
 }
 
-void Leaves::AppendMetrics(std::vector<api::Mesh::Reading>& readings) const {
+void Leaves::AppendMetrics(std::vector<api::Reading>& readings) const {
   if (!started_) return;
   std::optional<WallTime> earliest;
   size_t count = 0;

@@ -64,7 +64,7 @@ Runtime::Runtime(api::Node& node, api::Mesh& mesh, Fetch fetch, Context context)
       updating_(node.env.scheduler),
       fibers_(node.env.scheduler) {
   mesh.ca = this;
-  mesh.metrics.emplace_back([this](auto& readings) { AddReadings(readings); });
+  node.metrics.emplace_back([this](auto& readings) { AddReadings(readings); });
 }
 
 absl::StatusOr<Runtime*> Runtime::Of(api::Node& node) {
@@ -337,7 +337,7 @@ absl::StatusOr<Runtime::Leaf> Runtime::Sign(const api::Caller& caller, const std
   return leaf;
 }
 
-void Runtime::AddReadings(std::vector<api::Mesh::Reading>& readings) {
+void Runtime::AddReadings(std::vector<api::Reading>& readings) {
   if (!running_) return;
   const absl::StatusOr<Set> ca = Load(*node_.store.Read());
   if (!ca.ok() || ca->active() == nullptr) return;

@@ -93,7 +93,7 @@ class Runtime {
   void StartIfUsed();
   void Run();
   absl::Status Maintain(bool check_root);
-  void AddReadings(std::vector<api::Mesh::Reading>& readings);
+  void AddReadings(std::vector<api::Reading>& readings);
 
   api::Node& node_;
   const api::MeshOptions& options_;

@@ -7,7 +7,7 @@
 
 #include "absl/strings/match.h"
 #include "core/api/federation.h"
-#include "core/api/mesh.h"
+#include "core/api/node.h"
 #include "core/cluster/metrics.h"
 
 namespace konsul::cluster {
@@ -36,9 +36,9 @@ class Collector {
     }
     metrics_.back().samples.push_back({.labels = reading.labels, .value = reading.value});
   }
-  void Append(const api::Mesh& mesh) {
-    std::vector<api::Mesh::Reading> readings;
-    for (const auto& source : mesh.metrics) source(readings);
+  void AppendReadings(const api::Node& node) {
+    std::vector<api::Reading> readings;
+    for (const auto& source : node.metrics) source(readings);
     for (const auto& each : readings) {
       Append(api::Replication::Reading{each.name, each.help, each.labels, each.value});
       if (each.counter) metrics_.back().type = MetricType::kCounter;

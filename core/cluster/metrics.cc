@@ -390,7 +390,7 @@ absl::StatusOr<std::vector<Metric>> Metrics(api::Node& node) {
   if (node.metering != nullptr) {
     for (const api::Replication::Reading& each : node.metering->Readings()) out.Append(each);
   }
-  if (node.mesh != nullptr) out.Append(*node.mesh);
+  out.AppendReadings(node.root);
   AddAnswers(node, out);
   return out.Take();
 }

@@ -31,8 +31,10 @@ inline constexpr uint64_t kLevelRangeDelete = 5;
 inline constexpr uint64_t kLevelTenancy = 6;
 // The service mesh: config entries, its CA, and reports of proxies.
 inline constexpr uint64_t kLevelMesh = 7;
+// JSON Schemas on KV prefixes.
+inline constexpr uint64_t kLevelSchemas = 8;
 // The highest that this version supports.
-inline constexpr uint64_t kLevelMax = kLevelMesh;
+inline constexpr uint64_t kLevelMax = kLevelSchemas;
 
 inline constexpr absl::string_view kMetaLevel = "level";  // u64, in Table::kMeta
 

@@ -65,6 +65,7 @@ enum class Table : uint8_t {
   kCaRoots = 51,         // the trusted roots of the mesh, without keys
   kCaState = 52,         // the configuration, keys and intermediates of this datacenter's CA
   kProxyReports = 53,    // node, proxy -> the updates that the proxy rejects
+  kKvSchemas = 54,       // prefix, version -> the JSON Schema that its values must satisfy
   kCount,
 };
 inline constexpr int kTableCount = static_cast<int>(Table::kCount);

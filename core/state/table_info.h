@@ -215,6 +215,7 @@ inline constexpr std::array<TableInfo, kTableCount> kTables = {{
      .type = "ProxyReport",
      .owner = Table::kNodes,
      .changed = "proxy.reports"},
+    {.table = Table::kKvSchemas, .type = "KVSchema", .changed = "kv.schemas", .scoped = true},
 }};
 
 constexpr const TableInfo& InfoOf(Table table) { return kTables[static_cast<size_t>(table)]; }

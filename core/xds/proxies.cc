@@ -283,7 +283,7 @@ void Proxies::End(Stream& stream, const absl::Status& status) {
   streams_.erase(uint64_t{stream.number});
 }
 
-void Proxies::AddMetrics(std::vector<api::Mesh::Reading>& readings) const {
+void Proxies::AddMetrics(std::vector<api::Reading>& readings) const {
   const auto add = [&](absl::string_view name, absl::string_view help, uint64_t value,
                        std::vector<std::pair<std::string, std::string>> labels = {}) {
     readings.push_back({name, help, std::move(labels), static_cast<double>(value),

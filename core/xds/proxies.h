@@ -79,7 +79,7 @@ class Proxies {
 
   // In the order of their arrival. Valid until the caller suspends.
   const std::map<uint64_t, Stream>& streams() const { return streams_; }
-  void AddMetrics(std::vector<api::Mesh::Reading>& readings) const;
+  void AddMetrics(std::vector<api::Reading>& readings) const;
 
  private:
   // Runs `Step` whenever there is something to do.
