@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
 #include "core/http/uri.h"
+#include "net/api/version.h"
 #include "net/http/parser.h"
 
 namespace {
@@ -91,7 +92,8 @@ std::string Requests(absl::string_view bytes, size_t step) {
     KONSUL_CHECK(r.body.size() <= kLimits.body_bytes_max);
     KONSUL_CHECK(konsul::http::IsPrintable(r.path));
     RoundTrip(r);
-    return absl::StrCat(Meaning(r), r.target, "\n", Describe(r.headers));
+    return absl::StrCat(Meaning(r), r.target, "\n", Describe(r.headers),
+                        static_cast<int>(konsul::net_api::Negotiate(r.headers)));
   });
 }
 

@@ -89,7 +89,9 @@ Frontend::Frontend(api::Node& node, const Options& options, const net_api::Route
                    .replies = node.replies},
                   node.options.hosts),
       serve_(access_log_.Around([this](const http::Request& request) {
-        return policy_.Handle(request, [this](const http::Request& each) { return Serve(each); });
+        return policy_.Handle(request, [this](const http::Request& each) {
+          return versions_.Handle(each, [this](const http::Request& r) { return Serve(r); });
+        });
       })),
       http2_(node.env, Http2Options(HttpOptions(node, options, router, descriptors_max, nullptr)),
              [this](const http::Request& request) {
@@ -102,6 +104,7 @@ Frontend::Frontend(api::Node& node, const Options& options, const net_api::Route
   if (options.sample_memory) node.metric_history = &metric_history_.emplace(node.env.clock);
   node.http_load = [this] { return load(); };
   node.dns_load = [this] { return dns_ ? dns_->load() : api::DnsLoad(); };
+  node.metrics.emplace_back([this](auto& readings) { versions_.AppendMetrics(readings); });
   node.reload = [this] { return Reload(); };
   node.audit = options.audit;
   if (options.security_load) node.security_load = options.security_load;

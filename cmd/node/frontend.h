@@ -19,6 +19,7 @@
 #include "core/api/node.h"
 #include "core/cluster/metric_history.h"
 #include "net/api/routes.h"
+#include "net/api/version.h"
 #include "net/http/access_log.h"
 #include "net/http/server.h"
 #include "net/http2/server.h"
@@ -40,7 +41,10 @@ class Frontend {
   // `api` serves a request: from the tables on a server, mostly by forwarding on a client agent.
   Frontend(api::Node& node, const Options& options, const net_api::Router& router,
            size_t descriptors_max, http::Handler api);
-  ~Frontend() { Close(); }
+  ~Frontend() {
+    Close();
+    node_.metrics.clear();
+  }
 
   // Serves until Close. `on_reload` takes over what else may change.
   void Start(ClientPorts ports, std::function<void(const Options&)> on_reload = nullptr);
@@ -71,6 +75,7 @@ class Frontend {
   std::optional<cluster::MetricHistory> metric_history_;
   Mesh mesh_;
   net_api::Policy policy_;
+  net_api::Versions versions_;
   const http::AccessLogOptions access_defaults_;
   http::AccessLog access_log_;
   websocket::Gateway websockets_;

@@ -96,7 +96,6 @@ Mesh::Mesh(api::Node& node, const Options& options, http::Handler ask)
 Mesh::~Mesh() {
   Close();
   node_.mesh = nullptr;
-  node_.metrics.clear();
 }
 
 void Mesh::Start() {

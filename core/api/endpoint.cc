@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "core/api/admission.h"
 #include "core/api/all_namespaces.h"
 #include "core/api/audit.h"
@@ -22,6 +23,9 @@
 
 namespace konsul::api {
 namespace {
+
+// 2026-12-26, as RFC 9745 writes it. So far, all deprecations have this date.
+constexpr absl::string_view kDeprecatedSince = "@1798243200";
 
 // A query that waits, with its connection.
 struct ParkedRead : http::Parked {
@@ -219,6 +223,11 @@ void Finish(const Endpoint& endpoint, Call& call, Instant begin, http::Response&
   }
   if (response.parked != nullptr) return;
   response.endpoint = endpoint.name;
+  if (!endpoint.successor.empty()) {
+    response.headers.Set("Deprecation", kDeprecatedSince);
+    response.headers.Add("Link",
+                         absl::StrCat("<", endpoint.successor, ">; rel=\"successor-version\""));
+  }
   if (call.node.scope != 0) response.headers.Set(kNamespaceHeader, call.node.name_space);
   api::Node::Answers& answers = node.answers[endpoint.name];
   answers.method = endpoint.method;

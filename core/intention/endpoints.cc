@@ -363,6 +363,9 @@ api::Endpoints MakeEndpoints() {
        api::kServiceWrite, &AuthorizeConnection}};
   // clang-format on
   endpoints.back().own = true;
+  for (api::Endpoint& each : endpoints) {
+    if (each.path == kId || (each.path == kAll && each.method == "POST")) each.successor = kExact;
+  }
   return endpoints;
 }
 
