@@ -16,7 +16,8 @@ info:
     `Konsul-Version` and `X-Request-Id` (echoed from the request if present). JSON keys in bodies
     are case-insensitive. Durations are strings (`"10s"`) or nanoseconds. Responses of 1,400 bytes
     or more are gzip-compressed if the client accepts it. With ACLs, an operation returns 403 or a
-    filtered result unless the token has its `x-permission`. See docs/reference/api/ for details.
+    filtered result unless the token has its `x-permission`. `Accept: application/vnd.konsul.v1+json`
+    selects this version of the API. See docs/reference/api/ for details.
   license: {name: Apache License 2.0, identifier: Apache-2.0}
 servers:
   - {url: 'http://127.0.0.1:8500', description: The local agent.}
@@ -66,6 +67,7 @@ paths:
       summary: 'Read a key, or list entries or key names by prefix.'
       x-permission: key:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/stale'
         - $ref: '#/components/parameters/consistent'
         - $ref: '#/components/parameters/max_stale'
@@ -120,6 +122,7 @@ paths:
           headers: *readHeaders
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 110, name: entry, target: /v1/kv/app/greeting, status: 200, headers: {X-Consul-Index: '3', X-Consul-KnownLeader: 'true', X-Consul-LastContact: '0', X-Consul-Effective-Consistency: leader}}
         - {step: 111, name: bytes, target: '/v1/kv/app/greeting?raw', status: 200, headers: {X-Content-Type-Options: nosniff, Content-Security-Policy: sandbox}}
@@ -137,6 +140,7 @@ paths:
       summary: 'Write a key, optionally with check-and-set or a lock.'
       x-permission: key:write
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: flags, in: query, description: Application-defined number., schema: {$ref: '#/components/schemas/Unsigned'}, example: '18446744073709551615'}
         - {name: cas, in: query, description: Expected ModifyIndex; 0 requires that the key does not exist., schema: {$ref: '#/components/schemas/Unsigned'}, example: '0'}
         - {name: acquire, in: query, description: Acquire the key's lock for this session., schema: {type: string, format: uuid}}
@@ -183,6 +187,7 @@ paths:
               schema: {type: string}
               examples:
                 no session: {value: invalid session "00000000-0000-0000-0000-000000000000"}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 812, name: changed-since, target: /v1/kv/since, status: 200, content: application/json}
         - {step: 100, name: stored, target: '/v1/kv/app/greeting?flags=18446744073709551615', status: 200}
@@ -200,6 +205,7 @@ paths:
       summary: 'Delete a key, or all keys with a prefix.'
       x-permission: key:write
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: recurse, in: query, description: Treat the key as a prefix., allowEmptyValue: true, schema: {type: string}, example: ''}
         - {name: cas, in: query, description: Expected ModifyIndex; must not be 0., schema: {$ref: '#/components/schemas/Unsigned'}, example: '7'}
       responses:
@@ -221,6 +227,7 @@ paths:
                 no key: {value: Missing key name}
         '429': {$ref: '#/components/responses/Overloaded'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 800, name: changed, target: '/v1/kv/app/greeting?cas=1', status: 200}
         - {step: 801, name: deleted, target: /v1/kv/app/greeting, status: 200}
@@ -234,6 +241,7 @@ paths:
       summary: 'Find text in keys and values, page by page.'
       x-permission: key:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: q, in: query, required: true, description: 'The literal text: 1 to 256 bytes of UTF-8.', schema: {type: string}, example: needle}
         - {name: prefix, in: query, description: Search only keys with this prefix., schema: {type: string}, example: search/}
         - {name: in, in: query, description: Where to search., schema: {type: string, enum: [keys, values, both], default: both}, example: values}
@@ -261,6 +269,7 @@ paths:
                   value: {Items: [], Next: ''}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1740, name: none, target: '/v1/search/kv?q=needle&prefix=search/', status: 200}
 
@@ -271,6 +280,7 @@ paths:
       summary: 'List the prefixes with KV history, their limits and their usage.'
       x-permission: key:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
         - $ref: '#/components/parameters/stale'
@@ -288,6 +298,7 @@ paths:
               schema: {type: array, items: {$ref: '#/components/schemas/HistoryRule'}}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: net/api/history_test.cc
     put:
       tags: [history]
@@ -295,6 +306,7 @@ paths:
       summary: 'Enable KV history for a prefix, or change its limits.'
       x-permission: operator:write
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: prefix, in: query, required: true, description: The prefix; empty for all keys. It may not overlap another rule's., schema: {type: string}, example: versioned/}
         - $ref: '#/components/parameters/dc'
       requestBody:
@@ -317,6 +329,7 @@ paths:
         '400': {$ref: '#/components/responses/BadBody'}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: net/api/history_test.cc
     delete:
       tags: [history]
@@ -324,6 +337,7 @@ paths:
       summary: Disable KV history for a prefix and delete its history.
       x-permission: operator:write
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: prefix, in: query, required: true, description: The rule's exact prefix., schema: {type: string}, example: scratch/}
         - $ref: '#/components/parameters/dc'
       responses:
@@ -335,6 +349,7 @@ paths:
         '400': {$ref: '#/components/responses/BadRequest'}
         '404': {$ref: '#/components/responses/NoHistory'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: net/api/history_test.cc
 
   /v1/history/changes:
@@ -344,6 +359,7 @@ paths:
       summary: 'List the changes of a key or prefix, newest first.'
       x-permission: key:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/history_key'
         - $ref: '#/components/parameters/history_prefix'
         - $ref: '#/components/parameters/dc'
@@ -372,6 +388,7 @@ paths:
                   Next: {type: string, description: The cursor of the next page; empty after the last.}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: net/api/history_test.cc
 
   /v1/history/kv:
@@ -381,6 +398,7 @@ paths:
       summary: Read a key or prefix as of an earlier index or time.
       x-permission: key:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/history_key'
         - $ref: '#/components/parameters/history_prefix'
         - $ref: '#/components/parameters/history_at'
@@ -409,6 +427,7 @@ paths:
         '404': {$ref: '#/components/responses/NoHistory'}
         '410': {$ref: '#/components/responses/HistoryGone'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: net/api/history_test.cc
 
   /v1/history/diff:
@@ -418,6 +437,7 @@ paths:
       summary: Compare a key or prefix at two indexes or times.
       x-permission: key:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/history_key'
         - $ref: '#/components/parameters/history_prefix'
         - {name: from, in: query, required: true, description: An index or an RFC 3339 time., schema: {type: string}, example: '42'}
@@ -451,6 +471,7 @@ paths:
         '404': {$ref: '#/components/responses/NoHistory'}
         '410': {$ref: '#/components/responses/HistoryGone'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: net/api/history_test.cc
 
   /v1/history/rollback:
@@ -460,6 +481,7 @@ paths:
       summary: Atomically restore a key or prefix to an earlier index or time.
       x-permission: key:write
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/history_key'
         - $ref: '#/components/parameters/history_prefix'
         - $ref: '#/components/parameters/history_at'
@@ -484,6 +506,7 @@ paths:
           description: The rollback exceeds its size limit.
           content: {text/plain: {schema: {type: string}}}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: net/api/history_test.cc
 
   /v1/txn:
@@ -493,6 +516,7 @@ paths:
       summary: Run an atomic transaction of up to 128 operations.
       x-permission: per-operation
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
         - $ref: '#/components/parameters/stale'
@@ -575,6 +599,7 @@ paths:
           content: {text/plain: {schema: {type: string}}}
         '429': {$ref: '#/components/responses/Overloaded'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 300, name: done, target: /v1/txn, status: 200}
         - {step: 301, name: read, target: '/v1/txn?stale', status: 200, headers: {X-Consul-Effective-Consistency: stale}}
@@ -591,6 +616,7 @@ paths:
       summary: Stream changes under key prefixes as server-sent events.
       x-permission: key:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: prefix, in: query, description: Key prefix; up to 64 may be given. Defaults to all keys., schema: {type: array, items: {type: string}}, example: app/}
         - {name: coalesce, in: query, description: Send only the latest pending change per key., allowEmptyValue: true, schema: {type: string}, example: ''}
         - {name: table, in: query, description: The table to stream., schema: {type: string, enum: [kv]}, example: kv}
@@ -617,6 +643,7 @@ paths:
           content: {text/plain: {schema: {type: string}}}
         '429': {$ref: '#/components/responses/Overloaded'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 140, name: events, target: '/v1/stream?prefix=app/', status: 200, content: text/event-stream, headers: {Cache-Control: no-store}}
         - {step: 141, name: other table, target: '/v1/stream?table=nodes', status: 400}
@@ -628,6 +655,7 @@ paths:
       summary: Stream service instances and health changes as server-sent events.
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: service, in: query, description: Service name; up to 64 may be given. Defaults to all services., schema: {type: array, items: {type: string}}, example: web}
         - {name: passing, in: query, description: Only instances whose service and node checks all pass., allowEmptyValue: true, schema: {type: string}, example: '1'}
         - {name: tag, in: query, description: 'Filter by tag (case-insensitive). If repeated, all must match.', schema: {type: string}, example: v1}
@@ -652,6 +680,7 @@ paths:
                 no name: {value: Missing service name}
         '429': {$ref: '#/components/responses/Overloaded'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1040, name: events, target: '/v1/stream/services?service=web', status: 200, content: text/event-stream, headers: {Cache-Control: no-store}}
         - {step: 1041, name: no name, target: '/v1/stream/services?service=', status: 400}
@@ -663,6 +692,7 @@ paths:
       summary: Stream health check status changes as server-sent events.
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: service, in: query, description: 'Service name; repeatable. Excludes node checks.', schema: {type: array, items: {type: string}}, example: web}
         - {name: node, in: query, description: Node name; repeatable., schema: {type: array, items: {type: string}}, example: n1}
         - {name: state, in: query, description: The new status; repeatable., schema: {type: array, items: {type: string, enum: [passing, warning, critical, unknown, registered, deregistered]}}, example: critical}
@@ -685,6 +715,7 @@ paths:
               schema: {type: string}
         '429': {$ref: '#/components/responses/Overloaded'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2000, name: events, target: /v1/stream/health, status: 200, content: text/event-stream}
 
@@ -695,6 +726,7 @@ paths:
       summary: Stream new user events as server-sent events.
       x-permission: event:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: name, in: query, description: Event name; repeatable., schema: {type: array, items: {type: string}}, example: deploy}
         - {name: index, in: query, description: 'Resume after this index. If omitted or 0, start now.', schema: {$ref: '#/components/schemas/Unsigned'}, example: '0'}
         - {name: Last-Event-ID, in: header, description: Equivalent to `index`; takes precedence., schema: {$ref: '#/components/schemas/Unsigned'}}
@@ -715,6 +747,7 @@ paths:
               schema: {type: string}
         '429': {$ref: '#/components/responses/Overloaded'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2001, name: events, target: /v1/stream/events, status: 200, content: text/event-stream}
 
@@ -737,6 +770,7 @@ paths:
               examples:
                 no handshake: {value: /v1/ws needs a WebSocket handshake over HTTP/1.1; HTTP/2 is not supported. A proxy must pass on the Upgrade and Connection headers.}
         '429': {$ref: '#/components/responses/Overloaded'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2002, name: no handshake, target: /v1/ws, status: 426}
 
@@ -759,6 +793,7 @@ paths:
             application/x-gzip: {}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 811, name: archive, target: /v1/snapshot, status: 200, content: application/x-gzip}
     put:
@@ -796,6 +831,7 @@ paths:
         '500':
           description: The archive is corrupt or inconsistent, or the restore failed.
           content: {text/plain: {schema: {type: string}}}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 813, name: would-change, target: '/v1/snapshot?dry-run', sends: archive, status: 200}
         - {step: 814, name: restored, target: /v1/snapshot, sends: archive, status: 200}
@@ -808,6 +844,7 @@ paths:
       summary: Create a session.
       x-permission: session:write
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
       requestBody:
@@ -837,6 +874,7 @@ paths:
               schema: {type: string}
               examples:
                 too short: {value: "Invalid Session TTL '1000000000', must be between [10s=24h0m0s]"}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 200, name: created, target: /v1/session/create, status: 200}
         - {step: 201, name: too short, target: /v1/session/create, status: 500}
@@ -851,6 +889,7 @@ paths:
       operationId: sessionRenew
       summary: Renew a session.
       x-permission: session:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       responses:
         '200':
           description: The session.
@@ -879,6 +918,7 @@ paths:
               examples:
                 gone: {value: "Session id '912fba0b-dc0d-41ee-9fcf-9a39c997f0ad' not found"}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 220, name: renewed, target: /v1/session/renew/912fba0b-dc0d-41ee-9fcf-9a39c997f0ad, status: 200}
         - {step: 260, name: gone, target: /v1/session/renew/912fba0b-dc0d-41ee-9fcf-9a39c997f0ad, status: 404}
@@ -893,6 +933,7 @@ paths:
       operationId: sessionDestroy
       summary: 'Destroy a session, releasing its locks or deleting their keys.'
       x-permission: session:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       responses:
         '200':
           description: Always `true`.
@@ -909,6 +950,7 @@ paths:
               examples:
                 no id: {value: Missing session}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 250, name: destroyed, target: /v1/session/destroy/912fba0b-dc0d-41ee-9fcf-9a39c997f0ad, status: 200}
         - {step: 251, name: no id, target: /v1/session/destroy/, status: 400}
@@ -924,6 +966,7 @@ paths:
       summary: Read a session.
       x-permission: session:read
       parameters: &read
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/stale'
         - $ref: '#/components/parameters/consistent'
         - $ref: '#/components/parameters/max_stale'
@@ -953,6 +996,7 @@ paths:
                 none: {value: []}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 210, name: shown, target: /v1/session/info/912fba0b-dc0d-41ee-9fcf-9a39c997f0ad, status: 200, headers: {X-Consul-Index: '7'}}
         - {step: 261, name: none, target: /v1/session/info/912fba0b-dc0d-41ee-9fcf-9a39c997f0ad, status: 200}
@@ -990,6 +1034,7 @@ paths:
                       ModifyIndex: 7
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 211, name: of n1, target: /v1/session/node/n1, status: 200}
 
@@ -1000,6 +1045,7 @@ paths:
       summary: List all sessions.
       x-permission: session:read
       parameters: &readAll
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
         - $ref: '#/components/parameters/stale'
@@ -1030,6 +1076,7 @@ paths:
                       ModifyIndex: 7
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 212, name: all, target: '/v1/session/list?consistent', status: 200, headers: {X-Consul-Effective-Consistency: consistent}}
 
@@ -1044,6 +1091,7 @@ paths:
       summary: Fire a user event.
       x-permission: event:write
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: node, in: query, description: Filter passed on to event consumers., schema: {type: string}, example: '^web'}
         - {name: service, in: query, description: Filter passed on to event consumers., schema: {type: string}, example: web}
         - {name: tag, in: query, description: Filter passed on to event consumers., schema: {type: string}, example: v2}
@@ -1069,6 +1117,7 @@ paths:
           description: The payload is too large.
           content: {text/plain: {schema: {type: string}}}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 400, name: fired, target: '/v1/event/fire/deploy?service=web', status: 200}
 
@@ -1079,6 +1128,7 @@ paths:
       summary: 'List the last 256 user events, oldest first.'
       x-permission: event:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: name, in: query, description: Filter by event name., schema: {type: string}, example: deploy}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
@@ -1103,6 +1153,7 @@ paths:
                 others: {value: []}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 410, name: deploys, target: '/v1/event/list?name=deploy', status: 200}
         - {step: 411, name: others, target: '/v1/event/list?name=other', status: 200}
@@ -1114,6 +1165,7 @@ paths:
       summary: 'Page through the retained user events, newest first.'
       x-permission: event:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: name, in: query, description: Filter by event name., schema: {type: string}, example: deploy}
         - {name: limit, in: query, description: Events per page., schema: {type: integer, minimum: 1, maximum: 1000, default: 100}, example: 10}
         - {name: cursor, in: query, description: '`Next` of the previous page.', schema: {type: string}, example: AAAAAAAAAAE}
@@ -1142,6 +1194,7 @@ paths:
                   value: {Items: [], Next: ''}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2003, name: none, target: '/v1/browse/events?name=other', status: 200}
 
@@ -1169,6 +1222,7 @@ paths:
               schema: {type: string}
               examples:
                 elsewhere: {value: No path to datacenter}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 30, name: own, target: '/v1/catalog/datacenters?dc=dc1', status: 200}
         - {step: 31, name: elsewhere, target: '/v1/catalog/datacenters?dc=dc2', status: 500}
@@ -1180,6 +1234,7 @@ paths:
       summary: 'List nodes, sorted by name.'
       x-permission: node:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/near'
         - $ref: '#/components/parameters/filter'
         - $ref: '#/components/parameters/node_meta'
@@ -1219,6 +1274,7 @@ paths:
               examples:
                 unknown selector:
                   value: 'Failed to create boolean expression evaluator: Selector "Rack" is not valid'
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 50, name: nodes, target: '/v1/catalog/nodes?near=_agent', status: 200}
         - {step: 51, name: nodes, target: '/v1/catalog/nodes?filter=Meta.rack+==+r7&node-meta=rack:r7', status: 200}
@@ -1233,6 +1289,7 @@ paths:
       summary: 'Register or update a node, service or checks in the catalog.'
       x-permission: node:write
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
       requestBody:
@@ -1285,6 +1342,7 @@ paths:
               schema: {type: string}
               examples:
                 no address: {value: Must provide address if SkipNodeUpdate is not set}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 40, name: registered, target: /v1/catalog/register, status: 200}
         - {step: 41, name: no address, target: /v1/catalog/register, status: 500}
@@ -1299,6 +1357,7 @@ paths:
       summary: 'Deregister a node, service or check and invalidate its sessions.'
       x-permission: node:write
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
       requestBody:
@@ -1328,6 +1387,7 @@ paths:
         '400': {$ref: '#/components/responses/BadBody'}
         '429': {$ref: '#/components/responses/Overloaded'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 510, name: deregistered, target: /v1/catalog/deregister, status: 200}
         - {step: 1030, name: service, target: /v1/catalog/deregister, status: 200}
@@ -1339,6 +1399,7 @@ paths:
       summary: List service names and their tags.
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/filter'
         - $ref: '#/components/parameters/node_meta'
         - $ref: '#/components/parameters/dc'
@@ -1361,6 +1422,7 @@ paths:
                   value: {web: [v1]}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1010, name: names, target: /v1/catalog/services, status: 200}
 
@@ -1372,6 +1434,7 @@ paths:
       x-permission: service:read
       description: Instances declare comma-separated dependencies in the `Meta` key `depends-on`.
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: of, in: query, description: Only this service and its transitive dependencies. Conflicts with `on`., schema: {type: string}, example: shop}
         - {name: on, in: query, description: Only this service and its transitive dependents. Conflicts with `of`., schema: {type: string}, example: db}
         - {name: format, in: query, description: 'Output as a list, or as a Graphviz or Mermaid graph.', schema: {type: string, enum: [json, dot, mermaid]}, example: dot}
@@ -1401,6 +1464,7 @@ paths:
                   value: "flowchart LR\n  classDef missing stroke-dasharray: 5\n  s0[\"db\"]:::missing\n  s1[\"shop\"]\n  s1 --> s0\n"
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1401, name: all, target: /v1/catalog/dependencies, status: 200}
         - {step: 1402, name: picture, target: '/v1/catalog/dependencies?on=db&format=mermaid', status: 200}
@@ -1414,6 +1478,7 @@ paths:
       summary: List a service's instances with their nodes.
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: tag, in: query, description: 'Filter by tag (case-insensitive). If repeated, all must match.', schema: {type: string}, example: v1}
         - $ref: '#/components/parameters/near'
         - $ref: '#/components/parameters/filter'
@@ -1444,6 +1509,7 @@ paths:
                   value: []
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1011, name: instances, target: '/v1/catalog/service/web?tag=v1', status: 200}
         - {step: 1031, name: none, target: /v1/catalog/service/web, status: 200}
@@ -1457,6 +1523,7 @@ paths:
       summary: List a service's mesh-capable instances.
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: tag, in: query, description: 'Filter by tag (case-insensitive). If repeated, all must match.', schema: {type: string}, example: v1}
         - {name: merge-central-config, in: query, description: Merge proxy-defaults and service-defaults into Proxy., allowEmptyValue: true, schema: {type: string}, example: '1'}
         - $ref: '#/components/parameters/near'
@@ -1482,6 +1549,7 @@ paths:
                   value: []
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1016, name: none, target: /v1/catalog/connect/web, status: 200}
 
@@ -1494,6 +1562,7 @@ paths:
       summary: 'Read a node and its services, keyed by ID.'
       x-permission: node:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/filter'
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
@@ -1521,6 +1590,7 @@ paths:
                   value: null
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1012, name: services, target: /v1/catalog/node/w1, status: 200}
         - {step: 1013, name: no node, target: /v1/catalog/node/w2, status: 200}
@@ -1534,6 +1604,7 @@ paths:
       summary: Read a node and its services as a list.
       x-permission: node:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/filter'
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
@@ -1562,6 +1633,7 @@ paths:
                     {Node: null, Services: null}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1014, name: services, target: /v1/catalog/node-services/w1, status: 200}
         - {step: 1015, name: no node, target: /v1/catalog/node-services/w2, status: 200}
@@ -1575,6 +1647,7 @@ paths:
       summary: List a service's instances with their nodes and health checks.
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: passing, in: query, description: Only instances whose service and node checks all pass., allowEmptyValue: true, schema: {type: string}, example: '1'}
         - {name: tag, in: query, description: 'Filter by tag (case-insensitive). If repeated, all must match.', schema: {type: string}, example: v1}
         - $ref: '#/components/parameters/near'
@@ -1606,6 +1679,7 @@ paths:
                       Definition: {}, CreateIndex: 25, ModifyIndex: 25}]}]
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1020, name: instances, target: '/v1/health/service/web?passing', status: 200}
 
@@ -1618,6 +1692,7 @@ paths:
       summary: List a service's mesh-capable instances with their health checks.
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: passing, in: query, description: Only instances whose service and node checks all pass., allowEmptyValue: true, schema: {type: string}, example: '1'}
         - {name: tag, in: query, description: 'Filter by tag (case-insensitive). If repeated, all must match.', schema: {type: string}, example: v1}
         - {name: merge-central-config, in: query, description: Merge proxy-defaults and service-defaults into Proxy., allowEmptyValue: true, schema: {type: string}, example: '1'}
@@ -1644,6 +1719,7 @@ paths:
                   value: []
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1024, name: none, target: /v1/health/connect/web, status: 200}
 
@@ -1682,6 +1758,7 @@ paths:
                   value: []
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 3100, name: none, target: '/v1/health/ingress/billing', status: 200}
 
@@ -1720,6 +1797,7 @@ paths:
                   value: []
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 3101, name: none, target: '/v1/health/kind/mesh-gateway', status: 200}
 
@@ -1752,6 +1830,7 @@ paths:
                   value: []
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 3102, name: none, target: '/v1/catalog/gateway-services/edge', status: 200}
 
@@ -1782,6 +1861,7 @@ paths:
                   value: []
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 3103, name: none, target: '/v1/mesh/services', status: 200}
 
@@ -1815,6 +1895,7 @@ paths:
                   value: {ProxyConfig: {}, MeshGateway: {}, Expose: {}, TransparentProxy: {}, UpstreamConfigs: {'*': {}, ledger: {}}}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 3104, name: defaults, target: '/v1/mesh/service-config/billing?upstream=ledger', status: 200}
 
@@ -1848,6 +1929,7 @@ paths:
               schema: {type: object, required: [Chain], properties: {Chain: {type: object}}}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_chain.py
     post:
       tags: [chain]
@@ -1880,6 +1962,7 @@ paths:
               schema: {type: object, required: [Chain], properties: {Chain: {type: object}}}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_chain.py
 
   /v1/health/explain/{service}:
@@ -1892,6 +1975,7 @@ paths:
       x-permission: service:read
       description: Takes the parameters of `/v1/health/service` and reports what they exclude.
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: node, in: query, description: Only instances on this node., schema: {type: string}, example: w1}
         - {name: passing, in: query, description: Only instances whose service and node checks all pass., allowEmptyValue: true, schema: {type: string}, example: '1'}
         - {name: tag, in: query, description: 'Filter by tag (case-insensitive). If repeated, all must match.', schema: {type: string}, example: v1}
@@ -1925,6 +2009,7 @@ paths:
                           Status: registered, Output: ''}]}]}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1403, name: no tag, target: '/v1/health/explain/shop?passing&tag=v1', status: 200}
 
@@ -1937,6 +2022,7 @@ paths:
       summary: List a service's health checks.
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/near'
         - $ref: '#/components/parameters/filter'
         - $ref: '#/components/parameters/node_meta'
@@ -1962,6 +2048,7 @@ paths:
                       ServiceTags: [v1], Type: '', Interval: '', Timeout: '', ExposedPort: 0, Definition: {}, CreateIndex: 25, ModifyIndex: 25}]
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1021, name: checks, target: /v1/health/checks/web, status: 200}
 
@@ -1974,6 +2061,7 @@ paths:
       summary: List the health checks of a node and its services.
       x-permission: node:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/filter'
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
@@ -1997,6 +2085,7 @@ paths:
                       ServiceTags: [v1], Type: '', Interval: '', Timeout: '', ExposedPort: 0, Definition: {}, CreateIndex: 25, ModifyIndex: 25}]
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1022, name: checks, target: /v1/health/node/w1, status: 200}
 
@@ -2009,6 +2098,7 @@ paths:
       summary: List health checks by state.
       x-permission: node:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/near'
         - $ref: '#/components/parameters/filter'
         - $ref: '#/components/parameters/node_meta'
@@ -2032,6 +2122,7 @@ paths:
                   value: []
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1023, name: none, target: /v1/health/state/critical, status: 200}
 
@@ -2052,6 +2143,7 @@ paths:
               schema: {type: string}
               examples:
                 leader: {value: '127.0.0.1:8300'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 10, name: leader, target: /v1/status/leader, status: 200}
 
@@ -2070,6 +2162,7 @@ paths:
               schema: {type: array, items: {type: string}}
               examples:
                 peers: {value: ['127.0.0.1:8300', '127.0.0.2:8300']}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 20, name: peers, target: /v1/status/peers, status: 200}
 
@@ -2090,6 +2183,7 @@ paths:
                 n1:
                   value: {"Config":{"Datacenter":"dc1","PrimaryDatacenter":"dc1","NodeName":"n1","NodeID":"00000000-0000-0001-8000-6b6f6e73756c","Server":true,"Revision":"","Version":"1.16.1+konsul.","SessionTTLMin":10000000000},"DebugConfig":{"ConnectEnabled":false,"GRPCPort":-1,"GRPCAddrs":[],"GRPCTLSPort":-1,"GRPCTLSAddrs":[],"SerfAdvertiseAddrLAN":"tcp://127.0.0.1:8301","AdvertiseAddrLAN":"127.0.0.1","AdvertiseAddrWAN":"127.0.0.1","TaggedAddresses":{"lan":"127.0.0.1","lan_ipv4":"127.0.0.1","wan":"127.0.0.1","wan_ipv4":"127.0.0.1"},"Telemetry":{"MetricsPrefix":"consul","DisableHostname":true,"PrometheusOpts":{"Expiration":"0s"}},"SessionTTLMin":10000000000},"Coord":null,"Member":{"Name":"n1","Addr":"127.0.0.1","Port":8301,"Tags":{"acls":"0","build":"0.1.0","dc":"dc1","id":"00000000-0000-0001-8000-6b6f6e73756c","port":"8300","raft_vsn":"3","role":"consul","segment":"","vsn":"2","vsn_max":"3","vsn_min":"2"},"Status":1,"ProtocolMin":1,"ProtocolMax":5,"ProtocolCur":2,"DelegateMin":2,"DelegateMax":5,"DelegateCur":4},"Stats":{"agent":{"check_monitors":"0","check_ttls":"0","checks":"0","services":"0"},"serf_lan":{"encrypted":"false","failed":"1","health_score":"0","left":"0","members":"3"},"runtime":{},"build":{"prerelease":"","revision":"","version":"","version_metadata":""},"consul":{"acl":"disabled","bootstrap":"false","known_datacenters":"1","leader":"true","leader_addr":"127.0.0.1:8300","server":"true"},"raft":{"applied_index":"119","commit_index":"119","feature_level":"0","last_contact":"0","last_log_index":"120","last_snapshot_index":"0","num_peers":"2","protocol_version":"3","state":"Leader","term":"3"}},"Meta":null}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 700, name: n1, target: /v1/agent/self, status: 200}
 
@@ -2159,6 +2253,7 @@ paths:
               examples:
                 bad number:
                   value: 'Failed to create boolean expression evaluator: Failed to coerce value "x" for selector "Port": strconv.ParseUint: parsing "x": invalid syntax'
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 710, name: three, target: /v1/agent/members, status: 200}
         - {step: 711, name: filtered, target: '/v1/agent/members?filter=Name+==+n4', status: 200}
@@ -2414,6 +2509,7 @@ paths:
                     konsul_api_answer_time_seconds_sum{endpoint="kvGet"} 0.003
                     konsul_api_answer_time_seconds_count{endpoint="kvGet"} 2
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 720, name: json, target: /v1/agent/metrics, status: 200}
         - {step: 721, name: prometheus, target: '/v1/agent/metrics?format=prometheus', status: 200}
@@ -2456,6 +2552,7 @@ paths:
                       inodesTotal: 100, inodesUsed: 10, inodesFree: 90, inodesUsedPercent: 10}
                     CollectionTime: 1502160910000000000
                     Errors: null
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 730, name: machine, target: /v1/agent/host, status: 200}
 
@@ -2475,6 +2572,7 @@ paths:
               examples:
                 unnamed: {value: {SHA: '', BuildDate: '1970-01-01T00:00:01Z', HumanVersion: '', FIPS: ''}}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 735, name: unnamed, target: /v1/agent/version, status: 200}
 
@@ -2504,6 +2602,7 @@ paths:
                   ChaosResults: {type: boolean, description: Whether `chaos_results_dir` is set.}
               examples:
                 defaults: {value: {Node: n1, Datacenter: dc1, PrimaryDatacenter: dc1, Server: true, Version: '', ACLsEnabled: false, DashboardURLTemplates: {}, ChaosResults: false}}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2100, name: defaults, target: /v1/agent/ui, status: 200}
 
@@ -2531,6 +2630,7 @@ paths:
                   Times: {type: array, items: {type: integer}, description: Unix time at the end of each interval.}
                   Series: {type: object, additionalProperties: {type: array, items: {type: [number, 'null']}}}
         '400': {description: Invalid range., content: {text/plain: {schema: {type: string}}}}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_ui_serving.py
 
   /v1/chaos/runs:
@@ -2574,6 +2674,7 @@ paths:
                       additionalProperties: true
         '400': {description: Invalid parameter., content: {text/plain: {schema: {type: string}}}}
         '404': {description: '`chaos_results_dir` is not set.', content: {text/plain: {schema: {type: string}}}}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_ui_serving.py
 
   /v1/chaos/runs/{id}:
@@ -2590,6 +2691,7 @@ paths:
           description: The run's result.json (docs/reference/chaos-results.md) with `id`, `directory` and `files`.
           content: {application/json: {schema: *chaosRun}}
         '404': {description: 'No such run, or `chaos_results_dir` is not set.', content: {text/plain: {schema: {type: string}}}}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_ui_serving.py
 
   /v1/agent/reload:
@@ -2604,6 +2706,7 @@ paths:
         '500':
           description: Nothing changed; the body names the file and the error.
           content: {text/plain: {schema: {type: string}}}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 740, name: reloaded, target: /v1/agent/reload, status: 200}
 
@@ -2632,6 +2735,7 @@ paths:
         '403': &chaosDisabled
           description: The agent was started without `-enable-chaos`, or the token lacks the permission.
           content: {text/plain: {schema: {type: string}}}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_chaos_agent.py
 
   /v1/agent/chaos/faults/{id}:
@@ -2662,6 +2766,7 @@ paths:
         '409': {description: 'The ID names a different fault, or the agent cannot inject this one.', content: {text/plain: {schema: {type: string}}}}
         '413': {description: The body is too large., content: {text/plain: {schema: {type: string}}}}
         '429': {description: Too many active faults or stress workers., content: {text/plain: {schema: {type: string}}}}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_chaos_agent.py
     delete:
       tags: [agent]
@@ -2673,6 +2778,7 @@ paths:
         '200': *chaosEntry
         '403': *chaosDisabled
         '404': {description: Unknown ID., content: {text/plain: {schema: {type: string}}}}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_chaos_agent.py
 
   /v1/agent/monitor:
@@ -2700,6 +2806,7 @@ paths:
         '429':
           description: The limit of 16 log readers is reached.
           content: {text/plain: {schema: {type: string}}}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 744, name: lines, target: '/v1/agent/monitor?loglevel=debug', status: 200, content: text/plain}
         - {step: 745, name: no level, target: '/v1/agent/monitor?loglevel=loud', status: 400}
@@ -2726,6 +2833,7 @@ paths:
               schema: {type: string}
               examples:
                 no such pool: {value: 'this server has no WAN pool: its ports.serf_wan is -1'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1330, name: joined, target: /v1/agent/join/127.0.0.2, status: 200}
         - {step: 1331, name: no such pool, target: '/v1/agent/join/127.0.0.2?wan=1', status: 500}
@@ -2740,6 +2848,7 @@ paths:
       responses:
         '200': {description: Members were notified and the agent is shutting down. Empty body.}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1390, name: left, target: /v1/agent/leave, status: 200}
 
@@ -2765,6 +2874,7 @@ paths:
               schema: {type: string}
               examples:
                 unknown: {value: "agent: No node found with name 'n9'"}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1340, name: gone, target: '/v1/agent/force-leave/n3?prune', status: 200}
         - {step: 1341, name: unknown, target: /v1/agent/force-leave/n9, status: 500}
@@ -2800,6 +2910,7 @@ paths:
             application/pem-certificate-chain:
               schema: {type: string}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_mesh_ca.py
 
   /v1/connect/ca/configuration:
@@ -2827,6 +2938,7 @@ paths:
                   CreateIndex: {$ref: '#/components/schemas/Unsigned'}
                   ModifyIndex: {$ref: '#/components/schemas/Unsigned'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_mesh_ca.py
     put:
       tags: [ca]
@@ -2843,6 +2955,7 @@ paths:
       responses:
         '200': {description: The configuration is in use.}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_mesh_ca.py
 
   /v1/connect/ca/sign:
@@ -2889,6 +3002,7 @@ paths:
                   ModifyIndex: {$ref: '#/components/schemas/Unsigned'}
         '429': {description: Above CSRMaxPerSecond., content: {text/plain: {schema: {type: string}}}}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_mesh_ca.py
 
   /v1/coordinate/datacenters:
@@ -2908,6 +3022,7 @@ paths:
                 one:
                   value: [{Datacenter: dc1, AreaID: wan, Coordinates: [{Node: n1, Segment: '', Coord: {Vec: [0, 0, 0, 0, 0, 0, 0, 0], Error: 1.5, Adjustment: 0, Height: 0.00001}}]}]
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1350, name: one, target: /v1/coordinate/datacenters, status: 200}
 
@@ -2938,6 +3053,7 @@ paths:
                   value: [{Node: n1, Segment: '', Coord: {Vec: [0, 0, 0, 0, 0, 0, 0, 0], Error: 1.5, Adjustment: 0, Height: 0.00001}}]
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1351, name: begun, target: /v1/coordinate/nodes, status: 200}
 
@@ -2960,6 +3076,7 @@ paths:
         '500':
           description: The coordinate is invalid, or a server has to be upgraded first.
           content: {text/plain: {schema: {type: string}, examples: {short: {value: 'incompatible coordinate: Coord.Vec must have 8 numbers'}}}}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1730, name: short, target: /v1/coordinate/update, status: 500}
 
@@ -2993,6 +3110,7 @@ paths:
         '400': {$ref: '#/components/responses/BadRequest'}
         '404': {description: Member not known to this node., content: {text/plain: {schema: {type: string}, examples: {unknown: {value: ''}}}}}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1352, name: n1, target: /v1/coordinate/node/n1, status: 200}
         - {step: 1353, name: unknown, target: /v1/coordinate/node/n9, status: 404}
@@ -3024,6 +3142,7 @@ paths:
                       Keys: {b29vb29vb29vb29vb29vb29vb29vb29vb29vb29vb28=: 2}
                       NumNodes: 2
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1310, name: two members, target: /v1/operator/keyring, status: 200}
     post:
@@ -3042,6 +3161,7 @@ paths:
         '200': {description: Applied on all members. Empty body.}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1311, name: new key, target: /v1/operator/keyring, status: 200}
     put:
@@ -3060,6 +3180,7 @@ paths:
         '200': {description: Applied on all members. Empty body.}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1312, name: used key, target: /v1/operator/keyring, status: 200}
     delete:
@@ -3078,6 +3199,7 @@ paths:
         '200': {description: Applied on all members. Empty body.}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1313, name: old key, target: /v1/operator/keyring, status: 200}
 
@@ -3088,6 +3210,7 @@ paths:
       summary: 'List the agent''s services, keyed by ID.'
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/filter'
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
@@ -3104,6 +3227,7 @@ paths:
                       EnableTagOverride: false, Datacenter: dc1}
                 none: {value: {}}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1120, name: all, target: '/v1/agent/services', status: 200}
         - {step: 1121, name: none, target: '/v1/agent/services?filter=Port+==+81', status: 200}
@@ -3115,6 +3239,7 @@ paths:
       summary: Register a local service and its checks.
       x-permission: service:write
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: replace-existing-checks, in: query, description: Remove the service's existing checks that the request omits., allowEmptyValue: true, schema: {type: string}, example: ''}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
@@ -3151,6 +3276,7 @@ paths:
               examples:
                 nameless: {value: Missing service name}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1100, name: web, target: '/v1/agent/service/register', status: 200}
         - {step: 1101, name: nameless, target: '/v1/agent/service/register', status: 400}
@@ -3165,6 +3291,7 @@ paths:
       operationId: agentServiceDeregister
       summary: Deregister a local service and its checks.
       x-permission: service:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       responses:
         '200': {description: Success. Empty body.}
         '404':
@@ -3175,6 +3302,7 @@ paths:
               examples:
                 unknown: {value: 'Unknown service ID "cat". Ensure that the service ID is passed, not the service name.'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1190, name: web, target: '/v1/agent/service/deregister/web', status: 200}
         - {step: 1191, name: unknown, target: '/v1/agent/service/deregister/cat', status: 404}
@@ -3190,6 +3318,7 @@ paths:
       summary: Enable or disable maintenance mode for a service.
       x-permission: service:write
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: enable, in: query, required: true, description: Whether to enable maintenance mode., schema: {type: boolean}, example: 'true'}
         - {name: reason, in: query, description: Human-readable reason., schema: {type: string}, example: moving}
       responses:
@@ -3209,6 +3338,7 @@ paths:
               examples:
                 unknown: {value: 'Unknown service ID "cat". Ensure that the service ID is passed, not the service name.'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1150, name: web, target: '/v1/agent/service/maintenance/web?enable=true&reason=moving', status: 200}
         - {step: 1151, name: unclear, target: '/v1/agent/service/maintenance/web', status: 400}
@@ -3225,6 +3355,7 @@ paths:
       summary: Read a local service.
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: hash, in: query, description: Block until the service's ContentHash differs from this value., schema: {type: string}, example: none}
         - {name: wait, in: query, description: Maximum wait with `hash`. Defaults to 5m; capped at 10m., schema: {type: string}, example: 10ms}
       responses:
@@ -3242,6 +3373,7 @@ paths:
               examples:
                 unknown: {value: 'unknown service ID: cat'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1122, name: web, target: '/v1/agent/service/web', status: 200, content: application/json}
         - {step: 1123, name: unknown, target: '/v1/agent/service/cat', status: 404}
@@ -3257,6 +3389,7 @@ paths:
       summary: 'Report a local service''s health by ID, as a status code.'
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: format, in: query, description: '`text` returns only the status.', schema: {type: string}, example: text}
       responses:
         '200': {description: All checks pass., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
@@ -3264,6 +3397,7 @@ paths:
         '429': {description: A check is in the warning state., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
         '503': {description: A check is critical or maintenance mode is enabled., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1130, name: web, target: '/v1/agent/health/service/id/web', status: 200, content: application/json}
         - {step: 1131, name: unknown, target: '/v1/agent/health/service/id/cat', status: 404, content: application/json}
@@ -3279,6 +3413,7 @@ paths:
       summary: 'Report local services'' aggregate health by name, as a status code.'
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: format, in: query, description: '`text` returns only the status.', schema: {type: string}, example: text}
       responses:
         '200': {description: All checks pass., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
@@ -3286,6 +3421,7 @@ paths:
         '429': {description: A check is in the warning state., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
         '503': {description: A check is critical or maintenance mode is enabled., content: {application/json: {schema: {type: [object, array]}}, text/plain: {schema: {type: string}}}}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1132, name: web, target: '/v1/agent/health/service/name/web?format=text', status: 200, content: text/plain}
         - {step: 1152, name: moving, target: '/v1/agent/health/service/name/web?format=text', status: 503, content: text/plain}
@@ -3315,6 +3451,7 @@ paths:
                   Roots: {type: array, items: {type: object}}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_leaves.py
 
   /v1/agent/connect/ca/leaf/{service}:
@@ -3350,6 +3487,7 @@ paths:
                   ModifyIndex: {type: integer}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_leaves.py
 
   /v1/agent/connect/proxies:
@@ -3383,6 +3521,7 @@ paths:
                     Types: {type: array, items: {type: object, required: [Type, Resources, Status, Sent, Accepted, Error], properties: {Type: {type: string, enum: [SDS, CDS, EDS, LDS, RDS]}, Resources: {type: integer}, Status: {type: string, enum: [waiting, pending, synced, rejected]}, Sent: {type: string}, Accepted: {type: string}, Error: {type: string}}}}
               examples: {none: {value: []}}
         '400': {$ref: '#/components/responses/BadRequest'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 3500, name: none, target: /v1/agent/connect/proxies, status: 200}
 
@@ -3408,6 +3547,7 @@ paths:
           content:
             text/plain:
               schema: {type: string}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_xds.py
 
   /v1/connect/rejections:
@@ -3436,6 +3576,7 @@ paths:
               examples: {none: {value: []}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 3503, name: none, target: /v1/connect/rejections, status: 200}
 
@@ -3466,6 +3607,7 @@ paths:
             text/plain:
               schema: {type: string}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 3502, name: clear, target: /v1/internal/connect/rejections, status: 200}
 
@@ -3476,6 +3618,7 @@ paths:
       summary: 'List the agent''s checks, keyed by ID.'
       x-permission: node:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/filter'
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
@@ -3491,6 +3634,7 @@ paths:
                     disk: {Node: n1, CheckID: disk, Name: disk, Status: passing, Notes: '', Output: '', ServiceID: '', ServiceName: '',
                       ServiceTags: [], Type: ttl, Interval: '', Timeout: '', ExposedPort: 0, Definition: {}, CreateIndex: 0, ModifyIndex: 0}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1124, name: disk, target: '/v1/agent/checks?filter=Name+==+disk', status: 200}
 
@@ -3501,6 +3645,7 @@ paths:
       summary: Register a local node or service check.
       x-permission: service:write
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
       requestBody:
@@ -3522,6 +3667,7 @@ paths:
                 nothing to do: {value: 'Invalid check: TTL must be > 0 for TTL checks'}
         '404': {description: This agent does not have the service., content: {text/plain: {schema: {type: string}}}}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1102, name: disk, target: '/v1/agent/check/register', status: 200}
         - {step: 1103, name: nothing to do, target: '/v1/agent/check/register', status: 400}
@@ -3536,6 +3682,7 @@ paths:
       operationId: agentCheckDeregister
       summary: Deregister a local check.
       x-permission: service:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       responses:
         '200': {description: Success. Empty body.}
         '404':
@@ -3546,6 +3693,7 @@ paths:
               examples:
                 unknown: {value: 'Unknown check ID "cat". Ensure that the check ID is passed, not the check name.'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1180, name: disk, target: '/v1/agent/check/deregister/disk', status: 200}
         - {step: 1181, name: unknown, target: '/v1/agent/check/deregister/cat', status: 404}
@@ -3560,6 +3708,7 @@ paths:
       operationId: agentCheckResults
       summary: 'List a check''s last ten results, newest first.'
       x-permission: node:read
+      parameters: [{$ref: '#/components/parameters/ns'}]
       responses:
         '200':
           description: The results.
@@ -3581,6 +3730,7 @@ paths:
               examples:
                 unknown: {value: 'Unknown check ID "cat". Ensure that the check ID is passed, not the check name.'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1125, name: web, target: '/v1/agent/check/results/service:web', status: 200}
         - {step: 1126, name: unknown, target: '/v1/agent/check/results/cat', status: 404}
@@ -3596,6 +3746,7 @@ paths:
       summary: Mark a TTL check as warning.
       x-permission: service:write
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: note, in: query, description: Human-readable reason., schema: {type: string}, example: up}
       responses:
         '200': {description: Success. Empty body.}
@@ -3607,6 +3758,7 @@ paths:
               examples:
                 unknown: {value: 'Unknown check ID "cat". Ensure that the check ID is passed, not the check name.'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1110, name: web, target: '/v1/agent/check/warn/service:web', status: 200}
         - {step: 1111, name: unknown, target: '/v1/agent/check/warn/cat', status: 404}
@@ -3622,6 +3774,7 @@ paths:
       summary: Mark a TTL check as critical.
       x-permission: service:write
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: note, in: query, description: Human-readable reason., schema: {type: string}, example: up}
       responses:
         '200': {description: Success. Empty body.}
@@ -3633,6 +3786,7 @@ paths:
               examples:
                 unknown: {value: 'Unknown check ID "cat". Ensure that the check ID is passed, not the check name.'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1112, name: web, target: '/v1/agent/check/fail/service:web', status: 200}
         - {step: 1113, name: unknown, target: '/v1/agent/check/fail/cat', status: 404}
@@ -3648,6 +3802,7 @@ paths:
       summary: Mark a TTL check as passing.
       x-permission: service:write
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: note, in: query, description: Human-readable reason., schema: {type: string}, example: up}
       responses:
         '200': {description: Success. Empty body.}
@@ -3659,6 +3814,7 @@ paths:
               examples:
                 unknown: {value: 'Unknown check ID "cat". Ensure that the check ID is passed, not the check name.'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1114, name: web, target: '/v1/agent/check/pass/service:web', status: 200}
         - {step: 1115, name: unknown, target: '/v1/agent/check/pass/cat', status: 404}
@@ -3673,6 +3829,7 @@ paths:
       operationId: agentCheckUpdate
       summary: Update a TTL check's status and output.
       x-permission: service:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       requestBody:
         required: true
         content:
@@ -3699,6 +3856,7 @@ paths:
               examples:
                 unknown: {value: 'Unknown check ID "cat". Ensure that the check ID is passed, not the check name.'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1116, name: web, target: '/v1/agent/check/update/service:web', status: 200}
         - {step: 1117, name: unclear, target: '/v1/agent/check/update/service:web', status: 400}
@@ -3725,6 +3883,7 @@ paths:
               examples:
                 unclear: {value: 'Invalid value for enable: "maybe"'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1160, name: begins, target: '/v1/agent/maintenance?enable=true', status: 200}
         - {step: 1161, name: ends, target: '/v1/agent/maintenance?enable=false', status: 200}
@@ -3760,6 +3919,7 @@ paths:
                     Index: 9
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 600, name: three, target: /v1/operator/raft/configuration, status: 200}
 
@@ -3788,6 +3948,7 @@ paths:
               schema: {type: string}
               examples:
                 unknown: {value: 'id "17" was not found in the Raft configuration'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 610, name: done, target: '/v1/operator/raft/transfer-leader?id=0000000000000002', status: 200}
         - {step: 611, name: unknown, target: '/v1/operator/raft/transfer-leader?id=17', status: 500}
@@ -3805,6 +3966,7 @@ paths:
               examples:
                 done: {value: {Success: true}}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 612, name: done, target: /v1/operator/raft/transfer-leader, status: 200}
 
@@ -3834,6 +3996,7 @@ paths:
               schema: {type: string}
               examples:
                 unknown: {value: 'address "127.0.0.9:8300" was not found in the Raft configuration'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 620, name: out, target: '/v1/operator/raft/peer?address=127.0.0.3:8300', status: 200}
         - {step: 621, name: out by id, target: '/v1/operator/raft/peer?id=00000000-0000-0003-8000-6b6f6e73756c', status: 200}
@@ -3859,6 +4022,7 @@ paths:
                     ServerStabilizationTime: 0s, RedundancyZoneTag: '', DisableUpgradeMigration: false,
                     UpgradeVersionTag: '', CreateIndex: 0, ModifyIndex: 0}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1404, name: unchanged, target: /v1/operator/autopilot/configuration, status: 200}
     put:
@@ -3896,6 +4060,7 @@ paths:
               schema: {type: string}
               examples:
                 zero threshold: {value: 'LastContactThreshold must be more than 0s, such as 200ms'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1405, name: five keep their votes, target: /v1/operator/autopilot/configuration, status: 200}
         - {step: 1406, name: too late, target: '/v1/operator/autopilot/configuration?cas=0', status: 200}
@@ -3923,6 +4088,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/AutopilotHealth'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 630, name: healthy, target: /v1/operator/autopilot/health, status: 200}
 
@@ -3943,6 +4109,7 @@ paths:
                 three:
                   value: {"Healthy":true,"FailureTolerance":1,"OptimisticFailureTolerance":1,"Servers":{"00000000-0000-0001-8000-6b6f6e73756c":{"ID":"00000000-0000-0001-8000-6b6f6e73756c","Name":"n1","Address":"127.0.0.1:8300","NodeStatus":"alive","Version":"0.1.0","StableSince":"2017-08-08T02:55:10Z","LastContact":"0s","LastTerm":3,"LastIndex":120,"Healthy":true,"ReadReplica":false,"Status":"leader","NodeType":"voter"},"00000000-0000-0002-8000-6b6f6e73756c":{"ID":"00000000-0000-0002-8000-6b6f6e73756c","Name":"n2","Address":"127.0.0.2:8300","NodeStatus":"alive","Version":"0.1.0","StableSince":"2017-08-08T02:55:10Z","LastContact":"1.5ms","LastTerm":3,"LastIndex":120,"Healthy":true,"ReadReplica":false,"Status":"voter","NodeType":"voter"},"00000000-0000-0003-8000-6b6f6e73756c":{"ID":"00000000-0000-0003-8000-6b6f6e73756c","Name":"n3","Address":"127.0.0.3:8300","NodeStatus":"alive","Version":"0.1.0","StableSince":"2017-08-08T02:55:10Z","LastContact":"1.5ms","LastTerm":3,"LastIndex":120,"Healthy":true,"ReadReplica":false,"Status":"voter","NodeType":"voter"}},"Leader":"00000000-0000-0001-8000-6b6f6e73756c","Voters":["00000000-0000-0001-8000-6b6f6e73756c","00000000-0000-0002-8000-6b6f6e73756c","00000000-0000-0003-8000-6b6f6e73756c"]}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 640, name: three, target: /v1/operator/autopilot/state, status: 200}
 
@@ -3977,6 +4144,7 @@ paths:
                     Changing: false
                     Member: true
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 650, name: n1, target: /v1/cluster/status, status: 200}
 
@@ -3998,6 +4166,7 @@ paths:
                   value:
                     {ID: '0000000000000001', Node: n1, Address: '127.0.0.1:8300'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 651, name: n1, target: /v1/cluster/leader, status: 200}
 
@@ -4030,6 +4199,7 @@ paths:
                       Leaving: false, MatchIndex: 120, Lag: 0, LastContact: 1.5ms, Snapshot: false}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 652, name: three, target: '/v1/cluster/peers?stale', status: 200}
 
@@ -4075,6 +4245,7 @@ paths:
                     ApplyTime: {Count: 0, Sum: 0s, Max: 0s}
                     SyncTime: {Count: 0, Sum: 0s, Max: 0s}
                     SnapshotTime: {Count: 0, Sum: 0s, Max: 0s}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 653, name: n1, target: /v1/cluster/stats, status: 200}
 
@@ -4114,6 +4285,7 @@ paths:
                 nowhere: {value: the address of a server to join is missing}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 660, name: joined, target: /v1/cluster/join, status: 200}
         - {step: 661, name: nowhere, target: /v1/cluster/join, status: 400}
@@ -4140,6 +4312,7 @@ paths:
         '400': {$ref: '#/components/responses/BadBody'}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 662, name: joined, target: /v1/cluster/join, status: 200}
 
@@ -4171,6 +4344,7 @@ paths:
                 unknown: {value: 'no member has the id, name or address "n9"'}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 670, name: gone, target: /v1/cluster/leave/n3, status: 200}
         - {step: 671, name: unknown, target: /v1/cluster/leave/n9, status: 404}
@@ -4191,6 +4365,7 @@ paths:
         '404': {$ref: '#/components/responses/BadRequest'}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 672, name: gone, target: '/v1/cluster/leave/127.0.0.3:8300', status: 200}
 
@@ -4211,6 +4386,7 @@ paths:
                 taken: {value: {Index: 119}}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 680, name: taken, target: /v1/cluster/snapshot, status: 200}
     put:
@@ -4228,6 +4404,7 @@ paths:
                 taken: {value: {Index: 119}}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 681, name: taken, target: /v1/cluster/snapshot, status: 200}
 
@@ -4252,6 +4429,7 @@ paths:
               examples: {operatorSegmentList: {value: ["","web"]}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2801, name: operatorSegmentList, target: '/v1/operator/segment', status: 200}
 
@@ -4277,6 +4455,7 @@ paths:
               examples: {quotaRead: {value: {"Namespace":"default","Server":"","Suspended":false,"Limits":{"Watches":0,"RequestsPerSecond":0,"Burst":0},"Use":{"Watches":0,"RequestsPerSecond":0},"Refused":{"Rate":0,"Watches":0,"Suspended":0}}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2701, name: quotaRead, target: '/v1/quota', status: 200}
 
@@ -4307,6 +4486,7 @@ paths:
             text/plain:
               schema: {type: string}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_quotas.py
     put:
       tags: [quota]
@@ -4333,6 +4513,7 @@ paths:
             text/plain:
               schema: {type: string}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_quotas.py
     delete:
       tags: [quota]
@@ -4354,6 +4535,7 @@ paths:
             text/plain:
               schema: {type: string}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_quotas.py
 
   /v1/quota/tokens:
@@ -4377,6 +4559,7 @@ paths:
               schema: {type: array, items: *tokenQuota }
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_quotas.py
 
   /v1/usage:
@@ -4414,6 +4597,7 @@ paths:
             text/plain:
               schema: {type: string}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2702, name: usageRead, target: '/v1/usage?from=2017-08-01&to=2017-09-01', status: 200}
 
@@ -4438,6 +4622,7 @@ paths:
               examples: {usageSettings: {value: {"Currency":"USD","Prices":{"MillionReads":0,"MillionWrites":0,"GiBMonth":0,"InstanceMonth":0},"FlushInterval":"5m0s","RetentionDays":400}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2703, name: usageSettings, target: '/v1/usage/settings', status: 200}
     put:
@@ -4461,6 +4646,7 @@ paths:
               examples: {usageConfigure: {value: {"Currency":"EUR","Prices":{"MillionReads":0,"MillionWrites":0,"GiBMonth":0,"InstanceMonth":0},"FlushInterval":"5m0s","RetentionDays":400}}}
         '400': {$ref: '#/components/responses/BadBody'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2704, name: usageConfigure, target: '/v1/usage/settings', status: 200}
 
@@ -4493,6 +4679,7 @@ paths:
             text/plain:
               schema: {type: string}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2705, name: usageBudgetSet, target: '/v1/usage/budget/default', status: 200}
     delete:
@@ -4516,6 +4703,7 @@ paths:
             text/plain:
               schema: {type: string}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2711, name: usageBudgetDelete, target: '/v1/usage/budget/default', status: 200}
 
@@ -4540,6 +4728,7 @@ paths:
               examples: {usageBudgetList: {value: [{"Namespace":"default","Month":"2017-08","Currency":"EUR","Amount":200,"Spent":0,"Forecast":0,"State":"ok"}]}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2707, name: usageBudgetList, target: '/v1/usage/budgets', status: 200}
 
@@ -4550,6 +4739,7 @@ paths:
       summary: 'List the services, keys and tokens that have not been used for some time.'
       x-permission: any token
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: for, in: query, description: 'The minimum time without use; by default 720h.', schema: {type: string}, example: '24h'}
         - {name: limit, in: query, description: 'The maximum entries of each kind; by default 100.', schema: {type: string}, example: '10'}
         - $ref: '#/components/parameters/dc'
@@ -4566,6 +4756,7 @@ paths:
               examples: {usageIdle: {value: {"Namespace":"default","For":"720h0m0s","ObservedSince":"","Observed":false,"Services":{"Items":[],"Count":0},"Keys":{"Items":[],"Count":0},"Tokens":{"Items":[],"Count":0}}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2708, name: usageIdle, target: '/v1/usage/idle', status: 200}
 
@@ -4594,6 +4785,7 @@ paths:
               examples: {segmentList: {value: [{"Name":"web","Description":"","CIDRs":["10.1.0.0/16"],"Discover":["db"],"CreateIndex":40,"ModifyIndex":40}]}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2802, name: segmentList, target: '/v1/segments', status: 200}
 
@@ -4620,6 +4812,7 @@ paths:
         '400': {$ref: '#/components/responses/BadBody'}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2200, name: namespaceCreate, target: '/v1/namespace', status: 200}
 
@@ -4655,6 +4848,7 @@ paths:
             text/plain:
               schema: {type: string}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2202, name: namespaceRead, target: '/v1/namespace/payments', status: 200}
     put:
@@ -4684,6 +4878,7 @@ paths:
               schema: {type: string}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2201, name: namespaceUpdate, target: '/v1/namespace/payments', status: 200}
     delete:
@@ -4702,6 +4897,7 @@ paths:
               examples: {namespaceDelete: {value: true}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2205, name: namespaceDelete, target: '/v1/namespace/payments', status: 200}
 
@@ -4733,6 +4929,7 @@ paths:
             text/plain:
               schema: {type: string}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2203, name: namespaceUsage, target: '/v1/namespace/payments/usage', status: 200}
 
@@ -4761,6 +4958,7 @@ paths:
               examples: {namespaceList: {value: [{"Name":"default","Description":"Builtin Default Namespace","ACLs":{"PolicyDefaults":[],"RoleDefaults":[]},"Meta":null,"Quota":{"Keys":0,"Bytes":0,"Instances":0,"Sessions":0,"Watches":0,"RequestsPerSecond":0,"Burst":0},"Suspended":false,"CreateIndex":1,"ModifyIndex":1},{"Name":"payments","Description":"Payments team","ACLs":{"PolicyDefaults":[],"RoleDefaults":[]},"Meta":null,"Quota":{"Keys":10000,"Bytes":0,"Instances":0,"Sessions":0,"Watches":0,"RequestsPerSecond":0,"Burst":0},"Suspended":false,"CreateIndex":34,"ModifyIndex":35}]}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2204, name: namespaceList, target: '/v1/namespaces', status: 200}
 
@@ -4796,6 +4994,7 @@ paths:
             text/plain:
               schema: {type: string}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2803, name: segmentRead, target: '/v1/segment/web', status: 200}
     put:
@@ -4820,6 +5019,7 @@ paths:
         '400': {$ref: '#/components/responses/BadBody'}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2800, name: segmentWrite, target: '/v1/segment/web', status: 200}
     delete:
@@ -4838,6 +5038,7 @@ paths:
               examples: {segmentDelete: {value: true}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2810, name: segmentDelete, target: '/v1/segment/web', status: 200}
 
@@ -4864,6 +5065,7 @@ paths:
               examples: {segmentCheck: {value: {"From":"web","To":"db","Allowed":true,"Reason":"the Discover list of web contains db"}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2804, name: segmentCheck, target: '/v1/segments/check?from=web&to=db', status: 200}
 
@@ -4888,6 +5090,7 @@ paths:
               examples: {segmentSelf: {value: {"Segment":"default","Source":"node","Restricted":true,"Discover":["default"]}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2805, name: segmentSelf, target: '/v1/segments/self', status: 200}
 
@@ -4912,6 +5115,7 @@ paths:
               examples: {segmentMembers: {value: [{"Name":"default","Defined":false,"Nodes":2,"Instances":1},{"Name":"web","Defined":true,"Nodes":0,"Instances":0}]}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2806, name: segmentMembers, target: '/v1/segments/members', status: 200}
 
@@ -4943,6 +5147,7 @@ paths:
             text/plain:
               schema: {type: string}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2807, name: segmentNftables, target: '/v1/segments/nftables?segment=web', status: 200}
 
@@ -4988,6 +5193,7 @@ paths:
                   value: {"Index":25,"KnownLeader":true,"Usage":{"dc1":{"Nodes":1,"Services":1,"ServiceInstances":1,"ConnectServiceInstances":{"api-gateway":0,"connect-native":0,"connect-proxy":0,"ingress-gateway":0,"mesh-gateway":0,"terminating-gateway":0},"BillableServiceInstances":1}}}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1028, name: usage, target: /v1/operator/usage, status: 200}
 
@@ -4998,6 +5204,7 @@ paths:
       summary: List service instances as Prometheus targets.
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
         - $ref: '#/components/parameters/stale'
@@ -5031,6 +5238,7 @@ paths:
                     [{"targets":["10.0.0.7:80"],"labels":{"__meta_consul_address":"10.0.0.7","__meta_consul_dc":"dc1","__meta_consul_health":"passing","__meta_consul_node":"w1","__meta_consul_service":"web","__meta_consul_service_address":"","__meta_consul_service_id":"web","__meta_consul_service_port":"80","__meta_consul_tags":",v1,"}}]
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1029, name: targets, target: '/v1/discovery/prometheus?service=web', status: 200}
 
@@ -5057,6 +5265,7 @@ paths:
               examples: {configWrite: {value: true}}
         '400': {$ref: '#/components/responses/BadBody'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 3000, name: configWrite, target: '/v1/config?cas=0', status: 200}
 
@@ -5095,6 +5304,7 @@ paths:
             text/plain:
               schema: {type: string}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 3001, name: configRead, target: '/v1/config/service-defaults/billing', status: 200}
         - {step: 3002, name: configList, target: '/v1/config/service-defaults', status: 200}
@@ -5115,6 +5325,7 @@ paths:
               examples: {configDelete: {value: {}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 3003, name: configDelete, target: '/v1/config/service-defaults/billing', status: 200}
 
@@ -5144,6 +5355,7 @@ paths:
               examples: {intentionList: {value: [{"SourceNS":"default","SourceName":"web","DestinationNS":"default","DestinationName":"db","SourceType":"consul","Action":"deny","Precedence":9,"Hash":"0fe224ea76f9e7f9","CreateIndex":45,"ModifyIndex":45}]}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 3202, name: intentionList, target: '/v1/connect/intentions', status: 200}
     post:
@@ -5151,6 +5363,7 @@ paths:
       operationId: intentionCreate
       summary: Create an intention with an ID.
       x-permission: intention:write
+      deprecated: true
       parameters:
         - $ref: '#/components/parameters/dc'
       requestBody:
@@ -5165,6 +5378,7 @@ paths:
               schema: {type: object, required: [ID], properties: {ID: {type: string}}}
         '400': {$ref: '#/components/responses/BadBody'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_intentions.py
 
   /v1/connect/intentions/{id}:
@@ -5175,6 +5389,7 @@ paths:
       operationId: intentionRead
       summary: Read an intention by ID.
       x-permission: intention:read
+      deprecated: true
       parameters:
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
@@ -5198,12 +5413,14 @@ paths:
             text/plain:
               schema: {type: string}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_intentions.py
     put:
       tags: [intention]
       operationId: intentionUpdate
       summary: Update an intention by ID.
       x-permission: intention:write
+      deprecated: true
       parameters:
         - $ref: '#/components/parameters/dc'
       requestBody:
@@ -5218,12 +5435,14 @@ paths:
               schema: {type: object, required: [ID], properties: {ID: {type: string}}}
         '400': {$ref: '#/components/responses/BadBody'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_intentions.py
     delete:
       tags: [intention]
       operationId: intentionDelete
       summary: Delete an intention by ID.
       x-permission: intention:write
+      deprecated: true
       parameters:
         - $ref: '#/components/parameters/dc'
       responses:
@@ -5234,6 +5453,7 @@ paths:
               schema: {type: boolean}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_intentions.py
 
   /v1/connect/intentions/exact:
@@ -5268,6 +5488,7 @@ paths:
             text/plain:
               schema: {type: string}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 3201, name: intentionReadExact, target: '/v1/connect/intentions/exact?source=web&destination=db', status: 200}
     put:
@@ -5294,6 +5515,7 @@ paths:
               examples: {intentionPutExact: {value: true}}
         '400': {$ref: '#/components/responses/BadBody'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 3200, name: intentionPutExact, target: '/v1/connect/intentions/exact?source=web&destination=db', status: 200}
     delete:
@@ -5315,6 +5537,7 @@ paths:
               examples: {intentionDeleteExact: {value: true}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 3210, name: intentionDeleteExact, target: '/v1/connect/intentions/exact?source=web&destination=db', status: 200}
 
@@ -5345,6 +5568,7 @@ paths:
               examples: {intentionMatch: {value: {"db":[{"SourceNS":"default","SourceName":"web","DestinationNS":"default","DestinationName":"db","SourceType":"consul","Action":"deny","Precedence":9,"Hash":"0fe224ea76f9e7f9","CreateIndex":45,"ModifyIndex":45}]}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 3203, name: intentionMatch, target: '/v1/connect/intentions/match?by=destination&name=db', status: 200}
 
@@ -5376,6 +5600,7 @@ paths:
               examples: {intentionCheck: {value: {"Allowed":false}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 3204, name: intentionCheck, target: '/v1/connect/intentions/check?source=web&destination=db', status: 200}
 
@@ -5403,6 +5628,7 @@ paths:
               schema: {type: object, properties: {Source: {type: string}, Destination: {type: string}, Allowed: {type: boolean}, Reachable: {type: boolean}, Reason: {type: string}, DefaultPolicy: {type: string}, Intention: {$ref: '#/components/schemas/Intention'}, Permission: {type: integer}, Causes: {type: array, items: {type: object, properties: {Kind: {type: string}, Blocking: {type: boolean}, Message: {type: string}, Fix: {type: string}}}}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_intentions.py
 
   /v1/agent/connect/authorize:
@@ -5425,6 +5651,7 @@ paths:
               schema: {type: object, required: [Authorized, Reason], properties: {Authorized: {type: boolean}, Reason: {type: string}}}
         '400': {$ref: '#/components/responses/BadBody'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_intentions.py
 
   /v1/query:
@@ -5436,6 +5663,7 @@ paths:
       operationId: queryCreate
       summary: Create a prepared query.
       x-permission: query:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       requestBody:
         required: true
         content:
@@ -5464,6 +5692,7 @@ paths:
               schema: {type: string}
               examples:
                 nameless: {value: 'Invalid prepared query: Must be bound to a session'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1500, name: created, target: /v1/query, status: 200}
         - {step: 1501, name: nameless, target: /v1/query, status: 500}
@@ -5486,6 +5715,7 @@ paths:
                     [{"ID":"3af91076-1661-4d91-b40a-3c51d9fddd93","Name":"web","Session":"","Token":"","Template":{"Type":"","Regexp":"","RemoveEmptyTags":false},"Service":{"Service":"web","SamenessGroup":"","Failover":{"NearestN":0,"Datacenters":null,"Targets":null},"OnlyPassing":true,"IgnoreCheckIDs":null,"Near":"","Tags":null,"NodeMeta":null,"ServiceMeta":null,"Connect":false,"Peer":""},"DNS":{"TTL":"10s"},"CreateIndex":30,"ModifyIndex":30}]
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1510, name: list, target: /v1/query, status: 200}
 
@@ -5499,6 +5729,7 @@ paths:
       operationId: queryUpdate
       summary: Replace a prepared query.
       x-permission: query:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       requestBody:
         required: true
         content:
@@ -5512,6 +5743,7 @@ paths:
         '413': {description: The definition is longer than 64 KiB., content: {text/plain: {schema: {type: string}}}}
         '429': {$ref: '#/components/responses/Overloaded'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1520, name: replaced, target: /v1/query/3af91076-1661-4d91-b40a-3c51d9fddd93, status: 200}
     get:
@@ -5540,6 +5772,7 @@ paths:
               examples:
                 gone: {value: Query not found}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1530, name: shown, target: /v1/query/3af91076-1661-4d91-b40a-3c51d9fddd93, status: 200}
         - {step: 1590, name: gone, target: /v1/query/3af91076-1661-4d91-b40a-3c51d9fddd93, status: 404}
@@ -5548,10 +5781,12 @@ paths:
       operationId: queryDelete
       summary: Delete a prepared query.
       x-permission: query:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       responses:
         '200': {description: Success.}
         '429': {$ref: '#/components/responses/Overloaded'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1580, name: deleted, target: /v1/query/3af91076-1661-4d91-b40a-3c51d9fddd93, status: 200}
 
@@ -5566,6 +5801,7 @@ paths:
       summary: Execute a prepared query by ID or name.
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/stale'
         - $ref: '#/components/parameters/consistent'
         - $ref: '#/components/parameters/near'
@@ -5601,6 +5837,7 @@ paths:
         '400': {$ref: '#/components/responses/BadRead'}
         '404': {description: No query matches the name., content: {text/plain: {schema: {type: string}}}}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1540, name: found, target: /v1/query/db/execute, status: 200}
 
@@ -5615,6 +5852,7 @@ paths:
       summary: 'Show the prepared query that matches a name, with its template rendered.'
       x-permission: query:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/stale'
         - $ref: '#/components/parameters/consistent'
       responses:
@@ -5642,6 +5880,7 @@ paths:
         '400': {$ref: '#/components/responses/BadRead'}
         '404': {description: No query matches the name., content: {text/plain: {schema: {type: string}}}}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1550, name: explained, target: /v1/query/db/explain, status: 200}
 
@@ -5652,6 +5891,7 @@ paths:
       summary: List all services as Eureka applications.
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/stale'
         - $ref: '#/components/parameters/consistent'
       responses:
@@ -5661,6 +5901,7 @@ paths:
           content: {application/xml: {schema: {type: string}}}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1610, name: all, target: /eureka/apps, status: 200, content: application/xml}
 
@@ -5671,12 +5912,14 @@ paths:
       summary: List recently changed Eureka applications.
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/stale'
         - $ref: '#/components/parameters/consistent'
       responses:
         '200': *applications
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1611, name: all, target: /eureka/apps/delta, status: 200, content: application/xml}
 
@@ -5688,6 +5931,7 @@ paths:
       operationId: eurekaRegister
       summary: Register a Eureka instance with the agent.
       x-permission: service:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       requestBody:
         required: true
         content:
@@ -5700,17 +5944,21 @@ paths:
         '204': {description: Success.}
         '400': {$ref: '#/components/responses/BadBody'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1600, name: registered, target: /eureka/apps/A, status: 204}
+        - {step: 3990, name: registered, target: /eureka/apps/A, status: 204}
     put:
       tags: [eureka]
       operationId: eurekaRenew
       summary: Renew the lease of the Eureka instance APP/ID.
       x-permission: service:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       responses:
         '200': {description: Success.}
         '404': &noLease {description: The agent has no such lease., content: {text/plain: {schema: {type: string}}}}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1601, name: renewed, target: '/eureka/apps/A/h:a:1', status: 200}
     delete:
@@ -5718,10 +5966,12 @@ paths:
       operationId: eurekaCancel
       summary: Deregister the Eureka instance APP/ID.
       x-permission: service:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       responses:
         '200': {description: Success.}
         '404': *noLease
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1620, name: cancelled, target: '/eureka/apps/A/h:a:1', status: 200}
     get:
@@ -5730,6 +5980,7 @@ paths:
       summary: 'Read a Eureka application, or its instance APP/ID.'
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/stale'
         - $ref: '#/components/parameters/consistent'
       responses:
@@ -5737,6 +5988,7 @@ paths:
         '400': {$ref: '#/components/responses/BadRead'}
         '404': {description: Application or instance not found., content: {text/plain: {schema: {type: string}}}}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1612, name: one, target: /eureka/apps/SHOP, status: 200, content: application/xml}
 
@@ -5749,12 +6001,14 @@ paths:
       summary: Override the status of the Eureka instance APP/ID.
       x-permission: service:write
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: value, in: query, required: true, description: '`UP`, `DOWN`, `STARTING`, `OUT_OF_SERVICE` or `UNKNOWN`.', schema: {type: string}, example: UP}
       responses:
         '200': {description: Success.}
         '400': {$ref: '#/components/responses/BadRequest'}
         '404': *noLease
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1602, name: out, target: '/eureka/apps/A/h:a:1/status?value=OUT_OF_SERVICE', status: 200}
     delete:
@@ -5763,11 +6017,13 @@ paths:
       summary: Remove the status override of the Eureka instance APP/ID.
       x-permission: service:write
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: value, in: query, description: The instance's new status., schema: {type: string}, example: UP}
       responses:
         '200': {description: Success.}
         '404': *noLease
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1603, name: back, target: '/eureka/apps/A/h:a:1/status', status: 200}
 
@@ -5779,12 +6035,15 @@ paths:
       operationId: eurekaMetadata
       summary: Add the query parameters to the metadata of the Eureka instance APP/ID.
       x-permission: service:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       responses:
         '200': {description: Updated.}
         '404': {description: The agent has no such lease., content: {text/plain: {schema: {type: string}, examples: {unknown: {value: ''}}}}}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1720, name: unknown, target: '/eureka/apps/A/missing/metadata', status: 404}
+        - {step: 3991, name: updated, target: '/eureka/apps/A/h:a:1/metadata?color=red&ns=default', status: 200}
 
   /eureka/instances/{instance}:
     parameters:
@@ -5795,12 +6054,14 @@ paths:
       summary: Read a Eureka instance by its ID.
       x-permission: service:read
       parameters: &eurekaRead
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/stale'
         - $ref: '#/components/parameters/consistent'
       responses:
         '200': {description: The instance., content: {application/json: {schema: {type: object}}, application/xml: {schema: {type: string}}}}
         '404': {description: Instance not found., content: {text/plain: {schema: {type: string}, examples: {unknown: {value: ''}}}}}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1613, name: one, target: '/eureka/instances/w2:shop', status: 200, content: application/xml}
         - {step: 1721, name: unknown, target: /eureka/instances/missing, status: 404}
@@ -5817,6 +6078,7 @@ paths:
       responses:
         '200': *applications
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1722, name: all, target: /eureka/vips/web, status: 200, content: application/xml}
 
@@ -5831,6 +6093,7 @@ paths:
       responses:
         '200': *applications
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1723, name: all, target: /eureka/svips/web, status: 200, content: application/xml}
 
@@ -5841,6 +6104,7 @@ paths:
       summary: 'Count services, instances and nodes by health.'
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
         - $ref: '#/components/parameters/stale'
@@ -5861,6 +6125,7 @@ paths:
                   value: {"Services":{"Total":1,"Passing":1,"Warning":0,"Critical":0},"Instances":{"Total":1,"Passing":1,"Warning":0,"Critical":0},"Nodes":{"Total":2,"Passing":2,"Warning":0,"Critical":0}}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1900, name: browseSummary, target: '/v1/browse/summary', status: 200}
 
@@ -5871,6 +6136,7 @@ paths:
       summary: 'List services with their health, page by page.'
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: q, in: query, description: 'Case-insensitive substring of the name or a tag.', schema: {type: string}, example: web}
         - &browse_status {name: status, in: query, description: 'Only this status. Repeatable.', schema: {type: string, enum: [passing, warning, critical]}, example: critical}
         - &browse_tag {name: tag, in: query, description: 'Filter by tag (case-insensitive). If repeated, all must match.', schema: {type: string}, example: v1}
@@ -5898,6 +6164,7 @@ paths:
                   value: {"Items":[{"Name":"shop","Kind":"","Tags":[],"Status":"passing","Instances":1,"Passing":1,"Warning":0,"Critical":0,"Maintenance":0}],"Next":""}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1901, name: browseServices, target: '/v1/browse/services?name=shop', status: 200}
 
@@ -5908,6 +6175,7 @@ paths:
       summary: 'List the instances of a service or node with their health, page by page.'
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: service, in: query, description: 'The service. Required without `node`.', schema: {type: string}, example: shop}
         - {name: node, in: query, description: 'The node. Required without `service`.', schema: {type: string}, example: w2}
         - {name: id, in: query, description: 'The ID of an instance.', schema: {type: string}, example: shop}
@@ -5938,6 +6206,7 @@ paths:
                   value: {"Items":[{"Node":{"ID":"","Node":"w2","Address":"10.0.0.8","Datacenter":"dc1","TaggedAddresses":null,"Meta":null,"CreateIndex":27,"ModifyIndex":27},"Service":{"ID":"shop","Service":"shop","Tags":[],"Address":"","Meta":{"depends-on":"db"},"Port":0,"Weights":{"Passing":1,"Warning":1},"EnableTagOverride":false,"Proxy":{"Mode":"","MeshGateway":{},"Expose":{}},"Connect":{},"CreateIndex":27,"ModifyIndex":27},"Checks":[],"Status":"passing","Maintenance":false}],"Next":""}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1902, name: browseInstances, target: '/v1/browse/instances?service=shop', status: 200}
 
@@ -5948,6 +6217,7 @@ paths:
       summary: 'List nodes with their health, page by page.'
       x-permission: node:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: q, in: query, description: 'Case-insensitive substring of the name, address or a metadata value.', schema: {type: string}, example: web}
         - *browse_status
         - *browse_name
@@ -5975,6 +6245,7 @@ paths:
                   value: {"Items":[{"Node":"w2","ID":"","Address":"10.0.0.8","Meta":{},"Status":"passing","Maintenance":false,"Agent":false,"Services":1,"Checks":[]}],"Next":""}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1903, name: browseNodes, target: '/v1/browse/nodes?name=w2', status: 200}
 
@@ -5985,6 +6256,7 @@ paths:
       summary: 'Read part of the service dependency graph, with health and impact.'
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: service, in: query, description: 'Only this service, its dependencies and its dependents.', schema: {type: string}, example: shop}
         - {name: depth, in: query, description: 'With `service`, the most edges between it and another service.', schema: {type: integer, minimum: 0}, example: 2}
         - {name: limit, in: query, description: 'The most services to return.', schema: {type: integer, minimum: 1, maximum: 1000, default: 100}, example: 10}
@@ -6008,6 +6280,7 @@ paths:
                   value: {"Services":[{"Name":"db","Status":"","Impacted":false},{"Name":"shop","Status":"passing","Impacted":true}],"Edges":[{"From":"shop","To":"db","Cycle":false}],"Impacted":1,"Truncated":false}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1904, name: browseDependencies, target: '/v1/browse/dependencies?service=db', status: 200}
 
@@ -6018,6 +6291,7 @@ paths:
       summary: 'List the keys and folders of one level, page by page.'
       x-permission: key:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: prefix, in: query, description: 'The folder, with its trailing slash.', schema: {type: string}, example: app/}
         - *browse_limit
         - *browse_cursor
@@ -6041,6 +6315,7 @@ paths:
                   value: {"Items":[],"Next":""}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1905, name: browseKv, target: '/v1/browse/kv?prefix=app/', status: 200}
 
@@ -6051,6 +6326,7 @@ paths:
       summary: 'Count the keys, bytes and locks below a prefix.'
       x-permission: key:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: prefix, in: query, description: 'As for a recursive delete.', schema: {type: string}, example: app/}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
@@ -6068,6 +6344,7 @@ paths:
                   value: {"Keys":0,"Bytes":0,"Locked":0}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1906, name: browseKvUsage, target: '/v1/browse/kv-usage?prefix=app/', status: 200}
 
@@ -6078,6 +6355,7 @@ paths:
       summary: 'List sessions with their number of locks, page by page.'
       x-permission: session:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: node, in: query, description: 'Only sessions of this node.', schema: {type: string}, example: n1}
         - {name: q, in: query, description: 'Case-insensitive substring of the ID, name or node.', schema: {type: string}, example: web}
         - *browse_limit
@@ -6102,6 +6380,7 @@ paths:
                   value: {"Items":[],"Next":""}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1907, name: browseSessions, target: '/v1/browse/sessions?node=w2', status: 200}
 
@@ -6112,6 +6391,7 @@ paths:
       summary: 'List locked keys, page by page.'
       x-permission: key:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: session, in: query, description: 'Only keys held by this session.', schema: {type: string}, example: 912fba0b-dc0d-41ee-9fcf-9a39c997f0ad}
         - *browse_limit
         - *browse_cursor
@@ -6135,6 +6415,7 @@ paths:
                   value: {"Items":[],"Next":""}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1908, name: browseLocks, target: '/v1/browse/locks', status: 200}
 
@@ -6145,6 +6426,7 @@ paths:
       summary: 'List ACL tokens without their secrets, page by page.'
       x-permission: acl:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: q, in: query, description: 'Case-insensitive substring of the accessor ID, description, or name of a policy, role or identity.', schema: {type: string}, example: web}
         - &browse_policy {name: policy, in: query, description: 'Only those linked to the policy with this ID.', schema: {type: string}, example: ''}
         - {name: role, in: query, description: 'Only those linked to the role with this ID.', schema: {type: string}, example: ''}
@@ -6175,6 +6457,7 @@ paths:
       summary: 'List ACL policies without their rules, page by page.'
       x-permission: acl:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: q, in: query, description: 'Case-insensitive substring of the ID, name or description.', schema: {type: string}, example: web}
         - *browse_limit
         - *browse_cursor
@@ -6203,6 +6486,7 @@ paths:
       summary: 'List ACL roles, page by page.'
       x-permission: acl:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: q, in: query, description: 'Case-insensitive substring of the ID, name, description, or name of a policy or identity.', schema: {type: string}, example: web}
         - *browse_policy
         - *browse_limit
@@ -6263,6 +6547,7 @@ paths:
       operationId: aclPolicyCreate
       summary: Create an ACL policy.
       x-permission: acl:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       requestBody: &newAclPolicy {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/AclPolicy'}}}}
       responses: &isAclPolicy {'200': {description: The object., content: {application/json: {schema: {$ref: '#/components/schemas/AclPolicy'}}}}, default: *aclError}
       x-untried: tests/cluster/test_acl.py
@@ -6282,7 +6567,7 @@ paths:
       operationId: aclPolicyUpdate
       summary: Replace an ACL policy.
       x-permission: acl:write
-      parameters: &ifHash [{name: if-hash, in: query, description: 'Update only if the object still has this Hash; otherwise 409.', schema: {type: string}, example: AAAA}]
+      parameters: &ifHash [{$ref: '#/components/parameters/ns'}, {name: if-hash, in: query, description: 'Update only if the object still has this Hash; otherwise 409.', schema: {type: string}, example: AAAA}]
       requestBody: *newAclPolicy
       responses: *isAclPolicy
       x-untried: tests/cluster/test_acl.py
@@ -6291,6 +6576,7 @@ paths:
       operationId: aclPolicyDelete
       summary: Delete an ACL policy.
       x-permission: acl:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       responses: &aclTrue {'200': {description: Always true., content: {application/json: {schema: {type: boolean}}}}, default: *aclError}
       x-untried: tests/cluster/test_acl.py
 
@@ -6321,6 +6607,7 @@ paths:
       operationId: aclRoleCreate
       summary: Create an ACL role.
       x-permission: acl:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       requestBody: &newAclRole {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/AclRole'}}}}
       responses: &isAclRole {'200': {description: The object., content: {application/json: {schema: {$ref: '#/components/schemas/AclRole'}}}}, default: *aclError}
       x-untried: tests/cluster/test_acl.py
@@ -6349,6 +6636,7 @@ paths:
       operationId: aclRoleDelete
       summary: Delete an ACL role.
       x-permission: acl:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       responses: *aclTrue
       x-untried: tests/cluster/test_acl.py
 
@@ -6369,7 +6657,7 @@ paths:
       operationId: aclRoleList
       summary: List ACL roles.
       x-permission: acl:read
-      parameters: [&acl_stale {$ref: '#/components/parameters/stale'}, &acl_consistent {$ref: '#/components/parameters/consistent'}, &acl_max_stale {$ref: '#/components/parameters/max_stale'}, &acl_index {$ref: '#/components/parameters/index'}, &acl_wait {$ref: '#/components/parameters/wait'}, &acl_cached {$ref: '#/components/parameters/cached'}, &acl_policy {name: policy, in: query, description: Only objects linked to this policy ID., schema: {type: string}}]
+      parameters: [{$ref: '#/components/parameters/ns'}, &acl_stale {$ref: '#/components/parameters/stale'}, &acl_consistent {$ref: '#/components/parameters/consistent'}, &acl_max_stale {$ref: '#/components/parameters/max_stale'}, &acl_index {$ref: '#/components/parameters/index'}, &acl_wait {$ref: '#/components/parameters/wait'}, &acl_cached {$ref: '#/components/parameters/cached'}, &acl_policy {name: policy, in: query, description: Only objects linked to this policy ID., schema: {type: string}}]
       responses: {'200': {description: The objects., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/AclRole'}}}}}, default: *aclError}
       x-untried: tests/cluster/test_acl.py
 
@@ -6379,6 +6667,7 @@ paths:
       operationId: aclAssignmentCreate
       summary: 'Assign a role to a user, group or token, permanently or until a given time.'
       x-permission: acl:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       requestBody: {required: true, content: {application/json: {schema: {allOf: [{$ref: '#/components/schemas/AclAssignment'}, {type: object, properties: {ExpirationTTL: {$ref: '#/components/schemas/Duration'}}}]}}}}
       responses: &isAclAssignment {'200': {description: The assignment., content: {application/json: {schema: {$ref: '#/components/schemas/AclAssignment'}}}}, default: *aclError}
       x-untried: tests/cluster/test_roles.py
@@ -6398,6 +6687,7 @@ paths:
       operationId: aclAssignmentDelete
       summary: Delete a role assignment.
       x-permission: acl:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       responses: *aclTrue
       x-untried: tests/cluster/test_roles.py
 
@@ -6408,6 +6698,7 @@ paths:
       operationId: aclAssignmentExtend
       summary: Postpone the expiration of a temporary role assignment.
       x-permission: acl:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       requestBody: {required: true, content: {application/json: {schema: {type: object, properties: {ExpirationTTL: {$ref: '#/components/schemas/Duration'}, ExpirationTime: {type: string}}}}}}
       responses: *isAclAssignment
       x-untried: tests/cluster/test_roles.py
@@ -6418,7 +6709,7 @@ paths:
       operationId: aclAssignmentList
       summary: List role assignments.
       x-permission: acl:read
-      parameters: [*acl_stale, *acl_consistent, *acl_max_stale, *acl_index, *acl_wait, *acl_cached, &roles_role {name: role, in: query, description: A role name or ID., schema: {type: string}}, &roles_method {name: authmethod, in: query, description: An auth method., schema: {type: string}}, &roles_user {name: user, in: query, description: A user name., schema: {type: string}}, &roles_group {name: group, in: query, description: A group name., schema: {type: string}}, &roles_accessor {name: accessor, in: query, description: An accessor ID., schema: {type: string}}, {name: expires-within, in: query, description: Only assignments that expire within this duration., schema: {type: string}}]
+      parameters: [{$ref: '#/components/parameters/ns'}, *acl_stale, *acl_consistent, *acl_max_stale, *acl_index, *acl_wait, *acl_cached, &roles_role {name: role, in: query, description: A role name or ID., schema: {type: string}}, &roles_method {name: authmethod, in: query, description: An auth method., schema: {type: string}}, &roles_user {name: user, in: query, description: A user name., schema: {type: string}}, &roles_group {name: group, in: query, description: A group name., schema: {type: string}}, &roles_accessor {name: accessor, in: query, description: An accessor ID., schema: {type: string}}, {name: expires-within, in: query, description: Only assignments that expire within this duration., schema: {type: string}}]
       responses: {'200': {description: The assignments., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/AclAssignment'}}}}}, default: *aclError}
       x-untried: tests/cluster/test_roles.py
 
@@ -6428,7 +6719,7 @@ paths:
       operationId: aclUserList
       summary: 'List the users who have logged in, with their groups.'
       x-permission: acl:read
-      parameters: [*acl_stale, *acl_consistent, *acl_max_stale, *acl_index, *acl_wait, *acl_cached, *roles_method, *roles_user, *roles_group]
+      parameters: [{$ref: '#/components/parameters/ns'}, *acl_stale, *acl_consistent, *acl_max_stale, *acl_index, *acl_wait, *acl_cached, *roles_method, *roles_user, *roles_group]
       responses: {'200': {description: The users., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/AclUser'}}}}}, default: *aclError}
       x-untried: tests/cluster/test_users.py
 
@@ -6447,6 +6738,7 @@ paths:
       operationId: aclUserDelete
       summary: Delete a user and revoke their tokens.
       x-permission: acl:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       responses: *aclTrue
       x-untried: tests/cluster/test_users.py
 
@@ -6456,7 +6748,7 @@ paths:
       operationId: aclGroupList
       summary: List the groups of the users who have logged in.
       x-permission: acl:read
-      parameters: [*acl_stale, *acl_consistent, *acl_max_stale, *acl_index, *acl_wait, *acl_cached, *roles_method]
+      parameters: [{$ref: '#/components/parameters/ns'}, *acl_stale, *acl_consistent, *acl_max_stale, *acl_index, *acl_wait, *acl_cached, *roles_method]
       responses: {'200': {description: The groups., content: {application/json: {schema: {type: array, items: {type: object, properties: {AuthMethod: {type: string}, Name: {type: string}, Users: {type: integer}, Namespace: {type: string}}}}}}}, default: *aclError}
       x-untried: tests/cluster/test_users.py
 
@@ -6466,7 +6758,7 @@ paths:
       operationId: aclSyncList
       summary: Show the last user sync of each auth method.
       x-permission: acl:read
-      parameters: [*acl_stale, *acl_consistent, *roles_method]
+      parameters: [{$ref: '#/components/parameters/ns'}, *acl_stale, *acl_consistent, *roles_method]
       responses: {'200': {description: The results., content: {application/json: {schema: {type: array, items: {type: object, properties: {AuthMethod: {type: string}, Interval: {type: string}, LastAttempt: {type: string}, LastSuccess: {type: string}, Error: {type: string}, Users: {type: integer}, Changed: {type: integer}, Removed: {type: integer}, Failed: {type: integer}, Latest: {type: boolean}, Namespace: {type: string}}}}}}}, default: *aclError}
       x-untried: tests/cluster/test_users.py
 
@@ -6477,6 +6769,7 @@ paths:
       operationId: aclSyncNow
       summary: Refresh an auth method's users from its identity provider now.
       x-permission: acl:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       responses: {'200': {description: The result., content: {application/json: {schema: {type: object, properties: {AuthMethod: {type: string}, Interval: {type: string}, LastAttempt: {type: string}, LastSuccess: {type: string}, Error: {type: string}, Users: {type: integer}, Changed: {type: integer}, Removed: {type: integer}, Failed: {type: integer}, Latest: {type: boolean}, Namespace: {type: string}}}}}}, default: *aclError}
       x-untried: tests/cluster/test_users.py
 
@@ -6486,7 +6779,7 @@ paths:
       operationId: aclEffective
       summary: 'Show the effective roles and policies of a token, role, user or group.'
       x-permission: any token
-      parameters: [*acl_stale, *acl_consistent, *roles_accessor, *roles_role, *roles_method, *roles_user, *roles_group]
+      parameters: [{$ref: '#/components/parameters/ns'}, *acl_stale, *acl_consistent, *roles_accessor, *roles_role, *roles_method, *roles_user, *roles_group]
       responses: {'200': {description: The permissions., content: {application/json: {schema: {type: object, properties: {Roles: {type: array, items: {type: object, properties: {ID: {type: string}, Name: {type: string}, Namespace: {type: string}, Path: {type: array, items: {type: string}}, Assignment: {type: string}, ExpirationTime: {type: string}}}}, Policies: {type: array, items: {type: object, properties: {Source: {type: string}, Namespace: {type: string}, Rules: {type: string}, ExpirationTime: {type: string}}}}, Groups: {type: array, items: {type: string}}}}}}}, default: *aclError}
       x-untried: tests/cluster/test_roles.py
 
@@ -6496,6 +6789,7 @@ paths:
       operationId: aclTokenCreate
       summary: Create an ACL token.
       x-permission: acl:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       requestBody: &newAclToken {required: true, content: {application/json: {schema: {allOf: [{$ref: '#/components/schemas/AclToken'}, {type: object, properties: {ExpirationTTL: {$ref: '#/components/schemas/Duration'}}}]}}}}
       responses: *isAclToken
       x-untried: tests/cluster/test_acl.py
@@ -6507,7 +6801,7 @@ paths:
       operationId: aclTokenRead
       summary: Read an ACL token by accessor ID.
       x-permission: acl:read
-      parameters: [*acl_stale, *acl_consistent, *acl_max_stale, *acl_index, *acl_wait, *acl_cached, &acl_expanded {name: expanded, in: query, description: Add the token's policies and roles., allowEmptyValue: true, schema: {type: string}}]
+      parameters: [{$ref: '#/components/parameters/ns'}, *acl_stale, *acl_consistent, *acl_max_stale, *acl_index, *acl_wait, *acl_cached, &acl_expanded {name: expanded, in: query, description: Add the token's policies and roles., allowEmptyValue: true, schema: {type: string}}]
       responses: *isAclToken
       x-untried: tests/cluster/test_acl.py
     put:
@@ -6524,6 +6818,7 @@ paths:
       operationId: aclTokenDelete
       summary: Revoke an ACL token.
       x-permission: acl:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       responses: *aclTrue
       x-untried: tests/cluster/test_acl.py
 
@@ -6544,6 +6839,7 @@ paths:
       operationId: aclTokenClone
       summary: Create an ACL token with the links of another.
       x-permission: acl:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       requestBody: {content: {application/json: {schema: {type: object, properties: {Description: {type: string}}}}}}
       responses: *isAclToken
       x-untried: tests/cluster/test_acl.py
@@ -6554,7 +6850,7 @@ paths:
       operationId: aclTokenList
       summary: List ACL tokens.
       x-permission: acl:read
-      parameters: [*acl_stale, *acl_consistent, *acl_max_stale, *acl_index, *acl_wait, *acl_cached, *acl_policy, &acl_role {name: role, in: query, description: Only tokens linked to this role ID., schema: {type: string}}, &acl_authmethod {name: authmethod, in: query, description: Only objects of this auth method., schema: {type: string}}, &acl_servicename {name: servicename, in: query, description: Only tokens with this service identity., schema: {type: string}}]
+      parameters: [{$ref: '#/components/parameters/ns'}, *acl_stale, *acl_consistent, *acl_max_stale, *acl_index, *acl_wait, *acl_cached, *acl_policy, &acl_role {name: role, in: query, description: Only tokens linked to this role ID., schema: {type: string}}, &acl_authmethod {name: authmethod, in: query, description: Only objects of this auth method., schema: {type: string}}, &acl_servicename {name: servicename, in: query, description: Only tokens with this service identity., schema: {type: string}}]
       responses: {'200': {description: The objects., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/AclToken'}}}}}, default: *aclError}
       x-untried: tests/cluster/test_acl.py
 
@@ -6564,6 +6860,7 @@ paths:
       operationId: aclAuthMethodCreate
       summary: Create an auth method.
       x-permission: acl:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       requestBody: &newAclAuthMethod {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/AclAuthMethod'}}}}
       responses: &isAclAuthMethod {'200': {description: The object., content: {application/json: {schema: {$ref: '#/components/schemas/AclAuthMethod'}}}}, default: *aclError}
       x-untried: tests/cluster/test_acl.py
@@ -6583,6 +6880,7 @@ paths:
       operationId: aclAuthMethodUpdate
       summary: Replace an auth method.
       x-permission: acl:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       requestBody: *newAclAuthMethod
       responses: *isAclAuthMethod
       x-untried: tests/cluster/test_acl.py
@@ -6591,6 +6889,7 @@ paths:
       operationId: aclAuthMethodDelete
       summary: Delete an auth method with its binding rules and tokens.
       x-permission: acl:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       responses: *aclTrue
       x-untried: tests/cluster/test_acl.py
 
@@ -6610,6 +6909,7 @@ paths:
       operationId: aclBindingRuleCreate
       summary: Create a binding rule.
       x-permission: acl:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       requestBody: &newAclBindingRule {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/AclBindingRule'}}}}
       responses: &isAclBindingRule {'200': {description: The object., content: {application/json: {schema: {$ref: '#/components/schemas/AclBindingRule'}}}}, default: *aclError}
       x-untried: tests/cluster/test_acl.py
@@ -6629,6 +6929,7 @@ paths:
       operationId: aclBindingRuleUpdate
       summary: Replace a binding rule.
       x-permission: acl:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       requestBody: *newAclBindingRule
       responses: *isAclBindingRule
       x-untried: tests/cluster/test_acl.py
@@ -6637,6 +6938,7 @@ paths:
       operationId: aclBindingRuleDelete
       summary: Delete a binding rule.
       x-permission: acl:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       responses: *aclTrue
       x-untried: tests/cluster/test_acl.py
 
@@ -6646,7 +6948,7 @@ paths:
       operationId: aclBindingRuleList
       summary: List binding rules.
       x-permission: acl:read
-      parameters: [*acl_stale, *acl_consistent, *acl_max_stale, *acl_index, *acl_wait, *acl_cached, *acl_authmethod]
+      parameters: [{$ref: '#/components/parameters/ns'}, *acl_stale, *acl_consistent, *acl_max_stale, *acl_index, *acl_wait, *acl_cached, *acl_authmethod]
       responses: {'200': {description: The objects., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/AclBindingRule'}}}}}, default: *aclError}
       x-untried: tests/cluster/test_acl.py
 
@@ -6657,6 +6959,7 @@ paths:
       operationId: aclImport
       summary: Store an ACL object of another cluster with its IDs and secret.
       x-permission: acl:write
+      parameters: [{$ref: '#/components/parameters/ns'}]
       requestBody: {required: true, content: {application/json: {schema: {type: object, description: The object as its read endpoint returned it.}}}}
       responses: {'200': {description: 'The stored object, or true if it was ignored.', content: {application/json: {schema: {type: [object, boolean]}}}}, default: *aclError}
       x-untried: tests/cluster/test_acl.py
@@ -6667,6 +6970,7 @@ paths:
       operationId: aclLogin
       summary: 'Exchange a bearer token, or a user name and password, for an ACL token.'
       x-permission: anyone
+      parameters: [{$ref: '#/components/parameters/ns'}]
       requestBody: {required: true, content: {application/json: {schema: {type: object, properties: {AuthMethod: {type: string}, BearerToken: {type: string}, Username: {type: string}, Password: {type: string}, Meta: {$ref: '#/components/schemas/Texts'}}}}}}
       responses: *isAclToken
       x-untried: tests/cluster/test_acl.py
@@ -6677,6 +6981,7 @@ paths:
       operationId: aclLoginMethods
       summary: List the auth methods that people can sign in with.
       x-permission: anyone
+      parameters: [{$ref: '#/components/parameters/ns'}]
       responses: {'200': {description: 'The methods of type oidc, github, saml and ldap.', content: {application/json: {schema: {type: array, items: {type: object, properties: {Name: {type: string}, DisplayName: {type: string}, Type: {type: string}}}}}}}, default: *aclError}
       x-untried: tests/cluster/test_oidc.py
 
@@ -6686,6 +6991,7 @@ paths:
       operationId: aclOidcAuthUrl
       summary: 'Start a browser login, and get the identity provider''s URL.'
       x-permission: anyone
+      parameters: [{$ref: '#/components/parameters/ns'}]
       requestBody: {required: true, content: {application/json: {schema: {type: object, properties: {AuthMethod: {type: string}, RedirectURI: {type: string}, ClientNonce: {type: string}, Meta: {$ref: '#/components/schemas/Texts'}}}}}}
       responses: {'200': {description: The URL to open in a browser., content: {application/json: {schema: {type: object, properties: {AuthURL: {type: string}}}}}}, default: *aclError}
       x-untried: tests/cluster/test_oidc.py
@@ -6696,6 +7002,7 @@ paths:
       operationId: aclOidcCallback
       summary: Exchange the identity provider's response for an ACL token.
       x-permission: anyone
+      parameters: [{$ref: '#/components/parameters/ns'}]
       requestBody: {required: true, content: {application/json: {schema: {type: object, properties: {AuthMethod: {type: string}, State: {type: string}, Code: {type: string}, ClientNonce: {type: string}, Meta: {$ref: '#/components/schemas/Texts'}}}}}}
       responses: *isAclToken
       x-untried: tests/cluster/test_oidc.py
@@ -6716,6 +7023,7 @@ paths:
       operationId: aclSamlMetadata
       summary: Read the service provider metadata of a saml auth method.
       x-permission: anyone
+      parameters: [{$ref: '#/components/parameters/ns'}]
       responses: {'200': {description: An EntityDescriptor., content: {application/samlmetadata+xml: {schema: {type: string}}}}, default: *aclError}
       x-untried: tests/cluster/test_saml.py
 
@@ -6734,6 +7042,7 @@ paths:
       operationId: aclTemplateList
       summary: List the policy templates.
       x-permission: acl:read
+      parameters: [{$ref: '#/components/parameters/ns'}]
       responses: {'200': {description: The templates by name., content: {application/json: {schema: {type: object, additionalProperties: {$ref: '#/components/schemas/AclTemplate'}}}}}, default: *aclError}
       x-untried: tests/cluster/test_acl.py
 
@@ -6744,6 +7053,7 @@ paths:
       operationId: aclTemplateRead
       summary: Read a policy template.
       x-permission: acl:read
+      parameters: [{$ref: '#/components/parameters/ns'}]
       responses: {'200': {description: The template., content: {application/json: {schema: {$ref: '#/components/schemas/AclTemplate'}}}}, default: *aclError}
       x-untried: tests/cluster/test_acl.py
 
@@ -6754,6 +7064,7 @@ paths:
       operationId: aclTemplatePreview
       summary: Render a policy template.
       x-permission: acl:read
+      parameters: [{$ref: '#/components/parameters/ns'}]
       requestBody: {content: {application/json: {schema: {type: object, properties: {Name: {type: string}}}}}}
       responses: *isAclPolicy
       x-untried: tests/cluster/test_acl.py
@@ -6764,6 +7075,7 @@ paths:
       operationId: aclExplain
       summary: Test a permission and name the rule that decides it.
       x-permission: any token
+      parameters: [{$ref: '#/components/parameters/ns'}]
       requestBody: {required: true, content: {application/json: {schema: {allOf: [{$ref: '#/components/schemas/AclPermission'}, {type: object, properties: {AccessorID: {type: string}, Rules: {type: string}}}]}}}}
       responses: {'200': {description: The decision and its rule., content: {application/json: {schema: {type: object, properties: {Allow: {type: boolean}, AccessorID: {type: string}, Source: {type: string}, Rule: {type: string}, Reason: {type: string}}}}}}, default: *aclError}
       x-untried: tests/cluster/test_acl.py
@@ -6774,6 +7086,7 @@ paths:
       operationId: aclAuthorize
       summary: Test several permissions of the request's token.
       x-permission: any token
+      parameters: [{$ref: '#/components/parameters/ns'}]
       requestBody: {required: true, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/AclPermission'}}}}}
       responses: {'200': {description: One decision per permission., content: {application/json: {schema: {type: array, items: {allOf: [{$ref: '#/components/schemas/AclPermission'}, {type: object, properties: {Allow: {type: boolean}}}]}}}}}, default: *aclError}
       x-untried: tests/cluster/test_acl.py
@@ -6801,6 +7114,7 @@ paths:
           description: The roles and incoming streams of this datacenter.
           content: {application/json: {schema: {$ref: '#/components/schemas/ReplicationStatus'}}}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_replication.py
 
   /v1/operator/replication/kv:
@@ -6818,6 +7132,7 @@ paths:
           description: The rules that include this datacenter.
           content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/ReplicationRule'}}}}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_replication.py
     put:
       tags: [replication]
@@ -6835,6 +7150,7 @@ paths:
         '400': {$ref: '#/components/responses/BadRequest'}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_replication.py
     delete:
       tags: [replication]
@@ -6853,6 +7169,7 @@ paths:
         '404': {description: The prefix has no rule here., content: {text/plain: {schema: {type: string}}}}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_replication.py
 
   /v1/operator/replication/roots:
@@ -6870,6 +7187,7 @@ paths:
           description: Public certificates in PEM.
           content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/ReplicationRoot'}}}}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_replication.py
 
   /v1/operator/replication/conflicts:
@@ -6888,6 +7206,7 @@ paths:
           headers: {X-Konsul-Conflicts-Dropped: {description: Older entries that exceeded the limit., schema: {type: integer}}}
           content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/ReplicationConflict'}}}}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_replication.py
     delete:
       tags: [replication]
@@ -6902,6 +7221,7 @@ paths:
           content: {application/json: {schema: {type: boolean}}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_replication.py
 
   /v1/operator/replication/verify:
@@ -6920,6 +7240,7 @@ paths:
           content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/ReplicationVerification'}}}}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_replication.py
 
   /v1/operator/replication/accept:
@@ -6939,6 +7260,7 @@ paths:
         '400': {$ref: '#/components/responses/BadRequest'}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_replication.py
 
   /v1/operator/replication/promote:
@@ -6956,6 +7278,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/ReplicationStatus'}}}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_replication.py
 
   /v1/operator/dr:
@@ -6970,6 +7293,7 @@ paths:
           description: The role and the state of the pair.
           content: {application/json: {schema: {$ref: '#/components/schemas/DrStatus'}}}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_dr.py
     put:
       tags: [replication]
@@ -6987,6 +7311,7 @@ paths:
         '400': {$ref: '#/components/responses/BadRequest'}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_dr.py
     delete:
       tags: [replication]
@@ -7002,6 +7327,7 @@ paths:
           content: {application/json: {schema: {type: boolean}}}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_dr.py
 
   /v1/operator/dr/promote:
@@ -7019,6 +7345,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/DrStatus'}}}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_dr.py
 
   /v1/operator/dr/demote:
@@ -7034,6 +7361,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/DrStatus'}}}
         '409': {$ref: '#/components/responses/Conflict'}
         '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_dr.py
 
 components:
@@ -7047,6 +7375,7 @@ components:
     X-Consul-Effective-Consistency: {description: The consistency mode used., schema: {type: string, enum: [leader, consistent, stale]}}
   parameters:
     dc: {name: dc, in: query, description: The datacenter that serves the request; ignored under /v1/agent. An unknown one returns 500 `No path to datacenter`., schema: {type: string}, example: dc1}
+    ns: {name: ns, in: query, description: 'The namespace (docs/reference/api/namespaces.md). Defaults to that of the token.', schema: {type: string}, example: default}
     pretty: {name: pretty, in: query, description: Indent the JSON by 4 spaces., allowEmptyValue: true, schema: {type: string}, example: ''}
     filter: {name: filter, in: query, description: Filter expression (docs/reference/api/filtering.md)., schema: {type: string}, example: ''}
     node_meta: {name: node-meta, in: query, description: 'Filter by node metadata KEY:VALUE. If repeated, all must match.', schema: {type: string}, example: 'rack:r7'}
@@ -7068,6 +7397,9 @@ components:
     check_id: {name: id, in: path, required: true, description: Local check ID., schema: {type: string}}
     session: {name: id, in: path, required: true, description: Session ID., schema: {type: string, format: uuid}}
   responses:
+    Error:
+      description: 'Any other error: 400 for a malformed request, 403 for a denial, 406 for an unsupported API version, 429 at a limit, or 500.'
+      content: {text/plain: {schema: {type: string}}}
     BadRead:
       description: Conflicting or malformed parameters.
       content:
@@ -7120,9 +7452,9 @@ components:
         Hash: {type: string, description: For the parameter cas.}
         CreatedAt: {type: string}
         UpdatedAt: {type: string}
-        CreateIndex: {type: integer}
-        ModifyIndex: {type: integer}
-    Unsigned: {type: integer, minimum: 0, maximum: 18446744073709551615}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
+    Unsigned: {type: integer, format: uint64, minimum: 0, maximum: 18446744073709551615}
     NodeId: {type: string, pattern: '^[0-9a-f]{16}$'}
     NodeUuid:
       description: Node ID as a UUID. Requests also accept the 16-digit short form.
@@ -7244,7 +7576,7 @@ components:
       type: object
       required: [SnapshotIndex, Keys, Sessions, Nodes, Checks, LocksLost, Changes]
       properties:
-        SnapshotIndex: {type: integer}
+        SnapshotIndex: {type: integer, format: uint64}
         Keys: {$ref: '#/components/schemas/SnapshotCounts'}
         Sessions: {$ref: '#/components/schemas/SnapshotCounts'}
         Nodes: {$ref: '#/components/schemas/SnapshotCounts'}
@@ -7492,8 +7824,8 @@ components:
               Leader: {type: boolean}
               ProtocolVersion: {type: string}
               Voter: {type: boolean}
-              LastIndex: {type: integer}
-        Index: {type: integer}
+              LastIndex: {type: integer, format: uint64}
+        Index: {type: integer, format: uint64}
     AutopilotServer:
       type: object
       required: [ID, Name, Address, LastContact, LastTerm, LastIndex, Healthy]
@@ -7507,8 +7839,8 @@ components:
         LastContact: {type: string}
         Version: {type: string}
         StableSince: {type: string}
-        LastTerm: {type: integer}
-        LastIndex: {type: integer}
+        LastTerm: {type: integer, format: uint64}
+        LastIndex: {type: integer, format: uint64}
         Healthy: {type: boolean}
         Voter: {type: boolean}
         ReadReplica: {type: boolean}
@@ -7546,11 +7878,11 @@ components:
         Node: {type: string}
         Cluster: {type: string}
         State: {type: string, enum: [follower, pre-candidate, candidate, leader]}
-        Term: {type: integer}
+        Term: {type: integer, format: uint64}
         LastContact: {type: string}
-        LastIndex: {type: integer}
-        CommitIndex: {type: integer}
-        AppliedIndex: {type: integer}
+        LastIndex: {type: integer, format: uint64}
+        CommitIndex: {type: integer, format: uint64}
+        AppliedIndex: {type: integer, format: uint64}
         Leader:
           oneOf: [{$ref: '#/components/schemas/Member'}, {type: 'null'}]
         Voters: {type: integer}
@@ -7561,9 +7893,9 @@ components:
       type: object
       required: [Index, Term, LastIndex, Changing, Peers]
       properties:
-        Index: {type: integer}
-        Term: {type: integer}
-        LastIndex: {type: integer}
+        Index: {type: integer, format: uint64}
+        Term: {type: integer, format: uint64}
+        LastIndex: {type: integer, format: uint64}
         Changing: {type: boolean}
         Peers:
           type: array
@@ -7577,7 +7909,7 @@ components:
               Leader: {type: boolean}
               Voter: {type: boolean}
               Leaving: {type: boolean}
-              MatchIndex: {type: integer}
+              MatchIndex: {type: integer, format: uint64}
               Lag: {type: integer}
               LastContact: {type: string}
               Snapshot: {type: boolean}
@@ -7596,15 +7928,15 @@ components:
         Node: {type: string}
         Cluster: {type: string}
         State: {type: string}
-        Term: {type: integer}
+        Term: {type: integer, format: uint64}
         LastContact: {type: string}
-        LastIndex: {type: integer}
-        CommitIndex: {type: integer}
-        AppliedIndex: {type: integer}
+        LastIndex: {type: integer, format: uint64}
+        CommitIndex: {type: integer, format: uint64}
+        AppliedIndex: {type: integer, format: uint64}
         Leader: {type: string}
-        DurableIndex: {type: integer}
-        LogBaseIndex: {type: integer}
-        SnapshotIndex: {type: integer}
+        DurableIndex: {type: integer, format: uint64}
+        LogBaseIndex: {type: integer, format: uint64}
+        SnapshotIndex: {type: integer, format: uint64}
         SnapshotBytes: {type: integer}
         LeaderChanges: {type: integer}
         Elections: {type: integer}
@@ -7625,9 +7957,9 @@ components:
         Running: {type: boolean, description: False while the stream is held.}
         SourceDatacenter: {type: string}
         ReplicationType: {type: string, enum: ['', tokens]}
-        ReplicatedIndex: {type: integer}
-        ReplicatedRoleIndex: {type: integer, description: Equal to ReplicatedIndex.}
-        ReplicatedTokenIndex: {type: integer, description: Equal to ReplicatedIndex.}
+        ReplicatedIndex: {type: integer, format: uint64}
+        ReplicatedRoleIndex: {type: integer, format: uint64, description: Equal to ReplicatedIndex.}
+        ReplicatedTokenIndex: {type: integer, format: uint64, description: Equal to ReplicatedIndex.}
         LastSuccess: {type: string, format: date-time}
         LastError: {type: string, format: date-time, description: The current time while an error lasts.}
         LastErrorMessage: {type: string, description: Missing when empty.}
@@ -7637,7 +7969,7 @@ components:
         Stream: {type: string, description: 'acl, dr or kv:PREFIX.'}
         Source: {type: string}
         State: {type: string, enum: [syncing, replicating, held, failing]}
-        ReplicatedIndex: {type: integer, description: An index of the source; 0 until a sync completes.}
+        ReplicatedIndex: {type: integer, format: uint64, description: An index of the source; 0 until a sync completes.}
         LagMillis: {type: integer, description: Upper bound on staleness; -1 if unknown.}
         LastSuccess: {type: string, format: date-time}
         LastError: {type: string}
@@ -7695,8 +8027,8 @@ components:
         ExpirationTime: {type: string, description: Missing when empty.}
         CreateTime: {type: string, description: Missing when empty.}
         CreatedBy: {type: string, description: Missing when empty.}
-        CreateIndex: {type: integer}
-        ModifyIndex: {type: integer}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
         Namespace: {type: string, description: Missing when empty.}
     AclAuthMethod:
       type: object
@@ -7709,8 +8041,8 @@ components:
         TokenLocality: {type: string, description: Missing when empty.}
         Config: {type: object, additionalProperties: {}, description: Missing when empty.}
         NamespaceRules: {type: array, items: {type: object, properties: {Selector: {type: string}, BindNamespace: {type: string}}}, description: Missing when empty.}
-        CreateIndex: {type: integer}
-        ModifyIndex: {type: integer}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
         Namespace: {type: string, description: Missing when empty.}
     AclBindingRule:
       type: object
@@ -7722,8 +8054,8 @@ components:
         BindType: {type: string}
         BindName: {type: string}
         BindVars: {type: object, properties: {Name: {type: string}}, description: Missing when empty.}
-        CreateIndex: {type: integer}
-        ModifyIndex: {type: integer}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
         Namespace: {type: string, description: Missing when empty.}
     AclPolicy:
       type: object
@@ -7734,8 +8066,8 @@ components:
         Rules: {type: string, description: Missing when empty.}
         Datacenters: {type: [array, 'null'], items: {type: string}}
         Hash: {type: [string, 'null'], contentEncoding: base64}
-        CreateIndex: {type: integer}
-        ModifyIndex: {type: integer}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
         Namespace: {type: string, description: Missing when empty.}
     AclRole:
       type: object
@@ -7749,8 +8081,8 @@ components:
         NodeIdentities: {type: array, items: {type: object, properties: {NodeName: {type: string}, Datacenter: {type: string}}}, description: Missing when empty.}
         TemplatedPolicies: {type: array, items: {type: object, properties: {TemplateName: {type: string}, TemplateVariables: {type: object, properties: {Name: {type: string}}}, Datacenters: {type: array, items: {type: string}}}}, description: Missing when empty.}
         Hash: {type: [string, 'null'], contentEncoding: base64}
-        CreateIndex: {type: integer}
-        ModifyIndex: {type: integer}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
         Namespace: {type: string, description: Missing when empty.}
     AclToken:
       type: object
@@ -7770,8 +8102,8 @@ components:
         NodeIdentities: {type: array, items: {type: object, properties: {NodeName: {type: string}, Datacenter: {type: string}}}, description: Missing when empty.}
         TemplatedPolicies: {type: array, items: {type: object, properties: {TemplateName: {type: string}, TemplateVariables: {type: object, properties: {Name: {type: string}}}, Datacenters: {type: array, items: {type: string}}}}, description: Missing when empty.}
         Hash: {type: [string, 'null'], contentEncoding: base64}
-        CreateIndex: {type: integer}
-        ModifyIndex: {type: integer}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
         Namespace: {type: string, description: Missing when empty.}
     AclUser:
       type: object
@@ -7781,8 +8113,8 @@ components:
         Name: {type: string}
         Groups: {type: array, items: {type: string}}
         LastLogin: {type: string}
-        CreateIndex: {type: integer}
-        ModifyIndex: {type: integer}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
         Namespace: {type: string, description: Missing when empty.}
     AgentMember:
       type: object
@@ -7791,7 +8123,7 @@ components:
         Addr: {type: string}
         Port: {type: integer}
         Tags: {type: [object, 'null'], additionalProperties: {type: string}}
-        Status: {type: integer, description: '1 alive, 2 leaving, 3 left, 4 failed.'}
+        Status: {type: integer, format: int64, description: '1 alive, 2 leaving, 3 left, 4 failed.'}
         ProtocolMin: {type: integer}
         ProtocolMax: {type: integer}
         ProtocolCur: {type: integer}
@@ -7806,11 +8138,11 @@ components:
         Service: {type: string}
         Tags: {type: array, items: {type: string}}
         Meta: {type: object, additionalProperties: {type: string}}
-        Port: {type: integer}
+        Port: {type: integer, format: uint64}
         Address: {type: string}
         SocketPath: {type: string, description: Missing when empty.}
-        TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}, description: Missing when empty.}
-        Weights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}
+        TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer, format: uint64}}}, description: Missing when empty.}
+        Weights: {type: object, properties: {Passing: {type: integer, format: uint64}, Warning: {type: integer, format: uint64}}}
         EnableTagOverride: {type: boolean}
         ContentHash: {type: string, description: Missing when empty.}
         Proxy: {type: object, additionalProperties: {}, description: Missing when empty.}
@@ -7821,34 +8153,34 @@ components:
       type: object
       properties:
         AggregatedStatus: {type: string}
-        Service: {type: object, properties: {Kind: {type: string}, ID: {type: string}, Service: {type: string}, Tags: {type: array, items: {type: string}}, Meta: {type: object, additionalProperties: {type: string}}, Port: {type: integer}, Address: {type: string}, SocketPath: {type: string}, TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}}, Weights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}, EnableTagOverride: {type: boolean}, ContentHash: {type: string}, Proxy: {type: object, additionalProperties: {}}, Connect: {type: object, properties: {Native: {type: boolean}}}, Datacenter: {type: string}, Locality: {type: object, additionalProperties: {}}}}
-        Checks: {type: array, items: {type: object, properties: {Node: {type: string}, CheckID: {type: string}, Name: {type: string}, Status: {type: string}, Notes: {type: string}, Output: {type: string}, ServiceID: {type: string}, ServiceName: {type: string}, ServiceTags: {type: array, items: {type: string}}, Type: {type: string}, Interval: {type: string}, Timeout: {type: string}, ExposedPort: {type: integer}, Definition: {type: object, additionalProperties: {}}, CreateIndex: {type: integer}, ModifyIndex: {type: integer}}}}
+        Service: {type: object, properties: {Kind: {type: string}, ID: {type: string}, Service: {type: string}, Tags: {type: array, items: {type: string}}, Meta: {type: object, additionalProperties: {type: string}}, Port: {type: integer, format: uint64}, Address: {type: string}, SocketPath: {type: string}, TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer, format: uint64}}}}, Weights: {type: object, properties: {Passing: {type: integer, format: uint64}, Warning: {type: integer, format: uint64}}}, EnableTagOverride: {type: boolean}, ContentHash: {type: string}, Proxy: {type: object, additionalProperties: {}}, Connect: {type: object, properties: {Native: {type: boolean}}}, Datacenter: {type: string}, Locality: {type: object, additionalProperties: {}}}}
+        Checks: {type: array, items: {type: object, properties: {Node: {type: string}, CheckID: {type: string}, Name: {type: string}, Status: {type: string}, Notes: {type: string}, Output: {type: string}, ServiceID: {type: string}, ServiceName: {type: string}, ServiceTags: {type: array, items: {type: string}}, Type: {type: string}, Interval: {type: string}, Timeout: {type: string}, ExposedPort: {type: integer}, Definition: {type: object, additionalProperties: {}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}}
     AutopilotConfiguration:
       type: object
       properties:
         CleanupDeadServers: {type: boolean, description: Demote and eventually remove failed servers.}
         LastContactThreshold: {type: string}
-        MaxTrailingLogs: {type: integer}
-        MinQuorum: {type: integer}
+        MaxTrailingLogs: {type: integer, format: uint64}
+        MinQuorum: {type: integer, format: uint64}
         ServerStabilizationTime: {type: string}
         RedundancyZoneTag: {type: string}
         DisableUpgradeMigration: {type: boolean}
         UpgradeVersionTag: {type: string}
-        CreateIndex: {type: integer}
-        ModifyIndex: {type: integer}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
     BrowseGraph:
       type: object
       properties:
         Services: {type: array, items: {type: object, properties: {Name: {type: string}, Status: {type: string}, Impacted: {type: boolean}}}}
         Edges: {type: array, items: {type: object, properties: {From: {type: string}, To: {type: string}, Cycle: {type: boolean}, Intention: {type: string}}}}
-        Impacted: {type: integer, description: Includes omitted services.}
+        Impacted: {type: integer, format: uint64, description: Includes omitted services.}
         Truncated: {type: boolean}
     BrowseInstance:
       type: object
       properties:
-        Node: {type: object, properties: {ID: {type: string}, Node: {type: string}, Address: {type: string}, Datacenter: {type: string}, TaggedAddresses: {type: [object, 'null'], additionalProperties: {type: string}}, Meta: {type: [object, 'null'], additionalProperties: {type: string}}, CreateIndex: {type: integer}, ModifyIndex: {type: integer}}}
-        Service: {type: object, properties: {Kind: {type: string}, ID: {type: string}, Service: {type: string}, Tags: {type: array, items: {type: string}}, Address: {type: string}, TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}}, Meta: {type: object, additionalProperties: {type: string}}, Port: {type: integer}, SocketPath: {type: string}, Weights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}, EnableTagOverride: {type: boolean}, Proxy: {type: object, additionalProperties: {}}, Connect: {type: object, properties: {Native: {type: boolean}}}, Locality: {type: object, additionalProperties: {}}, CreateIndex: {type: integer}, ModifyIndex: {type: integer}}}
-        Checks: {type: array, items: {type: object, properties: {Node: {type: string}, CheckID: {type: string}, Name: {type: string}, Status: {type: string}, Notes: {type: string}, Output: {type: string}, ServiceID: {type: string}, ServiceName: {type: string}, ServiceTags: {type: array, items: {type: string}}, Type: {type: string}, Interval: {type: string}, Timeout: {type: string}, ExposedPort: {type: integer}, Definition: {type: object, additionalProperties: {}}, CreateIndex: {type: integer}, ModifyIndex: {type: integer}}}}
+        Node: {type: object, properties: {ID: {type: string}, Node: {type: string}, Address: {type: string}, Datacenter: {type: string}, TaggedAddresses: {type: [object, 'null'], additionalProperties: {type: string}}, Meta: {type: [object, 'null'], additionalProperties: {type: string}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}
+        Service: {type: object, properties: {Kind: {type: string}, ID: {type: string}, Service: {type: string}, Tags: {type: array, items: {type: string}}, Address: {type: string}, TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer, format: uint64}}}}, Meta: {type: object, additionalProperties: {type: string}}, Port: {type: integer, format: uint64}, SocketPath: {type: string}, Weights: {type: object, properties: {Passing: {type: integer, format: uint64}, Warning: {type: integer, format: uint64}}}, EnableTagOverride: {type: boolean}, Proxy: {type: object, additionalProperties: {}}, Connect: {type: object, properties: {Native: {type: boolean}}}, Locality: {type: object, additionalProperties: {}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}
+        Checks: {type: array, items: {type: object, properties: {Node: {type: string}, CheckID: {type: string}, Name: {type: string}, Status: {type: string}, Notes: {type: string}, Output: {type: string}, ServiceID: {type: string}, ServiceName: {type: string}, ServiceTags: {type: array, items: {type: string}}, Type: {type: string}, Interval: {type: string}, Timeout: {type: string}, ExposedPort: {type: integer}, Definition: {type: object, additionalProperties: {}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}}
         Status: {type: string}
         Maintenance: {type: boolean}
     BrowseKey:
@@ -7856,22 +8188,22 @@ components:
       properties:
         Key: {type: string}
         Folder: {type: boolean, description: 'If true, the other fields are empty.'}
-        Size: {type: integer, description: Bytes of the value.}
-        Flags: {type: integer}
-        ModifyIndex: {type: integer}
+        Size: {type: integer, format: uint64, description: Bytes of the value.}
+        Flags: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
         Session: {type: string, description: 'The lock holder, or empty.'}
     BrowseKvUsage:
       type: object
       properties:
-        Keys: {type: integer}
-        Bytes: {type: integer, description: Of the values.}
-        Locked: {type: integer, description: Keys with a lock.}
+        Keys: {type: integer, format: uint64}
+        Bytes: {type: integer, format: uint64, description: Of the values.}
+        Locked: {type: integer, format: uint64, description: Keys with a lock.}
     BrowseLock:
       type: object
       properties:
         Key: {type: string}
         Session: {type: string}
-        LockIndex: {type: integer}
+        LockIndex: {type: integer, format: uint64}
     BrowseNode:
       type: object
       properties:
@@ -7882,8 +8214,8 @@ components:
         Status: {type: string, description: That of the worst node-level check.}
         Maintenance: {type: boolean}
         Agent: {type: boolean, description: Whether it has a serfHealth check.}
-        Services: {type: integer, description: Readable instances on the node.}
-        Checks: {type: array, items: {type: object, properties: {Node: {type: string}, CheckID: {type: string}, Name: {type: string}, Status: {type: string}, Notes: {type: string}, Output: {type: string}, ServiceID: {type: string}, ServiceName: {type: string}, ServiceTags: {type: array, items: {type: string}}, Type: {type: string}, Interval: {type: string}, Timeout: {type: string}, ExposedPort: {type: integer}, Definition: {type: object, additionalProperties: {}}, CreateIndex: {type: integer}, ModifyIndex: {type: integer}}}, description: Node-level checks.}
+        Services: {type: integer, format: uint64, description: Readable instances on the node.}
+        Checks: {type: array, items: {type: object, properties: {Node: {type: string}, CheckID: {type: string}, Name: {type: string}, Status: {type: string}, Notes: {type: string}, Output: {type: string}, ServiceID: {type: string}, ServiceName: {type: string}, ServiceTags: {type: array, items: {type: string}}, Type: {type: string}, Interval: {type: string}, Timeout: {type: string}, ExposedPort: {type: integer}, Definition: {type: object, additionalProperties: {}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}, description: Node-level checks.}
     BrowseService:
       type: object
       properties:
@@ -7891,38 +8223,38 @@ components:
         Kind: {type: string}
         Tags: {type: array, items: {type: string}, description: The first 16 in sorted order.}
         Status: {type: string, description: That of the worst instance.}
-        Instances: {type: integer}
-        Passing: {type: integer}
-        Warning: {type: integer}
-        Critical: {type: integer}
-        Maintenance: {type: integer, description: Instances in maintenance; also counted as critical.}
+        Instances: {type: integer, format: uint64}
+        Passing: {type: integer, format: uint64}
+        Warning: {type: integer, format: uint64}
+        Critical: {type: integer, format: uint64}
+        Maintenance: {type: integer, format: uint64, description: Instances in maintenance; also counted as critical.}
     BrowseSession:
       type: object
       properties:
         ID: {type: string}
         Name: {type: string}
         Node: {type: string}
-        LockDelay: {type: integer, description: Nanoseconds.}
+        LockDelay: {type: integer, format: uint64, description: Nanoseconds.}
         Behavior: {type: string}
         TTL: {type: string}
         NodeChecks: {type: array, items: {type: string}}
         ServiceChecks: {type: [array, 'null'], items: {type: object, properties: {ID: {type: string}, Namespace: {type: string}}}}
         Checks: {type: array, items: {type: string}, description: Missing when empty.}
-        CreateIndex: {type: integer}
-        ModifyIndex: {type: integer}
-        Locks: {type: integer, description: Readable keys that it holds.}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
+        Locks: {type: integer, format: uint64, description: Readable keys that it holds.}
     BrowseSummary:
       type: object
       properties:
-        Services: {type: object, properties: {Total: {type: integer}, Passing: {type: integer}, Warning: {type: integer}, Critical: {type: integer}}}
-        Instances: {type: object, properties: {Total: {type: integer}, Passing: {type: integer}, Warning: {type: integer}, Critical: {type: integer}}}
-        Nodes: {type: object, properties: {Total: {type: integer}, Passing: {type: integer}, Warning: {type: integer}, Critical: {type: integer}}}
+        Services: {type: object, properties: {Total: {type: integer, format: uint64}, Passing: {type: integer, format: uint64}, Warning: {type: integer, format: uint64}, Critical: {type: integer, format: uint64}}}
+        Instances: {type: object, properties: {Total: {type: integer, format: uint64}, Passing: {type: integer, format: uint64}, Warning: {type: integer, format: uint64}, Critical: {type: integer, format: uint64}}}
+        Nodes: {type: object, properties: {Total: {type: integer, format: uint64}, Passing: {type: integer, format: uint64}, Warning: {type: integer, format: uint64}, Critical: {type: integer, format: uint64}}}
     CARoot:
       type: object
       properties:
         ID: {type: string}
         Name: {type: string}
-        SerialNumber: {type: integer}
+        SerialNumber: {type: integer, format: uint64}
         SigningKeyID: {type: string}
         ExternalTrustDomain: {type: string}
         NotBefore: {type: string}
@@ -7931,9 +8263,9 @@ components:
         IntermediateCerts: {type: [array, 'null'], items: {type: string}}
         Active: {type: boolean}
         PrivateKeyType: {type: string}
-        PrivateKeyBits: {type: integer}
-        CreateIndex: {type: integer}
-        ModifyIndex: {type: integer}
+        PrivateKeyBits: {type: integer, format: uint64}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
     Check:
       type: object
       properties:
@@ -7951,8 +8283,8 @@ components:
         Timeout: {type: string}
         ExposedPort: {type: integer}
         Definition: {type: object, additionalProperties: {}}
-        CreateIndex: {type: integer}
-        ModifyIndex: {type: integer}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
     CheckDefinition:
       type: object
       properties:
@@ -7961,23 +8293,23 @@ components:
         Notes: {type: string}
         ServiceID: {type: string}
         Status: {type: string, description: 'Initial status: passing, warning or critical.'}
-        TTL: {type: integer, description: Like other durations also accepts a string such as "30s".}
+        TTL: {type: integer, format: uint64, description: Like other durations also accepts a string such as "30s".}
         HTTP: {type: string}
         Method: {type: string}
         Body: {type: string}
         TCP: {type: string}
-        Interval: {type: integer}
-        Timeout: {type: integer}
-        DeregisterCriticalServiceAfter: {type: integer}
-        SuccessBeforePassing: {type: integer}
-        FailuresBeforeWarning: {type: integer}
-        FailuresBeforeCritical: {type: integer}
+        Interval: {type: integer, format: uint64}
+        Timeout: {type: integer, format: uint64}
+        DeregisterCriticalServiceAfter: {type: integer, format: uint64}
+        SuccessBeforePassing: {type: integer, format: uint64}
+        FailuresBeforeWarning: {type: integer, format: uint64}
+        FailuresBeforeCritical: {type: integer, format: uint64}
         UDP: {type: string}
         Args: {type: array, items: {type: string}, description: The program and its arguments.}
         AliasNode: {type: string}
         AliasService: {type: string}
         DisableRedirects: {type: boolean}
-        OutputMaxSize: {type: integer}
+        OutputMaxSize: {type: integer, format: uint64}
         GRPC: {type: string, description: An address with an optional /SERVICE suffix.}
         GRPCUseTLS: {type: boolean}
         TCPUseTLS: {type: boolean}
@@ -8009,7 +8341,7 @@ components:
         ServiceFilter: {type: string}
         TagFilter: {type: string}
         Version: {type: integer}
-        LTime: {type: integer}
+        LTime: {type: integer, format: uint64}
     Explanation:
       type: object
       properties:
@@ -8018,56 +8350,56 @@ components:
         Returned: {type: boolean}
         Why: {type: array, items: {type: string}}
         Checks: {type: array, items: {type: object, properties: {CheckID: {type: string}, Name: {type: string}, OfNode: {type: boolean}, Status: {type: string}, Since: {type: string}, Output: {type: string}}}}
-        History: {type: array, items: {type: object, properties: {Time: {type: string}, Index: {type: integer}, CheckID: {type: string}, Status: {type: string}, Output: {type: string}}}, description: Changes in the last hour (oldest first).}
+        History: {type: array, items: {type: object, properties: {Time: {type: string}, Index: {type: integer, format: uint64}, CheckID: {type: string}, Status: {type: string}, Output: {type: string}}}, description: Changes in the last hour (oldest first).}
     HistoryChange:
       type: object
       properties:
         Key: {type: string}
-        Index: {type: integer}
+        Index: {type: integer, format: uint64}
         Time: {type: string, description: Briefly empty for a change without a caller.}
         Op: {type: string, description: '`create`, `update` or `delete`.'}
-        Size: {type: integer, description: Bytes of the new value.}
+        Size: {type: integer, format: uint64, description: Bytes of the new value.}
         Author: {type: object, properties: {AccessorID: {type: string}, Description: {type: string}, Address: {type: string}}}
     HistoryRollback:
       type: object
       properties:
-        Index: {type: integer, description: 'The index of the rollback; after a dry run, the value to pass as `cas`.'}
-        Created: {type: integer}
-        Updated: {type: integer}
-        Deleted: {type: integer}
+        Index: {type: integer, format: uint64, description: 'The index of the rollback; after a dry run, the value to pass as `cas`.'}
+        Created: {type: integer, format: uint64}
+        Updated: {type: integer, format: uint64}
+        Deleted: {type: integer, format: uint64}
     HistoryRule:
       type: object
       properties:
         Prefix: {type: string}
-        MaxVersions: {type: integer, description: Changes retained per key.}
+        MaxVersions: {type: integer, format: uint64, description: Changes retained per key.}
         MaxAge: {type: string}
-        MaxBytes: {type: integer}
-        Changes: {type: integer, description: This and the following fields need `key:read` on the whole prefix.}
-        Bytes: {type: integer}
-        OldestIndex: {type: integer, description: No earlier index can be read.}
+        MaxBytes: {type: integer, format: uint64}
+        Changes: {type: integer, format: uint64, description: This and the following fields need `key:read` on the whole prefix.}
+        Bytes: {type: integer, format: uint64}
+        OldestIndex: {type: integer, format: uint64, description: No earlier index can be read.}
         OldestTime: {type: string}
     Instance:
       type: object
       properties:
-        Node: {type: object, properties: {ID: {type: string}, Node: {type: string}, Address: {type: string}, Datacenter: {type: string}, TaggedAddresses: {type: [object, 'null'], additionalProperties: {type: string}}, Meta: {type: [object, 'null'], additionalProperties: {type: string}}, CreateIndex: {type: integer}, ModifyIndex: {type: integer}}}
-        Service: {type: object, properties: {Kind: {type: string}, ID: {type: string}, Service: {type: string}, Tags: {type: array, items: {type: string}}, Address: {type: string}, TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}}, Meta: {type: object, additionalProperties: {type: string}}, Port: {type: integer}, SocketPath: {type: string}, Weights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}, EnableTagOverride: {type: boolean}, Proxy: {type: object, additionalProperties: {}}, Connect: {type: object, properties: {Native: {type: boolean}}}, Locality: {type: object, additionalProperties: {}}, CreateIndex: {type: integer}, ModifyIndex: {type: integer}}}
-        Checks: {type: array, items: {type: object, properties: {Node: {type: string}, CheckID: {type: string}, Name: {type: string}, Status: {type: string}, Notes: {type: string}, Output: {type: string}, ServiceID: {type: string}, ServiceName: {type: string}, ServiceTags: {type: array, items: {type: string}}, Type: {type: string}, Interval: {type: string}, Timeout: {type: string}, ExposedPort: {type: integer}, Definition: {type: object, additionalProperties: {}}, CreateIndex: {type: integer}, ModifyIndex: {type: integer}}}}
+        Node: {type: object, properties: {ID: {type: string}, Node: {type: string}, Address: {type: string}, Datacenter: {type: string}, TaggedAddresses: {type: [object, 'null'], additionalProperties: {type: string}}, Meta: {type: [object, 'null'], additionalProperties: {type: string}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}
+        Service: {type: object, properties: {Kind: {type: string}, ID: {type: string}, Service: {type: string}, Tags: {type: array, items: {type: string}}, Address: {type: string}, TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer, format: uint64}}}}, Meta: {type: object, additionalProperties: {type: string}}, Port: {type: integer, format: uint64}, SocketPath: {type: string}, Weights: {type: object, properties: {Passing: {type: integer, format: uint64}, Warning: {type: integer, format: uint64}}}, EnableTagOverride: {type: boolean}, Proxy: {type: object, additionalProperties: {}}, Connect: {type: object, properties: {Native: {type: boolean}}}, Locality: {type: object, additionalProperties: {}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}
+        Checks: {type: array, items: {type: object, properties: {Node: {type: string}, CheckID: {type: string}, Name: {type: string}, Status: {type: string}, Notes: {type: string}, Output: {type: string}, ServiceID: {type: string}, ServiceName: {type: string}, ServiceTags: {type: array, items: {type: string}}, Type: {type: string}, Interval: {type: string}, Timeout: {type: string}, ExposedPort: {type: integer}, Definition: {type: object, additionalProperties: {}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}}
     KvEntry:
       type: object
       properties:
-        LockIndex: {type: integer, description: Number of acquisitions by a new lock holder.}
+        LockIndex: {type: integer, format: uint64, description: Number of acquisitions by a new lock holder.}
         Key: {type: string}
-        Flags: {type: integer}
+        Flags: {type: integer, format: uint64}
         Value: {type: [string, 'null'], contentEncoding: base64}
         Session: {type: string, description: The session holding the lock. Missing when empty.}
-        CreateIndex: {type: integer}
-        ModifyIndex: {type: integer}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
     KvMatch:
       type: object
       properties:
         Key: {type: string}
-        Size: {type: integer, description: Bytes of the value.}
-        ModifyIndex: {type: integer}
+        Size: {type: integer, format: uint64, description: Bytes of the value.}
+        ModifyIndex: {type: integer, format: uint64}
         InKey: {type: boolean}
         InValue: {type: boolean}
         Before: {type: string, description: Up to 40 bytes before the match.}
@@ -8080,10 +8412,10 @@ components:
         Description: {type: string}
         ACLs: {type: object, properties: {PolicyDefaults: {type: array, items: {type: object, properties: {ID: {type: string}, Name: {type: string}}}}, RoleDefaults: {type: array, items: {type: object, properties: {ID: {type: string}, Name: {type: string}}}}}}
         Meta: {type: [object, 'null'], additionalProperties: {type: string}}
-        Quota: {type: object, properties: {Keys: {type: integer}, Bytes: {type: integer}, Instances: {type: integer}, Sessions: {type: integer}, Watches: {type: integer}, RequestsPerSecond: {type: integer}, Burst: {type: integer}}}
+        Quota: {type: object, properties: {Keys: {type: integer, format: uint64}, Bytes: {type: integer, format: uint64}, Instances: {type: integer, format: uint64}, Sessions: {type: integer, format: uint64}, Watches: {type: integer, format: uint64}, RequestsPerSecond: {type: integer, format: uint64}, Burst: {type: integer, format: uint64}}}
         Suspended: {type: boolean}
-        CreateIndex: {type: integer}
-        ModifyIndex: {type: integer}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
     Node:
       type: object
       properties:
@@ -8093,8 +8425,8 @@ components:
         Datacenter: {type: string}
         TaggedAddresses: {type: [object, 'null'], additionalProperties: {type: string}}
         Meta: {type: [object, 'null'], additionalProperties: {type: string}}
-        CreateIndex: {type: integer}
-        ModifyIndex: {type: integer}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
     PreparedQuery:
       type: object
       properties:
@@ -8103,10 +8435,10 @@ components:
         Session: {type: string}
         Token: {type: string}
         Template: {type: object, properties: {Type: {type: string}, Regexp: {type: string}, RemoveEmptyTags: {type: boolean}}}
-        Service: {type: object, properties: {Service: {type: string}, SamenessGroup: {type: string}, Failover: {type: object, properties: {NearestN: {type: integer}, Datacenters: {type: [array, 'null'], items: {type: string}}, Targets: {type: [array, 'null'], items: {type: object, properties: {Peer: {type: string}, Datacenter: {type: string}}}}}}, OnlyPassing: {type: boolean}, IgnoreCheckIDs: {type: [array, 'null'], items: {type: string}}, Near: {type: string}, Tags: {type: [array, 'null'], items: {type: string}}, NodeMeta: {type: [object, 'null'], additionalProperties: {type: string}}, ServiceMeta: {type: [object, 'null'], additionalProperties: {type: string}}, Connect: {type: boolean}, Peer: {type: string}}}
+        Service: {type: object, properties: {Service: {type: string}, SamenessGroup: {type: string}, Failover: {type: object, properties: {NearestN: {type: integer, format: uint64}, Datacenters: {type: [array, 'null'], items: {type: string}}, Targets: {type: [array, 'null'], items: {type: object, properties: {Peer: {type: string}, Datacenter: {type: string}}}}}}, OnlyPassing: {type: boolean}, IgnoreCheckIDs: {type: [array, 'null'], items: {type: string}}, Near: {type: string}, Tags: {type: [array, 'null'], items: {type: string}}, NodeMeta: {type: [object, 'null'], additionalProperties: {type: string}}, ServiceMeta: {type: [object, 'null'], additionalProperties: {type: string}}, Connect: {type: boolean}, Peer: {type: string}}}
         DNS: {type: object, properties: {TTL: {type: string}}}
-        CreateIndex: {type: integer}
-        ModifyIndex: {type: integer}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
     ProxyReport:
       type: object
       properties:
@@ -8114,22 +8446,22 @@ components:
         ProxyID: {type: string}
         Service: {type: string, description: 'The proxy''s destination, or the gateway.'}
         Rejections: {type: array, items: {type: object, properties: {Type: {type: string}, Message: {type: string}}}}
-        CreateIndex: {type: integer}
-        ModifyIndex: {type: integer}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
     ReplicationConflict:
       type: object
       properties:
-        ID: {type: integer}
+        ID: {type: integer, format: uint64}
         Kind: {type: string}
         Type: {type: string}
         Key: {type: string}
         Value: {type: [string, 'null'], contentEncoding: base64}
-        Flags: {type: integer}
+        Flags: {type: integer, format: uint64}
         Deleted: {type: boolean}
         Datacenter: {type: string}
         Time: {type: string}
         Winner: {type: string}
-        Index: {type: integer}
+        Index: {type: integer, format: uint64}
         Namespace: {type: string, description: Missing when empty.}
     ReplicationRole:
       type: object
@@ -8139,11 +8471,11 @@ components:
         Witness: {type: string}
         Automatic: {type: boolean}
         FailoverAfter: {type: string}
-        Epoch: {type: integer}
+        Epoch: {type: integer, format: uint64}
         Pending: {type: boolean}
         Forced: {type: boolean}
         Previous: {type: string}
-        ReplicatedIndex: {type: integer}
+        ReplicatedIndex: {type: integer, format: uint64}
     ReplicationRoot:
       type: object
       properties:
@@ -8164,8 +8496,8 @@ components:
         Description: {type: string}
         CIDRs: {type: array, items: {type: string}, description: Networks whose clients and nodes belong to it.}
         Discover: {type: array, items: {type: string}, description: Other segments that it may discover; * for all.}
-        CreateIndex: {type: integer}
-        ModifyIndex: {type: integer}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
     Service:
       type: object
       properties:
@@ -8174,17 +8506,17 @@ components:
         Service: {type: string}
         Tags: {type: array, items: {type: string}}
         Address: {type: string}
-        TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}, description: Missing when empty.}
+        TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer, format: uint64}}}, description: Missing when empty.}
         Meta: {type: object, additionalProperties: {type: string}}
-        Port: {type: integer}
+        Port: {type: integer, format: uint64}
         SocketPath: {type: string, description: Missing when empty.}
-        Weights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}
+        Weights: {type: object, properties: {Passing: {type: integer, format: uint64}, Warning: {type: integer, format: uint64}}}
         EnableTagOverride: {type: boolean}
         Proxy: {type: object, additionalProperties: {}}
         Connect: {type: object, properties: {Native: {type: boolean}}}
         Locality: {type: object, additionalProperties: {}, description: Missing when empty.}
-        CreateIndex: {type: integer}
-        ModifyIndex: {type: integer}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
     ServiceNode:
       type: object
       properties:
@@ -8199,31 +8531,31 @@ components:
         ServiceName: {type: string}
         ServiceTags: {type: array, items: {type: string}}
         ServiceAddress: {type: string}
-        ServiceTaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}, description: Missing when empty.}
-        ServiceWeights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}
+        ServiceTaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer, format: uint64}}}, description: Missing when empty.}
+        ServiceWeights: {type: object, properties: {Passing: {type: integer, format: uint64}, Warning: {type: integer, format: uint64}}}
         ServiceMeta: {type: object, additionalProperties: {type: string}}
-        ServicePort: {type: integer}
+        ServicePort: {type: integer, format: uint64}
         ServiceSocketPath: {type: string}
         ServiceEnableTagOverride: {type: boolean}
         ServiceProxy: {type: object, additionalProperties: {}}
         ServiceConnect: {type: object, properties: {Native: {type: boolean}}}
         ServiceLocality: {type: object, additionalProperties: {}, description: Missing when empty.}
-        CreateIndex: {type: integer}
-        ModifyIndex: {type: integer}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
     Session:
       type: object
       properties:
         ID: {type: string}
         Name: {type: string}
         Node: {type: string}
-        LockDelay: {type: integer, description: Nanoseconds.}
+        LockDelay: {type: integer, format: uint64, description: Nanoseconds.}
         Behavior: {type: string}
         TTL: {type: string}
         NodeChecks: {type: array, items: {type: string}}
         ServiceChecks: {type: [array, 'null'], items: {type: object, properties: {ID: {type: string}, Namespace: {type: string}}}}
         Checks: {type: array, items: {type: string}, description: Missing when empty.}
-        CreateIndex: {type: integer}
-        ModifyIndex: {type: integer}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
     TimedEvent:
       type: object
       properties:
@@ -8234,13 +8566,13 @@ components:
         ServiceFilter: {type: string}
         TagFilter: {type: string}
         Version: {type: integer}
-        LTime: {type: integer}
+        LTime: {type: integer, format: uint64}
         Time: {type: string, description: RFC 3339; empty below feature level 4.}
     TokenLimits:
       type: object
       properties:
-        Watches: {type: integer}
-        RequestsPerSecond: {type: integer}
-        Burst: {type: integer}
+        Watches: {type: integer, format: uint64}
+        RequestsPerSecond: {type: integer, format: uint64}
+        Burst: {type: integer, format: uint64}
         Suspended: {type: boolean}
     # End of the records.

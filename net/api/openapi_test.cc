@@ -175,6 +175,9 @@ TEST_F(OpenApiTest, ParametersAreThoseOfTheEndpoints) {
     if (endpoint.reads == api::Reads::kBlocking) {
       in_code.insert({"max_stale", "index", "wait", "cached"});
     }
+    if (endpoint.tenancy == api::Tenancy::kScoped || endpoint.tenancy == api::Tenancy::kNamed) {
+      in_code.insert("ns");
+    }
     EXPECT_EQ(in_file, in_code) << endpoint.name;
   }
 }
@@ -301,7 +304,7 @@ TEST_F(OpenApiTest, ParametersAreAccepted) {
       const YAML::Node example = At(parameter, {"example"});
       bool good = false;
       for (const TriedExample& tried : operation.tried) {
-        if (tried.status != 200) continue;
+        if (tried.status / 100 != 2) continue;
         const std::string query =
             absl::StrCat("&", tried.target.substr(tried.target.find('?') + 1));
         good = good || absl::StrContains(query, absl::StrCat("&", name, "=")) ||
@@ -326,6 +329,8 @@ TEST_F(OpenApiTest, IsWellFormed) {
     EXPECT_TRUE(tags.contains(At(operation.node, {"tags"})[0].Scalar())) << operation.name();
     EXPECT_TRUE(ids.insert(At(operation.node, {"operationId"}).as<std::string>("")).second)
         << operation.name() << ": operationId is missing or used twice";
+    EXPECT_TRUE(At(operation.node, {"responses", "default"}))
+        << operation.name() << " needs `default: {$ref: '#/components/responses/Error'}`";
     std::set<std::string> places;
     std::set<std::string> names;
     for (const YAML::Node& parameter : operation.parameters) {

@@ -39,7 +39,8 @@ std::string TypeOf(const Member& member) {
     case Kind::kBool:
       return "type: boolean";
     case Kind::kNumber:
-      return "type: integer";
+      if (member.bits < 64) return "type: integer";
+      return absl::StrCat("type: integer, format: ", member.is_signed ? "int64" : "uint64");
     case Kind::kTexts:
       return absl::StrCat("type: ", type("array"), ", items: {type: string}");
     case Kind::kTextMap:
@@ -112,7 +113,8 @@ std::string WithWhatCodeSays(const std::string& text, const api::Endpoints& endp
     const absl::string_view content = absl::StripLeadingAsciiWhitespace(line);
     // What is there already is written anew.
     if (behind_id &&
-        (absl::StartsWith(content, "summary:") || absl::StartsWith(content, "x-permission:"))) {
+        (absl::StartsWith(content, "summary:") || absl::StartsWith(content, "x-permission:") ||
+         content == "deprecated: true")) {
       continue;
     }
     behind_id = false;
@@ -125,6 +127,7 @@ std::string WithWhatCodeSays(const std::string& text, const api::Endpoints& endp
     const std::string indent(line.size() - content.size(), ' ');
     absl::StrAppend(&out, indent, "summary: ", Scalar(endpoint->second->about), "\n", indent,
                     "x-permission: ", Scalar(endpoint->second->needs.text()), "\n");
+    if (!endpoint->second->successor.empty()) absl::StrAppend(&out, indent, "deprecated: true\n");
   }
   return out;
 }
