@@ -1364,14 +1364,7 @@ paths:
         required: true
         content:
           application/json:
-            schema:
-              type: object
-              required: [Node]
-              properties:
-                Node: {type: string}
-                ServiceID: {type: string}
-                CheckID: {type: string}
-                Datacenter: {type: string}
+            schema: {$ref: '#/components/schemas/DeregisterRequest'}
             examples:
               deregistered: {value: {Node: n1}}
               service: {value: {Node: w1, ServiceID: web}}
@@ -3247,22 +3240,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: 
-              type: object
-              required: [Name]
-              properties:
-                Name: {type: string}
-                ID: {type: string, description: Defaults to the name.}
-                Tags: {$ref: '#/components/schemas/Names'}
-                Address: {type: string}
-                Port: {type: integer}
-                SocketPath: {type: string}
-                TaggedAddresses: {type: [object, 'null']}
-                Meta: {$ref: '#/components/schemas/Texts'}
-                Weights: {type: [object, 'null'], properties: {Passing: {type: integer}, Warning: {type: integer}}}
-                EnableTagOverride: {type: boolean}
-                Check: {$ref: '#/components/schemas/CheckDefinition'}
-                Checks: {type: [array, 'null'], items: {$ref: '#/components/schemas/CheckDefinition'}}
+            schema: {$ref: '#/components/schemas/ServiceDefinition'}
             examples:
               web: {value: {Name: web, Port: 80, Tags: [v1], Check: {TTL: 30000000000}}}
               nameless: {value: {Name: ''}}
@@ -7507,16 +7485,7 @@ components:
       type: object
       description: Exactly one of the five operation types.
       properties:
-        KV:
-          type: object
-          required: [Verb, Key]
-          properties:
-            Verb: {type: string, description: 'set, cas, lock, unlock, get, get-or-empty, get-tree, check-index, check-session, check-not-exists, delete, delete-tree or delete-cas.'}
-            Key: {type: string}
-            Value: {type: string, contentEncoding: base64}
-            Flags: {$ref: '#/components/schemas/Unsigned'}
-            Index: {$ref: '#/components/schemas/Unsigned'}
-            Session: {type: string}
+        KV: {$ref: '#/components/schemas/KvOp'}
         Node:
           type: object
           required: [Verb, Node]
@@ -7558,12 +7527,47 @@ components:
               Check: {$ref: '#/components/schemas/Check'}
         Errors:
           type: [array, 'null']
-          items:
-            type: object
-            required: [OpIndex, What]
-            properties:
-              OpIndex: {type: integer}
-              What: {type: string}
+          items: {$ref: '#/components/schemas/TxnFailure'}
+    ServiceDefinition:
+      type: object
+      required: [Name]
+      properties:
+        Name: {type: string}
+        ID: {type: string, description: Defaults to the name.}
+        Tags: {$ref: '#/components/schemas/Names'}
+        Address: {type: string}
+        Port: {type: integer}
+        SocketPath: {type: string}
+        TaggedAddresses: {type: [object, 'null']}
+        Meta: {$ref: '#/components/schemas/Texts'}
+        Weights: {type: [object, 'null'], properties: {Passing: {type: integer}, Warning: {type: integer}}}
+        EnableTagOverride: {type: boolean}
+        Check: {$ref: '#/components/schemas/CheckDefinition'}
+        Checks: {type: [array, 'null'], items: {$ref: '#/components/schemas/CheckDefinition'}}
+    DeregisterRequest:
+      type: object
+      required: [Node]
+      properties:
+        Node: {type: string}
+        ServiceID: {type: string}
+        CheckID: {type: string}
+        Datacenter: {type: string}
+    KvOp:
+      type: object
+      required: [Verb, Key]
+      properties:
+        Verb: {type: string, description: 'set, cas, lock, unlock, get, get-or-empty, get-tree, check-index, check-session, check-not-exists, delete, delete-tree or delete-cas.'}
+        Key: {type: string}
+        Value: {type: string, contentEncoding: base64}
+        Flags: {$ref: '#/components/schemas/Unsigned'}
+        Index: {$ref: '#/components/schemas/Unsigned'}
+        Session: {type: string}
+    TxnFailure:
+      type: object
+      required: [OpIndex, What]
+      properties:
+        OpIndex: {type: integer}
+        What: {type: string}
     SnapshotCounts:
       type: object
       required: [Added, Changed, Removed, Unchanged]
