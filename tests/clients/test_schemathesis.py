@@ -18,7 +18,9 @@ from secured import DENY, MANAGEMENT, Secured, configure
 
 SPEC = pathlib.Path(HERE, "../../docs/reference/openapi.yaml").resolve()
 SETTINGS = pathlib.Path(HERE, "schemathesis.toml")
-HOOKS = 'import schemathesis\nschemathesis.serializer.alias("application/x-gzip", "application/octet-stream")\n'
+HOOKS = """import schemathesis
+schemathesis.serializer.alias("application/x-gzip", "application/octet-stream")
+"""
 
 
 @unittest.skipUnless(shutil.which("schemathesis"), "needs schemathesis")
