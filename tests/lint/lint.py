@@ -83,6 +83,25 @@ def clang_tidy(build, sources, headers):
             yield lint, name
 
 
+def go_is_formatted(files):
+    wrong = subprocess.check_output(["gofmt", "-l", *files], cwd=ROOT, text=True)
+    if wrong:
+        print(f"run gofmt -w on:\n{wrong}")
+    return not wrong
+
+
+def go_vet(files):
+    """Yields a job for each module, and for each file that is a program without one."""
+    modules = [os.path.dirname(name) for name in source_files(ROOT, "go.mod")]
+    for module in modules:
+        # These have third-party clients to download; the test that builds one vets it.
+        if not module.startswith("tests/clients/"):
+            yield passes, "env", f"--chdir={module}", "govet", "./..."
+    for name in files:
+        if not any(name.startswith(f"{module}/") for module in modules):
+            yield passes, "govet", name
+
+
 def main():
     build = pathlib.Path(sys.argv[1]).resolve()
     exempt = set(table_lines(HERE / "exempt.txt"))
@@ -93,12 +112,11 @@ def main():
 
     shell = [name for name in files if re.match(rb"#!.*sh\n", (ROOT / name).read_bytes())]
     typed = [name for name in ending(".py") if not name.startswith("tests/")]
-    # A module has dependencies to download; the test that builds it vets it.
-    go = [name for name in ending(".go") if not (ROOT / name).with_name("go.mod").exists()]
     jobs = [(passes, "ruff", "check", "--no-cache", f"--config={HERE}/ruff.toml", *ending(".py")),
             (passes, "mypy", "--strict", f"--cache-dir={build}/mypy", *typed),
             (passes, "shellcheck", *shell),
-            *((passes, "go", "vet", name) for name in go),
+            (go_is_formatted, ending(".go")),
+            *go_vet(ending(".go")),
             *clang_tidy(build, ending(".cc"), ending(".h"))]
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         results = [each.result() for each in [pool.submit(*job) for job in jobs]]
