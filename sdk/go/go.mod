@@ -1,0 +1,3 @@
+module konsul.io/sdk/go
+
+go 1.24
