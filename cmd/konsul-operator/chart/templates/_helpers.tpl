@@ -1,0 +1,21 @@
+{{- /* The release's name as a Service name, with "-operator" so that a KonsulCluster can share it. */}}
+{{- define "operator.name" -}}
+{{- $name := .Release.Name | replace "." "-" | trimSuffix "-operator" }}
+{{- if regexMatch "^[0-9]" $name }}{{ $name = printf "konsul-%s" $name }}{{ end }}
+{{- $name | trunc 50 | trimSuffix "-" }}-operator
+{{- end }}
+
+{{- define "operator.labels" -}}
+app.kubernetes.io/name: konsul-operator
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{- define "operator.metadata" -}}
+name: {{ include "operator.name" . }}
+namespace: {{ .Release.Namespace | quote }}
+labels: {{- include "operator.labels" . | nindent 2 }}
+{{- end }}
+
+{{- define "operator.subjects" -}}
+- {kind: ServiceAccount, name: {{ include "operator.name" . }}, namespace: {{ .Release.Namespace | quote }}}
+{{- end }}

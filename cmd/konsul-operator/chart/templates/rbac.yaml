@@ -1,0 +1,66 @@
+{{- $name := include "operator.name" . }}
+apiVersion: v1
+kind: ServiceAccount
+metadata: {{- include "operator.metadata" . | nindent 2 }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ $name }}
+rules:
+  - {apiGroups: [konsul.io], resources: [konsulclusters], verbs: [get, list, watch]}
+  - {apiGroups: [konsul.io], resources: [konsulclusters/status], verbs: [patch]}
+  # To revoke the tokens of injected pods that are gone.
+  - {apiGroups: [""], resources: [pods], verbs: [list]}
+  - {nonResourceURLs: [/openid/v1/jwks], verbs: [get]}
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [mutatingwebhookconfigurations]
+    resourceNames: [{{ $name }}]
+    verbs: [get, patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: {{ $name }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $name }}}
+subjects: {{- include "operator.subjects" . | nindent 2 }}
+---
+# Leader election and the webhook's certificate.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {{- include "operator.metadata" . | nindent 2 }}
+rules:
+  - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]}
+  - {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [{{ $name }}], verbs: [get, update]}
+  - {apiGroups: [""], resources: [events], verbs: [create, patch]}
+  - {apiGroups: [""], resources: [secrets], resourceNames: [{{ $name }}], verbs: [get, update]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {{- include "operator.metadata" . | nindent 2 }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}}
+subjects: {{- include "operator.subjects" . | nindent 2 }}
+{{- range .Values.clusterNamespaces | default (list .Release.Namespace) }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: {{ $name }}-clusters
+  namespace: {{ . | quote }}
+rules:
+  - apiGroups: [""]
+    resources: [configmaps, secrets, serviceaccounts, services]
+    verbs: [get, create, update, patch, delete]
+  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list, patch, delete]}
+  - {apiGroups: [""], resources: [pods], verbs: [delete]}
+  - {apiGroups: [apps], resources: [statefulsets, daemonsets], verbs: [get, create, update, patch, delete]}
+  - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, create, update, patch]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: {{ $name }}-clusters
+  namespace: {{ . | quote }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}-clusters}
+subjects: {{- include "operator.subjects" $ | nindent 2 }}
+{{- end }}

@@ -1,0 +1,148 @@
+// Package agentpod builds the client agent container that the DaemonSet and the webhook share.
+//
+// The container holds no secret. It logs in with a projected ServiceAccount token, and gets an ACL
+// token for its own pod, with which it reads the gossip key and requests a TLS certificate.
+package agentpod
+
+import (
+	"encoding/json"
+	"maps"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"konsul.io/cmd/konsul-operator/api/v1alpha1"
+)
+
+const (
+	// Label marks every pod that runs this container. Tokens of other pods are revoked.
+	Label = "konsul.io/agent"
+	// Name is the name of the container.
+	Name = "konsul-agent"
+	// NodePrefix and the pod's UID form the agent's node name.
+	NodePrefix = "pod-"
+	// AuthMethod is the auth method with which agents log in.
+	AuthMethod = "konsul-operator"
+	// KeyNamespace is the Konsul namespace of GossipKey, out of reach of rules on ordinary keys.
+	KeyNamespace = "konsul-operator"
+	// GossipKey is the KV key from which agents read the gossip key.
+	GossipKey = "gossip-key"
+	// NoIdentity matches the ServiceAccounts that get no service identity: shared or reserved names,
+	// and those that are not valid service names.
+	NoIdentity = `^default$|^consul$|-sidecar-proxy$|[.]`
+	// User is the ID of the user "konsul" in the image.
+	User int64 = 100
+)
+
+// A restarted container reuses its token, so that it starts while the servers are down. The agent
+// gets an empty environment, because Kubernetes' variables for a Service named konsul-* look like
+// settings.
+const script = `cd /konsul/data
+umask 077
+printf %s "$AGENT_CA" >ca.pem
+printf %s "$AGENT_CONFIG" >agent.json
+servers="-http-addr=$AGENT_SERVERS -ca-file=ca.pem"
+[ -s token ] || konsulctl login $servers -method=` + AuthMethod + ` -bearer-token-file=/konsul/login/token -token-sink-file=token >/dev/null
+[ -s gossip-key ] || konsulctl kv get $servers -token-file=token -namespace=` + KeyNamespace + ` ` + GossipKey + ` >gossip-key
+{
+  printf 'encrypt = "%s"\n' "$(cat gossip-key)"
+  for kind in $AGENT_TOKENS; do printf 'acl { tokens { %s = "%s" } }\n' "$kind" "$(cat token)"; done
+} >secrets.hcl
+exec env -i PATH="$PATH" konsul agent -config-dir=/konsul/config -config-file=agent.json -config-file=secrets.hcl \
+  -data-dir=/konsul/data/agent -node="` + NodePrefix + `$POD_UID" -bind=0.0.0.0 -advertise="$POD_IP" \
+  -node-meta="k8s-namespace:$POD_NAMESPACE" -node-meta="k8s-pod:$POD_NAME" -node-meta="k8s-node:$NODE_NAME"
+`
+
+// Object is a JSON object.
+type Object = map[string]any
+
+// JSON encodes plain data.
+func JSON(value any) string {
+	text, err := json.Marshal(value)
+	if err != nil {
+		panic(err)
+	}
+	return string(text)
+}
+
+// Audience restricts a ServiceAccount token to one cluster. The Kubernetes API does not accept it.
+func Audience(c *v1alpha1.KonsulCluster) string { return "konsul.io/" + c.Namespace + "/" + c.Name }
+
+// Container returns the agent and its volumes. The settings replace top-level configuration keys.
+// The pod's ACL token becomes the agent token and each of the space-separated kinds in tokens.
+func Container(c *v1alpha1.KonsulCluster, settings Object, tokens string) (corev1.Container, []corev1.Volume) {
+	config := Object{
+		"datacenter":   c.Spec.Datacenter,
+		"retry_join":   []string{c.Host(c.ServerName())},
+		"acl":          Object{"enabled": true, "default_policy": "deny"},
+		"auto_encrypt": Object{"tls": true},
+		"tls":          TLS(),
+	}
+	maps.Copy(config, settings)
+	container := corev1.Container{
+		Name:    Name,
+		Image:   c.Status.Image,
+		Command: []string{"sh", "-ec", script},
+		Env: []corev1.EnvVar{
+			{Name: "AGENT_CA", Value: c.Status.CACertificate},
+			{Name: "AGENT_CONFIG", Value: JSON(config)},
+			{Name: "AGENT_SERVERS", Value: "https://" + c.Host(c.Name) + ":8501"},
+			{Name: "AGENT_TOKENS", Value: "agent " + tokens},
+			Field("POD_UID", "metadata.uid"), Field("POD_IP", "status.podIP"),
+			Field("POD_NAME", "metadata.name"), Field("POD_NAMESPACE", "metadata.namespace"),
+			Field("NODE_NAME", "spec.nodeName"),
+		},
+		VolumeMounts: []corev1.VolumeMount{
+			{Name: "konsul-data", MountPath: "/konsul/data"},
+			{Name: "konsul-login", MountPath: "/konsul/login", ReadOnly: true},
+		},
+		SecurityContext:          Restricted(),
+		TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
+	}
+	return container, []corev1.Volume{
+		Memory("konsul-data"),
+		{Name: "konsul-login", VolumeSource: corev1.VolumeSource{Projected: &corev1.ProjectedVolumeSource{
+			Sources: []corev1.VolumeProjection{{ServiceAccountToken: &corev1.ServiceAccountTokenProjection{
+				Path: "token", Audience: Audience(c), ExpirationSeconds: new(int64(600)),
+			}}},
+		}}},
+	}
+}
+
+// TLS returns the agent's "tls" block.
+func TLS() Object {
+	return Object{
+		"defaults":     Object{"ca_file": "/konsul/data/ca.pem"},
+		"internal_rpc": Object{"verify_outgoing": true, "verify_server_hostname": true},
+	}
+}
+
+// HasLeader probes whether the agent or server in the container knows a leader.
+func HasLeader(period, failures int32) *corev1.Probe {
+	command := []string{"konsulctl", "status", "-http-addr=127.0.0.1:8500"}
+	return &corev1.Probe{
+		ProbeHandler:  corev1.ProbeHandler{Exec: &corev1.ExecAction{Command: command}},
+		PeriodSeconds: period, TimeoutSeconds: 5, FailureThreshold: failures,
+	}
+}
+
+// Restricted meets the Pod Security Standard of that name.
+func Restricted() *corev1.SecurityContext {
+	return &corev1.SecurityContext{
+		RunAsNonRoot: new(true), RunAsUser: new(User), RunAsGroup: new(User),
+		AllowPrivilegeEscalation: new(false), ReadOnlyRootFilesystem: new(true),
+		Capabilities:   &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
+		SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
+	}
+}
+
+// Field is an environment variable with a field of the pod.
+func Field(name, path string) corev1.EnvVar {
+	return corev1.EnvVar{Name: name, ValueFrom: &corev1.EnvVarSource{FieldRef: &corev1.ObjectFieldSelector{FieldPath: path}}}
+}
+
+// Memory is an empty volume that is not written to the node's disk.
+func Memory(name string) corev1.Volume {
+	return corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{
+		EmptyDir: &corev1.EmptyDirVolumeSource{Medium: corev1.StorageMediumMemory},
+	}}
+}

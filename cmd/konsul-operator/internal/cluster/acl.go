@@ -1,0 +1,213 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"konsul.io/cmd/konsul-operator/internal/agentpod"
+	konsul "konsul.io/sdk/go"
+)
+
+const (
+	managed        = "Managed by konsul-operator"
+	serverPolicy   = "konsul-operator-server"
+	agentPolicy    = "konsul-operator-agent"
+	serverAccessor = "6b6f6e73-756c-4000-8000-6f7065720001"
+)
+
+// call sends a request to Konsul, and reports whether the object exists.
+func (p *pass) call(ctx context.Context, method, target string, in, out any) (bool, error) {
+	path, query, _ := strings.Cut(target, "?")
+	values, err := url.ParseQuery(query)
+	if err != nil {
+		return false, err
+	}
+	_, err = p.konsul.JSON(ctx, konsul.Request{Method: method, Path: path, Query: values}, in, out)
+	if api, ok := errors.AsType[*konsul.APIError](err); ok && method == "GET" &&
+		(api.Status == 404 || strings.HasPrefix(path, "/v1/acl/token/") && strings.Contains(api.Message, "ACL not found")) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// covers reports whether stored has every field of desired. Konsul adds IDs and indexes.
+func covers(stored, desired any) bool {
+	switch desired := desired.(type) {
+	case object:
+		fields, _ := stored.(object)
+		for name, value := range desired {
+			if !covers(fields[name], value) {
+				return false
+			}
+		}
+		return true
+	case []any:
+		items, _ := stored.([]any)
+		return slices.EqualFunc(items, desired, covers)
+	}
+	return agentpod.JSON(stored) == agentpod.JSON(desired)
+}
+
+// put creates or updates an object, unless the one at collection+lookup is current.
+func (p *pass) put(ctx context.Context, collection, lookup, idField string, desired object) error {
+	var stored object
+	found, err := p.call(ctx, "GET", collection+"/"+lookup, nil, &stored)
+	if err != nil || found && covers(stored, desired) {
+		return err
+	}
+	if found {
+		collection += "/" + konsul.Escape(fmt.Sprint(stored[idField]))
+	}
+	_, err = p.call(ctx, "PUT", collection, desired, nil)
+	return err
+}
+
+// namespaces lists the Kubernetes namespaces whose pods may log in.
+func (p *pass) namespaces() []string {
+	return append([]string{p.cluster.Namespace}, p.cluster.Spec.Injection.Namespaces...)
+}
+
+// configureACLs creates the servers' agent token and everything that a pod needs to log in.
+func (p *pass) configureACLs(ctx context.Context) error {
+	keys, err := p.signingKeys(ctx)
+	if err != nil {
+		return err
+	}
+	policy := func(name, rules string) error {
+		return p.put(ctx, "/v1/acl/policy", "name/"+name, "ID", object{"Name": name, "Description": managed, "Rules": rules})
+	}
+	if err := errors.Join(
+		p.put(ctx, "/v1/namespace", agentpod.KeyNamespace, "Name", object{"Name": agentpod.KeyNamespace, "Description": managed}),
+		policy(serverPolicy, fmt.Sprintf(`node_prefix %q { policy = "write" }`, p.cluster.ServerName()+"-")),
+		policy(agentPolicy, fmt.Sprintf(`namespace %q { key %q { policy = "read" } }`, agentpod.KeyNamespace, agentpod.GossipKey)),
+		p.put(ctx, "/v1/acl/token", serverAccessor, "AccessorID", object{
+			"AccessorID": serverAccessor, "SecretID": string(p.secrets[serverTokenKey]),
+			"Description": managed, "Policies": []any{object{"Name": serverPolicy}},
+		}),
+		p.put(ctx, "/v1/acl/auth-method", agentpod.AuthMethod, "Name", object{
+			"Name": agentpod.AuthMethod, "Type": "jwt", "Description": managed,
+			"Config": object{
+				"JWTValidationPubKeys": keys,
+				"JWTSupportedAlgs":     []string{"RS256", "ES256", "ES384", "ES512"},
+				"BoundAudiences":       []string{agentpod.Audience(p.cluster)},
+				"ClaimMappings": object{
+					"/kubernetes.io/namespace":           "namespace",
+					"/kubernetes.io/serviceaccount/name": "serviceaccount",
+					"/kubernetes.io/pod/uid":             "pod",
+				},
+			},
+		}),
+	); err != nil {
+		return err
+	}
+	kv := p.konsul.WithNamespace(agentpod.KeyNamespace).KV
+	entry, err := kv.Get(ctx, agentpod.GossipKey)
+	if err == nil && (entry == nil || !slices.Equal(entry.Value, p.secrets[gossipKey])) {
+		err = kv.Put(ctx, konsul.KVEntry{Key: agentpod.GossipKey, Value: p.secrets[gossipKey]})
+	}
+	if err != nil {
+		return err
+	}
+	return p.bindIdentities(ctx)
+}
+
+// bindIdentities maintains the operator's binding rules, and keeps those that users have added.
+func (p *pass) bindIdentities(ctx context.Context) error {
+	var terms []string
+	for _, namespace := range p.namespaces() {
+		terms = append(terms, fmt.Sprintf("value.namespace == %q", namespace))
+	}
+	admitted := `value.pod != "" and (` + strings.Join(terms, " or ") + ")"
+	daemon := fmt.Sprintf("value.namespace == %q and value.serviceaccount == %q", p.cluster.Namespace, p.cluster.AgentName())
+	rule := func(kind, name, selector string) object {
+		return object{"AuthMethod": agentpod.AuthMethod, "Description": managed, "BindType": kind, "BindName": name, "Selector": selector}
+	}
+	missing := []object{
+		rule("node", agentpod.NodePrefix+"${value.pod}", admitted),
+		rule("policy", agentPolicy, admitted),
+		rule("templated-policy", "builtin/dns", daemon),
+		rule("service", "${value.serviceaccount}",
+			fmt.Sprintf("%s and not (%s) and value.serviceaccount not matches `%s`", admitted, daemon, agentpod.NoIdentity)),
+	}
+	var stored []object
+	if _, err := p.call(ctx, "GET", "/v1/acl/binding-rules?authmethod="+agentpod.AuthMethod, nil, &stored); err != nil {
+		return err
+	}
+	for _, have := range stored {
+		if have["Description"] != managed {
+			continue
+		}
+		method, body := "DELETE", any(nil)
+		if i := slices.IndexFunc(missing, func(want object) bool { return want["BindType"] == have["BindType"] }); i >= 0 {
+			method, body = "PUT", missing[i]
+			missing = slices.Delete(missing, i, i+1)
+			if covers(have, body) {
+				continue
+			}
+		}
+		if _, err := p.call(ctx, method, fmt.Sprint("/v1/acl/binding-rule/", have["ID"]), body, nil); err != nil {
+			return err
+		}
+	}
+	for _, want := range missing {
+		if _, err := p.call(ctx, "PUT", "/v1/acl/binding-rule", want, nil); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// collectGarbage revokes the tokens of pods that have ended, and removes their nodes and those of
+// removed servers from the member list. It reads Konsul first, so that a new pod is never missed.
+func (p *pass) collectGarbage(ctx context.Context, o *observed) error {
+	var tokens []struct {
+		AccessorID     string
+		NodeIdentities []struct{ NodeName string }
+	}
+	var members []struct {
+		Name   string
+		Status int
+	}
+	if _, err := p.call(ctx, "GET", "/v1/acl/tokens?authmethod="+agentpod.AuthMethod, nil, &tokens); err != nil {
+		return err
+	}
+	if _, err := p.call(ctx, "GET", "/v1/agent/members", nil, &members); err != nil {
+		return err
+	}
+	var pods metav1.PartialObjectMetadataList
+	pods.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("PodList"))
+	if err := p.kube.List(ctx, &pods, client.HasLabels{agentpod.Label}); err != nil {
+		return err
+	}
+	live, admitted := map[string]bool{}, p.namespaces()
+	for _, pod := range pods.Items {
+		live[agentpod.NodePrefix+string(pod.UID)] = slices.Contains(admitted, pod.Namespace)
+	}
+	ended := func(node string) bool { return strings.HasPrefix(node, agentpod.NodePrefix) && !live[node] }
+
+	for _, token := range tokens {
+		if slices.ContainsFunc(token.NodeIdentities, func(n struct{ NodeName string }) bool { return ended(n.NodeName) }) {
+			if _, err := p.call(ctx, "DELETE", "/v1/acl/token/"+token.AccessorID, nil, nil); err != nil {
+				return err
+			}
+		}
+	}
+	const left, failed = 3, 4
+	for _, member := range members {
+		removed := slices.ContainsFunc(o.servers[o.size():], func(s server) bool { return s.name == member.Name && !s.claimed })
+		if (member.Status == left || member.Status == failed) && (removed || ended(member.Name)) {
+			if _, err := p.call(ctx, "PUT", "/v1/agent/force-leave/"+konsul.Escape(member.Name)+"?prune", nil, nil); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

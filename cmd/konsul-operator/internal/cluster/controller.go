@@ -1,0 +1,172 @@
+// Package cluster reconciles KonsulClusters.
+//
+// It polls rather than watches the objects that it owns: Raft health has to be polled anyway, and
+// the operator then needs neither a cache of pods nor permission to list Secrets.
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/client-go/discovery"
+	"k8s.io/client-go/rest"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+
+	"konsul.io/cmd/konsul-operator/api/v1alpha1"
+	"konsul.io/cmd/konsul-operator/internal/access"
+	"konsul.io/cmd/konsul-operator/internal/pki"
+	"konsul.io/cmd/konsul-operator/internal/status"
+	konsul "konsul.io/sdk/go"
+)
+
+const (
+	busyInterval = 2 * time.Second
+	idleInterval = 10 * time.Second
+	passTimeout  = time.Minute
+)
+
+// Reconciler takes at most one disruptive step in each pass.
+type Reconciler struct {
+	kube    client.Client // not cached
+	rest    rest.Interface
+	clients *access.Clients
+}
+
+// pass holds what one reconciliation has loaded.
+type pass struct {
+	*Reconciler
+	cluster *v1alpha1.KonsulCluster
+	secrets map[string][]byte
+	ca      *pki.CA
+	konsul  *konsul.Client
+}
+
+// stalled is an error that needs a change by the user.
+type stalled struct{ reason, message string }
+
+func (s stalled) Error() string { return s.message }
+
+// Setup adds the controller to the manager. kube must not be cached.
+func Setup(mgr ctrl.Manager, kube client.Client, clients *access.Clients) error {
+	api, err := discovery.NewDiscoveryClientForConfigAndClient(mgr.GetConfig(), mgr.GetHTTPClient())
+	if err != nil {
+		return err
+	}
+	return ctrl.NewControllerManagedBy(mgr).
+		For(&v1alpha1.KonsulCluster{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		WithOptions(controller.Options{MaxConcurrentReconciles: 4}).
+		Complete(&Reconciler{kube: kube, rest: api.RESTClient(), clients: clients})
+}
+
+// Reconcile implements reconcile.Reconciler.
+func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
+	c := &v1alpha1.KonsulCluster{}
+	if err := r.kube.Get(ctx, request.NamespacedName, c); client.IgnoreNotFound(err) != nil {
+		return ctrl.Result{}, err
+	} else if err != nil || c.DeletionTimestamp != nil {
+		r.clients.Evict(request.NamespacedName)
+		return ctrl.Result{}, nil
+	}
+	before := c.DeepCopy()
+	limited, cancel := context.WithTimeout(ctx, passTimeout)
+	defer cancel()
+	step, err := (&pass{Reconciler: r, cluster: c}).run(limited)
+
+	interval := idleInterval
+	stall, isStalled := errors.AsType[stalled](err)
+	switch {
+	case isStalled:
+		status.Stalled(&c.Status.Status, c.Generation, stall.reason, stall.message)
+	case apierrors.IsForbidden(err):
+		status.Stalled(&c.Status.Status, c.Generation, "Forbidden", fmt.Sprintf("%v; is this namespace in the chart's clusterNamespaces?", err))
+	case apierrors.IsInvalid(err):
+		status.Stalled(&c.Status.Status, c.Generation, "Invalid", err.Error())
+	case err != nil:
+		ctrl.LoggerFrom(ctx).Error(err, "Reconciliation failed")
+		status.Reconciling(&c.Status.Status, c.Generation, "Retrying", err.Error())
+		interval = busyInterval
+	case step.action == none:
+		status.Ready(&c.Status.Status, c.Generation, step.reason, step.message)
+	default:
+		status.Reconciling(&c.Status.Status, c.Generation, step.reason, step.message)
+		if interval = busyInterval; step.action != wait {
+			interval = busyInterval / 10
+		}
+	}
+	if !equality.Semantic.DeepEqual(before.Status, c.Status) {
+		if err := r.kube.Status().Patch(ctx, c, client.MergeFrom(before)); err != nil {
+			return ctrl.Result{}, client.IgnoreNotFound(err)
+		}
+	}
+	return ctrl.Result{RequeueAfter: interval}, nil
+}
+
+func (p *pass) key(name string) client.ObjectKey {
+	return client.ObjectKey{Namespace: p.cluster.Namespace, Name: name}
+}
+
+func (p *pass) run(ctx context.Context) (step, error) {
+	c := p.cluster
+	o, err := p.observe(ctx)
+	if err != nil {
+		return step{}, err
+	}
+	for _, claim := range o.claims {
+		if err := p.applyDeletionPolicy(ctx, &claim); err != nil {
+			return step{}, err
+		}
+	}
+	if err := p.loadSecrets(ctx, len(o.claims) > 0); err != nil {
+		return step{}, err
+	}
+	if err := p.ensureServers(ctx, o.size()); err != nil {
+		return step{}, err
+	}
+
+	// Observe again: which pods are outdated depends on the template that was just applied.
+	if o, err = p.observe(ctx); err != nil {
+		return step{}, err
+	}
+	if o.revision == "" {
+		return step{action: wait, reason: "Progressing", message: "Waiting for the StatefulSet controller"}, nil
+	}
+	if p.konsul, err = p.clients.For(ctx, c); err != nil {
+		return step{}, err
+	}
+	var konsulErr error
+	if slices.ContainsFunc(o.servers, func(s server) bool { return s.ready }) {
+		o.peers, konsulErr = p.observeRaft(ctx)
+	}
+	next := o.next()
+	if err := p.perform(ctx, o, next); err != nil || next.action > stall {
+		return next, err
+	}
+	if len(o.peers) > 0 {
+		c.Status.Voters = int32(len(slices.DeleteFunc(slices.Clone(o.peers), func(p peer) bool { return !p.voter })))
+		konsulErr = errors.Join(p.configureACLs(ctx), p.collectGarbage(ctx, o))
+	}
+	if next.action == stall {
+		return next, stalled{next.reason, next.message}
+	}
+	if konsulErr == nil && next.action == none {
+		c.Status.Image = c.Spec.Image // Agents are upgraded after the servers.
+	}
+	if c.Status.Image == "" {
+		return next, konsulErr
+	}
+	done, err := p.ensureAgents(ctx)
+	if !done && next.action == none {
+		next = step{action: wait, reason: "Progressing", message: "Waiting for the pods of DaemonSet " + c.AgentName()}
+	}
+	return next, cmp.Or(konsulErr, err)
+}

@@ -1,0 +1,87 @@
+// Command konsul-operator runs Konsul on Kubernetes. See docs/guides/kubernetes.md.
+package main
+
+import (
+	"crypto/tls"
+	"errors"
+	"flag"
+	"log/slog"
+	"os"
+
+	"github.com/go-logr/logr"
+	"k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/klog/v2"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/healthz"
+	"sigs.k8s.io/controller-runtime/pkg/webhook"
+
+	"konsul.io/cmd/konsul-operator/api/v1alpha1"
+	"konsul.io/cmd/konsul-operator/internal/access"
+	"konsul.io/cmd/konsul-operator/internal/cluster"
+	"konsul.io/cmd/konsul-operator/internal/inject"
+)
+
+var (
+	name      = flag.String("name", "konsul-operator", "Name of the operator's Lease, Service and webhook objects.")
+	namespace = flag.String("namespace", "", "Namespace of the operator. Required.")
+)
+
+func main() {
+	flag.Parse()
+	logger := logr.FromSlogHandler(slog.NewJSONHandler(os.Stderr, nil))
+	ctrl.SetLogger(logger)
+	klog.SetLogger(logger)
+	if err := run(); err != nil {
+		logger.Error(err, "operator failed")
+		os.Exit(1)
+	}
+}
+
+func run() error {
+	if *namespace == "" {
+		return errors.New("-namespace is required")
+	}
+	if err := v1alpha1.AddToScheme(scheme.Scheme); err != nil {
+		return err
+	}
+	config, err := ctrl.GetConfig()
+	if err != nil {
+		return err
+	}
+	live, err := client.New(config, client.Options{})
+	if err != nil {
+		return err
+	}
+	certificate := &inject.Certificate{Kube: live, Namespace: *namespace, Name: *name}
+	mgr, err := ctrl.NewManager(config, ctrl.Options{
+		WebhookServer: webhook.NewServer(webhook.Options{
+			TLSOpts: []func(*tls.Config){func(c *tls.Config) { c.GetCertificate = certificate.Get }},
+		}),
+		HealthProbeBindAddress:        ":8081",
+		LeaderElection:                true,
+		LeaderElectionID:              *name,
+		LeaderElectionNamespace:       *namespace,
+		LeaderElectionReleaseOnCancel: true,
+	})
+	if err != nil {
+		return err
+	}
+	ctx := ctrl.SetupSignalHandler()
+	clients := access.New(mgr.GetClient(), mgr.GetAPIReader())
+	mgr.GetWebhookServer().Register("/inject", &webhook.Admission{Handler: inject.Handler{Clusters: mgr.GetClient()}})
+	if err := cluster.Setup(mgr, live, clients); err != nil {
+		return err
+	}
+
+	// Controllers of the other kinds.
+
+	if err := errors.Join(
+		mgr.Add(certificate),
+		mgr.AddHealthzCheck("ping", healthz.Ping),
+		mgr.AddReadyzCheck("certificate", certificate.Ready),
+	); err != nil {
+		return err
+	}
+	return mgr.Start(ctx)
+}
