@@ -129,11 +129,11 @@ func (c *Config) resolveToken() error {
 	}
 	c.Token = cmp.Or(c.Token, c.variable("HTTP_TOKEN"))
 	if file := c.variable("HTTP_TOKEN_FILE"); c.Token == "" && file != "" {
-		token, err := os.ReadFile(file)
+		token, err := readText(file)
 		if err != nil {
 			return invalid("reading the token file: %w", err)
 		}
-		c.Token = string(token)
+		c.Token = token
 	}
 	c.Token = strings.TrimSpace(c.Token)
 	if strings.ContainsFunc(c.Token, unicode.IsControl) {
@@ -189,11 +189,11 @@ func (t TLSConfig) roots() (*x509.CertPool, error) {
 	pool := x509.NewCertPool()
 	found := pool.AppendCertsFromPEM(t.CAPEM)
 	if t.CAFile != "" {
-		pem, err := os.ReadFile(t.CAFile)
+		pem, err := readText(t.CAFile)
 		if err != nil {
 			return nil, err
 		}
-		found = pool.AppendCertsFromPEM(pem) || found
+		found = pool.AppendCertsFromPEM([]byte(pem)) || found
 	}
 	if t.CAPath != "" {
 		entries, err := os.ReadDir(t.CAPath)
@@ -201,12 +201,18 @@ func (t TLSConfig) roots() (*x509.CertPool, error) {
 			return nil, err
 		}
 		for _, entry := range entries {
-			pem, _ := os.ReadFile(filepath.Join(t.CAPath, entry.Name())) // skips directories
-			found = pool.AppendCertsFromPEM(pem) || found
+			pem, _ := readText(filepath.Join(t.CAPath, entry.Name())) // skips directories
+			found = pool.AppendCertsFromPEM([]byte(pem)) || found
 		}
 	}
 	if !found {
 		return nil, fmt.Errorf("no PEM certificate in %s", cmp.Or(t.CAFile, t.CAPath, "CAPEM"))
 	}
 	return pool, nil
+}
+
+// readText returns a file without a byte order mark and surrounding white space.
+func readText(path string) (string, error) {
+	data, err := os.ReadFile(path)
+	return strings.TrimSpace(strings.TrimPrefix(string(data), "\ufeff")), err
 }

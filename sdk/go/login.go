@@ -5,8 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"os"
-	"strings"
 	"sync/atomic"
 	"time"
 )
@@ -25,10 +23,7 @@ type Login struct {
 // BearerTokenFile returns a Login.BearerToken function that reads a file each time, such as a
 // projected Kubernetes service account token.
 func BearerTokenFile(path string) func(context.Context) (string, error) {
-	return func(context.Context) (string, error) {
-		token, err := os.ReadFile(path)
-		return strings.TrimSpace(string(token)), err
-	}
+	return func(context.Context) (string, error) { return readText(path) }
 }
 
 // loginToken is immutable. Its times are on the monotonic clock, and zero if it does not expire.

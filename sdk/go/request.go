@@ -117,6 +117,8 @@ func (c *Client) attempt(ctx context.Context, agent int, r Request) (*Response, 
 			return response, err
 		}
 		c.login.discard(token)
+		r.Query = maps.Clone(r.Query)
+		r.Query.Del("index") // a blocking query could outlast the next token too
 	}
 }
 
