@@ -9,6 +9,7 @@
 #include "cmd/konsulctl/connect_proxy.h"
 #include "cmd/konsulctl/connect_status.h"
 #include "cmd/konsulctl/intention.h"
+#include "cmd/konsulctl/kv_schema.h"
 #include "cmd/konsulctl/namespace.h"
 #include "cmd/konsulctl/quota.h"
 #include "cmd/konsulctl/segment.h"
@@ -76,9 +77,10 @@ std::vector<Command> Commands() {
   const auto add = [&](const std::vector<Command>& more) {
     all.insert(all.end(), more.begin(), more.end());
   };
-  const std::vector<Command> history = KvHistoryCommands();
   const auto is_kv = [](const Command& command) { return command.words.starts_with("kv "); };
-  all.insert(std::find_if_not(all.begin(), all.end(), is_kv), history.begin(), history.end());
+  for (const std::vector<Command>& more : {KvHistoryCommands(), KvSchemaCommands()}) {
+    all.insert(std::find_if_not(all.begin(), all.end(), is_kv), more.begin(), more.end());
+  }
   add({BackupRun()});
   add(BackupReadCommands());
   add(ReplicationCommands());

@@ -15,6 +15,7 @@
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/features/features.h"
+#include "core/features/schema_fence.h"
 #include "core/federation/fence.h"
 #include "core/federation/journal.h"
 #include "core/history/recorder.h"
@@ -73,6 +74,10 @@ state::OutcomeOr DecodeAndApply(Effects& effects, absl::string_view bytes, bool 
   if (!state::DecodeCommand(bytes, command)) return Outcome::Refused("malformed command");
   if constexpr (requires { command.asked; }) effects.SetAsked(command.asked);
   if constexpr (requires { command.author; }) effects.SetAuthor(command.author);
+  if constexpr (requires { IsStale(effects.read(), command); }) {
+    KONSUL_ASSIGN_OR_RETURN(const bool stale, IsStale(effects.read(), command));
+    if (stale) return Outcome::Refused(std::string(schema::kStale));
+  }
   const auto apply = [&] { return Apply(effects, command); };
   return scoped ? apply() : federation::ApplyFenced(effects, bytes, apply);
 }
@@ -366,6 +371,7 @@ bool TableMachine::AddsNothing(absl::string_view command) const {
     case history::DeleteRule::kCommand:
     case history::Upkeep::kCommand:
     case namespaces::Remove::kCommand:
+    case schema::Remove::kCommand:
       return true;
     case namespaces::Scoped::kCommand: {
       namespaces::Scoped scoped;

@@ -227,6 +227,8 @@ state::OutcomeOr Apply(Effects& effects, const Replicate& replicate) {
          state::LevelOf(effects.read()) < state::kLevelTenancy) ||
         (kind->table >= Table::kConfigEntries &&
          state::LevelOf(effects.read()) < state::kLevelMesh) ||
+        (SeenTable(kind->table, change.row.substr(1)) == Table::kKvSchemas &&
+         state::LevelOf(effects.read()) < state::kLevelSchemas) ||
         StreamOfRow(settings, kind->table, change.row.substr(1)) != cursor.stream)
       continue;
     KONSUL_ASSIGN_OR_RETURN(const std::string present, PortableOf(effects.read(), change.row));

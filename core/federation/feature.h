@@ -41,7 +41,8 @@ struct Feature : api::Feature {
                                            &kJournals<Table::kScoped>,
                                            &kNamespaceEnd,
                                            &kJournals<Table::kAclAssignments>,
-                                           &kJournals<Table::kConfigEntries>};
+                                           &kJournals<Table::kConfigEntries>,
+                                           &kJournals<Table::kKvSchemas>};
 };
 
 }  // namespace konsul::federation

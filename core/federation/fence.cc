@@ -13,6 +13,7 @@
 #include "core/namespaces/commands.h"
 #include "core/namespaces/scoped.h"
 #include "core/query/query.h"
+#include "core/schema/store.h"
 #include "core/state/command.h"
 #include "core/state/rows.h"
 #include "core/state/scope.h"
@@ -123,6 +124,10 @@ absl::StatusOr<Writes> WritesOf(const state::ReadTxn& txn, absl::string_view com
     writes.push_back({Table::kNamespaces, deletion.name});
   } else if (mesh::Write config; is(config)) {
     writes.push_back({Table::kConfigEntries, config.entry.Key()});
+  } else if (schema::Set set; is(set)) {
+    writes.push_back({Table::kKvSchemas, schema::RowKey(set.prefix)});
+  } else if (schema::Remove unset; is(unset)) {
+    writes.push_back({Table::kKvSchemas, schema::RowKey(unset.prefix)});
   } else if (namespaces::Scoped scoped; is(scoped) && state::CommandKind(scoped.command) != kind) {
     KONSUL_ASSIGN_OR_RETURN(writes, WritesOf(state::ScopedTables(txn, scoped.id), scoped.command));
     for (Write& write : writes) {

@@ -185,7 +185,7 @@ absl::Status NoteNamespaceEnd(Effects& effects, absl::string_view name,
   if (value && record::Decode<tenant::Namespace>(*value).value_or(*before).id == before->id)
     return absl::OkStatus();
   std::vector<std::string> keys;  // a scan does not survive a write
-  for (const Table table : {Table::kKv, Table::kQueries}) {
+  for (const Table table : {Table::kKv, Table::kQueries, Table::kKvSchemas}) {
     effects.read().ScanPrefix(Table::kScoped, state::ScopedKey{before->id, table, ""}.Stored(),
                               [&](absl::string_view key, absl::string_view) {
                                 keys.emplace_back(key);

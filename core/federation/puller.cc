@@ -76,8 +76,11 @@ class Puller {
     KONSUL_ASSIGN_OR_RETURN(cursor_, CursorOf(*txn, inflow_));
     const bool tenancy = state::LevelOf(*txn) >= state::kLevelTenancy;
     const bool mesh = state::LevelOf(*txn) >= state::kLevelMesh;
+    const bool schemas = state::LevelOf(*txn) >= state::kLevelSchemas;
     // The source has left out rows until now.
-    if (((tenancy && !cursor_.tenancy) || (mesh && !cursor_.mesh)) && cursor_.complete)
+    if (((tenancy && !cursor_.tenancy) || (mesh && !cursor_.mesh) ||
+         (schemas && !cursor_.schemas)) &&
+        cursor_.complete)
       verify_at_ = Instant::Past();
     const bool due =
         node_.env.clock.Now() >= verify_at_ || cursor_.verification < settings_.verifications;
@@ -87,6 +90,7 @@ class Puller {
       from_start_ = scan_->empty();
       with_tenancy_ = tenancy;
       with_mesh_ = mesh;
+      with_schemas_ = schemas;
       fetches_ = false;
     }
     return Pull{.stream = inflow_.stream,
@@ -102,7 +106,8 @@ class Puller {
                 .fetches = fetches_,
                 .after = scan_.value_or(""),
                 .tenancy = tenancy,
-                .mesh = mesh};
+                .mesh = mesh,
+                .schemas = schemas};
   }
 
   absl::StatusOr<Page> Fetch(const Pull& pull) {
@@ -202,6 +207,7 @@ class Puller {
     if (ends) cursor_.complete = true;
     if (ends && from_start_) cursor_.verification = settings_.verifications;
     if (ends && from_start_) cursor_.tenancy = with_tenancy_, cursor_.mesh = with_mesh_;
+    if (ends && from_start_) cursor_.schemas = with_schemas_;
     if (ends) cursor_.verified = record::FormatRfc3339(node_.env.clock.WallNow());
     if (ends || !changes.empty()) KONSUL_RETURN_IF_ERROR(Commit(std::move(changes), repairs));
     scan_ = ends ? std::nullopt : std::optional(page.until);
@@ -253,6 +259,7 @@ class Puller {
   bool fetches_ = false;             // the last range differed
   bool with_tenancy_ = false;        // the comparison began at that level
   bool with_mesh_ = false;
+  bool with_schemas_ = false;
 };
 
 }  // namespace

@@ -129,6 +129,7 @@ struct Cursor {
   std::string verified;       // when it ended, in RFC 3339
   bool tenancy = false;       // one has covered the rows of state::kLevelTenancy
   bool mesh = false;          // likewise of state::kLevelMesh
+  bool schemas = false;       // and of state::kLevelSchemas
   // The source took over without the config entries, so those here are not compared with it.
   bool keeps_entries = false;
   bool gives_up_entries = false;  // an operator has accepted the next source
@@ -146,7 +147,7 @@ struct Cursor {
         Hidden(&Cursor::repairs, 14), Hidden(&Cursor::verification, 15),
         Hidden(&Cursor::verified, 16), Hidden(&Cursor::skipped_rows, 17),
         Hidden(&Cursor::tenancy, 18), Hidden(&Cursor::mesh, 19), Hidden(&Cursor::keeps_entries, 20),
-        Hidden(&Cursor::gives_up_entries, 21));
+        Hidden(&Cursor::gives_up_entries, 21), Hidden(&Cursor::schemas, 22));
   }
   friend bool operator==(const Cursor&, const Cursor&) = default;
 };
@@ -247,6 +248,7 @@ struct Pull {
   std::string after;     // the range begins behind this row
   bool tenancy = false;  // the destination is at state::kLevelTenancy
   bool mesh = false;     // and at state::kLevelMesh
+  bool schemas = false;  // and at state::kLevelSchemas
 
   static constexpr absl::string_view kNoun = "replication request";
   static constexpr auto Fields() {
@@ -255,7 +257,7 @@ struct Pull {
         Hidden(&Pull::acls, 3), Hidden(&Pull::history, 4), Hidden(&Pull::sequence, 5),
         Hidden(&Pull::own_history, 6), Hidden(&Pull::bytes_max, 7), Hidden(&Pull::waits, 8),
         Hidden(&Pull::scans, 9), Hidden(&Pull::fetches, 10), record::Bytes("", &Pull::after, 11),
-        Hidden(&Pull::tenancy, 12), Hidden(&Pull::mesh, 13));
+        Hidden(&Pull::tenancy, 12), Hidden(&Pull::mesh, 13), Hidden(&Pull::schemas, 14));
   }
 };
 

@@ -117,7 +117,8 @@ class Pager {
   bool HasTableOf(absl::string_view row) const {
     const state::Table table = KindOf(row)->table;
     return (pull_.tenancy || table < state::Table::kNamespaces) &&
-           (pull_.mesh || table < state::Table::kConfigEntries);
+           (pull_.mesh || table < state::Table::kConfigEntries) &&
+           (pull_.schemas || SeenTable(table, row.substr(1)) != state::Table::kKvSchemas);
   }
 
   const state::ReadTxn& txn_;

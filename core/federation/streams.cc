@@ -11,6 +11,7 @@
 #include "core/kv/rules.h"
 #include "core/mesh/entry.h"
 #include "core/query/query.h"
+#include "core/schema/store.h"
 #include "core/state/meta.h"
 #include "core/state/rows.h"
 #include "core/state/scope.h"
@@ -101,9 +102,9 @@ Text StoreNamespace(Effects& effects, absl::string_view key, absl::string_view p
   return "";
 }
 
-// Without the checks between entries: the source has made them, and rows arrive in any order.
+// Without the checks against other rows: the source has made them, and rows arrive in any order.
+template <typename Entry>
 Text StoreEntry(Effects& effects, absl::string_view key, absl::string_view portable) {
-  using mesh::Entry;
   if (portable.empty()) {
     KONSUL_RETURN_IF_ERROR(effects.Delete(Entry::kTable, key));
     return "";
@@ -118,6 +119,7 @@ Text StoreEntry(Effects& effects, absl::string_view key, absl::string_view porta
 Text PortableScoped(absl::string_view key, absl::string_view stored) {
   const Table table = SeenTable(Table::kScoped, key);
   if (table == Table::kKv) return PortableKey(key, stored);
+  if (table == Table::kKvSchemas) return Portable<schema::Schema>(key, stored);
   return table == Table::kQueries ? Portable<query::PreparedQuery>(key, stored) : "";
 }
 
@@ -125,7 +127,9 @@ Text PortableScoped(absl::string_view key, absl::string_view stored) {
 Text StoreScoped(Effects& effects, absl::string_view key, absl::string_view portable) {
   const std::optional<state::ScopedKey> seen = state::ScopedKey::Parse(key);
   if (!seen || seen->scope == 0) return "it is malformed";
-  const auto store = seen->table == Table::kKv ? &StoreKey : &Store<query::PreparedQuery>;
+  const auto store = seen->table == Table::kKv          ? &StoreKey
+                     : seen->table == Table::kKvSchemas ? &StoreEntry<schema::Schema>
+                                                        : &Store<query::PreparedQuery>;
   std::string why;
   const auto run = [&](Effects& inside) -> absl::Status {
     KONSUL_ASSIGN_OR_RETURN(why, store(inside, seen->key, portable));
@@ -174,8 +178,10 @@ constexpr Kind kKinds[] = {
      &StoreNamespace, &Never},
     {Table::kScoped, kDrStream, "namespaced row", &PortableScoped, &StoreScoped, &Never},
     Of<acl::Assignment>(kAclStream),
-    {Table::kConfigEntries, kAclStream, mesh::Entry::kNoun, &Portable<mesh::Entry>, &StoreEntry,
-     &Never},
+    {Table::kConfigEntries, kAclStream, mesh::Entry::kNoun, &Portable<mesh::Entry>,
+     &StoreEntry<mesh::Entry>, &Never},
+    {Table::kKvSchemas, kDrStream, schema::Schema::kNoun, &Portable<schema::Schema>,
+     &StoreEntry<schema::Schema>, &Never},
 };
 
 const Kind* KindOf(Table table) {
@@ -239,7 +245,9 @@ std::string StreamOfRow(const Settings& settings, Table table, absl::string_view
   const Kind* kind = KindOf(table);
   if (kind == nullptr) return "";
   const Table seen = SeenTable(table, key);
-  if (table == Table::kScoped && seen != Table::kKv && seen != Table::kQueries) return "";
+  if (table == Table::kScoped && seen != Table::kKv && seen != Table::kQueries &&
+      seen != Table::kKvSchemas)
+    return "";
   const absl::string_view stream = StreamOf(settings, *kind);
   return RoleOf(settings, stream) != nullptr ? std::string(stream) : "";
 }

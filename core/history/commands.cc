@@ -13,6 +13,7 @@
 #include "core/kv/reader.h"
 #include "core/kv/rules.h"
 #include "core/record/codec_impl.h"
+#include "core/schema/checker.h"
 #include "core/state/meta.h"
 #include "core/state/rows.h"
 
@@ -99,6 +100,30 @@ absl::StatusOr<Plan> MakePlan(const ReadTxn& txn, const Rollback& rollback, uint
   return plan;
 }
 
+// Of the values to restore that have a schema; empty if there are none.
+absl::StatusOr<std::string> DigestOf(const ReadTxn& txn, const Plan& plan) {
+  std::optional<RollingHash> digest;
+  for (const kv::Entry& entry : plan.puts) {
+    KONSUL_ASSIGN_OR_RETURN(const auto schemas, schema::SchemasOf(txn, entry.key));
+    if (schemas.empty()) continue;
+    if (!digest) digest.emplace();
+    digest->Add(entry.key);
+    digest->Add(entry.value);
+  }
+  return digest ? digest->value().ToHex() : "";
+}
+
+// Whether a schema or a value differs from those that were validated.
+absl::StatusOr<bool> IsStale(const ReadTxn& txn, const Plan& plan, const Rollback& rollback) {
+  if (!schema::MayHaveSchemas(txn)) return false;
+  for (const kv::Entry& entry : plan.puts) {
+    KONSUL_ASSIGN_OR_RETURN(const bool stale, schema::IsStale(txn, entry.key, rollback.validated));
+    if (stale) return true;
+  }
+  KONSUL_ASSIGN_OR_RETURN(const std::string digest, DigestOf(txn, plan));
+  return !digest.empty() && digest != rollback.digest;
+}
+
 }  // namespace
 
 OutcomeOr Apply(Effects& effects, const SetRule& set) {
@@ -156,6 +181,8 @@ OutcomeOr Apply(Effects& effects, const Rollback& rollback) {
     const auto code = static_cast<uint32_t>(plan.status().code());
     return Outcome{.success = false, .txn_errors = {{code, std::string(plan.status().message())}}};
   }
+  KONSUL_ASSIGN_OR_RETURN(const bool stale, IsStale(effects.read(), *plan, rollback));
+  if (stale) return Outcome::Refused(std::string(schema::kStale));
   for (const kv::Entry& entry : plan->puts) {
     KONSUL_RETURN_IF_ERROR(
         kv::Apply(effects, kv::Put{entry.key, entry.value, entry.flags}).status());
@@ -169,6 +196,15 @@ OutcomeOr Apply(Effects& effects, const Rollback& rollback) {
 
 absl::StatusOr<RollbackResult> Preview(const ReadTxn& txn, const Rollback& rollback, uint64_t now) {
   KONSUL_ASSIGN_OR_RETURN(const Plan plan, MakePlan(txn, rollback, now));
+  return plan.result;
+}
+
+absl::StatusOr<RollbackResult> Preview(schema::Checker& checker, Rollback& rollback, uint64_t now) {
+  KONSUL_ASSIGN_OR_RETURN(const Plan plan, MakePlan(checker.tables(), rollback, now));
+  for (const kv::Entry& entry : plan.puts) {
+    KONSUL_RETURN_IF_ERROR(checker.Require(entry.key, entry.value));
+  }
+  KONSUL_ASSIGN_OR_RETURN(rollback.digest, DigestOf(checker.tables(), plan));
   return plan.result;
 }
 

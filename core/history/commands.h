@@ -17,6 +17,10 @@
 #include "core/state/outcome.h"
 #include "core/state/table_store.h"
 
+namespace konsul::schema {
+class Checker;
+}
+
 namespace konsul::history {
 
 inline constexpr size_t kRollbackKeysMax = 10'000;
@@ -68,6 +72,9 @@ struct Rollback {
   kv::Condition cas = std::nullopt;  // nothing in the scope may have changed after this index
   Duration asked = {};
   std::string author = {};
+  // Only where keys have a schema: schema::IsStale, and the digest of the validated values.
+  uint64_t validated = 0;
+  std::string digest = {};
 
   static constexpr uint8_t kCommand = 28;
   static constexpr uint64_t kLevel = state::kLevelHistory;
@@ -75,7 +82,8 @@ struct Rollback {
     using record::Hidden;
     return record::List(Hidden(&Rollback::scope, 0), Hidden(&Rollback::point, 1),
                         Hidden(&Rollback::cas, 2), Hidden(&Rollback::asked, 3),
-                        record::Bytes("", &Rollback::author, 4));
+                        record::Bytes("", &Rollback::author, 4), Hidden(&Rollback::validated, 5),
+                        Hidden(&Rollback::digest, 6));
   }
   friend bool operator==(const Rollback&, const Rollback&) = default;
 };
@@ -108,6 +116,8 @@ state::OutcomeOr Apply(state::Effects& effects, const Rollback& rollback);
 // OutOfRange beyond the size limit.
 absl::StatusOr<RollbackResult> Preview(const state::ReadTxn& txn, const Rollback& rollback,
                                        uint64_t now);
+// Likewise, and InvalidArgument if a value violates a schema. Sets Rollback::digest.
+absl::StatusOr<RollbackResult> Preview(schema::Checker& checker, Rollback& rollback, uint64_t now);
 absl::StatusOr<RollbackResult> ResultOf(const state::Outcome& outcome);
 
 // InvalidArgument if the point is an index after `now`.

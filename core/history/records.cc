@@ -91,6 +91,7 @@ std::string VersionKey(uint64_t rule, uint64_t index, absl::string_view key) {
 std::string NameOfRow(state::Table table, absl::string_view key) {
   constexpr size_t kNumber = sizeof(uint64_t);
   if (table == Rule::kTable) return std::string(key.substr(0, key.find('\0')));
+  if (table == state::Table::kKvSchemas) return std::string(key.substr(1));
   if (table != Version::kTable || key.size() < 2 * kNumber) return std::string(key);
   return absl::StrCat(key.substr(2 * kNumber, kPlainKeyMax), "@",
                       ~state::DecodeU64(key.substr(kNumber, kNumber)).value_or(0));

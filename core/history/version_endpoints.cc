@@ -22,6 +22,7 @@
 #include "core/kv/origin.h"
 #include "core/kv/reader.h"
 #include "core/record/json_impl.h"
+#include "core/schema/checker.h"
 #include "core/state/meta.h"
 
 namespace konsul::history {
@@ -318,17 +319,28 @@ absl::StatusOr<RollbackResult> RunRollback(Call& call) {
   // The changed keys are only known when the command is applied, so this needs the whole scope.
   KONSUL_RETURN_IF_ERROR(
       kv::Authorize(call.caller, call.node, kv::Delete{rollback.scope.key, rollback.scope.prefix}));
-  RollbackResult result;
+  const auto preview = [&](schema::Checker& checker) -> absl::StatusOr<RollbackResult> {
+    KONSUL_ASSIGN_OR_RETURN(const uint64_t now, LatestIndex(checker.tables()));
+    return Preview(checker, rollback, now);
+  };
   if (call.request.HasQuery("dry-run")) {
-    const auto query = [&](const ReadTxn& txn, WatchSet&) -> absl::StatusOr<Index> {
+    const auto query = [](const ReadTxn& txn, WatchSet&) -> absl::StatusOr<Index> {
       KONSUL_ASSIGN_OR_RETURN(const uint64_t now, LatestIndex(txn));
-      KONSUL_ASSIGN_OR_RETURN(result, Preview(txn, rollback, now));
       return Index(now);
     };
-    KONSUL_RETURN_IF_ERROR(api::Read(call, query));
+    KONSUL_ASSIGN_OR_RETURN(const auto tables, api::Freeze(call, query));
+    schema::Checker checker(call.node, *tables, call.node.ReadDeadline());
+    absl::StatusOr<RollbackResult> result = preview(checker);
+    KONSUL_RETURN_IF_ERROR(tables->status());
     return result;
   }
-  KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, api::ExecuteAsServer(call.node, rollback));
+  const auto check = [&](schema::Checker& checker) { return preview(checker).status(); };
+  const auto execute = [&](uint64_t validated) {
+    rollback.validated = validated;
+    return api::ExecuteAsServer(call.node, rollback);
+  };
+  KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome,
+                          schema::ExecuteChecked(call.node, check, execute));
   return ResultOf(outcome);
 }
 

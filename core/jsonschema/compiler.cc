@@ -135,6 +135,7 @@ class Compiler {
       }
     }
     program_.bytes += 3 * Canonical(program_.document).size() + program_.nodes.size() * 512;
+    KONSUL_RETURN_IF_ERROR(budget_.Flush());
     return RefuseCycles();
   }
 

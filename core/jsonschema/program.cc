@@ -6,6 +6,7 @@
 #include <charconv>
 #include <cmath>
 #include <limits>
+#include <utility>
 
 #include "absl/numeric/int128.h"
 #include "absl/strings/str_cat.h"
@@ -17,6 +18,7 @@ namespace {
 static_assert(std::numeric_limits<long double>::digits >= 64);
 
 constexpr size_t kJsonDepthMax = 64;
+constexpr uint64_t kPaceWork = 4096;
 
 // The absolute value is digits * 10^exponent, and `digits` does not end in 0 unless it is 0.
 struct Decimal {
@@ -96,11 +98,16 @@ bool Budget::Spend(uint64_t work) {
   if (spent_ > limits_.work) {
     status_ = absl::OutOfRangeError(absl::StrCat("validation needs more than ", limits_.work,
                                                  " steps; simplify the schema or the value"));
-  } else if (limits_.pause != nullptr && spent_ - paused_at_ >= Limits::kPauseWork) {
-    paused_at_ = spent_;
-    status_ = limits_.pause();
+  } else if (spent_ - flushed_ >= kPaceWork) {
+    return Flush().ok();
   }
   return status_.ok();
+}
+
+const absl::Status& Budget::Flush() {
+  const uint64_t work = spent_ - std::exchange(flushed_, spent_);
+  if (limits_.pace != nullptr) status_.Update(limits_.pace(work));
+  return status_;
 }
 
 std::string PointerOf(const std::vector<Step>& path) {

@@ -81,13 +81,15 @@ class Budget {
 
   // False once there is an error.
   bool Spend(uint64_t work);
+  // Reports the work that Limits::pace has not seen yet, and returns status().
+  const absl::Status& Flush();
   void Abort(const absl::Status& status) { status_.Update(status); }
   const absl::Status& status() const { return status_; }
 
  private:
   const Limits& limits_;
   uint64_t spent_ = 0;
-  uint64_t paused_at_ = 0;
+  uint64_t flushed_ = 0;
   absl::Status status_;
 };
 

@@ -2,7 +2,7 @@
 // (https://json-schema.org/draft/2020-12/json-schema-validation). The supported keywords are listed
 // in docs/reference/api/schemas.md#dialect.
 //
-// Deterministic and without I/O. Nothing suspends, except in Limits::pause. Values must come from a
+// Deterministic and without I/O. Nothing suspends, except in Limits::pace. Values must come from a
 // parser that limits their depth.
 #ifndef KONSUL_CORE_JSONSCHEMA_SCHEMA_H_
 #define KONSUL_CORE_JSONSCHEMA_SCHEMA_H_
@@ -30,12 +30,11 @@ struct Violation {
 };
 
 struct Limits {
-  static constexpr uint64_t kPauseWork = 4096;
-
   size_t violations = 100;     // validation stops after this many; at least 1
   uint64_t work = 20'000'000;  // about one unit for each keyword evaluated, or for 16 bytes
-  // Called after every kPauseWork units. An error aborts the call with that error.
-  std::function<absl::Status()> pause = nullptr;
+  // Called every few thousand units and at the end, with the work since its last call. An error
+  // aborts the operation with that error.
+  std::function<absl::Status(uint64_t work)> pace = nullptr;
 };
 
 struct Program;

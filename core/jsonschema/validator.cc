@@ -53,7 +53,7 @@ class Validator {
 
   absl::StatusOr<std::vector<Violation>> Run(const Value& value) {
     Check(Program::kRoot, value, nullptr);
-    if (!budget_.status().ok()) return budget_.status();
+    if (!budget_.Flush().ok()) return budget_.status();
     return std::move(violations_);
   }
 

@@ -13,9 +13,11 @@
 #include "core/api/reply.h"
 #include "core/base/status.h"
 #include "core/kv/access.h"
+#include "core/kv/feature.h"
 #include "core/kv/origin.h"
 #include "core/kv/reader.h"
 #include "core/kv/rules.h"
+#include "core/schema/checker.h"
 #include "core/state/keys.h"
 
 namespace konsul::kv {
@@ -135,13 +137,6 @@ Answer GetAny(Call& call) {
   return answer;
 }
 
-absl::Status CheckValueSize(const api::Node& node, absl::string_view value) {
-  const size_t max = node.options.max_value_size;
-  if (value.size() <= max) return absl::OkStatus();
-  return absl::OutOfRangeError(
-      absl::StrCat("Request body(", value.size(), " bytes) too large, max size: ", max, " bytes."));
-}
-
 // The clocks of replicated keys need the time even without history.
 Origin OriginOfWrite(const Call& call) {
   const api::Node& node = call.node;
@@ -152,10 +147,19 @@ Origin OriginOfWrite(const Call& call) {
   return origin;
 }
 
-// Whether its condition held.
+// Stores a value that satisfies the key's schemas, and reports whether the condition held.
 template <typename Command>
-Answer Change(const Call& call, const Command& command) {
-  KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, api::Execute(call, command));
+Answer Change(const Call& call, Command command) {
+  if (call.caller.is_checked()) KONSUL_RETURN_IF_ERROR(Authorize(call.caller, call.node, command));
+  const auto check = [&](schema::Checker& checker) {
+    return checker.Require(command.key, command.value);
+  };
+  const auto execute = [&](uint64_t validated) {
+    command.validated = validated;
+    return api::ExecuteAsServer(call.node, command);
+  };
+  KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome,
+                          schema::ExecuteChecked(call.node, check, execute));
   return api::BoolReply(call.request, outcome.success);
 }
 
@@ -203,10 +207,19 @@ Answer DeleteSome(Call& call) {
   const bool recurse = call.request.HasQuery("recurse");
   if (!recurse) KONSUL_RETURN_IF_ERROR(ValidateKey(call.rest));
   const Origin origin = OriginOfWrite(call);
-  return Change(call, Delete{call.rest, recurse, cas, origin.time, origin.author});
+  const Delete command = {call.rest, recurse, cas, origin.time, origin.author};
+  KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, api::Execute(call, command));
+  return api::BoolReply(call.request, outcome.success);
 }
 
 }  // namespace
+
+absl::Status CheckValueSize(const api::Node& node, absl::string_view value) {
+  const size_t max = node.options.max_value_size;
+  if (value.size() <= max) return absl::OkStatus();
+  return absl::OutOfRangeError(
+      absl::StrCat("Request body(", value.size(), " bytes) too large, max size: ", max, " bytes."));
+}
 
 api::Endpoints MakeEndpoints() {
   return {

@@ -60,12 +60,14 @@ struct Put {
   Condition cas = std::nullopt;
   Duration asked = {};  // state::Effects::asked; only where keys are replicated or versioned
   absl::string_view author = {};  // state::Effects::author; only where keys are versioned
+  uint64_t validated = 0;         // schema::IsStale; only where keys have a schema
 
   static constexpr uint8_t kCommand = 1;
   static constexpr auto Fields() {
     return record::List(record::Bytes("", &Put::key, 0), record::Bytes("", &Put::value, 1),
                         record::Field("", &Put::flags, 2), record::Field("", &Put::cas, 3),
-                        record::Field("", &Put::asked, 4), record::Bytes("", &Put::author, 5));
+                        record::Field("", &Put::asked, 4), record::Bytes("", &Put::author, 5),
+                        record::Field("", &Put::validated, 6));
   }
   friend bool operator==(const Put&, const Put&) = default;
 };
@@ -103,6 +105,7 @@ enum class Verb : uint8_t {
   kDeleteCas,
 };
 bool Writes(Verb verb);
+inline bool WritesValue(Verb verb) { return verb <= Verb::kUnlock; }
 
 // One operation of a transaction; to take or release a lock, also a command of its own.
 struct Op {
@@ -114,6 +117,7 @@ struct Op {
   std::string session = {};
   Duration asked = {};      // as in Put; unused in a transaction
   std::string author = {};  // likewise
+  uint64_t validated = 0;   // likewise
 
   static constexpr uint8_t kCommand = 3;
   static constexpr auto Fields() {
@@ -121,8 +125,9 @@ struct Op {
         record::Hidden(&Op::verb, 0), record::Field("Key", &Op::key, 1),
         record::Bytes("Value", &Op::value, 2), record::Field("Flags", &Op::flags, 3),
         record::Field("Index", &Op::index, 4), record::Field("Session", &Op::session, 5),
-        record::Hidden(&Op::asked, 6), record::Hidden(&Op::author, 7), record::Unused{"Verb"},
-        record::Unused{"Namespace"}, record::Unused{"Partition"});
+        record::Hidden(&Op::asked, 6), record::Hidden(&Op::author, 7),
+        record::Hidden(&Op::validated, 8), record::Unused{"Verb"}, record::Unused{"Namespace"},
+        record::Unused{"Partition"});
   }
   bool IsValid() const { return verb >= Verb::kSet && verb <= Verb::kDeleteCas; }
   friend bool operator==(const Op&, const Op&) = default;

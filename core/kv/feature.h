@@ -11,11 +11,16 @@ namespace konsul::kv {
 api::Endpoints MakeEndpoints();
 api::Endpoints StreamEndpoints();
 api::Endpoints SearchEndpoints();
+api::Endpoints SchemaEndpoints();
+
+// OutOfRange beyond kv_max_value_size.
+absl::Status CheckValueSize(const api::Node& node, absl::string_view value);
 
 struct Feature : api::Feature {
   using Commands = std::tuple<Put, Delete, Op>;
   using Records = std::tuple<EntryView>;
-  static constexpr std::array kEndpoints = {&MakeEndpoints, &StreamEndpoints, &SearchEndpoints};
+  static constexpr std::array kEndpoints = {&MakeEndpoints, &StreamEndpoints, &SearchEndpoints,
+                                            &SchemaEndpoints};
   static constexpr api::Tenancy kTenancy = api::Tenancy::kScoped;
 };
 

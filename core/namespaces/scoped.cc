@@ -21,6 +21,7 @@
 #include "core/namespaces/nodes.h"
 #include "core/query/query.h"
 #include "core/record/codec_impl.h"
+#include "core/schema/store.h"
 #include "core/session/session.h"
 #include "core/state/command.h"
 #include "core/state/overlay.h"
@@ -56,7 +57,8 @@ constexpr uint8_t kOthers[] = {kv::Put::kCommand,           kv::Op::kCommand,
                                txn::Txn::kCommand,          session::Create::kCommand,
                                catalog::Register::kCommand, catalog::Deregister::kCommand,
                                event::Event::kCommand,      query::Store::kCommand,
-                               history::SetRule::kCommand,  history::Rollback::kCommand};
+                               history::SetRule::kCommand,  history::Rollback::kCommand,
+                               schema::Set::kCommand,       schema::Remove::kCommand};
 
 Outcome CheckOfNode(absl::string_view id) {
   return Outcome::Refused(absl::StrCat("Check \"", absl::Utf8SafeCEscape(id),

@@ -15,6 +15,7 @@
 #include "core/namespaces/feature.h"
 #include "core/query/feature.h"
 #include "core/quota/feature.h"
+#include "core/schema/feature.h"
 #include "core/segment/feature.h"
 #include "core/session/feature.h"
 #include "core/txn/feature.h"
@@ -26,7 +27,7 @@ using Features =
     api::FeatureList<kv::Feature, txn::Feature, session::Feature, event::Feature, catalog::Feature,
                      query::Feature, acl::Feature, federation::Feature, history::Feature,
                      browse::Feature, namespaces::Feature, segment::Feature, quota::Feature,
-                     xds::Feature, ca::Feature, mesh::Feature, intention::Feature>;
+                     xds::Feature, ca::Feature, mesh::Feature, intention::Feature, schema::Feature>;
 
 }  // namespace konsul::registry
 

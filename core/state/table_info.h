@@ -215,7 +215,13 @@ inline constexpr std::array<TableInfo, kTableCount> kTables = {{
      .type = "ProxyReport",
      .owner = Table::kNodes,
      .changed = "proxy.reports"},
-    {.table = Table::kKvSchemas, .type = "KVSchema", .changed = "kv.schemas", .scoped = true},
+    {.table = Table::kKvSchemas,
+     .type = "KVSchema",
+     .noun = "KV schema",
+     .nouns = "KVSchemas",
+     .restored = true,
+     .changed = "kv.schemas",
+     .scoped = true},
 }};
 
 constexpr const TableInfo& InfoOf(Table table) { return kTables[static_cast<size_t>(table)]; }

@@ -17,6 +17,7 @@
 #include "core/http/reply_memory.h"
 #include "core/kv/origin.h"
 #include "core/record/json.h"
+#include "core/schema/checker.h"
 #include "core/txn/access.h"
 #include "core/txn/body.h"
 #include "core/txn/txn.h"
@@ -122,6 +123,31 @@ absl::StatusOr<Outcome> ReadInSegment(Call& call, const Txn& txn) {
   return outcome;
 }
 
+// Operations whose values violate a schema fail it before it enters the log.
+absl::StatusOr<Outcome> ExecuteIfValid(api::Node& node, Txn& txn) {
+  std::vector<state::TxnError> errors;
+  const auto check = [&](schema::Checker& checker) {
+    errors.clear();
+    for (uint32_t i = 0; i < txn.ops.size(); ++i) {
+      const auto* op = std::get_if<kv::Op>(&txn.ops[i]);
+      if (op == nullptr || !kv::WritesValue(op->verb)) continue;
+      absl::Status valid = checker.Require(op->key, op->value);
+      if (valid.ok()) continue;
+      if (!absl::IsInvalidArgument(valid)) return valid;
+      errors.push_back({i, std::string(valid.message())});
+    }
+    return errors.empty() ? absl::OkStatus() : absl::InvalidArgumentError("Schema violation");
+  };
+  const auto execute = [&](uint64_t validated) {
+    errors.clear();
+    txn.validated = validated;
+    return api::ExecuteAsServer(node, txn);
+  };
+  absl::StatusOr<Outcome> outcome = schema::ExecuteChecked(node, check, execute);
+  if (errors.empty() || !absl::IsInvalidArgument(outcome.status())) return outcome;
+  return Outcome{.success = false, .txn_errors = std::move(errors)};
+}
+
 // One that only reads does not enter the log.
 absl::StatusOr<Outcome> RunTxn(Call& call, Txn& txn) {
   KONSUL_RETURN_IF_ERROR(CheckSizes(call.node, txn));
@@ -144,7 +170,7 @@ absl::StatusOr<Outcome> RunTxn(Call& call, Txn& txn) {
     // Once it is done its client must be told, so there has to be room.
     const http::ReplyMemory::Part results(call.node.replies, bytes);
     txn.author = kv::OriginOf(call).author;
-    return api::ExecuteAsServer(call.node, txn);
+    return ExecuteIfValid(call.node, txn);
   }
   KONSUL_ASSIGN_OR_RETURN(Outcome outcome,
                           discovers ? ReadInSegment(call, txn) : ReadTxn(call, txn));

@@ -34,11 +34,12 @@ struct Txn {
   std::vector<Op> ops;
   Duration asked = {};      // state::Effects::asked
   std::string author = {};  // state::Effects::author
+  uint64_t validated = 0;   // schema::IsStale
 
   static constexpr uint8_t kCommand = 4;
   static constexpr auto Fields() {
     return record::List(record::Field("", &Txn::ops, 0), record::Field("", &Txn::asked, 1),
-                        record::Bytes("", &Txn::author, 2));
+                        record::Bytes("", &Txn::author, 2), record::Field("", &Txn::validated, 3));
   }
   friend bool operator==(const Txn&, const Txn&) = default;
 };

@@ -25,6 +25,7 @@ security: [{token: []}, {bearer: []}, {}]
 tags:
   - {name: kv, description: Key/value store; docs/reference/api/kv.md.}
   - {name: history, description: KV history and rollback; docs/reference/api/history.md.}
+  - {name: schema, description: JSON Schemas of KV prefixes; docs/reference/api/schemas.md.}
   - {name: txn, description: Atomic transactions; docs/reference/api/txn.md.}
   - {name: snapshot, description: Backup and restore; docs/reference/api/snapshot.md.}
   - {name: session, description: Sessions for locks; docs/reference/api/session.md.}
@@ -272,6 +273,156 @@ paths:
         default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 1740, name: none, target: '/v1/search/kv?q=needle&prefix=search/', status: 200}
+
+  /v1/schema:
+    put:
+      tags: [schema]
+      operationId: schemaPut
+      summary: Set the JSON Schema that writes under a KV prefix must satisfy.
+      x-permission: key:write
+      description: Needs `key:write` on the whole prefix, and `operator:write` or `acl:write`. An unchanged schema adds no version.
+      parameters:
+        - $ref: '#/components/parameters/ns'
+        - {name: prefix, in: query, required: true, description: The exact prefix; empty for all keys., schema: {type: string}, example: ports/}
+        - {name: cas, in: query, description: 'Only if this is the current version; 0: only if there is no schema.', schema: {type: integer, format: uint64, minimum: 0}, example: 0}
+        - {name: force, in: query, description: Set it even if existing values violate it., schema: {type: string}, example: ''}
+        - {name: dry-run, in: query, description: 'Check the schema and the existing values, and change nothing.', schema: {type: string}, example: ''}
+        - $ref: '#/components/parameters/dc'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: [object, boolean], description: A JSON Schema of at most 64 KiB., additionalProperties: true}
+            examples: {schemaPut: {value: {"type":"integer"}}}
+      responses:
+        '200':
+          description: The current version.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/KvSchema'}
+              examples: {schemaPut: {value: &kvSchema {"Prefix":"ports/","Version":1,"OldestVersion":1,"Schema":"{\"type\":\"integer\"}","CreateIndex":48,"ModifyIndex":48}}}
+        '400': {$ref: '#/components/responses/BadBody'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 3700, name: schemaPut, target: '/v1/schema?prefix=ports/&cas=0', status: 200}
+    get:
+      tags: [schema]
+      operationId: schemaGet
+      summary: Read a version of the JSON Schema of a KV prefix.
+      x-permission: key:read
+      parameters:
+        - $ref: '#/components/parameters/ns'
+        - {name: prefix, in: query, required: true, description: The exact prefix; empty for all keys., schema: {type: string}, example: ports/}
+        - {name: version, in: query, description: A retained version; by default the current one., schema: {type: integer, format: uint64, minimum: 0}, example: 1}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The version.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/KvSchema'}
+              examples: {schemaGet: {value: *kvSchema}}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '404':
+          description: The prefix has no schema, or the version is not retained.
+          content: {text/plain: {schema: {type: string}}}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 3701, name: schemaGet, target: '/v1/schema?prefix=ports/', status: 200}
+    delete:
+      tags: [schema]
+      operationId: schemaDelete
+      summary: 'Delete the JSON Schema of a KV prefix, with all its versions.'
+      x-permission: key:write
+      description: Needs the same permissions as setting it.
+      parameters:
+        - $ref: '#/components/parameters/ns'
+        - {name: prefix, in: query, required: true, description: The exact prefix; empty for all keys., schema: {type: string}, example: ports/}
+        - {name: cas, in: query, description: 'Only if this is the current version; 0: only if there is no schema.', schema: {type: integer, format: uint64, minimum: 0}, example: 1}
+        - $ref: '#/components/parameters/dc'
+      responses:
+        '200':
+          description: The prefix has no schema now. The keys stay.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples: {schemaDelete: {value: true}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 3704, name: schemaDelete, target: '/v1/schema?prefix=ports/', status: 200}
+
+  /v1/schemas:
+    get:
+      tags: [schema]
+      operationId: schemaList
+      summary: List the JSON Schemas of KV prefixes.
+      x-permission: key:read
+      parameters:
+        - $ref: '#/components/parameters/ns'
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The current versions, by prefix.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/KvSchema'}}
+              examples: {schemaList: {value: [*kvSchema]}}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 3702, name: schemaList, target: /v1/schemas, status: 200}
+
+  /v1/schema/check/{key}:
+    parameters:
+      - {name: key, in: path, required: true, description: The key; it need not exist., schema: {type: string}, example: ports/web}
+    put:
+      tags: [schema]
+      operationId: schemaCheck
+      summary: 'Validate a value against the schemas of a key, without writing it.'
+      x-permission: key:write
+      parameters:
+        - $ref: '#/components/parameters/ns'
+        - $ref: '#/components/parameters/dc'
+      requestBody:
+        content:
+          application/octet-stream:
+            schema: {type: string, format: binary}
+            examples: {schemaCheck: {value: '80.5'}}
+      responses:
+        '200':
+          description: The verdict.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/KvSchemaVerdict'}
+              examples: {schemaCheck: {value: {"Valid":false,"Violations":[{"Key":"ports/web","Prefix":"ports/","Version":1,"Field":"","Reason":"must be an integer, not a number"}]}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 3703, name: schemaCheck, target: /v1/schema/check/ports/web, status: 200}
 
   /v1/history/rules:
     get:
@@ -820,7 +971,7 @@ paths:
               examples:
                 would-change:
                   value:
-                    {"SnapshotIndex":19,"Keys":{"Added":0,"Changed":0,"Removed":1,"Unchanged":0},"Sessions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Nodes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Checks":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Services":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Queries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Policies":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Roles":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AuthMethods":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"BindingRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Tokens":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"HistoryRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Versions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Namespaces":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Assignments":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Users":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Segments":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"TokenQuotas":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Usage":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"UsageSettings":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"ConfigEntries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"CARoots":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"CAConfigurations":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"LocksLost":0,"Changes":[{"Change":"removed","Kind":"key","Key":"since"}]}
+                    {"SnapshotIndex":19,"Keys":{"Added":0,"Changed":0,"Removed":1,"Unchanged":0},"Sessions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Nodes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Checks":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Services":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Queries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Policies":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Roles":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AuthMethods":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"BindingRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Tokens":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"HistoryRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Versions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Namespaces":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Assignments":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Users":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Segments":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"TokenQuotas":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Usage":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"UsageSettings":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"ConfigEntries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"CARoots":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"CAConfigurations":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"KVSchemas":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"LocksLost":0,"Changes":[{"Change":"removed","Kind":"key","Key":"since"}]}
         '400':
           description: The body is not an archive.
           content:
@@ -7604,6 +7755,7 @@ components:
         ConfigEntries: {$ref: '#/components/schemas/SnapshotCounts'}
         CARoots: {$ref: '#/components/schemas/SnapshotCounts'}
         CAConfigurations: {$ref: '#/components/schemas/SnapshotCounts'}
+        KVSchemas: {$ref: '#/components/schemas/SnapshotCounts'}
         LocksLost: {type: integer}
         Changes:
           type: array
@@ -8409,6 +8561,21 @@ components:
         Before: {type: string, description: Up to 40 bytes before the match.}
         Match: {type: string, description: The first match in the value; empty without one.}
         After: {type: string, description: Up to 40 bytes after the match.}
+    KvSchema:
+      type: object
+      properties:
+        Prefix: {type: string}
+        Version: {type: integer, format: uint64}
+        OldestVersion: {type: integer, format: uint64, description: The oldest retained version.}
+        Schema: {type: string, description: 'The JSON Schema, as text.'}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64, description: The index of the current version.}
+        Violations: {type: array, items: {type: object, properties: {Key: {type: string}, Prefix: {type: string}, Version: {type: integer, format: uint64}, Field: {type: string}, Reason: {type: string}}}, description: 'In the response to a `PUT`: the first violations by existing values. Missing when empty.'}
+    KvSchemaVerdict:
+      type: object
+      properties:
+        Valid: {type: boolean}
+        Violations: {type: array, items: {type: object, properties: {Key: {type: string}, Prefix: {type: string}, Version: {type: integer, format: uint64}, Field: {type: string}, Reason: {type: string}}}}
     Namespace:
       type: object
       properties:

@@ -29,7 +29,7 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr int kFirstTenancyStep = 2200, kFirstMeshStep = 3000;
+constexpr int kFirstTenancyStep = 2200, kFirstMeshStep = 3000, kFirstSchemaStep = 3700;
 
 class OpenApiTest : public RoutesTest {
  protected:
@@ -60,7 +60,9 @@ class OpenApiTest : public RoutesTest {
 
   http::Response Replay(const TriedExample& tried) {
     // Raised late, so that it shifts no index of an earlier example.
-    const uint64_t level = tried.step >= kFirstMeshStep ? state::kLevelMesh : state::kLevelTenancy;
+    const uint64_t level = tried.step >= kFirstSchemaStep ? state::kLevelSchemas
+                           : tried.step >= kFirstMeshStep ? state::kLevelMesh
+                                                          : state::kLevelTenancy;
     if (tried.step >= kFirstTenancyStep && state::LevelOf(*store_.Read()) < level) {
       const std::string raise = state::EncodeCommand(state::RaiseLevel{level});
       const state::Committed entry{consensus_.applied() + 1, raise};

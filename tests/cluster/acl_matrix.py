@@ -94,6 +94,12 @@ ROWS = [
         Row("historyRollback", "PUT /v1/history/rollback?key=$x/$x-key&at=$history", "Deleted"),
         Row("historyRulePut", "PUT /v1/history/rules?prefix=more/ {}"),
         Row("historyRuleDelete", "DELETE /v1/history/rules?prefix=more/")),
+    *extension(
+        filtered("schemaList", "GET /v1/schemas", '"$x/typed/"'),
+        Row("schemaGet", "GET /v1/schema?prefix=$x/typed/", "Version"),
+        Row("schemaCheck", "PUT /v1/schema/check/$x/typed/key 1", "Valid"),
+        Row("schemaPut", "PUT /v1/schema?prefix=$x/more/ true", needs="operator:write"),
+        Row("schemaDelete", "DELETE /v1/schema?prefix=$x/more/", needs="operator:write")),
     Row("kvPut", "PUT /v1/kv/$x/new v"),
     Row("kvPut", "PUT /v1/kv/$x/lock?acquire=$session v"),
     Row("kvDelete", "DELETE /v1/kv/$x/new"),
@@ -448,6 +454,7 @@ class Fixture:
                 "ExpirationTTL": "1h"})["ID"]
             for x in ("app", "hush"):
                 root.put(f"/v1/history/rules?prefix={x}/", {})
+                root.put(f"/v1/schema?prefix={x}/typed/", {})
             self.names["space"] = root.put("/v1/namespace", {"Name": "hush-space"})["Name"]
             self.names["history"] = root.get("/v1/history/rules")[-1]["OldestIndex"]
         for x in ("app", "hush"):

@@ -15,7 +15,7 @@ STATE = ("kv/?recurse", "session/list", "event/list", "query", "catalog/nodes", 
          "coordinate/node/hush-node", "agent/services", "agent/checks", "operator/keyring",
          "operator/autopilot/configuration", "acl/policies", "acl/roles", "acl/auth-methods",
          "acl/binding-rules", "operator/replication/kv", "operator/dr", "agent/chaos/faults",
-         "connect/intentions", "history/rules", "namespaces")
+         "connect/intentions", "history/rules", "schemas", "namespaces")
 A, PTR, SRV = 1, 12, 33
 
 

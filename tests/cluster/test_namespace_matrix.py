@@ -24,7 +24,7 @@ STATE = ("kv/?recurse", "session/list", "event/list", "query", "catalog/nodes", 
          "catalog/node/same-node", "health/state/any", "coordinate/node/same-node", "agent/services",
          "agent/checks", "acl/policies", "acl/roles", "acl/auth-methods", "acl/binding-rules", "acl/tokens",
          "acl/assignments", "history/rules", "namespaces", "operator/autopilot/configuration",
-         "operator/keyring",
+         "operator/keyring", "schemas",
          "acl/assignments", "quota/tokens")
 # The rows of these routes name no existing token.
 MORE_ROWS = [Row("quotaTokenRead", "GET /v1/quota/token/$aclToken"),
@@ -34,7 +34,8 @@ SHOWING = {"kvGet", "kvSearch", "historyGet", "sessionList", "eventList", "query
            "catalogServices", "catalogService", "catalogNode", "healthService", "healthState",
            "agentServices", "agentChecks", "aclTokenList", "aclPolicyRead", "aclRoleList",
            "aclAuthMethodList", "aclBindingRuleList", "browseServices", "browseKv", "browseTokens",
-           "stream", "streamServices", "eurekaApps", "discoveryPrometheus", "aclAssignmentList"}
+           "stream", "streamServices", "eurekaApps", "discoveryPrometheus", "aclAssignmentList",
+           "schemaGet", "schemaList"}
 
 
 def send(node: Server, secret: str, request: str, way: str = "", name: str = "", mode: str = "") -> Reply:
@@ -73,6 +74,7 @@ class Matrix(AclTest):
         marker, client = MARKERS[name], Client(self.node, ROOT)
         client.headers["X-Consul-Namespace"] = name
         client.put("/v1/history/rules?prefix=same/", {})
+        client.put("/v1/schema?prefix=same/typed/", {"title": marker})
         ids = {"history": client.get("/v1/history/rules")[-1]["OldestIndex"]}
         for key in ("same/same-key", f"same/{marker}", marker):
             client.put(f"/v1/kv/{key}", f"same-value {marker}")

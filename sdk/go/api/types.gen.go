@@ -1311,6 +1311,43 @@ type KvOp struct {
 	Verb string `json:"Verb"`
 }
 
+// KvSchema defines model for KvSchema.
+type KvSchema struct {
+	CreateIndex uint64 `json:"CreateIndex,omitzero"`
+
+	// ModifyIndex The index of the current version.
+	ModifyIndex uint64 `json:"ModifyIndex,omitzero"`
+
+	// OldestVersion The oldest retained version.
+	OldestVersion uint64 `json:"OldestVersion,omitzero"`
+	Prefix        string `json:"Prefix,omitzero"`
+
+	// Schema The JSON Schema, as text.
+	Schema  string `json:"Schema,omitzero"`
+	Version uint64 `json:"Version,omitzero"`
+
+	// Violations In the response to a `PUT`: the first violations by existing values. Missing when empty.
+	Violations []struct {
+		Field   string `json:"Field,omitzero"`
+		Key     string `json:"Key,omitzero"`
+		Prefix  string `json:"Prefix,omitzero"`
+		Reason  string `json:"Reason,omitzero"`
+		Version uint64 `json:"Version,omitzero"`
+	} `json:"Violations,omitzero"`
+}
+
+// KvSchemaVerdict defines model for KvSchemaVerdict.
+type KvSchemaVerdict struct {
+	Valid      bool `json:"Valid,omitzero"`
+	Violations []struct {
+		Field   string `json:"Field,omitzero"`
+		Key     string `json:"Key,omitzero"`
+		Prefix  string `json:"Prefix,omitzero"`
+		Reason  string `json:"Reason,omitzero"`
+		Version uint64 `json:"Version,omitzero"`
+	} `json:"Violations,omitzero"`
+}
+
 // Member defines model for Member.
 type Member struct {
 	Address string `json:"Address"`
@@ -1803,6 +1840,7 @@ type SnapshotDiff struct {
 	Checks        SnapshotCounts `json:"Checks"`
 	ConfigEntries SnapshotCounts `json:"ConfigEntries,omitzero"`
 	HistoryRules  SnapshotCounts `json:"HistoryRules,omitzero"`
+	KVSchemas     SnapshotCounts `json:"KVSchemas,omitzero"`
 	Keys          SnapshotCounts `json:"Keys"`
 	LocksLost     int            `json:"LocksLost"`
 	Namespaces    SnapshotCounts `json:"Namespaces,omitzero"`
