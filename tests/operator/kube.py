@@ -202,11 +202,15 @@ class Kube:
                         {"Authorization": "Bearer admin", "Content-Type": content_type})
 
     def watch(self, path):
-        connection = self.connect(None)
-        connection.request("GET", f"{path}?watch=1&timeoutSeconds=86400",
-                           headers={"Authorization": "Bearer admin"})
-        with contextlib.suppress(OSError, http.client.HTTPException):
-            yield from map(json.loads, connection.getresponse())
+        """Yields events for ever. After an error it starts again with the existing objects."""
+        while True:
+            with contextlib.suppress(OSError, http.client.HTTPException), \
+                    contextlib.closing(self.connect(None)) as connection:
+                connection.request("GET", f"{path}?watch=1&resourceVersion=0&timeoutSeconds=86400",
+                                   headers={"Authorization": "Bearer admin"})
+                events = map(json.loads, connection.getresponse())
+                yield from (event for event in events if event.get("type", "ERROR") != "ERROR")
+            time.sleep(1)
 
     @staticmethod
     def path(plural, namespace):
@@ -255,9 +259,9 @@ class Kube:
     def wait_ready(self, plural, name, namespace=NAMESPACE, timeout=240):
         return self.wait_condition(plural, name, "Ready", namespace, timeout)
 
-    def cluster(self, name, servers=3, agents=False, **spec):
+    def cluster(self, name, servers=3, agents=False, config="", **spec):
         self.apply({"apiVersion": "konsul.io/v1alpha1", "kind": "KonsulCluster", "metadata": {"name": name},
-                    "spec": {"image": "konsul:1", "servers": {"replicas": servers, "config": SLOW},
+                    "spec": {"image": "konsul:1", "servers": {"replicas": servers, "config": SLOW + config},
                              "agents": {"enabled": agents}, **spec}})
         self.wait_ready("konsulclusters", name)
         return Konsul(self, name)
@@ -307,7 +311,7 @@ def main():
     if os.getpid() == 1:
         network.sh("mount -t tmpfs shm /dev/shm")
         os.umask(0o022)
-        unittest.main(module="__main__", verbosity=2)
+        unittest.main(module="__main__", verbosity=2, warnings="ignore")
     tools = ("etcd", "kube-apiserver", "kube-controller-manager", "helm", "kubectl", "ip")
     missing = [tool for tool in tools if not shutil.which(tool)] + ["root"] * (os.getuid() != 0)
     if missing:
