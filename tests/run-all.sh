@@ -141,6 +141,7 @@ phase_ui() {
   local types=$!
   counted ui-lint npm --prefix ui run lint
   if wait "$types"; then count ui-types 1 0; else count ui-types 0 1; fi
+  counted sdk-typescript-lint sdk/typescript/lint.sh
   npm_tests ui test
 }
 
