@@ -51,7 +51,8 @@ class TypeScriptTest(unittest.TestCase):
         print(self.in_cluster(
             TOOLS / ".bin/c8", "--all", "--src=node_modules/@konsul/sdk/dist", "--no-exclude-node-modules",
             "--include=node_modules/@konsul/sdk/dist/*.js", "--exclude=**/generated.js",
-            "--reporter=text", "--reporter=json-summary", "node", "--test-reporter=spec", "test/node.test.js"))
+            "--reporter=text", "--reporter=json-summary",
+            "node", "--test-reporter=spec", "test/node.test.js"))
         total = json.loads((self.home / "coverage/coverage-summary.json").read_text())["total"]
         self.assertGreater(total["lines"]["total"], 500)
         for measure in ("lines", "branches", "functions"):
@@ -67,7 +68,8 @@ class TypeScriptTest(unittest.TestCase):
         self.assertEqual({each.stem for each in SDK.glob("examples/*.ts")}, {*EXAMPLES, "browser"})
         with cluster.SdkCluster() as running:
             for name, expected in EXAMPLES.items():
-                self.assertIn(expected, run("node", f"examples/{name}.js", cwd=self.home, env=running.environment()))
+                output = run("node", f"examples/{name}.js", cwd=self.home, env=running.environment())
+                self.assertIn(expected, output)
 
     def test_declarations_in_a_browser_project(self):
         """No Node.js types, and the declarations themselves are checked."""
