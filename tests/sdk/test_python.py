@@ -39,9 +39,8 @@ class PythonSdkTest(unittest.TestCase):
         cls.call(ROOT / ".ci/install-tools", "sdk-python")
         # By default, `build` makes the sdist and then the wheel from the sdist.
         cls.call(TOOLS, "-m", "build", "--no-isolation", "--outdir", "dist", SDK)
-        cls.call(os.environ.get("SDK_PYTHON", sys.executable), "-m", "venv", "--without-pip", "venv")
-        cls.call(TOOLS, "-m", "pip", "--python", cls.python, "install", "--quiet", "coverage>=7,<8",
-                 *cls.home.glob("dist/*.whl"))
+        cls.call(os.environ.get("SDK_PYTHON", sys.executable), "-m", "venv", "venv")
+        cls.call(cls.python, "-m", "pip", "install", "coverage>=7,<8", *cls.home.glob("dist/*.whl"))
         shutil.copytree(SDK / "examples", cls.home / "examples")
         shutil.copytree(ROOT / "tests/sdk/python", cls.home / "scenarios")
         readme = re.search(r"```python\n(.*?)```", (SDK / "README.md").read_text(), re.DOTALL)

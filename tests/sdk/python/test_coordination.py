@@ -171,6 +171,7 @@ class Locks(Case):
         first = self.client(addresses).campaign(self.key, "first", ttl=3, lock_delay=60)
         second = self.client(addresses).campaign(self.key, "second", ttl=3, lock_delay=60)
         await first.acquire()
+        self.assertFalse((await self.admin.session.info(first.session)).get("NodeChecks"))
         waiting = asyncio.create_task(second.acquire(30))
         await control("kill-leader")
         self.assertFalse(await first.wait_lost(4))
@@ -190,6 +191,12 @@ class Locks(Case):
             await self.admin.session.destroy(lost := waiter.session)
         self.assertTrue(await waiting)
         self.assertNotEqual(waiter.session, lost)
+
+    async def test_a_lock_survives_a_silent_agent(self):
+        async with self.client(PROXIES).lock(self.key, ttl=3) as lock:
+            await control("fault", action="hang", agent=0)
+            self.assertFalse(await lock.wait_lost(3.5))
+        self.assertIsNone(await self.admin.leader(self.key))
 
     async def test_lock_delay(self):
         lock = self.admin.lock(self.key, lock_delay=1)
@@ -260,7 +267,7 @@ class Registrations(Case):
             return self.key in (await client.request("GET", "/v1/agent/services")).json()
 
     async def test_background_work_outlives_login_tokens(self):
-        client = self.client(login=LOGIN)
+        client = self.client(PROXIES, login=LOGIN)
         await client.register({"Name": self.key, "Address": "127.0.0.1"}, ttl=2).start()
         lock = client.lock(f"{self.key}/lock")
         await lock.acquire()
@@ -269,6 +276,7 @@ class Registrations(Case):
         blocked = asyncio.create_task(watch.next(20))
         self.assertFalse(await lock.wait_lost(7))
         self.assertEqual(len(await self.nodes()), 1)
+        self.assertGreater(len({each["token"] for each in await requests("/service/register")}), 1)
         await self.admin.kv.put(self.key, "x")
         self.assertEqual((await blocked).value.value, b"x")
         await client.close()

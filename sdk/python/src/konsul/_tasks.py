@@ -40,4 +40,4 @@ async def race(*work: Coroutine[Any, Any, T], until: Iterable[asyncio.Event] = (
     for task in workers:
         if task in done:
             return task.result()
-    raise Closed("closed") if done else TimeoutError("timed out")
+    raise Closed("interrupted by close or release") if done else TimeoutError("timed out")

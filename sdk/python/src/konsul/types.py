@@ -181,6 +181,7 @@ class SnapshotDiff(TypedDict):
     ConfigEntries: NotRequired[SnapshotCounts]
     CARoots: NotRequired[SnapshotCounts]
     CAConfigurations: NotRequired[SnapshotCounts]
+    KVSchemas: NotRequired[SnapshotCounts]
     LocksLost: int
     Changes: list[SnapshotDiffChange]
 
@@ -1396,6 +1397,41 @@ class KvMatch(TypedDict):
     """The first match in the value; empty without one."""
     After: NotRequired[str]
     """Up to 40 bytes after the match."""
+
+
+class KvSchemaViolation(TypedDict):
+    Key: NotRequired[str]
+    Prefix: NotRequired[str]
+    Version: NotRequired[int]
+    Field: NotRequired[str]
+    Reason: NotRequired[str]
+
+
+class KvSchema(TypedDict):
+    Prefix: NotRequired[str]
+    Version: NotRequired[int]
+    OldestVersion: NotRequired[int]
+    """The oldest retained version."""
+    Schema: NotRequired[str]
+    """The JSON Schema, as text."""
+    CreateIndex: NotRequired[int]
+    ModifyIndex: NotRequired[int]
+    """The index of the current version."""
+    Violations: NotRequired[list[KvSchemaViolation]]
+    """In the response to a `PUT`: the first violations by existing values. Missing when empty."""
+
+
+class KvSchemaVerdictViolation(TypedDict):
+    Key: NotRequired[str]
+    Prefix: NotRequired[str]
+    Version: NotRequired[int]
+    Field: NotRequired[str]
+    Reason: NotRequired[str]
+
+
+class KvSchemaVerdict(TypedDict):
+    Valid: NotRequired[bool]
+    Violations: NotRequired[list[KvSchemaVerdictViolation]]
 
 
 class NamespaceACLsPolicyDefault(TypedDict):
