@@ -49,6 +49,7 @@ konsul_fuzz_target(subscription SRCS subscription_fuzz.cc DEPS net/forward net/h
 konsul_fuzz_target(http_parser SRCS http_parser_fuzz.cc DEPS net/api net/http)
 konsul_fuzz_target(http2 SRCS http2_fuzz.cc DEPS net/http2 net/http_support)
 konsul_fuzz_target(websocket SRCS websocket_fuzz.cc DEPS net/websocket)
+konsul_fuzz_target(graphql SRCS graphql_fuzz.cc DEPS core/graphql)
 konsul_fuzz_target(wal_recovery SRCS wal_recovery_fuzz.cc DEPS storage/wal_support)
 konsul_fuzz_target(snapshot_file SRCS snapshot_file_fuzz.cc DEPS storage/snapshot storage/wal_support)
 konsul_fuzz_target(snapshot_archive SRCS snapshot_archive_fuzz.cc DEPS core/archive)

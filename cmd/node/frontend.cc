@@ -88,6 +88,14 @@ Frontend::Frontend(api::Node& node, const Options& options, const net_api::Route
                    .blocks = [&router](const http::Request& request) { return Blocks(router, request); },
                    .replies = node.replies},
                   node.options.hosts),
+      graphql_({.env = node.env,
+                .handler = access_log_.Around([this](const http::Request& request) {
+                  return policy_.Handle(request, [this](const http::Request& each) {
+                    return cluster::Measured(node_, each, for_clients_);
+                  });
+                }),
+                .replies = node.replies},
+               node.options.hosts),
       serve_(access_log_.Around([this](const http::Request& request) {
         return policy_.Handle(request, [this](const http::Request& each) {
           return versions_.Handle(each, [this](const http::Request& r) { return Serve(r); });
@@ -105,6 +113,7 @@ Frontend::Frontend(api::Node& node, const Options& options, const net_api::Route
   node.http_load = [this] { return load(); };
   node.dns_load = [this] { return dns_ ? dns_->load() : api::DnsLoad(); };
   node.metrics.emplace_back([this](auto& readings) { versions_.AppendMetrics(readings); });
+  node.metrics.emplace_back([this](auto& out) { graphql_.AppendMetrics(out); });
   node.reload = [this] { return Reload(); };
   node.audit = options.audit;
   if (options.security_load) node.security_load = options.security_load;
@@ -115,6 +124,7 @@ Frontend::Frontend(api::Node& node, const Options& options, const net_api::Route
 }
 
 http::Response Frontend::Serve(const http::Request& request) {
+  if (request.path == net_graphql::Gateway::kPath) return graphql_.Handle(request);
   std::optional<http::Response> page = options_.ui ? options_.ui(request) : std::nullopt;
   if (!page) {
     return websockets_.Handle(request, [this](const http::Request& other) {

@@ -20,6 +20,7 @@
 #include "core/cluster/metric_history.h"
 #include "net/api/routes.h"
 #include "net/api/version.h"
+#include "net/graphql/gateway.h"
 #include "net/http/access_log.h"
 #include "net/http/server.h"
 #include "net/http2/server.h"
@@ -79,6 +80,7 @@ class Frontend {
   const http::AccessLogOptions access_defaults_;
   http::AccessLog access_log_;
   websocket::Gateway websockets_;
+  net_graphql::Gateway graphql_;
   const http::Handler serve_;  // for both HTTP versions
   http2::Server http2_;
   http::Server http_;

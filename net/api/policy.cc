@@ -19,8 +19,9 @@ http::Response Policy::Handle(const http::Request& request, const http::Handler&
   const auto admits = [&](const std::string& network) {
     return env::IsUnixSocket(request.peer) || env::IsInNetwork(request.peer.host, network) == true;
   };
-  const bool reads =
-      request.method == "GET" || request.method == "HEAD" || request.method == "OPTIONS";
+  // GraphQL posts its queries, too. Its mutations come here again as writes of the HTTP API.
+  const bool reads = request.method == "GET" || request.method == "HEAD" ||
+                     request.method == "OPTIONS" || request.path == "/graphql";
   http::Response response;
   if (absl::c_any_of(blocked_prefixes, blocks)) {
     response = http::Response::Text(403, "Endpoint is blocked by agent configuration");

@@ -1,55 +1,28 @@
 #include "net/websocket/gateway.h"
 
-#include <openssl/sha.h>
-
-#include <array>
 #include <map>
 #include <memory>
 #include <optional>
 
 #include "absl/status/status.h"
-#include "absl/strings/ascii.h"
-#include "absl/strings/escaping.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
 #include "core/api/caller.h"
 #include "core/env/network.h"
 #include "core/fiber/scheduler.h"
-#include "net/api/browser.h"
 #include "net/http/connection.h"
 #include "net/http/upgrade.h"
 #include "net/websocket/frame.h"
+#include "net/websocket/handshake.h"
 #include "net/websocket/protocol.h"
 #include "net/websocket/socket.h"
 
 namespace konsul::websocket {
 namespace {
 
-// Whether a comma-separated header lists `token`.
-bool Lists(const http::Headers& headers, absl::string_view name, absl::string_view token) {
-  for (size_t i = 0; i < headers.size(); ++i) {
-    if (!absl::EqualsIgnoreCase(headers[i].name, name)) continue;
-    for (const absl::string_view each : absl::StrSplit(headers[i].value, ',')) {
-      if (absl::EqualsIgnoreCase(absl::StripAsciiWhitespace(each), token)) return true;
-    }
-  }
-  return false;
-}
-
 absl::string_view NamespaceOf(const http::Request& handshake) {
   const absl::string_view name = handshake.Query("ns").value_or("");
   return name.empty() ? handshake.headers.Get("X-Consul-Namespace").value_or("") : name;
-}
-
-// RFC 6455, 4.2.2.
-std::string AcceptValue(absl::string_view key) {
-  const std::string text = absl::StrCat(key, "258EAFA5-E914-47DA-95CA-C5AB0DC85B11");
-  std::array<char, SHA_DIGEST_LENGTH> digest{};
-  SHA1(reinterpret_cast<const unsigned char*>(text.data()), text.size(),
-       reinterpret_cast<unsigned char*>(digest.data()));
-  return absl::Base64Escape({digest.data(), digest.size()});
 }
 
 }  // namespace
@@ -167,32 +140,13 @@ void Gateway::Session::Unsubscribe(const std::string& id) {
 }
 
 http::Response Gateway::Handle(const http::Request& request, const http::Handler& next) {
-  const http::Headers& headers = request.headers;
-  if (request.path != "/v1/ws" || request.method != "GET" ||
-      !Lists(headers, "Upgrade", "websocket") || !Lists(headers, "Connection", "upgrade")) {
-    return next(request);
-  }
-  if (const absl::Status status = net_api::CheckOrigin(request, hosts_); !status.ok()) {
-    return http::Response::Text(403, status.message());
-  }
-  if (headers.Get("Sec-WebSocket-Version") != "13") {
-    http::Response response = http::Response::Text(426, "Sec-WebSocket-Version must be 13");
-    response.headers.Set("Sec-WebSocket-Version", "13");
-    return response;
-  }
-  const absl::string_view key = headers.Get("Sec-WebSocket-Key").value_or("");
-  if (std::string nonce; !absl::Base64Unescape(key, &nonce) || nonce.size() != 16) {
-    return http::Response::Text(400, "Sec-WebSocket-Key must be 16 bytes in base64");
-  }
+  if (request.path != "/v1/ws" || !IsHandshake(request)) return next(request);
+  http::Response response = Accept(request, hosts_);
+  if (response.status != 101) return response;
   if (connections_ >= backend_.limits.connections_max) {
     return http::Overload(429, absl::StrCat("Too many WebSocket connections (",
                                             backend_.limits.connections_max, ") on this agent"));
   }
-  http::Response response;
-  response.status = 101;
-  response.headers.Set("Upgrade", "websocket");
-  response.headers.Set("Connection", "Upgrade");
-  response.headers.Set("Sec-WebSocket-Accept", AcceptValue(key));
   response.stream = std::make_shared<Session>(*this, request);
   response.endpoint = "webSocket";
   return response;

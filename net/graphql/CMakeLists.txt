@@ -1,0 +1,1 @@
+konsul_library(DEPS absl::flat_hash_map Boost::json OpenSSL::Crypto)

@@ -1,0 +1,75 @@
+// What the GraphQL transports share: the schema, persisted queries and metrics.
+#ifndef KONSUL_NET_GRAPHQL_ENGINE_H_
+#define KONSUL_NET_GRAPHQL_ENGINE_H_
+
+#include <array>
+#include <boost/json/value.hpp>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/strings/string_view.h"
+#include "core/api/node.h"
+#include "core/base/lru.h"
+#include "core/graph/loader.h"
+#include "core/graphql/execute.h"
+#include "core/graphql/plan.h"
+#include "core/http/message.h"
+
+namespace konsul::net_graphql {
+
+struct Prepared {
+  graphql::Plan plan;
+  std::optional<graphql::Error> error;
+  bool malformed = false;  // the error is in the request's JSON, not in its document or variables
+};
+
+// The request from which a client's API requests are made: its address, token and default scope.
+http::Request CallerOf(const http::Request& request);
+// InvalidArgument if the token does not fit into the header of a forwarded request.
+absl::Status CheckToken(absl::string_view token);
+// An error if the cost exceeds the limit.
+std::optional<graphql::Error> CheckCost(uint64_t cost);
+
+// Owned by the Gateway. Fibers of the backend's scheduler only. Allocates nothing until it is used.
+class Engine {
+ public:
+  static constexpr size_t kPersistedBytesMax = 4 << 20;
+
+  explicit Engine(graph::Backend backend) : backend_(std::move(backend)) {}
+
+  const graph::Backend& backend() const { return backend_; }
+  // `request` has the members `query`, `operationName`, `variables` and `extensions`. Yields first,
+  // so that however many requests arrive, only one is prepared between two turns of Raft.
+  Prepared Prepare(const boost::json::value& request);
+  // Suspends.
+  graphql::Result Execute(const graphql::Plan& plan, graph::Loader& loader);
+  // Counts a request that is not executed.
+  graphql::Result Reject(const graphql::Error& error) {
+    ++rejected_;
+    return graphql::Result::Of(error);
+  }
+  // Nothing before the first request.
+  void AppendMetrics(std::vector<api::Reading>& out) const;
+
+  // Maintained by the WebSocket sessions.
+  size_t connections = 0;
+  size_t subscriptions = 0;
+
+ private:
+  const graph::Backend backend_;
+  std::unique_ptr<const graphql::Schema> schema_;
+  Lru<std::string> persisted_{kPersistedBytesMax};     // documents by their SHA-256
+  std::array<std::array<uint64_t, 2>, 3> executed_{};  // by type, without and with errors
+  uint64_t rejected_ = 0;
+  uint64_t hits_ = 0, misses_ = 0;  // of persisted queries
+};
+
+}  // namespace konsul::net_graphql
+
+#endif  // KONSUL_NET_GRAPHQL_ENGINE_H_

@@ -1,0 +1,46 @@
+// /graphql over HTTP (https://graphql.github.io/graphql-over-http/) and WebSocket
+// (docs/reference/api/graphql.md). Requests end at this agent, even if it is a client agent.
+#ifndef KONSUL_NET_GRAPHQL_GATEWAY_H_
+#define KONSUL_NET_GRAPHQL_GATEWAY_H_
+
+#include <cstddef>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/string_view.h"
+#include "core/api/node.h"
+#include "core/graph/loader.h"
+#include "core/http/message.h"
+#include "net/graphql/engine.h"
+
+namespace konsul::net_graphql {
+
+// Owned by the composition root; outlives the HTTP server. Fibers of the backend's scheduler only.
+class Gateway {
+ public:
+  static constexpr absl::string_view kPath = "/graphql";
+  static constexpr size_t kBatchMax = 32;
+
+  // `hosts`, as in net_api::CheckBrowser, outlives it.
+  Gateway(graph::Backend backend, const std::vector<std::string>& hosts)
+      : engine_(std::move(backend)), hosts_(hosts) {}
+
+  // For requests to kPath. Suspends.
+  http::Response Handle(const http::Request& request);
+  void AppendMetrics(std::vector<api::Reading>& out) const { engine_.AppendMetrics(out); }
+
+ private:
+  // `strict`: the response is application/graphql-response+json, which reports invalid documents
+  // in the status code, too.
+  http::Response Respond(const http::Request& request, bool strict);
+  http::Response Run(const http::Request& request, const boost::json::value& body, bool strict);
+  http::Response Refuse(int status, const graphql::Error& error);
+
+  Engine engine_;
+  const std::vector<std::string>& hosts_;
+};
+
+}  // namespace konsul::net_graphql
+
+#endif  // KONSUL_NET_GRAPHQL_GATEWAY_H_
