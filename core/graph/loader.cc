@@ -29,12 +29,17 @@ absl::Status Spent(size_t limit, absl::string_view unit) {
                                          ": select less, or use filters"));
 }
 
+absl::Status ReadTooMuch() { return Spent(Budget::kReadBytesMax, "bytes of API responses"); }
+
 absl::Status StatusOf(const http::Response& response) {
   const absl::string_view text = absl::StripTrailingAsciiWhitespace(response.body);
   if (response.status == 401 || response.status == 403) return absl::PermissionDeniedError(text);
   if (response.status == 413) return absl::OutOfRangeError(text);
   if (response.status == 429) return absl::ResourceExhaustedError(text);
-  return response.status < 500 ? absl::InvalidArgumentError(text) : absl::UnavailableError(text);
+  // An invalid filter gets 500, as in Consul.
+  const bool invalid = response.status < 500 ||
+                       absl::StartsWith(text, "Failed to create boolean expression evaluator");
+  return invalid ? absl::InvalidArgumentError(text) : absl::UnavailableError(text);
 }
 
 }  // namespace
@@ -73,6 +78,7 @@ graphql::Resolved Loader::Send(http::Request request) {
       request.method == "GET" ? request.target : absl::StrCat(responses_.size());
   auto found = responses_.find(key);
   if (found == responses_.end()) {
+    if (budget_.read_bytes > Budget::kReadBytesMax) return ReadTooMuch();
     if (budget_.requests == Budget::kRequestsMax) return Spent(budget_.requests, "API requests");
     ++budget_.requests;
     KONSUL_RETURN_IF_ERROR(memory_.Add(key.size()));
@@ -95,17 +101,28 @@ absl::StatusOr<json::value> Loader::Exchange(http::Request request, uint64_t& in
   }
   KONSUL_ASSIGN_OR_RETURN(http::Response response,
                           http::Await(env, backend_.handler, std::move(request)));
-  if (blocks) budget_.deadline = env.After(Budget::kTimeout);
-  const absl::Status gathered =
-      http::GatherBody(env, response, Budget::kReadBytesMax, &backend_.replies);
-  budget_.read_bytes += response.body.size();
-  if (budget_.read_bytes > Budget::kReadBytesMax) {
-    return Spent(Budget::kReadBytesMax, "bytes of API responses");
+  if (blocks) {
+    // One change may wake thousands of subscriptions.
+    KONSUL_RETURN_IF_ERROR(Work(kSliceBytes));
+    budget_.deadline = env.After(Budget::kTimeout);
   }
-  KONSUL_RETURN_IF_ERROR(gathered);
   if (!absl::SimpleAtoi(response.headers.Get("X-Consul-Index").value_or(""), &index)) index = 0;
   // A missing key "a//b" is redirected to an existing "a/b".
-  if (reads && (response.status == 404 || response.status == 301)) return json::value();
+  const bool missing = response.body.empty() && (response.status == 404 || response.status == 301);
+  if (reads && missing) return json::value();
+  absl::StatusOr<json::value> body = Read(response);
+  if (reads || body.ok() || response.status != 200) return body;
+  // Other codes would tell the client that it may repeat the write.
+  return absl::InternalError(absl::StrCat("The write was applied, but its result is unavailable: ",
+                                          body.status().message()));
+}
+
+absl::StatusOr<json::value> Loader::Read(http::Response& response) {
+  const absl::Status gathered =
+      http::GatherBody(backend_.env, response, Budget::kReadBytesMax, &backend_.replies);
+  budget_.read_bytes += response.body.size();
+  if (budget_.read_bytes > Budget::kReadBytesMax) return ReadTooMuch();
+  KONSUL_RETURN_IF_ERROR(gathered);
   const bool rolled_back =
       response.status == 409 && absl::StartsWith(response.body, R"({"Results")");
   if (response.status != 200 && !rolled_back) return StatusOf(response);

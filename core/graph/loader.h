@@ -74,6 +74,7 @@ class Loader final : public graphql::Context {
 
  private:
   absl::StatusOr<boost::json::value> Exchange(http::Request request, uint64_t& index);
+  absl::StatusOr<boost::json::value> Read(http::Response& response);
   absl::StatusOr<boost::json::value> Decode(absl::string_view body);
 
   const Backend& backend_;

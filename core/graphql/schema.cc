@@ -21,7 +21,7 @@ constexpr absl::string_view kBuiltIn = R"graphql(
 scalar String
 scalar Int
 scalar Boolean
-"An unsigned 64-bit integer as a decimal string. Input may also be an integer literal, or a JSON number below 2^53."
+"An unsigned 64-bit integer as a decimal string. Input may also be an exact number."
 scalar Uint64
 "Any JSON value."
 scalar JSON
@@ -51,7 +51,9 @@ type __InputValue {
   name: String! description: String type: __Type! defaultValue: String isDeprecated: Boolean!
   deprecationReason: String
 }
-type __EnumValue { name: String! description: String isDeprecated: Boolean! deprecationReason: String }
+type __EnumValue {
+  name: String! description: String isDeprecated: Boolean! deprecationReason: String
+}
 type __Directive {
   name: String! description: String isRepeatable: Boolean! locations: [__DirectiveLocation!]!
   args(includeDeprecated: Boolean = false): [__InputValue!]!
