@@ -3,6 +3,7 @@ package scenarios
 import (
 	"context"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	konsul "konsul.io/sdk/go"
@@ -27,16 +28,18 @@ func follow[T any](s *scenario, watch *konsul.Watch[T], final func(T) bool) func
 
 func watchFailover(s *scenario) {
 	c, key := s.atLeader(), s.prefix+"k"
-	failures := 0
+	var failures atomic.Int64
+	options := konsul.WatchOptions{OnError: func(error) { failures.Add(1) }}
 	followers := []func() (any, error){
-		follow(s, c.KV.WatchKey(key, konsul.WatchOptions{OnError: func(error) { failures++ }}),
+		follow(s, c.KV.WatchKey(key, options),
 			func(e *konsul.KVEntry) bool { return e != nil && string(e.Value) == "6" }),
-		follow(s, c.KV.WatchPrefix(s.prefix, konsul.WatchOptions{}, konsul.Stale()),
+		follow(s, c.KV.WatchPrefix(s.prefix, options, konsul.Stale()),
 			func(all []konsul.KVEntry) bool { return len(all) == 7 }),
-		follow(s, c.Health.WatchService("go-watched", konsul.WatchOptions{}, konsul.Passing()),
+		follow(s, c.Health.WatchService("go-watched", options, konsul.Passing()),
 			func(all []konsul.Instance) bool { return len(all) == 1 && all[0].Service.Address == "192.0.2.6" }),
 	}
 	for i := 1; i <= 6; i++ {
+		time.Sleep(150 * time.Millisecond) // lets the watches block again
 		if i == 4 {
 			s.control("kill-leader", nil)
 		}
@@ -50,7 +53,7 @@ func watchFailover(s *scenario) {
 	for _, result := range followers {
 		must(result())
 	}
-	s.that(failures > 0, "the watch did not notice the kill")
+	s.that(failures.Load() > 0, "no watch noticed the kill")
 	check(s.admin.Catalog.Deregister(s.ctx, api.DeregisterRequest{Node: "go-watched"}))
 }
 
