@@ -18,8 +18,10 @@ import (
 
 	"konsul.io/cmd/konsul-operator/api/v1alpha1"
 	"konsul.io/cmd/konsul-operator/internal/access"
+	"konsul.io/cmd/konsul-operator/internal/catalogsync"
 	"konsul.io/cmd/konsul-operator/internal/cluster"
 	"konsul.io/cmd/konsul-operator/internal/inject"
+	"konsul.io/cmd/konsul-operator/internal/resources"
 )
 
 var (
@@ -74,7 +76,9 @@ func run() error {
 		return err
 	}
 
-	// Controllers of the other kinds.
+	if err := errors.Join(resources.Setup(mgr, clients), catalogsync.Setup(ctx, mgr, clients)); err != nil {
+		return err
+	}
 
 	if err := errors.Join(
 		mgr.Add(certificate),

@@ -46,6 +46,8 @@ type KonsulClusterSpec struct {
 	Agents Agents `json:"agents,omitempty"`
 	// +kubebuilder:default={}
 	Injection Injection `json:"injection,omitempty"`
+	// The Kubernetes Services that are registered in the catalog.
+	ServiceSync ServiceSync `json:"serviceSync,omitempty"`
 	// Delete also deletes the data volumes and secrets when this resource is deleted.
 	// +kubebuilder:default=Retain
 	DeletionPolicy DeletionPolicy `json:"deletionPolicy,omitempty"`

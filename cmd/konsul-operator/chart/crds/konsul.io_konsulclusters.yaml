@@ -431,6 +431,22 @@ spec:
                       type: object
                     type: array
                 type: object
+              serviceSync:
+                description: The Kubernetes Services that are registered in the catalog.
+                properties:
+                  all:
+                    description: Also sync Services that have no konsul.io/sync annotation.
+                    type: boolean
+                  namespaces:
+                    description: Kubernetes namespaces, besides this resource's, whose
+                      Services may be synced; "*" for all.
+                    items:
+                      pattern: ^(\*|[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?)$
+                      type: string
+                    maxItems: 256
+                    type: array
+                    x-kubernetes-list-type: set
+                type: object
             required:
             - image
             type: object
