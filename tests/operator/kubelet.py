@@ -161,6 +161,7 @@ class Pod(threading.Thread):
                      for c in self.spec.get("initContainers", [])]
         self.main = [Container(self, c, False) for c in self.spec["containers"]]
         self.deleted, self.reported, self.volumes = threading.Event(), None, {}
+        self.sandbox = network.Sandbox()
         self.start()
 
     def container(self, name):
@@ -220,7 +221,6 @@ class Pod(threading.Thread):
             self.reported = status
 
     def run(self):
-        self.sandbox = network.Sandbox()
         etc = self.directory / "etc"
         etc.mkdir(parents=True)
         (etc / "hosts").write_text("127.0.0.1 localhost\n")
@@ -243,11 +243,12 @@ class Pod(threading.Thread):
         deadline = time.time() + self.spec["terminationGracePeriodSeconds"]
         for container in reversed(self.init + self.main):
             container.stop(deadline)
-        self.sandbox.close()
         shutil.rmtree(self.directory)
         with contextlib.suppress(OSError):
             self.api.request("DELETE", self.path,
                              {"gracePeriodSeconds": 0, "preconditions": {"uid": self.uid}})
+        time.sleep(5)  # Until DNS has caught up, connections are refused rather than left to time out.
+        self.sandbox.close()
 
     def kill(self):
         for container in self.init + self.main:

@@ -38,16 +38,17 @@ const (
 // settings.
 const script = `cd /konsul/data
 umask 077
+mkdir -p config
 printf %s "$AGENT_CA" >ca.pem
-printf %s "$AGENT_CONFIG" >agent.json
+printf %s "$AGENT_CONFIG" >config/agent.json
 servers="-http-addr=$AGENT_SERVERS -ca-file=ca.pem"
 [ -s token ] || konsulctl login $servers -method=` + AuthMethod + ` -bearer-token-file=/konsul/login/token -token-sink-file=token >/dev/null
 [ -s gossip-key ] || konsulctl kv get $servers -token-file=token -namespace=` + KeyNamespace + ` ` + GossipKey + ` >gossip-key
 {
   printf 'encrypt = "%s"\n' "$(cat gossip-key)"
   for kind in $AGENT_TOKENS; do printf 'acl { tokens { %s = "%s" } }\n' "$kind" "$(cat token)"; done
-} >secrets.hcl
-exec env -i PATH="$PATH" konsul agent -config-dir=/konsul/config -config-file=agent.json -config-file=secrets.hcl \
+} >config/secrets.hcl
+exec env -i PATH="$PATH" konsul agent -config-dir=/konsul/config -config-dir=/konsul/data/config \
   -data-dir=/konsul/data/agent -node="` + NodePrefix + `$POD_UID" -bind=0.0.0.0 -advertise="$POD_IP" \
   -node-meta="k8s-namespace:$POD_NAMESPACE" -node-meta="k8s-pod:$POD_NAME" -node-meta="k8s-node:$NODE_NAME"
 `

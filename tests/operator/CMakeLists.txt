@@ -1,0 +1,6 @@
+# The Kubernetes operator, against a real API server.
+if(KONSUL_TESTS AND TARGET konsul)
+  konsul_script_tests(operator)
+  get_property(tests DIRECTORY PROPERTY TESTS)
+  set_tests_properties(${tests} PROPERTIES TIMEOUT 1800 RUN_SERIAL ON)
+endif()

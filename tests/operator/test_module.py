@@ -1,0 +1,41 @@
+"""The operator's unit tests pass, its generated files are current, and the chart checks its values."""
+
+import pathlib
+import shutil
+import subprocess
+import tempfile
+import unittest
+
+from kube import MODULE, ROOT
+
+
+def template(release, *settings):
+    return subprocess.run(["helm", "template", release, MODULE / "chart", *(f"--set={s}" for s in settings)],
+                          capture_output=True, text=True, check=False)
+
+
+class Module(unittest.TestCase):
+    def test_units(self):
+        subprocess.run(["go", "test", "./..."], cwd=MODULE, check=True)
+
+    def test_generated_files_are_current(self):
+        with tempfile.TemporaryDirectory() as directory:
+            copy = shutil.copytree(MODULE, pathlib.Path(directory, MODULE.relative_to(ROOT)))
+            pathlib.Path(directory, "sdk").symlink_to(ROOT / "sdk")
+            shutil.rmtree(copy / "chart/crds")
+            subprocess.run([copy / "generate.sh"], check=True)
+            subprocess.run(["diff", "-ru", MODULE, copy], check=True)
+
+    @unittest.skipUnless(shutil.which("helm"), "needs helm")
+    def test_chart_values(self):
+        subprocess.run(["helm", "lint", "--strict", "--quiet", MODULE / "chart"], check=True)
+        for setting in ("replica=1", "replicas=two", "image.pullPolicy=always", "clusterNamespaces[0]=A"):
+            self.assertIn("schema", template("konsul", setting).stderr, setting)
+        rendered = template("1.dev", "clusterNamespaces={a,123}", "image.tag=2", "image.pullSecrets={key}",
+                            "nodeSelector.disk=ssd", "tolerations[0].operator=Exists").stdout
+        for text in ("name: konsul-1-dev-operator\n", 'namespace: "123"', "konsul-operator:2", "disk: ssd"):
+            self.assertIn(text, rendered)
+
+
+if __name__ == "__main__":
+    unittest.main()
