@@ -8279,7 +8279,7 @@ components:
         Addr: {type: string}
         Port: {type: integer}
         Tags: {type: [object, 'null'], additionalProperties: {type: string}}
-        Status: {type: integer, format: int64, description: '1 alive, 2 leaving, 3 left, 4 failed.'}
+        Status: {type: integer, description: '1 alive, 2 leaving, 3 left, 4 failed.'}
         ProtocolMin: {type: integer}
         ProtocolMax: {type: integer}
         ProtocolCur: {type: integer}
@@ -8294,11 +8294,11 @@ components:
         Service: {type: string}
         Tags: {type: array, items: {type: string}}
         Meta: {type: object, additionalProperties: {type: string}}
-        Port: {type: integer, format: uint64}
+        Port: {type: integer}
         Address: {type: string}
         SocketPath: {type: string, description: Missing when empty.}
-        TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer, format: uint64}}}, description: Missing when empty.}
-        Weights: {type: object, properties: {Passing: {type: integer, format: uint64}, Warning: {type: integer, format: uint64}}}
+        TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}, description: Missing when empty.}
+        Weights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}
         EnableTagOverride: {type: boolean}
         ContentHash: {type: string, description: Missing when empty.}
         Proxy: {type: object, additionalProperties: {}, description: Missing when empty.}
@@ -8309,7 +8309,7 @@ components:
       type: object
       properties:
         AggregatedStatus: {type: string}
-        Service: {type: object, properties: {Kind: {type: string}, ID: {type: string}, Service: {type: string}, Tags: {type: array, items: {type: string}}, Meta: {type: object, additionalProperties: {type: string}}, Port: {type: integer, format: uint64}, Address: {type: string}, SocketPath: {type: string}, TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer, format: uint64}}}}, Weights: {type: object, properties: {Passing: {type: integer, format: uint64}, Warning: {type: integer, format: uint64}}}, EnableTagOverride: {type: boolean}, ContentHash: {type: string}, Proxy: {type: object, additionalProperties: {}}, Connect: {type: object, properties: {Native: {type: boolean}}}, Datacenter: {type: string}, Locality: {type: object, additionalProperties: {}}}}
+        Service: {type: object, properties: {Kind: {type: string}, ID: {type: string}, Service: {type: string}, Tags: {type: array, items: {type: string}}, Meta: {type: object, additionalProperties: {type: string}}, Port: {type: integer}, Address: {type: string}, SocketPath: {type: string}, TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}}, Weights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}, EnableTagOverride: {type: boolean}, ContentHash: {type: string}, Proxy: {type: object, additionalProperties: {}}, Connect: {type: object, properties: {Native: {type: boolean}}}, Datacenter: {type: string}, Locality: {type: object, additionalProperties: {}}}}
         Checks: {type: array, items: {type: object, properties: {Node: {type: string}, CheckID: {type: string}, Name: {type: string}, Status: {type: string}, Notes: {type: string}, Output: {type: string}, ServiceID: {type: string}, ServiceName: {type: string}, ServiceTags: {type: array, items: {type: string}}, Type: {type: string}, Interval: {type: string}, Timeout: {type: string}, ExposedPort: {type: integer}, Definition: {type: object, additionalProperties: {}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}}
     AutopilotConfiguration:
       type: object
@@ -8335,7 +8335,7 @@ components:
       type: object
       properties:
         Node: {type: object, properties: {ID: {type: string}, Node: {type: string}, Address: {type: string}, Datacenter: {type: string}, TaggedAddresses: {type: [object, 'null'], additionalProperties: {type: string}}, Meta: {type: [object, 'null'], additionalProperties: {type: string}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}
-        Service: {type: object, properties: {Kind: {type: string}, ID: {type: string}, Service: {type: string}, Tags: {type: array, items: {type: string}}, Address: {type: string}, TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer, format: uint64}}}}, Meta: {type: object, additionalProperties: {type: string}}, Port: {type: integer, format: uint64}, SocketPath: {type: string}, Weights: {type: object, properties: {Passing: {type: integer, format: uint64}, Warning: {type: integer, format: uint64}}}, EnableTagOverride: {type: boolean}, Proxy: {type: object, additionalProperties: {}}, Connect: {type: object, properties: {Native: {type: boolean}}}, Locality: {type: object, additionalProperties: {}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}
+        Service: {type: object, properties: {Kind: {type: string}, ID: {type: string}, Service: {type: string}, Tags: {type: array, items: {type: string}}, Address: {type: string}, TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}}, Meta: {type: object, additionalProperties: {type: string}}, Port: {type: integer}, SocketPath: {type: string}, Weights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}, EnableTagOverride: {type: boolean}, Proxy: {type: object, additionalProperties: {}}, Connect: {type: object, properties: {Native: {type: boolean}}}, Locality: {type: object, additionalProperties: {}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}
         Checks: {type: array, items: {type: object, properties: {Node: {type: string}, CheckID: {type: string}, Name: {type: string}, Status: {type: string}, Notes: {type: string}, Output: {type: string}, ServiceID: {type: string}, ServiceName: {type: string}, ServiceTags: {type: array, items: {type: string}}, Type: {type: string}, Interval: {type: string}, Timeout: {type: string}, ExposedPort: {type: integer}, Definition: {type: object, additionalProperties: {}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}}
         Status: {type: string}
         Maintenance: {type: boolean}
@@ -8380,10 +8380,10 @@ components:
         Tags: {type: array, items: {type: string}, description: The first 16 in sorted order.}
         Status: {type: string, description: That of the worst instance.}
         Instances: {type: integer, format: uint64}
-        Passing: {type: integer, format: uint64}
-        Warning: {type: integer, format: uint64}
-        Critical: {type: integer, format: uint64}
-        Maintenance: {type: integer, format: uint64, description: Instances in maintenance; also counted as critical.}
+        Passing: {type: integer}
+        Warning: {type: integer}
+        Critical: {type: integer}
+        Maintenance: {type: integer, description: Instances in maintenance; also counted as critical.}
     BrowseSession:
       type: object
       properties:
@@ -8402,9 +8402,9 @@ components:
     BrowseSummary:
       type: object
       properties:
-        Services: {type: object, properties: {Total: {type: integer, format: uint64}, Passing: {type: integer, format: uint64}, Warning: {type: integer, format: uint64}, Critical: {type: integer, format: uint64}}}
-        Instances: {type: object, properties: {Total: {type: integer, format: uint64}, Passing: {type: integer, format: uint64}, Warning: {type: integer, format: uint64}, Critical: {type: integer, format: uint64}}}
-        Nodes: {type: object, properties: {Total: {type: integer, format: uint64}, Passing: {type: integer, format: uint64}, Warning: {type: integer, format: uint64}, Critical: {type: integer, format: uint64}}}
+        Services: {type: object, properties: {Total: {type: integer, format: uint64}, Passing: {type: integer}, Warning: {type: integer}, Critical: {type: integer}}}
+        Instances: {type: object, properties: {Total: {type: integer, format: uint64}, Passing: {type: integer}, Warning: {type: integer}, Critical: {type: integer}}}
+        Nodes: {type: object, properties: {Total: {type: integer, format: uint64}, Passing: {type: integer}, Warning: {type: integer}, Critical: {type: integer}}}
     CARoot:
       type: object
       properties:
@@ -8457,9 +8457,9 @@ components:
         Interval: {type: integer, format: uint64}
         Timeout: {type: integer, format: uint64}
         DeregisterCriticalServiceAfter: {type: integer, format: uint64}
-        SuccessBeforePassing: {type: integer, format: uint64}
-        FailuresBeforeWarning: {type: integer, format: uint64}
-        FailuresBeforeCritical: {type: integer, format: uint64}
+        SuccessBeforePassing: {type: integer}
+        FailuresBeforeWarning: {type: integer}
+        FailuresBeforeCritical: {type: integer}
         UDP: {type: string}
         Args: {type: array, items: {type: string}, description: The program and its arguments.}
         AliasNode: {type: string}
@@ -8538,7 +8538,7 @@ components:
       type: object
       properties:
         Node: {type: object, properties: {ID: {type: string}, Node: {type: string}, Address: {type: string}, Datacenter: {type: string}, TaggedAddresses: {type: [object, 'null'], additionalProperties: {type: string}}, Meta: {type: [object, 'null'], additionalProperties: {type: string}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}
-        Service: {type: object, properties: {Kind: {type: string}, ID: {type: string}, Service: {type: string}, Tags: {type: array, items: {type: string}}, Address: {type: string}, TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer, format: uint64}}}}, Meta: {type: object, additionalProperties: {type: string}}, Port: {type: integer, format: uint64}, SocketPath: {type: string}, Weights: {type: object, properties: {Passing: {type: integer, format: uint64}, Warning: {type: integer, format: uint64}}}, EnableTagOverride: {type: boolean}, Proxy: {type: object, additionalProperties: {}}, Connect: {type: object, properties: {Native: {type: boolean}}}, Locality: {type: object, additionalProperties: {}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}
+        Service: {type: object, properties: {Kind: {type: string}, ID: {type: string}, Service: {type: string}, Tags: {type: array, items: {type: string}}, Address: {type: string}, TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}}, Meta: {type: object, additionalProperties: {type: string}}, Port: {type: integer}, SocketPath: {type: string}, Weights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}, EnableTagOverride: {type: boolean}, Proxy: {type: object, additionalProperties: {}}, Connect: {type: object, properties: {Native: {type: boolean}}}, Locality: {type: object, additionalProperties: {}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}
         Checks: {type: array, items: {type: object, properties: {Node: {type: string}, CheckID: {type: string}, Name: {type: string}, Status: {type: string}, Notes: {type: string}, Output: {type: string}, ServiceID: {type: string}, ServiceName: {type: string}, ServiceTags: {type: array, items: {type: string}}, Type: {type: string}, Interval: {type: string}, Timeout: {type: string}, ExposedPort: {type: integer}, Definition: {type: object, additionalProperties: {}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}}
     KvEntry:
       type: object
@@ -8677,11 +8677,11 @@ components:
         Service: {type: string}
         Tags: {type: array, items: {type: string}}
         Address: {type: string}
-        TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer, format: uint64}}}, description: Missing when empty.}
+        TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}, description: Missing when empty.}
         Meta: {type: object, additionalProperties: {type: string}}
-        Port: {type: integer, format: uint64}
+        Port: {type: integer}
         SocketPath: {type: string, description: Missing when empty.}
-        Weights: {type: object, properties: {Passing: {type: integer, format: uint64}, Warning: {type: integer, format: uint64}}}
+        Weights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}
         EnableTagOverride: {type: boolean}
         Proxy: {type: object, additionalProperties: {}}
         Connect: {type: object, properties: {Native: {type: boolean}}}
@@ -8702,10 +8702,10 @@ components:
         ServiceName: {type: string}
         ServiceTags: {type: array, items: {type: string}}
         ServiceAddress: {type: string}
-        ServiceTaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer, format: uint64}}}, description: Missing when empty.}
-        ServiceWeights: {type: object, properties: {Passing: {type: integer, format: uint64}, Warning: {type: integer, format: uint64}}}
+        ServiceTaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}, description: Missing when empty.}
+        ServiceWeights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}
         ServiceMeta: {type: object, additionalProperties: {type: string}}
-        ServicePort: {type: integer, format: uint64}
+        ServicePort: {type: integer}
         ServiceSocketPath: {type: string}
         ServiceEnableTagOverride: {type: boolean}
         ServiceProxy: {type: object, additionalProperties: {}}

@@ -354,7 +354,7 @@ type AgentMember struct {
 	ProtocolMin int    `json:"ProtocolMin,omitzero"`
 
 	// Status 1 alive, 2 leaving, 3 left, 4 failed.
-	Status int64             `json:"Status,omitzero"`
+	Status int               `json:"Status,omitzero"`
 	Tags   map[string]string `json:"Tags,omitzero"`
 }
 
@@ -434,7 +434,7 @@ type AgentService struct {
 	// Locality Missing when empty.
 	Locality map[string]any    `json:"Locality,omitzero"`
 	Meta     map[string]string `json:"Meta,omitzero"`
-	Port     uint64            `json:"Port,omitzero"`
+	Port     int               `json:"Port,omitzero"`
 
 	// Proxy Missing when empty.
 	Proxy   map[string]any `json:"Proxy,omitzero"`
@@ -446,12 +446,12 @@ type AgentService struct {
 	// TaggedAddresses Missing when empty.
 	TaggedAddresses map[string]struct {
 		Address string `json:"Address,omitzero"`
-		Port    uint64 `json:"Port,omitzero"`
+		Port    int    `json:"Port,omitzero"`
 	} `json:"TaggedAddresses,omitzero"`
 	Tags    []string `json:"Tags,omitzero"`
 	Weights struct {
-		Passing uint64 `json:"Passing,omitzero"`
-		Warning uint64 `json:"Warning,omitzero"`
+		Passing int `json:"Passing,omitzero"`
+		Warning int `json:"Warning,omitzero"`
 	} `json:"Weights,omitzero"`
 }
 
@@ -488,18 +488,18 @@ type AgentServiceHealth struct {
 		Kind              string            `json:"Kind,omitzero"`
 		Locality          map[string]any    `json:"Locality,omitzero"`
 		Meta              map[string]string `json:"Meta,omitzero"`
-		Port              uint64            `json:"Port,omitzero"`
+		Port              int               `json:"Port,omitzero"`
 		Proxy             map[string]any    `json:"Proxy,omitzero"`
 		Service           string            `json:"Service,omitzero"`
 		SocketPath        string            `json:"SocketPath,omitzero"`
 		TaggedAddresses   map[string]struct {
 			Address string `json:"Address,omitzero"`
-			Port    uint64 `json:"Port,omitzero"`
+			Port    int    `json:"Port,omitzero"`
 		} `json:"TaggedAddresses,omitzero"`
 		Tags    []string `json:"Tags,omitzero"`
 		Weights struct {
-			Passing uint64 `json:"Passing,omitzero"`
-			Warning uint64 `json:"Warning,omitzero"`
+			Passing int `json:"Passing,omitzero"`
+			Warning int `json:"Warning,omitzero"`
 		} `json:"Weights,omitzero"`
 	} `json:"Service,omitzero"`
 }
@@ -628,18 +628,18 @@ type BrowseInstance struct {
 		Locality          map[string]any    `json:"Locality,omitzero"`
 		Meta              map[string]string `json:"Meta,omitzero"`
 		ModifyIndex       uint64            `json:"ModifyIndex,omitzero"`
-		Port              uint64            `json:"Port,omitzero"`
+		Port              int               `json:"Port,omitzero"`
 		Proxy             map[string]any    `json:"Proxy,omitzero"`
 		Service           string            `json:"Service,omitzero"`
 		SocketPath        string            `json:"SocketPath,omitzero"`
 		TaggedAddresses   map[string]struct {
 			Address string `json:"Address,omitzero"`
-			Port    uint64 `json:"Port,omitzero"`
+			Port    int    `json:"Port,omitzero"`
 		} `json:"TaggedAddresses,omitzero"`
 		Tags    []string `json:"Tags,omitzero"`
 		Weights struct {
-			Passing uint64 `json:"Passing,omitzero"`
-			Warning uint64 `json:"Warning,omitzero"`
+			Passing int `json:"Passing,omitzero"`
+			Warning int `json:"Warning,omitzero"`
 		} `json:"Weights,omitzero"`
 	} `json:"Service,omitzero"`
 	Status string `json:"Status,omitzero"`
@@ -718,21 +718,21 @@ type BrowseNode struct {
 
 // BrowseService defines model for BrowseService.
 type BrowseService struct {
-	Critical  uint64 `json:"Critical,omitzero"`
+	Critical  int    `json:"Critical,omitzero"`
 	Instances uint64 `json:"Instances,omitzero"`
 	Kind      string `json:"Kind,omitzero"`
 
 	// Maintenance Instances in maintenance; also counted as critical.
-	Maintenance uint64 `json:"Maintenance,omitzero"`
+	Maintenance int    `json:"Maintenance,omitzero"`
 	Name        string `json:"Name,omitzero"`
-	Passing     uint64 `json:"Passing,omitzero"`
+	Passing     int    `json:"Passing,omitzero"`
 
 	// Status That of the worst instance.
 	Status string `json:"Status,omitzero"`
 
 	// Tags The first 16 in sorted order.
 	Tags    []string `json:"Tags,omitzero"`
-	Warning uint64   `json:"Warning,omitzero"`
+	Warning int      `json:"Warning,omitzero"`
 }
 
 // BrowseSession defines model for BrowseSession.
@@ -763,22 +763,22 @@ type BrowseSession struct {
 // BrowseSummary defines model for BrowseSummary.
 type BrowseSummary struct {
 	Instances struct {
-		Critical uint64 `json:"Critical,omitzero"`
-		Passing  uint64 `json:"Passing,omitzero"`
+		Critical int    `json:"Critical,omitzero"`
+		Passing  int    `json:"Passing,omitzero"`
 		Total    uint64 `json:"Total,omitzero"`
-		Warning  uint64 `json:"Warning,omitzero"`
+		Warning  int    `json:"Warning,omitzero"`
 	} `json:"Instances,omitzero"`
 	Nodes struct {
-		Critical uint64 `json:"Critical,omitzero"`
-		Passing  uint64 `json:"Passing,omitzero"`
+		Critical int    `json:"Critical,omitzero"`
+		Passing  int    `json:"Passing,omitzero"`
 		Total    uint64 `json:"Total,omitzero"`
-		Warning  uint64 `json:"Warning,omitzero"`
+		Warning  int    `json:"Warning,omitzero"`
 	} `json:"Nodes,omitzero"`
 	Services struct {
-		Critical uint64 `json:"Critical,omitzero"`
-		Passing  uint64 `json:"Passing,omitzero"`
+		Critical int    `json:"Critical,omitzero"`
+		Passing  int    `json:"Passing,omitzero"`
 		Total    uint64 `json:"Total,omitzero"`
-		Warning  uint64 `json:"Warning,omitzero"`
+		Warning  int    `json:"Warning,omitzero"`
 	} `json:"Services,omitzero"`
 }
 
@@ -838,8 +838,8 @@ type CheckDefinition struct {
 
 	// DockerContainerID The container in which Args run.
 	DockerContainerID      string `json:"DockerContainerID,omitzero"`
-	FailuresBeforeCritical uint64 `json:"FailuresBeforeCritical,omitzero"`
-	FailuresBeforeWarning  uint64 `json:"FailuresBeforeWarning,omitzero"`
+	FailuresBeforeCritical int    `json:"FailuresBeforeCritical,omitzero"`
+	FailuresBeforeWarning  int    `json:"FailuresBeforeWarning,omitzero"`
 
 	// GRPC An address with an optional /SERVICE suffix.
 	GRPC       string `json:"GRPC,omitzero"`
@@ -858,7 +858,7 @@ type CheckDefinition struct {
 
 	// Status Initial status: passing, warning or critical.
 	Status               string `json:"Status,omitzero"`
-	SuccessBeforePassing uint64 `json:"SuccessBeforePassing,omitzero"`
+	SuccessBeforePassing int    `json:"SuccessBeforePassing,omitzero"`
 	TCP                  string `json:"TCP,omitzero"`
 	TCPUseTLS            bool   `json:"TCPUseTLS,omitzero"`
 
@@ -1212,18 +1212,18 @@ type Instance struct {
 		Locality          map[string]any    `json:"Locality,omitzero"`
 		Meta              map[string]string `json:"Meta,omitzero"`
 		ModifyIndex       uint64            `json:"ModifyIndex,omitzero"`
-		Port              uint64            `json:"Port,omitzero"`
+		Port              int               `json:"Port,omitzero"`
 		Proxy             map[string]any    `json:"Proxy,omitzero"`
 		Service           string            `json:"Service,omitzero"`
 		SocketPath        string            `json:"SocketPath,omitzero"`
 		TaggedAddresses   map[string]struct {
 			Address string `json:"Address,omitzero"`
-			Port    uint64 `json:"Port,omitzero"`
+			Port    int    `json:"Port,omitzero"`
 		} `json:"TaggedAddresses,omitzero"`
 		Tags    []string `json:"Tags,omitzero"`
 		Weights struct {
-			Passing uint64 `json:"Passing,omitzero"`
-			Warning uint64 `json:"Warning,omitzero"`
+			Passing int `json:"Passing,omitzero"`
+			Warning int `json:"Warning,omitzero"`
 		} `json:"Weights,omitzero"`
 	} `json:"Service,omitzero"`
 }
@@ -1689,7 +1689,7 @@ type Service struct {
 	Locality    map[string]any    `json:"Locality,omitzero"`
 	Meta        map[string]string `json:"Meta,omitzero"`
 	ModifyIndex uint64            `json:"ModifyIndex,omitzero"`
-	Port        uint64            `json:"Port,omitzero"`
+	Port        int               `json:"Port,omitzero"`
 	Proxy       map[string]any    `json:"Proxy,omitzero"`
 	Service     string            `json:"Service,omitzero"`
 
@@ -1699,12 +1699,12 @@ type Service struct {
 	// TaggedAddresses Missing when empty.
 	TaggedAddresses map[string]struct {
 		Address string `json:"Address,omitzero"`
-		Port    uint64 `json:"Port,omitzero"`
+		Port    int    `json:"Port,omitzero"`
 	} `json:"TaggedAddresses,omitzero"`
 	Tags    []string `json:"Tags,omitzero"`
 	Weights struct {
-		Passing uint64 `json:"Passing,omitzero"`
-		Warning uint64 `json:"Warning,omitzero"`
+		Passing int `json:"Passing,omitzero"`
+		Warning int `json:"Warning,omitzero"`
 	} `json:"Weights,omitzero"`
 }
 
@@ -1750,19 +1750,19 @@ type ServiceNode struct {
 	ServiceLocality   map[string]any    `json:"ServiceLocality,omitzero"`
 	ServiceMeta       map[string]string `json:"ServiceMeta,omitzero"`
 	ServiceName       string            `json:"ServiceName,omitzero"`
-	ServicePort       uint64            `json:"ServicePort,omitzero"`
+	ServicePort       int               `json:"ServicePort,omitzero"`
 	ServiceProxy      map[string]any    `json:"ServiceProxy,omitzero"`
 	ServiceSocketPath string            `json:"ServiceSocketPath,omitzero"`
 
 	// ServiceTaggedAddresses Missing when empty.
 	ServiceTaggedAddresses map[string]struct {
 		Address string `json:"Address,omitzero"`
-		Port    uint64 `json:"Port,omitzero"`
+		Port    int    `json:"Port,omitzero"`
 	} `json:"ServiceTaggedAddresses,omitzero"`
 	ServiceTags    []string `json:"ServiceTags,omitzero"`
 	ServiceWeights struct {
-		Passing uint64 `json:"Passing,omitzero"`
-		Warning uint64 `json:"Warning,omitzero"`
+		Passing int `json:"Passing,omitzero"`
+		Warning int `json:"Warning,omitzero"`
 	} `json:"ServiceWeights,omitzero"`
 	TaggedAddresses map[string]string `json:"TaggedAddresses,omitzero"`
 }

@@ -832,11 +832,8 @@ export interface components {
             Tags?: {
                 [key: string]: string;
             } | null;
-            /**
-             * Format: int64
-             * 1 alive, 2 leaving, 3 left, 4 failed.
-             */
-            Status?: bigint;
+            /** 1 alive, 2 leaving, 3 left, 4 failed. */
+            Status?: number;
             ProtocolMin?: number;
             ProtocolMax?: number;
             ProtocolCur?: number;
@@ -853,8 +850,7 @@ export interface components {
             Meta?: {
                 [key: string]: string;
             };
-            /** Format: uint64 */
-            Port?: bigint;
+            Port?: number;
             Address?: string;
             /** Missing when empty. */
             SocketPath?: string;
@@ -862,15 +858,12 @@ export interface components {
             TaggedAddresses?: {
                 [key: string]: {
                     Address?: string;
-                    /** Format: uint64 */
-                    Port?: bigint;
+                    Port?: number;
                 };
             };
             Weights?: {
-                /** Format: uint64 */
-                Passing?: bigint;
-                /** Format: uint64 */
-                Warning?: bigint;
+                Passing?: number;
+                Warning?: number;
             };
             EnableTagOverride?: boolean;
             /** Missing when empty. */
@@ -899,22 +892,18 @@ export interface components {
                 Meta?: {
                     [key: string]: string;
                 };
-                /** Format: uint64 */
-                Port?: bigint;
+                Port?: number;
                 Address?: string;
                 SocketPath?: string;
                 TaggedAddresses?: {
                     [key: string]: {
                         Address?: string;
-                        /** Format: uint64 */
-                        Port?: bigint;
+                        Port?: number;
                     };
                 };
                 Weights?: {
-                    /** Format: uint64 */
-                    Passing?: bigint;
-                    /** Format: uint64 */
-                    Warning?: bigint;
+                    Passing?: number;
+                    Warning?: number;
                 };
                 EnableTagOverride?: boolean;
                 ContentHash?: string;
@@ -1014,21 +1003,17 @@ export interface components {
                 TaggedAddresses?: {
                     [key: string]: {
                         Address?: string;
-                        /** Format: uint64 */
-                        Port?: bigint;
+                        Port?: number;
                     };
                 };
                 Meta?: {
                     [key: string]: string;
                 };
-                /** Format: uint64 */
-                Port?: bigint;
+                Port?: number;
                 SocketPath?: string;
                 Weights?: {
-                    /** Format: uint64 */
-                    Passing?: bigint;
-                    /** Format: uint64 */
-                    Warning?: bigint;
+                    Passing?: number;
+                    Warning?: number;
                 };
                 EnableTagOverride?: boolean;
                 Proxy?: {
@@ -1156,17 +1141,11 @@ export interface components {
             Status?: string;
             /** Format: uint64 */
             Instances?: bigint;
-            /** Format: uint64 */
-            Passing?: bigint;
-            /** Format: uint64 */
-            Warning?: bigint;
-            /** Format: uint64 */
-            Critical?: bigint;
-            /**
-             * Format: uint64
-             * Instances in maintenance; also counted as critical.
-             */
-            Maintenance?: bigint;
+            Passing?: number;
+            Warning?: number;
+            Critical?: number;
+            /** Instances in maintenance; also counted as critical. */
+            Maintenance?: number;
         };
         BrowseSession: {
             ID?: string;
@@ -1200,32 +1179,23 @@ export interface components {
             Services?: {
                 /** Format: uint64 */
                 Total?: bigint;
-                /** Format: uint64 */
-                Passing?: bigint;
-                /** Format: uint64 */
-                Warning?: bigint;
-                /** Format: uint64 */
-                Critical?: bigint;
+                Passing?: number;
+                Warning?: number;
+                Critical?: number;
             };
             Instances?: {
                 /** Format: uint64 */
                 Total?: bigint;
-                /** Format: uint64 */
-                Passing?: bigint;
-                /** Format: uint64 */
-                Warning?: bigint;
-                /** Format: uint64 */
-                Critical?: bigint;
+                Passing?: number;
+                Warning?: number;
+                Critical?: number;
             };
             Nodes?: {
                 /** Format: uint64 */
                 Total?: bigint;
-                /** Format: uint64 */
-                Passing?: bigint;
-                /** Format: uint64 */
-                Warning?: bigint;
-                /** Format: uint64 */
-                Critical?: bigint;
+                Passing?: number;
+                Warning?: number;
+                Critical?: number;
             };
         };
         CARoot: {
@@ -1295,12 +1265,9 @@ export interface components {
             Timeout?: string | bigint;
             /** Format: uint64 */
             DeregisterCriticalServiceAfter?: string | bigint;
-            /** Format: uint64 */
-            SuccessBeforePassing?: bigint;
-            /** Format: uint64 */
-            FailuresBeforeWarning?: bigint;
-            /** Format: uint64 */
-            FailuresBeforeCritical?: bigint;
+            SuccessBeforePassing?: number;
+            FailuresBeforeWarning?: number;
+            FailuresBeforeCritical?: number;
             UDP?: string;
             /** The program and its arguments. */
             Args?: string[];
@@ -1451,21 +1418,17 @@ export interface components {
                 TaggedAddresses?: {
                     [key: string]: {
                         Address?: string;
-                        /** Format: uint64 */
-                        Port?: bigint;
+                        Port?: number;
                     };
                 };
                 Meta?: {
                     [key: string]: string;
                 };
-                /** Format: uint64 */
-                Port?: bigint;
+                Port?: number;
                 SocketPath?: string;
                 Weights?: {
-                    /** Format: uint64 */
-                    Passing?: bigint;
-                    /** Format: uint64 */
-                    Warning?: bigint;
+                    Passing?: number;
+                    Warning?: number;
                 };
                 EnableTagOverride?: boolean;
                 Proxy?: {
@@ -1756,22 +1719,18 @@ export interface components {
             TaggedAddresses?: {
                 [key: string]: {
                     Address?: string;
-                    /** Format: uint64 */
-                    Port?: bigint;
+                    Port?: number;
                 };
             };
             Meta?: {
                 [key: string]: string;
             };
-            /** Format: uint64 */
-            Port?: bigint;
+            Port?: number;
             /** Missing when empty. */
             SocketPath?: string;
             Weights?: {
-                /** Format: uint64 */
-                Passing?: bigint;
-                /** Format: uint64 */
-                Warning?: bigint;
+                Passing?: number;
+                Warning?: number;
             };
             EnableTagOverride?: boolean;
             Proxy?: {
@@ -1809,21 +1768,17 @@ export interface components {
             ServiceTaggedAddresses?: {
                 [key: string]: {
                     Address?: string;
-                    /** Format: uint64 */
-                    Port?: bigint;
+                    Port?: number;
                 };
             };
             ServiceWeights?: {
-                /** Format: uint64 */
-                Passing?: bigint;
-                /** Format: uint64 */
-                Warning?: bigint;
+                Passing?: number;
+                Warning?: number;
             };
             ServiceMeta?: {
                 [key: string]: string;
             };
-            /** Format: uint64 */
-            ServicePort?: bigint;
+            ServicePort?: number;
             ServiceSocketPath?: string;
             ServiceEnableTagOverride?: boolean;
             ServiceProxy?: {
@@ -1905,7 +1860,6 @@ export const schemaShapes: Record<string, Shape> = {
     "KvOp": {"Flags":true,"Index":true},
     "SnapshotDiff": {"SnapshotIndex":true},
     "RegisterRequest": {"Service":"Service"},
-    "AgentSelf": {"Member":"AgentMember"},
     "RaftConfiguration": {"Servers":{"LastIndex":true},"Index":true},
     "AutopilotServer": {"LastTerm":true,"LastIndex":true},
     "AutopilotHealth": {"Servers":"AutopilotServer"},
@@ -1924,28 +1878,26 @@ export const schemaShapes: Record<string, Shape> = {
     "AclRole": {"CreateIndex":true,"ModifyIndex":true},
     "AclToken": {"CreateIndex":true,"ModifyIndex":true},
     "AclUser": {"CreateIndex":true,"ModifyIndex":true},
-    "AgentMember": {"Status":true},
-    "AgentService": {"Port":true,"TaggedAddresses":{"*":{"Port":true}},"Weights":{"Passing":true,"Warning":true}},
-    "AgentServiceHealth": {"Service":{"Port":true,"TaggedAddresses":{"*":{"Port":true}},"Weights":{"Passing":true,"Warning":true}},"Checks":{"CreateIndex":true,"ModifyIndex":true}},
+    "AgentServiceHealth": {"Checks":{"CreateIndex":true,"ModifyIndex":true}},
     "AutopilotConfiguration": {"MaxTrailingLogs":true,"MinQuorum":true,"CreateIndex":true,"ModifyIndex":true},
     "BrowseGraph": {"Impacted":true},
-    "BrowseInstance": {"Node":{"CreateIndex":true,"ModifyIndex":true},"Service":{"TaggedAddresses":{"*":{"Port":true}},"Port":true,"Weights":{"Passing":true,"Warning":true},"CreateIndex":true,"ModifyIndex":true},"Checks":{"CreateIndex":true,"ModifyIndex":true}},
+    "BrowseInstance": {"Node":{"CreateIndex":true,"ModifyIndex":true},"Service":{"CreateIndex":true,"ModifyIndex":true},"Checks":{"CreateIndex":true,"ModifyIndex":true}},
     "BrowseKey": {"Size":true,"Flags":true,"ModifyIndex":true},
     "BrowseKvUsage": {"Keys":true,"Bytes":true,"Locked":true},
     "BrowseLock": {"LockIndex":true},
     "BrowseNode": {"Services":true,"Checks":{"CreateIndex":true,"ModifyIndex":true}},
-    "BrowseService": {"Instances":true,"Passing":true,"Warning":true,"Critical":true,"Maintenance":true},
+    "BrowseService": {"Instances":true},
     "BrowseSession": {"LockDelay":true,"CreateIndex":true,"ModifyIndex":true,"Locks":true},
-    "BrowseSummary": {"Services":{"Total":true,"Passing":true,"Warning":true,"Critical":true},"Instances":{"Total":true,"Passing":true,"Warning":true,"Critical":true},"Nodes":{"Total":true,"Passing":true,"Warning":true,"Critical":true}},
+    "BrowseSummary": {"Services":{"Total":true},"Instances":{"Total":true},"Nodes":{"Total":true}},
     "CARoot": {"SerialNumber":true,"PrivateKeyBits":true,"CreateIndex":true,"ModifyIndex":true},
     "Check": {"CreateIndex":true,"ModifyIndex":true},
-    "CheckDefinition": {"TTL":true,"Interval":true,"Timeout":true,"DeregisterCriticalServiceAfter":true,"SuccessBeforePassing":true,"FailuresBeforeWarning":true,"FailuresBeforeCritical":true,"OutputMaxSize":true},
+    "CheckDefinition": {"TTL":true,"Interval":true,"Timeout":true,"DeregisterCriticalServiceAfter":true,"OutputMaxSize":true},
     "Event": {"LTime":true},
     "Explanation": {"History":{"Index":true}},
     "HistoryChange": {"Index":true,"Size":true},
     "HistoryRollback": {"Index":true,"Created":true,"Updated":true,"Deleted":true},
     "HistoryRule": {"MaxVersions":true,"MaxBytes":true,"Changes":true,"Bytes":true,"OldestIndex":true},
-    "Instance": {"Node":{"CreateIndex":true,"ModifyIndex":true},"Service":{"TaggedAddresses":{"*":{"Port":true}},"Port":true,"Weights":{"Passing":true,"Warning":true},"CreateIndex":true,"ModifyIndex":true},"Checks":{"CreateIndex":true,"ModifyIndex":true}},
+    "Instance": {"Node":{"CreateIndex":true,"ModifyIndex":true},"Service":{"CreateIndex":true,"ModifyIndex":true},"Checks":{"CreateIndex":true,"ModifyIndex":true}},
     "KvEntry": {"LockIndex":true,"Flags":true,"CreateIndex":true,"ModifyIndex":true},
     "KvMatch": {"Size":true,"ModifyIndex":true},
     "KvSchema": {"Version":true,"OldestVersion":true,"CreateIndex":true,"ModifyIndex":true,"Violations":{"Version":true}},
@@ -1957,8 +1909,8 @@ export const schemaShapes: Record<string, Shape> = {
     "ReplicationConflict": {"ID":true,"Flags":true,"Index":true},
     "ReplicationRole": {"Epoch":true,"ReplicatedIndex":true},
     "Segment": {"CreateIndex":true,"ModifyIndex":true},
-    "Service": {"TaggedAddresses":{"*":{"Port":true}},"Port":true,"Weights":{"Passing":true,"Warning":true},"CreateIndex":true,"ModifyIndex":true},
-    "ServiceNode": {"ServiceTaggedAddresses":{"*":{"Port":true}},"ServiceWeights":{"Passing":true,"Warning":true},"ServicePort":true,"CreateIndex":true,"ModifyIndex":true},
+    "Service": {"CreateIndex":true,"ModifyIndex":true},
+    "ServiceNode": {"CreateIndex":true,"ModifyIndex":true},
     "Session": {"LockDelay":true,"CreateIndex":true,"ModifyIndex":true},
     "TimedEvent": {"LTime":true},
     "TokenLimits": {"Watches":true,"RequestsPerSecond":true,"Burst":true},
@@ -2017,8 +1969,6 @@ export const responseShapes: Record<string, Shape> = {
     "GET /v1/acl/replication": "AclReplication",
     "PUT /v1/session/renew/{id}": "Session",
     "GET /v1/health/checks/{service}": "Check",
-    "GET /v1/agent/services": {"*":"AgentService"},
-    "GET /v1/agent/service/{id}": "AgentService",
     "GET /v1/cluster/status": "ClusterStatus",
     "GET /v1/query/{query}/execute": {"Nodes":"Instance"},
     "GET /v1/query/{query}/explain": {"Query":"PreparedQuery"},
@@ -2034,7 +1984,6 @@ export const responseShapes: Record<string, Shape> = {
     "GET /v1/catalog/nodes": "Node",
     "GET /v1/catalog/node/{node}": {"Node":"Node","Services":{"*":"Service"}},
     "GET /v1/health/state/{state}": "Check",
-    "GET /v1/agent/members": "AgentMember",
     "GET /v1/cluster/peers": "ClusterPeers",
     "GET /v1/cluster/stats": "ClusterStats",
     "GET /v1/browse/tokens": {"Items":"AclToken"},
@@ -2057,7 +2006,6 @@ export const responseShapes: Record<string, Shape> = {
     "GET /v1/operator/dr": "DrStatus",
     "GET /v1/history/kv": {"Items":"KvEntry"},
     "GET /v1/event/list": "Event",
-    "GET /v1/agent/self": "AgentSelf",
     "GET /v1/namespace/{name}": "Namespace",
     "PUT /v1/namespace/{name}": "Namespace",
     "GET /v1/namespaces": "Namespace",

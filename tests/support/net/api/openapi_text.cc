@@ -3,6 +3,7 @@
 #include <map>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
@@ -24,6 +25,18 @@ std::string Scalar(absl::string_view text) {
                : absl::StrCat("'", absl::StrReplaceAll(text, {{"'", "''"}}), "'");
 }
 
+// Stored in 64 bits, but small. With a format, JavaScript clients would get them as bigint.
+constexpr absl::string_view kSmallNumbers[] = {"Port",
+                                               "ServicePort",
+                                               "Passing",
+                                               "Warning",
+                                               "Critical",
+                                               "Maintenance",
+                                               "Status",
+                                               "SuccessBeforePassing",
+                                               "FailuresBeforeWarning",
+                                               "FailuresBeforeCritical"};
+
 std::string PropertiesOf(const Member& member);
 
 std::string TypeOf(const Member& member) {
@@ -39,7 +52,8 @@ std::string TypeOf(const Member& member) {
     case Kind::kBool:
       return "type: boolean";
     case Kind::kNumber:
-      if (member.bits < 64) return "type: integer";
+      if (member.bits < 64 || absl::c_linear_search(kSmallNumbers, member.name))
+        return "type: integer";
       return absl::StrCat("type: integer, format: ", member.is_signed ? "int64" : "uint64");
     case Kind::kTexts:
       return absl::StrCat("type: ", type("array"), ", items: {type: string}");
