@@ -75,7 +75,9 @@ class Environment {
   }
 
   token(): string | undefined {
-    return (this.get('HTTP_TOKEN') ?? this.file('HTTP_TOKEN_FILE'))?.trim();
+    const token = this.get('HTTP_TOKEN') ?? this.file('HTTP_TOKEN_FILE');
+    if (token?.trim() === '') throw new TypeError('the token variable or token file is blank');
+    return token?.trim();
   }
 
   authorities(): string | undefined {
@@ -92,7 +94,7 @@ class Environment {
 function connectionOptions(tls: TLSOptions, env: Environment): ConnectionOptions {
   const pem = (name: string, content: string | Uint8Array | undefined) => {
     if (content === undefined) return undefined;
-    const text = Buffer.from(content).toString().replaceAll('\uFEFF', '');
+    const text = Buffer.from(content).toString().replaceAll('\uFEFF', '').replace(/\r\n?/g, '\n');
     // Node.js silently ignores a CA that is not PEM.
     if (!text.includes('-----BEGIN ')) throw new TypeError(`the TLS ${name} must contain PEM data`);
     return text;

@@ -39,7 +39,7 @@ const scenarios: Scenarios = {
       KONSUL_HTTP_ADDR: t.agents.join(', ').replaceAll('https://', ''),
       CONSUL_HTTP_SSL: 'true',
       CONSUL_HTTP_TOKEN_FILE: file(`\uFEFF${token}\r\n`),
-      CONSUL_CAPATH: resolve(file(`\uFEFF${ca.replaceAll('\n', '\r\n')}`), '..'),
+      CONSUL_CAPATH: resolve(file(`\uFEFF${ca.replaceAll('\n', '\r')}`), '..'),
       CONSUL_NAMESPACE: t.env('SDK_NAMESPACE'),
     };
     assert.equal(await t.client({ ...unset, env }).kv.get(t.name), null);
@@ -67,6 +67,7 @@ const scenarios: Scenarios = {
       () => new Client({ token: `${token}\n` }),
       /must be printable ASCII without spaces$/,
     );
+    assert.throws(() => new Client({ env: { CONSUL_HTTP_TOKEN_FILE: file('') } }), /blank/);
     assert.throws(() => new Client({ timeout: Infinity }), RangeError);
     assert.throws(() => new Client({ env: { CONSUL_HTTP_SSL: 'yes' } }), /true or false/);
     const dead = t.client({ addresses: [t.env('SDK_DEAD_ADDR')], retryFor: 0 });
