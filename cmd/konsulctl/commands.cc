@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cmd/konsulctl/apply.h"
 #include "cmd/konsulctl/chaos.h"
 #include "cmd/konsulctl/config.h"
 #include "cmd/konsulctl/connect_ca.h"
@@ -81,6 +82,7 @@ std::vector<Command> Commands() {
   for (const std::vector<Command>& more : {KvHistoryCommands(), KvSchemaCommands()}) {
     all.insert(std::find_if_not(all.begin(), all.end(), is_kv), more.begin(), more.end());
   }
+  add({ApplyCommand(), DiffCommand(), ExportCommand()});
   add({BackupRun()});
   add(BackupReadCommands());
   add(ReplicationCommands());

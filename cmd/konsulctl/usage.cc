@@ -45,6 +45,7 @@ constexpr std::pair<const char*, const char*> kTopics[] = {
     {"Keys and values", "kv txn watch template lock session event"},
     {"Services", "catalog services maint explain dependencies"},
     {"Service mesh", "connect config intention"},
+    {"Declarative configuration", "apply diff export"},
     {"Members", "members join leave force-leave reload monitor debug keyring keygen rtt"},
     {"Servers", "status info cluster operator snapshot backup migrate"},
     {"Datacenters", "replication dr"},
