@@ -133,7 +133,9 @@ func (c *Config) resolveToken() error {
 		if err != nil {
 			return invalid("reading the token file: %w", err)
 		}
-		c.Token = token
+		if c.Token = token; token == "" {
+			return invalid("the token file %s is empty", file)
+		}
 	}
 	c.Token = strings.TrimSpace(c.Token)
 	if strings.ContainsFunc(c.Token, unicode.IsControl) {

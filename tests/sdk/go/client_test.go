@@ -55,6 +55,9 @@ func configuration(s *scenario) {
 	s.Setenv("CONSUL_CACERT", "")
 	s.Setenv("CONSUL_CAPATH", directory)
 	s.equal(put(konsul.Config{}), nil)
+	check(os.WriteFile(filepath.Join(directory, "token"), []byte("\n"), 0o600))
+	s.is(errorOf(konsul.New(konsul.Config{})), konsul.ErrInvalid)
+	s.Setenv("CONSUL_HTTP_TOKEN", token)
 	s.Setenv("CONSUL_HTTP_SSL_VERIFY", "maybe")
 	s.is(errorOf(konsul.New(konsul.Config{})), konsul.ErrInvalid)
 }
