@@ -50,6 +50,9 @@ class Container:
                 "started": self.started, "restartCount": self.restarts, "state": self.state,
                 "lastState": self.last_state}
 
+    def running(self):
+        return (process := self.process) and process.poll() is None
+
     def start(self):
         image = self.pod.kubelet.images.get(self.spec["image"])
         if not image:

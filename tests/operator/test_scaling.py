@@ -8,17 +8,22 @@ import kube
 from kube import wait
 
 
-class Load(threading.Thread):
-    """Writes new keys, and checks that a majority of the Raft voters have a running process."""
+class Load:
+    """Writes new keys, and checks that at most one Raft voter, and no majority, lacks a process."""
 
     def __init__(self, konsul):
-        super().__init__(daemon=True)
         self.konsul, self.stop = konsul, threading.Event()
         self.prefix = f"load/{time.time_ns()}/"
         self.acknowledged, self.longest_gap, self.faults = set(), 0, []
-        self.start()
+        self.voters = self.read_voters()
+        self.threads = [threading.Thread(target=work, daemon=True) for work in (self.write, self.watch)]
+        for thread in self.threads:
+            thread.start()
 
-    def run(self):
+    def read_voters(self):
+        return {peer["Node"] for peer in self.konsul.peers() if peer["Voter"]}
+
+    def write(self):
         last, count = time.monotonic(), 0
         while not self.stop.wait(0.03):
             count += 1
@@ -28,20 +33,22 @@ class Load(threading.Thread):
                     self.acknowledged.add(key)
                     self.longest_gap, last = max(self.longest_gap, time.monotonic() - last), time.monotonic()
                 if count % 3 == 0:
-                    self.check_voters()
-            except (OSError, http.client.HTTPException):
-                pass
-        self.longest_gap = max(self.longest_gap, time.monotonic() - last)
+                    self.voters = self.read_voters()
+            except (OSError, http.client.HTTPException) as error:
+                if "No cluster leader" in str(error):
+                    self.faults.append(str(error))
 
-    def check_voters(self):
-        def up():
-            return {p.name for p in self.konsul.kube.kubelet.running("main-server") if p.main[0].process}
-
-        running = up()
-        voters = {peer["Node"] for peer in self.konsul.peers() if peer["Voter"]}
-        down = voters - running - up()
-        if len(down) > min(1, (len(voters) - 1) // 2):
-            self.faults.append((sorted(voters), sorted(down)))
+    def watch(self):
+        """Needs no leader to notice a fault. A voter that has since been removed is not one."""
+        while not self.stop.wait(0.02):
+            voters = self.voters
+            pods = list(self.konsul.kube.kubelet.pods.values())
+            down = voters - {pod.name for pod in pods if pod.main[0].running()}
+            tolerated = min(1, (len(voters) - 1) // 2)
+            if len(down) > tolerated:
+                self.faults.append(f"{sorted(down)} of {sorted(voters)} are down")
+                if len(down & wait(self.read_voters, "a leader")) <= tolerated:
+                    self.faults.pop()
 
 
 class Scaling(kube.Case):
@@ -53,7 +60,8 @@ class Scaling(kube.Case):
     def finish_load(self):
         load = self.load
         load.stop.set()
-        load.join()
+        for thread in load.threads:
+            thread.join()
         stored = self.konsul.request("GET", f"/v1/kv/{load.prefix}?keys&consistent")
         print(f"{len(load.acknowledged)} writes, longest gap {load.longest_gap:.2f} s")
         self.assertGreater(len(load.acknowledged), 20)

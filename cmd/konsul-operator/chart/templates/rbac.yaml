@@ -52,7 +52,7 @@ rules:
     resources: [configmaps, secrets, serviceaccounts, services]
     verbs: [get, create, update, patch, delete]
   - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list, patch, delete]}
-  - {apiGroups: [""], resources: [pods], verbs: [delete]}
+  - {apiGroups: [""], resources: [pods], verbs: [patch, delete]}
   - {apiGroups: [apps], resources: [statefulsets, daemonsets], verbs: [get, create, update, patch, delete]}
   - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, create, update, patch]}
 ---

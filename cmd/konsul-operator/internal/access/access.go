@@ -95,7 +95,8 @@ func (c *Clients) For(ctx context.Context, cluster *v1alpha1.KonsulCluster) (*ko
 		RetryFor:          2 * time.Second, // The controllers requeue.
 		IgnoreEnvironment: true,
 	}
-	for ordinal := range max(cluster.Spec.Servers.Replicas, cluster.Status.Voters) {
+	// Not the servers that are being scaled away: once removed from Raft, they stop responding.
+	for ordinal := range cluster.Spec.Servers.Replicas {
 		config.Addresses = append(config.Addresses, "https://"+cluster.ServerHost(ordinal)+":8501")
 	}
 	if old == nil || !reflect.DeepEqual(old.config, config) {

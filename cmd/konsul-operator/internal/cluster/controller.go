@@ -99,7 +99,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		status.Ready(&c.Status.Status, c.Generation, step.reason, step.message)
 	default:
 		status.Reconciling(&c.Status.Status, c.Generation, step.reason, step.message)
-		if interval = busyInterval; step.action != wait {
+		if interval = busyInterval; step.action != wait && step.action != drain {
 			interval = busyInterval / 10
 		}
 	}

@@ -12,6 +12,7 @@ type server struct {
 
 	// The pod.
 	exists, terminating, started, ready, outdated bool
+	serving                                       bool // selected by the client Service
 	ip                                            string
 	failure                                       string // why its container cannot run
 
@@ -41,6 +42,7 @@ const (
 	stall                    // as wait, but it will not pass by itself
 	grow                     // add a replica
 	retire                   // mark the server's claim as retiring
+	drain                    // take the server out of the client Service
 	transfer                 // move leadership away from the server
 	removePeer               // remove a member from Raft
 	release                  // drop the server's replica and delete its claim
@@ -184,6 +186,9 @@ func (s state) scaleDown(size int) step {
 		return step{}
 	case !server.retiring:
 		return s.step(retire, last, "ScalingDown", "Removing %s")
+	case server.serving && isMember:
+		// Requests to a server that has left Raft would wait for a leader until they time out.
+		return s.step(drain, last, "ScalingDown", "Draining %s")
 	case s.leads(last):
 		return s.transfer(last, "ScalingDown")
 	case isMember:

@@ -60,7 +60,7 @@ func (w *world) event() {
 	case !n.exists && n.claimDeleted:
 		*n = node{server: server{name: n.name}, member: n.member, voter: n.voter}
 	case !n.exists && i < w.replicas:
-		n.exists, n.claimed, n.revision = true, true, w.revision
+		n.exists, n.serving, n.claimed, n.revision = true, true, true, w.revision
 	case !n.exists:
 	case n.revision%2 == 1:
 		n.failure = "CrashLoopBackOff"
@@ -88,6 +88,8 @@ func (w *world) reconcile() action {
 		w.replicas = step.ordinal + 1
 	case retire:
 		n.retiring = true
+	case drain:
+		n.serving = false
 	case transfer:
 		if fmt.Sscan(step.peer, &w.leader); w.leader == step.ordinal {
 			w.Fatalf("%q: no target", step.message)

@@ -74,6 +74,7 @@ func (p *pass) observe(ctx context.Context) (*observed, error) {
 		}
 		if pod, found := o.pods[s.name]; found {
 			s.exists, s.terminating, s.ip = true, pod.DeletionTimestamp != nil, pod.Status.PodIP
+			s.serving = pod.Labels[servingLabel] != ""
 			s.outdated = pod.Labels[appsv1.StatefulSetRevisionLabel] != o.revision
 			s.ready = slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 				return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
@@ -137,6 +138,10 @@ func (p *pass) perform(ctx context.Context, o *observed, s step) error {
 		patch := client.MergeFrom(claim.DeepCopy())
 		metav1.SetMetaDataAnnotation(&claim.ObjectMeta, retiringMark, "true")
 		err = p.kube.Patch(ctx, &claim, patch)
+	case drain:
+		patch := client.MergeFrom(pod.DeepCopy())
+		delete(pod.Labels, servingLabel)
+		err = p.kube.Patch(ctx, &pod, patch)
 	case transfer:
 		_, err = p.konsul.Do(ctx, konsul.Request{Method: "POST", Path: "/v1/operator/raft/transfer-leader", Query: url.Values{"id": {s.peer}}})
 	case removePeer:

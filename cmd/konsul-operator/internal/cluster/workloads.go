@@ -18,6 +18,7 @@ import (
 
 const (
 	clusterLabel    = "konsul.io/cluster"
+	servingLabel    = "konsul.io/serving"
 	serverContainer = "konsul"
 	dataVolume      = "data"
 	configDir       = "/konsul/config/"
@@ -170,12 +171,14 @@ func (p *pass) ensureServers(ctx context.Context, replicas int) error {
 			},
 		}},
 	}}
+	clients := service(c, c.Name, "server")
+	clients.Spec.Selector[servingLabel], set.Spec.Template.Labels[servingLabel] = "true", "true"
 	headless := service(c, name, "server")
 	headless.Spec.ClusterIP, headless.Spec.PublishNotReadyAddresses = corev1.ClusterIPNone, true
 	budget := &policyv1.PodDisruptionBudget{ObjectMeta: meta(c, name, "server"), Spec: policyv1.PodDisruptionBudgetSpec{
 		Selector: selector, MaxUnavailable: new(intstr.FromInt32(1)),
 	}}
-	return p.ensureAll(ctx, service(c, c.Name, "server"), headless, secret, config, join, budget, set)
+	return p.ensureAll(ctx, clients, headless, secret, config, join, budget, set)
 }
 
 // ensureAgents applies or removes the agent objects, and reports whether their rollout is complete.
