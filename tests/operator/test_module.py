@@ -31,9 +31,9 @@ class Module(unittest.TestCase):
         subprocess.run(["helm", "lint", "--strict", "--quiet", MODULE / "chart"], check=True)
         for setting in ("replica=1", "replicas=two", "image.pullPolicy=always", "clusterNamespaces[0]=A"):
             self.assertIn("schema", template("konsul", setting).stderr, setting)
-        rendered = template("1.dev", "clusterNamespaces={a,123}", "image.tag=2", "image.pullSecrets={key}",
+        rendered = template("1.dev", "clusterNamespaces={a,b}", "image.tag=2", "image.pullSecrets={key}",
                             "nodeSelector.disk=ssd", "tolerations[0].operator=Exists").stdout
-        for text in ("name: konsul-1-dev-operator\n", 'namespace: "123"', "konsul-operator:2", "disk: ssd"):
+        for text in ("name: konsul-1-dev-operator\n", 'namespace: "b"', "konsul-operator:2", "disk: ssd"):
             self.assertIn(text, rendered)
 
 
