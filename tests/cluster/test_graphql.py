@@ -167,7 +167,8 @@ class Operations(GraphQLTest):
             a: instances(service: "web", passing: true) { node { node } }
             b: instances(service: "web", tags: "w2", consistency: STALE) { node { node } }
             checks(state: WARNING) { host { address } } none: node(name: "none") { id }
-            nodes(first: 1, offset: 1, filter: "Node != n1", consistency: CONSISTENT) { node } datacenters }"""), {
+            nodes(first: 1, offset: 1, filter: "Node != n1", consistency: CONSISTENT) { node }
+            datacenters }"""), {
                 "a": [{"node": {"node": "w1"}}], "b": [{"node": {"node": "w2"}}],
                 "checks": [{"host": {"address": "10.0.0.1"}}], "none": None, "nodes": [{"node": "w2"}],
                 "datacenters": ["dc1"]})
