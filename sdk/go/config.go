@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strconv"
 	"strings"
 	"time"
@@ -30,7 +31,7 @@ type Config struct {
 	Namespace string
 	// Datacenter defaults to the agent's datacenter.
 	Datacenter string
-	// TLS applies to HTTPS addresses.
+	// TLS applies to HTTPS addresses. If any field is set, addresses without a scheme use HTTPS.
 	TLS TLSConfig
 	// Timeout limits one attempt of a request. The default is 15 s.
 	Timeout time.Duration
@@ -99,7 +100,7 @@ func (c *Config) resolveAddresses() error {
 		return err
 	}
 	scheme := "http://"
-	if secure {
+	if secure || !reflect.ValueOf(c.TLS).IsZero() { // before resolveTLS adds the variables
 		scheme = "https://"
 	}
 	c.Addresses = nil

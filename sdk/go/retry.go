@@ -24,7 +24,7 @@ var (
 	notProposed = regexp.MustCompile(`^(No cluster leader|No server of the cluster can be reached|` +
 		`Remote DC has no server currently reachable)`)
 	rejected = regexp.MustCompile(`(?i)^(invalid|missing|must |no path to datacenter|keys below|` +
-		`datacenter \S+ has a read-only|the dr primary)`)
+		`datacenter \S+ has a read-only|the dr primary (is |has no lease))`)
 )
 
 // failure is a failed attempt that might succeed later or on another agent.
@@ -40,7 +40,9 @@ func (f *failure) Unwrap() error { return f.cause }
 // classify returns a *failure or an *APIError for a response with an error status.
 func classify(where string, r *Response) error {
 	message := strings.TrimSpace(string(r.Body))
-	safe := r.Status == http.StatusTooManyRequests ||
+	// A forwarding agent that discards the server's response reports 429 with the server's name.
+	discarded := r.Status == http.StatusTooManyRequests && strings.HasPrefix(message, "server ")
+	safe := r.Status == http.StatusTooManyRequests && !discarded ||
 		r.Status == http.StatusServiceUnavailable && strings.HasPrefix(message, "Too many") ||
 		r.Status == http.StatusInternalServerError && notProposed.MatchString(message) ||
 		r.Status == http.StatusForbidden && strings.Contains(message, "cannot be verified")
@@ -49,7 +51,7 @@ func classify(where string, r *Response) error {
 		message = strings.ReplaceAll(message, token, "[token]")
 	}
 	message = message[:min(len(message), maxMessageBytes)]
-	if final && !safe {
+	if final && !safe && !discarded {
 		return &APIError{r.Status, message}
 	}
 	seconds, _ := strconv.ParseUint(r.Header.Get("Retry-After"), 10, 16)

@@ -8,10 +8,11 @@ import { APIResponse, type RequestOptions } from './request.js';
 import { duration, now, Scope, sleep } from './signals.js';
 import type { Transport } from './transport.js';
 
+// A forwarding agent that discards the server's response reports 429 with the server's name.
 const NOT_APPLIED =
-  /^(429 |503 Too many|500 (No cluster leader|No server of the cluster can be reached|Remote DC has no server currently reachable)|403 .*cannot be verified)/;
+  /^(429 (?!server )|503 Too many|500 (No cluster leader|No server of the cluster can be reached|Remote DC has no server currently reachable)|403 .*cannot be verified)/;
 const REJECTED =
-  /^(?!5)|^500 (invalid|missing|must |no path to datacenter|keys below|datacenter \S+ has a read-only|the dr primary)/i;
+  /^(?!5|429)|^500 (invalid|missing|must |no path to datacenter|keys below|datacenter \S+ has a read-only|the dr primary (is |has no lease))/i;
 // In TLS 1.3, the agent rejects a client certificate after the client has finished its handshake.
 const HANDSHAKE_ALERT = /^ERR_SSL_.*ALERT_(.*CERTIFICATE|UNKNOWN_CA)/;
 const MAX_PAUSE = 2000;
@@ -187,7 +188,7 @@ export class Http {
           signal: scope.signal,
           ...{ method, headers, body, repeatable, onSend },
         });
-        return checked(new APIResponse(`${method} ${path}`, raw), call.accept);
+        return checked(new APIResponse(`${method} ${path}`, raw), token, call.accept);
       } finally {
         scope.end();
       }
@@ -195,12 +196,15 @@ export class Http {
   }
 }
 
-function checked(response: APIResponse, accept: number[] = []): APIResponse {
+function checked(response: APIResponse, token: string, accept: number[] = []): APIResponse {
   const { status, headers } = response;
   if ((status >= 200 && status < 300) || accept.includes(status)) return response;
   const retryAfter = 1000 * Number(headers.get('Retry-After')) || 0;
   const Failure = status === 403 ? PermissionDenied : APIError;
-  throw new Failure(status, response.text().trim(), retryAfter);
+  const body = response.text().trim();
+  // A short token, such as "root", would also match ordinary words.
+  const message = token.length < 16 ? body : body.replaceAll(token, '<token>');
+  throw new Failure(status, message, retryAfter);
 }
 
 function baseUrl(address: string, position: number): string {

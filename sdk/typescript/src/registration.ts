@@ -52,7 +52,8 @@ export class Registration {
     } as const;
     this.#service = structuredClone({ ...service, Checks: [...(service.Checks ?? []), heartbeat] });
     this.#call = {
-      namespace: options.namespace,
+      // Not in the type, but the agent accepts it. The heartbeats must use the same namespace.
+      namespace: (service as { Namespace?: string }).Namespace || options.namespace,
       timeout: Math.min(http.timeout, Math.ceil(this.#ttl / 4)),
       signal: this.#stopped.signal,
       idempotent: true,

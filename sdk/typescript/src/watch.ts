@@ -19,7 +19,7 @@ export interface WatchEvent<T> {
   value: T;
   /** The cursor from which to resume after this event. */
   index: bigint;
-  /** The cluster's index went backwards, as after a restore, so `value` may be older. */
+  /** The cluster's index went backwards, as after it was rebuilt, so `value` may be older. */
   reset: boolean;
 }
 

@@ -35,6 +35,9 @@ export const failures: Scenarios = {
     await rejects(kv.get('html'), KonsulError, /not valid JSON/);
     await t.fault({ action: 'respond', match: 'GET /v1/kv/base', status: 404, body: 'Not Found' });
     await rejects(kv.get('base'), APIError, /404/);
+    const body = `bad token ${t.env('CONSUL_HTTP_TOKEN')}`;
+    await t.fault({ action: 'respond', match: 'GET /v1/kv/echo', status: 400, body });
+    equal((await rejects(kv.get('echo'), APIError)).body, 'bad token <token>');
 
     const addresses = [t.env('SDK_DEAD_ADDR')];
     await rejects(t.client({ addresses, retryFor: 300 }).kv.put(t.name, 'x'), Unavailable);
@@ -133,6 +136,15 @@ export const failures: Scenarios = {
       await t.control('heal');
     }
     equal(await kv.keys(t.name), [`${t.name}/cas-drop`, `${t.name}/put-drop`]);
+
+    const respond = (body: string, status = 500) =>
+      t.fault({ action: 'respond', match: 'PUT', count: 1, status, body });
+    await respond('server n1: answers that nobody takes fill the memory for this connection', 429);
+    await rejects(kv.put(t.name, 'x'), OutcomeUnknown);
+    await respond('The DR primary lost its lease during the write, which may or may not survive');
+    await rejects(kv.put(t.name, 'x'), OutcomeUnknown);
+    await respond('The DR primary has no lease');
+    await rejects(kv.put(t.name, 'x'), APIError);
   },
 
   async login(t) {

@@ -116,6 +116,16 @@ export const watches: Scenarios = {
     await rejects(revoked.done, PermissionDenied);
   },
 
+  async 'registration-namespace'(t) {
+    const client = t.client();
+    const namespace = t.env('SDK_NAMESPACE');
+    const service = { Name: t.name, Address: '127.0.0.1', Namespace: namespace };
+    await client.agent.register({ Name: t.name });
+    await (await client.register(service)).close();
+    const has = async (namespace: string) => t.name in (await client.agent.services({ namespace }));
+    equal([await has('default'), await has(namespace)], [true, false]);
+  },
+
   async registration(t) {
     const client = t.client();
     const observer = t.client({ addresses: t.agents.slice(1) });

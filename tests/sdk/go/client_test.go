@@ -74,6 +74,8 @@ func verifyTLS(s *scenario) {
 	}
 	s.equal(get(nil, konsul.TLSConfig{ServerName: os.Getenv("SDK_SERVER_NAME")}), nil)
 	s.equal(get(nil, konsul.TLSConfig{CAFile: other, InsecureSkipVerify: true}), nil)
+	bare := strings.TrimPrefix(addresses("CONSUL_HTTP_ADDR")[0], "https://")
+	s.equal(get([]string{bare}, konsul.TLSConfig{CAFile: os.Getenv("CONSUL_CACERT")}), nil)
 
 	mutual, cert, key := addresses("SDK_MTLS_ADDR"), os.Getenv("SDK_CLIENT_CERT"), os.Getenv("SDK_CLIENT_KEY")
 	s.is(get(mutual, konsul.TLSConfig{}), konsul.ErrUnavailable)
@@ -192,6 +194,13 @@ func noUnsafeRetry(s *scenario) {
 		}
 	}
 	s.that(s.get(s.prefix+"putdrop") != nil && s.get(s.prefix+"casdrop") != nil, "the writes were not applied")
+
+	s.respond("PUT", 1, 500, "The DR primary lost its lease during the write, which may or may not survive", nil)
+	s.is(writes["put"](s.ctx, s.prefix), konsul.ErrOutcomeUnknown)
+	s.respond("PUT", 1, 429, "server n1: answers that nobody takes fill the memory for this connection", nil)
+	s.is(writes["put"](s.ctx, s.prefix), konsul.ErrOutcomeUnknown)
+	s.respond("PUT", 1, 500, "The DR primary has no lease: it reaches neither", nil)
+	s.status(writes["put"](s.ctx, s.prefix), 500)
 }
 
 func login(s *scenario) {

@@ -5,7 +5,7 @@ import os
 import subprocess
 import time
 
-from konsul import KonsulError, KVOp, LockLost, Login, PermissionDenied, TxnError, Unavailable
+from konsul import APIError, KonsulError, KVOp, LockLost, Login, PermissionDenied, TxnError, Unavailable
 from support import DEAD, ENV, PROXIES, SERVERS, Case, control, eventually, leader_first, requests
 
 LOGIN = Login(ENV["SDK_AUTH_METHOD"], bearer_token_file=ENV["SDK_BEARER_FILE"])
@@ -261,6 +261,12 @@ class Registrations(Case):
             await control("start", agent=0)
             await event_where(self.admin.health.watch_service(self.key), lambda event: len(event.value) == 1)
         await eventually(self.gone)
+
+    async def test_a_rejected_registration_keeps_an_existing_instance(self):
+        await self.admin.agent.register({"Name": self.key})
+        with self.assertRaises(APIError):
+            await self.admin.register({"Name": self.key, "Address": "0.0.0.0"}).start()
+        self.assertTrue(await self.on_agent(0))
 
     async def on_agent(self, agent):
         async with self.client(SERVERS[agent]) as client:

@@ -143,7 +143,7 @@ class Connections(Case):
         await self.admin.kv.put(self.key, "")
         directory = pathlib.Path(tempfile.mkdtemp())
         self.addCleanup(shutil.rmtree, directory)
-        (directory / "token").write_text(TOKEN + "\n")
+        (directory / "token").write_bytes(f"\ufeff{TOKEN}\r\n".encode())
         (directory / "ca").mkdir()
         shutil.copy(ENV["CONSUL_CACERT"], directory / "ca")
         with mock.patch.dict(os.environ, KONSUL_HTTP_ADDR=SERVERS[0].removeprefix("https://"),
@@ -151,6 +151,9 @@ class Connections(Case):
                              CONSUL_HTTP_TOKEN_FILE=str(directory / "token"), CONSUL_CACERT="",
                              CONSUL_CAPATH=str(directory / "ca"), HTTPS_PROXY=DEAD):
             self.assertIsNotNone(await self.client(retry_for=0).kv.get(self.key))
+            (directory / "token").write_text("\n")
+            with self.assertRaisesRegex(ValueError, "is empty"):
+                self.client()
         with mock.patch.dict(os.environ, CONSUL_HTTP_ADDR=DEAD, CONSUL_HTTP_TOKEN="wrong",
                              CONSUL_CACERT=ENV["SDK_OTHER_CA"], CONSUL_NAMESPACE="missing"):
             client = self.client(SERVERS, token=TOKEN, namespace="", tls=TLS(ca_file=ENV["CONSUL_CACERT"]))
@@ -177,6 +180,7 @@ class Connections(Case):
         await self.admin.kv.put(self.key, "")
         self.assertTrue(await get(server_name=ENV["SDK_SERVER_NAME"]))
         self.assertTrue(await get(ca_file=ENV["SDK_OTHER_CA"], verify=False))
+        self.assertTrue(await get(SERVERS[0].removeprefix("https://"), ca_file=ENV["CONSUL_CACERT"]))
         self.assertTrue(await get(ENV["SDK_MTLS_ADDR"], cert_file=ENV["SDK_CLIENT_CERT"],
                                   key_file=ENV["SDK_CLIENT_KEY"]))
         for options in ({"ca_file": ENV["SDK_OTHER_CA"]}, {"server_name": "other.example"}):
@@ -246,6 +250,41 @@ class Connections(Case):
         with self.assertRaises(OutcomeUnknown):
             await self.client([PROXIES[0], DEAD], retry_for=0).request(
                 "PUT", f"/v1/kv/{self.key}", json=1, idempotent=True)
+
+    async def test_refusal_after_an_unknown_outcome(self):
+        await control("fault", action="drop", count=1)
+        await control("fault", action="respond", status=403, body="Permission denied")
+        with self.assertRaisesRegex(OutcomeUnknown, "Permission denied"):
+            await self.client(PROXIES).request("PUT", f"/v1/kv/{self.key}", json=1, idempotent=True)
+
+    async def test_lost_dr_lease(self):
+        lost = "The DR primary lost its lease during the write, which may or may not survive"
+        for body, error in ((lost, OutcomeUnknown), ("The DR primary has no lease", APIError)):
+            await control("fault", action="respond", count=1, body=body)
+            with self.assertRaises(error):
+                await self.client(PROXIES).kv.put(self.key, "")
+
+    async def test_response_dropped_by_a_forwarding_agent(self):
+        body = "server n1: answers that nobody takes fill the memory for this connection"
+        await control("fault", action="respond", count=2, status=429, body=body)
+        with self.assertRaises(OutcomeUnknown):
+            await self.client(PROXIES).kv.put(self.key, "")
+        self.assertIsNone(await self.client(PROXIES).kv.get(self.key))
+
+    async def test_a_permanent_session_is_not_duplicated(self):
+        await control("fault", action="respond", count=1, body="timed out")
+        with self.assertRaises(OutcomeUnknown):
+            await self.client(PROXIES).session.create({"TTL": "0s"})
+
+    async def test_login_in_the_datacenter_of_the_client(self):
+        with tempfile.NamedTemporaryFile() as file:
+            file.write("\ufeff".encode() + pathlib.Path(ENV["SDK_BEARER_FILE"]).read_bytes())
+            file.flush()
+            login = Login(ENV["SDK_AUTH_METHOD"], bearer_token_file=file.name)
+            async with self.client(PROXIES, login=login, datacenter="dc1") as client:
+                await client.kv.get(self.key)
+        self.assertEqual([each["request"] for each in await requests("/v1/acl/")],
+                         ["POST /v1/acl/login?dc=dc1", "POST /v1/acl/logout?dc=dc1"])
 
     async def test_login(self):
         reads = []

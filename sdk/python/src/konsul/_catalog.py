@@ -74,8 +74,9 @@ class AsyncSessions:
 
     async def create(self, session: types.SessionRequest) -> str:
         """Creates a session and returns its ID."""
-        request = Request("PUT", "/v1/session/create", {}, encode(session),
-                          idempotent=bool(session.get("TTL")))
+        # A duplicate is harmless only if it expires, which a TTL of "0s" does not.
+        expires = any(digit in str(session.get("TTL")) for digit in "123456789")
+        request = Request("PUT", "/v1/session/create", {}, encode(session), idempotent=expires)
         return str((await self._core.send(request)).json()["ID"])
 
     async def info(self, id: str) -> types.Session | None:

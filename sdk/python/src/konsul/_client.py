@@ -29,7 +29,7 @@ class AsyncClient:
         - `login`: obtains and renews tokens with an auth method instead.
         - `namespace`: default `NAMESPACE`, or the token's namespace.
         - `datacenter`: default the agent's datacenter.
-        - `tls`: certificates for `https://` addresses.
+        - `tls`: certificates for `https://` addresses. With it, addresses without a scheme use HTTPS.
         - `timeout`: the limit for one attempt.
         - `retry_for`: no attempt starts after this time, but each agent is tried at least once.
         """
@@ -38,7 +38,7 @@ class AsyncClient:
         if not (0 < timeout < math.inf and retry_for >= 0):
             raise ValueError("timeout must be positive, and retry_for must not be negative")
         namespace = variable("NAMESPACE") if namespace is None else namespace
-        self._core = Core(agent_urls(addresses), "" if login else static_token(token), login,
+        self._core = Core(agent_urls(addresses, tls is not None), "" if login else static_token(token), login,
                           {"ns": namespace or None, "dc": datacenter or None}, tls or TLS(), timeout,
                           retry_for)
 

@@ -57,7 +57,7 @@ def boolean(name: str, default: bool) -> bool:
     return value in ("1", "t", "true") if value else default
 
 
-def agent_urls(addresses: str | Sequence[str] | None) -> list[httpx.URL]:
+def agent_urls(addresses: str | Sequence[str] | None, secure: bool) -> list[httpx.URL]:
     if addresses is None:
         addresses = variable("HTTP_ADDR") or "127.0.0.1:8500"
     if isinstance(addresses, str):
@@ -71,7 +71,7 @@ def agent_urls(addresses: str | Sequence[str] | None) -> list[httpx.URL]:
         invalid = ValueError(f"agent address {position} must be HOST:PORT, with optional http:// or https://")
         if not match or not 0 < int(match[3] or 1) < 65536:
             raise invalid
-        scheme = match[1] or ("https" if boolean("HTTP_SSL", False) else "http")
+        scheme = match[1] or ("https" if secure or boolean("HTTP_SSL", False) else "http")
         port = match[3] or ("" if match[1] else "8500")
         try:
             urls.append(httpx.URL(f"{scheme}://{match[2]}:{port}"))
@@ -80,11 +80,17 @@ def agent_urls(addresses: str | Sequence[str] | None) -> list[httpx.URL]:
     return urls
 
 
+def read_token(path: str | Path) -> str:
+    return Path(path).read_text(encoding="utf-8-sig").strip()
+
+
 def static_token(token: str | None) -> str:
     if token is None:
         token = variable("HTTP_TOKEN")
         if not token and (path := variable("HTTP_TOKEN_FILE")):
-            token = Path(path).read_text()
+            token = read_token(path)
+            if not token:
+                raise ValueError(f"the token file {path} is empty")
     token = token.strip()
     # Otherwise the HTTP library would quote the token in its error.
     if not (token.isascii() and token.isprintable()):

@@ -87,8 +87,13 @@ class Core:
                     if pause is None or (unknown and not request.idempotent) or self.closed.is_set():
                         raise unknown or error  # noqa: B904 - both already have their cause
                     log.debug("retrying %s %s: %s", request.method, request.path, error)
+                except Exception as error:
+                    if unknown:
+                        raise OutcomeUnknown(f"{unknown}; a retry failed: {error}") from error
+                    raise
                 agents.append(agents.pop(0))
-                await race(asyncio.sleep(pause), until=[self.closed])
+                with contextlib.suppress(Closed):  # The next attempt reports it.
+                    await race(asyncio.sleep(pause), until=[self.closed])
 
     async def attempt(self, request: Request, agent: int) -> Response:
         """Sends to one agent. Repeats the request only with a new login token."""
@@ -165,8 +170,7 @@ class Core:
             if self.jobs:
                 await asyncio.wait(self.jobs)
             if self._login and self._login.secret:
-                await self.try_send(Request("POST", "/v1/acl/logout", {"dc": None}, accept=[403],
-                                            token=self._login.secret))
+                await self.try_send(Request("POST", "/v1/acl/logout", accept=[403], token=self._login.secret))
         finally:
             self.closed.set()
             if self._login and self._login.task:

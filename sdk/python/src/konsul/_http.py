@@ -12,14 +12,15 @@ from ._errors import APIError, KonsulError, OutcomeUnknown, PermissionDenied, Un
 
 Params = Mapping[str, str | int | Sequence[str] | None]
 
+# A forwarding agent that discards the server's response reports 429 with the server's name.
 NOT_APPLIED = re.compile(
-    r"429 |503 Too many|403 .*cannot be verified"
+    r"429 (?!server )|503 Too many|403 .*cannot be verified"
     r"|500 (No cluster leader|No server of the cluster can be reached"
     r"|Remote DC has no server currently reachable)")
 # Consul's API reports these client errors with status 500.
 REJECTED = re.compile(
     r"(?i)500 (invalid|missing|must |no path to datacenter|keys below|datacenter \S+ has a read-only"
-    r"|the dr primary)")
+    r"|the dr primary (is |has no lease))")
 
 
 def escape(name: str) -> str:
@@ -103,6 +104,6 @@ def check(request: Request, response: Response, agent: object, token: str) -> Re
     error = APIError(status, message, number(response.headers.get("Retry-After", "")))
     if NOT_APPLIED.match(f"{status} {message}"):
         raise Unavailable(f"{agent}: {error}") from error
-    if status >= 500 and not REJECTED.match(f"{status} {message}"):
+    if (status >= 500 or status == 429) and not REJECTED.match(f"{status} {message}"):
         raise (Unavailable if request.is_read else OutcomeUnknown)(f"{agent}: {error}") from error
     raise PermissionDenied(status, message) if status == 403 else error

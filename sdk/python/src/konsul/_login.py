@@ -6,11 +6,10 @@ import logging
 import math
 import re
 from datetime import datetime
-from pathlib import Path
 from time import monotonic
 from typing import TYPE_CHECKING
 
-from ._config import Login
+from ._config import Login, read_token
 from ._errors import TRANSIENT, Unavailable
 from ._http import Request, encode
 from ._tasks import race
@@ -68,14 +67,14 @@ class LoginToken:
     async def _login(self) -> None:
         options = self._options
         bearer = await asyncio.to_thread(
-            options.bearer_token or Path(options.bearer_token_file or "").read_text)
+            options.bearer_token or (lambda: read_token(options.bearer_token_file or "")))
         if inspect.isawaitable(bearer):
             bearer = await bearer
         body = {"AuthMethod": options.auth_method, "BearerToken": bearer.strip(),
                 "Meta": dict(options.meta or {})}
         try:
             response = await self._core.send(Request(
-                "POST", "/v1/acl/login", {"dc": None}, encode(body), idempotent=True,
+                "POST", "/v1/acl/login", {}, encode(body), idempotent=True,
                 timeout=self._core.timeout, token=""))
         except TRANSIENT as error:
             # The request that needs the token has not been sent, so its outcome is known.

@@ -12,7 +12,7 @@ from typing_extensions import Self
 
 from . import types
 from ._core import Backoff, Core
-from ._errors import TRANSIENT, Unavailable
+from ._errors import TRANSIENT, OutcomeUnknown
 from ._http import Request, duration, encode, escape
 from ._job import Job
 
@@ -109,8 +109,9 @@ class AsyncRegistration:
         self._agents.add(agent)
         try:
             await self._core.attempt(self._register, agent)
-        except Unavailable:
-            if not known:
+        except Exception as error:
+            # After a rejected registration, the cleanup must not remove another instance with this ID.
+            if not known and not isinstance(error, OutcomeUnknown):
                 self._agents.remove(agent)
             raise
         # An existing check keeps its status, which may be critical.

@@ -331,7 +331,7 @@ class Client(Wrapper):
         - `login`: obtains and renews tokens with an auth method instead.
         - `namespace`: default `NAMESPACE`, or the token's namespace.
         - `datacenter`: default the agent's datacenter.
-        - `tls`: certificates for `https://` addresses.
+        - `tls`: certificates for `https://` addresses. With it, addresses without a scheme use HTTPS.
         - `timeout`: the limit for one attempt.
         - `retry_for`: no attempt starts after this time, but each agent is tried at least once.
         """

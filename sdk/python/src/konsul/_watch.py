@@ -27,7 +27,7 @@ class Event(Generic[T]):
     index: int
     """Pass this as `cursor` to resume after this event."""
     reset: bool
-    """The cluster's index went backwards, as after a snapshot restore."""
+    """The cluster's index went backwards, as after it was rebuilt."""
 
 
 class AsyncWatch(Generic[T]):
