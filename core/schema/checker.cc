@@ -19,7 +19,6 @@ constexpr uint64_t kWorkMax = 10'000'000;  // for one value and schema
 constexpr size_t kBytesPerWork = 8;        // of rows that take as long to read as one unit
 constexpr size_t kCacheBytesMax = 64 << 20;
 constexpr size_t kFieldBytesMax = 512;
-constexpr int kAttemptsMax = 8;
 
 // What the namespaces of a server share.
 struct Runtime {
@@ -144,19 +143,20 @@ absl::Status Checker::Require(absl::string_view key, absl::string_view value) {
 absl::StatusOr<state::Outcome> ExecuteChecked(
     api::Node& node, absl::FunctionRef<absl::Status(Checker&)> check,
     absl::FunctionRef<absl::StatusOr<state::Outcome>(uint64_t validated)> execute) {
-  for (int attempt = 0; attempt < kAttemptsMax; ++attempt) {
-    if (attempt > 0) {
+  const Instant deadline = node.WriteDeadline();
+  for (bool first = true; first || node.env.clock.Now() < deadline; first = false) {
+    if (!first) {
       KONSUL_RETURN_IF_ERROR(
-          node.consensus.ReadBarrier(server::Consistency::kDefault, node.WriteDeadline()).status());
+          node.consensus.ReadBarrier(server::Consistency::kDefault, deadline).status());
     }
     uint64_t validated = 0;
     if (HasSchemas(node)) {
       const api::FrozenTables tables(node.long_reads, node.store);
-      Checker checker(node, tables, node.WriteDeadline());
+      Checker checker(node, tables, deadline);
       const absl::Status valid = check(checker);
       KONSUL_RETURN_IF_ERROR(tables.status());
       // The schema may have been relaxed since the last entry that this server has applied.
-      if (!valid.ok() && attempt == 0 && !absl::IsDeadlineExceeded(valid)) continue;
+      if (!valid.ok() && first && !absl::IsDeadlineExceeded(valid)) continue;
       validated = checker.validated();
       if (validated != 0 && absl::IsInvalidArgument(valid)) ++RuntimeOf(node).invalid;
       KONSUL_RETURN_IF_ERROR(valid);
