@@ -11,6 +11,7 @@
 #include "core/mesh/entry.h"
 #include "core/mesh/write.h"
 #include "core/record/codec.h"
+#include "core/schema/store.h"
 #include "core/segment/segment.h"
 #include "core/session/session.h"
 #include "core/snapshot/staging.h"
@@ -187,6 +188,10 @@ TEST_F(StoredTest, RowsOfOlderServersAreReadable) {
   ExpectRow("ca-root", root);
   ExpectRow("ca-state", authority);
   ExpectCommand("ca-set", ca::Set{authority, {root}});
+  ExpectRow("kv-schema", schema::Schema{"a/", 2, "{}", {"true"}, 3, 4});
+  ExpectCommand("kv-schema-set", schema::Set{"a/", "{}", 0});
+  ExpectCommand("kv-schema-remove", schema::Remove{"a/", 2});
+  ExpectCommand("put-validated", kv::Put{.key = "a/b", .value = "1", .validated = 4});
   ExpectRow("event", kEvent);
   ExpectRow("event-empty", event::Event());
   ExpectRow("session", kSession);

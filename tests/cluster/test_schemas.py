@@ -66,9 +66,12 @@ class Schemas(FederationTest):
             self.assertEqual(client.put(f"/v1/history/rollback?prefix=app/&at={good}")["Updated"], 1)
         done = root.ctl("kv", "import", stdin=json.dumps([operation("set", "app/a", BAD)["KV"]]))
         self.assertEqual((done.returncode, REASON in done.stderr), (1, True), done.stderr)
+        mutation = {"query": 'mutation { putKey(key: "app/a", text: "{}") }'}
+        reply = root.request("POST", "/graphql", mutation, **{"Content-Type": "application/json"})
+        self.assertIn("Schema violation", reply.json()["errors"][0]["message"])
         self.assertEqual(root.read("app/a"), b'{"port": 1}')
         self.assertEqual([root.metric("konsul_kv_schema_checks_total", result=each)
-                          for each in ("valid", "invalid")], [12, 29])
+                          for each in ("valid", "invalid")], [12, 30])
 
         root.call("DELETE", "/v1/namespace/team")
         root.put("/v1/namespace", {"Name": "team"})
