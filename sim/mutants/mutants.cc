@@ -164,6 +164,7 @@ std::vector<Mutant> MakeAll() {
       InCode(M::kLeafBeforeRoot, "Konsul", {"mesh"}),
       InCode(M::kDenyNotPushed, "Konsul", {"mesh"}),
       InCode(M::kEndpointUpdateLost, "Konsul", {"mesh"}),
+      InCode(M::kSchemaCheckedStale, "Konsul", {"schemas"}),
 
       InCode(M::kReplicatorNotRestarted, "Consul #12295", {"federation"}),
       InCode(M::kTokenBlocksReplication, "Consul #9351", {"continents"}),

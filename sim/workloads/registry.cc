@@ -37,6 +37,7 @@ WorkloadType Namespaces();
 WorkloadType Roles();
 WorkloadType Quotas();
 WorkloadType Mesh();
+WorkloadType Schemas();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
@@ -46,7 +47,8 @@ const std::vector<WorkloadType>& WorkloadTypes() {
       Agents(),       Members(),          Programs(),     Upgrades(),      Tokens(),
       Certificates(), Federation(),       Standby(),      CatalogModel(),  AclModel(),
       AgentModel(),   ReplicationModel(), Events(),       VersionedKeys(), Trees(),
-      Segments(),     Namespaces(),       Roles(),        Quotas(),        Mesh()};
+      Segments(),     Namespaces(),       Roles(),        Quotas(),        Mesh(),
+      Schemas()};
   return *all;
 }
 
