@@ -138,6 +138,11 @@ class ForwardTest : public ::testing::Test {
     std::string body = request.body;
     while (request.upload != nullptr && request.upload->Read(body).value_or(false)) {
     }
+    if (request.path == "/large-head") {
+      Response response;
+      response.headers.Add("X-Large", std::string(40'000, 'l'));
+      return response;
+    }
     if (request.path == "/large") return Response::Text(200, std::string(1'000'000, 'l'));
     return Response::Text(200, absl::StrCat(id, " ", request.method, " ", body.size()));
   }
@@ -223,6 +228,14 @@ TEST_F(ForwardTest, AReadGoesOnElsewhereWhenItsServerDies) {
   Open();
   EXPECT_EQ(reads.answer, absl::StrCat("200 ", Current(), " GET 0"));
   EXPECT_EQ(asked.size(), 3u);
+}
+
+TEST_F(ForwardTest, AWriteWhoseResponseIsDiscardedIsNotReportedAsRefused) {
+  StartAgent();
+  EXPECT_THAT(Ask("GET", "/large-head").answer, HasSubstr("429 server n"));
+  const std::string write = Ask("PUT", "/large-head").answer;
+  EXPECT_THAT(write, HasSubstr("500 server n"));
+  EXPECT_THAT(write, HasSubstr("the outcome is unknown"));
 }
 
 TEST_F(ForwardTest, AQueryWaitsElsewhereForTheRestOfItsTime) {

@@ -175,7 +175,7 @@ std::optional<http::Response> Forwarder::Advance(const http::Request& request, F
         return api::ErrorReply(link_.Unreachable());
       }
     }
-    const absl::Status status = state.call->status();
+    absl::Status status = state.call->status();
     if (status.ok()) {
       const std::shared_ptr<ServerLink::Connection> connection = state.connection;
       std::optional<http::Response> answer = AnswerOf(state);
@@ -192,6 +192,10 @@ std::optional<http::Response> Forwarder::Advance(const http::Request& request, F
         request.upload == nullptr && (untouched || (absl::IsAborted(status) && OnlyReads(request) &&
                                                     ++state.losses <= options_.losses_max));
     if (!again) {
+      // Not 429, which tells the client that nothing was changed.
+      if (absl::IsResourceExhausted(status) && !OnlyReads(request)) {
+        status = absl::AbortedError(absl::StrCat(status.message(), "; the outcome is unknown"));
+      }
       return api::ErrorReply(
           Annotate(status, absl::StrCat("server ", state.connection->tunnel.server.name)));
     }
