@@ -10,7 +10,7 @@
 set -u
 cd "$(dirname "$0")/.." || exit 1
 quick="lint ui unit seeds corpora smoke"
-full="$quick cluster browser netem timing conformance clients upgrades packages search determinism mutants fuzz asan tsan"
+full="$quick cluster browser netem timing conformance clients sdk operator upgrades packages search determinism mutants fuzz asan tsan"
 PATH=$PWD/build/tools/bin:$PATH:/usr/sbin:/sbin
 jobs=$(nproc)
 logs=build/test-logs
@@ -195,6 +195,16 @@ phase_conformance() {
 phase_clients() {
   must .ci/install-tools clients
   KONSUL_PROMETHEUS=$(command -v upstream-prometheus) labelled clients
+}
+
+phase_sdk() {
+  must .ci/install-tools sdk
+  labelled sdk
+}
+
+phase_operator() {
+  must .ci/install-tools operator
+  labelled operator
 }
 
 phase_upgrades() {
