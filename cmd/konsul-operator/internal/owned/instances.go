@@ -2,6 +2,8 @@ package owned
 
 import (
 	"cmp"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -22,7 +24,7 @@ type Instance struct {
 	Port                    int32
 	Tags                    []string
 	Meta                    map[string]string
-	// The address of the node if it has to be created.
+	// The address of the node if it has to be created. Default: that of its first instance by ID.
 	NodeAddress string
 	// The status of a readiness check, or empty for none.
 	Health string
@@ -35,20 +37,23 @@ type catalogService struct {
 	Meta                 map[string]string
 	ModifyIndex          uint64
 
-	// Fields that a declared instance leaves at their defaults.
-	Kind              string                          `json:",omitempty"`
-	EnableTagOverride bool                            `json:",omitempty"`
-	TaggedAddresses   map[string]any                  `json:",omitempty"`
-	Weights           *struct{ Passing, Warning int } `json:",omitempty"`
-	Connect           *struct{ Native bool }          `json:",omitempty"`
+	stored map[string]json.RawMessage // all fields
 }
 
 func (s catalogService) matches(want Instance) bool {
 	return s.Service == want.Name && s.Address == want.Address && s.Port == want.Port &&
-		slices.Equal(s.Tags, want.Tags) && maps.Equal(s.Meta, want.Meta) &&
-		s.Kind == "" && !s.EnableTagOverride && len(s.TaggedAddresses) == 0 &&
-		(s.Weights == nil || s.Weights.Passing == 1 && s.Weights.Warning == 1) &&
-		(s.Connect == nil || !s.Connect.Native)
+		slices.Equal(s.Tags, want.Tags) && maps.Equal(s.Meta, want.Meta)
+}
+
+// update returns the row for want. Like konsulctl apply, it keeps other fields, such as weights.
+func (s catalogService) update(want Instance) map[string]any {
+	row := map[string]any{}
+	for field, value := range s.stored {
+		row[field] = value
+	}
+	maps.Copy(row, map[string]any{"ID": want.ID, "Service": want.Name, "Address": want.Address,
+		"Port": want.Port, "Tags": want.Tags, "Meta": want.Meta})
+	return row
 }
 
 // node is a catalog node with the services and checks of one namespace.
@@ -57,7 +62,7 @@ type node struct {
 		Meta        map[string]string
 		ModifyIndex uint64
 	}
-	Services []catalogService
+	Services []json.RawMessage
 
 	name     string
 	services map[string]catalogService // by ID in lower case
@@ -72,7 +77,11 @@ func readNode(b *batch, name string) (*node, error) {
 	if _, err := b.call(request, nil, n); err != nil || n.Node == nil {
 		return n, err
 	}
-	for _, service := range n.Services {
+	for _, row := range n.Services {
+		var service catalogService
+		if err := errors.Join(json.Unmarshal(row, &service), json.Unmarshal(row, &service.stored)); err != nil {
+			return nil, err
+		}
 		n.services[Lower(service.ID)] = service
 	}
 	var checks []struct{ CheckID, Status string }
@@ -121,9 +130,9 @@ func Instances(instances []Instance) (Set, error) {
 
 func (n *node) inspect(b *batch, id string, want Instance) object {
 	have, exists := n.services[id]
-	serviceOp := func(verb string, service catalogService) op {
-		service.ModifyIndex = have.ModifyIndex
-		return newOp("Service", map[string]any{"Verb": verb, "Node": cmp.Or(want.Node, n.name), "Service": service})
+	serviceOp := func(verb string, row map[string]any) op {
+		row["ModifyIndex"] = have.ModifyIndex
+		return newOp("Service", map[string]any{"Verb": verb, "Node": n.name, "Service": row})
 	}
 	o := object{
 		exists: exists,
@@ -133,11 +142,10 @@ func (n *node) inspect(b *batch, id string, want Instance) object {
 		o.protected = Fail(Conflict, `node %q belongs to an agent, or lacks the meta %s: "true"`, n.name, externalMeta)
 	}
 	o.write = func(claim op) error {
-		ops := []op{claim, serviceOp("cas", catalogService{ID: want.ID, Service: want.Name,
-			Address: want.Address, Port: want.Port, Tags: want.Tags, Meta: want.Meta})}
+		ops := []op{claim, serviceOp("cas", have.update(want))}
 		if want.Health != "" {
 			ops = append(ops, newOp("Check", map[string]any{"Verb": "set", "Check": map[string]any{
-				"Node": want.Node, "CheckID": readyCheck + want.ID, "ServiceID": want.ID,
+				"Node": n.name, "CheckID": readyCheck + want.ID, "ServiceID": want.ID,
 				"Name": "Kubernetes readiness", "Status": want.Health}}))
 		}
 		if n.Node != nil || n.created {
@@ -149,8 +157,8 @@ func (n *node) inspect(b *batch, id string, want Instance) object {
 			return err
 		}
 		n.created = true
-		create := newOp("Node", map[string]any{"Verb": "cas", "Node": map[string]any{
-			"Node": want.Node, "Address": want.NodeAddress, "Meta": map[string]string{externalMeta: "true"}}})
+		create := newOp("Node", map[string]any{"Verb": "cas", "Node": map[string]any{"Node": n.name,
+			"Address": cmp.Or(want.NodeAddress, want.Address), "Meta": map[string]string{externalMeta: "true"}}})
 		if err := b.in("default").commit(create); err != nil {
 			return err
 		}
@@ -164,7 +172,7 @@ func (n *node) inspect(b *batch, id string, want Instance) object {
 		if !exists {
 			return nil
 		}
-		return b.add(serviceOp("delete-cas", catalogService{ID: have.ID, Service: have.Service}))
+		return b.add(serviceOp("delete-cas", map[string]any{"ID": have.ID, "Service": have.Service}))
 	}
 	return o
 }

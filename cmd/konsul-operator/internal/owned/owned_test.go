@@ -100,7 +100,7 @@ func (a *agent) request(method, target, body string) string {
 	return string(response.Body)
 }
 
-var volatile = regexp.MustCompile(`"(Create|Modify)Index":\d+|"ID":"[-0-9a-f]{36}"`)
+var volatile = regexp.MustCompile(`"(Create|Modify)Index":\d+|"ID":"[-0-9a-f]{36}"|"Hash":"[^"]*"`)
 
 // dump returns everything that an owner can write, without indexes and random IDs.
 func (a *agent) dump() string {
@@ -142,7 +142,7 @@ func TestInterruptionAfterEachWrite(t *testing.T) {
 	}{
 		{"keys", "team", keys(t, "a/", 70, 3), keys(t, "b/", 70, 0)},
 		{"large key", "default", keys(t, "a/", 1, maxValue), keys(t, "b/", 1, maxTxnValue)},
-		{"instances", "default", web(t, "Outside-1", "Outside-1", "outside-2"), web(t, "outside-3", "Outside-1")},
+		{"instances", "default", web(t, "Outside-1", "outside-1", "outside-2"), web(t, "outside-3", "Outside-1")},
 		{"namespaced instances", "team", web(t, "outside-1"), web(t, "outside-2")},
 		{"policy", "team", Policies(Policy{Name: "One"}), Policies(Policy{Name: "two", Rules: `key "a" { policy = "read" }`})},
 		{"intentions", "default", Intentions("One", sources), Intentions("*", sources)},
@@ -259,6 +259,16 @@ func TestNodesInUseAreKept(t *testing.T) {
 	must(t, a.apply("team", Claim{Set: set.None()}))
 	if !strings.Contains(a.request("GET", "/v1/catalog/service/web?ns=team", ""), "192.0.2.9") {
 		t.Error("changed an agent's node")
+	}
+}
+
+func TestAdoptionKeepsUndeclaredFields(t *testing.T) {
+	a := startAgent(t)
+	a.request("PUT", "/v1/catalog/register?ns=team", `{"Node":"outside","Address":"a","NodeMeta":{"external-node":"true"},
+		"Service":{"ID":"web/0","Service":"web","Port":1,"Meta":{"old":""},"Weights":{"Passing":7,"Warning":1}}}`)
+	must(t, a.apply("team", Claim{Set: web(t, "outside"), Adopt: true}))
+	if got := a.dump(); !strings.Contains(got, `"Meta":{},"Port":80,"Weights":{"Passing":7`) {
+		t.Errorf("got %s", got)
 	}
 }
 

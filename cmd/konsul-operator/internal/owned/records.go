@@ -55,8 +55,8 @@ func readRecords(b *batch, owner string, set Set) (map[string]record, error) {
 	names := map[string]string{} // by key; empty unless declared
 	// The server searches, so that the response does not grow with the records of other owners.
 	text := `"` + owner + `"`
-	query := url.Values{"q": {text[:min(len(text), maxSearch)]}, "in": {"values"}, "limit": {"1000"},
-		"prefix": {recordPrefix + set.kind + "/"}}
+	query := url.Values{"q": {text[:min(len(text), maxSearch)]}, "in": {"values"}, "case": {""},
+		"limit": {"1000"}, "prefix": {recordPrefix + set.kind + "/"}}
 	for {
 		var page struct {
 			Items []struct{ Key string }

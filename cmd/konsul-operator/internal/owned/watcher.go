@@ -24,9 +24,9 @@ import (
 
 const (
 	// A query that keeps returning causes at most one check a second of each owner, and at most
-	// 100 checks a second in total.
+	// 50 checks a second in total.
 	minPause      = time.Second
-	pausePerOwner = 10 * time.Millisecond
+	pausePerOwner = 20 * time.Millisecond
 	// Between polls by a query that may not block.
 	pollInterval = 5 * time.Second
 )

@@ -5,8 +5,8 @@ import (
 	"encoding/base64"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
+	"strings"
 
 	"konsul.io/cmd/konsul-operator/api/v1alpha1"
 	"konsul.io/cmd/konsul-operator/internal/owned"
@@ -33,14 +33,10 @@ func declareKeys(r *v1alpha1.KVConfig) (owned.Set, error) {
 	return set, cmp.Or(invalid, err)
 }
 
-// The nodes of injected agents and of servers, also before they exist.
-var reservedNode = regexp.MustCompile(`^pod-|-server-[0-9]$`)
-
 func declareInstances(r *v1alpha1.ServiceEntry) (owned.Set, error) {
 	name := cmp.Or(r.Spec.Name, r.Name)
 	var instances []owned.Instance
 	var invalid error
-	nodeAddresses := map[string]string{}
 	for i, endpoint := range r.Spec.Endpoints {
 		instance := owned.Instance{Name: name, Address: endpoint.Address, Port: r.Spec.Port,
 			Node: cmp.Or(endpoint.Node, "external-"+name), Tags: slices.Clone(r.Spec.Tags), Meta: map[string]string{}}
@@ -55,11 +51,8 @@ func declareInstances(r *v1alpha1.ServiceEntry) (owned.Set, error) {
 		}
 		maps.Copy(instance.Meta, r.Spec.Meta)
 		maps.Copy(instance.Meta, endpoint.Meta)
-		node := owned.Lower(instance.Node)
-		nodeAddresses[node] = cmp.Or(nodeAddresses[node], endpoint.Address)
-		instance.NodeAddress = nodeAddresses[node]
-		if reservedNode.MatchString(owned.Lower(endpoint.Node)) {
-			invalid = owned.Fail(owned.Invalid, "spec.endpoints[%d].node: names like %q are reserved for agents", i, endpoint.Node)
+		if strings.HasPrefix(owned.Lower(instance.Node), "pod-") {
+			invalid = owned.Fail(owned.Invalid, "spec.endpoints[%d].node: the prefix pod- is reserved for injected agents", i)
 		}
 		instances = append(instances, instance)
 	}

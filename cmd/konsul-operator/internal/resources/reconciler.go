@@ -34,6 +34,9 @@ const (
 	minRetry, maxRetry = 5 * time.Second, 5 * time.Minute
 )
 
+// Reasons of conditions that the reconciler reads back.
+const applying, applied, unavailable = "Applying", "Applied", "Unavailable"
+
 var (
 	errNotSaved    = errors.New("cannot update the resource")
 	errStarting    = errors.New("the KonsulCluster has no leader yet")
@@ -69,13 +72,12 @@ func setup[R resource](mgr ctrl.Manager, clients *access.Clients, kind string, e
 	declare func(R) (owned.Set, error)) error {
 	r := &reconciler{kube: mgr.GetClient(), clients: clients, watcher: &owned.Watcher[ctrl.Request]{Clients: clients},
 		kind: kind, empty: empty, list: list, declare: func(o resource) (owned.Set, error) { return declare(o.(R)) }}
-	// The two updates that precede a first write to Konsul need no reconciliation of their own.
+	// The operator's three updates of a new resource need no reconciliation of their own.
 	edited := predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		before, after := e.ObjectOld, e.ObjectNew.(resource)
-		_, state := after.Parts()
-		ready := meta.FindStatusCondition(state.Conditions, v1alpha1.Ready)
-		return before.GetGeneration() != after.GetGeneration() || before.GetUID() != after.GetUID() ||
-			ready != nil && ready.Reason != "Applying"
+		before, after := e.ObjectOld.(resource), e.ObjectNew.(resource)
+		now := readyReason(after)
+		own := now == "" || now == applying || now == applied && readyReason(before) == applying
+		return !own || before.GetGeneration() != after.GetGeneration() || before.GetUID() != after.GetUID()
 	}}
 	return ctrl.NewControllerManagedBy(mgr).
 		For(empty, builder.WithPredicates(edited)).
@@ -139,7 +141,7 @@ func (r *reconciler) apply(ctx context.Context, request ctrl.Request, obj resour
 	}
 	if _, state := obj.Parts(); !slices.Contains(state.Locations, location) {
 		state.Locations = append(state.Locations, location)
-		setCondition(obj, status.Reconciling, "Applying", "Writing to Konsul")
+		setCondition(obj, status.Reconciling, applying, "Writing to Konsul")
 		if err := r.saveStatus(ctx, obj); err != nil {
 			return err
 		}
@@ -241,7 +243,7 @@ func (r *reconciler) report(ctx context.Context, request ctrl.Request, obj resou
 	case errors.Is(err, errNotSaved) || errors.Is(err, owned.ErrStale):
 		return outcome(0, err)
 	case err == nil:
-		setCondition(obj, status.Ready, "Applied", fmt.Sprintf("Objects in Konsul: %d", set.Len()))
+		setCondition(obj, status.Ready, applied, fmt.Sprintf("Objects in Konsul: %d", set.Len()))
 	case errors.Is(err, access.ErrNoCluster) || errors.Is(err, errStarting):
 		r.watcher.Unfollow(request)
 		setCondition(obj, status.Reconciling, "WaitingForCluster", err.Error())
@@ -259,9 +261,8 @@ func (r *reconciler) report(ctx context.Context, request ctrl.Request, obj resou
 		err = nil
 	default:
 		// The text of network errors varies, and is not worth a write for each retry.
-		ready := meta.FindStatusCondition(state.Conditions, v1alpha1.Ready)
-		if ready == nil || ready.Reason != "Unavailable" || state.ObservedGeneration != obj.GetGeneration() {
-			setCondition(obj, status.Reconciling, "Unavailable", err.Error())
+		if readyReason(obj) != unavailable || state.ObservedGeneration != obj.GetGeneration() {
+			setCondition(obj, status.Reconciling, unavailable, err.Error())
 		}
 	}
 	if !equality.Semantic.DeepEqual(before, state) {
@@ -280,6 +281,14 @@ func outcome(retry time.Duration, err error) (ctrl.Result, error) {
 		return ctrl.Result{}, err
 	}
 	return ctrl.Result{RequeueAfter: retry}, nil
+}
+
+func readyReason(obj resource) string {
+	_, state := obj.Parts()
+	if ready := meta.FindStatusCondition(state.Conditions, v1alpha1.Ready); ready != nil {
+		return ready.Reason
+	}
+	return ""
 }
 
 func setCondition(obj resource, set func(*v1alpha1.Status, int64, string, string), reason, message string) {
