@@ -6,6 +6,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/input.h"
 #include "cmd/konsulctl/json.h"
@@ -53,7 +54,8 @@ std::string ViolationsOf(const boost::json::object& response) {
 
 absl::StatusOr<Outcome> RunSet(Api& api, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const Query query, QueryOf(parsed));
-  KONSUL_ASSIGN_OR_RETURN(const std::string text, ReadValue(parsed.positional[1]));
+  KONSUL_ASSIGN_OR_RETURN(const std::string file, ReadValue(parsed.positional[1]));
+  const std::string text(absl::StripPrefix(file, "\xEF\xBB\xBF"));  // a byte order mark
   KONSUL_ASSIGN_OR_RETURN(const std::string body,
                           Send(api, {"PUT", "/v1/schema", query, text, /*timeout=*/10min}));
   KONSUL_ASSIGN_OR_RETURN(const boost::json::object schema, ParseObject(body));

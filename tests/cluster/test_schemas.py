@@ -210,7 +210,8 @@ class Schemas(FederationTest):
 
     def test_commands(self) -> None:
         client = self.datacenter("dc1")
-        self.assertEqual(self.succeeds(client, "kv", "schema", "set", "app/", "-", stdin=json.dumps(PORT)),
+        file = self.file("schema.json", "\ufeff" + json.dumps(PORT))
+        self.assertEqual(self.succeeds(client, "kv", "schema", "set", "app/", f"@{file}"),
                          'The schema for "app/" is at version 1\n')
         client.write("app/a", GOOD)
         for code, text, *args in (
