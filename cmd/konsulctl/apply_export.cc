@@ -30,6 +30,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
+// The Kubernetes operator keeps the gossip key there, which must not end up in a repository.
+constexpr char kOperatorNamespace[] = "konsul-operator";
+
 // Quotes whatever any version of YAML might take for something else.
 std::string Scalar(const std::string& text) {
   static const RE2 kPlain("[A-Za-z_/][\\w./-]*"), kWord("(?i)y|n|yes|no|on|off|true|false|null");
@@ -192,7 +195,8 @@ class Exporter {
     KONSUL_ASSIGN_OR_RETURN(const auto entries, cluster_.List(scope, "/v1/config/"));
     std::vector<Id> ids;
     for (const std::string& name : names) {
-      if (name != kDefault) ids.push_back({scope, Type::kNamespace, name});
+      if (name != kDefault && name != kOperatorNamespace)
+        ids.push_back({scope, Type::kNamespace, name});
     }
     for (const json::object& each : entries) {
       ids.push_back({scope, Type::kConfig, Text(each, "Kind") + "/" + Text(each, "Name")});
@@ -285,6 +289,7 @@ absl::StatusOr<Outcome> RunExport(Api& api, const flags::Parsed& parsed) {
   Lines namespaces = {home.name_space};
   if (home.name_space == "*") {
     KONSUL_ASSIGN_OR_RETURN(namespaces, cluster.Namespaces(home.datacenter));
+    std::erase(namespaces, kOperatorNamespace);
   }
   Exporter exporter(cluster);
   for (const std::string& name : namespaces) {

@@ -184,7 +184,10 @@ class Exporting(ApplyTest):
             },
         )
         out = pathlib.Path(self.directory, "new/out")
+        self.dc.put("/v1/namespace", {"Name": "konsul-operator"})
+        self.dc.write("secret", b"1", "?ns=konsul-operator")
         self.ctl("export", "-namespace=*", path=out)
+        self.dc.call("DELETE", "/v1/namespace/konsul-operator")
         self.assertEqual(
             sorted(each.name for each in out.parent.rglob("*")),
             [
