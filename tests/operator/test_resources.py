@@ -181,11 +181,13 @@ class Resources(kube.Case):
         self.assertIn("belongs to an agent", self.message(server))
         time.sleep(2)
         index, writes = self.konsul.index(), len(self.kube.operator_writes())
-        # An unrelated write makes the operator compare its keys; blocking queries time out.
-        self.konsul.request("DELETE", "/v1/kv/unrelated")
+        # Unrelated records make the operator compare all kinds; then blocking queries time out.
+        unrelated = [f"konsul/owners/{kind}/x" for kind in ("key", "service", "policy", "config")]
+        self.konsul.request("PUT", "/v1/txn", [{"KV": {"Verb": "set", "Key": k}} for k in unrelated])
         time.sleep(13)
         self.assertEqual(self.kube.operator_writes()[writes:], [])
         self.assertEqual(self.konsul.index(), index + 1)
+        self.konsul.request("PUT", "/v1/txn", [{"KV": {"Verb": "delete", "Key": k}} for k in unrelated])
 
         invalid[0]["spec"]["rules"] = ""
         self.apply(invalid[0])
