@@ -23,6 +23,8 @@ constexpr size_t kValueWork = 32;
 constexpr size_t kRequestWork = 4 << 10;
 constexpr size_t kTargetBytesMax = 16 << 10;  // must fit into a forwarded request
 constexpr size_t kJsonOverhead = 3;           // memory per byte of parsed JSON
+// Responses nest stored JSON more deeply than the requests, with 32 levels, that stored it.
+constexpr size_t kDepthMax = 64;
 
 absl::Status Spent(size_t limit, absl::string_view unit) {
   return absl::AbortedError(absl::StrCat("The request needs more than ", limit, " ", unit,
@@ -44,6 +46,12 @@ absl::Status StatusOf(const http::Response& response) {
 
 }  // namespace
 
+absl::Status Loader::CheckBody(size_t bytes) {
+  if (bytes <= kBodyBytesMax) return absl::OkStatus();
+  return absl::OutOfRangeError(
+      absl::StrCat("The arguments exceed ", kBodyBytesMax, " bytes as the body of an API request"));
+}
+
 absl::Status Loader::Work(size_t bytes) {
   slice_ += bytes;
   if (slice_ < kSliceBytes) return absl::OkStatus();
@@ -64,8 +72,9 @@ absl::Status Loader::Produced(size_t bytes) {
 }
 
 graphql::Resolved Loader::Send(http::Request request) {
+  KONSUL_RETURN_IF_ERROR(CheckBody(request.body.size()));
   request.target = http::BuildTarget(request.path, request.query);
-  KONSUL_RETURN_IF_ERROR(Work(kRequestWork + request.target.size()));
+  KONSUL_RETURN_IF_ERROR(Work(kRequestWork + request.target.size() + request.body.size()));
   if (request.target.size() > kTargetBytesMax) {
     return absl::OutOfRangeError(
         absl::StrCat("The arguments exceed ", kTargetBytesMax, " bytes when URL-encoded"));
@@ -81,7 +90,8 @@ graphql::Resolved Loader::Send(http::Request request) {
     if (budget_.read_bytes > Budget::kReadBytesMax) return ReadTooMuch();
     if (budget_.requests == Budget::kRequestsMax) return Spent(budget_.requests, "API requests");
     ++budget_.requests;
-    KONSUL_RETURN_IF_ERROR(memory_.Add(key.size()));
+    // An idle subscription must hold no reply memory.
+    if (index_ == 0) KONSUL_RETURN_IF_ERROR(memory_.Add(key.size()));
     uint64_t index = 0;
     found = responses_.emplace(key, Exchange(std::move(request), index)).first;
     if (responses_.size() == 1) first_ = index;
@@ -122,7 +132,9 @@ absl::StatusOr<json::value> Loader::Read(http::Response& response) {
       http::GatherBody(backend_.env, response, Budget::kReadBytesMax, &backend_.replies);
   budget_.read_bytes += response.body.size();
   if (budget_.read_bytes > Budget::kReadBytesMax) return ReadTooMuch();
-  KONSUL_RETURN_IF_ERROR(gathered);
+  if (absl::IsCancelled(gathered) || absl::IsResourceExhausted(gathered)) return gathered;
+  // The stream broke. Its own code, such as Aborted, would mean something else to the executor.
+  if (!gathered.ok()) return absl::UnavailableError(gathered.message());
   const bool rolled_back =
       response.status == 409 && absl::StartsWith(response.body, R"({"Results")");
   if (response.status != 200 && !rolled_back) return StatusOf(response);
@@ -130,8 +142,10 @@ absl::StatusOr<json::value> Loader::Read(http::Response& response) {
 }
 
 absl::StatusOr<json::value> Loader::Decode(absl::string_view body) {
+  json::parse_options options;
+  options.max_depth = kDepthMax;
+  json::stream_parser parser({}, options);
   // A monotonic resource frees a large value without visiting its parts.
-  json::stream_parser parser;
   parser.reset(json::make_shared_resource<json::monotonic_resource>());
   boost::system::error_code error;
   for (size_t at = 0; at < body.size() && !error; at += kSliceBytes) {

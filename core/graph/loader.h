@@ -52,6 +52,11 @@ struct Budget {
 // expects it (Unavailable for 5xx).
 class Loader final : public graphql::Context {
  public:
+  // The HTTP server's limit, which these requests do not pass through.
+  static constexpr size_t kBodyBytesMax = 512 << 10;
+  // OutOfRange above it. Does not suspend.
+  static absl::Status CheckBody(size_t bytes);
+
   // Every request starts as a copy of `caller`: its peer, headers and query parameters.
   Loader(const Backend& backend, const http::Request& caller, Budget& budget)
       : backend_(backend), caller_(caller), budget_(budget), memory_(backend.replies) {}

@@ -97,6 +97,7 @@ Resolved Keys(const Call& call) {
 }
 
 Resolved EntryText(const Call& call) {
+  if (!call.parent.is_object() || !call.parent.get_object().contains("Value")) return nullptr;
   const absl::string_view encoded = Text(MemberOf(call.parent, "Value"));
   KONSUL_RETURN_IF_ERROR(LoaderOf(call).Work(encoded.size()));
   std::string text;
@@ -186,6 +187,20 @@ absl::StatusOr<std::string> BytesOf(const json::object& arguments, bool required
   return bytes;
 }
 
+// Refuses arguments before they are copied and encoded: variables may repeat a large string.
+absl::Status CheckStrings(const json::value& value, size_t& bytes) {
+  bytes += Text(&value).size();
+  if (const json::array* array = value.if_array()) {
+    for (const json::value& item : *array) KONSUL_RETURN_IF_ERROR(CheckStrings(item, bytes));
+  } else if (const json::object* object = value.if_object()) {
+    for (const auto& [name, member] : *object) {
+      bytes += name.size();
+      KONSUL_RETURN_IF_ERROR(CheckStrings(member, bytes));
+    }
+  }
+  return Loader::CheckBody(bytes);
+}
+
 Resolved PutKey(const Call& call) {
   KONSUL_ASSIGN_OR_RETURN(std::string bytes, BytesOf(call.arguments, /*required=*/true));
   return Send(call, "PUT", absl::StrCat("/v1/kv/", Argument(call, "key")), {}, std::move(bytes));
@@ -200,8 +215,11 @@ Resolved DeleteKeys(const Call& call) {
 }
 
 Resolved Txn(const Call& call) {
+  const json::value& operations = call.arguments.at("operations");
+  size_t size = 0;
+  KONSUL_RETURN_IF_ERROR(CheckStrings(operations, size));
   json::array body;
-  for (const json::value& each : call.arguments.at("operations").get_array()) {
+  for (const json::value& each : operations.get_array()) {
     json::object operation = each.get_object();
     const std::string verb =
         absl::StrReplaceAll(absl::AsciiStrToLower(Text(Given(operation, "verb"))), {{"_", "-"}});
@@ -223,7 +241,11 @@ Resolved Txn(const Call& call) {
   json::array& entries = out["results"].emplace_array();
   if (results == nullptr || !results->is_array()) return &call.scratch;
   for (const json::value& result : results->get_array()) {
-    if (const json::value* entry = MemberOf(result, "KV")) entries.push_back(*entry);
+    if (const json::value* entry = MemberOf(result, "KV"); entry != nullptr && entry->is_object()) {
+      json::object& copy = entries.emplace_back(*entry).get_object();
+      // Most verbs omit the value, which EntryText must not report as empty.
+      if (MemberOf(*entry, "Value") == nullptr) copy.erase("Value");
+    }
     KONSUL_RETURN_IF_ERROR(LoaderOf(call).Work(4 * kItemWork));
   }
   return &call.scratch;
@@ -231,6 +253,8 @@ Resolved Txn(const Call& call) {
 
 // The arguments are named as the members of the request's body.
 Resolved SendArguments(const Call& call, const char* path) {
+  size_t size = 0;
+  for (const auto& each : call.arguments) KONSUL_RETURN_IF_ERROR(CheckStrings(each.value(), size));
   json::object body = call.arguments;
   body.erase("namespace");
   body.erase("datacenter");

@@ -232,6 +232,7 @@ std::optional<json::value> Inputs::Leaf(const Value& value, const Type& type) {
 json::value Inputs::Untyped(const Value& value) {
   json::value out;
   int64_t integer = 0;
+  uint64_t large = 0;
   double number = 0;
   if (value.kind == Kind::kVariable) {
     out = Substitute(value, nullptr).value_or(nullptr);
@@ -249,6 +250,8 @@ json::value Inputs::Untyped(const Value& value) {
     out = value.text == "true";
   } else if (absl::SimpleAtoi(value.text, &integer)) {
     out = integer;
+  } else if (absl::SimpleAtoi(value.text, &large)) {
+    out = large;
   } else if (absl::SimpleAtod(value.text, &number) && std::isfinite(number)) {
     out = number;
   } else if (value.kind != Kind::kNull) {

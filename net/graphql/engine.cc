@@ -90,9 +90,6 @@ std::optional<graphql::Error> CheckCost(uint64_t cost) {
 }
 
 Prepared Engine::Prepare(const json::value& request) {
-  if (const absl::Status status = backend_.env.scheduler.YieldInBackground(); !status.ok()) {
-    return {{}, graphql::ErrorOf(status)};
-  }
   if (schema_ == nullptr) schema_ = graph::MakeSchema();
   Members members;
   const std::optional<absl::string_view> sent = members.Text(&request, "query");

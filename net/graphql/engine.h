@@ -40,12 +40,16 @@ std::optional<graphql::Error> CheckCost(uint64_t cost);
 class Engine {
  public:
   static constexpr size_t kPersistedBytesMax = 4 << 20;
+  // For the plans of WebSocket operations. They may never end, so they do not use reply memory.
+  static constexpr size_t kPlanBytesMax = 32 << 20;
+  static constexpr size_t kPlanBytesPerConnectionMax = 4 << 20;
 
   explicit Engine(graph::Backend backend) : backend_(std::move(backend)) {}
 
   const graph::Backend& backend() const { return backend_; }
-  // `request` has the members `query`, `operationName`, `variables` and `extensions`. Yields first,
-  // so that however many requests arrive, only one is prepared between two turns of Raft.
+  // `request` has the members `query`, `operationName`, `variables` and `extensions`. Does not
+  // suspend, and takes milliseconds: yield in the background before each call. Parsed JSON may be
+  // 24 times as large as its text and is not accounted for, so yield before parsing.
   Prepared Prepare(const boost::json::value& request);
   // Suspends.
   graphql::Result Execute(const graphql::Plan& plan, graph::Loader& loader);
@@ -60,6 +64,7 @@ class Engine {
   // Maintained by the WebSocket sessions.
   size_t connections = 0;
   size_t subscriptions = 0;
+  size_t plan_bytes = 0;
 
  private:
   const graph::Backend backend_;

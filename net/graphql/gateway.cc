@@ -15,6 +15,7 @@
 #include "core/base/status.h"
 #include "net/api/browser.h"
 #include "net/graphql/session.h"
+#include "net/http/message_parser.h"
 #include "net/websocket/handshake.h"
 
 namespace konsul::net_graphql {
@@ -25,6 +26,9 @@ using graphql::kBadRequest;
 
 constexpr absl::string_view kJson = "application/json";
 constexpr absl::string_view kStrictJson = "application/graphql-response+json";
+constexpr absl::string_view kByteOrderMark = "\xef\xbb\xbf";  // RFC 8259, 8.1
+
+static_assert(graph::Loader::kBodyBytesMax == http::ParserLimits().body_bytes_max);
 
 // A media type and its parameters, in lower case.
 std::vector<std::string> PartsOf(absl::string_view media_type) {
@@ -57,11 +61,16 @@ std::optional<absl::string_view> Negotiate(absl::string_view accept) {
 }
 
 absl::StatusOr<json::value> Decode(absl::string_view text, absl::string_view what) {
-  absl::ConsumePrefix(&text, "\xef\xbb\xbf");  // RFC 8259, 8.1
+  absl::ConsumePrefix(&text, kByteOrderMark);
   boost::system::error_code error;
   json::value value = json::parse({text.data(), text.size()}, error);
   if (!error) return value;
   return absl::InvalidArgumentError(absl::StrCat("Invalid JSON in ", what, ": ", error.message()));
+}
+
+bool IsBatch(const http::Request& request) {
+  const absl::string_view body = absl::StripPrefix(request.body, kByteOrderMark);
+  return request.method == "POST" && absl::StartsWith(absl::StripLeadingAsciiWhitespace(body), "[");
 }
 
 absl::StatusOr<json::value> BodyOf(const http::Request& request) {
@@ -121,27 +130,39 @@ http::Response Gateway::Respond(const http::Request& request, bool strict) {
       PartsOf(request.headers.Get("Content-Type").value_or("")).front() != kJson) {
     return Refuse(415, {kBadRequest, "Content-Type must be application/json"});
   }
+  return Run(request, strict);
+}
+
+std::optional<http::Response> Gateway::Prepare(const http::Request& request, bool strict,
+                                               graph::Budget& budget,
+                                               std::vector<Prepared>& operations) {
+  fiber::Scheduler& scheduler = engine_.backend().env.scheduler;
+  std::optional<fiber::MutexLock> lock;
+  if (IsBatch(request)) {
+    if (const absl::Status status = batches_.Lock(); !status.ok()) {
+      return Refuse(503, graphql::ErrorOf(status));
+    }
+    lock.emplace(batches_);
+  }
   // Parsing the largest bodies takes milliseconds, and many may arrive at once.
-  if (const absl::Status status = engine_.backend().env.scheduler.YieldInBackground();
-      !status.ok()) {
+  if (const absl::Status status = scheduler.YieldInBackground(); !status.ok()) {
     return Refuse(503, graphql::ErrorOf(status));
   }
   const absl::StatusOr<json::value> body = BodyOf(request);
   if (!body.ok()) return Refuse(400, {kBadRequest, std::string(body.status().message())});
-  return Run(request, *body, strict);
-}
-
-http::Response Gateway::Run(const http::Request& request, const json::value& body, bool strict) {
-  const json::array* batch = body.if_array();
-  const auto items = batch == nullptr ? absl::MakeSpan(&body, 1) : absl::MakeSpan(*batch);
+  const json::array* batch = body->if_array();
+  const auto items = batch == nullptr ? absl::MakeSpan(&*body, 1) : absl::MakeSpan(*batch);
   if (items.empty() || items.size() > kBatchMax) {
     return Refuse(400, {items.empty() ? kBadRequest : graphql::kLimitExceeded,
                         absl::StrCat("A batch must have 1 to ", kBatchMax, " requests")});
   }
-  graph::Budget budget(engine_.backend());
-  std::vector<Prepared> operations;
   uint64_t cost = 0;
   for (const json::value& item : items) {
+    if (!operations.empty()) {
+      if (const absl::Status status = scheduler.YieldInBackground(); !status.ok()) {
+        return Refuse(503, graphql::ErrorOf(status));
+      }
+    }
     Prepared& each = operations.emplace_back(engine_.Prepare(item));
     if (each.plan.type == graphql::OperationType::kSubscription) {
       each.error = {kBadRequest, "Subscriptions need a WebSocket with graphql-transport-ws"};
@@ -159,15 +180,25 @@ http::Response Gateway::Run(const http::Request& request, const json::value& bod
     cost += each.plan.cost;
   }
   if (const auto error = CheckCost(cost)) return Refuse(400, *error);
+  return std::nullopt;
+}
+
+http::Response Gateway::Run(const http::Request& request, bool strict) {
+  graph::Budget budget(engine_.backend());
+  std::vector<Prepared> operations;
+  if (auto refusal = Prepare(request, strict, budget, operations)) return *std::move(refusal);
+  // The wait for other requests is not execution time.
+  budget.deadline = engine_.backend().env.After(graph::Budget::kTimeout);
+  const bool batch = IsBatch(request);
   const http::Request caller = CallerOf(request);
   std::string out;
   for (const Prepared& each : operations) {
     // A loader for each, so that a query sees the mutations before it.
     graph::Loader loader(engine_.backend(), caller, budget);
-    if (batch != nullptr) out += out.empty() ? '[' : ',';
+    if (batch) out += out.empty() ? '[' : ',';
     out += (each.error ? engine_.Reject(*each.error) : engine_.Execute(each.plan, loader)).ToJson();
   }
-  if (batch != nullptr) out += ']';
+  if (batch) out += ']';
   return http::Response::Json(200, std::move(out));
 }
 

@@ -4,12 +4,14 @@
 #define KONSUL_NET_GRAPHQL_GATEWAY_H_
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "absl/strings/string_view.h"
 #include "core/api/node.h"
+#include "core/fiber/mutex.h"
 #include "core/graph/loader.h"
 #include "core/http/message.h"
 #include "net/graphql/engine.h"
@@ -24,7 +26,7 @@ class Gateway {
 
   // `hosts`, as in net_api::CheckBrowser, outlives it.
   Gateway(graph::Backend backend, const std::vector<std::string>& hosts)
-      : engine_(std::move(backend)), hosts_(hosts) {}
+      : engine_(std::move(backend)), hosts_(hosts), batches_(engine_.backend().env.scheduler) {}
 
   // For requests to kPath. Suspends.
   http::Response Handle(const http::Request& request);
@@ -34,11 +36,16 @@ class Gateway {
   // `strict`: the response is application/graphql-response+json, which reports invalid documents
   // in the status code, too.
   http::Response Respond(const http::Request& request, bool strict);
-  http::Response Run(const http::Request& request, const boost::json::value& body, bool strict);
+  // Parses the body, and frees it again. Returns a response if the request is refused.
+  std::optional<http::Response> Prepare(const http::Request& request, bool strict,
+                                        graph::Budget& budget, std::vector<Prepared>& operations);
+  http::Response Run(const http::Request& request, bool strict);
   http::Response Refuse(int status, const graphql::Error& error);
 
   Engine engine_;
   const std::vector<std::string>& hosts_;
+  // A batch keeps its parsed body while it yields, so only one is prepared at a time.
+  fiber::Mutex batches_;
 };
 
 }  // namespace konsul::net_graphql

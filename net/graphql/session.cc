@@ -1,5 +1,6 @@
 #include "net/graphql/session.h"
 
+#include <algorithm>
 #include <boost/json/serialize.hpp>
 #include <map>
 #include <memory>
@@ -74,9 +75,11 @@ class Session final : public http::Upgrade {
   Session& operator=(const Session&) = delete;
 
   void Run(env::Stream& stream, std::string early) override;
+  // Waits for the running mutations: clients repeat unfinished operations after reconnecting.
   void Drain() override {
     draining_ = true;
-    if (socket_ == nullptr) return;
+    const auto mutates = [](const auto& entry) { return entry.second->mutates; };
+    if (socket_ == nullptr || std::ranges::any_of(active_, mutates)) return;
     socket_->Close(websocket::CloseCode::kGoingAway, "the agent is shutting down");
   }
 
@@ -84,6 +87,8 @@ class Session final : public http::Upgrade {
   struct Active {
     fiber::Fiber* fiber = nullptr;  // null: not started yet
     bool ended = false;
+    bool mutates = false;
+    size_t plan_bytes = 0;
   };
 
   void Close(Code code, absl::string_view reason) {
@@ -91,6 +96,9 @@ class Session final : public http::Upgrade {
   }
   // If it fails, so does the next Receive.
   void Send(absl::string_view text) { socket_->Send(text).IgnoreError(); }
+  // Sends the message once Handle has returned.
+  void Reply(absl::string_view text) { reply_ = std::string(text); }
+  // Never suspends, so that only one parsed message exists at a time.
   void Handle(absl::string_view text);
   void Initialize(const json::value* payload);
   void Start(const std::string& id, const json::value& payload);
@@ -106,6 +114,8 @@ class Session final : public http::Upgrade {
   websocket::Socket* socket_ = nullptr;  // while Run is running
   bool initialized_ = false;
   bool draining_ = false;
+  std::string reply_;
+  size_t plan_bytes_ = 0;  // of `active_`
   std::map<std::string, std::shared_ptr<Active>> active_;
   fiber::Group fibers_;
 };
@@ -119,7 +129,11 @@ void Session::Run(env::Stream& stream, std::string early) {
       Close(Code::kInitTimedOut, "Connection initialisation timeout");
     }
   });
-  while (const std::optional<std::string> text = socket.Receive()) Handle(*text);
+  while (const std::optional<std::string> text = socket.Receive()) {
+    if (!env_.scheduler.YieldInBackground().ok()) break;
+    Handle(*text);
+    if (!reply_.empty()) Send(std::exchange(reply_, {}));
+  }
   fibers_.Cancel();
   fibers_.Join();
   socket.Finish();
@@ -135,7 +149,7 @@ void Session::Handle(absl::string_view text) {
     return Close(Code::kInvalidMessage, "The payload must be an object");
   }
   if (type == "connection_init") return Initialize(payload);
-  if (type == "ping") return Send(kPong);
+  if (type == "ping") return Reply(kPong);
   if (type == "pong") return;
   if (type != "complete" && (type != "subscribe" || payload == nullptr)) {
     return Close(Code::kInvalidMessage, "Unknown message type, or missing payload");
@@ -148,7 +162,8 @@ void Session::Handle(absl::string_view text) {
   if (type == "complete") return Stop(id);
   if (!initialized_) return Close(Code::kUnauthorized, "Unauthorized");
   if (active_.contains(id)) return Close(Code::kIdInUse, "Subscriber already exists");
-  Start(id, *payload);
+  // Otherwise the client sends it again after the close.
+  if (!draining_) Start(id, *payload);
 }
 
 void Session::Initialize(const json::value* payload) {
@@ -168,28 +183,36 @@ void Session::Initialize(const json::value* payload) {
     }
     if (!token.empty()) caller_.headers.Set("X-Consul-Token", token);
   }
-  Send(R"({"type":"connection_ack"})");
+  Reply(R"({"type":"connection_ack"})");
 }
 
 void Session::Start(const std::string& id, const json::value& payload) {
   Prepared prepared = engine_.Prepare(payload);
-  if (prepared.error) return Send(ErrorMessage(id, engine_.Reject(*prepared.error)));
-  absl::Status room = engine_.backend().replies.Check(prepared.plan.bytes);
-  if (active_.size() >= kLimits.subscriptions_per_connection_max) {
-    room = absl::ResourceExhaustedError(
-        absl::StrCat("Too many operations (", active_.size(), ") on this connection"));
-  } else if (engine_.subscriptions >= kLimits.subscriptions_max) {
-    room = absl::ResourceExhaustedError(
-        absl::StrCat("Too many operations (", engine_.subscriptions, ") on this agent"));
+  if (prepared.error) return Reply(ErrorMessage(id, engine_.Reject(*prepared.error)));
+  const auto refuse = [&](size_t count, size_t bytes, absl::string_view where) {
+    const std::string message = absl::StrCat("Too many operations (", count, ", with ", bytes,
+                                             " bytes of plans) on this ", where);
+    Reply(ErrorMessage(id, engine_.Reject({graphql::kTooManyRequests, message})));
+  };
+  const size_t bytes = prepared.plan.bytes;
+  if (active_.size() >= kLimits.subscriptions_per_connection_max ||
+      plan_bytes_ + bytes > Engine::kPlanBytesPerConnectionMax) {
+    return refuse(active_.size(), plan_bytes_, "connection");
   }
-  if (!room.ok()) return Send(ErrorMessage(id, engine_.Reject(graphql::ErrorOf(room))));
+  if (engine_.subscriptions >= kLimits.subscriptions_max ||
+      engine_.plan_bytes + bytes > Engine::kPlanBytesMax) {
+    return refuse(engine_.subscriptions, engine_.plan_bytes, "agent");
+  }
   auto active = std::make_shared<Active>();
+  active->mutates = prepared.plan.type == graphql::OperationType::kMutation;
+  active->plan_bytes = bytes;
+  plan_bytes_ += bytes;
+  engine_.plan_bytes += bytes;
   active_[id] = active;
   ++engine_.subscriptions;
   fibers_.Spawn("graphql-operation", [this, id, active, plan = std::move(prepared.plan)] {
     if (active->ended) return;
     active->fiber = env_.scheduler.current();
-    const http::ReplyMemory::Part memory(engine_.backend().replies, plan.bytes);
     const absl::StatusOr<std::string> last =
         plan.type == graphql::OperationType::kSubscription ? Follow(id, plan) : RunOnce(id, plan);
     Send(last.ok() ? *last : ErrorMessage(id, Result::Of(graphql::ErrorOf(last.status()))));
@@ -204,7 +227,10 @@ void Session::Stop(const std::string& id) {
   Active& active = *entry.mapped();
   active.ended = true;
   --engine_.subscriptions;
+  plan_bytes_ -= active.plan_bytes;
+  engine_.plan_bytes -= active.plan_bytes;
   if (active.fiber != nullptr) fibers_.Cancel(active.fiber);
+  if (draining_) Drain();
 }
 
 absl::StatusOr<std::string> Session::RunOnce(absl::string_view id, const graphql::Plan& plan) {
@@ -220,7 +246,7 @@ absl::StatusOr<std::string> Session::RunOnce(absl::string_view id, const graphql
 
 absl::StatusOr<std::string> Session::Follow(absl::string_view id, const graphql::Plan& plan) {
   uint64_t index = 0;  // the first read does not block
-  bool has_relations = false;
+  bool polls = false;
   std::optional<uint64_t> known;  // hash of the client's result
   std::optional<Instant> give_up;
   while (true) {
@@ -230,13 +256,13 @@ absl::StatusOr<std::string> Session::Follow(absl::string_view id, const graphql:
       // This memory is released before waiting for the client.
       graph::Budget budget(engine_.backend());
       graph::Loader loader(engine_.backend(), caller_, budget);
-      // Only the top-level field is watched; relations are read again when the wait ends.
-      loader.BlockOn(index, has_relations ? kLimits.poll_interval : kWait);
+      loader.BlockOn(index, polls ? kLimits.poll_interval : kWait);
       const Result result = engine_.Execute(plan, loader);
       index = loader.first().value_or(0);
       if (loader.first().ok()) {
         give_up.reset();
-        has_relations = budget.requests > 1;
+        // Only the top-level field is watched, but relations change and errors pass without it.
+        polls = budget.requests > 1 || !result.errors.empty();
         pause = index == 0 ? kLimits.poll_interval : kLimits.query_interval;
         const uint64_t hash = HashContent(result.data, HashContent(result.errors));
         if (std::exchange(known, hash) != hash) message = Message(id, "next", result.ToJson());

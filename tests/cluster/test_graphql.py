@@ -143,6 +143,7 @@ class Operations(GraphQLTest):
                                            {"verb": "GET_TREE", "key": "a"}])["txn"]
         self.assertEqual((done["committed"], done["results"][1]),
                          (True, {"key": "a", "text": "1", "flags": MAX}))
+        self.assertIsNone(done["results"][0]["text"], "SET omits the value")
         failed = self.data(self.api, txn, o=[{"verb": "DELETE", "key": "a"}, {"verb": "GET", "key": "b"}])
         self.assertEqual(failed["txn"], {"committed": False, "results": [], "errors": [{"opIndex": 1}]})
         self.assertEqual(self.server.get("a"), b"1")
@@ -183,6 +184,38 @@ class Operations(GraphQLTest):
             self.data(self.api, '{ node(name: "w1") { services { id } checks { name } } '
                                 'w2: node(name: "w2") { id } }'),
             {"node": {"services": [{"id": "web"}], "checks": []}, "w2": None})
+
+    def test_free_form_json_is_exact(self):
+        config = {"large": int(MAX), "deep": json.loads("[" * 28 + "]" * 28)}
+        proxy = {"DestinationServiceName": "web", "Config": config}
+        self.api.put("/v1/catalog/register", {"Node": "w1", "Address": "10.0.0.1", "Service": {
+            "Service": "a", "Kind": "connect-proxy", "Port": 1, "Proxy": proxy}})
+        self.assertEqual(self.data(self.api, '{ instances(service: "a") { service { proxy } } }')
+                         ["instances"][0]["service"]["proxy"]["Config"], config)
+
+    def test_large_integers_in_json_are_stored_exactly(self):
+        self.data(self.api, """mutation($n: JSON) { register(node: "w1", address: "10.0.0.1", service: {
+            service: "a", kind: "connect-proxy", port: 1,
+            proxy: {DestinationServiceName: "web", Config: {literal: MAX, variable: $n}}}) }"""
+                  .replace("MAX", MAX), n=int(MAX))
+        self.assertEqual(self.api.get("/v1/health/service/a")[0]["Service"]["Proxy"]["Config"],
+                         {"literal": int(MAX), "variable": int(MAX)})
+
+    def test_variables_do_not_bypass_the_body_limit(self):
+        def txn(count):
+            operations = " ".join(f'{{verb: SET, key: "k{i}", text: $t}}' for i in range(count))
+            return f"mutation($t: String) {{ txn(operations: [{operations}]) {{ committed }} }}"
+
+        register = 'mutation($t: String) { register(node: "big", address: "10.0.0.1", ' \
+                   'checks: {checkID: "c", notes: $t, output: $t}) }'
+        # The second and fourth exceed it only when encoded.
+        for query, text in ((txn(4), "x" * 500_000), (txn(2), "x" * 200_000), (register, "x" * 300_000),
+                            (register, "\1" * 50_000)):
+            self.fails(self.api, query, "LIMIT_EXCEEDED", "524288 bytes", t=text)
+        self.assertEqual(self.data(self.api, '{ keyNames node(name: "big") { id } }'),
+                         {"keyNames": [], "node": None})
+        self.assertTrue(self.data(self.api, txn(2), t="x" * 190_000)["txn"]["committed"])
+        self.assertEqual(post(self.api, {"query": txn(1), "variables": {"t": "x" * 524_288}}).status, 413)
 
     def test_the_documented_examples_run(self):
         self.register(self.api, "w1", "web")
