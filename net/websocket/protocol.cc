@@ -21,6 +21,9 @@
 namespace konsul::websocket {
 namespace {
 
+// A subscription keeps its parameters, and even an empty one takes 64 bytes in each copy.
+constexpr size_t kParametersMax = 256;
+
 struct Topic {
   absl::string_view name, path;
 };
@@ -81,6 +84,10 @@ absl::Status CheckSubscription(const Command& command) {
   if (http::BuildTarget(request.path, request.query).size() > kTargetBytesMax) {
     return absl::InvalidArgumentError(
         absl::StrCat("Path and Params are limited to ", kTargetBytesMax, " bytes, URL-encoded"));
+  }
+  if (request.query.size() > kParametersMax) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("Path and Params are limited to ", kParametersMax, " parameter values"));
   }
   if (command.token.size() > kTokenBytesMax ||
       std::ranges::any_of(command.token, absl::ascii_iscntrl)) {

@@ -166,6 +166,13 @@ class WebSockets(FederationTest):
         self.assertEqual(close[:2], struct.pack(">H", 1001))
         self.assertEqual(agent.wait_exit(), 0)
 
+    def test_the_number_of_parameters_is_limited(self):
+        websocket = self.connect(self.single("-raft-multiplier=1"))
+        for count in (256, 257):
+            websocket.subscribe(str(count), "query", Path="/v1/catalog/nodes", Params={"a": [""] * count})
+        self.assertEqual(websocket.next("256")["Event"], "result")
+        self.assert_error(websocket.next("257"), 400, "256 parameter values")
+
     def test_tls(self):
         authority = Authority(self.directory)
         server = self.tls_cluster(authority, 1, ["-raft-multiplier=1"])[0]
