@@ -7,6 +7,7 @@ import (
 	"flag"
 	"log/slog"
 	"os"
+	"strings"
 
 	"github.com/go-logr/logr"
 	"k8s.io/client-go/kubernetes/scheme"
@@ -27,6 +28,7 @@ import (
 var (
 	name      = flag.String("name", "konsul-operator", "Name of the operator's Lease, Service and webhook objects.")
 	namespace = flag.String("namespace", "", "Namespace of the operator. Required.")
+	managed   = flag.String("cluster-namespaces", "konsul", "Comma-separated namespaces whose KonsulClusters may inject pods.")
 )
 
 func main() {
@@ -71,7 +73,9 @@ func run() error {
 	}
 	ctx := ctrl.SetupSignalHandler()
 	clients := access.New(mgr.GetClient(), mgr.GetAPIReader())
-	mgr.GetWebhookServer().Register("/inject", &webhook.Admission{Handler: inject.Handler{Clusters: mgr.GetClient()}})
+	mgr.GetWebhookServer().Register("/inject", &webhook.Admission{Handler: inject.Handler{
+		Clusters: mgr.GetClient(), Namespaces: strings.Split(*managed, ","),
+	}})
 	if err := cluster.Setup(mgr, live, clients); err != nil {
 		return err
 	}

@@ -27,6 +27,7 @@ import network
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 MODULE = ROOT / "cmd/konsul-operator"
 NAMESPACE = "konsul"
+SYSTEM = "konsul-system"  # the operator's namespace
 OPERATOR = "konsul-operator"
 CONTROLLERS = ("statefulset,daemonset,deployment,replicaset,garbagecollector,endpointslice,disruption,"
                "namespace,serviceaccount,root-ca-cert-publisher,pvc-protection")
@@ -111,6 +112,7 @@ class Kube:
         self.start_control_plane()
         self.kubelet = kubelet.Kubelet(self, self.directory, self.images())
         self.namespace(NAMESPACE)
+        self.namespace(SYSTEM)
         self.values = self.directory / "values.json"
         self.values.write_text(json.dumps({"replicas": 1, **values}))
         self.helm("install", OPERATOR, MODULE / "chart", "-f", self.values)
@@ -153,7 +155,7 @@ class Kube:
                           "context": {"cluster": "test", "user": "test", "namespace": NAMESPACE}}]}))
         (d / "audit.json").write_text(json.dumps({
             "apiVersion": "audit.k8s.io/v1", "kind": "Policy", "omitStages": ["RequestReceived"],
-            "rules": [{"level": "Metadata", "users": [f"system:serviceaccount:{NAMESPACE}:{OPERATOR}"],
+            "rules": [{"level": "Metadata", "users": [f"system:serviceaccount:{SYSTEM}:{OPERATOR}"],
                        "verbs": ["create", "update", "patch", "delete", "deletecollection"]}]}))
 
         def start(*command):
@@ -187,7 +189,7 @@ class Kube:
         return done.stdout
 
     def helm(self, *arguments):
-        return self.run("helm", *arguments)
+        return self.run("helm", "-n", SYSTEM, *arguments)
 
     def kubectl(self, *arguments):
         return self.run("kubectl", *arguments)
@@ -241,8 +243,9 @@ class Kube:
     def delete(self, plural, name, namespace=NAMESPACE):
         return self.request("DELETE", f"{self.path(plural, namespace)}/{name}")
 
-    def secret(self, name):
-        return {k: base64.b64decode(v).decode() for k, v in self.get("secrets", name)["data"].items()}
+    def secret(self, name, namespace=NAMESPACE):
+        data = self.get("secrets", name, namespace)["data"]
+        return {k: base64.b64decode(v).decode() for k, v in data.items()}
 
     def namespace(self, name):
         """Creates a namespace that enforces the restricted Pod Security Standard."""
@@ -276,13 +279,13 @@ class Kube:
 
     @contextlib.contextmanager
     def operator_stopped(self):
-        replicas = self.get("deployments", OPERATOR)["spec"]["replicas"]
-        self.patch("deployments", OPERATOR, {"spec": {"replicas": 0}})
-        wait(lambda: not any(p["metadata"]["name"].startswith(OPERATOR) for p in self.list("pods")), "exit")
+        replicas = self.get("deployments", OPERATOR, SYSTEM)["spec"]["replicas"]
+        self.patch("deployments", OPERATOR, {"spec": {"replicas": 0}}, SYSTEM)
+        wait(lambda: not self.list("pods", SYSTEM), "exit")
         try:
             yield
         finally:
-            self.patch("deployments", OPERATOR, {"spec": {"replicas": replicas}})
+            self.patch("deployments", OPERATOR, {"spec": {"replicas": replicas}}, SYSTEM)
             self.wait_operator()
 
     def operator_writes(self):

@@ -244,6 +244,10 @@ class Pod(threading.Thread):
                 with self.main[0].log.open("a") as log:
                     print("kubelet:", error, file=log)
         deadline = time.time() + self.spec["terminationGracePeriodSeconds"]
+        for container in self.init + self.main:  # Sidecars' hooks do not wait for the main containers.
+            if (hook := container.spec.get("lifecycle", {}).get("preStop")) and container.running():
+                with contextlib.suppress(subprocess.TimeoutExpired):
+                    container.execute(*hook["exec"]["command"])
         for container in reversed(self.init + self.main):
             container.stop(deadline)
         shutil.rmtree(self.directory)

@@ -168,6 +168,18 @@ class GitOps(kube.Case):
         self.assertEqual(declared.state(self.konsul), by_konsulctl)
 
 
+class Removal(kube.Case):
+    def test_deleting_the_namespace_releases_finalizers(self) -> None:
+        k = self.kube
+        k.cluster("main", servers=1)
+        declared.apply(k, *declared.each_kind("last"))
+        k.kubectl("delete", "namespace", kube.NAMESPACE, "--timeout=120s")
+
+        k.namespace(kube.NAMESPACE)
+        k.helm("upgrade", kube.OPERATOR, kube.MODULE / "chart", "--reuse-values", "--force-conflicts")
+        k.cluster("main", servers=1)
+
+
 if __name__ == "__main__":
     with tempfile.TemporaryDirectory() as scratch:
         if "KONSUL_HEALTH" not in os.environ and shutil.which("kube-apiserver"):

@@ -3,6 +3,8 @@
 import json
 import pathlib
 import shutil
+import signal
+import time
 
 import kube
 from kube import OPERATOR, wait
@@ -37,7 +39,7 @@ class Injection(kube.Case):
         k.kubelet.images["envoy"] = (k.image("envoy", envoy=envoy_binary()), [])
         for namespace in ("apps", "other"):
             k.namespace(namespace)
-            for account in ("web", "api", "db", "cache", "a.b"):
+            for account in ("web", "api", "db", "cache", "a.b", "queue", "slow", "job"):
                 k.apply({"apiVersion": "v1", "kind": "ServiceAccount",
                          "metadata": {"name": account, "namespace": namespace}})
         admitted = [f"{'n' * 60}{i}" for i in range(99)] + ["apps"]  # the maximum
@@ -53,7 +55,7 @@ class Injection(kube.Case):
 
     def tokens(self, node):
         return [token for token in self.konsul.request("GET", "/v1/acl/tokens?authmethod=konsul-operator")
-                if token["NodeIdentities"][0]["NodeName"] == node]
+                if {"NodeName": node, "Datacenter": "dc1"} in (token.get("NodeIdentities") or [])]
 
     def test_agent_joins_with_only_its_own_identity(self):
         konsul = self.konsul
@@ -85,6 +87,55 @@ class Injection(kube.Case):
         wait(lambda: not self.tokens(node), "the token's revocation")
         wait(lambda: not konsul.request("GET", f"/v1/catalog/node/{node}"), "deregistration")
         wait(lambda: node not in str(konsul.request("GET", "/v1/agent/members")), "the member's removal")
+
+    def test_agent_logs_in_again_after_revocation(self):
+        konsul, started = self.konsul, self.start("queue", "queue", inject="proxy", port="8080")
+        node, agent = f"pod-{started.uid}", started.container("konsul-agent")
+        revoked, = self.tokens(node)
+        konsul.request("DELETE", f"/v1/acl/token/{revoked['AccessorID']}")
+        wait(lambda: self.tokens(node) and agent.ready, "a new token", 60)
+        wait(lambda: konsul.request("GET", "/v1/health/connect/queue?passing"), "a healthy instance")
+        leaf = started.container("app").execute("curl", "-f", "127.0.0.1:8500/v1/agent/connect/ca/leaf/queue")
+        self.assertIn("CertPEM", leaf.stdout)
+
+        # Servers that do not respond are no reason to restart.
+        server = self.kube.kubelet.running("main-server")[0].main[0].process
+        server.send_signal(signal.SIGSTOP)
+        time.sleep(22)
+        server.send_signal(signal.SIGCONT)
+        self.assertEqual(agent.restarts, 1)
+        self.kube.delete("pods", "queue", "apps")
+        wait(lambda: not self.tokens(node), "the token's revocation")
+
+    def test_terminating_pod_gets_no_traffic(self):
+        started = self.start("slow", "slow", inject="proxy", port="8080")
+        agent, app = started.container("konsul-agent"), started.container("app")
+
+        def passing():
+            return [len(self.konsul.request("GET", f"/v1/health/{kind}/slow?passing"))
+                    for kind in ("service", "connect")]
+
+        # The kubelet also runs the hook before it restarts a container.
+        wait(lambda: passing() == [1, 1], "a healthy instance")
+        agent.execute(*agent.spec["lifecycle"]["preStop"]["exec"]["command"])
+        wait(lambda: passing() == [0, 0], "maintenance mode", 20)
+        agent.process.terminate()
+        wait(lambda: passing() == [1, 1], "the end of maintenance mode", 60)
+
+        app.process.send_signal(signal.SIGSTOP)  # It keeps its port open for the grace period.
+        self.kube.delete("pods", "slow", "apps")
+        wait(lambda: passing() == [0, 0], "callers to move away", 20)
+        self.assertTrue(app.running() and started.container("konsul-proxy").running())
+
+    def test_token_without_a_pod_is_revoked(self):
+        konsul = self.konsul
+        konsul.request("PUT", "/v1/acl/binding-rule", {
+            "AuthMethod": "konsul-operator", "BindType": "service", "BindName": "extra",
+            "Selector": "value.serviceaccount == job"})
+        bearer = self.kube.kubectl("-n", "apps", "create", "token", "job", "--audience=konsul.io/konsul/main")
+        token = konsul.request("POST", "/v1/acl/login", token="",
+                               body={"AuthMethod": "konsul-operator", "BearerToken": bearer.strip()})
+        wait(lambda: token["AccessorID"] not in str(konsul.request("GET", "/v1/acl/tokens")), "revocation", 40)
 
     def test_default_account_gets_no_service(self):
         plain = self.start("plain", "default", inject="agent")
@@ -165,7 +216,8 @@ class Injection(kube.Case):
         path = f"/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/{OPERATOR}"
 
         def certificate():
-            return k.secret(OPERATOR), k.request("GET", path)["webhooks"][0]["clientConfig"]["caBundle"]
+            return (k.secret(OPERATOR, kube.SYSTEM),
+                    k.request("GET", path)["webhooks"][0]["clientConfig"]["caBundle"])
 
         before = certificate()
         with k.operator_stopped():  # so that it cannot repair anything

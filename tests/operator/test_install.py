@@ -138,8 +138,9 @@ class Install(kube.Case):
             with self.assertRaisesRegex(kube.ApiError, message):
                 k.patch("konsulclusters", "main", {"spec": patch})
         k.namespace("elsewhere")
+        k.kubectl("create", "service", "clusterip", "taken", "--tcp=80")
         for name, namespace, spec, reason in (
-                ("main", "elsewhere", {}, "Forbidden"), (OPERATOR, "konsul", {}, "NameConflict"),
+                ("main", "elsewhere", {}, "Forbidden"), ("taken", "konsul", {}, "NameConflict"),
                 ("bad", "konsul", {"servers": {"nodeSelector": {"a b": "c"}}}, "Invalid")):
             created = k.apply({"apiVersion": "konsul.io/v1alpha1", "kind": "KonsulCluster",
                                "metadata": {"name": name, "namespace": namespace},
@@ -156,7 +157,7 @@ class Install(kube.Case):
 
         wait(lambda: sorted(map(leads, self.kube.kubelet.running(OPERATOR))) == [False, True], "one leader")
         leader = next(filter(leads, self.kube.kubelet.running(OPERATOR)))
-        self.kube.delete("pods", leader.name)
+        self.kube.delete("pods", leader.name, kube.SYSTEM)
         wait(lambda: any(map(leads, self.kube.kubelet.running(OPERATOR))), "another")
 
 

@@ -10,7 +10,8 @@ from kube import MODULE, ROOT
 
 
 def template(release, *settings):
-    return subprocess.run(["helm", "template", release, MODULE / "chart", *(f"--set={s}" for s in settings)],
+    return subprocess.run(["helm", "template", "-n", "default", release, MODULE / "chart",
+                           *(f"--set={s}" for s in settings)],
                           capture_output=True, text=True, check=False)
 
 
@@ -29,11 +30,14 @@ class Module(unittest.TestCase):
     @unittest.skipUnless(shutil.which("helm"), "needs helm")
     def test_chart_values(self):
         subprocess.run(["helm", "lint", "--strict", "--quiet", MODULE / "chart"], check=True)
-        for setting in ("replica=1", "replicas=two", "image.pullPolicy=always", "clusterNamespaces[0]=A"):
+        for setting in ("replica=1", "replicas=two", "image.pullPolicy=always", "clusterNamespaces[0]=A",
+                        "clusterNamespaces=null"):
             self.assertIn("schema", template("konsul", setting).stderr, setting)
+        self.assertIn("in its own namespace", template("konsul", "clusterNamespaces={a,default}").stderr)
         rendered = template("1.dev", "clusterNamespaces={a,b}", "image.tag=2", "image.pullSecrets={key}",
                             "nodeSelector.disk=ssd", "tolerations[0].operator=Exists").stdout
-        for text in ("name: konsul-1-dev-operator\n", 'namespace: "b"', "konsul-operator:2", "disk: ssd"):
+        for text in ("name: konsul-1-dev-operator\n", 'namespace: "b"', "konsul-operator:2", "disk: ssd",
+                     "-cluster-namespaces=a,b\n"):
             self.assertIn(text, rendered)
 
 

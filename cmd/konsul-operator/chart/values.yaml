@@ -7,9 +7,8 @@ image:
 # One replica is the leader; all of them serve the webhook.
 replicas: 2
 
-# Namespaces in which KonsulClusters may run. The operator can read Secrets and change workloads only
-# there. Default: the release's namespace.
-clusterNamespaces: []
+# Existing namespaces in which KonsulClusters may run. The release's namespace cannot be one of them.
+clusterNamespaces: [konsul]
 
 resources:
   requests: {cpu: 50m, memory: 64Mi}

@@ -36,6 +36,7 @@ spec:
           args:
             - -name={{ include "operator.name" . }}
             - -namespace={{ .Release.Namespace }}
+            - -cluster-namespaces={{ join "," .Values.clusterNamespaces }}
           ports:
             - {name: metrics, containerPort: 8080}
             - {name: health, containerPort: 8081}

@@ -40,7 +40,10 @@ kind: RoleBinding
 metadata: {{- include "operator.metadata" . | nindent 2 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}}
 subjects: {{- include "operator.subjects" . | nindent 2 }}
-{{- range .Values.clusterNamespaces | default (list .Release.Namespace) }}
+{{- range .Values.clusterNamespaces }}
+{{- if eq . $.Release.Namespace }}
+{{- fail (printf "namespace %q is in clusterNamespaces, and its users could act as the operator; install the operator in its own namespace, such as konsul-system" .) }}
+{{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

@@ -1,4 +1,4 @@
-# Set repoURL to repositories that hold the chart and your resources. Sync konsul-operator first.
+# Set repoURL to repositories that hold the chart and your resources.
 apiVersion: argoproj.io/v1alpha1
 kind: Application
 metadata:
@@ -16,11 +16,14 @@ spec:
           repository: registry.example.com/konsul-operator
   destination:
     server: https://kubernetes.default.svc
-    namespace: konsul
+    namespace: konsul-system
   syncPolicy:
     automated:
       selfHeal: true
     syncOptions: [CreateNamespace=true]
+    retry:  # until the Application below has created the namespace konsul
+      limit: 10
+      backoff: {duration: 10s, factor: 2, maxDuration: 3m}
 ---
 apiVersion: argoproj.io/v1alpha1
 kind: Application
@@ -40,6 +43,7 @@ spec:
     automated:
       prune: true
       selfHeal: true
+    syncOptions: [CreateNamespace=true, SkipDryRunOnMissingResource=true]
     retry:  # until the operator's CRDs are installed
       limit: 10
       backoff: {duration: 10s, factor: 2, maxDuration: 3m}

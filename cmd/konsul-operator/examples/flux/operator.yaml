@@ -10,6 +10,12 @@ spec:
   ref:
     branch: main
 ---
+# The chart's default clusterNamespaces.
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: konsul
+---
 apiVersion: helm.toolkit.fluxcd.io/v2
 kind: HelmRelease
 metadata:
@@ -18,7 +24,7 @@ metadata:
 spec:
   interval: 10m
   releaseName: konsul-operator
-  targetNamespace: konsul
+  targetNamespace: konsul-system
   chart:
     spec:
       chart: cmd/konsul-operator/chart

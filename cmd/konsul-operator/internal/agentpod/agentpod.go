@@ -33,21 +33,32 @@ const (
 	User int64 = 100
 )
 
-// A restarted container reuses its token, so that it starts while the servers are down. The agent
-// gets an empty environment, because Kubernetes' variables for a Service named konsul-* look like
-// settings.
+// A restarted container reuses its token, so that it starts while the servers are down. If the servers
+// report the token as revoked, a background loop stops the agent, and the next start logs in again.
+// The loop queries the agent first, which saves the servers a TLS handshake.
+//
+// The agent gets an empty environment, because Kubernetes' variables for a Service named konsul-* look
+// like settings. Kubernetes would turn $$ into $, hence ${$}.
 const script = `cd /konsul/data
 umask 077
 mkdir -p config
 printf %s "$AGENT_CA" >ca.pem
 printf %s "$AGENT_CONFIG" >config/agent.json
 servers="-http-addr=$AGENT_SERVERS -ca-file=ca.pem"
+revoked() { timeout 5 konsulctl acl token read -self -token-file=token "$@" 2>&1 >/dev/null | grep -q 'ACL not found'; }
+if [ -s token ] && revoked $servers; then rm -f gossip-key token; fi
 [ -s token ] || konsulctl login $servers -method=` + AuthMethod + ` -bearer-token-file=/konsul/login/token -token-sink-file=token >/dev/null
 [ -s gossip-key ] || konsulctl kv get $servers -token-file=token -namespace=` + KeyNamespace + ` ` + GossipKey + ` >gossip-key
 {
   printf 'encrypt = "%s"\n' "$(cat gossip-key)"
   for kind in $AGENT_TOKENS; do printf 'acl { tokens { %s = "%s" } }\n' "$kind" "$(cat token)"; done
 } >config/secrets.hcl
+while sleep 10 && kill -0 ${$} 2>/dev/null; do
+  if revoked -http-addr=127.0.0.1:8500 && revoked $servers; then
+    echo "The ACL token was revoked; restarting to log in again" >&2
+    kill ${$}
+  fi
+done &
 exec env -i PATH="$PATH" konsul agent -config-dir=/konsul/config -config-dir=/konsul/data/config \
   -data-dir=/konsul/data/agent -node="` + NodePrefix + `$POD_UID" -bind=0.0.0.0 -advertise="$POD_IP" \
   -node-meta="k8s-namespace:$POD_NAMESPACE" -node-meta="k8s-pod:$POD_NAME" -node-meta="k8s-node:$NODE_NAME"

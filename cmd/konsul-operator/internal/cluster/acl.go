@@ -165,8 +165,8 @@ func (p *pass) bindIdentities(ctx context.Context) error {
 	return nil
 }
 
-// collectGarbage revokes the tokens of pods that have ended, and removes their nodes and those of
-// removed servers from the member list. It reads Konsul first, so that a new pod is never missed.
+// collectGarbage revokes the auth method's tokens that belong to no admitted pod, and removes ended pods
+// and removed servers from the member list. It reads Konsul first, so that a new pod is never missed.
 func (p *pass) collectGarbage(ctx context.Context, o *observed) error {
 	var tokens []struct {
 		AccessorID     string
@@ -194,7 +194,7 @@ func (p *pass) collectGarbage(ctx context.Context, o *observed) error {
 	ended := func(node string) bool { return strings.HasPrefix(node, agentpod.NodePrefix) && !live[node] }
 
 	for _, token := range tokens {
-		if slices.ContainsFunc(token.NodeIdentities, func(n struct{ NodeName string }) bool { return ended(n.NodeName) }) {
+		if !slices.ContainsFunc(token.NodeIdentities, func(n struct{ NodeName string }) bool { return live[n.NodeName] }) {
 			if _, err := p.call(ctx, "DELETE", "/v1/acl/token/"+token.AccessorID, nil, nil); err != nil {
 				return err
 			}

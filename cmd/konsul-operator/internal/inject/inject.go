@@ -41,7 +41,10 @@ var (
 type object = agentpod.Object
 
 // Handler implements admission.Handler for the creation of pods.
-type Handler struct{ Clusters client.Reader }
+type Handler struct {
+	Clusters   client.Reader
+	Namespaces []string // in which clusters may run
+}
 
 // Handle adds to the pod with explicit operations, which keep fields that this version lacks.
 func (h Handler) Handle(ctx context.Context, request admission.Request) admission.Response {
@@ -59,7 +62,7 @@ func (h Handler) Handle(ctx context.Context, request admission.Request) admissio
 	if err := h.Clusters.List(ctx, &clusters); err != nil {
 		return admission.Errored(http.StatusInternalServerError, err)
 	}
-	cluster, err := choose(clusters.Items, request.Namespace, pod.Annotations[clusterKey])
+	cluster, err := h.choose(clusters.Items, request.Namespace, pod.Annotations[clusterKey])
 	if err != nil {
 		return admission.Denied(err.Error())
 	}
@@ -89,18 +92,23 @@ func prepend[T any](path string, existing, items []T) (patch []jsonpatch.Operati
 }
 
 // choose returns the one cluster that admits the namespace and, unless name is empty, has that name.
-func choose(clusters []v1alpha1.KonsulCluster, namespace, name string) (*v1alpha1.KonsulCluster, error) {
+// Any cluster can list any namespace. So if clusters may run in several namespaces, whose owners may
+// differ, a pod consents to a cluster outside its own namespace by giving the full name.
+func (h Handler) choose(clusters []v1alpha1.KonsulCluster, namespace, name string) (*v1alpha1.KonsulCluster, error) {
 	clusters = slices.DeleteFunc(clusters, func(c v1alpha1.KonsulCluster) bool {
 		admits := c.Namespace == namespace || slices.Contains(c.Spec.Injection.Namespaces, namespace)
-		named := name == "" || name == c.Name || name == c.Namespace+"/"+c.Name
-		// A cluster in a namespace that the operator does not manage never gets an image.
-		return !admits || !named || c.DeletionTimestamp != nil || c.Status.Image == ""
+		trusted := c.Namespace == namespace || len(h.Namespaces) == 1
+		named := name == c.Namespace+"/"+c.Name || trusted && (name == "" || name == c.Name)
+		running := slices.Contains(h.Namespaces, c.Namespace) && c.DeletionTimestamp == nil && c.Status.Image != ""
+		return !admits || !named || !running
 	})
 	switch {
 	case len(clusters) == 1:
 		return &clusters[0], nil
 	case len(clusters) > 1:
 		return nil, fmt.Errorf("several KonsulClusters admit namespace %q; set the annotation %s to NAMESPACE/NAME", namespace, clusterKey)
+	case len(h.Namespaces) > 1 && !strings.Contains(name, "/"):
+		return nil, fmt.Errorf("no running KonsulCluster in namespace %q matches; to use one in another namespace, set the annotation %s to NAMESPACE/NAME", namespace, clusterKey)
 	case name != "":
 		name = fmt.Sprintf(" named %q", name)
 	}
@@ -131,7 +139,15 @@ func sidecars(c *v1alpha1.KonsulCluster, pod *corev1.Pod, mode string) ([]corev1
 	}
 	// The API listens on the pod's loopback address only, so its default token is the pod's own.
 	agent, volumes := agentpod.Container(c, settings, "default")
+	// A sidecar's preStop hook runs when the pod starts to terminate, so callers move away while the
+	// application still runs. It also runs before a restart, which must end the maintenance mode.
+	const maint = "konsulctl maint -http-addr=127.0.0.1:8500 "
+	agent.Lifecycle = &corev1.Lifecycle{PreStop: &corev1.LifecycleHandler{
+		Exec: &corev1.ExecAction{Command: strings.Fields(maint + "-enable -reason=Terminating")},
+	}}
 	agent.StartupProbe = agentpod.HasLeader(1, 300)
+	probe := agent.StartupProbe.Exec
+	probe.Command = []string{"sh", "-c", strings.Join(probe.Command, " ") + " && " + maint + "-disable"}
 	containers := []corev1.Container{agent}
 
 	proxy := corev1.Container{Name: "konsul-proxy", Image: agent.Image, StartupProbe: &corev1.Probe{
