@@ -5,6 +5,7 @@
 
 #include "core/features/features.h"
 #include "core/kv/reader.h"
+#include "core/namespaces/commands.h"
 #include "core/record/codec.h"
 #include "core/record/field.h"
 #include "core/state/command.h"
@@ -13,6 +14,7 @@
 #include "core/txn/txn.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "tests/support/core/features/machine.h"
 #include "tests/support/core/state/memory_store.h"
 
 namespace konsul::features {
@@ -322,6 +324,17 @@ TEST_F(TableMachineTest, NoTextIsTooShortOrTooLongToBeApplied) {
     }
   };
   std::apply([&](const auto&... each) { (apply(each), ...); }, Commands());
+}
+
+// Servers of an earlier version apply the same entry, so a new scoped table must not add a row.
+TEST(TableMachine, ANewNamespaceHasOnlyTheRowsOfItsLevel) {
+  for (const auto& [level, rows] :
+       {std::pair(state::kLevelTenancy, 7U), {state::kLevelMesh, 7U}, {state::kLevelSchemas, 8U}}) {
+    MachineWorld world;
+    world.Apply(state::RaiseLevel{level});
+    ASSERT_TRUE(world.Apply(namespaces::Store{{.name = "team", .id = 7}}).success);
+    EXPECT_EQ(world.Rows(state::Table::kScoped), rows) << level;
+  }
 }
 
 }  // namespace

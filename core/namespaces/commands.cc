@@ -21,9 +21,11 @@ using tenant::Namespace;
 namespace {
 
 // Clients may still hold the indexes of an earlier namespace with this name.
-absl::Status StartIndexes(state::Effects& effects) {
+absl::Status StartIndexes(state::Effects& effects, uint64_t level) {
   const std::string index = state::EncodeU64(effects.index().value);
   for (const state::TableInfo& info : state::kTables) {
+    // A server that lacks the table would compute another state.
+    if (info.table == state::Table::kKvSchemas && level < state::kLevelSchemas) continue;
     for (const absl::string_view key : {info.changed, info.removed}) {
       if (info.scoped && !key.empty())
         KONSUL_RETURN_IF_ERROR(effects.Put(state::Table::kMeta, key, index));
@@ -85,8 +87,10 @@ absl::Status DeleteContents(state::Effects& effects, absl::string_view name,
     KONSUL_RETURN_IF_ERROR(
         effects.DeletePrefix(state::Table::kScoped, state::EncodeU64(before->id)));
   }
-  return after.id == 0 ? absl::OkStatus()
-                       : state::RunInScope(effects, after.id, &StartIndexes).status();
+  if (after.id == 0) return absl::OkStatus();
+  const uint64_t level = state::LevelOf(effects.read());
+  const auto start = [&](state::Effects& scoped) { return StartIndexes(scoped, level); };
+  return state::RunInScope(effects, after.id, start).status();
 }
 
 }  // namespace konsul::namespaces
