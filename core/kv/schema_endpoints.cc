@@ -84,11 +84,12 @@ absl::Status AuthorizeChange(const api::Caller& caller, absl::string_view prefix
 }
 
 // Runs `use` on tables that have every acknowledged write.
-absl::Status WithChecker(api::Node& node, absl::FunctionRef<absl::Status(schema::Checker&)> use) {
+absl::Status WithChecker(api::Node& node, Instant deadline,
+                         absl::FunctionRef<absl::Status(schema::Checker&)> use) {
   KONSUL_RETURN_IF_ERROR(
       node.consensus.ReadBarrier(server::Consistency::kDefault, node.ReadDeadline()).status());
   const api::FrozenTables tables(node.long_reads, node.store);
-  schema::Checker checker(node, tables, node.SnapshotDeadline());
+  schema::Checker checker(node, tables, deadline);
   const absl::Status status = use(checker);
   KONSUL_RETURN_IF_ERROR(tables.status());
   return status;
@@ -134,19 +135,21 @@ Answer PutSchema(Call& call) {
   Shown shown;
   bool unchanged = false;
   uint64_t checked = 0;
-  KONSUL_RETURN_IF_ERROR(WithChecker(call.node, [&](schema::Checker& checker) -> absl::Status {
-    KONSUL_RETURN_IF_ERROR(checker.CheckSchema(set.text));
-    KONSUL_ASSIGN_OR_RETURN(const auto row, state::FindRow<Schema>(checker.tables(), first.Key()));
-    KONSUL_RETURN_IF_ERROR(schema::CheckVersion(row, set.cas));
-    shown = Shown(row.value_or(first));
-    unchanged = row && IsSameJson(row->text, set.text);
-    if (row && !unchanged) {
-      ++shown.version;
-      shown.text = set.text;
-    }
-    return force && !unchanged && !dry_run ? absl::OkStatus()
-                                           : CheckValues(checker, shown, checked);
-  }));
+  KONSUL_RETURN_IF_ERROR(WithChecker(
+      call.node, call.node.SnapshotDeadline(), [&](schema::Checker& checker) -> absl::Status {
+        KONSUL_RETURN_IF_ERROR(checker.CheckSchema(set.text));
+        KONSUL_ASSIGN_OR_RETURN(const auto row,
+                                state::FindRow<Schema>(checker.tables(), first.Key()));
+        KONSUL_RETURN_IF_ERROR(schema::CheckVersion(row, set.cas));
+        shown = Shown(row.value_or(first));
+        unchanged = row && IsSameJson(row->text, set.text);
+        if (row && !unchanged) {
+          ++shown.version;
+          shown.text = set.text;
+        }
+        return force && !unchanged && !dry_run ? absl::OkStatus()
+                                               : CheckValues(checker, shown, checked);
+      }));
   if (!force && !unchanged && !shown.violations.empty()) return Refusal(shown.violations);
   if (unchanged || dry_run) return api::RecordReply(call.request, shown);
 
@@ -155,8 +158,9 @@ Answer PutSchema(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const auto row, record::Decode<Schema>(outcome.txn_results[0].entry));
   shown = Shown(row);
   // Writes were not blocked meanwhile, so those that preceded the schema in the log are reported.
-  const absl::Status rest = WithChecker(
-      call.node, [&](schema::Checker& checker) { return CheckValues(checker, shown, checked); });
+  const absl::Status rest =
+      WithChecker(call.node, call.node.SnapshotDeadline(),
+                  [&](schema::Checker& checker) { return CheckValues(checker, shown, checked); });
   if (rest.ok()) return api::RecordReply(call.request, shown);
   return absl::UnknownError(absl::StrCat("Version ", row.version,
                                          " of the schema is in force, but the existing values "
@@ -218,9 +222,10 @@ Answer CheckValue(Call& call) {
   KONSUL_RETURN_IF_ERROR(ValidateKey(call.rest));
   KONSUL_RETURN_IF_ERROR(CheckValueSize(call.node, call.request.body));
   Verdict verdict;
-  KONSUL_RETURN_IF_ERROR(WithChecker(call.node, [&](schema::Checker& checker) {
-    return checker.Check(call.rest, call.request.body, verdict.violations);
-  }));
+  KONSUL_RETURN_IF_ERROR(
+      WithChecker(call.node, call.node.WriteDeadline(), [&](schema::Checker& checker) {
+        return checker.Check(call.rest, call.request.body, verdict.violations);
+      }));
   verdict.valid = verdict.violations.empty();
   return api::RecordReply(call.request, verdict);
 }

@@ -10,6 +10,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
+#include "core/fiber/mutex.h"
 #include "core/jsonschema/schema.h"
 
 namespace konsul::schema {
@@ -19,9 +20,15 @@ constexpr uint64_t kWorkMax = 10'000'000;  // for one value and schema
 constexpr size_t kBytesPerWork = 8;        // of rows that take as long to read as one unit
 constexpr size_t kCacheBytesMax = 64 << 20;
 constexpr size_t kFieldBytesMax = 512;
+// A parsed value can take twelve times its size, and is kept while other fibers run.
+constexpr size_t kLargeValueBytes = 16 << 10, kLargeValuesMax = 16;
 
 // What the namespaces of a server share.
 struct Runtime {
+  explicit Runtime(fiber::Scheduler& scheduler) : finished(scheduler) {}
+
+  size_t large_values = 0;  // that are being validated
+  fiber::Condition finished;
   std::map<std::string, jsonschema::Schema, std::less<>> compiled;  // by text
   size_t bytes = 0;
   uint64_t valid = 0, invalid = 0, retried = 0;
@@ -29,7 +36,7 @@ struct Runtime {
 
 // The metric source, which also owns the Runtime: a node without schemas has neither.
 struct Metrics {
-  std::shared_ptr<Runtime> runtime = std::make_shared<Runtime>();
+  std::shared_ptr<Runtime> runtime;
 
   void operator()(std::vector<api::Reading>& out) const {
     for (const auto& [result, count] : {std::pair("valid", runtime->valid),
@@ -48,10 +55,12 @@ Runtime& RuntimeOf(api::Node& node) {
   for (const auto& source : node.root.metrics) {
     if (const auto* own = source.target<Metrics>()) return *own->runtime;
   }
-  const Metrics metrics;
+  const Metrics metrics{std::make_shared<Runtime>(node.env.scheduler)};
   node.root.metrics.emplace_back(metrics);
   return *metrics.runtime;
 }
+
+absl::Status TimedOut() { return absl::DeadlineExceededError("Schema validation timed out"); }
 
 bool HasSchemas(api::Node& node) {
   if (node.scope == 0) return node.store.CountRows(Schema::kTable) > 0;
@@ -69,7 +78,7 @@ std::string Violation::Text() const {
 jsonschema::Limits Checker::MakeLimits() const {
   const auto pace = [this](uint64_t work) {
     if (node_.env.clock.Now() < deadline_) return tables_.Work(work * kBytesPerWork);
-    return absl::DeadlineExceededError("Schema validation timed out");
+    return TimedOut();
   };
   return {.violations = kViolationsMax, .work = kWorkMax, .pace = pace};
 }
@@ -102,8 +111,20 @@ absl::Status Checker::CheckAgainst(const Current& schema, absl::string_view key,
   if (folder || out.size() >= kViolationsMax) return absl::OkStatus();
   KONSUL_RETURN_IF_ERROR(tables_.Work(value.size() + schema.text.size() / 16));
   const absl::StatusOr<jsonschema::Schema> compiled = Compile(schema.text);
+  Runtime& runtime = RuntimeOf(node_);
+  const bool large = value.size() > kLargeValueBytes;
+  if (large) {
+    const auto has_room = [&] { return runtime.large_values < kLargeValuesMax; };
+    const absl::Status room = runtime.finished.Await(has_room, deadline_);
+    if (!room.ok()) return absl::IsDeadlineExceeded(room) ? TimedOut() : room;
+    ++runtime.large_values;
+  }
   absl::StatusOr<std::vector<jsonschema::Violation>> found =
       compiled.ok() ? compiled->ValidateText(value, MakeLimits()) : compiled.status();
+  if (large) {
+    --runtime.large_values;
+    runtime.finished.NotifyAll();
+  }
   // Fails closed, also for a schema that only another version of the program can compile.
   if (absl::IsOutOfRange(found.status()) || absl::IsInvalidArgument(found.status())) {
     found = std::vector<jsonschema::Violation>{

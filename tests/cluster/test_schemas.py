@@ -193,6 +193,22 @@ class Schemas(FederationTest):
         self.assertGreater(len(indexes), 20)
         self.assertEqual([index for index in indexes for begin, end in closed if begin < index < end], [])
 
+    def test_many_large_values_at_once(self) -> None:
+        root = self.datacenter("dc1")
+        root.put(APP, {"type": "array", "items": {"type": "integer"}})
+        value = json.dumps([0] * 250_000, separators=(",", ":"))
+
+        def check(number: int) -> int:
+            api = Api(root.node.host)
+            self.addCleanup(api.close)
+            return api.request("PUT", f"/v1/schema/check/app/{number}", value, root.headers).status
+
+        with concurrent.futures.ThreadPoolExecutor(96) as pool:
+            self.assertEqual(set(pool.map(check, range(96))), {200})
+        with open(f"/proc/{root.node.process.pid}/status", encoding="ascii") as status:
+            peak_kb = int(next(line for line in status if line.startswith("VmHWM")).split()[1])
+        self.assertLess(peak_kb, 400_000)
+
     def test_permissions(self) -> None:
         node = self.secured()
         keys = {"app/": "write"}
