@@ -135,7 +135,8 @@ class Injection(kube.Case):
         bearer = self.kube.kubectl("-n", "apps", "create", "token", "job", "--audience=konsul.io/konsul/main")
         token = konsul.request("POST", "/v1/acl/login", token="",
                                body={"AuthMethod": "konsul-operator", "BearerToken": bearer.strip()})
-        wait(lambda: token["AccessorID"] not in str(konsul.request("GET", "/v1/acl/tokens")), "revocation", 40)
+        accessor = token["AccessorID"]
+        wait(lambda: accessor not in str(konsul.request("GET", "/v1/acl/tokens")), "revocation", 40)
 
     def test_default_account_gets_no_service(self):
         plain = self.start("plain", "default", inject="agent")
