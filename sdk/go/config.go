@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
+	"net"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -20,6 +21,7 @@ import (
 type Config struct {
 	// Addresses lists the agents as HOST:PORT or URLs. HTTP_ADDR, separated by commas;
 	// the default is 127.0.0.1:8500. HTTP_SSL=true selects HTTPS for addresses without a scheme.
+	// The default port is 8500, or 443 after "https://".
 	Addresses []string
 	// Token is the ACL token. HTTP_TOKEN, or the contents of HTTP_TOKEN_FILE.
 	Token string
@@ -115,6 +117,9 @@ func (c *Config) resolveAddresses() error {
 		u, err := url.Parse(full)
 		if err != nil || u.Hostname() == "" || (u.Scheme != "http" && u.Scheme != "https") {
 			return invalid("address %q must be HOST:PORT, http://HOST:PORT or https://HOST:PORT", address)
+		}
+		if u.Port() == "" && (u.Scheme == "http" || !strings.Contains(address, "://")) {
+			u.Host = net.JoinHostPort(u.Hostname(), "8500")
 		}
 		c.Addresses = append(c.Addresses, strings.TrimRight(u.String(), "/"))
 	}

@@ -13,6 +13,7 @@ export interface ClientOptions {
   /**
    * The agents, as `HOST:PORT` or as URLs, which may have a base path. A browser also accepts a
    * path such as `/konsul`. Default: `127.0.0.1:8500`, or the page's origin in a browser.
+   * The default port is 8500, or 443 after `https://`.
    */
   addresses?: string[];
   /** The secret ID of an ACL token. */

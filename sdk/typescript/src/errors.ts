@@ -64,6 +64,13 @@ function describe(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
+/** The failures of transports that were caused by an agent's certificate. */
+export const certificateErrors = new WeakSet<object>();
+
+export function isUntrusted(error: unknown): boolean {
+  return error instanceof Error && (certificateErrors.has(error) || isUntrusted(error.cause));
+}
+
 /** Whether repeating the operation later can succeed. */
 export function isTransient(error: unknown): error is Unavailable | OutcomeUnknown {
   return error instanceof Unavailable || error instanceof OutcomeUnknown;

@@ -2,7 +2,14 @@
 import { stringify } from 'lossless-json';
 import type { ClientOptions } from './client.js';
 import { headerToken, queryString, toBase64, toBytes } from './encoding.js';
-import { APIError, KonsulError, OutcomeUnknown, PermissionDenied, Unavailable } from './errors.js';
+import {
+  APIError,
+  isUntrusted,
+  KonsulError,
+  OutcomeUnknown,
+  PermissionDenied,
+  Unavailable,
+} from './errors.js';
 import { Login } from './login.js';
 import { APIResponse, type RequestOptions } from './request.js';
 import { duration, now, Scope, sleep } from './signals.js';
@@ -47,7 +54,7 @@ export class Http {
   #current = 0;
 
   constructor(options: ClientOptions, transport: Transport) {
-    const { addresses = [globalThis.location?.origin ?? '127.0.0.1:8500'] } = options;
+    const { addresses = [globalThis.location ? '/' : '127.0.0.1:8500'] } = options;
     if (!Array.isArray(addresses) || addresses.length === 0) {
       throw new TypeError('addresses must be an array with at least one agent');
     }
@@ -69,6 +76,8 @@ export class Http {
     const deadline = now() + (call.retryFor ?? this.retryFor);
     let agent = call.agent ?? this.#current;
     let failures = 0;
+    // Waiting does not help if no certificate is trusted. Renewals set `retryFor` and keep trying.
+    let hopeless = call.retryFor === undefined;
     let ambiguous = false;
     let mayLogIn = call.token === undefined;
     try {
@@ -107,7 +116,8 @@ export class Http {
         if (this.#current === agent) this.#current = next;
         agent = next;
         const pause = this.backoff(++failures, failure);
-        const late = failures >= this.addresses.length && now() + pause >= deadline;
+        hopeless &&= isUntrusted(failure);
+        const late = failures >= this.addresses.length && (hopeless || now() + pause >= deadline);
         if (call.once || late || (ambiguous && !repeatable)) {
           throw ambiguous ? failure : new Unavailable(failure);
         }
@@ -207,6 +217,11 @@ function checked(response: APIResponse, token: string, accept: number[] = []): A
   throw new Failure(status, message, retryAfter);
 }
 
+/** Adds konsulctl's default port. An address that starts with `https://` keeps port 443. */
+export function withPort(address: string): string {
+  return address.trim().replace(/^(http:\/\/)?(\[[^\]]+\]|[^:/[]+)(?=\/|$)/i, '$&:8500');
+}
+
 function baseUrl(address: string, position: number): string {
   // The address itself may contain a password, so the error names only its position.
   const invalid = new TypeError(
@@ -214,8 +229,8 @@ function baseUrl(address: string, position: number): string {
   );
   let url: URL;
   try {
-    if (address.startsWith('/')) url = new URL(address, globalThis.location.href);
-    else url = new URL(address.includes('://') ? address : `http://${address}`);
+    if (address.startsWith('/')) url = new URL(address, globalThis.location.origin);
+    else url = new URL((address.includes('://') ? '' : 'http://') + withPort(address));
   } catch {
     throw invalid;
   }

@@ -1,5 +1,12 @@
 import { toBytes, type Value } from './encoding.js';
-import { APIError, isTransient, KonsulError, OutcomeUnknown, TxnError } from './errors.js';
+import {
+  APIError,
+  isTransient,
+  isUntrusted,
+  KonsulError,
+  OutcomeUnknown,
+  TxnError,
+} from './errors.js';
 import type { Call, Http } from './http.js';
 import { keyPath, KV, readKey, type KVEntry, type KVOp } from './kv.js';
 import { Lease } from './lease.js';
@@ -158,6 +165,7 @@ export async function acquire(
         return (lock = await contend(lease, inner.signal));
       } catch (error) {
         outer.signal.throwIfAborted();
+        if (isUntrusted(error)) throw error;
         const invalid = error instanceof APIError && error.body.startsWith('invalid session');
         if (!wait || !(invalid || isTransient(error) || error === lease?.signal.reason))
           throw error;

@@ -1,7 +1,8 @@
 // The fetch of Node.js has no TLS options, and does not report whether it has sent a request.
 import http from 'node:http';
 import https from 'node:https';
-import { KonsulError } from './errors.js';
+import type { TLSSocket } from 'node:tls';
+import { certificateErrors, KonsulError } from './errors.js';
 import { abortable } from './signals.js';
 import type { Attempt, RawResponse, Transport } from './transport.js';
 
@@ -30,7 +31,9 @@ export class NodeTransport implements Transport {
       () => request.destroy(new Error(`timeout connecting to ${address}`)),
       connectTimeout,
     );
+    let sent = false;
     const write = () => {
+      sent = true;
       clearTimeout(timer);
       attempt.onSend();
       request.end(body);
@@ -45,6 +48,9 @@ export class NodeTransport implements Transport {
     try {
       return await abortable(response.then(read), signal);
     } catch (error) {
+      const socket = request.socket as TLSSocket | null;
+      // With verification off, `authorizationError` is set on usable connections too.
+      if (!sent && socket?.authorizationError) certificateErrors.add(error as Error);
       request.destroy();
       throw error;
     } finally {

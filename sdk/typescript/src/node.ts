@@ -5,6 +5,7 @@ import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { checkServerIdentity, createSecureContext, type ConnectionOptions } from 'node:tls';
 import { Client as BaseClient, type ClientOptions } from './client.js';
+import { withPort } from './http.js';
 import type { LoginOptions } from './login.js';
 import { NodeTransport } from './node-transport.js';
 
@@ -40,7 +41,7 @@ export class Client extends BaseClient {
     super(
       {
         ...options,
-        addresses: addresses.map((each) => (each.includes('://') ? '' : scheme) + each.trim()),
+        addresses: addresses.map((each) => (each.includes('://') ? '' : scheme) + withPort(each)),
         token: options.token ?? (options.login ? undefined : env.token()),
         namespace: options.namespace ?? env.get('NAMESPACE'),
         basicAuth: options.basicAuth ?? (!auth || auth.includes(':') ? auth : `${auth}:`),

@@ -51,6 +51,14 @@ const scenarios: Scenarios = {
       .request('GET', '/v1/acl/token/self');
     assert.match(self.text(), /"AuthMethod":"jwt"/);
 
+    const host = new URL(t.env('SDK_HTTP_ADDRS').split(',')[0]!).hostname;
+    for (const address of [host, `http://${host}/`]) {
+      assert.ok(await t.client({ addresses: [address], retryFor: 0 }).kv.get(t.name));
+    }
+    // Port 8500 does not speak TLS.
+    const secure = t.client({ addresses: [host], tls: {}, retryFor: 0 });
+    await rejects(secure.kv.get(t.name), Unavailable, /wrong version number/);
+
     for (const address of [
       '',
       'unix:///a',
@@ -82,6 +90,14 @@ const scenarios: Scenarios = {
     await rejects(put({ tls: { ca: read('SDK_OTHER_CA') } }), Unavailable, /certificate/);
     await rejects(put({ env: {} }), Unavailable, /certificate/);
     await rejects(put({ tls: { serverName: 'wrong.consul' } }), Unavailable, /altnames/);
+    const bearerToken = bearerTokenFile(t.env('SDK_BEARER_FILE'));
+    const login = { authMethod: t.env('SDK_AUTH_METHOD'), bearerToken };
+    for (const tls of [{ ca: read('SDK_OTHER_CA') }, { serverName: 'wrong.consul' }]) {
+      const signal = AbortSignal.timeout(10_000);
+      await rejects(t.client({ tls }).lock(t.name, { signal }), Unavailable, /certificate/);
+      const candidate = t.client({ tls, login, token: undefined });
+      await rejects(candidate.campaign(t.name, 'x', { signal }), Unavailable, /certificate/);
+    }
     await put({ tls: { serverName: t.env('SDK_SERVER_NAME') } });
     await put({ env: { CONSUL_HTTP_SSL_VERIFY: 'false' } });
 

@@ -23,6 +23,13 @@ func configuration(s *scenario) {
 	s.is(put(konsul.Config{Token: "unknown"}), konsul.ErrPermissionDenied)
 	s.is(put(konsul.Config{IgnoreEnvironment: true, Addresses: addresses("SDK_HTTP_ADDRS")}), konsul.ErrPermissionDenied)
 
+	host := strings.TrimSuffix(strings.TrimPrefix(addresses("SDK_HTTP_ADDRS")[0], "http://"), ":8500")
+	for _, address := range []string{host, "http://" + host + "/"} {
+		s.equal(put(konsul.Config{Addresses: []string{address}, RetryFor: 1}), nil)
+	}
+	err := put(konsul.Config{Addresses: []string{host}, TLS: konsul.TLSConfig{CAFile: ca}, RetryFor: 1})
+	s.that(strings.Contains(fmt.Sprint(err), "https://"+host+":8500"), "got %v", err)
+
 	response := must(s.admin.Do(s.ctx, konsul.Request{Path: "/v1/status/leader"}))
 	s.respond("", 1, 400, "bad token "+token, nil)
 	failure := errorOf(s.proxied(konsul.Config{}).KV.Get(s.ctx, key))

@@ -158,6 +158,11 @@ class Connections(Case):
                              CONSUL_CACERT=ENV["SDK_OTHER_CA"], CONSUL_NAMESPACE="missing"):
             client = self.client(SERVERS, token=TOKEN, namespace="", tls=TLS(ca_file=ENV["CONSUL_CACERT"]))
             self.assertIsNotNone(await client.kv.get(self.key))
+        host = ENV["SDK_HTTP_ADDRS"].split(",")[0].removeprefix("http://").removesuffix(":8500")
+        for address in (host, f"http://{host}/"):
+            self.assertIsNotNone(await self.client(address, retry_for=0).kv.get(self.key))
+        with self.assertRaisesRegex(Unavailable, f"https://{host}:8500"):
+            await self.client(host, tls=TLS(), retry_for=0).kv.get(self.key)
         for address in ("", [], "ftp://host", "host:port", "host:65536", "host/path", "user:secret@host"):
             with self.assertRaisesRegex(ValueError, "agent address") as caught:
                 self.client(address)
@@ -186,6 +191,12 @@ class Connections(Case):
         for options in ({"ca_file": ENV["SDK_OTHER_CA"]}, {"server_name": "other.example"}):
             with self.assertRaisesRegex(Unavailable, "CERTIFICATE_VERIFY_FAILED"):
                 await get(**options)
+            for login in (None, Login(ENV["SDK_AUTH_METHOD"], bearer_token_file=ENV["SDK_BEARER_FILE"])):
+                with self.assertRaisesRegex(Unavailable, "CERTIFICATE_VERIFY_FAILED"):
+                    await self.client(tls=TLS(**options), login=login).lock(self.key).acquire(10)
+        client = self.client([*SERVERS, DEAD], tls=TLS(ca_file=ENV["SDK_OTHER_CA"]), retry_for=0.2)
+        with self.assertRaisesRegex(Unavailable, "CERTIFICATE_VERIFY_FAILED"):
+            await client.lock(self.key).acquire(10)
         with self.assertRaises(Unavailable):
             await get(ENV["SDK_MTLS_ADDR"])
 
@@ -320,6 +331,16 @@ class Connections(Case):
         self.assertEqual([each["token"] for each in await requests("/v1/acl/logout")], [last])
         with self.assertRaises(PermissionDenied):
             await self.client(token=last).kv.get(self.key)
+
+    async def test_login_namespace(self):
+        def get(**options):
+            login = Login(ENV["SDK_AUTH_METHOD"], bearer_token_file=ENV["SDK_BEARER_FILE"], **options)
+            client = self.client(login=login, namespace=ENV["SDK_NAMESPACE"])
+            return client.request("GET", "/v1/acl/token/self")
+
+        self.assertEqual((await get(namespace="default")).json()["AuthMethod"], "jwt")
+        with self.assertRaises(APIError):
+            await get()
 
     async def test_failed_login(self):
         async def bearer():

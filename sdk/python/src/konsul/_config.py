@@ -40,6 +40,8 @@ class Login:
     """Read for each login."""
     meta: Mapping[str, str] | None = None
     """Added to the token's description."""
+    namespace: str | None = None
+    """The namespace of the auth method. Default: the client's."""
 
     def __post_init__(self) -> None:
         if not (callable(self.bearer_token) ^ bool(self.bearer_token_file)):
@@ -72,7 +74,7 @@ def agent_urls(addresses: str | Sequence[str] | None, secure: bool) -> list[http
         if not match or not 0 < int(match[3] or 1) < 65536:
             raise invalid
         scheme = match[1] or ("https" if secure or boolean("HTTP_SSL", False) else "http")
-        port = match[3] or ("" if match[1] else "8500")
+        port = match[3] or ("443" if match[1] == "https" else "8500")
         try:
             urls.append(httpx.URL(f"{scheme}://{match[2]}:{port}"))
         except httpx.InvalidURL:

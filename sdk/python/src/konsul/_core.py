@@ -22,6 +22,13 @@ log = logging.getLogger("konsul")
 CONCURRENT_REQUESTS = 32
 
 
+def untrusted(error: BaseException | None) -> bool:
+    """Whether the error was caused by an agent's certificate."""
+    while error and not isinstance(error, ssl.SSLCertVerificationError):
+        error = error.__cause__ or error.__context__
+    return error is not None
+
+
 class Backoff:
     """Pauses after each round in which every agent has failed."""
 
@@ -77,6 +84,9 @@ class Core:
             agents = [(self.current + i) % count for i in range(count)] if agent is None else [agent]
             backoff = Backoff(len(agents), self.retry_for if retry_for is None else retry_for)
             unknown = None
+            may_help = set(agents)  # Waiting does not help with an untrusted certificate.
+            deadline = monotonic() + self.retry_for
+            tried = 0
             while True:
                 try:
                     return await self.attempt(request, agents[0])
@@ -84,6 +94,11 @@ class Core:
                     if isinstance(error, OutcomeUnknown):
                         unknown = error
                     pause = backoff.next(error)
+                    tried += 1
+                    if untrusted(error):
+                        may_help.discard(agents[0])
+                        if not may_help or (tried >= len(agents) and monotonic() >= deadline):
+                            pause = None
                     if pause is None or (unknown and not request.idempotent) or self.closed.is_set():
                         raise unknown or error  # noqa: B904 - both already have their cause
                     log.debug("retrying %s %s: %s", request.method, request.path, error)

@@ -145,6 +145,9 @@ class AsyncLock:
                                       timeout=self._deadline - monotonic())
             except TimeoutError:
                 raise LockLost("the session was not renewed within its TTL") from None
+            except TRANSIENT:  # An untrusted certificate may be replaced within the TTL.
+                await asyncio.sleep(0.25)
+                continue
             if response.status == 404 or monotonic() >= self._deadline:
                 raise LockLost("the session has ended")
             self._extend(response)

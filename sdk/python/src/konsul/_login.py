@@ -72,9 +72,10 @@ class LoginToken:
             bearer = await bearer
         body = {"AuthMethod": options.auth_method, "BearerToken": bearer.strip(),
                 "Meta": dict(options.meta or {})}
+        params = {"ns": options.namespace} if options.namespace else {}
         try:
             response = await self._core.send(Request(
-                "POST", "/v1/acl/login", {}, encode(body), idempotent=True,
+                "POST", "/v1/acl/login", params, encode(body), idempotent=True,
                 timeout=self._core.timeout, token=""))
         except TRANSIENT as error:
             # The request that needs the token has not been sent, so its outcome is known.
