@@ -102,6 +102,48 @@ class ProgressCheck final : public YAML::EventHandler {
   int position_ = -1;
 };
 
+void Scan(std::string text) {
+  std::istringstream stream{std::move(text)};
+  ProgressCheck progress;
+  for (YAML::Parser parser(stream); parser.HandleNextDocument(progress);) {
+  }
+}
+
+// yaml-cpp lets a quote that is never closed run to the end of the file, if that ends a line, so
+// the keys that follow would vanish into one value. It does notice if a comment comes last.
+bool EndsInsideQuotes(absl::string_view text) {
+  std::string comment = "\n#";
+  if (absl::StartsWith(text, "\xFF\xFE")) comment = {'\n', '\0', '#', '\0'};  // UTF-16
+  if (absl::StartsWith(text, "\xFE\xFF")) comment = {'\0', '\n', '\0', '#'};
+  try {
+    Scan(absl::StrCat(text, comment));
+    return false;
+  } catch (const YAML::Exception& error) {
+    return error.msg == YAML::ErrorMsg::EOF_IN_SCALAR;
+  }
+}
+
+// The path of the last value below `node`, such as "a.b[1]". Sets `where` to its key.
+std::string LastField(YAML::Node node, YAML::Mark& where) {
+  std::string path;
+  where = node.Mark();
+  for (size_t depth = 0; depth < kDepthMax && node.size() > 0; ++depth) {
+    const auto last = *std::next(node.begin(), static_cast<ptrdiff_t>(node.size() - 1));
+    if (node.IsSequence()) {
+      absl::StrAppend(&path, "[", node.size() - 1, "]");
+      where = last.Mark();
+      node.reset(last);
+    } else {
+      // Without a value, the key itself has the open quote.
+      if (!last.second.IsNull())
+        absl::StrAppend(&path, path.empty() ? "" : ".", last.first.Scalar());
+      where = last.first.Mark();
+      node.reset(last.second);
+    }
+  }
+  return path;
+}
+
 }  // namespace
 
 absl::StatusOr<std::vector<YAML::Node>> Load(absl::string_view text, YAML::Mark& where) {
@@ -111,13 +153,16 @@ absl::StatusOr<std::vector<YAML::Node>> Load(absl::string_view text, YAML::Mark&
         "lines end in CR (carriage return) alone; save the file with LF or CR LF line ends");
   }
   try {
-    std::istringstream stream{std::string(text)};
-    ProgressCheck progress;
-    for (YAML::Parser parser(stream); parser.HandleNextDocument(progress);) {
+    Scan(std::string(text));
+    const std::vector<YAML::Node> all = YAML::LoadAll(std::string(text));
+    if (!all.empty() && EndsInsideQuotes(text)) {
+      const std::string field = LastField(all.back(), where);
+      return absl::InvalidArgumentError(
+          absl::StrCat(field, field.empty() ? "" : ": ", "the closing quote is missing"));
     }
     std::vector<YAML::Node> documents, path;
     size_t budget = 2 * text.size() + kExpansionMax;
-    for (const YAML::Node& document : YAML::LoadAll(std::string(text))) {
+    for (const YAML::Node& document : all) {
       Resolve(document, path, budget);
       if (!document.IsNull()) documents.push_back(document);
     }

@@ -32,6 +32,15 @@ TEST(YamlLoad, NamesTheCause) {
   }
 }
 
+TEST(YamlLoad, RefusesAnUnclosedQuote) {
+  EXPECT_EQ(ErrorOf("a: 1\nb:\n  c: \"open\n  d: 2\n"), "3: b.c: the closing quote is missing");
+  EXPECT_EQ(ErrorOf("a: 1\n---\nb:\n- x\n- 'open\n- y\n"), "5: b[1]: the closing quote is missing");
+  EXPECT_THAT(ErrorOf("a: 1\n\"b: 2\nc: 3\n"), testing::HasSubstr("2: "));
+  for (const char* text : {"a: it's\n", "a: |\n  \"\n", "a: \"two\n  lines\"\n", "a: 1 # \"\n"}) {
+    EXPECT_EQ(ErrorOf(text), "1: ") << text;
+  }
+}
+
 TEST(YamlLoad, BoundsAliases) {
   std::string text = "a0: &a0 [x]\n";
   for (int i = 0; i < 40; ++i)
