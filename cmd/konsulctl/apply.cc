@@ -4,6 +4,7 @@
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
+#include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
@@ -44,6 +45,15 @@ std::string BaseName(std::string path) {
     if (!absl::ascii_isalnum(c) && c != '.' && c != '_') c = '-';
   }
   return name.substr(0, kOwnerBytesMax);
+}
+
+// An error for the stored status. It must be UTF-8, or the next process cannot parse the status.
+std::string StatusText(const absl::Status& status) {
+  const absl::string_view all = absl::StripPrefix(status.message(), "Error! ");
+  const std::string text = IsUtf8(all) ? std::string(all) : absl::CHexEscape(all);
+  absl::string_view head = absl::string_view(text).substr(0, kErrorBytesMax);
+  while (!IsUtf8(head)) head.remove_suffix(1);
+  return std::string(head);
 }
 
 // One invocation of apply or diff.
@@ -93,12 +103,15 @@ class Session {
   }
 
   absl::StatusOr<Outcome> Once(bool applies) {
+    owner_.previews = !applies;
     const absl::Status status = Interruptibly([&] {
       KONSUL_RETURN_IF_ERROR(Fetch());
       return Prepare();
     });
     for (const std::string& line : skipped_) Log(line);
     if (!status.ok()) return Failure(status);
+    for (const std::string& line : plan_.warnings)
+      Log("Warning: apply would refuse this plan: " + line);
     const bool none = plan_.changes.empty();
     if (WantsJson(parsed_)) {
       json::object out = {{"Owner", owner_.name}, {"Changes", PlanJson(plan_.changes)}};
@@ -124,10 +137,7 @@ class Session {
       if (!synced.ok()) {
         const bool held = !commit_.empty() && commit_ == Text(status_, "RolledBackCommit");
         status_["State"] = held ? "rolled-back" : "error";
-        const absl::string_view why = absl::StripPrefix(synced.message(), "Error! ");
-        std::string error(why.substr(0, kErrorBytesMax));
-        while (why.size() > kErrorBytesMax && !IsUtf8(error)) error.pop_back();
-        status_["Error"] = error;
+        status_["Error"] = StatusText(synced);
       }
       if (absl::IsCancelled(synced)) {
         Log(std::string(synced.message()));
@@ -172,8 +182,8 @@ class Session {
     // Mistakes in the files are reported even if no agent responds.
     const absl::Status connected = Connect();
     const std::string& name_space = api_.options().name_space;
-    const Defaults offline = {{"", name_space.empty() ? kDefault : name_space}};
-    desired_ = ObjectsOf(documents, cluster_ ? cluster_->defaults() : offline, problems);
+    const Scope offline = {"", name_space.empty() ? kDefault : name_space};
+    desired_ = ObjectsOf(documents, cluster_ ? cluster_->home() : offline, problems);
     KONSUL_RETURN_IF_ERROR(Refusal(problems));
     KONSUL_RETURN_IF_ERROR(connected);
     KONSUL_ASSIGN_OR_RETURN(plan_, MakePlan(*cluster_, owner_, desired_));
@@ -195,8 +205,7 @@ class Session {
   // Continues from the status of an earlier process.
   absl::Status LoadStatus() {
     if (stored_) return absl::OkStatus();
-    KONSUL_ASSIGN_OR_RETURN(const Live key,
-                            cluster_->ReadKey(cluster_->defaults().home, StatusKey()));
+    KONSUL_ASSIGN_OR_RETURN(const Live key, cluster_->ReadKey(cluster_->home(), StatusKey()));
     stored_ = ParseObject(key.value ? Text(*key.value, "Value") : "").value_or(json::object());
     stored_->stable_erase("Time");
     if (Text(*stored_, "Source") == owner_.source) status_ = *stored_;
@@ -239,7 +248,7 @@ class Session {
     const absl::Status written = Write(commit_ != Text(status_, "AppliedCommit"), rolled_back);
     if (rolled_back) {
       status_["RolledBackCommit"] = commit_;
-      status_["RollbackReason"] = std::string(written.message().substr(0, kErrorBytesMax));
+      status_["RollbackReason"] = StatusText(written);
     }
     KONSUL_RETURN_IF_ERROR(written);
     status_["State"] = drifted ? "corrected" : "synced";
@@ -264,7 +273,7 @@ class Session {
     }
     if (!cluster_ || !stored_ || *stored_ == status_) return;
     const absl::Status saved = cluster_->Commit(
-        cluster_->defaults().home, KeyOperation("set", StatusKey(), 0, PrettyJson(timed, 2)));
+        cluster_->home(), KeyOperation("set", StatusKey(), 0, PrettyJson(timed, 2)));
     if (saved.ok()) stored_ = status_;
     if (!saved.ok()) Log(absl::StrCat("Cannot store the status: ", saved.message()));
   }

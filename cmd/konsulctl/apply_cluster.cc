@@ -102,12 +102,11 @@ absl::StatusOr<Cluster> Cluster::Open(const Api& api) {
   Cluster cluster(std::make_unique<Api>(api.env(), api.server(), std::move(options)));
   KONSUL_ASSIGN_OR_RETURN(const http::Response reply, cluster.api_->Call("GET", "/v1/agent/ui"));
   KONSUL_ASSIGN_OR_RETURN(const json::object agent, ParseObject(reply.body));
-  const std::string local = Text(agent, "Datacenter"), primary = Text(agent, "PrimaryDatacenter");
+  const std::string local = Text(agent, "Datacenter");
   if (local.empty()) return NotUnderstood();
   if (home.datacenter.empty()) home.datacenter = local;
   if (home.name_space.empty()) home.name_space = kDefault;
-  // An agent without a primary datacenter reports its own.
-  cluster.defaults_ = {home, primary == local ? home.datacenter : primary};
+  cluster.home_ = std::move(home);
   return cluster;
 }
 
@@ -123,7 +122,7 @@ absl::StatusOr<http::Response> Cluster::Send(const Scope& scope, Api::Question r
     // A namespace that was just created takes a moment to reach other datacenters.
     const bool transient =
         (reply->status == 429 && !absl::StrContains(reply->body, "Quota exceeded")) ||
-        (request.method != "GET" && scope != defaults_.home && LacksNamespace(*reply));
+        (request.method != "GET" && scope != home_ && LacksNamespace(*reply));
     if (!transient || retries == kRetries) return reply;
     KONSUL_RETURN_IF_ERROR(env().Sleep(500ms));
   }
@@ -258,6 +257,24 @@ absl::StatusOr<Lines> Cluster::Namespaces(const std::string& datacenter) {
   Lines names;
   for (const json::object& each : list) names.push_back(Text(each, "Name"));
   return names;
+}
+
+absl::StatusOr<std::string> Cluster::PrimaryOf(const std::string& datacenter) {
+  if (const auto known = primaries_.find(datacenter); known != primaries_.end())
+    return known->second;
+  const Scope scope = {datacenter, kDefault};
+  // The first needs no permission, but ACLs; without ACLs, neither does the second.
+  absl::StatusOr<json::value> status = Call(scope, {.path = "/v1/acl/replication"});
+  if (absl::IsUnimplemented(status.status())) {
+    status = Call(scope, {.path = "/v1/operator/replication"});
+  }
+  KONSUL_RETURN_IF_ERROR(status.status());
+  if (!status->is_object()) return NotUnderstood();
+  std::string primary = Text(status->get_object(), "SourceDatacenter");
+  for (const json::object& stream : Objects(status->get_object(), "Streams")) {
+    if (Text(stream, "Stream") == "acl") primary = Text(stream, "Source");
+  }
+  return primaries_[datacenter] = primary.empty() ? datacenter : primary;
 }
 
 absl::StatusOr<Live> Cluster::ReadOne(const Id& id) {

@@ -4,6 +4,7 @@
 #ifndef KONSUL_CMD_KONSULCTL_APPLY_CLUSTER_H_
 #define KONSUL_CMD_KONSULCTL_APPLY_CLUSTER_H_
 
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -20,7 +21,8 @@ class Cluster {
   // With its own connection. The datacenter and namespace of `api` become the defaults.
   static absl::StatusOr<Cluster> Open(const Api& api);
 
-  const Defaults& defaults() const { return defaults_; }
+  // Where objects go by default. It also holds the owner's inventory and status.
+  const Scope& home() const { return home_; }
   const env::Env& env() const { return api_->env(); }
 
   // The JSON of a response with status 200; null for 404 to a GET. NotFound if the namespace does
@@ -43,6 +45,8 @@ class Cluster {
   absl::StatusOr<std::vector<Live>> Read(const std::vector<Id>& ids, bool records = true);
   // All namespaces. PermissionDenied if the token might not see them all.
   absl::StatusOr<Lines> Namespaces(const std::string& datacenter);
+  // The datacenter from which `datacenter` replicates objects of global types, or itself.
+  absl::StatusOr<std::string> PrimaryOf(const std::string& datacenter);
 
  private:
   explicit Cluster(std::unique_ptr<Api> api) : api_(std::move(api)) {}
@@ -54,7 +58,8 @@ class Cluster {
   absl::StatusOr<Live> ReadOne(const Id& id);
 
   std::unique_ptr<Api> api_;
-  Defaults defaults_;
+  Scope home_;
+  std::map<std::string, std::string> primaries_;  // by datacenter
 };
 
 // The key of an object's ownership record, in the object's scope.

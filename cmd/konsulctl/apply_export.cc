@@ -285,7 +285,7 @@ absl::StatusOr<Outcome> RunExport(Api& api, const flags::Parsed& parsed) {
   const fs::path target = parsed.Get("f");
   if (target.empty()) return absl::InvalidArgumentError("-f is required");
   KONSUL_ASSIGN_OR_RETURN(Cluster cluster, Cluster::Open(api));
-  const Scope home = cluster.defaults().home;
+  const Scope home = cluster.home();
   Lines namespaces = {home.name_space};
   if (home.name_space == "*") {
     KONSUL_ASSIGN_OR_RETURN(namespaces, cluster.Namespaces(home.datacenter));

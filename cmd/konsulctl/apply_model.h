@@ -49,12 +49,6 @@ struct Scope {
   friend auto operator<=>(const Scope&, const Scope&) = default;
 };
 
-// Where objects go unless their resource says otherwise.
-struct Defaults {
-  Scope home;           // also holds the owner's inventory and status
-  std::string primary;  // the datacenter for global types
-};
-
 struct Id {
   Scope scope;
   Type type = Type::kKey;

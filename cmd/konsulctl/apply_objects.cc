@@ -28,17 +28,17 @@ std::string Lower(absl::string_view text) { return absl::AsciiStrToLower(text); 
 // Adds the objects of one resource in one place.
 class Expander {
  public:
-  Expander(const Document& document, const Defaults& defaults, const Rollout::Stage* stage,
+  Expander(const Document& document, const Scope& home, const Rollout::Stage* stage,
            Desired& desired, Lines& problems)
       : document_(document),
         spec_(ObjectAt(document.root, "spec")),
-        defaults_(defaults),
         desired_(desired),
         problems_(problems),
         name_(spec_.contains("name") ? Text(spec_, "name")
                                      : Text(ObjectAt(document.root, "metadata"), "name")),
         scope_{Lower(Text(spec_, "datacenter")), Lower(Text(spec_, "namespace"))} {
-    if (scope_.name_space.empty()) scope_.name_space = defaults.home.name_space;
+    if (scope_.name_space.empty()) scope_.name_space = home.name_space;
+    if (scope_.datacenter.empty()) scope_.datacenter = home.datacenter;
     if (stage == nullptr) return;
     scope_.datacenter = stage->scope.datacenter;
     if (!stage->all_namespaces) scope_.name_space = stage->scope.name_space;
@@ -68,9 +68,6 @@ class Expander {
 
   void Add(Type type, const std::string& name, json::object value, const std::string& pointer) {
     Id id = {scope_, type, name};
-    if (id.scope.datacenter.empty()) {
-      id.scope.datacenter = IsGlobal(type) ? defaults_.primary : defaults_.home.datacenter;
-    }
     if (type == Type::kNamespace || type == Type::kConfig) id.scope.name_space = kDefault;
     if (type != Type::kKey && json::serialize(value).size() > kBodyBytesMax) {
       Refuse(pointer, "has more than 512 KiB");
@@ -255,18 +252,17 @@ class Expander {
 
   const Document& document_;
   const json::object& spec_;
-  const Defaults& defaults_;
   Desired& desired_;
   Lines& problems_;
   const std::string name_;
-  Scope scope_;  // the datacenter is empty if it depends on the type
+  Scope scope_;
 };
 
-Rollout RolloutOf(const Document& document, const Defaults& defaults, Lines& problems) {
+Rollout RolloutOf(const Document& document, const Scope& home, Lines& problems) {
   const json::object& spec = ObjectAt(document.root, "spec");
   Rollout rollout;
   for (const json::object& each : Objects(spec, "stages")) {
-    Rollout::Stage stage = {defaults.home, !each.contains("namespace")};
+    Rollout::Stage stage = {home, !each.contains("namespace")};
     if (each.contains("datacenter")) stage.scope.datacenter = Lower(Text(each, "datacenter"));
     if (each.contains("namespace")) stage.scope.name_space = Lower(Text(each, "namespace"));
     rollout.stages.push_back(std::move(stage));
@@ -295,8 +291,7 @@ absl::StatusOr<json::object> NormalizeEntry(const json::object& entry) {
   return stored;
 }
 
-Desired ObjectsOf(const std::vector<Document>& documents, const Defaults& defaults,
-                  Lines& problems) {
+Desired ObjectsOf(const std::vector<Document>& documents, const Scope& home, Lines& problems) {
   const bool all_valid = problems.empty();
   Desired desired;
   Lines staged;
@@ -305,7 +300,7 @@ Desired ObjectsOf(const std::vector<Document>& documents, const Defaults& defaul
     if (desired.rollout) {
       problems.push_back(document.Where("/kind") + ": there can be only one Rollout");
     }
-    desired.rollout = RolloutOf(document, defaults, problems);
+    desired.rollout = RolloutOf(document, home, problems);
     for (const json::value& each : ArrayAt(ObjectAt(document.root, "spec"), "resources")) {
       const std::string name = TextOf(each);
       if (all_valid && absl::c_none_of(documents, [&](auto& d) { return d.Name() == name; })) {
@@ -318,12 +313,12 @@ Desired ObjectsOf(const std::vector<Document>& documents, const Defaults& defaul
   }
   for (const Document& document : documents) {
     if (!absl::c_linear_search(staged, document.Name())) {
-      Expander(document, defaults, nullptr, desired, problems).Run();
+      Expander(document, home, nullptr, desired, problems).Run();
       continue;
     }
     const size_t before = problems.size();
     for (const Rollout::Stage& stage : desired.rollout->stages) {
-      if (problems.size() == before) Expander(document, defaults, &stage, desired, problems).Run();
+      if (problems.size() == before) Expander(document, home, &stage, desired, problems).Run();
     }
   }
   return desired;

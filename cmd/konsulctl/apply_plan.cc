@@ -24,20 +24,14 @@ json::object InventoryOf(const Plan& plan) {
   return plan.inventory.value ? ObjectIn(Text(*plan.inventory.value, "Value")) : json::object();
 }
 
-std::string RecordOf(const Owner& owner, const Id& id, bool retain) {
-  json::object record = {{"Owner", OwnerText(owner)}, {"Name", id.name}};
-  if (retain) record["Retain"] = true;
-  return json::serialize(record);
-}
-
 class Planner {
  public:
-  Planner(Cluster& cluster, const Owner& owner, const Desired& desired)
-      : cluster_(cluster), owner_(owner), desired_(desired) {}
+  Planner(Cluster& cluster, const Owner& owner) : cluster_(cluster), owner_(owner) {}
 
-  absl::StatusOr<Plan> Run() {
+  absl::StatusOr<Plan> Run(const Desired& desired) {
+    KONSUL_RETURN_IF_ERROR(Locate(desired));
     KONSUL_ASSIGN_OR_RETURN(plan_.inventory,
-                            cluster_.ReadKey(cluster_.defaults().home, InventoryKey(owner_)));
+                            cluster_.ReadKey(cluster_.home(), InventoryKey(owner_)));
     const json::object inventory = InventoryOf(plan_);
     for (const json::object& each : Objects(inventory, "Scopes")) {
       plan_.listed.insert({Text(each, "Datacenter"), Text(each, "Namespace")});
@@ -46,14 +40,16 @@ class Planner {
     std::set<Scope> scopes = plan_.listed;
     scopes.insert(plan_.wanted.begin(), plan_.wanted.end());
     for (const Scope& scope : scopes) KONSUL_RETURN_IF_ERROR(PlanScope(scope));
-    // Two directories of the same name, or two environments, must not prune each other.
-    const auto removes = [](const Change& change) { return change.record.empty(); };
+    // Two directories of the same name, or two environments, must not change each other's objects.
+    const auto is_owned = [](const Change& change) { return change.live.record_index != 0; };
     if (!owner_.named && Text(inventory, "Source") != owner_.source &&
-        absl::c_any_of(plan_.changes, removes)) {
-      problems_.push_back(absl::StrCat(
-          "the owner ", JsonString(owner_.name), " has objects that ", owner_.source,
-          " lacks, and was last applied from another source (", Text(inventory, "Source"),
-          "); pass -owner=", owner_.name, " to prune them, or another -owner to keep both"));
+        absl::c_any_of(plan_.changes, is_owned)) {
+      Lines& lines = owner_.previews ? plan_.warnings : problems_;
+      lines.push_back(absl::StrCat(
+          owner_.source, " would change or prune objects of the owner ", JsonString(owner_.name),
+          ", which was last applied from another source (",
+          inventory.empty() ? "in another datacenter or namespace" : Text(inventory, "Source"),
+          "); pass -owner=", owner_.name, " to do so, or another -owner for separate files"));
     }
     KONSUL_RETURN_IF_ERROR(Refusal(problems_));
     Sort(plan_.changes);
@@ -61,6 +57,34 @@ class Planner {
   }
 
  private:
+  // A replicated object is one object, so it has one record: in the primary datacenter.
+  absl::Status Locate(const Desired& desired) {
+    for (const auto& [named, wanted] : desired.objects) {
+      Id id = named;
+      if (IsGlobal(id.type)) {
+        KONSUL_ASSIGN_OR_RETURN(id.scope.datacenter, cluster_.PrimaryOf(named.scope.datacenter));
+      }
+      const auto [first, is_new] = desired_.objects.emplace(id, wanted);
+      if (is_new) continue;
+      problems_.push_back(absl::StrCat(wanted.where, ": ", Describe(id), " is also defined at ",
+                                       first->second.where));
+    }
+    return absl::OkStatus();
+  }
+
+  // The home of the run that claimed an object. Runs of one owner with different homes have
+  // different objects in mind, so each prunes only its own.
+  static std::string HomeOf(const json::object& record, const Scope& scope) {
+    return record.contains("Home") ? Text(record, "Home") : Describe(scope);
+  }
+
+  std::string RecordOf(const Id& id, bool retain, const std::string& home) const {
+    json::object record = {{"Owner", OwnerText(owner_)}, {"Name", id.name}};
+    if (home != Describe(id.scope)) record["Home"] = home;
+    if (retain) record["Retain"] = true;
+    return json::serialize(record);
+  }
+
   // Whether the files have the object in any datacenter.
   bool IsWantedAnywhere(Id id) const {
     return absl::c_any_of(plan_.wanted, [&](const Scope& scope) {
@@ -95,7 +119,7 @@ class Planner {
       Change change = {ids[i], std::move(lives[i])};
       change.value = change.live.value;
       change.record = change.live.record;
-      Decide(change);
+      KONSUL_RETURN_IF_ERROR(Decide(change));
       if (change.Writes() || change.record != change.live.record) {
         changes.push_back(std::move(change));
       }
@@ -109,7 +133,7 @@ class Planner {
     std::string text;
     if (!absl::Base64Unescape(Text(key, "Value"), &text)) return;
     const json::object record = ObjectIn(text);
-    if (Text(record, "Owner") != OwnerText(owner_)) return;
+    if (Text(record, "Owner") != OwnerText(owner_) || HomeOf(record, scope) != home_) return;
     for (size_t type = 0; type < std::size(kTypeNames); ++type) {
       if (!Text(key, "Key").starts_with(absl::StrCat(kOwners, kTypeNames[type], "/"))) continue;
       const Id id = {scope, static_cast<Type>(type), Text(record, "Name")};
@@ -117,35 +141,57 @@ class Planner {
     }
   }
 
-  void Decide(Change& change) {
+  // After a promotion, the records of replicated objects move to the new primary.
+  absl::StatusOr<bool> OwnedInFormerPrimary(const Id& id) {
+    if (!IsGlobal(id.type)) return false;
+    for (const Scope& scope : plan_.listed) {
+      if (scope == id.scope || scope.name_space != id.scope.name_space) continue;
+      KONSUL_ASSIGN_OR_RETURN(const std::string primary, cluster_.PrimaryOf(scope.datacenter));
+      if (primary != id.scope.datacenter) continue;
+      KONSUL_ASSIGN_OR_RETURN(const Live key, cluster_.ReadKey(scope, RecordKey(id)));
+      if (key.value && Text(ObjectIn(Text(*key.value, "Value")), "Owner") == OwnerText(owner_)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  absl::Status Decide(Change& change) {
     const Id& id = change.id;
     const Live& live = change.live;
     const json::object record = ObjectIn(live.record);
     const bool owned = Text(record, "Owner") == OwnerText(owner_);
+    const std::string home = owned ? HomeOf(record, id.scope) : home_;
     const auto found = desired_.objects.find(id);
     if (found == desired_.objects.end()) {
-      if (!owned) return;
+      if (!owned || home != home_) return absl::OkStatus();
       change.record.clear();
-      // A replicated object that is now addressed through another datacenter is the same object.
+      // A record in a former primary does not show who owns the object now.
+      std::string primary = id.scope.datacenter;
+      if (IsGlobal(id.type)) {
+        KONSUL_ASSIGN_OR_RETURN(primary, cluster_.PrimaryOf(id.scope.datacenter));
+      }
       const bool stays = Bool(record, "Retain") || !live.obstacle.empty() ||
-                         (IsGlobal(id.type) && IsWantedAnywhere(id)) ||
+                         primary != id.scope.datacenter ||
                          (id.type == Type::kNamespace && id.name == kDefault);
       if (!stays) change.value.reset();
-      return;
+      return absl::OkStatus();
     }
     std::string conflict = live.obstacle;
     if (live.record_index != 0 && !owned) {
       conflict = absl::StrCat("it is owned by ", JsonString(Text(record, "Owner")),
                               "; have that owner release it, or delete the key ", RecordKey(id));
     } else if (conflict.empty() && !owned && live.value && !owner_.adopts) {
-      conflict = "it exists and has no owner; pass -adopt to take it over";
+      KONSUL_ASSIGN_OR_RETURN(const bool moved, OwnedInFormerPrimary(id));
+      if (!moved) conflict = "it exists and has no owner; pass -adopt to take it over";
     }
     if (!conflict.empty()) {
       problems_.push_back(absl::StrCat(found->second.where, ": ", Describe(id), ": ", conflict));
-      return;
+      return absl::OkStatus();
     }
     change.value = found->second.value;
-    change.record = RecordOf(owner_, id, found->second.retain);
+    change.record = RecordOf(id, found->second.retain, home);
+    return absl::OkStatus();
   }
 
   // Checks the values that are written against the schemas that will be in force, and the values
@@ -184,7 +230,7 @@ class Planner {
       // Otherwise a broad schema would keep every owner from writing, or removing that schema.
       const Id id = {scope, Type::kSchema, prefix};
       if (written.contains(prefix) && RecordKey(id).starts_with(prefix)) {
-        Check(schema, prefix, {scope, Type::kKey, RecordKey(id)}, RecordOf(owner_, id, false));
+        Check(schema, prefix, {scope, Type::kKey, RecordKey(id)}, RecordOf(id, false, home_));
       }
       if (!exists || !written.contains(prefix)) continue;
       KONSUL_ASSIGN_OR_RETURN(const auto stored, cluster_.Tree(scope, prefix));
@@ -217,7 +263,8 @@ class Planner {
 
   Cluster& cluster_;
   const Owner& owner_;
-  const Desired& desired_;
+  const std::string home_ = Describe(cluster_.home());
+  Desired desired_;
   Plan plan_;
   Lines problems_;
 };
@@ -232,7 +279,7 @@ absl::Status SaveInventory(Cluster& cluster, const Owner& owner, const std::set<
   const std::string text =
       json::serialize(json::object{{"Source", owner.source}, {"Scopes", list}});
   if (stored.value && Text(*stored.value, "Value") == text) return absl::OkStatus();
-  const Scope& home = cluster.defaults().home;
+  const Scope& home = cluster.home();
   const std::string key = InventoryKey(owner);
   KONSUL_RETURN_IF_ERROR(
       cluster.Commit(home, KeyOperation("cas", key, Number(stored.raw, "ModifyIndex"), text)));
@@ -244,7 +291,7 @@ absl::Status SaveInventory(Cluster& cluster, const Owner& owner, const std::set<
 }  // namespace
 
 absl::StatusOr<Plan> MakePlan(Cluster& cluster, const Owner& owner, const Desired& desired) {
-  return Planner(cluster, owner, desired).Run();
+  return Planner(cluster, owner).Run(desired);
 }
 
 absl::Status Apply(Cluster& cluster, client::Host& host, const Owner& owner, const Plan& plan,
@@ -254,10 +301,17 @@ absl::Status Apply(Cluster& cluster, client::Host& host, const Owner& owner, con
   std::set<Scope> scopes = plan.listed;
   scopes.insert(plan.wanted.begin(), plan.wanted.end());
   if (records) KONSUL_RETURN_IF_ERROR(SaveInventory(cluster, owner, scopes, inventory));
-  KONSUL_RETURN_IF_ERROR(
-      rollout == nullptr ? Execute(cluster, host, plan.changes)
-                         : RollOut(cluster, host, *rollout, plan.changes,
-                                   absl::StrCat(kOwners, "rollouts/", owner.name), rolled_back));
+  const std::string marker = absl::StrCat(kOwners, "rollouts/", owner.name);
+  if (rollout != nullptr) {
+    KONSUL_RETURN_IF_ERROR(RollOut(cluster, host, *rollout, plan.changes, marker, rolled_back));
+  } else {
+    KONSUL_RETURN_IF_ERROR(Execute(cluster, host, plan.changes));
+    // The cluster matches the files now, so nothing is left of an unfinished rollout.
+    KONSUL_ASSIGN_OR_RETURN(const Live unfinished, cluster.ReadKey(cluster.home(), marker));
+    if (unfinished.value) {
+      KONSUL_RETURN_IF_ERROR(cluster.Commit(cluster.home(), KeyOperation("delete", marker)));
+    }
+  }
   return records ? SaveInventory(cluster, owner, plan.wanted, inventory) : absl::OkStatus();
 }
 

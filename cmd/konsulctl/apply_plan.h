@@ -18,6 +18,7 @@ struct Owner {
   bool named = false;  // by -owner, and not after the source
   std::string source;  // the path or repository, and the environment
   bool adopts = false;
+  bool previews = false;  // by diff, for which another source is only a warning
 };
 
 struct Plan {
@@ -26,6 +27,7 @@ struct Plan {
   // files no longer mention is still pruned.
   Live inventory;
   std::set<Scope> listed, wanted;
+  Lines warnings;
 };
 
 // Writes nothing. FailedPrecondition lists every conflict, and every value that a KV schema would

@@ -95,14 +95,11 @@ class Run {
         by_scope[step == 0 ? Scope() : change.id.scope].push_back(change);
       }
       for (const auto& [scope, changes] : by_scope) {
-        Lines edited;
-        absl::Status status = Restore(changes, edited);
-        for (int attempt = 1; attempt < kRestoreAttempts && !status.ok(); ++attempt) {
+        Lines skipped;
+        for (int attempt = 1; !Restore(changes, attempt == kRestoreAttempts, skipped); ++attempt) {
           cluster_.env().Sleep(1s).IgnoreError();
-          status = Restore(changes, edited);
         }
-        left.insert(left.end(), edited.begin(), edited.end());
-        if (!status.ok()) left.emplace_back(status.message());
+        left.insert(left.end(), skipped.begin(), skipped.end());
       }
     }
     return left;
@@ -184,13 +181,18 @@ class Run {
   }
 
   // Reads what was really written, since a request may have failed with an unknown outcome.
-  absl::Status Restore(const Changes& changes, Lines& edited) {
-    edited.clear();
+  // False: try again. The `last` attempt restores all that it can. `left` lists the rest.
+  bool Restore(const Changes& changes, bool last, Lines& left) {
+    left.clear();
     std::vector<Id> ids;
     for (const Change& change : changes) ids.push_back(change.id);
     absl::StatusOr<std::vector<Live>> lives = cluster_.Read(ids);
-    if (absl::IsNotFound(lives.status())) return absl::OkStatus();
-    KONSUL_RETURN_IF_ERROR(lives.status());
+    if (absl::IsNotFound(lives.status())) return true;
+    if (!lives.ok()) {
+      for (const Id& id : ids)
+        left.push_back(absl::StrCat(Describe(id), ": ", lives.status().message()));
+      return last;
+    }
     Changes undo;
     for (size_t i = 0; i < changes.size(); ++i) {
       const Change& done = changes[i];
@@ -199,12 +201,25 @@ class Run {
       if (!change.Writes() && now.record == change.record) continue;
       if ((change.Writes() && !Same(now.value, done.value)) ||
           (now.record != done.record && now.record != done.live.record)) {
-        edited.push_back(Describe(done.id) + " was changed by someone else");
+        left.push_back(Describe(done.id) + " was changed by someone else");
       } else {
         undo.push_back(std::move(change));
       }
     }
-    return Execute(cluster_, host_, std::move(undo), false);
+    if (!last) return Execute(cluster_, host_, std::move(undo), false).ok();
+    // One at a time, for as long as any succeeds, since config entries constrain each other.
+    Sort(undo);
+    const size_t edited = left.size();
+    for (size_t before = SIZE_MAX; undo.size() < before;) {
+      before = undo.size();
+      left.resize(edited);
+      std::erase_if(undo, [&](const Change& change) {
+        const absl::Status status = Execute(cluster_, host_, {change}, false);
+        if (!status.ok()) left.push_back(absl::StrCat(Describe(change.id), ": ", status.message()));
+        return status.ok();
+      });
+    }
+    return true;
   }
 
   Cluster& cluster_;
@@ -220,7 +235,7 @@ class Run {
 absl::Status RollOut(Cluster& cluster, client::Host& host, const Rollout& rollout,
                      const std::vector<Change>& changes, const std::string& marker,
                      bool& rolled_back) {
-  const Scope& home = cluster.defaults().home;
+  const Scope& home = cluster.home();
   KONSUL_ASSIGN_OR_RETURN(const Live earlier, cluster.ReadKey(home, marker));
   const bool resumed = earlier.value.has_value();
   if (changes.empty() && !resumed) return absl::OkStatus();
@@ -235,13 +250,16 @@ absl::Status RollOut(Cluster& cluster, client::Host& host, const Rollout& rollou
   }
   run.Log(absl::StrCat("Rolling back: ", status.message()));
   rolled_back = !absl::IsCancelled(status);
-  const Lines left = run.RollBack();
+  Lines left = run.RollBack();
+  if (resumed) {
+    left.emplace_back("the changes of the earlier rollout; apply the old files with -skip-rollout");
+  }
   if (!left.empty()) {
     return {status.code(),
             absl::StrCat("The rollback is incomplete after: ", status.message(),
                          "\nNot restored: ", absl::StrJoin(left, "\nNot restored: "))};
   }
-  if (!resumed) cluster.Commit(home, KeyOperation("delete", marker)).IgnoreError();
+  cluster.Commit(home, KeyOperation("delete", marker)).IgnoreError();
   return Annotate(status, "The rollout was rolled back");
 }
 

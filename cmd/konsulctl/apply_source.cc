@@ -50,7 +50,6 @@ class Converter {
   json::value Convert(const YAML::Node& node, const YAML::Node& at, const std::string& pointer,
                       const std::string& field) {
     document_.places[pointer] = {absl::StrCat(file_, ":", at.Mark().line + 1), field};
-    last_ = pointer;
     const auto refuse = [&](absl::string_view why) {
       problems_.push_back(absl::StrCat(document_.Where(pointer), ": ", why));
     };
@@ -83,25 +82,11 @@ class Converter {
     return object;
   }
 
-  // The pointer of the value that was converted last.
-  const std::string& last() const { return last_; }
-
  private:
-  std::string last_;
   const std::string& file_;
   Document& document_;
   Lines& problems_;
 };
-
-// yaml-cpp lets a quote that is never closed run to the end of the file, if that ends a line. The
-// keys that follow would vanish into one value, and be pruned.
-bool EndsInsideQuotes(absl::string_view text) {
-  std::string comment = "\n#";
-  if (absl::StartsWith(text, "\xFF\xFE")) comment = {'\n', '\0', '#', '\0'};  // UTF-16
-  if (absl::StartsWith(text, "\xFE\xFF")) comment = {'\0', '\n', '\0', '#'};
-  YAML::Mark ignored;
-  return !yaml::Load(absl::StrCat(text, comment), ignored).ok();
-}
 
 // A mistake in either apiVersion or kind must not make a resource pass for another tool's, because
 // its objects would then be pruned.
@@ -168,6 +153,12 @@ class Reader {
     if (!fs::is_directory(status)) return Refuse(path, "is not a regular file or a directory");
     const Lines names = List(path, error);
     if (error) return Refuse(path, error.message());
+    // Git stores no empty directory, but leaves one in place of a submodule that is not fetched.
+    if (fs::is_empty(real, error)) {
+      return Refuse(path,
+                    "is an empty directory or an unfetched Git submodule, and has no resources; "
+                    "if it is meant to be empty, add a file .gitkeep");
+    }
     for (const std::string& each : names) {
       if (path / each != overlays_) Visit(path / each, false);
     }
@@ -183,11 +174,14 @@ class Reader {
     if ((bytes_ += text->size()) > kSourceBytesMax) {
       return Refuse(path, "the files have more than 256 MiB in total");
     }
+    const size_t known = problems_.size();
+    std::vector<Document> documents = ParseDocuments(path.lexically_normal(), *text, problems_);
     // A failed generator or copy leaves such a file.
-    if (absl::StripAsciiWhitespace(absl::StripPrefix(*text, "\xEF\xBB\xBF")).empty()) {
-      return Refuse(path, "is empty; delete the file to remove its resources");
+    if (documents.empty() && problems_.size() == known) {
+      return Refuse(
+          path, "is empty or only comments, and has no resources; delete the file to remove them");
     }
-    for (Document& document : ParseDocuments(path.lexically_normal(), *text, problems_)) {
+    for (Document& document : documents) {
       if (IsForeign(document.root, kinds_)) {
         skipped_.push_back(
             absl::StrCat(document.Where(""), ": skipped ", document.Name(), ", of another tool"));
@@ -295,12 +289,7 @@ std::vector<Document> ParseDocuments(const std::string& file, absl::string_view 
   std::vector<Document> documents;
   for (const YAML::Node& node : *nodes) {
     Document document;
-    Converter converter(file, document, problems);
-    json::value root = converter.Convert(node, node, "", "");
-    if (&node == &nodes->back() && EndsInsideQuotes(text)) {
-      problems.push_back(document.Where(converter.last()) + ": the closing quote is missing");
-      break;
-    }
+    json::value root = Converter(file, document, problems).Convert(node, node, "", "");
     if (root.is_object()) {
       document.root = std::move(root.get_object());
       documents.push_back(std::move(document));

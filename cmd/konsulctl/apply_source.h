@@ -44,9 +44,9 @@ struct Source {
 // `skipped` gets a line for each document that is for another tool.
 std::vector<Document> LoadDocuments(const Source& source, Lines& problems, Lines& skipped);
 
-// The objects of valid documents, checked by the rules that a server applies to each.
-Desired ObjectsOf(const std::vector<Document>& documents, const Defaults& defaults,
-                  Lines& problems);
+// The objects of valid documents, checked by the rules that a server applies to each. They are in
+// `home` unless their resource says otherwise.
+Desired ObjectsOf(const std::vector<Document>& documents, const Scope& home, Lines& problems);
 
 // A config entry as a server stores it, without indexes. InvalidArgument if a server refuses it.
 absl::StatusOr<json::object> NormalizeEntry(const json::object& entry);

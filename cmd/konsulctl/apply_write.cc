@@ -42,6 +42,9 @@ int Rank(const Change& change) {
   return stays ? 10 + position : 80 - position;
 }
 
+// Marks the nodes that apply or the Kubernetes operator created.
+json::object CreatedNodeMeta() { return {{"external-node", "true"}, {"managed-by", "konsul"}}; }
+
 absl::Status Stale() { return absl::AbortedError("it was changed after the plan was made"); }
 
 json::object RecordOperation(const Change& change) {
@@ -185,11 +188,35 @@ class Writer {
     return json::serialize(body);
   }
 
+  // The datacenters that the KV rules and the DR pair name.
+  absl::StatusOr<json::array> Partners(const Scope& scope) {
+    json::array names;
+    KONSUL_ASSIGN_OR_RETURN(const auto rules, cluster_.List(scope, "/v1/operator/replication/kv"));
+    for (const json::object& rule : rules) {
+      absl::c_copy(ArrayAt(rule, "Datacenters"), std::back_inserter(names));
+    }
+    KONSUL_ASSIGN_OR_RETURN(const json::value status,
+                            cluster_.Call(scope, {.path = "/v1/operator/replication"}));
+    if (!status.is_object()) return NotUnderstood();
+    for (const char* role : {"Primary", "Standby", "Witness"}) {
+      const std::string name = Text(ObjectAt(status.get_object(), "DR"), role);
+      if (!name.empty()) names.emplace_back(name);
+    }
+    return names;
+  }
+
   // Something that deleting the namespace would destroy in any datacenter; empty if nothing.
   absl::StatusOr<std::string> ContentOf(const Id& id) {
     KONSUL_ASSIGN_OR_RETURN(const json::value datacenters,
                             cluster_.Call(id.scope, {.path = "/v1/catalog/datacenters"}));
     if (!datacenters.is_array()) return NotUnderstood();
+    // One that has left the WAN pool would delete its data when it returns.
+    KONSUL_ASSIGN_OR_RETURN(const json::array partners, Partners(id.scope));
+    for (const json::value& each : partners) {
+      if (!absl::c_linear_search(datacenters.get_array(), each)) {
+        return absl::StrCat("unknown content in ", TextOf(each), ", which is not in the WAN pool");
+      }
+    }
     for (const json::value& each : datacenters.get_array()) {
       const Scope scope = {TextOf(each), id.name};
       KONSUL_ASSIGN_OR_RETURN(const json::value usage,
@@ -218,7 +245,7 @@ class Writer {
     if (change.live.lacks_node) {
       const json::object node = {{"Node", NodeOf(id)},
                                  {"Address", Text(*change.value, "Address")},
-                                 {"NodeMeta", json::object{{"external-node", "true"}}},
+                                 {"NodeMeta", CreatedNodeMeta()},
                                  {"SkipNodeUpdate", true}};
       const Api::Question request = {
           .method = "PUT", .path = "/v1/catalog/register", .body = json::serialize(node)};
@@ -235,18 +262,26 @@ class Writer {
     return cluster_.Commit(id.scope, std::move(operation));
   }
 
-  // Leaves the node if the token cannot see that it is empty in all namespaces, or remove it.
+  // Leaves the node unless it was created for a ServiceEntry, and the token can see that it has no
+  // instance, check or session in any namespace or network segment, and can remove it.
   absl::Status RemoveEmptyNode(const Id& id) {
     const absl::Status status = [&]() -> absl::Status {
+      KONSUL_ASSIGN_OR_RETURN(const json::value view,
+                              cluster_.Call(id.scope, {.path = "/v1/segments/self"}));
+      if (!view.is_object() || Bool(view.get_object(), "Restricted")) return absl::OkStatus();
       KONSUL_ASSIGN_OR_RETURN(const Lines namespaces, cluster_.Namespaces(id.scope.datacenter));
       for (const std::string& name : namespaces) {
-        KONSUL_ASSIGN_OR_RETURN(const json::value found,
-                                cluster_.Call({id.scope.datacenter, name},
-                                              {.path = "/v1/catalog/node-services/" + NodeOf(id)}));
+        const Scope scope = {id.scope.datacenter, name};
+        KONSUL_ASSIGN_OR_RETURN(
+            const json::value found,
+            cluster_.Call(scope, {.path = "/v1/catalog/node-services/" + NodeOf(id)}));
         if (!found.is_object() || !ArrayAt(found.get_object(), "Services").empty() ||
-            Text(ObjectAt(ObjectAt(found.get_object(), "Node"), "Meta"), "external-node") !=
-                "true") {
+            ObjectAt(ObjectAt(found.get_object(), "Node"), "Meta") != CreatedNodeMeta()) {
           return absl::OkStatus();
+        }
+        for (const char* path : {"/v1/health/node/", "/v1/session/node/"}) {
+          KONSUL_ASSIGN_OR_RETURN(const auto list, cluster_.List(scope, path + NodeOf(id)));
+          if (!list.empty()) return absl::OkStatus();
         }
       }
       return cluster_

@@ -9,7 +9,7 @@ import unittest
 
 from acl_support import Client
 from apply_support import CHANGES, OWNERS, ApplyTest, entry, is_write, keys, resource, typed
-from harness import DEADLINE
+from harness import DEADLINE, wait_until
 
 
 class Applying(ApplyTest):
@@ -219,6 +219,50 @@ class Ownership(ApplyTest):
             [len(self.dc.get(f"/v1/catalog/service/{name}")) for name in ("db", "other?ns=team")], [0, 1]
         )
 
+    def test_only_created_and_unused_nodes_are_removed(self):
+        put = self.dc.put
+        put("/v1/namespace", {"Name": "team"})
+        put(
+            "/v1/catalog/register", {"Node": "foreign", "Address": "a", "NodeMeta": {"external-node": "true"}}
+        )
+        nodes = ("foreign", "checked", "locked", "unused")
+        self.write(
+            resource("ServiceEntry", "db", endpoints=[{"address": "a", "node": each} for each in nodes])
+        )
+        self.apply()
+        put(
+            "/v1/catalog/register",
+            {"Node": "checked", "Address": "a", "SkipNodeUpdate": True, "Check": {"Name": "ping"}},
+        )
+        put("/v1/session/create?ns=team", {"Node": "locked", "NodeChecks": []})
+        self.write(keys())
+        self.apply()
+        self.assertEqual(self.state()["nodes"], ["checked", "foreign", "locked", "n1"])
+
+    def test_a_node_is_kept_if_segments_may_hide_an_instance(self):
+        self.write(resource("ServiceEntry", "db", endpoints=[{"address": "a"}]))
+        self.apply()
+        self.dc.put("/v1/segment/hidden", {})
+        hidden = {"Service": "other", "Meta": {"consul-network-segment": "hidden"}}
+        self.dc.register("external-db", "a", "other", Service=hidden, SkipNodeUpdate=True)
+        writes = "".join(f'{each}_prefix "" {{ policy = "write" }}\n' for each in ("key", "service", "node"))
+        self.write(keys())
+        self.apply(client=self.token(writes + 'operator = "read"'))
+        self.assertEqual(
+            [len(self.dc.get(f"/v1/catalog/service/{each}")) for each in ("db", "other")], [0, 1]
+        )
+
+    def test_a_directory_of_the_same_name_overwrites_nothing(self):
+        self.write(keys(url="x"))
+        self.apply()
+        self.write(keys(url="y"), name="../elsewhere/platform/main.yaml")
+        self.assert_refused("last applied from another source", path=self.source / "../elsewhere/platform")
+        self.assertIn(
+            "apply would refuse", self.ctl("diff", path=self.source / "../elsewhere/platform", code=CHANGES)
+        )
+        self.apply("-owner=platform", path=self.source / "../elsewhere/platform")
+        self.assertEqual(self.data(), {"url": b"y"})
+
     def test_a_token_of_one_namespace(self):
         self.dc.put("/v1/namespace", {"Name": "team"})
         team = self.token('key_prefix "" { policy = "write" }', "team")
@@ -370,6 +414,61 @@ class TwoDatacenters(ApplyTest):
         self.apply("-adopt")
         self.assertIsNone(two.read("a", "?ns=team"))
         self.assertEqual(self.dc.get("/v1/acl/policy/name/p")["Name"], "p")
+
+    def test_the_same_files_in_several_places(self):
+        self.dc.put("/v1/namespace", {"Name": "team"})
+        runs = [((), self.dc), (("-namespace=team",), self.dc), ((), self.all[1])]
+
+        def apply_all():
+            for flags, client in runs:
+                self.apply("-owner=p", *flags, client=client)
+            for flags, client in runs:
+                self.ctl("diff", "-owner=p", *flags, client=client)
+            return [self.dc.read("a", query) for query in ("", "?ns=team", "?dc=dc2")]
+
+        self.write(keys(a="1"), entry("service-defaults", "web"))
+        self.assertEqual(apply_all(), [b"1"] * 3)
+        self.write(keys())
+        self.assertEqual((apply_all(), self.dc.get("/v1/config/")), ([None] * 3, []))
+
+    def test_a_replicated_object_has_one_owner(self):
+        self.write(resource("ACLPolicy", "p", rules=""))
+        self.apply()
+        wait_until("the policy in dc2", lambda: self.all[1].get("/v1/acl/policy/name/p"))
+        other = ("-owner=other", "-adopt")
+        self.assert_refused('owned by "konsulctl/platform"', flags=[*other, "-datacenter=dc2"])
+        self.write(resource("ACLPolicy", "p", datacenter="dc2", rules=""))
+        self.assert_refused('owned by "konsulctl/platform"', flags=other)
+        self.write(resource("ACLPolicy", "p", rules=""))
+
+        self.all[1].put("/v1/operator/replication/promote")
+        self.dc.wait_for_stream("acl")
+        self.assertIn('adopt policy "p" in dc2/default', self.apply())
+        self.assertIn('owned by "konsulctl/platform"', self.apply(*other, code=1, client=self.all[1]))
+        self.write(keys())
+        self.apply()
+        self.assertEqual(self.all[1].status("GET", "/v1/acl/policy/name/p"), 404)
+
+    def test_a_config_entry_has_one_owner_without_acls(self):
+        one, two = self.federation(primary_datacenter="dc1")
+        two.wait_for_stream("acl")
+        self.write(entry("service-defaults", "web"))
+        self.apply(client=one)
+        output = self.apply("-owner=other", "-adopt", "-datacenter=dc2", client=one, code=1)
+        self.assertIn('owned by "konsulctl/platform"', output)
+
+    def test_a_namespace_is_kept_while_a_datacenter_is_away(self):
+        two = self.all[1]
+        self.write(resource("Namespace", "team"))
+        self.apply()
+        self.dc.put(
+            "/v1/operator/replication/kv", {"Prefix": "m/", "Mode": "mirrored", "Datacenters": ["dc2"]}
+        )
+        self.succeeds(two, "leave")
+        wait_until("dc2 to leave", lambda: self.dc.get("/v1/catalog/datacenters") == ["dc1"])
+        self.write(keys())
+        self.assertIn("dc2, which is not in the WAN pool", self.apply())
+        self.assertEqual(self.dc.status("GET", "/v1/namespace/team"), 200)
 
     def test_a_namespace_with_foreign_data_is_not_deleted(self):
         foreign = {

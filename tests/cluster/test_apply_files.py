@@ -84,6 +84,19 @@ class BadInput(ApplyTest):
         self.source.rmdir()
         self.assert_refused("No such file")
 
+    def test_a_file_or_directory_without_resources_never_prunes(self):
+        self.write(keys(a="1"))
+        self.write(keys("other", b="1"), name="team/other.yaml")
+        self.apply()
+        for text in ("# generated\n---\n", "---\n---\n", "null\n"):
+            self.write(text, name="team/other.yaml")
+            self.assert_refused("team/other.yaml: is empty or only comments")
+        (self.source / "team/other.yaml").unlink()
+        self.assert_refused("team: is an empty directory")
+        self.write(name="team/.gitkeep")
+        self.apply()
+        self.assertEqual(self.data(), {"a": b"1"})
+
     def test_files_of_other_tools_are_skipped(self):
         self.write("resources: [main.yaml]\n", name="kustomization.yaml")
         self.write("{", name=".github/broken.yaml")

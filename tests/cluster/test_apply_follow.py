@@ -120,6 +120,41 @@ class Rollouts(HealthTest):
             (self.versions(), self.dc.read("old", "?ns=canary")), ([b"hotfix", b"1", b"1"], b"1")
         )
 
+    def test_a_refused_write_does_not_stop_a_rollback(self):
+        self.dc.write("n/x", b"old")
+        self.dc.put("/v1/schema?prefix=n/&force", {"type": "integer"})
+        self.write(
+            rollout(),
+            keys(version="2"),
+            keys("more", **{"n/x": "1", "feature": "on"}),
+            resource("ServiceEntry", "db", endpoints=[{"address": "a"}]),
+        )
+
+        def degrade(versions):
+            if versions[1] == b"2":
+                self.set_health(STAGES[1], "critical")
+
+        output = self.apply("-adopt", self.on_health_read(degrade), code=1)
+        self.assertEqual(self.data(), {"version": b"1", "old": b"1", "n/x": b"1"})
+        self.assertEqual((self.versions(), self.dc.get("/v1/catalog/service/db")), ([b"1"] * 3, []))
+        self.assertEqual(output.count("Not restored"), 1, output)
+        self.assertIn('Not restored: key "n/x" in dc1/default: ', output)
+
+    def test_a_resumed_rollout_that_fails(self):
+        self.write(rollout("1h"), keys(version="2"))
+        process = self.spawn("apply", "-f", self.source)
+        process.wait_for("Watching services")
+        process.kill()
+        process = self.spawn("apply", "-f", self.source)
+        process.wait_for("Watching services")
+        self.set_health(STAGES[0], "critical")
+        self.assertEqual((process.wait(), self.versions()), (1, [b"2", b"1", b"1"]))
+        self.assertIn("Not restored: the changes of the earlier rollout", process.output())
+        self.assertNotIn("was rolled back", process.output())
+        self.write(rollout("1h"), keys(version="1", old="1"))
+        self.apply("-skip-rollout")
+        self.assertEqual(self.assert_writes_nothing(), "No changes.\n")
+
     def test_it_starts_only_with_healthy_services(self):
         self.write(rollout(services=["wbe"]), keys(version="2"))
         self.assert_refused('service "wbe" in dc1/canary has no instances before the rollout')
@@ -275,6 +310,34 @@ class Following(HealthTest):
         self.assertEqual(self.data(), {"version": b"1"})
         self.assertNotIn("Applying", process.output())
         self.wait_for_status("synced", self.commit(rollout(stages=[stage]), keys(version="3")))
+
+    def test_a_long_rollback_reason_survives_a_restart(self):
+        stage = STAGES[1]
+        self.set_health(stage, "passing")
+        names = [f"{i:02}" + "😀" * 120 for i in range(20)]
+        bad = self.commit(rollout("1h", [stage]), keys(**dict.fromkeys(names, "1")))
+        process = self.follow()
+        process.wait_for("Watching services")
+        self.dc.write_all(dict.fromkeys(names, b"edited"))
+        self.set_health(stage, "critical")
+        reason = self.wait_for_status("rolled-back", bad)["RollbackReason"]
+        self.assertIn(len(reason.encode()), range(8189, 8192))  # cut before a character
+        process.kill()
+        self.follow().wait_for(f"rolled-back {bad}")
+
+    def test_a_submodule_never_prunes(self):
+        self.write(keys(a="1"))
+        self.write(keys(a="2"), name="overlays/prod/main.yaml")
+        first = self.commit(keys("team", b="1"), name="team/main.yaml")
+        self.follow("-env=prod")
+        self.wait_for_status("synced", first)
+        for path in ("team", "overlays/prod"):
+            self.git("rm", "-r", path)
+            self.git("update-index", "--add", "--cacheinfo", f"160000,{first},{path}")
+            self.git("commit", "-m", "submodule")
+            error = self.wait_for_status("error", self.git("rev-parse", "HEAD"))["Error"]
+            self.assertIn(f"{path}: is an empty directory or an unfetched Git submodule", error)
+            self.assertEqual(self.data(), {"a": b"2", "b": b"1"})
 
     def test_refs_subdirectories_and_links(self):
         self.write(keys("shared", shared="1"), name="shared/keys.yaml")

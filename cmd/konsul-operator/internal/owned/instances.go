@@ -18,6 +18,9 @@ const (
 	readyCheck   = "kubernetes-ready:"
 )
 
+// createdMeta marks the nodes that the operator or konsulctl apply created.
+var createdMeta = map[string]string{externalMeta: "true", "managed-by": "konsul"}
+
 // Instance is a service instance on a node without an agent.
 type Instance struct {
 	Node, ID, Name, Address string
@@ -158,7 +161,7 @@ func (n *node) inspect(b *batch, id string, want Instance) object {
 		}
 		n.created = true
 		create := newOp("Node", map[string]any{"Verb": "cas", "Node": map[string]any{"Node": n.name,
-			"Address": cmp.Or(want.NodeAddress, want.Address), "Meta": map[string]string{externalMeta: "true"}}})
+			"Address": cmp.Or(want.NodeAddress, want.Address), "Meta": createdMeta}})
 		if err := b.in("default").commit(create); err != nil {
 			return err
 		}
@@ -190,8 +193,8 @@ func (n *node) release(b *batch) error {
 	return nil
 }
 
-// removeEmptyNode keeps a node that has an instance in any namespace, a check, or other meta than
-// that of a node created here.
+// removeEmptyNode keeps a node that has an instance, a check or a session in any namespace, or other
+// meta than that of a node created here.
 func removeEmptyNode(b *batch, name string) error {
 	var namespaces []struct{ Name string }
 	if _, err := b.call(konsul.Request{Method: "GET", Path: "/v1/namespaces"}, nil, &namespaces); err != nil {
@@ -203,8 +206,15 @@ func removeEmptyNode(b *batch, name string) error {
 		if err != nil {
 			return fmt.Errorf("node %q: %v", name, err) // Not a Failure of this owner's namespace.
 		}
-		if n.Node == nil || len(n.Services)+len(n.checks) > 0 ||
-			!maps.Equal(n.Node.Meta, map[string]string{externalMeta: "true"}) {
+		if n.Node == nil || len(n.Services)+len(n.checks) > 0 || !maps.Equal(n.Node.Meta, createdMeta) {
+			return nil
+		}
+		var sessions []struct{}
+		request := konsul.Request{Method: "GET", Path: "/v1/session/node/" + konsul.Escape(name)}
+		if _, err := b.in(namespace.Name).call(request, nil, &sessions); err != nil {
+			return fmt.Errorf("node %q: %v", name, err)
+		}
+		if len(sessions) > 0 {
 			return nil
 		}
 		index = n.Node.ModifyIndex

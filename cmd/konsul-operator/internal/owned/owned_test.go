@@ -30,20 +30,27 @@ const token = "00000000-0000-4000-8000-00000000cafe"
 // agent is a real server behind a proxy that fails all requests after a number of writes.
 type agent struct {
 	t              *testing.T
+	address        string
 	client         *konsul.Client
 	writes, budget atomic.Int64
 }
 
-func startAgent(t *testing.T) *agent {
+// startServer returns the address of a new server.
+func startServer(t *testing.T, flags ...string) string {
 	address := fmt.Sprintf("127.65.%d.%d", 1+rand.N(250), 1+rand.N(250))
 	config := filepath.Join(t.TempDir(), "acl.hcl")
-	must(t, os.WriteFile(config, fmt.Appendf(nil, "acl {\nenabled = true\ntokens { initial_management = %q }\n}", token), 0o600))
+	must(t, os.WriteFile(config, fmt.Appendf(nil, "primary_datacenter = \"dc1\"\nacl {\nenabled = true\ntokens { initial_management = %q }\n}", token), 0o600))
 	program := filepath.Join(cmp.Or(os.Getenv("KONSUL_BIN"), "../../../../build/release/bin"), "konsul")
-	process := exec.CommandContext(t.Context(), program, "agent", "-dev", "-bind", address, "-client", address, "-config-file", config)
+	args := append([]string{"agent", "-dev", "-bind", address, "-client", address, "-config-file", config}, flags...)
+	process := exec.CommandContext(t.Context(), program, args...)
 	must(t, process.Start())
 	t.Cleanup(func() { _ = process.Wait() })
+	return address
+}
 
-	a := &agent{t: t}
+func startAgent(t *testing.T) *agent {
+	address := startServer(t)
+	a := &agent{t: t, address: address}
 	a.budget.Store(-1)
 	forward := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: address + ":8500"})
 	forward.ErrorLog = log.New(io.Discard, "", 0) // The server takes a moment to listen.
@@ -259,6 +266,34 @@ func TestNodesInUseAreKept(t *testing.T) {
 	must(t, a.apply("team", Claim{Set: set.None()}))
 	if !strings.Contains(a.request("GET", "/v1/catalog/service/web?ns=team", ""), "192.0.2.9") {
 		t.Error("changed an agent's node")
+	}
+}
+
+func TestOnlyCreatedNodesWithoutSessionsAreRemoved(t *testing.T) {
+	a := startAgent(t)
+	a.request("PUT", "/v1/catalog/register", `{"Node":"foreign","Address":"a","NodeMeta":{"external-node":"true"}}`)
+	set := web(t, "foreign", "locked", "unused")
+	must(t, a.apply("default", Claim{Set: set}))
+	a.request("PUT", "/v1/session/create?ns=team", `{"Node":"locked","NodeChecks":[]}`)
+	must(t, a.apply("default", Claim{Set: set.None()}))
+	nodes := a.request("GET", "/v1/catalog/nodes", "")
+	if !strings.Contains(nodes, `"foreign"`) || !strings.Contains(nodes, `"locked"`) || strings.Contains(nodes, `"unused"`) {
+		t.Errorf("got %s", nodes)
+	}
+}
+
+func TestPrimary(t *testing.T) {
+	a := startAgent(t)
+	if got, err := Primary(t.Context(), a.client); got != "" || err != nil {
+		t.Errorf("dc1: got %q, %v", got, err)
+	}
+	startServer(t, "-datacenter", "dc2", "-retry-join-wan", a.address)
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
+		if got, err := Primary(t.Context(), a.client.WithDatacenter("dc2")); got == "dc1" {
+			return
+		} else if time.Now().After(deadline) {
+			t.Fatalf("dc2: got %q, %v", got, err)
+		}
 	}
 }
 

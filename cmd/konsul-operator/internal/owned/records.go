@@ -92,6 +92,22 @@ func readRecords(b *batch, owner string, set Set) (map[string]record, error) {
 	return records, nil
 }
 
+// Primary returns the datacenter from which the client's datacenter replicates global objects, or
+// "" if there is none. Their records are kept only there, so that each has one owner.
+func Primary(ctx context.Context, client *konsul.Client) (string, error) {
+	var status struct {
+		Streams []struct{ Stream, Source string }
+	}
+	b := &batch{ctx: ctx, client: client.WithNamespace("default")}
+	_, err := b.call(konsul.Request{Method: "GET", Path: "/v1/operator/replication"}, nil, &status)
+	for _, stream := range status.Streams {
+		if stream.Stream == "acl" {
+			return stream.Source, err
+		}
+	}
+	return "", err
+}
+
 // InstanceOwners returns the owners of all service instances in the client's namespace.
 func InstanceOwners(ctx context.Context, client *konsul.Client) (map[string]bool, error) {
 	entries, err := client.KV.List(ctx, recordPrefix+instanceKind+"/")

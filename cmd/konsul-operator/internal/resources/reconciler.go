@@ -126,7 +126,7 @@ func (r *reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 }
 
 func (r *reconciler) apply(ctx context.Context, request ctrl.Request, obj resource, set owned.Set) error {
-	location, err := r.locate(ctx, obj)
+	location, err := r.locate(ctx, obj, set)
 	if err != nil {
 		return err
 	}
@@ -171,7 +171,7 @@ func (r *reconciler) editFinalizer(ctx context.Context, obj resource, edit func(
 	return nil
 }
 
-func (r *reconciler) locate(ctx context.Context, obj resource) (v1alpha1.Location, error) {
+func (r *reconciler) locate(ctx context.Context, obj resource, set owned.Set) (v1alpha1.Location, error) {
 	target, state := obj.Parts()
 	location := v1alpha1.Location{Namespace: konsulNamespace(target)}
 	if !validNamespace.MatchString(location.Namespace) || location.Namespace == "konsul-operator" {
@@ -189,7 +189,16 @@ func (r *reconciler) locate(ctx context.Context, obj resource) (v1alpha1.Locatio
 		return location, errStarting
 	}
 	location.Cluster, location.Datacenter = cluster.Name, owned.Lower(cmp.Or(target.Datacenter, cluster.Spec.Datacenter))
-	return location, nil
+	if !set.Global {
+		return location, nil
+	}
+	konsul, err := owned.Place{KubernetesNamespace: obj.GetNamespace(), Location: location}.Connect(ctx, r.clients)
+	if err != nil {
+		return location, err
+	}
+	primary, err := owned.Primary(ctx, konsul)
+	location.Datacenter = cmp.Or(primary, location.Datacenter)
+	return location, err
 }
 
 func (r *reconciler) prepare(ctx context.Context, obj resource, location v1alpha1.Location, set, spare owned.Set) (*owned.Plan, error) {
