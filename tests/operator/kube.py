@@ -5,6 +5,7 @@ process outlives it. That, and running containers as their own users, needs root
 
 KONSUL_BIN: Konsul's programs. KONSUL_OPERATOR: the operator, else it is built.
 KONSUL_KEEP: a directory that receives the logs.
+KONSUL_PREVIOUS: other programs for the image konsul:1, from which the upgrade tests start.
 """
 
 import base64
@@ -129,9 +130,11 @@ class Kube:
 
         built = pathlib.Path(os.environ.get("KONSUL_BIN", ROOT / "build/release/bin"))
         programs = {"konsulctl": built / "konsulctl", "entry": ROOT / "cmd/packages/container/entrypoint.sh"}
+        old = {name: pathlib.Path(os.environ.get("KONSUL_PREVIOUS", built), name)
+               for name in ("konsul", "konsulctl")}
         self.image = image
         return {f"{OPERATOR}:0.1.0": (image(OPERATOR, operator=os.environ["KONSUL_OPERATOR"]), ["operator"]),
-                "konsul:1": (image("1", konsul=built / "konsul", **programs), ["entry"]),
+                "konsul:1": (image("1", **programs | old), ["entry"]),
                 "konsul:2": (image("2", konsul=built / "konsul", **programs), ["entry"]),
                 "konsul:crash": (image("crash", konsul="/bin/false", **programs), ["entry"]),
                 "debian": (image("debian"), [])}

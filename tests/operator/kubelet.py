@@ -2,7 +2,7 @@
 
 Each pod gets a network namespace. Each container is a process with the pod's command, environment,
 user and mounts, in a read-only root that has the host's /usr. An image is a directory of programs.
-Volumes are filled once, when the pod starts. There are no resource limits and no seccomp.
+Volumes are updated before a container restarts. There are no resource limits and no seccomp.
 """
 
 import base64
@@ -130,6 +130,8 @@ class Container:
                 self.restarts, self.retry_at = self.restarts + 1, time.time() + 3
         elif not self.process:
             if not self.done and time.time() >= self.retry_at:
+                if self.restarts:
+                    self.pod.refresh()
                 self.start()
         elif self.once or time.time() < self.probe_at:
             pass
@@ -164,6 +166,7 @@ class Pod(threading.Thread):
                      for c in self.spec.get("initContainers", [])]
         self.main = [Container(self, c, False) for c in self.spec["containers"]]
         self.deleted, self.reported, self.volumes = threading.Event(), None, {}
+        self.conditions = set()  # the true ones
         self.sandbox = network.Sandbox()
         self.start()
 
@@ -173,6 +176,7 @@ class Pod(threading.Thread):
     def field(self, reference):
         return {"metadata.name": self.name, "metadata.namespace": self.namespace, "metadata.uid": self.uid,
                 "status.podIP": self.sandbox.ip,
+                **{f"metadata.annotations['{k}']": v for k, v in self.meta.get("annotations", {}).items()},
                 "spec.nodeName": self.spec["nodeName"]}[reference["fieldPath"]]
 
     def files(self, source):
@@ -205,13 +209,21 @@ class Pod(threading.Thread):
         sources = volume.get("projected", {}).get("sources", [])
         for source in [{"configMap": volume["configMap"]}] if "configMap" in volume else sources:
             for name, content in self.files(source).items():
+                (directory / name).parent.mkdir(exist_ok=True)
                 (directory / name).write_bytes(content)
                 (directory / name).chmod((volume.get("projected") or volume["configMap"])["defaultMode"])
                 os.chown(directory / name, 0, self.spec.get("securityContext", {}).get("fsGroup", 0))
         return directory
 
+    def refresh(self):
+        """Updates the mounted files, as a kubelet does about once a minute."""
+        for volume in self.spec.get("volumes", []):
+            with contextlib.suppress(OSError):
+                self.mount(volume)
+
     def report(self):
         ready = all(c.ready for c in self.init + self.main) and not self.deleted.is_set()
+        ready &= all(gate["conditionType"] in self.conditions for gate in self.spec.get("readinessGates", []))
         status = {"phase": "Running" if any(c.process or c.restarts for c in self.main) else "Pending",
                   "podIP": self.sandbox.ip, "podIPs": [{"ip": self.sandbox.ip}],
                   "conditions": [{"type": "Ready", "status": str(ready)}],
@@ -219,8 +231,12 @@ class Pod(threading.Thread):
                   "containerStatuses": [c.status() for c in self.main]}
         if status != self.reported:
             stamped = {**status, "conditions": [{**status["conditions"][0], "lastTransitionTime": now()}]}
+            if self.reported and self.reported["conditions"] == status["conditions"]:
+                del stamped["conditions"]
+            # A merge patch would drop the conditions of readiness gates.
             self.api.request("PATCH", self.path + "/status",
-                             {"metadata": {"uid": self.uid}, "status": stamped})
+                             {"metadata": {"uid": self.uid}, "status": stamped},
+                             "application/strategic-merge-patch+json")
             self.reported = status
 
     def run(self):
@@ -295,6 +311,8 @@ class Kubelet:
         if "nodeName" in spec:
             if meta["uid"] not in self.pods:
                 self.pods[meta["uid"]] = Pod(self, pod)
+            self.pods[meta["uid"]].conditions = {each["type"] for each in pod["status"].get("conditions", [])
+                                                 if each["status"] == "True"}
             if deleted:
                 self.pods[meta["uid"]].deleted.set()
         elif not deleted:

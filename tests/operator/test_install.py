@@ -174,8 +174,9 @@ class Deletion(kube.Case):
         k = self.kube
         k.cluster("short", agents=True, deletionPolicy="Delete").request("PUT", "/v1/kv/kept", b"yes")
         secret = k.secret("short-secrets")
-        k.cluster("short", agents=True)
-        k.delete("konsulclusters", "short")
+        with k.operator_stopped():
+            k.patch("konsulclusters", "short", {"spec": {"deletionPolicy": "Retain"}})
+            k.delete("konsulclusters", "short")
         kept = [f"data-short-server-{i}" for i in range(3)] + ["short-secrets"]
         wait(lambda: self.left() == kept, "only the data to remain")
 

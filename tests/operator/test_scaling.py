@@ -1,5 +1,6 @@
 """Scaling, upgrades and failures under continuous writes: no write is lost and quorum always holds."""
 
+import datetime
 import http.client
 import threading
 import time
@@ -92,9 +93,10 @@ class Scaling(kube.Case):
         if not peer["Leader"]:
             self.konsul.request("POST", f"/v1/operator/raft/transfer-leader?id={peer['ID']}")
 
-    def deleted_pods(self, since):
-        return [write.split()[1].rsplit("/", 1)[1] for write in self.kube.operator_writes()[since:]
-                if write.startswith("delete") and "/pods/" in write]
+    def evicted_pods(self, since):
+        writes = self.kube.operator_writes()[since:]
+        self.assertEqual([write for write in writes if write.startswith("delete") and "/pods/" in write], [])
+        return [write.split("/")[-2] for write in writes if write.endswith("/eviction 201")]
 
     def test_three_to_five_to_three_twice(self):
         first = self.servers()
@@ -120,11 +122,15 @@ class Scaling(kube.Case):
         since = len(k.operator_writes())
         self.change(image="konsul:2")
         self.settled(3, "konsul:2")
-        self.assertEqual(self.deleted_pods(since), ["main-server-1", "main-server-0", "main-server-2"])
+        self.assertEqual(self.evicted_pods(since), ["main-server-1", "main-server-0", "main-server-2"])
         writes = k.operator_writes()[since:]
         self.assertFalse([w for w in writes[:writes.index(next(w for w in writes if "server-2" in w))]
                           if "daemonsets" in w])
         self.assertEqual([p.main[0].spec["image"] for p in k.kubelet.running("main-agent")], ["konsul:2"] * 2)
+        ready = [next(c for c in k.get("pods", f"main-server-{i}")["status"]["conditions"]
+                      if c["type"] == "konsul.io/voter")["lastTransitionTime"] for i in (1, 0)]
+        first, second = map(datetime.datetime.fromisoformat, ready)
+        self.assertGreaterEqual((second - first).seconds, 30)
         self.assertIn("Transferring leadership from main-server-2",
                       k.kubelet.running(kube.OPERATOR)[0].main[0].log.read_text())
         self.finish_load()

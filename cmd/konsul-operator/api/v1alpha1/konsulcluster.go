@@ -55,7 +55,7 @@ type KonsulClusterSpec struct {
 
 // PodSettings apply to the pods of either servers or agents. A change restarts them one at a time.
 type PodSettings struct {
-	// Additional agent configuration, in HCL. It is stored in a ConfigMap.
+	// Additional agent configuration, in HCL. It is stored in a pod annotation.
 	Config       string                      `json:"config,omitempty"`
 	Resources    corev1.ResourceRequirements `json:"resources,omitempty"`
 	NodeSelector map[string]string           `json:"nodeSelector,omitempty"`

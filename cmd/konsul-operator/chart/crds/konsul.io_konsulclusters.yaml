@@ -61,7 +61,7 @@ spec:
                 properties:
                   config:
                     description: Additional agent configuration, in HCL. It is stored
-                      in a ConfigMap.
+                      in a pod annotation.
                     type: string
                   enabled:
                     default: true
@@ -293,7 +293,7 @@ spec:
                 properties:
                   config:
                     description: Additional agent configuration, in HCL. It is stored
-                      in a ConfigMap.
+                      in a pod annotation.
                     type: string
                   nodeSelector:
                     additionalProperties:

@@ -9,7 +9,7 @@ metadata:
   name: {{ $name }}
 rules:
   - {apiGroups: [konsul.io], resources: [konsulclusters], verbs: [get, list, watch]}
-  - {apiGroups: [konsul.io], resources: [konsulclusters/status], verbs: [patch]}
+  - {apiGroups: [konsul.io], resources: [konsulclusters, konsulclusters/status], verbs: [patch]}
   # To revoke the tokens of injected pods that are gone.
   - {apiGroups: [""], resources: [pods], verbs: [list]}
   - {nonResourceURLs: [/openid/v1/jwks], verbs: [get]}
@@ -56,6 +56,8 @@ rules:
     verbs: [get, create, update, patch, delete]
   - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list, patch, delete]}
   - {apiGroups: [""], resources: [pods], verbs: [patch, delete]}
+  - {apiGroups: [""], resources: [pods/status], verbs: [patch]}
+  - {apiGroups: [""], resources: [pods/eviction], verbs: [create]}
   - {apiGroups: [apps], resources: [statefulsets, daemonsets], verbs: [get, create, update, patch, delete]}
   - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, create, update, patch]}
 ---

@@ -84,14 +84,11 @@ func (p *pass) configureACLs(ctx context.Context) error {
 	policy := func(name, rules string) error {
 		return p.put(ctx, "/v1/acl/policy", "name/"+name, "ID", object{"Name": name, "Description": managed, "Rules": rules})
 	}
-	if err := errors.Join(
+	return errors.Join(
 		p.put(ctx, "/v1/namespace", agentpod.KeyNamespace, "Name", object{"Name": agentpod.KeyNamespace, "Description": managed}),
 		policy(serverPolicy, fmt.Sprintf(`node_prefix %q { policy = "write" }`, p.cluster.ServerName()+"-")),
 		policy(agentPolicy, fmt.Sprintf(`namespace %q { key %q { policy = "read" } }`, agentpod.KeyNamespace, agentpod.GossipKey)),
-		p.put(ctx, "/v1/acl/token", serverAccessor, "AccessorID", object{
-			"AccessorID": serverAccessor, "SecretID": string(p.secrets[serverTokenKey]),
-			"Description": managed, "Policies": []any{object{"Name": serverPolicy}},
-		}),
+		p.putServerToken(ctx),
 		p.put(ctx, "/v1/acl/auth-method", agentpod.AuthMethod, "Name", object{
 			"Name": agentpod.AuthMethod, "Type": "jwt", "Description": managed,
 			"Config": object{
@@ -105,18 +102,45 @@ func (p *pass) configureACLs(ctx context.Context) error {
 				},
 			},
 		}),
-	); err != nil {
-		return err
-	}
-	kv := p.konsul.WithNamespace(agentpod.KeyNamespace).KV
-	entry, err := kv.Get(ctx, agentpod.GossipKey)
-	if err == nil && (entry == nil || !slices.Equal(entry.Value, p.secrets[gossipKey])) {
-		err = kv.Put(ctx, konsul.KVEntry{Key: agentpod.GossipKey, Value: p.secrets[gossipKey]})
+		p.publishGossipKey(ctx),
+		p.bindIdentities(ctx),
+	)
+}
+
+// putServerToken replaces a token with another secret, as after a rotation, or a restore of another
+// cluster's snapshot. Konsul cannot change a token's secret.
+func (p *pass) putServerToken(ctx context.Context) error {
+	secret := string(p.secrets[serverTokenKey])
+	var stored struct{ SecretID string }
+	found, err := p.call(ctx, "GET", "/v1/acl/token/"+serverAccessor, nil, &stored)
+	if found && stored.SecretID != secret {
+		_, err = p.call(ctx, "DELETE", "/v1/acl/token/"+serverAccessor, nil, nil)
 	}
 	if err != nil {
 		return err
 	}
-	return p.bindIdentities(ctx)
+	return p.put(ctx, "/v1/acl/token", serverAccessor, "AccessorID", object{
+		"AccessorID": serverAccessor, "SecretID": secret, "Description": managed, "Policies": []any{object{"Name": serverPolicy}},
+	})
+}
+
+// publishGossipKey gives new agents the Secret's key. A changed key first becomes the primary key of
+// all members, whose stored keyrings override their configuration. It does not poll the keyring,
+// because each request for it contacts every member.
+func (p *pass) publishGossipKey(ctx context.Context) error {
+	key, kv := p.secrets[gossipKey], p.konsul.WithNamespace(agentpod.KeyNamespace).KV
+	entry, err := kv.Get(ctx, agentpod.GossipKey)
+	if err != nil || entry != nil && slices.Equal(entry.Value, key) {
+		return err
+	}
+	if entry != nil {
+		for _, method := range []string{"POST", "PUT"} { // Install, then use.
+			if _, err := p.call(ctx, method, "/v1/operator/keyring", object{"Key": string(key)}, nil); err != nil {
+				return fmt.Errorf("rotating the gossip key: %w", err)
+			}
+		}
+	}
+	return kv.Put(ctx, konsul.KVEntry{Key: agentpod.GossipKey, Value: key})
 }
 
 // bindIdentities maintains the operator's binding rules, and keeps those that users have added.

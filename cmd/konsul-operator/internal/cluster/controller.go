@@ -33,6 +33,7 @@ const (
 	busyInterval = 2 * time.Second
 	idleInterval = 10 * time.Second
 	passTimeout  = time.Minute
+	pausedMark   = "konsul.io/paused"
 )
 
 // Reconciler takes at most one disruptive step in each pass.
@@ -75,7 +76,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		return ctrl.Result{}, err
 	} else if err != nil || c.DeletionTimestamp != nil {
 		r.clients.Evict(request.NamespacedName)
-		return ctrl.Result{}, nil
+		return ctrl.Result{}, (&pass{Reconciler: r, cluster: c}).finalize(ctx)
+	}
+	if err := r.setFinalizer(ctx, c, c.Spec.DeletionPolicy == v1alpha1.Delete); err != nil {
+		return ctrl.Result{}, err
 	}
 	before := c.DeepCopy()
 	limited, cancel := context.WithTimeout(ctx, passTimeout)
@@ -117,14 +121,12 @@ func (p *pass) key(name string) client.ObjectKey {
 
 func (p *pass) run(ctx context.Context) (step, error) {
 	c := p.cluster
+	if c.Annotations[pausedMark] == "true" {
+		return step{action: wait, reason: "Paused", message: "Paused by the annotation " + pausedMark}, nil
+	}
 	o, err := p.observe(ctx)
 	if err != nil {
 		return step{}, err
-	}
-	for _, claim := range o.claims {
-		if err := p.applyDeletionPolicy(ctx, &claim); err != nil {
-			return step{}, err
-		}
 	}
 	if err := p.loadSecrets(ctx, len(o.claims) > 0); err != nil {
 		return step{}, err
@@ -146,6 +148,9 @@ func (p *pass) run(ctx context.Context) (step, error) {
 	var konsulErr error
 	if slices.ContainsFunc(o.servers, func(s server) bool { return s.ready }) {
 		o.peers, konsulErr = p.observeRaft(ctx)
+	}
+	if err := p.openGates(ctx, o); err != nil {
+		return step{}, err
 	}
 	next := o.next()
 	if err := p.perform(ctx, o, next); err != nil || next.action > stall {

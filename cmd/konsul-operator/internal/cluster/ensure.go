@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"maps"
-	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -108,23 +107,6 @@ func merged(base, extra map[string]string) map[string]string {
 	maps.Copy(result, base)
 	maps.Copy(result, extra)
 	return result
-}
-
-// applyDeletionPolicy lets the garbage collector delete a claim or Secret with the cluster, or not.
-func (p *pass) applyDeletionPolicy(ctx context.Context, object client.Object) error {
-	before := object.GetOwnerReferences()
-	owners := slices.DeleteFunc(slices.Clone(before), func(o metav1.OwnerReference) bool { return o.UID == p.cluster.UID })
-	if p.cluster.Spec.DeletionPolicy == v1alpha1.Delete {
-		owner := p.owner()
-		owner.Controller = nil
-		owners = append(owners, owner)
-	}
-	if len(owners) == len(before) {
-		return nil
-	}
-	patch := client.MergeFromWithOptions(object.DeepCopyObject().(client.Object), client.MergeFromWithOptimisticLock{})
-	object.SetOwnerReferences(owners)
-	return p.kube.Patch(ctx, object, patch)
 }
 
 // remove deletes an object that the cluster no longer needs.

@@ -13,6 +13,8 @@ type server struct {
 	// The pod.
 	exists, terminating, started, ready, outdated bool
 	serving                                       bool // selected by the client Service
+	unavailable                                   bool // the pod is not Ready; its container may be, before voterGate is set
+	unproven                                      bool // updated, but not Ready for long enough
 	ip                                            string
 	failure                                       string // why its container cannot run
 
@@ -28,10 +30,11 @@ type peer struct {
 
 // state is everything that the next step depends on. The operator remembers nothing else.
 type state struct {
-	desired  int      // spec.servers.replicas
-	replicas int      // of the StatefulSet; desired if that is missing
-	servers  []server // by ordinal; covers desired, replicas, and every pod and claim
-	peers    []peer   // empty if no leader responded
+	desired   int      // spec.servers.replicas
+	replicas  int      // of the StatefulSet; desired if that is missing
+	servers   []server // by ordinal; covers desired, replicas, and every pod and claim
+	peers     []peer   // empty if no leader responded
+	hadLeader bool
 }
 
 type action int
@@ -89,6 +92,12 @@ func (s state) healthy(ordinal int) bool {
 	return found && server.ready && !server.terminating
 }
 
+// established reports whether the server is healthy, and no former ID of it counts toward quorum.
+func (s state) established(ordinal int) bool {
+	_, stale := s.findPeer(func(p peer) bool { return p.name == s.servers[ordinal].name && !p.healthy })
+	return s.healthy(ordinal) && !stale
+}
+
 func (s state) leads(ordinal int) bool {
 	_, found := s.findPeer(func(p peer) bool { return p.name == s.servers[ordinal].name && p.leader })
 	return found
@@ -143,11 +152,17 @@ func (s state) next() step {
 			return step{action: stall, ordinal: i, reason: "ServerFailed", message: server.name + ": " + server.failure}
 		}
 	}
+	if i := slices.IndexFunc(s.servers[:size], func(s server) bool { return !s.exists }); i >= 0 {
+		return s.step(wait, i, "Progressing", "Waiting for pod %s to be created; see the StatefulSet's events")
+	}
+	if len(s.peers) == 0 && s.hadLeader {
+		return step{action: wait, reason: "QuorumLost", message: "The servers have lost their leader; keep their volumes"}
+	}
 	if len(s.peers) == 0 {
 		return step{action: wait, reason: "NoLeader", message: "Waiting for the servers to elect a leader"}
 	}
 	for i := range size {
-		if !s.healthy(i) {
+		if !s.healthy(i) || s.servers[i].unavailable {
 			return s.step(wait, i, "Progressing", "Waiting for %s to be a healthy voter")
 		}
 	}
@@ -229,11 +244,14 @@ func (s state) update(size int) step {
 		return slices.Index([]bool{!s.servers[i].started, !s.healthy(i), !s.leads(i), true}, true)
 	}
 	i := slices.MinFunc(outdated, func(a, b int) int { return cmp.Or(rank(a)-rank(b), b-a) })
+	unproven := slices.IndexFunc(s.servers[:size], func(s server) bool { return s.unproven })
 	switch {
 	case !s.servers[i].started && updatedRun, size == 1:
 		// It does not run, so no vote is lost; or it is the only server, and downtime is unavoidable.
 	case !s.healthyBelow(size, i) || !s.keepsQuorum(i, false):
 		return step{}
+	case unproven >= 0:
+		return s.step(wait, unproven, "Updating", "Waiting for %s to stay ready")
 	case s.leads(i):
 		return s.transfer(i, "Updating")
 	}

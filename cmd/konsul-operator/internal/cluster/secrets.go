@@ -7,6 +7,7 @@ import (
 	"crypto/x509"
 	"encoding/base64"
 	"fmt"
+	"regexp"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -22,6 +23,11 @@ import (
 const (
 	gossipKey      = "gossip-key"
 	serverTokenKey = "server-token"
+)
+
+var (
+	tokenFormat     = regexp.MustCompile(`^[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}$`)
+	gossipKeyFormat = regexp.MustCompile(`^[A-Za-z0-9+/]{43}=$`)
 )
 
 // loadSecrets reads the root Secret. It creates one only for a cluster that never had data: new
@@ -49,10 +55,14 @@ func (p *pass) loadSecrets(ctx context.Context, hasData bool) error {
 	if err != nil {
 		return err
 	}
-	for _, key := range []string{gossipKey, v1alpha1.TokenKey, serverTokenKey} {
-		if len(secret.Data[key]) == 0 {
-			return stalled{"SecretInvalid", fmt.Sprintf("Secret %s lacks the key %s", secret.Name, key)}
+	// Running servers get these values too, and would fail with a malformed one at their next start.
+	for _, key := range []string{v1alpha1.TokenKey, serverTokenKey} {
+		if !tokenFormat.Match(secret.Data[key]) {
+			return stalled{"SecretInvalid", fmt.Sprintf("Secret %s: %s must be a UUID, without a newline", secret.Name, key)}
 		}
+	}
+	if !gossipKeyFormat.Match(secret.Data[gossipKey]) {
+		return stalled{"SecretInvalid", fmt.Sprintf("Secret %s: %s must be 32 bytes in base64, without a newline", secret.Name, gossipKey)}
 	}
 	before := secret.Data[pki.CACert]
 	if p.ca, err = pki.LoadCA(secret.Data, time.Now()); err != nil {
@@ -64,7 +74,7 @@ func (p *pass) loadSecrets(ctx context.Context, hasData bool) error {
 		}
 	}
 	p.secrets, c.Status.CACertificate = secret.Data, string(p.ca.PEM)
-	return p.applyDeletionPolicy(ctx, secret)
+	return nil
 }
 
 // certificate returns the Secret that a component's pods mount, with a current certificate.

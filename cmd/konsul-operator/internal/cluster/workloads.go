@@ -19,6 +19,7 @@ import (
 const (
 	clusterLabel    = "konsul.io/cluster"
 	servingLabel    = "konsul.io/serving"
+	configMark      = "konsul.io/config"
 	serverContainer = "konsul"
 	dataVolume      = "data"
 	configDir       = "/konsul/config/"
@@ -56,27 +57,37 @@ func responds(period, failures int32) *corev1.Probe {
 	}
 }
 
-// podTemplate mounts config and secret in the container. Changing either restarts the pods.
+// podTemplate mounts the user's configuration as configFile, and secret and more, in configDir.
+//
+// The kubelet updates mounted ConfigMaps in running pods, so the user's configuration is a pod
+// annotation instead: a mistake in it must not reach the pods that a rollout has not replaced.
 func podTemplate(c *v1alpha1.KonsulCluster, settings v1alpha1.PodSettings, container corev1.Container,
-	volumes []corev1.Volume, config *corev1.ConfigMap, secret *corev1.Secret,
+	volumes []corev1.Volume, configFile string, secret *corev1.Secret, more ...*corev1.ConfigMap,
 ) corev1.PodTemplateSpec {
 	container.Resources = settings.Resources
 	container.Ports = []corev1.ContainerPort{{Name: "https", ContainerPort: 8501}}
-	container.StartupProbe = responds(2, 900) // The port opens once the data is loaded.
 	container.LivenessProbe = responds(10, 6)
-	container.ReadinessProbe = agentpod.HasLeader(3, 3)
 	container.VolumeMounts = append(container.VolumeMounts, corev1.VolumeMount{Name: "config", MountPath: configDir, ReadOnly: true})
-	volumes = append(volumes, corev1.Volume{Name: "config", VolumeSource: corev1.VolumeSource{Projected: &corev1.ProjectedVolumeSource{
-		DefaultMode: new(int32(0o440)),
-		Sources: []corev1.VolumeProjection{
-			{ConfigMap: &corev1.ConfigMapProjection{LocalObjectReference: corev1.LocalObjectReference{Name: config.Name}}},
-			{Secret: &corev1.SecretProjection{LocalObjectReference: corev1.LocalObjectReference{Name: secret.Name}}},
-		},
-	}}})
+	data := []any{secret.Data}
+	sources := []corev1.VolumeProjection{
+		{Secret: &corev1.SecretProjection{LocalObjectReference: corev1.LocalObjectReference{Name: secret.Name}}},
+		{DownwardAPI: &corev1.DownwardAPIProjection{Items: []corev1.DownwardAPIVolumeFile{{
+			Path: configFile, FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.annotations['" + configMark + "']"},
+		}}}},
+	}
+	for _, config := range more {
+		data = append(data, config.Data)
+		sources = append(sources, corev1.VolumeProjection{
+			ConfigMap: &corev1.ConfigMapProjection{LocalObjectReference: corev1.LocalObjectReference{Name: config.Name}},
+		})
+	}
+	volumes = append(volumes, corev1.Volume{Name: "config", VolumeSource: corev1.VolumeSource{
+		Projected: &corev1.ProjectedVolumeSource{DefaultMode: new(int32(0o440)), Sources: sources},
+	}})
 	return corev1.PodTemplateSpec{
 		ObjectMeta: metav1.ObjectMeta{
-			Labels:      merged(config.Labels, nil),
-			Annotations: map[string]string{"konsul.io/checksum": checksum(config.Data, secret.Data)},
+			Labels:      merged(secret.Labels, nil),
+			Annotations: map[string]string{configMark: settings.Config, "konsul.io/checksum": checksum(data...)},
 		},
 		Spec: corev1.PodSpec{
 			Containers: []corev1.Container{container}, Volumes: volumes,
@@ -112,17 +123,16 @@ func (p *pass) ensureServers(ctx context.Context, replicas int) error {
 			"initial_management": string(p.secrets[v1alpha1.TokenKey]), "agent": string(p.secrets[serverTokenKey]),
 		}},
 	}))
-	// Files are read in name order, so the operator's settings override the user's.
 	config := &corev1.ConfigMap{ObjectMeta: meta(c, name, "server"), Data: map[string]string{
-		"config.hcl": c.Spec.Servers.Config,
 		"operator.json": agentpod.JSON(object{
-			"server": true, "datacenter": c.Spec.Datacenter, "leave_on_terminate": false,
-			"addresses":    object{"https": "0.0.0.0"},
-			"ports":        object{"https": 8501},
+			"server": true, "bootstrap": false, "datacenter": c.Spec.Datacenter, "leave_on_terminate": false,
+			"addresses":    object{"http": "127.0.0.1", "https": "0.0.0.0"},
+			"ports":        object{"http": 8500, "https": 8501},
 			"acl":          object{"enabled": true, "default_policy": "deny"},
 			"auto_encrypt": object{"allow_tls": true},
 			"tls": object{
 				"defaults":     object{"ca_file": configDir + pki.CACert, "cert_file": configDir + pki.Cert, "key_file": configDir + pki.Key},
+				"https":        object{"verify_incoming": false},
 				"internal_rpc": object{"verify_incoming": true, "verify_outgoing": true, "verify_server_hostname": true},
 			},
 		}),
@@ -139,16 +149,24 @@ func (p *pass) ensureServers(ctx context.Context, replicas int) error {
 		join.Data[c.ServerPod(ordinal)+".json"] = agentpod.JSON(object{"bootstrap_expect": replicas, "retry_join": hosts})
 	}
 
+	// Later files take precedence: the user's, the join file, then those directly in configDir.
+	const userFile = "user/config.hcl"
 	template := podTemplate(c, c.Spec.Servers.PodSettings, corev1.Container{
 		Name: serverContainer, Image: c.Spec.Image, SecurityContext: agentpod.Restricted(),
-		Args: []string{"agent", "-node=$(POD_NAME)", "-bind=0.0.0.0", "-advertise=$(POD_IP)", "-config-file=/konsul/join/$(POD_NAME).json"},
-		Env:  []corev1.EnvVar{agentpod.Field("POD_NAME", "metadata.name"), agentpod.Field("POD_IP", "status.podIP")},
+		Args: []string{
+			"agent", "-node=$(POD_NAME)", "-bind=0.0.0.0", "-advertise=$(POD_IP)",
+			"-config-file=" + configDir + userFile, "-config-file=/konsul/join/$(POD_NAME).json",
+		},
+		StartupProbe:   responds(2, 900), // The port opens once the data is loaded.
+		ReadinessProbe: agentpod.HasLeader(3, 3),
+		Env:            []corev1.EnvVar{agentpod.Field("POD_NAME", "metadata.name"), agentpod.Field("POD_IP", "status.podIP")},
 		VolumeMounts: []corev1.VolumeMount{
 			{Name: dataVolume, MountPath: "/konsul/data"}, {Name: "join", MountPath: "/konsul/join", ReadOnly: true},
 		},
 	}, []corev1.Volume{{Name: "join", VolumeSource: corev1.VolumeSource{
 		ConfigMap: &corev1.ConfigMapVolumeSource{LocalObjectReference: corev1.LocalObjectReference{Name: join.Name}},
-	}}}, config, secret)
+	}}}, userFile, secret, config)
+	template.Spec.ReadinessGates = []corev1.PodReadinessGate{{ConditionType: voterGate}}
 	selector := &metav1.LabelSelector{MatchLabels: labels(c, "server")}
 	template.Spec.Affinity = &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{
 		PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{
@@ -185,7 +203,7 @@ func (p *pass) ensureServers(ctx context.Context, replicas int) error {
 func (p *pass) ensureAgents(ctx context.Context) (bool, error) {
 	c, name := p.cluster, p.cluster.AgentName()
 	if !*c.Spec.Agents.Enabled {
-		for _, each := range []client.Object{&appsv1.DaemonSet{}, &corev1.Service{}, &corev1.ConfigMap{}, &corev1.Secret{}, &corev1.ServiceAccount{}} {
+		for _, each := range []client.Object{&appsv1.DaemonSet{}, &corev1.Service{}, &corev1.Secret{}, &corev1.ServiceAccount{}} {
 			if err := p.remove(ctx, name, each); err != nil {
 				return false, err
 			}
@@ -198,23 +216,29 @@ func (p *pass) ensureAgents(ctx context.Context) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	config := &corev1.ConfigMap{ObjectMeta: meta(c, name, "agent"), Data: map[string]string{"config.hcl": c.Spec.Agents.Config}}
 	tls := agentpod.TLS()
-	tls["https"] = object{"cert_file": configDir + pki.Cert, "key_file": configDir + pki.Key}
+	tls["https"] = object{"cert_file": configDir + pki.Cert, "key_file": configDir + pki.Key, "verify_incoming": false}
 	container, volumes := agentpod.Container(c, object{
-		"tls": tls, "addresses": object{"https": "0.0.0.0", "dns": "0.0.0.0"}, "ports": object{"https": 8501},
+		"tls": tls, "ports": object{"http": 8500, "https": 8501, "dns": 8600},
+		"addresses": object{"http": "127.0.0.1", "https": "0.0.0.0", "dns": "0.0.0.0"},
 	}, "dns")
-	template := podTemplate(c, c.Spec.Agents.PodSettings, container, volumes, config, secret)
+	// An agent that has joined stays ready without a leader: it still serves DNS and cached reads.
+	container.StartupProbe, container.ReadinessProbe = agentpod.HasLeader(2, 900), responds(3, 3)
+	template := podTemplate(c, c.Spec.Agents.PodSettings, container, volumes, "config.hcl", secret)
 	template.Labels[agentpod.Label] = "true"
 	template.Spec.ServiceAccountName = name
 	set := &appsv1.DaemonSet{ObjectMeta: meta(c, name, "agent"), Spec: appsv1.DaemonSetSpec{
 		Selector: &metav1.LabelSelector{MatchLabels: labels(c, "agent")}, Template: template,
+		// The Service has no other agent for this node, so the old pod stays until the new one is ready.
+		UpdateStrategy: appsv1.DaemonSetUpdateStrategy{RollingUpdate: &appsv1.RollingUpdateDaemonSet{
+			MaxSurge: new(intstr.FromInt32(1)), MaxUnavailable: new(intstr.FromInt32(0)),
+		}},
 	}}
 	// This reaches the agent on the caller's node without a host port, which "restricted" forbids.
 	local := service(c, name, "agent",
 		corev1.ServicePort{Name: "dns", Port: 8600, Protocol: corev1.ProtocolUDP}, corev1.ServicePort{Name: "dns-tcp", Port: 8600})
 	local.Spec.InternalTrafficPolicy = new(corev1.ServiceInternalTrafficPolicyLocal)
-	if err := p.ensureAll(ctx, &corev1.ServiceAccount{ObjectMeta: meta(c, name, "agent")}, secret, config, local, set); err != nil {
+	if err := p.ensureAll(ctx, &corev1.ServiceAccount{ObjectMeta: meta(c, name, "agent")}, secret, local, set); err != nil {
 		return false, err
 	}
 	var stored appsv1.DaemonSet
