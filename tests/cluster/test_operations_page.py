@@ -100,7 +100,10 @@ class OperationsPage(unittest.TestCase):
                 # It must not hold our pipe open.
                 command = command.replace(" &", " >/dev/null &")
             end = time.monotonic() + DEADLINE
-            ending = [self.pid_of(name) for name in re.findall(r"cat (\S+\.pid)", command)]
+            # A quorum can form before the last server has started.
+            files = re.findall(r"cat (\S+\.pid)", command)
+            wait_until("PID files", lambda: all(os.path.exists(f"{self.directory}/{f}") for f in files))
+            ending = [self.pid_of(name) for name in files]
             done = self.run_once(command)
             while done.returncode != code and time.monotonic() < end:
                 time.sleep(0.2)
