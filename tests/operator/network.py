@@ -20,8 +20,9 @@ def sh(script):
 
 
 def create_bridge():
-    sh(f"ip link set lo up; ip link add name pods type bridge; ip addr add {HOST}/16 dev pods; "
-       "ip link set pods up")
+    # Without a fixed MAC address, a bridge takes the lowest of its ports, and pods' ARP caches go stale.
+    sh("ip link set lo up; ip link add name pods address 02:00:00:00:00:01 type bridge; "
+       f"ip addr add {HOST}/16 dev pods; ip link set pods up")
 
 
 class Sandbox:
