@@ -63,12 +63,12 @@ Agents::Agents(fiber::Scheduler& scheduler, gossip::Pool& pool, state::TableStor
   };
   const auto replaced = [this] { look_at_all_ = true; };
   const std::string alive = state::CheckKey("", state::kAliveCheck);  // the end of such a key
-  watches.Follow(
-      Node::kTable,
+  following_.Add(
+      watches, Node::kTable,
       [=](const std::vector<std::string>& keys) { std::for_each(keys.begin(), keys.end(), doubt); },
       replaced);
-  watches.Follow(
-      Check::kTable,
+  following_.Add(
+      watches, Check::kTable,
       [=](const std::vector<std::string>& keys) {
         for (absl::string_view key : keys) {
           if (absl::ConsumeSuffix(&key, alive)) doubt(key);
