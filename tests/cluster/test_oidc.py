@@ -98,7 +98,8 @@ class Flow(MockTest):
             return self.root.policy("")["ModifyIndex"] == index + 1
 
         # The server registers itself shortly after its start.
-        self.assertTrue(any(writes_nothing() for _ in range(4)))
+        rounds = next((number for number in range(1, 5) if writes_nothing()), None)
+        self.assertIsNotNone(rounds)
 
         self.assertEqual(self.finish(body).json()["User"], "alice")
         self.assert_denied(self.finish({**self.begin(), "Code": body["Code"]}), "invalid_grant")
@@ -107,7 +108,7 @@ class Flow(MockTest):
         self.assert_denied(self.finish(body), "method has changed")
         metrics = self.root.request("GET", "/v1/agent/metrics?format=prometheus").body.decode()
         self.assertRegex(metrics, r'konsul_acl_logins_total\{(?=.*"oidc").*"success".*\} 1\n')
-        self.assertRegex(metrics, r'konsul_acl_logins_total\{.*"denied".*\} \d\d\n')
+        self.assertRegex(metrics, rf'konsul_acl_logins_total\{{.*"denied".*\}} {34 * rounds + 2}\n')
 
     def test_configuration_and_its_visibility(self) -> None:
         self.start()
