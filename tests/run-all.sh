@@ -145,8 +145,10 @@ phase_ui() {
   npm_tests ui test
 }
 
-# Unit tests that run every scenario or state, and so belong to the search phase.
-exhaustive='^(ScheduleTest\.(ACopyRunsAsTheOriginal|AnExplicitScheduleIsTheSameRun)|ExplorerTest\.OldEntries)$'
+# Unit tests that run every scenario or state, or shrink whole runs, and so belong to the search phase.
+exhaustive='^(ScheduleTest\.(ACopyRunsAsTheOriginal|AnExplicitScheduleIsTheSameRun|ExplicitTunablesAreTheSameRun)'
+exhaustive+='|ExplorerTest\.(OldEntries|Snapshots)|RunnerTest\.TheScenariosPassAndTheirFaultsHappen|ShrinkTest\..*'
+exhaustive+='|Archive\.NoChangedBitOfAFileGoesUnnoticedByItsSum|LinearizabilityProperty\.WindowsAreIllegalAndMinimal)$'
 
 phase_unit() {
   build release
