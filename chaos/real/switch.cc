@@ -99,6 +99,11 @@ class Switch final : public Fabric {
     for (const int option : {SO_RCVBUF, SO_RCVBUFFORCE}) {
       setsockopt(packets, SOL_SOCKET, option, &kBufferBytes, sizeof(kBufferBytes));
     }
+    // The kernel activates a new port's queue asynchronously, and drops packets until it has.
+    const int bypass = 1;
+    if (setsockopt(packets, SOL_PACKET, PACKET_QDISC_BYPASS, &bypass, sizeof(bypass)) != 0) {
+      return SystemError("cannot set PACKET_QDISC_BYPASS");
+    }
     sockaddr_ll address{};
     address.sll_family = AF_PACKET;
     address.sll_protocol = htons(ETH_P_IP);
