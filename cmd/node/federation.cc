@@ -142,7 +142,8 @@ std::string Federation::DestinationOf(const http::Request& request) const {
 }
 
 http::Response Federation::Handle(const http::Request& request, const http::Handler& local) {
-  if (wan_ == nullptr || api::Admission::IsDelayed(request)) return local(request);
+  if (wan_ == nullptr || request.method == "OPTIONS" || api::Admission::IsDelayed(request))
+    return local(request);
   const std::string named = DestinationOf(request);
   const std::string datacenter = named.empty() ? runtime_.OwnerOf(request) : named;
   if (datacenter.empty() && !request.body.empty() && request.HasQuery("dc") &&

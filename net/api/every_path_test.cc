@@ -44,6 +44,10 @@ TEST_F(EveryPathTest, AgentEndpointsIgnoreTheDatacenter) {
   EXPECT_EQ(Brief("GET /v1/agent/checks?dc=dc9"), "200 {}");
 }
 
+TEST_F(EveryPathTest, PreflightsIgnoreTheDatacenter) {
+  EXPECT_EQ(Ask("OPTIONS /v1/kv/a?dc=dc9").status, 200);
+}
+
 TEST_F(EveryPathTest, AnotherDatacenterIsOutOfReachAndNothingIsDone) {
   for (const auto& [path, methods] : PathsOf(routes_.router())) {
     if (absl::StartsWith(path, "/v1/agent/")) continue;

@@ -63,7 +63,8 @@ http::Response Routes::Answer(const http::Request& request) const {
   }
   if (const absl::Status status = CheckTenancy(request); !status.ok())
     return api::ErrorReply(status);
-  const auto datacenter = request.Query("dc");
+  // If a CORS preflight failed, browsers would hide the error of the request itself.
+  const auto datacenter = request.method == "OPTIONS" ? std::nullopt : request.Query("dc");
   if (datacenter && !datacenter->empty() && !absl::StartsWith(request.path, "/v1/agent/") &&
       !absl::EqualsIgnoreCase(*datacenter, options_.datacenter)) {
     return http::Response::Text(500, "No path to datacenter");

@@ -257,6 +257,7 @@ class Forwarding(WanTest):
         one, _ = self.federation()
         for name in ("nowhere", "dc2.", "%00", "%C3%A9", "dc2%0D%0AX:1", "x" * 5000):
             self.assert_fails(one.request("GET", f"/v1/kv/k?dc={name}"), 500, NO_PATH)
+        self.assertEqual(one.status("OPTIONS", "/v1/kv/k?dc=nowhere"), 200)
         for datacenter in (None, ""):
             one.register("own", "127.0.9.1", "web", Datacenter=datacenter)
         self.assertEqual(one.get("/v1/catalog/service/web?dc=dc2"), [])

@@ -1,6 +1,6 @@
 // Scenarios of keys, the catalog and exact integers.
 import { APIError, escapeName, text, TxnError, type Schemas } from '@konsul/sdk';
-import { check, equal, inBrowser, rejects, until, type Scenarios } from './support.js';
+import { check, equal, rejects, until, type Scenarios } from './support.js';
 
 const MAX = 2n ** 64n - 1n;
 const ODD = 2n ** 53n + 1n;
@@ -109,8 +109,7 @@ export const data: Scenarios = {
     equal(text((await plain.kv.get(t.name))!.Value), 'default');
     equal(text((await plain.kv.get(t.name, { namespace }))!.Value), 'team');
     await rejects(plain.kv.put(t.name, 'x', { namespace: 'missing' }), APIError);
-    // In a browser, the CORS preflight already fails (README.md).
-    if (!inBrowser) await rejects(plain.kv.get(t.name, { datacenter: 'missing' }), APIError);
+    await rejects(plain.kv.get(t.name, { datacenter: 'missing' }), APIError);
 
     const lock = await plain.lock(`${t.name}/lock`, { namespace });
     await lock.txn([{ Verb: 'set', Key: t.name, Value: 'locked' }]);
