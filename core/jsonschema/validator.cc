@@ -104,6 +104,8 @@ class Validator {
     return valid;
   }
 
+  // If these were inlined, each level of the recursion would hold the locals of all of them, and
+  // kDepthMax levels would overflow the stack under AddressSanitizer.
   bool Apply(const Node& node, const Rule& rule, const Value& value, Seen* seen) {
     const Op op = rule.op;
     if (op <= Op::kEnum) return CheckAny(node, rule, value);
@@ -143,7 +145,7 @@ class Validator {
     });
   }
 
-  bool CheckAny(const Node& node, const Rule& rule, const Value& value) {
+  [[gnu::noinline]] bool CheckAny(const Node& node, const Rule& rule, const Value& value) {
     if (rule.op == Op::kEnum) {
       return Require(std::binary_search(rule.values.begin(), rule.values.end(), CanonicalOf(value)),
                      rule.keyword, [&] { return NameValues(rule); });
@@ -154,7 +156,7 @@ class Validator {
     });
   }
 
-  bool CheckNumber(const Rule& rule, const Value& value) {
+  [[gnu::noinline]] bool CheckNumber(const Rule& rule, const Value& value) {
     const long double number = NumberOf(value), limit = NumberOf(*rule.argument);
     const auto require = [&](bool holds, absl::string_view what) {
       return Require(holds, rule.keyword,
@@ -167,7 +169,7 @@ class Validator {
     return budget_.Spend(8) && require(IsMultiple(value, *rule.argument), "a multiple of");
   }
 
-  bool CheckText(const Rule& rule, absl::string_view text) {
+  [[gnu::noinline]] bool CheckText(const Rule& rule, absl::string_view text) {
     if (rule.op == Op::kPattern) {
       return Require(Matches(rule.operands.front(), text), rule.keyword,
                      [&] { return StrCat("must match the pattern ", Show(*rule.argument)); });
@@ -192,7 +194,8 @@ class Validator {
     return valid;
   }
 
-  bool CheckArray(const Node& node, const Rule& rule, const boost::json::array& items, Seen* seen) {
+  [[gnu::noinline]] bool CheckArray(const Node& node, const Rule& rule,
+                                    const boost::json::array& items, Seen* seen) {
     if (rule.op <= Op::kMaxItems) {
       return CheckCount(rule, rule.op == Op::kMinItems, items.size(), "items");
     }
@@ -255,7 +258,8 @@ class Validator {
     return valid;
   }
 
-  bool CheckObject(const Node& node, const Rule& rule, const Value& object, Seen* seen) {
+  [[gnu::noinline]] bool CheckObject(const Node& node, const Rule& rule, const Value& object,
+                                     Seen* seen) {
     if (rule.op <= Op::kMaxProperties) {
       return CheckCount(rule, rule.op == Op::kMinProperties, SizeOf(object), "properties");
     }
