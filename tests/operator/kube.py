@@ -186,7 +186,7 @@ class Kube:
             shutil.copytree(self.directory / "logs", keep, dirs_exist_ok=True)
 
     def run(self, *command):
-        done = subprocess.run(command, env=self.env, capture_output=True, text=True, check=False)
+        done = subprocess.run(command, env=self.env, capture_output=True, text=True, check=False, timeout=600)
         if done.returncode:
             raise AssertionError(f"{command}: {done.stdout}{done.stderr}")
         return done.stdout

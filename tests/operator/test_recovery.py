@@ -98,8 +98,11 @@ class Servers(Base):
         self.wait_reason("Paused")
         k.kubectl("patch", "statefulset/lost-server", "-p", '{"spec":{"template":{"spec":{"containers":'
                   '[{"name":"konsul","command":["sh","-c","exec sleep 1800"]}]}}}}')
-        k.kubectl("delete", "pods", "-l", "konsul.io/cluster=lost,app.kubernetes.io/component=server")
-        wait(lambda: [bool(pod.main[0].running()) for pod in self.pods()] == [True] * 3, "idle pods")
+        old = self.pods()
+        k.kubectl("delete", "--wait=false", "pods", "-l",
+                  "konsul.io/cluster=lost,app.kubernetes.io/component=server")
+        wait(lambda: [pod not in old and bool(pod.main[0].running()) for pod in self.pods()] == [True] * 3,
+             "idle pods")
         recover = ("konsul", "recover", "-data-dir=/konsul/data", "-yes-i-know-that-this-can-lose-writes")
         wait(lambda: not self.pods()[1].main[0].execute(*recover).returncode, "konsul recover", 30)
         k.kubectl("delete", "--wait=false", "pvc/data-lost-server-0", "pvc/data-lost-server-2")
