@@ -236,7 +236,7 @@ phase_search() {
 
 phase_determinism() {
   build release konsul-sim
-  build gcc konsul-sim
+  build gcc konsul-sim konsul konsul-identity konsulctl konsul-chaos
   counted determinism tests/sim/determinism.sh "${KONSUL_DETERMINISM_SEEDS:-8}" \
     build/{release,gcc}/bin/konsul-sim
 }

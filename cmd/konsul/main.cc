@@ -20,6 +20,7 @@
 #include "cmd/konsul/agent.h"
 #include "cmd/konsul/recover.h"
 #include "cmd/konsul/security.h"
+#include "core/base/status.h"
 #include "net/tls/client.h"
 
 namespace konsul {

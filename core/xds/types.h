@@ -44,7 +44,7 @@ constexpr absl::string_view TypeUrl(Type type) {
 }
 
 // The full name of the type's message.
-constexpr absl::string_view MessageOf(Type type) {
+inline absl::string_view MessageOf(Type type) {
   return TypeUrl(type).substr(TypeUrl(type).find('/') + 1);
 }
 
