@@ -26,7 +26,9 @@ DEADLINE = 60.0
 
 
 def run(*words, **more):
-    return subprocess.run(words, check=True, text=True, stdout=subprocess.PIPE, **more).stdout
+    done = subprocess.run(words, check=False, text=True, stdout=subprocess.PIPE, **more)
+    assert done.returncode == 0, f"{words} failed:\n{done.stdout[-5000:]}"
+    return done.stdout
 
 
 def ask(method, path, body=None):
@@ -55,8 +57,12 @@ def test(directory):
 
     buildah("tag", "docker.io/library/debian:12-slim", "docker.io/library/debian:12")
     cache = run("ccache", "--get-config", "cache_dir").strip()
-    buildah("build", "--isolation", "chroot", "--pull-never", "-v", f"{cache}:/root/.cache/ccache",
-            "-f", RECIPE, "-t", "konsul", ROOT)
+    mounts = ["-v", f"{cache}:/root/.cache/ccache"]
+    # Behind a TLS proxy, npm in the build stage needs the CAs that this machine's npm trusts.
+    if authorities := os.environ.get("NODE_EXTRA_CA_CERTS"):
+        pathlib.Path(directory, "npmrc").write_text("cafile=/npm-ca.pem\n")
+        mounts += ["-v", f"{authorities}:/npm-ca.pem:ro", "-v", f"{directory}/npmrc:/root/.npmrc:ro"]
+    buildah("build", "--isolation", "chroot", "--pull-never", *mounts, "-f", RECIPE, "-t", "konsul", ROOT)
 
     container = buildah("from", "--pull-never", "konsul")
     config = json.loads(buildah("inspect", container))["OCIv1"]["config"]
