@@ -130,8 +130,7 @@ endif()
 function(konsul_precompile target)
   set(tools "konsulctl|chaos|^konsul_sim_commands$|^sim_(report|trials|workloads)|^cmd_(agent|cloud)$|_support$|^contract_suite$")
   # Little of this runs for each request, and all code counts towards an idle agent's memory.
-  set(cold acl agent archive browse ca central cluster envoy eureka event federation graph graphql hcl history
-           intention jsonschema mesh namespaces proxycfg query schema segment snapshot template tenant watch xds yaml)
+  set(cold acl agent archive browse cluster eureka event federation hcl jsonschema query snapshot template yaml)
   list(TRANSFORM cold PREPEND core_)
   list(APPEND cold cmd_addresses cmd_node net_faults net_graphql net_tls net_ui net_wan net_websocket)
   if(NOT CMAKE_BUILD_TYPE STREQUAL Release OR NOT CMAKE_CXX_COMPILER_ID MATCHES Clang)

@@ -4,8 +4,8 @@
 #include <cstdint>
 
 #include "absl/strings/str_split.h"
-#include "cmd/konsulctl/audit_chain.h"
-#include "cmd/konsulctl/audit_policy.h"
+#include "cmd/konsulctl/audit/chain.h"
+#include "cmd/konsulctl/audit/policy.h"
 #include "core/base/check.h"
 #include "core/hcl/hcl.h"
 

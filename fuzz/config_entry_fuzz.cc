@@ -8,8 +8,8 @@
 #include "absl/strings/string_view.h"
 #include "core/base/check.h"
 #include "core/hcl/hcl.h"
-#include "core/mesh/entry.h"
-#include "core/mesh/schema.h"
+#include "core/mesh/config/entry.h"
+#include "core/mesh/config/schema.h"
 #include "core/record/json_reader.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

@@ -5,9 +5,9 @@
 #include "cmd/addresses/sockaddr.h"
 #include "cmd/agent/config_file.h"
 #include "core/agent/url.h"
+#include "core/agent/watch/plan.h"
 #include "core/base/check.h"
 #include "core/template/time_layout.h"
-#include "core/watch/plan.h"
 #include "net/http/parser.h"
 
 namespace konsul {

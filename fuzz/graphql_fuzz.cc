@@ -11,9 +11,9 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
 #include "core/base/check.h"
-#include "core/graphql/execute.h"
-#include "core/graphql/plan.h"
-#include "core/graphql/schema.h"
+#include "core/graphql/language/execute.h"
+#include "core/graphql/language/plan.h"
+#include "core/graphql/language/schema.h"
 #include "core/record/json_reader.h"
 
 namespace {

@@ -4,8 +4,8 @@
 #include <string>
 
 #include "core/base/check.h"
-#include "core/ca/config.h"
-#include "core/ca/spiffe.h"
+#include "core/mesh/ca/config.h"
+#include "core/mesh/ca/spiffe.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   namespace ca = konsul::ca;

@@ -4,9 +4,9 @@
 #include <memory>
 
 #include "absl/strings/match.h"
+#include "core/acl/policy/authorizer.h"
+#include "core/acl/policy/rules.h"
 #include "core/base/check.h"
-#include "core/policy/authorizer.h"
-#include "core/policy/rules.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace konsul::policy;

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "core/base/check.h"
+#include "core/client/protocol.h"
 #include "core/http/message.h"
-#include "core/subscription/protocol.h"
 #include "net/forward/service_copy.h"
 #include "tests/support/net/http/memory_stream.h"
 

@@ -9,11 +9,11 @@
 #include "absl/strings/string_view.h"
 #include "core/base/check.h"
 #include "core/base/time.h"
-#include "core/xds/messages.h"
-#include "core/xds/peer.h"
-#include "core/xds/protobuf.h"
-#include "core/xds/resources.h"
-#include "core/xds/types.h"
+#include "core/mesh/xds/messages.h"
+#include "core/mesh/xds/peer.h"
+#include "core/mesh/xds/protobuf.h"
+#include "core/mesh/xds/resources.h"
+#include "core/mesh/xds/types.h"
 #include "net/grpc/framing.h"
 
 namespace konsul::xds {

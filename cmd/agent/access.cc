@@ -25,7 +25,7 @@
 #include "core/base/uuid.h"
 #include "core/env/network.h"
 #include "core/gossip/pool.h"
-#include "core/segment/segment.h"
+#include "core/tenancy/segment/segment.h"
 
 namespace konsul::agent {
 namespace {

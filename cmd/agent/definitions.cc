@@ -6,9 +6,9 @@
 #include "absl/strings/str_cat.h"
 #include "core/agent/agent.h"
 #include "core/agent/proxy.h"
+#include "core/agent/watch/plan.h"
 #include "core/api/namespaces.h"
 #include "core/base/status.h"
-#include "core/watch/plan.h"
 
 namespace konsul::agent {
 namespace {

@@ -7,8 +7,8 @@
 #include "absl/strings/str_cat.h"
 #include "cmd/flags/read_file.h"
 #include "core/acl/builtin.h"
+#include "core/acl/policy/rules.h"
 #include "core/base/status.h"
-#include "core/policy/rules.h"
 
 namespace konsul::agent {
 

@@ -1,19 +1,19 @@
 # Everything but the main is a library, for its tests.
-file(GLOB sources CONFIGURE_DEPENDS *.cc)
-file(GLOB test_sources CONFIGURE_DEPENDS *_test.cc)
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cc)
+file(GLOB_RECURSE test_sources CONFIGURE_DEPENDS *_test.cc)
 file(GLOB test_helpers CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/support/cmd/konsulctl/*.cc)
 list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cc ${test_sources})
 add_library(cmd_konsulctl STATIC ${sources})
 konsul_precompile(cmd_konsulctl)
-target_link_libraries(cmd_konsulctl PUBLIC cmd_client cmd_cloud cmd_flags net_http core_archive cmd_addresses core_watch core_hcl core_template
-                      core_envoy core_central core_snapshot storage_snapshot core_state net_proxy net_tls Boost::json re2
-                      core_catalog core_jsonschema core_mesh core_policy core_yaml)
+target_link_libraries(cmd_konsulctl PUBLIC cmd_client cmd_cloud cmd_flags net_http core_archive cmd_addresses core_agent_watch core_hcl core_template
+                      core_mesh_envoy core_mesh_defaults core_snapshot storage_snapshot core_state net_proxy net_tls Boost::json re2
+                      core_catalog core_jsonschema core_mesh_config core_acl_policy core_yaml)
 # The published schema of `konsulctl apply`, as a string literal.
 set(schema_file ${CMAKE_SOURCE_DIR}/docs/reference/resources.schema.json)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${schema_file})
 file(READ ${schema_file} schema)
 file(CONFIGURE OUTPUT resources_schema.inc CONTENT "R\"json(@schema@)json\"" @ONLY)
-set_source_files_properties(apply_source.cc PROPERTIES INCLUDE_DIRECTORIES ${CMAKE_CURRENT_BINARY_DIR})
+set_source_files_properties(apply/source.cc PROPERTIES INCLUDE_DIRECTORIES ${CMAKE_CURRENT_BINARY_DIR})
 set_source_files_properties(debug.cc man.cc version.cc PROPERTIES COMPILE_DEFINITIONS
                             KONSUL_VERSION="${PROJECT_VERSION}")
 if(KONSUL_TESTS)

@@ -15,7 +15,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "cmd/client/address.h"
-#include "cmd/konsulctl/acl_api.h"
+#include "cmd/konsulctl/acl/api.h"
 #include "cmd/konsulctl/json.h"
 #include "core/base/status.h"
 #include "core/fiber/scheduler.h"

@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
-#include "cmd/konsulctl/apply.h"
+#include "cmd/konsulctl/apply/apply.h"
 #include "cmd/konsulctl/chaos.h"
 #include "cmd/konsulctl/config.h"
-#include "cmd/konsulctl/connect_ca.h"
-#include "cmd/konsulctl/connect_envoy.h"
-#include "cmd/konsulctl/connect_proxy.h"
-#include "cmd/konsulctl/connect_status.h"
+#include "cmd/konsulctl/connect/ca.h"
+#include "cmd/konsulctl/connect/envoy.h"
+#include "cmd/konsulctl/connect/proxy.h"
+#include "cmd/konsulctl/connect/status.h"
 #include "cmd/konsulctl/intention.h"
 #include "cmd/konsulctl/kv_schema.h"
 #include "cmd/konsulctl/namespace.h"

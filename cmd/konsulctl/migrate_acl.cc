@@ -7,7 +7,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "cmd/konsulctl/acl_api.h"
+#include "cmd/konsulctl/acl/api.h"
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/progress.h"
 #include "core/base/status.h"

@@ -8,7 +8,7 @@
 #include "absl/algorithm/container.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "cmd/konsulctl/acl_api.h"
+#include "cmd/konsulctl/acl/api.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/migrate_acl.h"

@@ -20,7 +20,7 @@
 #include "core/record/codec.h"
 #include "core/state/scope.h"
 #include "core/state/table_info.h"
-#include "core/tenant/namespace.h"
+#include "core/tenancy/tenant/namespace.h"
 
 namespace konsul::ctl {
 namespace {

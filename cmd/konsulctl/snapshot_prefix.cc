@@ -16,7 +16,7 @@
 #include "core/kv/entry.h"
 #include "core/record/codec.h"
 #include "core/state/scope.h"
-#include "core/tenant/namespace.h"
+#include "core/tenancy/tenant/namespace.h"
 
 namespace konsul::ctl {
 namespace {

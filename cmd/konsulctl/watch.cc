@@ -13,8 +13,8 @@
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/pretty_json.h"
 #include "cmd/konsulctl/until_signal.h"
+#include "core/agent/watch/view.h"
 #include "core/base/status.h"
-#include "core/watch/view.h"
 
 namespace konsul::ctl {
 namespace {

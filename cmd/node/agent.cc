@@ -19,7 +19,7 @@
 #include "core/catalog/alive.h"
 #include "core/features/endpoints.h"
 #include "core/fiber/mutex.h"
-#include "core/intention/intention.h"
+#include "core/mesh/intention/intention.h"
 #include "core/server/no_server.h"
 #include "core/state/change_log.h"
 #include "core/state/no_tables.h"

@@ -7,7 +7,7 @@
 #include "core/api/segments.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
-#include "core/segment/segment.h"
+#include "core/tenancy/segment/segment.h"
 
 namespace konsul::node {
 namespace {

@@ -3,11 +3,11 @@
 #include "cmd/node/common.h"
 #include "cmd/node/security.h"
 #include "core/agent/agent.h"
+#include "core/agent/watch/plan.h"
 #include "core/api/reply.h"
 #include "core/base/check.h"
 #include "core/base/status.h"
 #include "core/cluster/metric_sampler.h"
-#include "core/watch/plan.h"
 #include "net/api/browser.h"
 #include "net/wan/translate.h"
 

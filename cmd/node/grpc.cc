@@ -13,8 +13,8 @@
 #include "core/base/log.h"
 #include "core/env/network.h"
 #include "core/env/node_tls.h"
-#include "core/xds/transport.h"
-#include "core/xds/types.h"
+#include "core/mesh/xds/transport.h"
+#include "core/mesh/xds/types.h"
 #include "net/grpc/server.h"
 
 namespace konsul::node {

@@ -5,7 +5,7 @@
 #include "cmd/node/node.h"
 #include "core/api/mesh.h"
 #include "core/api/node.h"
-#include "core/xds/proxies.h"
+#include "core/mesh/xds/proxies.h"
 #include "net/grpc/server.h"
 
 namespace konsul::node {

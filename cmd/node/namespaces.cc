@@ -9,10 +9,10 @@
 #include "core/catalog/secondary_index.h"
 #include "core/catalog/views.h"
 #include "core/features/features.h"
-#include "core/namespaces/scoped.h"
 #include "core/state/command.h"
 #include "core/state/scope.h"
-#include "core/tenant/namespace.h"
+#include "core/tenancy/namespaces/scoped.h"
+#include "core/tenancy/tenant/namespace.h"
 
 namespace konsul::node {
 namespace {

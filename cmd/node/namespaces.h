@@ -15,8 +15,8 @@
 #include "core/api/feature.h"
 #include "core/api/namespaces.h"
 #include "core/fiber/scheduler.h"
-#include "core/quota/meter.h"
 #include "core/state/scopes.h"
+#include "core/tenancy/quota/meter.h"
 
 namespace konsul::node {
 

@@ -7,8 +7,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
+#include "core/acl/policy/resource.h"
 #include "core/base/status.h"
-#include "core/policy/resource.h"
 
 namespace konsul::acl {
 namespace {

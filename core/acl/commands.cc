@@ -8,7 +8,7 @@
 #include "core/acl/tenancy.h"
 #include "core/api/namespaces.h"
 #include "core/state/meta.h"
-#include "core/tenant/namespace.h"
+#include "core/tenancy/tenant/namespace.h"
 
 namespace konsul::acl {
 namespace {

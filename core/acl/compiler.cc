@@ -13,11 +13,11 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "core/acl/grants.h"
+#include "core/acl/policy/authorizer.h"
+#include "core/acl/policy/rules.h"
 #include "core/acl/tenancy.h"
 #include "core/api/namespaces.h"
 #include "core/base/status.h"
-#include "core/policy/authorizer.h"
-#include "core/policy/rules.h"
 
 namespace konsul::acl {
 

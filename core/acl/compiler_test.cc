@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "core/acl/grants.h"
-#include "core/policy/authorizer.h"
-#include "core/policy/rules.h"
+#include "core/acl/policy/authorizer.h"
+#include "core/acl/policy/rules.h"
 
 namespace konsul::acl {
 namespace {

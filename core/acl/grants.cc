@@ -12,7 +12,7 @@
 #include "core/acl/tenancy.h"
 #include "core/api/namespaces.h"
 #include "core/record/codec_impl.h"
-#include "core/tenant/namespace.h"
+#include "core/tenancy/tenant/namespace.h"
 
 namespace konsul::acl {
 namespace {

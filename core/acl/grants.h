@@ -7,11 +7,11 @@
 #include <utility>
 #include <vector>
 
+#include "core/acl/policy/rules.h"
 #include "core/acl/records.h"
 #include "core/api/caller.h"
 #include "core/api/node.h"
 #include "core/base/lru.h"
-#include "core/policy/rules.h"
 #include "core/state/watch_index.h"
 
 namespace konsul::acl {

@@ -8,8 +8,8 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/acl/builtin.h"
+#include "core/acl/policy/rules.h"
 #include "core/base/status.h"
-#include "core/policy/rules.h"
 #include "core/record/json_reader.h"
 
 namespace konsul::acl {

@@ -14,7 +14,7 @@
 #include "core/api/list.h"
 #include "core/api/reply.h"
 #include "core/record/json_reader.h"
-#include "core/tenant/namespace.h"
+#include "core/tenancy/tenant/namespace.h"
 
 namespace konsul::acl {
 namespace {

@@ -23,7 +23,7 @@
 #include "core/agent/definition.h"
 #include "core/base/status.h"
 #include "core/catalog/service.h"
-#include "core/central/json.h"
+#include "core/mesh/defaults/json.h"
 #include "core/record/json_reader.h"
 
 namespace konsul::agent {

@@ -25,8 +25,8 @@
 #include "core/api/mesh.h"
 #include "core/base/status.h"
 #include "core/catalog/service.h"
-#include "core/central/json.h"
 #include "core/env/network.h"
+#include "core/mesh/defaults/json.h"
 #include "core/record/json_reader.h"
 
 namespace konsul::agent {

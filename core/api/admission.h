@@ -1,6 +1,6 @@
 // Request rates, concurrent watches and suspensions of namespaces and tokens, which each server
-// enforces for itself (docs/reference/api/quotas.md). Used by AnswerTo; core/quota supplies the
-// limits. Fibers of the node's scheduler only.
+// enforces for itself (docs/reference/api/quotas.md). Used by AnswerTo; core/tenancy/quota supplies
+// the limits. Fibers of the node's scheduler only.
 #ifndef KONSUL_CORE_API_ADMISSION_H_
 #define KONSUL_CORE_API_ADMISSION_H_
 

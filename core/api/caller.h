@@ -11,12 +11,12 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
+#include "core/acl/policy/authorizer.h"
 #include "core/api/permission.h"
 #include "core/base/ids.h"
 #include "core/base/time.h"
 #include "core/fiber/continuation.h"
 #include "core/http/message.h"
-#include "core/policy/authorizer.h"
 
 namespace konsul::api {
 

@@ -1,5 +1,5 @@
 // The descriptor by which a feature registers itself (docs/development/add-a-feature.md).
-// Descriptors are compile-time data; core/registry/registry.h lists them.
+// Descriptors are compile-time data; core/features/registry/registry.h lists them.
 #ifndef KONSUL_CORE_API_FEATURE_H_
 #define KONSUL_CORE_API_FEATURE_H_
 

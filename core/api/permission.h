@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "absl/strings/string_view.h"
-#include "core/policy/resource.h"
+#include "core/acl/policy/resource.h"
 
 namespace konsul::api {
 

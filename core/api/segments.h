@@ -1,7 +1,7 @@
 // Network segments in the request pipeline
 // (docs/internals/decisions/0037-segments-filter-tables.md). A restricted discovery read runs on a
-// Node whose tables lack the rows that its client may not discover. core/segment has the rules.
-// Fibers of the node's scheduler only.
+// Node whose tables lack the rows that its client may not discover. core/tenancy/segment has the
+// rules. Fibers of the node's scheduler only.
 #ifndef KONSUL_CORE_API_SEGMENTS_H_
 #define KONSUL_CORE_API_SEGMENTS_H_
 

@@ -19,8 +19,8 @@
 #include "core/browse/view.h"
 #include "core/catalog/dependencies.h"
 #include "core/catalog/instances.h"
-#include "core/intention/intention.h"
-#include "core/mesh/store.h"
+#include "core/mesh/config/store.h"
+#include "core/mesh/intention/intention.h"
 #include "core/record/json_impl.h"
 #include "core/state/keys.h"
 

@@ -9,6 +9,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/strings/match.h"
+#include "core/acl/policy/denial.h"
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
@@ -16,7 +17,6 @@
 #include "core/browse/paging.h"
 #include "core/kv/access.h"
 #include "core/kv/reader.h"
-#include "core/policy/denial.h"
 #include "core/record/json_impl.h"
 #include "core/state/change_log.h"
 #include "core/state/change_reader.h"

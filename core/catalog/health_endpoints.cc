@@ -15,9 +15,9 @@
 #include "core/catalog/reader.h"
 #include "core/catalog/scans.h"
 #include "core/catalog/subscription.h"
+#include "core/client/protocol.h"
 #include "core/state/keys.h"
 #include "core/state/meta.h"
-#include "core/subscription/protocol.h"
 
 namespace konsul::catalog {
 namespace {

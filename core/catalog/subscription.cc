@@ -17,10 +17,10 @@
 #include "core/base/hash.h"
 #include "core/base/status.h"
 #include "core/catalog/access.h"
+#include "core/client/protocol.h"
 #include "core/env/random.h"
 #include "core/http/uri.h"
 #include "core/record/json_writer.h"
-#include "core/subscription/protocol.h"
 
 namespace konsul::catalog {
 namespace {

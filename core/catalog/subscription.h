@@ -1,4 +1,4 @@
-// The server's side of a subscription to a service's instances (core/subscription/protocol.h). The
+// The server's side of a subscription to a service's instances (core/client/protocol.h). The
 // endpoint keeps its own authorization, consistency modes, blocking and filters.
 #ifndef KONSUL_CORE_CATALOG_SUBSCRIPTION_H_
 #define KONSUL_CORE_CATALOG_SUBSCRIPTION_H_

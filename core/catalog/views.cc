@@ -9,12 +9,12 @@
 #include "core/catalog/access.h"
 #include "core/catalog/instances.h"
 #include "core/catalog/reader.h"
+#include "core/client/journal.h"
+#include "core/client/protocol.h"
 #include "core/fiber/continuation.h"
 #include "core/state/keys.h"
 #include "core/state/meta.h"
 #include "core/state/rows.h"
-#include "core/subscription/journal.h"
-#include "core/subscription/protocol.h"
 
 namespace konsul::catalog {
 namespace {

@@ -23,10 +23,10 @@
 #include "core/api/node.h"
 #include "core/base/ids.h"
 #include "core/catalog/answers.h"
+#include "core/client/journal.h"
 #include "core/env/random.h"
 #include "core/fiber/scheduler.h"
 #include "core/state/change_reader.h"
-#include "core/subscription/journal.h"
 
 namespace konsul::catalog {
 

@@ -10,10 +10,10 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
+#include "core/client/protocol.h"
 #include "core/http/await.h"
 #include "core/http/uri.h"
 #include "core/record/text.h"
-#include "core/subscription/protocol.h"
 
 namespace konsul::dns {
 namespace {

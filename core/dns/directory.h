@@ -4,7 +4,7 @@
 // Behind each name that was found stays a blocking query (docs/reference/api/blocking.md) that
 // nobody waits for; when something has changed, the name is looked up anew by the next who asks.
 // For a service or prepared query, that lookup fetches only the instances that changed
-// (core/subscription).
+// (core/client).
 // What was not found is not kept, so that names that somebody makes up take the place of no others.
 #ifndef KONSUL_CORE_DNS_DIRECTORY_H_
 #define KONSUL_CORE_DNS_DIRECTORY_H_

@@ -14,9 +14,9 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
+#include "core/client/view.h"
 #include "core/env/random.h"
 #include "core/record/field.h"
-#include "core/subscription/view.h"
 
 namespace konsul::dns {
 

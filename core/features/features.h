@@ -1,4 +1,4 @@
-// All features: those of core/registry, and those without records that build on them.
+// All features: those of core/features/registry, and those without records that build on them.
 #ifndef KONSUL_CORE_FEATURES_FEATURES_H_
 #define KONSUL_CORE_FEATURES_FEATURES_H_
 
@@ -9,7 +9,7 @@
 #include "core/agent/feature.h"
 #include "core/cluster/feature.h"
 #include "core/eureka/feature.h"
-#include "core/registry/registry.h"
+#include "core/features/registry/registry.h"
 #include "core/snapshot/feature.h"
 
 namespace konsul::features {

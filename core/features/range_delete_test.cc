@@ -9,7 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/catalog/node.h"
 #include "core/federation/commands.h"
-#include "core/history/commands.h"
+#include "core/kv/history/commands.h"
 #include "core/state/change_reader.h"
 #include "core/txn/txn.h"
 #include "gtest/gtest.h"

@@ -7,7 +7,7 @@
 
 #include "core/base/status.h"
 #include "core/kv/entry.h"
-#include "core/schema/store.h"
+#include "core/kv/schema/store.h"
 #include "core/txn/txn.h"
 
 namespace konsul::features {

@@ -18,7 +18,7 @@
 #include "core/features/schema_fence.h"
 #include "core/federation/fence.h"
 #include "core/federation/journal.h"
-#include "core/history/recorder.h"
+#include "core/kv/history/recorder.h"
 #include "core/snapshot/restoration.h"
 #include "core/state/command.h"
 #include "core/state/meta.h"

@@ -5,12 +5,12 @@
 
 #include "core/features/features.h"
 #include "core/kv/reader.h"
-#include "core/namespaces/commands.h"
 #include "core/record/codec.h"
 #include "core/record/field.h"
 #include "core/state/command.h"
 #include "core/state/meta.h"
 #include "core/state/outcome.h"
+#include "core/tenancy/namespaces/commands.h"
 #include "core/txn/txn.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"

@@ -11,11 +11,11 @@
 #include "core/base/status.h"
 #include "core/federation/journal.h"
 #include "core/federation/streams.h"
-#include "core/history/recorder.h"
+#include "core/kv/history/recorder.h"
 #include "core/kv/rules.h"
 #include "core/state/rows.h"
 #include "core/state/scope.h"
-#include "core/tenant/namespace.h"
+#include "core/tenancy/tenant/namespace.h"
 
 namespace konsul::federation {
 namespace {

@@ -7,15 +7,15 @@
 #include "core/acl/commands.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
-#include "core/history/recorder.h"
+#include "core/kv/history/recorder.h"
 #include "core/kv/rules.h"
-#include "core/mesh/entry.h"
+#include "core/kv/schema/store.h"
+#include "core/mesh/config/entry.h"
 #include "core/query/query.h"
-#include "core/schema/store.h"
 #include "core/state/meta.h"
 #include "core/state/rows.h"
 #include "core/state/scope.h"
-#include "core/tenant/namespace.h"
+#include "core/tenancy/tenant/namespace.h"
 
 namespace konsul::federation {
 namespace {

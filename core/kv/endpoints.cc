@@ -17,7 +17,7 @@
 #include "core/kv/origin.h"
 #include "core/kv/reader.h"
 #include "core/kv/rules.h"
-#include "core/schema/checker.h"
+#include "core/kv/schema/checker.h"
 #include "core/state/keys.h"
 
 namespace konsul::kv {

@@ -15,8 +15,8 @@
 #include "core/jsonschema/schema.h"
 #include "core/kv/feature.h"
 #include "core/kv/reader.h"
+#include "core/kv/schema/checker.h"
 #include "core/record/json_impl.h"
-#include "core/schema/checker.h"
 #include "core/state/rows.h"
 
 namespace konsul::kv {

@@ -4,9 +4,9 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
+#include "core/client/protocol.h"
 #include "core/http/uri.h"
 #include "core/record/codec.h"
-#include "core/subscription/protocol.h"
 
 namespace konsul::query {
 namespace {

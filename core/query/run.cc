@@ -16,14 +16,14 @@
 #include "core/catalog/near.h"
 #include "core/catalog/subscription.h"
 #include "core/catalog/views.h"
+#include "core/client/protocol.h"
 #include "core/env/random.h"
-#include "core/mesh/gateways.h"
+#include "core/mesh/config/gateways.h"
 #include "core/query/execute.h"
 #include "core/query/failover.h"
 #include "core/record/codec.h"
 #include "core/record/json.h"
 #include "core/state/meta.h"
-#include "core/subscription/protocol.h"
 
 namespace konsul::query {
 namespace {

@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <tuple>
 
-#include "core/registry/registry.h"
+#include "core/features/registry/registry.h"
 #include "core/state/table.h"
 #include "core/state/table_info.h"
 

@@ -4,7 +4,7 @@
 #include "core/base/status.h"
 #include "core/catalog/node_ids.h"
 #include "core/catalog/tables.h"
-#include "core/history/records.h"
+#include "core/kv/history/records.h"
 #include "core/query/query.h"
 #include "core/snapshot/incoming.h"
 #include "core/state/keys.h"
@@ -14,7 +14,7 @@
 #include "core/state/rows.h"
 #include "core/state/table_info.h"
 #include "core/state/table_rows.h"
-#include "core/tenant/namespace.h"
+#include "core/tenancy/tenant/namespace.h"
 
 namespace konsul::snapshot {
 namespace {

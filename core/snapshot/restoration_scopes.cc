@@ -13,7 +13,7 @@
 #include "core/state/meta.h"
 #include "core/state/rows.h"
 #include "core/state/scope.h"
-#include "core/tenant/namespace.h"
+#include "core/tenancy/tenant/namespace.h"
 
 namespace konsul::snapshot {
 

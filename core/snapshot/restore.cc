@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/api/execute.h"
 #include "core/base/status.h"
-#include "core/history/records.h"
+#include "core/kv/history/records.h"
 #include "core/snapshot/row_bytes.h"
 #include "core/snapshot/staging.h"
 #include "core/state/command.h"

@@ -10,7 +10,7 @@
 #include "core/state/meta.h"
 #include "core/state/scope.h"
 #include "core/state/table_info.h"
-#include "core/tenant/namespace.h"
+#include "core/tenancy/tenant/namespace.h"
 
 namespace konsul::snapshot {
 namespace {

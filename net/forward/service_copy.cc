@@ -8,9 +8,9 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
+#include "core/client/protocol.h"
 #include "core/fiber/mutex.h"
 #include "core/gzip/stream.h"
-#include "core/subscription/protocol.h"
 #include "net/http/gzip.h"
 
 namespace konsul::forward {

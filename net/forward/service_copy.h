@@ -1,5 +1,5 @@
 // A client agent's copy of one /v1/health/service response, kept current by a subscription
-// (core/subscription). It holds each instance as the server's JSON, so the list that it joins from
+// (core/client). It holds each instance as the server's JSON, so the list that it joins from
 // them equals the server's byte for byte.
 #ifndef KONSUL_NET_FORWARD_SERVICE_COPY_H_
 #define KONSUL_NET_FORWARD_SERVICE_COPY_H_
@@ -11,10 +11,10 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
+#include "core/client/journal.h"
+#include "core/client/view.h"
 #include "core/env/env.h"
 #include "core/http/message.h"
-#include "core/subscription/journal.h"
-#include "core/subscription/view.h"
 
 namespace konsul::forward {
 

@@ -9,7 +9,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/api/caller.h"
-#include "core/graph/schema.h"
+#include "core/graphql/resolvers/schema.h"
 #include "net/websocket/protocol.h"
 
 namespace konsul::net_graphql {

@@ -16,9 +16,9 @@
 #include "absl/strings/string_view.h"
 #include "core/api/node.h"
 #include "core/base/lru.h"
-#include "core/graph/loader.h"
-#include "core/graphql/execute.h"
-#include "core/graphql/plan.h"
+#include "core/graphql/language/execute.h"
+#include "core/graphql/language/plan.h"
+#include "core/graphql/resolvers/loader.h"
 #include "core/http/message.h"
 
 namespace konsul::net_graphql {

@@ -12,7 +12,7 @@
 #include "absl/strings/string_view.h"
 #include "core/api/node.h"
 #include "core/fiber/mutex.h"
-#include "core/graph/loader.h"
+#include "core/graphql/resolvers/loader.h"
 #include "core/http/message.h"
 #include "net/graphql/engine.h"
 

@@ -17,8 +17,8 @@
 #include "core/env/network.h"
 #include "core/fiber/scheduler.h"
 #include "core/http/reply_memory.h"
-#include "core/xds/protobuf.h"
-#include "core/xds/types.h"
+#include "core/mesh/xds/protobuf.h"
+#include "core/mesh/xds/types.h"
 #include "net/grpc/framing.h"
 #include "net/http2/session.h"
 

@@ -1,5 +1,5 @@
 // An xDS client for tests and the simulator: one ADS stream on a connection of its own, with
-// messages as proto3 JSON (core/xds/protobuf.h). Create, use and destroy it on a fiber.
+// messages as proto3 JSON (core/mesh/xds/protobuf.h). Create, use and destroy it on a fiber.
 #ifndef KONSUL_NET_GRPC_ADS_CLIENT_H_
 #define KONSUL_NET_GRPC_ADS_CLIENT_H_
 
@@ -12,7 +12,7 @@
 #include "core/base/time.h"
 #include "core/env/env.h"
 #include "core/env/network.h"
-#include "core/xds/types.h"
+#include "core/mesh/xds/types.h"
 
 namespace konsul::grpc {
 

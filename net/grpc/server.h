@@ -17,8 +17,8 @@
 #include "core/env/node_tls.h"
 #include "core/fiber/scheduler.h"
 #include "core/http/reply_memory.h"
-#include "core/xds/transport.h"
-#include "core/xds/types.h"
+#include "core/mesh/xds/transport.h"
+#include "core/mesh/xds/types.h"
 
 namespace konsul::grpc {
 

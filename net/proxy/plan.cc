@@ -21,11 +21,11 @@
 #include "absl/strings/string_view.h"
 #include "core/base/status.h"
 #include "core/base/time.h"
-#include "core/ca/spiffe.h"
-#include "core/central/json.h"
 #include "core/env/network.h"
 #include "core/env/random.h"
-#include "core/proxycfg/snapshot.h"
+#include "core/mesh/ca/spiffe.h"
+#include "core/mesh/defaults/json.h"
+#include "core/mesh/proxycfg/snapshot.h"
 #include "core/record/text.h"
 
 namespace konsul::proxy {

@@ -15,7 +15,7 @@
 #include "core/base/time.h"
 #include "core/env/network.h"
 #include "core/env/random.h"
-#include "core/proxycfg/snapshot.h"
+#include "core/mesh/proxycfg/snapshot.h"
 
 namespace konsul::proxy {
 

@@ -17,7 +17,7 @@
 #include "core/env/network.h"
 #include "core/env/random.h"
 #include "core/fiber/scheduler.h"
-#include "core/proxycfg/snapshot.h"
+#include "core/mesh/proxycfg/snapshot.h"
 #include "net/proxy/plan.h"
 #include "net/tls/mutual.h"
 

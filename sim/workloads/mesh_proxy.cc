@@ -14,8 +14,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/substitute.h"
 #include "core/base/status.h"
-#include "core/central/json.h"
 #include "core/http/message.h"
+#include "core/mesh/defaults/json.h"
 #include "net/grpc/ads_client.h"
 #include "sim/workloads/token_admin.h"
 

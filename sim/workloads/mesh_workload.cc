@@ -21,7 +21,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/substitute.h"
 #include "cmd/node/node.h"
-#include "core/central/json.h"
+#include "core/mesh/defaults/json.h"
 #include "core/record/json_reader.h"
 #include "sim/pki.h"
 #include "sim/workloads/mesh_proxy.h"

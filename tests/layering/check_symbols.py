@@ -81,7 +81,8 @@ def check_library(library, label):
 def check_build(build, root, pure):
     problems, checked = [], 0
     directories = [d for pattern in tree.table_lines(pure)
-                   for d in sorted(glob.glob(os.path.join(root, pattern))) if os.path.isdir(d)]
+                   for d in sorted(glob.glob(os.path.join(root, pattern), recursive=True))
+                   if os.path.isdir(d)]
     for directory in directories:
         folder = os.path.relpath(directory, root)
         names = os.listdir(directory)

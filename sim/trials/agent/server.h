@@ -9,10 +9,10 @@
 #include <string>
 
 #include "absl/strings/match.h"
+#include "core/acl/policy/rules.h"
 #include "core/api/endpoint.h"
 #include "core/features/table_machine.h"
 #include "core/http/uri.h"
-#include "core/policy/rules.h"
 #include "sim/trials/agent/support.h"
 #include "storage/lmdb/store.h"
 

@@ -4,7 +4,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "core/policy/rules.h"
+#include "core/acl/policy/rules.h"
 #include "core/state/keys.h"
 #include "core/state/rows.h"
 #include "sim/trials/catalog/server.h"

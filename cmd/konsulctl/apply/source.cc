@@ -1,0 +1,342 @@
+#include "cmd/konsulctl/apply/source.h"
+
+#include <algorithm>
+#include <cmath>
+#include <filesystem>
+#include <set>
+
+#include "absl/algorithm/container.h"
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
+#include "absl/strings/strip.h"
+#include "cmd/flags/nearest.h"
+#include "cmd/flags/read_file.h"
+#include "cmd/konsulctl/json.h"
+#include "core/jsonschema/schema.h"
+#include "core/yaml/load.h"
+
+namespace konsul::ctl::apply {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr size_t kFileBytesMax = 64 << 20, kSourceBytesMax = 256 << 20;
+constexpr char kSchemaText[] =
+#include <resources_schema.inc>
+    ;
+
+json::value PlainScalar(const std::string& text, bool keep_spelling) {
+  if (text == "true" || text == "false") return text == "true";
+  if (text.empty() || !(absl::ascii_isdigit(text[0]) || text[0] == '-')) return json::string(text);
+  boost::system::error_code error;
+  json::value number = json::parse(text, error);
+  if (error || !number.is_number()) return json::string(text);
+  if (double* decimal = number.if_double()) {
+    if (!absl::SimpleAtod(text, decimal) || !std::isfinite(*decimal)) return json::string(text);
+  }
+  return !keep_spelling || TextOf(number) == text ? number : json::string(text);
+}
+
+class Converter {
+ public:
+  Converter(const std::string& file, Document& document, Lines& problems)
+      : file_(file), document_(document), problems_(problems) {}
+
+  // `at` is the key of a member: an empty value has the position of what follows it.
+  json::value Convert(const YAML::Node& node, const YAML::Node& at, const std::string& pointer,
+                      const std::string& field) {
+    document_.places[pointer] = {absl::StrCat(file_, ":", at.Mark().line + 1), field};
+    const auto refuse = [&](absl::string_view why) {
+      problems_.push_back(absl::StrCat(document_.Where(pointer), ": ", why));
+    };
+    const std::string& tag = node.Tag();
+    if (tag.size() > 1 && tag != "tag:yaml.org,2002:str") {
+      refuse(absl::StrCat("the tag ", tag, " is not supported; quote text that starts with !"));
+    }
+    if (!IsUtf8(node.Scalar()) || !IsUtf8(at.Scalar())) {
+      refuse("is not UTF-8; save the file as UTF-8, or use binaryData");
+    }
+    if (node.IsScalar()) {
+      if (tag != "?") return json::string(node.Scalar());
+      return PlainScalar(node.Scalar(), !pointer.starts_with("/spec/schema/"));
+    }
+    if (node.IsSequence()) {
+      json::array list;
+      for (const YAML::Node& item : node) {
+        list.push_back(Convert(item, item, absl::StrCat(pointer, "/", list.size()),
+                               absl::StrCat(field, "[", list.size(), "]")));
+      }
+      return list;
+    }
+    if (!node.IsMap()) return nullptr;
+    json::object object;
+    for (const auto& item : node) {
+      const std::string& key = item.first.Scalar();
+      object[key] = Convert(item.second, item.first, Pointer(pointer, key),
+                            field.empty() ? key : absl::StrCat(field, ".", key));
+    }
+    return object;
+  }
+
+ private:
+  const std::string& file_;
+  Document& document_;
+  Lines& problems_;
+};
+
+// A mistake in either apiVersion or kind must not make a resource pass for another tool's, because
+// its objects would then be pruned.
+bool IsForeign(const json::object& root, const Lines& kinds) {
+  const std::string version = Text(root, "apiVersion"), kind = Text(root, "kind");
+  if (version == kApiVersion) return kind == "KonsulCluster";
+  if (version == "v1" && kind == "Namespace") return !root.contains("spec");
+  return !version.empty() && !kind.empty() && !absl::StrContains(version, "konsul") &&
+         flags::Nearest(version, {kApiVersion}, 3).empty() &&
+         flags::Nearest(kind, kinds, 2).empty();
+}
+
+// Collects the documents of directory trees, in the order of their names.
+class Reader {
+ public:
+  Reader(const Source& source, Lines kinds, Lines& problems, Lines& skipped)
+      : checkout_(source.checkout),
+        overlays_(fs::path(source.path) / "overlays"),
+        kinds_(std::move(kinds)),
+        problems_(problems),
+        skipped_(skipped) {}
+
+  std::vector<Document> Read(const fs::path& path) {
+    seen_.clear();
+    Visit(path, true);
+    return std::exchange(documents_, {});
+  }
+
+  // The names in a directory that are not hidden.
+  Lines List(const fs::path& path, std::error_code& error) const {
+    Lines names;
+    for (fs::directory_iterator it(checkout_ / path, error), end; !error && it != end;
+         it.increment(error)) {
+      const std::string name = it->path().filename();
+      if (!name.starts_with('.')) names.push_back(name);
+    }
+    absl::c_sort(names);
+    return names;
+  }
+
+  const fs::path& overlays() const { return overlays_; }
+
+ private:
+  void Refuse(const fs::path& path, absl::string_view why) {
+    problems_.push_back(absl::StrCat(path.lexically_normal().string(), ": ", why));
+  }
+
+  void Visit(const fs::path& path, bool named) {
+    std::error_code error;
+    const fs::path real = fs::canonical(checkout_ / path, error);
+    const fs::file_status status = error ? fs::file_status() : fs::status(real, error);
+    if (error) return Refuse(path, error.message());
+    const std::string name = absl::AsciiStrToLower(path.filename().string());
+    const bool is_yaml = name.ends_with(".yaml") || name.ends_with(".yml");
+    if (!fs::is_directory(status) && !named && !is_yaml) return;
+    if (!checkout_.empty() && !(real.string() + "/").starts_with(checkout_.string() + "/")) {
+      return Refuse(path, "leads outside the repository");
+    }
+    if (!seen_.insert(real).second) return;
+    if (fs::is_regular_file(status)) {
+      if (!name.starts_with("kustomization.y")) ReadFile(path, real);
+      return;
+    }
+    if (!fs::is_directory(status)) return Refuse(path, "is not a regular file or a directory");
+    const Lines names = List(path, error);
+    if (error) return Refuse(path, error.message());
+    // Git stores no empty directory, but leaves one in place of a submodule that is not fetched.
+    if (fs::is_empty(real, error)) {
+      return Refuse(path,
+                    "is an empty directory or an unfetched Git submodule, and has no resources; "
+                    "if it is meant to be empty, add a file .gitkeep");
+    }
+    for (const std::string& each : names) {
+      if (path / each != overlays_) Visit(path / each, false);
+    }
+  }
+
+  void ReadFile(const fs::path& path, const fs::path& real) {
+    if (bytes_ > kSourceBytesMax) return;
+    const absl::StatusOr<std::string> text = flags::ReadFile(real, kFileBytesMax);
+    if (!text.ok()) {
+      return Refuse(path, absl::StripLeadingAsciiWhitespace(
+                              absl::StripPrefix(text.status().message(), real.string())));
+    }
+    if ((bytes_ += text->size()) > kSourceBytesMax) {
+      return Refuse(path, "the files have more than 256 MiB in total");
+    }
+    const size_t known = problems_.size();
+    std::vector<Document> documents = ParseDocuments(path.lexically_normal(), *text, problems_);
+    // A failed generator or copy leaves such a file.
+    if (documents.empty() && problems_.size() == known) {
+      return Refuse(
+          path, "is empty or only comments, and has no resources; delete the file to remove them");
+    }
+    for (Document& document : documents) {
+      if (IsForeign(document.root, kinds_)) {
+        skipped_.push_back(
+            absl::StrCat(document.Where(""), ": skipped ", document.Name(), ", of another tool"));
+      } else {
+        documents_.push_back(std::move(document));
+      }
+    }
+  }
+
+  const fs::path checkout_, overlays_;
+  const Lines kinds_;
+  Lines& problems_;
+  Lines& skipped_;
+  std::set<fs::path> seen_;
+  size_t bytes_ = 0;
+  std::vector<Document> documents_;
+};
+
+// RFC 7386.
+void MergePatch(json::object& target, const json::object& patch) {
+  for (const auto& member : patch) {
+    if (member.value().is_null()) {
+      target.erase(member.key());
+    } else if (const json::object* inner = member.value().if_object()) {
+      json::value& value = target[member.key()];
+      MergePatch(value.is_object() ? value.get_object() : value.emplace_object(), *inner);
+    } else {
+      target[member.key()] = member.value();
+    }
+  }
+}
+
+void Overlay(std::vector<Document>& documents, Document patch, Lines& problems) {
+  const auto matches = [name = patch.Name()](const Document& each) { return each.Name() == name; };
+  const auto count = absl::c_count_if(documents, matches);
+  const bool deletes = Text(patch.root, "$patch") == "delete";
+  if (count > 1 || (count == 0 && deletes)) {
+    problems.push_back(absl::StrCat(patch.Where("/metadata/name"), ": matches ", count,
+                                    " resources named ", patch.Name(), ", but must match one"));
+  } else if (count == 0) {
+    documents.push_back(std::move(patch));
+  } else if (deletes) {
+    std::erase_if(documents, matches);
+  } else {
+    Document& base = *absl::c_find_if(documents, matches);
+    MergePatch(base.root, patch.root);
+    patch.places.merge(base.places);
+    base.places = std::move(patch.places);
+  }
+}
+
+// Turns numbers and booleans back into text where the schema has no use for them.
+bool Validate(const jsonschema::Schema& schema, Document& document, Lines& problems) {
+  const jsonschema::Limits limits = {.violations = SIZE_MAX, .work = 2'000'000'000};
+  json::value root = std::move(document.root);
+  auto violations = schema.Validate(root, limits);
+  if (violations.ok() && !violations->empty()) {
+    for (const jsonschema::Violation& each : *violations) {
+      boost::system::error_code error;
+      json::value* value = root.find_pointer(each.pointer, error);
+      if (value != nullptr && (value->is_number() || value->is_bool()) && each.keyword == "type" &&
+          absl::StrContains(each.message, "a string")) {
+        *value = TextOf(*value);
+      }
+    }
+    violations = schema.Validate(root, limits);
+  }
+  document.root = std::move(root.get_object());
+  if (!violations.ok()) {
+    problems.push_back(absl::StrCat(document.Where(""), ": ", violations.status().message()));
+    return false;
+  }
+  for (const jsonschema::Violation& each : *violations) {
+    std::string line = absl::StrCat(document.Where(each.pointer), ": ", each.message);
+    if (problems.empty() || problems.back() != line) problems.push_back(std::move(line));
+  }
+  return violations->empty();
+}
+
+}  // namespace
+
+std::string Document::Where(std::string pointer) const {
+  while (!places.contains(pointer)) pointer.resize(pointer.rfind('/'));
+  const Place& place = places.at(pointer);
+  return place.field.empty() ? place.line : absl::StrCat(place.line, ": ", place.field);
+}
+
+std::string Document::Name() const {
+  return absl::StrCat(Text(root, "kind"), "/", TextOf(At(ObjectAt(root, "metadata"), "name")));
+}
+
+std::string Pointer(const std::string& parent, absl::string_view key) {
+  return absl::StrCat(parent, "/", absl::StrReplaceAll(key, {{"~", "~0"}, {"/", "~1"}}));
+}
+
+std::vector<Document> ParseDocuments(const std::string& file, absl::string_view text,
+                                     Lines& problems) {
+  YAML::Mark mark;
+  const absl::StatusOr<std::vector<YAML::Node>> nodes = yaml::Load(text, mark);
+  if (!nodes.ok()) {
+    problems.push_back(
+        absl::StrCat(file, ":", std::max(mark.line, 0) + 1, ": ", nodes.status().message()));
+    return {};
+  }
+  std::vector<Document> documents;
+  for (const YAML::Node& node : *nodes) {
+    Document document;
+    json::value root = Converter(file, document, problems).Convert(node, node, "", "");
+    if (root.is_object()) {
+      document.root = std::move(root.get_object());
+      documents.push_back(std::move(document));
+    } else {
+      problems.push_back(document.Where("") +
+                         ": a resource must be a map with apiVersion, kind, metadata and spec");
+    }
+  }
+  return documents;
+}
+
+std::vector<Document> LoadDocuments(const Source& source, Lines& problems, Lines& skipped) {
+  const json::value published = json::parse(kSchemaText);
+  const absl::StatusOr<jsonschema::Schema> schema = jsonschema::Schema::Compile(published);
+  if (!schema.ok()) {
+    problems.emplace_back(schema.status().message());
+    return {};
+  }
+  Lines kinds;
+  for (const json::value& kind : published.at_pointer("/properties/kind/enum").get_array()) {
+    kinds.push_back(TextOf(kind));
+  }
+  Reader reader(source, std::move(kinds), problems, skipped);
+  std::vector<Document> documents = reader.Read(source.path);
+  if (!source.environment.empty()) {
+    std::error_code error;
+    const Lines known = reader.List(reader.overlays(), error);
+    const fs::path overlay = reader.overlays() / source.environment;
+    if (absl::c_linear_search(known, source.environment)) {
+      std::vector<Document> patches = reader.Read(overlay);
+      // A base file that could not be read would make its patches look incomplete.
+      if (!problems.empty()) patches.clear();
+      for (Document& patch : patches) Overlay(documents, std::move(patch), problems);
+    } else {
+      problems.push_back(absl::StrCat(overlay.lexically_normal().string(),
+                                      ": unknown environment; the known ones are: ",
+                                      known.empty() ? "none" : absl::StrJoin(known, ", ")));
+    }
+  }
+  if (documents.empty() && problems.empty()) {
+    problems.push_back(source.path + ": has no resources in *.yaml or *.yml files");
+  }
+  std::vector<Document> valid;
+  for (Document& document : documents) {
+    if (Validate(*schema, document, problems)) valid.push_back(std::move(document));
+  }
+  return valid;
+}
+
+}  // namespace konsul::ctl::apply

@@ -1,0 +1,56 @@
+// From YAML files to the objects that they describe. Calls block on the disk and use no network.
+// Problems are collected, each as "FILE:LINE: FIELD: reason", so that all are reported at once.
+#ifndef KONSUL_CMD_KONSULCTL_APPLY_SOURCE_H_
+#define KONSUL_CMD_KONSULCTL_APPLY_SOURCE_H_
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "cmd/konsulctl/apply/model.h"
+
+namespace konsul::ctl::apply {
+
+struct Document {
+  struct Place {
+    std::string line;   // "FILE:LINE"
+    std::string field;  // "spec.endpoints[0].port"
+  };
+  json::object root;
+  std::map<std::string, Place> places;  // by JSON pointer
+
+  // "FILE:LINE: FIELD" of the value, or of its nearest ancestor that exists.
+  std::string Where(std::string pointer) const;
+  std::string Name() const;  // "KIND/NAME"
+};
+
+// The JSON pointer of a member.
+std::string Pointer(const std::string& parent, absl::string_view key);
+
+// The documents of one file. A plain scalar becomes a number or boolean only if that preserves its
+// spelling, so a field that takes text can have the text back.
+std::vector<Document> ParseDocuments(const std::string& file, absl::string_view text,
+                                     Lines& problems);
+
+struct Source {
+  std::string path;  // a file or directory
+  std::string environment;
+  // If set, `path` and the names in messages are relative to it, and no link may lead out of it.
+  std::string checkout;
+};
+
+// The resources of `source` with its overlay merged, if they satisfy the published schema.
+// `skipped` gets a line for each document that is for another tool.
+std::vector<Document> LoadDocuments(const Source& source, Lines& problems, Lines& skipped);
+
+// The objects of valid documents, checked by the rules that a server applies to each. They are in
+// `home` unless their resource says otherwise.
+Desired ObjectsOf(const std::vector<Document>& documents, const Scope& home, Lines& problems);
+
+// A config entry as a server stores it, without indexes. InvalidArgument if a server refuses it.
+absl::StatusOr<json::object> NormalizeEntry(const json::object& entry);
+
+}  // namespace konsul::ctl::apply
+
+#endif  // KONSUL_CMD_KONSULCTL_APPLY_SOURCE_H_

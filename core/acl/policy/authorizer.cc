@@ -1,0 +1,146 @@
+#include "core/acl/policy/authorizer.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <tuple>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "core/acl/policy/glob.h"
+#include "core/acl/policy/rules.h"
+
+namespace konsul::policy {
+namespace {
+
+using Match = Decision::Match;
+
+// An exact rule beats all others; otherwise the one with more literal bytes wins.
+size_t Specificity(Match match, absl::string_view pattern) {
+  if (match == Match::kExact) return SIZE_MAX;
+  const auto stars = match == Match::kGlob ? std::count(pattern.begin(), pattern.end(), '*') : 0;
+  return pattern.size() - static_cast<size_t>(stars);
+}
+
+// Wanting kDeny inverts the question: a decision is then "allowed" if access is denied (denial.h).
+bool Meets(Access rule, Access wanted) {
+  return wanted == Access::kDeny ? rule == Access::kDeny : Grants(rule, wanted);
+}
+
+std::tuple<size_t, size_t, Access> Rank(const Decision& rule) {
+  return {Specificity(rule.match, rule.pattern), rule.source->rules->rank, rule.access};
+}
+
+// As an HCL string needs it.
+std::string Escaped(absl::string_view text) {
+  std::string out;
+  for (const char c : text) {
+    if (c == '"' || c == '\\') out += '\\';
+    out += absl::ascii_iscntrl(static_cast<unsigned char>(c)) ? absl::StrFormat("\\u%04x", c)
+                                                              : std::string(1, c);
+  }
+  return out;
+}
+
+// `lower` holds the result if the name has to change.
+absl::string_view Normalized(Resource resource, absl::string_view name, std::string& lower) {
+  if (!IgnoresCase(resource) || std::none_of(name.begin(), name.end(), absl::ascii_isupper)) {
+    return name;
+  }
+  return lower = absl::AsciiStrToLower(name);
+}
+
+}  // namespace
+
+std::string Decision::Rule() const {
+  if (source == nullptr) return "";
+  if (!HasNames(resource)) return absl::StrCat(NameOf(resource), " = \"", NameOf(access), "\"");
+  const bool intention = resource == Resource::kIntention;
+  return absl::StrCat(intention ? "service" : NameOf(resource),
+                      match == Match::kPrefix ? "_prefix"
+                      : match == Match::kGlob ? "_glob"
+                                              : "",
+                      " \"", Escaped(pattern), "\" { ", intention ? "intentions" : "policy",
+                      " = \"", NameOf(access), "\" }");
+}
+
+Authorizer::Authorizer(std::vector<Source> sources, bool default_allow)
+    : sources_(std::move(sources)), default_allow_(default_allow) {
+  for (const Resource resource : {Resource::kKey, Resource::kService, Resource::kNode,
+                                  Resource::kSession, Resource::kEvent}) {
+    reads_all_ = reads_all_ && DecidePrefix(resource, "", Access::kRead).allowed;
+  }
+}
+
+Decision Authorizer::Find(Resource resource, absl::string_view name, Access wanted,
+                          bool below) const {
+  const bool by_default = default_allow_ && resource != Resource::kAcl;
+  Decision best{.allowed = Meets(by_default ? Access::kWrite : Access::kDeny, wanted),
+                .resource = resource};
+  for (const Source& source : sources_) {
+    const auto offer = [&](Match match, const Rules::ByName::value_type& rule) {
+      const Decision next{
+          Meets(rule.second, wanted), &source, resource, match, rule.first, rule.second};
+      if (best.source == nullptr || Rank(next) > Rank(best)) best = next;
+    };
+    const Rules::OfResource& rules = source.rules->of(resource);
+    if (const auto exact = rules.exact.find(name); !below && exact != rules.exact.end()) {
+      offer(Match::kExact, *exact);
+      continue;
+    }
+    for (auto length = rules.prefix_lengths.lower_bound(name.size());
+         length != rules.prefix_lengths.end(); ++length) {
+      const auto prefix = rules.prefix.find(name.substr(0, *length));
+      if (prefix == rules.prefix.end()) continue;
+      offer(Match::kPrefix, *prefix);
+      break;
+    }
+    for (const auto& glob : rules.glob) {
+      const GlobMatch match = MatchGlob(glob.first, name);
+      if (below ? match.all_below : match.whole) offer(Match::kGlob, glob);
+    }
+  }
+  return best;
+}
+
+Decision Authorizer::Decide(Resource resource, absl::string_view name, Access wanted) const {
+  std::string lower;
+  const Decision decision =
+      Find(resource, HasNames(resource) ? Normalized(resource, name, lower) : "", wanted, false);
+  const bool inherits = resource == Resource::kMesh || resource == Resource::kPeering;
+  return inherits && decision.source == nullptr ? Decide(Resource::kOperator, "", wanted)
+                                                : decision;
+}
+
+Decision Authorizer::DecidePrefix(Resource resource, absl::string_view prefix,
+                                  Access wanted) const {
+  std::string lower;
+  prefix = Normalized(resource, prefix, lower);
+  const Decision base = Find(resource, prefix, wanted, true);
+  if (!base.allowed) return base;
+  for (const Source& source : sources_) {
+    const Rules::OfResource& rules = source.rules->of(resource);
+    for (const Match match : {Match::kExact, Match::kPrefix}) {
+      const Rules::ByName& named = match == Match::kExact ? rules.exact : rules.prefix;
+      for (auto rule = named.lower_bound(prefix);
+           rule != named.end() && absl::StartsWith(rule->first, prefix); ++rule) {
+        if (Meets(rule->second, wanted)) continue;
+        // Another policy may have a stronger rule for the same name.
+        const Decision merged = Find(resource, rule->first, wanted, match == Match::kPrefix);
+        if (!merged.allowed) return merged;
+      }
+    }
+    for (const auto& [pattern, access] : rules.glob) {
+      const Decision glob{false, &source, resource, Match::kGlob, pattern, access};
+      if (!Meets(access, wanted) && (base.source == nullptr || Rank(glob) > Rank(base)) &&
+          MatchGlob(pattern, prefix).some_below) {
+        return glob;
+      }
+    }
+  }
+  return base;
+}
+
+}  // namespace konsul::policy

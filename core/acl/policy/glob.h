@@ -1,0 +1,25 @@
+// Glob patterns: `*` matches any bytes but `/`, `**` any bytes at all. Pure; the cost is the
+// product of both lengths.
+#ifndef KONSUL_CORE_ACL_POLICY_GLOB_H_
+#define KONSUL_CORE_ACL_POLICY_GLOB_H_
+
+#include <cstddef>
+
+#include "absl/strings/string_view.h"
+
+namespace konsul::policy {
+
+inline constexpr size_t kGlobBytesMax = 255;
+
+struct GlobMatch {
+  bool whole = false;       // the text itself matches
+  bool some_below = false;  // it, or some text that starts with it
+  bool all_below = false;   // every text that starts with it
+};
+
+// `pattern` has at most kGlobBytesMax bytes.
+GlobMatch MatchGlob(absl::string_view pattern, absl::string_view text);
+
+}  // namespace konsul::policy
+
+#endif  // KONSUL_CORE_ACL_POLICY_GLOB_H_

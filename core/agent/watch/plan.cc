@@ -1,0 +1,144 @@
+#include "core/agent/watch/plan.h"
+
+#include <algorithm>
+#include <boost/json/serialize.hpp>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "core/base/status.h"
+#include "core/http/await.h"
+#include "core/http/uri.h"
+#include "core/record/json_reader.h"
+
+namespace konsul::watch {
+namespace {
+
+namespace json = boost::json;
+using record::JsonReader;
+
+absl::StatusOr<agent::CheckDefinition> ReadHttpHandler(const json::value* config) {
+  if (config == nullptr)
+    return absl::InvalidArgumentError("handler_type \"http\" needs http_handler_config");
+  // The settings are those of an HTTP check.
+  json::object check = {{"name", "watch"}, {"interval", "1s"}, {"method", "POST"}};
+  for (const auto& member : config->get_object()) {
+    const std::string key = absl::AsciiStrToLower(std::string(member.key()));
+    if (member.value() != "") check[key == "path" ? "http" : key] = member.value();
+  }
+  if (!check.contains("http")) return absl::InvalidArgumentError("http_handler_config needs path");
+  return agent::ReadCheck(json::serialize(check));
+}
+
+absl::Status Handle(const env::Env& env, agent::CheckDefinition handler, const agent::Means& means,
+                    const json::value& result, const std::string& index) {
+  handler.body = json::serialize(result) + "\n";
+  if (!handler.http.empty()) {
+    handler.header.push_back({"Content-Type", "application/json"});
+    handler.header.push_back({"X-Consul-Index", index});
+    const Instant deadline =
+        env.After(handler.timeout > 0s ? handler.timeout : agent::Probe::kTimeout);
+    KONSUL_ASSIGN_OR_RETURN(const agent::Finding finding,
+                            agent::CheckHttp(means, env.network, handler, deadline));
+    return finding.status == catalog::kPassing ? absl::OkStatus()
+                                               : absl::UnavailableError(finding.output);
+  }
+  if (means.programs == nullptr) return absl::UnimplementedError("this agent runs no programs");
+  KONSUL_ASSIGN_OR_RETURN(
+      const env::ProgramEnd end,
+      means.programs->Run(handler.args, catalog::kOutputMax, Instant::Never(),
+                          {.input = std::move(handler.body),
+                           .variables = {"CONSUL_INDEX=" + index, "KONSUL_INDEX=" + index},
+                           .unrestricted = true}));
+  env.logger.Debug("watch", "handler finished",
+                   {{"handler", handler.args[0]}, {"output", end.output}});
+  if (end.code == 0) return absl::OkStatus();
+  return absl::UnknownError(
+      absl::StrCat(handler.args[0], " exited with code ", end.code, ": ", end.output));
+}
+
+// Waits for a result beyond `index`, and updates that. Nothing: the result is the same as before.
+absl::StatusOr<std::optional<json::value>> Poll(const env::Env& env, Plan& plan,
+                                                const http::Handler& api, std::string& index) {
+  http::Request request{.path = plan.view.path(), .query = plan.view.query()};
+  request.query.push_back({plan.view.PositionOf({}).key, std::exchange(index, "")});
+  request.target = http::BuildTarget(request.path, request.query);
+  if (!plan.token.empty()) request.headers.Set("X-Consul-Token", plan.token);
+  KONSUL_ASSIGN_OR_RETURN(http::Response response, http::Await(env, api, std::move(request)));
+  KONSUL_RETURN_IF_ERROR(http::GatherBody(env, response, Plan::kResultBytesMax));
+  index = plan.view.PositionOf(response).value;
+  if (index.empty())
+    return absl::UnavailableError(absl::StrCat(response.status, " ", response.body));
+  return plan.view.Update(response);
+}
+
+}  // namespace
+
+absl::StatusOr<Plan> Plan::Read(absl::string_view definition) {
+  KONSUL_ASSIGN_OR_RETURN(const json::value written, record::ParseJson(definition));
+  const json::value value = agent::PlainDefinition(written);
+  JsonReader reader(value);
+  reader.Known({"type", "key", "prefix", "service", "state", "name", "filter", "tag", "passingonly",
+                "stale", "datacenter", "token", "args", "handler", "handlertype",
+                "httphandlerconfig", "serviceid", "namespace"});
+  const auto text = [&](const char* key) {
+    std::string out;
+    reader.Read(key, out);
+    return out;
+  };
+  Parameters parameters;
+  for (const char* key : {"type", "key", "prefix", "service", "state", "name", "filter"}) {
+    if (reader.IsThere(key)) parameters.values.emplace(key, text(key));
+  }
+  if (reader.IsThere("serviceid")) parameters.values.emplace("service_id", text("serviceid"));
+  std::vector<std::string> tags;
+  if (JsonReader(value).List("tag") != nullptr) {
+    reader.Read("tag", tags);
+  } else if (reader.IsThere("tag")) {
+    tags = {text("tag")};
+  }
+  for (const std::string& tag : tags) parameters.values.emplace("tag", tag);
+  for (const auto& [key, parameter] :
+       {std::pair("passingonly", "passing"), std::pair("stale", "stale")}) {
+    bool on = false;
+    reader.Read(key, on);
+    if (on) parameters.query.push_back({parameter, ""});
+  }
+  if (reader.IsThere("datacenter")) parameters.query.push_back({"dc", text("datacenter")});
+  if (reader.IsThere("namespace")) parameters.query.push_back({"ns", text("namespace")});
+
+  Plan plan{.token = text("token")};
+  reader.Read("args", plan.handler.args);
+  const std::string script = text("handler"), kind = text("handlertype");
+  const json::value* http = reader.Object("httphandlerconfig");
+  KONSUL_RETURN_IF_ERROR(reader.status());
+  KONSUL_ASSIGN_OR_RETURN(plan.view, View::Of(parameters));
+  if (!kind.empty() && kind != "script" && kind != "http") {
+    return absl::InvalidArgumentError("handler_type is \"script\" or \"http\"");
+  }
+  if (!script.empty() + !plan.handler.args.empty() + (kind == "http") != 1) {
+    return absl::InvalidArgumentError(
+        "a watch needs exactly one of args, handler, and handler_type \"http\"");
+  }
+  if (!script.empty()) plan.handler.args = {"/bin/sh", "-c", script};
+  if (kind == "http") {
+    KONSUL_ASSIGN_OR_RETURN(plan.handler, ReadHttpHandler(http));
+  }
+  return plan;
+}
+
+void Run(const env::Env& env, Plan plan, const http::Handler& api, const agent::Means& means) {
+  constexpr Duration kPause = 10ms, kRetryMin = 1s, kRetryMax = 30s;
+  std::string index;
+  for (Duration pause = kPause; env.Sleep(pause).ok();) {
+    const auto result = Poll(env, plan, api, index);
+    pause = result.ok() ? kPause : std::clamp(2 * pause, kRetryMin, kRetryMax);
+    const absl::Status status = result.ok() && *result
+                                    ? Handle(env, plan.handler, means, **result, index)
+                                    : result.status();
+    if (status.ok() || env.scheduler.cancelled()) continue;
+    env.logger.Error("watch", result.ok() ? "handler failed" : "request failed; retrying",
+                     {{"path", plan.view.path()}, {"error", status.message()}});
+  }
+}
+
+}  // namespace konsul::watch

@@ -1,0 +1,34 @@
+// The list of features. Add a new one at the end: triggers run in this order on every replica.
+#ifndef KONSUL_CORE_FEATURES_REGISTRY_REGISTRY_H_
+#define KONSUL_CORE_FEATURES_REGISTRY_REGISTRY_H_
+
+#include "core/acl/feature.h"
+#include "core/browse/feature.h"
+#include "core/catalog/feature.h"
+#include "core/event/feature.h"
+#include "core/federation/feature.h"
+#include "core/kv/feature.h"
+#include "core/kv/history/feature.h"
+#include "core/kv/schema/feature.h"
+#include "core/mesh/ca/feature.h"
+#include "core/mesh/config/feature.h"
+#include "core/mesh/intention/feature.h"
+#include "core/mesh/xds/feature.h"
+#include "core/query/feature.h"
+#include "core/session/feature.h"
+#include "core/tenancy/namespaces/feature.h"
+#include "core/tenancy/quota/feature.h"
+#include "core/tenancy/segment/feature.h"
+#include "core/txn/feature.h"
+
+namespace konsul::registry {
+
+using Features =
+    api::FeatureList<kv::Feature, txn::Feature, session::Feature, event::Feature, catalog::Feature,
+                     query::Feature, acl::Feature, federation::Feature, history::Feature,
+                     browse::Feature, namespaces::Feature, segment::Feature, quota::Feature,
+                     xds::Feature, ca::Feature, mesh::Feature, intention::Feature, schema::Feature>;
+
+}  // namespace konsul::registry
+
+#endif  // KONSUL_CORE_FEATURES_REGISTRY_REGISTRY_H_

@@ -1,0 +1,196 @@
+#include "core/kv/schema/checker.h"
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <memory>
+#include <utility>
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "core/base/status.h"
+#include "core/fiber/mutex.h"
+#include "core/jsonschema/schema.h"
+
+namespace konsul::schema {
+namespace {
+
+constexpr uint64_t kWorkMax = 10'000'000;  // for one value and schema
+constexpr size_t kBytesPerWork = 8;        // of rows that take as long to read as one unit
+constexpr size_t kCacheBytesMax = 64 << 20;
+constexpr size_t kFieldBytesMax = 512;
+// A parsed value can take twelve times its size, and is kept while other fibers run.
+constexpr size_t kLargeValueBytes = 16 << 10, kLargeValuesMax = 16;
+
+// What the namespaces of a server share.
+struct Runtime {
+  explicit Runtime(fiber::Scheduler& scheduler) : finished(scheduler) {}
+
+  size_t large_values = 0;  // that are being validated
+  fiber::Condition finished;
+  std::map<std::string, jsonschema::Schema, std::less<>> compiled;  // by text
+  size_t bytes = 0;
+  uint64_t valid = 0, invalid = 0, retried = 0;
+};
+
+// The metric source, which also owns the Runtime: a node without schemas has neither.
+struct Metrics {
+  std::shared_ptr<Runtime> runtime;
+
+  void operator()(std::vector<api::Reading>& out) const {
+    for (const auto& [result, count] : {std::pair("valid", runtime->valid),
+                                        {"invalid", runtime->invalid},
+                                        {"retried", runtime->retried}}) {
+      out.push_back({"konsul_kv_schema_checks_total",
+                     "Writes that this server has validated against a KV schema.",
+                     {{"result", result}},
+                     static_cast<double>(count),
+                     true});
+    }
+  }
+};
+
+Runtime& RuntimeOf(api::Node& node) {
+  for (const auto& source : node.root.metrics) {
+    if (const auto* own = source.target<Metrics>()) return *own->runtime;
+  }
+  const Metrics metrics{std::make_shared<Runtime>(node.env.scheduler)};
+  node.root.metrics.emplace_back(metrics);
+  return *metrics.runtime;
+}
+
+absl::Status TimedOut() { return absl::DeadlineExceededError("Schema validation timed out"); }
+
+bool HasSchemas(api::Node& node) {
+  if (node.scope == 0) return node.store.CountRows(Schema::kTable) > 0;
+  return MayHaveSchemas(*node.store.Read());
+}
+
+}  // namespace
+
+std::string Violation::Text() const {
+  return absl::StrCat("key \"", absl::Utf8SafeCEscape(key), "\" does not satisfy version ", version,
+                      " of the schema for prefix \"", absl::Utf8SafeCEscape(prefix),
+                      "\": ", absl::Utf8SafeCEscape(field), field.empty() ? "" : ": ", reason);
+}
+
+jsonschema::Limits Checker::MakeLimits() const {
+  const auto pace = [this](uint64_t work) {
+    if (node_.env.clock.Now() < deadline_) return tables_.Work(work * kBytesPerWork);
+    return TimedOut();
+  };
+  return {.violations = kViolationsMax, .work = kWorkMax, .pace = pace};
+}
+
+absl::StatusOr<jsonschema::Schema> Checker::Compile(absl::string_view text) {
+  Runtime& runtime = RuntimeOf(node_);
+  if (const auto cached = runtime.compiled.find(text); cached != runtime.compiled.end()) {
+    return cached->second;
+  }
+  KONSUL_ASSIGN_OR_RETURN(const auto document, jsonschema::Parse(text));
+  KONSUL_ASSIGN_OR_RETURN(auto schema, jsonschema::Schema::Compile(document, MakeLimits()));
+  const size_t bytes = text.size() + schema.bytes();
+  if (runtime.bytes + bytes > kCacheBytesMax) {
+    runtime.compiled.clear();
+    runtime.bytes = 0;
+  }
+  if (runtime.compiled.emplace(text, schema).second) runtime.bytes += bytes;
+  return schema;
+}
+
+absl::Status Checker::CheckSchema(absl::string_view text) {
+  const absl::Status status = Compile(text).status();
+  if (!absl::IsInvalidArgument(status)) return status;
+  return absl::InvalidArgumentError(absl::StrCat("Invalid schema: ", status.message()));
+}
+
+absl::Status Checker::CheckAgainst(const Current& schema, absl::string_view key,
+                                   absl::string_view value, std::vector<Violation>& out) {
+  const bool folder = value.empty() && absl::EndsWith(key, "/");
+  if (folder || out.size() >= kViolationsMax) return absl::OkStatus();
+  KONSUL_RETURN_IF_ERROR(tables_.Work(value.size() + schema.text.size() / 16));
+  const absl::StatusOr<jsonschema::Schema> compiled = Compile(schema.text);
+  Runtime& runtime = RuntimeOf(node_);
+  const bool large = value.size() > kLargeValueBytes;
+  if (large) {
+    const auto has_room = [&] { return runtime.large_values < kLargeValuesMax; };
+    const absl::Status room = runtime.finished.Await(has_room, deadline_);
+    if (!room.ok()) return absl::IsDeadlineExceeded(room) ? TimedOut() : room;
+    ++runtime.large_values;
+  }
+  absl::StatusOr<std::vector<jsonschema::Violation>> found =
+      compiled.ok() ? compiled->ValidateText(value, MakeLimits()) : compiled.status();
+  if (large) {
+    --runtime.large_values;
+    runtime.finished.NotifyAll();
+  }
+  // Fails closed, also for a schema that only another version of the program can compile.
+  if (absl::IsOutOfRange(found.status()) || absl::IsInvalidArgument(found.status())) {
+    found = std::vector<jsonschema::Violation>{
+        {"", "", absl::StrCat("cannot be validated: ", found.status().message())}};
+  }
+  KONSUL_RETURN_IF_ERROR(found.status());
+  for (jsonschema::Violation& each : *found) {
+    if (out.size() == kViolationsMax) break;
+    out.push_back({std::string(key), std::string(schema.prefix), schema.version,
+                   each.pointer.substr(0, kFieldBytesMax), std::move(each.message)});
+  }
+  return absl::OkStatus();
+}
+
+absl::Status Checker::Check(absl::string_view key, absl::string_view value,
+                            std::vector<Violation>& out) {
+  const absl::StatusOr<std::vector<Current>> schemas = SchemasOf(tables_, key);
+  KONSUL_RETURN_IF_ERROR(tables_.status());
+  KONSUL_RETURN_IF_ERROR(schemas.status());
+  for (const Current& schema : *schemas) {
+    validated_ = std::max(validated_, schema.modify_index);
+    KONSUL_RETURN_IF_ERROR(CheckAgainst(schema, key, value, out));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status Checker::Require(absl::string_view key, absl::string_view value) {
+  std::vector<Violation> violations;
+  KONSUL_RETURN_IF_ERROR(Check(key, value, violations));
+  std::string text;
+  for (const Violation& each : violations) {
+    absl::StrAppend(&text, text.empty() ? "" : "\n", "Schema violation: ", each.Text());
+  }
+  return text.empty() ? absl::OkStatus() : absl::InvalidArgumentError(text);
+}
+
+absl::StatusOr<state::Outcome> ExecuteChecked(
+    api::Node& node, absl::FunctionRef<absl::Status(Checker&)> check,
+    absl::FunctionRef<absl::StatusOr<state::Outcome>(uint64_t validated)> execute) {
+  const Instant deadline = node.WriteDeadline();
+  for (bool first = true; first || node.env.clock.Now() < deadline; first = false) {
+    if (!first) {
+      KONSUL_RETURN_IF_ERROR(
+          node.consensus.ReadBarrier(server::Consistency::kDefault, deadline).status());
+    }
+    uint64_t validated = 0;
+    if (HasSchemas(node)) {
+      const api::FrozenTables tables(node.long_reads, node.store);
+      Checker checker(node, tables, deadline);
+      const absl::Status valid = check(checker);
+      KONSUL_RETURN_IF_ERROR(tables.status());
+      // The schema may have been relaxed since the last entry that this server has applied.
+      if (!valid.ok() && first && !absl::IsDeadlineExceeded(valid)) continue;
+      validated = checker.validated();
+      if (validated != 0 && absl::IsInvalidArgument(valid)) ++RuntimeOf(node).invalid;
+      KONSUL_RETURN_IF_ERROR(valid);
+    }
+    absl::StatusOr<state::Outcome> outcome = execute(validated);
+    if (outcome.status().message() != kStale) {
+      if (validated != 0) ++RuntimeOf(node).valid;
+      return outcome;
+    }
+    ++RuntimeOf(node).retried;
+  }
+  return absl::UnavailableError(
+      "The schema or the keys kept changing during validation; nothing was written");
+}
+
+}  // namespace konsul::schema

@@ -1,0 +1,361 @@
+// The built-in and Vault providers.
+#include "core/mesh/ca/provider.h"
+
+#include <algorithm>
+#include <array>
+#include <boost/json/object.hpp>
+#include <boost/json/serialize.hpp>
+#include <boost/json/value.hpp>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "absl/algorithm/container.h"
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/string_view.h"
+#include "absl/strings/strip.h"
+#include "core/base/status.h"
+#include "core/env/tls.h"
+#include "core/fiber/mutex.h"
+#include "core/http/uri.h"
+#include "core/record/json_reader.h"
+#include "core/record/text.h"
+
+namespace konsul::ca {
+namespace {
+
+namespace json = boost::json;
+using Profile = env::Pki::Profile;
+
+class BuiltIn final : public Provider {
+ public:
+  BuiltIn(Config settings, env::Pki& pki) : Provider(std::move(settings)), pki_(pki) {}
+
+  absl::StatusOr<Issuer> FindRoot(const Issuer& current, bool renew,
+                                  const Profile& profile) override {
+    Issuer root{config.root_certificate, config.private_key};
+    if (!root.certificate.empty()) return root;
+    if (!current.key.empty() && !renew && (root.key.empty() || root.key == current.key)) {
+      return current;
+    }
+    if (root.key.empty()) {
+      KONSUL_ASSIGN_OR_RETURN(root.key, pki_.CreateKey(config.key));
+    }
+    KONSUL_ASSIGN_OR_RETURN(root.certificate, pki_.SelfSign(root.key, profile));
+    return root;
+  }
+  absl::StatusOr<Issuer> CreateIntermediate(const Signer& sign) override {
+    KONSUL_ASSIGN_OR_RETURN(std::string key, pki_.CreateKey(config.key));
+    KONSUL_ASSIGN_OR_RETURN(const std::string request, pki_.CreateRequest(key));
+    KONSUL_ASSIGN_OR_RETURN(std::string certificate, sign(request));
+    return Issuer{std::move(certificate), std::move(key)};
+  }
+  absl::StatusOr<std::string> Sign(const Issuer& issuer, const std::string& request,
+                                   const Profile& profile) override {
+    return pki_.Sign(issuer.certificate, issuer.key, request, profile);
+  }
+  absl::StatusOr<std::string> CrossSign(const Issuer& issuer, const std::string& root) override {
+    return pki_.CrossSign(issuer.certificate, issuer.key, root);
+  }
+
+ private:
+  env::Pki& pki_;
+};
+
+constexpr Duration kTimeout = 8s, kTokenRetry = 1min;
+constexpr size_t kResponseBytesMax = 1 << 20;
+// Vault does not backdate beyond the start of the issuer, so a new one may need a shorter time.
+constexpr std::array<Duration, 4> kBackdates = {kClockSkew, 5min, 30s, 1s};
+constexpr char kServiceAccountToken[] = "/var/run/secrets/kubernetes.io/serviceaccount/token";
+
+const json::value* At(const json::value& value, const std::string& pointer) {
+  boost::system::error_code missing;
+  return value.find_pointer(pointer, missing);
+}
+
+std::string TextAt(const json::value& value, const std::string& pointer) {
+  const json::value* found = At(value, pointer);
+  return found != nullptr && found->is_string() ? std::string(found->get_string()) : "";
+}
+
+std::string Seconds(Duration duration) { return absl::StrCat(duration / 1s, "s"); }
+std::string RoleOf(Duration backdate) { return "konsul-leaf-" + Seconds(backdate); }
+
+// Issuer::key is the path of a Vault issuer, so that the mount's default issuer does not matter.
+class Vault final : public Provider {
+ public:
+  Vault(Config settings, const env::Env& env, const api::MeshOptions& options, Fetch fetch)
+      : Provider(std::move(settings)),
+        env_(env),
+        options_(options),
+        fetch_(std::move(fetch)),
+        token_(vault_.token),
+        login_(env.scheduler) {}
+
+  absl::StatusOr<Issuer> FindRoot(const Issuer&, bool renew, const Profile& profile) override {
+    const std::string& mount = vault_.root_path;
+    absl::StatusOr<Issuer> root = DefaultRoot();
+    if (root.ok()) {
+      KONSUL_ASSIGN_OR_RETURN(const auto info, options_.pki->Inspect(root->certificate));
+      const bool generated = absl::StartsWith(info.common_name, "pri-") &&
+                             absl::StrContains(info.common_name, ".vault.ca.");
+      const bool old = env_.clock.WallNow().ns > info.not_before.ns / 2 + info.not_after.ns / 2;
+      if (!renew || !generated || !old) return root;
+    } else if (absl::IsNotFound(root.status())) {
+      KONSUL_RETURN_IF_ERROR(Mount(mount, config.root_ttl));
+    } else {
+      return root;
+    }
+    json::object body = BodyOf(profile);
+    AddKeyType(body);
+    KONSUL_ASSIGN_OR_RETURN(const json::value made,
+                            Call("POST", mount + "/root/generate/internal", body));
+    if (root.ok()) {
+      KONSUL_RETURN_IF_ERROR(
+          Call("POST", mount + "/config/issuers", {{"default", TextAt(made, "/data/issuer_id")}})
+              .status());
+    }
+    return DefaultRoot();
+  }
+
+  absl::StatusOr<Issuer> CreateIntermediate(const Signer& sign) override {
+    const std::string& mount = vault_.intermediate_path;
+    KONSUL_RETURN_IF_ERROR(Mount(mount, config.intermediate_ttl));
+    for (const Duration backdate : kBackdates) {
+      KONSUL_RETURN_IF_ERROR(Call("POST", absl::StrCat(mount, "/roles/", RoleOf(backdate)),
+                                  {{"allow_any_name", true},
+                                   {"enforce_hostnames", false},
+                                   {"allowed_uri_sans", "spiffe://*"},
+                                   {"key_type", "any"},
+                                   {"use_csr_common_name", false},
+                                   {"use_csr_sans", false},
+                                   {"no_store", true},
+                                   {"max_ttl", Seconds(config.intermediate_ttl)},
+                                   {"not_before_duration", Seconds(backdate)}})
+                                 .status());
+    }
+    json::object body;
+    AddKeyType(body);
+    KONSUL_ASSIGN_OR_RETURN(const json::value made,
+                            Call("POST", mount + "/intermediate/generate/internal", body));
+    const absl::StatusOr<std::string> certificate = sign(TextAt(made, "/data/csr"));
+    if (!certificate.ok()) {  // or each retry would leave a key behind
+      Call("DELETE", absl::StrCat(mount, "/key/", TextAt(made, "/data/key_id"))).IgnoreError();
+      return certificate.status();
+    }
+    KONSUL_ASSIGN_OR_RETURN(
+        const json::value stored,
+        Call("POST", mount + "/intermediate/set-signed", {{"certificate", *certificate}}));
+    const std::string id = TextAt(stored, "/data/imported_issuers/0");
+    if (id.empty()) return absl::UnavailableError("Vault has not imported the intermediate");
+    return Issuer{*certificate, absl::StrCat(mount, "/issuer/", id)};
+  }
+
+  absl::StatusOr<std::string> Sign(const Issuer& issuer, const std::string& request,
+                                   const Profile& profile) override {
+    json::object body = BodyOf(profile);
+    body["csr"] = request;
+    // For an intermediate, the path is one that the policies written for Consul allow.
+    if (profile.authority) body["issuer_ref"] = issuer.key.substr(issuer.key.rfind('/') + 1);
+    absl::StatusOr<std::string> certificate;
+    for (const Duration backdate : kBackdates) {
+      body["not_before_duration"] = Seconds(backdate);
+      certificate = CertificateOf(profile.authority ? vault_.root_path + "/root/sign-intermediate"
+                                                    : issuer.key + "/sign/" + RoleOf(backdate),
+                                  body);
+      if (!absl::StrContains(certificate.status().message(), "notBefore")) break;
+    }
+    // Other errors, such as a missing role, are not the caller's.
+    const absl::string_view error = certificate.status().message();
+    if (!absl::IsInvalidArgument(certificate.status()) || absl::StrContains(error, "csr") ||
+        absl::StrContains(error, "certificate request")) {
+      return certificate;
+    }
+    return absl::UnavailableError(error);
+  }
+
+  void Discard(const Issuer& intermediate) override {
+    const absl::StatusOr<json::value> found = Call("GET", intermediate.key);
+    if (!found.ok() || !Call("DELETE", intermediate.key).ok()) return;
+    Call("DELETE", vault_.intermediate_path + "/key/" + TextAt(*found, "/data/key_id"))
+        .IgnoreError();
+  }
+
+  absl::StatusOr<std::string> CrossSign(const Issuer& issuer, const std::string& root) override {
+    const size_t mount_end = issuer.key.rfind("/issuer/");
+    auto crossed = CertificateOf(issuer.key + "/sign-self-issued", {{"certificate", root}});
+    if (crossed.ok()) return crossed;
+    return CertificateOf(
+        issuer.key.substr(0, mount_end) + "/root/sign-self-issued",
+        {{"certificate", root}, {"issuer_ref", issuer.key.substr(issuer.key.rfind('/') + 1)}});
+  }
+
+  absl::Status Maintain() override {
+    if (!vault_.login_type.empty() || env_.clock.Now() < renew_at_) return absl::OkStatus();
+    const absl::StatusOr<json::value> renewed = Call("POST", "auth/token/renew-self");
+    if (renewed.ok()) Schedule(*renewed);
+    if (!absl::IsInvalidArgument(renewed.status())) return renewed.status();
+    renew_at_ = env_.After(kTokenRetry);  // it is not renewable, as a root token
+    return absl::OkStatus();
+  }
+
+ private:
+  json::object BodyOf(const Profile& profile) const {
+    return {{"common_name", profile.common_name},
+            {"exclude_cn_from_sans", true},
+            {"uri_sans", json::array{json::value(profile.uri)}},
+            {"alt_names", absl::StrJoin(profile.dns_names, ",")},
+            {"not_before_duration", Seconds(kClockSkew)},
+            {"not_after",
+             record::FormatRfc3339({profile.not_after.ns / 1'000'000'000 * 1'000'000'000})}};
+  }
+  void AddKeyType(json::object& body) const {
+    body["key_type"] = config.key.type;
+    body["key_bits"] = config.key.bits;
+  }
+
+  // NotFound if the mount is missing or has no root.
+  absl::StatusOr<Issuer> DefaultRoot() {
+    const absl::StatusOr<json::value> found =
+        Call("GET", vault_.root_path + "/issuer/default/json");
+    if (absl::StrContains(found.status().message(), "no default issuer")) {
+      return absl::NotFoundError(found.status().message());
+    }
+    // Vault hides a missing mount from a token without permissions below it.
+    if (absl::IsPermissionDenied(found.status()) &&
+        absl::IsInvalidArgument(Call("GET", "sys/mounts/" + vault_.root_path).status())) {
+      return absl::NotFoundError(found.status().message());
+    }
+    KONSUL_RETURN_IF_ERROR(found.status());
+    Issuer root{.key =
+                    absl::StrCat(vault_.root_path, "/issuer/", TextAt(*found, "/data/issuer_id"))};
+    for (int i = 0;; ++i) {
+      const std::string next = NormalizePem(TextAt(*found, absl::StrCat("/data/ca_chain/", i)));
+      if (next.empty()) return root;
+      root.certificate += next;
+    }
+  }
+
+  // A token may lack access to sys/mounts if the operator manages the mount.
+  absl::Status Mount(const std::string& mount, Duration lifetime) {
+    const absl::Status found = Call("GET", "sys/mounts/" + mount).status();
+    if (found.ok() || absl::IsPermissionDenied(found)) return absl::OkStatus();
+    if (!absl::IsInvalidArgument(found) && !absl::IsNotFound(found)) return found;
+    return Call("POST", "sys/mounts/" + mount,
+                {{"type", "pki"}, {"config", {{"max_lease_ttl", Seconds(lifetime)}}}})
+        .status();
+  }
+
+  absl::StatusOr<std::string> CertificateOf(const std::string& path, const json::object& body) {
+    KONSUL_ASSIGN_OR_RETURN(const json::value response, Call("POST", path, body));
+    return NormalizePem(TextAt(response, "/data/certificate"));
+  }
+
+  void Schedule(const json::value& response) {
+    const json::value* lease = At(response, "/auth/lease_duration");
+    const int64_t seconds = lease != nullptr && lease->is_int64() ? lease->get_int64() : 0;
+    renew_at_ = env_.After(seconds <= 0 ? 1h : 1s * std::min<int64_t>(seconds, 86'400) / 3);
+  }
+
+  // Each server logs in for itself, and again before its token expires.
+  absl::Status LogIn() {
+    KONSUL_RETURN_IF_ERROR(login_.Lock(env_.After(kTimeout)));
+    const fiber::MutexLock lock(login_);
+    if (env_.clock.Now() < renew_at_) return absl::OkStatus();
+    json::object body = vault_.login;
+    // Only this file: a configurable path would let the API send any file to any address.
+    if (vault_.login_type == "kubernetes" && !body.contains("jwt")) {
+      KONSUL_ASSIGN_OR_RETURN(const std::string jwt, options_.pki->ReadFile(kServiceAccountToken));
+      body["jwt"] = std::string(absl::StripAsciiWhitespace(jwt));
+    }
+    KONSUL_ASSIGN_OR_RETURN(const json::value response,
+                            Send("POST", "auth/" + vault_.login_path + "/login", body, ""));
+    const std::string token = TextAt(response, "/auth/client_token");
+    if (token.empty() || !absl::c_all_of(token, absl::ascii_isgraph)) {
+      return absl::UnavailableError("the Vault login returned no token");
+    }
+    token_ = token;
+    Schedule(response);
+    return absl::OkStatus();
+  }
+
+  absl::StatusOr<json::value> Call(absl::string_view method, const std::string& path,
+                                   const json::object& body = {}) {
+    if (vault_.login_type.empty()) return Send(method, path, body, token_);
+    KONSUL_RETURN_IF_ERROR(LogIn());
+    absl::StatusOr<json::value> response = Send(method, path, body, token_);
+    if (absl::StrContains(response.status().message(), "invalid token"))
+      renew_at_ = Instant::Past();
+    return response;
+  }
+
+  // InvalidArgument, PermissionDenied and NotFound stand for Vault's 400, 403 and 404.
+  absl::StatusOr<json::value> Send(absl::string_view method, const std::string& path,
+                                   const json::object& body, const std::string& token) {
+    absl::string_view host = absl::StripSuffix(vault_.address, "/");
+    const bool secure = absl::ConsumePrefix(&host, "https://");
+    const bool plain = !secure && absl::ConsumePrefix(&host, "http://");
+    const auto server = env::Endpoint::Parse(host, secure ? 443 : 80);
+    if (!(plain || (secure && options_.tls != nullptr)) || !server.ok() ||
+        host.find_first_of("/@") != host.npos || !absl::c_all_of(host, absl::ascii_isgraph)) {
+      return absl::FailedPreconditionError("the Vault Address must be http[s]://HOST[:PORT]");
+    }
+    http::Request request = http::Request::Make(method, "/v1/" + http::EncodePath(path),
+                                                method == "POST" ? json::serialize(body) : "");
+    request.headers.Set("Host", host);
+    if (!token.empty()) request.headers.Set("X-Vault-Token", token);
+    if (!vault_.name_space.empty()) request.headers.Set("X-Vault-Namespace", vault_.name_space);
+    std::unique_ptr<env::Network> tls;
+    const env::Tls::Peer peer{vault_.server_name.empty() ? server->host : vault_.server_name,
+                              vault_.skip_verify};
+    if (secure && vault_.ca_file.empty()) {
+      tls = options_.tls->Over(env_.network, peer);
+    } else if (secure) {
+      const absl::StatusOr<std::string> trusted = options_.pki->ReadFile(vault_.ca_file);
+      if (!trusted.ok()) return absl::UnavailableError(trusted.status().message());
+      tls = options_.tls->OverWith(env_.network, peer, *trusted);
+    }
+    const absl::StatusOr<http::Response> response = fetch_(
+        secure ? *tls : env_.network, *server, request, kResponseBytesMax, env_.After(kTimeout));
+    if (absl::IsCancelled(response.status())) return response.status();
+    if (!response.ok()) {
+      return absl::UnavailableError(
+          absl::StrCat("cannot reach Vault at ", host, ": ", response.status().message()));
+    }
+    json::value parsed = record::ParseJson(response->body).value_or(nullptr);
+    if (response->status / 100 == 2) return parsed;
+    using enum absl::StatusCode;
+    return absl::Status(response->status == 400   ? kInvalidArgument
+                        : response->status == 403 ? kPermissionDenied
+                        : response->status == 404 ? kNotFound
+                                                  : kUnavailable,
+                        absl::StrCat("Vault returned ", response->status, " for ", method, " ",
+                                     path, ": ", TextAt(parsed, "/errors/0").substr(0, 512)));
+  }
+
+  const Config::Vault& vault_ = config.vault;
+  const env::Env env_;
+  const api::MeshOptions& options_;
+  const Fetch fetch_;
+  std::string token_;
+  Instant renew_at_ = Instant::Past();
+  fiber::Mutex login_;
+};
+
+}  // namespace
+
+std::unique_ptr<Provider> MakeBuiltInProvider(Config config, env::Pki& pki) {
+  return std::make_unique<BuiltIn>(std::move(config), pki);
+}
+
+std::unique_ptr<Provider> MakeVaultProvider(Config config, const env::Env& env,
+                                            const api::MeshOptions& options, Fetch fetch) {
+  return std::make_unique<Vault>(std::move(config), env, options, std::move(fetch));
+}
+
+}  // namespace konsul::ca

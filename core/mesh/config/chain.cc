@@ -1,0 +1,397 @@
+#include "core/mesh/config/chain.h"
+
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+#include <boost/json/serialize.hpp>
+#include <boost/json/string.hpp>
+#include <boost/json/value.hpp>
+#include <cstddef>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/algorithm/container.h"
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/string_view.h"
+#include "core/base/status.h"
+#include "core/base/time.h"
+#include "core/mesh/config/chain_parts.h"
+#include "core/mesh/config/entry.h"
+#include "core/mesh/config/place.h"
+#include "core/mesh/defaults/json.h"
+#include "core/record/text.h"
+
+namespace konsul::mesh {
+namespace {
+
+namespace json = boost::json;
+using central::AsObject;
+using central::IsEmpty;
+using central::ListOf;
+using central::MemberOf;
+using central::ObjectOf;
+using central::SetIfAny;
+using central::TextOf;
+
+constexpr Duration kDefaultConnectTimeout = 5s;
+constexpr char kTenancy[] = ".default.default";  // namespace and partition
+
+struct Target {
+  std::string service, subset, datacenter;
+
+  std::string Qualified() const { return subset.empty() ? service : subset + "." + service; }
+  std::string Id() const { return absl::StrCat(Qualified(), kTenancy, ".", datacenter); }
+  // With the members of a redirect, failover, route destination or split.
+  Target With(const json::object& change) const {
+    Target next = *this;
+    if (std::string name = TextOf(change, "Service"); !name.empty() && name != service) {
+      next = {std::move(name), "", datacenter};
+    }
+    if (std::string name = TextOf(change, "ServiceSubset"); !name.empty()) next.subset = name;
+    if (std::string name = TextOf(change, "Datacenter"); !name.empty()) next.datacenter = name;
+    return next;
+  }
+  friend bool operator==(const Target&, const Target&) = default;
+};
+
+Duration DurationOf(const json::object& object, absl::string_view name) {
+  return record::ParseDuration(TextOf(object, name)).value_or(Duration());
+}
+
+bool IsDefault(const json::object& resolver) {
+  return absl::c_all_of(resolver, [](const json::key_value_pair& member) {
+    constexpr const char* kActive[] = {"DefaultSubset", "Subsets",        "Redirect",
+                                       "Failover",      "ConnectTimeout", "RequestTimeout",
+                                       "LoadBalancer"};
+    return !absl::c_linear_search(kActive, member.key());
+  });
+}
+
+// For one chain. Methods that return a string return the key of a node in `nodes_`.
+class Compiler {
+ public:
+  Compiler(Entries& entries, const ChainRequest& request) : entries_(entries), request_(request) {}
+
+  absl::StatusOr<json::object> Compile() {
+    KONSUL_ASSIGN_OR_RETURN(const std::string start, Start());
+    if (routes_ && !IsHttp(protocol_)) {
+      return Refusal(
+          " uses a protocol ", InQuotes(protocol_),
+          absl::StrCat(" that does not permit advanced routing or splitting behavior; service ",
+                       InQuotes(first_service_), " has ", InQuotes(protocol_),
+                       ": set Protocol to http, http2 or grpc in its service-defaults entry"));
+    }
+    if (!request_.protocol.empty() && request_.protocol != protocol_) {
+      protocol_ = customized_.protocol = request_.protocol;
+    }
+    KONSUL_ASSIGN_OR_RETURN(const json::object* defaults, Find(kServiceDefaults, request_.service));
+    const json::object& resolver = ObjectOf(nodes_.at(start), "Resolver");
+    json::object chain = {{"ServiceName", request_.service},
+                          {"Namespace", "default"},
+                          {"Partition", "default"},
+                          {"Datacenter", request_.datacenter}};
+    SetIfAny(chain, "CustomizationHash", json::string(CustomizationHash(customized_)));
+    SetIfAny(chain, "Default",
+             resolver.contains("Default") &&
+                 TextOf(targets_.at(TextOf(resolver, "Target")), "Service") == request_.service);
+    chain["Protocol"] = protocol_;
+    SetIfAny(chain, "ServiceMeta", MemberOf(*defaults, "Meta"));
+    chain["StartNode"] = start;
+    // Splitters that were only nested in others are left out.
+    for (auto& [key, node] : nodes_) {
+      const bool used = key == start || !node.contains("Splits") || routed_.contains(key);
+      if (used) Members(chain, "Nodes")[key] = std::move(node);
+    }
+    for (auto& [id, target] : targets_) Members(chain, "Targets")[id] = std::move(target);
+    return chain;
+  }
+
+ private:
+  static json::object& Members(json::object& object, const char* name) {
+    return object.emplace(name, json::object()).first->value().get_object();
+  }
+
+  absl::Status Refusal(const absl::AlphaNum& a, const absl::AlphaNum& b,
+                       const absl::AlphaNum& c) const {
+    return absl::FailedPreconditionError(
+        absl::StrCat("discovery chain ", InQuotes(request_.service), a, b, c));
+  }
+
+  // Bounds both the result and the work: nested splitters multiply.
+  absl::Status Charge(size_t bytes) {
+    bytes_ += bytes;
+    if (bytes_ <= kChainBytesMax) return entries_.Work(bytes);
+    return Refusal(" is larger than ", kChainBytesMax, " bytes; use fewer splits and failovers");
+  }
+  absl::Status Charge(const json::object& part) { return Charge(json::serialize(part).size()); }
+
+  // Empty if there is no such entry.
+  absl::StatusOr<const json::object*> Find(absl::string_view kind, absl::string_view name) {
+    KONSUL_ASSIGN_OR_RETURN(const json::object* entry, entries_.Find(kind, name));
+    return entry == nullptr ? &none_ : entry;
+  }
+
+  // A router or splitter; empty also if the upstream's protocol disables them.
+  absl::StatusOr<const json::object*> FindL7(absl::string_view kind, absl::string_view name) {
+    KONSUL_ASSIGN_OR_RETURN(const json::object* entry, Find(kind, name));
+    if (entry->empty()) return entry;
+    if (request_.protocol.empty() || IsHttp(request_.protocol)) {
+      routes_ = true;
+      return entry;
+    }
+    customized_.protocol = request_.protocol;
+    return &none_;
+  }
+
+  absl::Status NoteProtocol(const std::string& service) {
+    KONSUL_ASSIGN_OR_RETURN(const std::string protocol, ProtocolOf(entries_, service));
+    if (protocol_.empty()) first_service_ = service;
+    if (protocol_.empty()) protocol_ = protocol;
+    if (protocol == protocol_) return absl::OkStatus();
+    return Refusal(" uses inconsistent protocols; service ", InQuotes(service),
+                   absl::StrCat(" has ", InQuotes(protocol), " which is not ", InQuotes(protocol_),
+                                ", the protocol of service ", InQuotes(first_service_),
+                                ": set the same Protocol in their service-defaults entries"));
+  }
+
+  absl::StatusOr<std::string> Start() {
+    const Target own = {request_.service, "", request_.datacenter};
+    KONSUL_ASSIGN_OR_RETURN(const json::object* router, FindL7(kServiceRouter, own.service));
+    if (router->empty()) return Next(own, "");
+    KONSUL_RETURN_IF_ERROR(NoteProtocol(own.service));
+    const std::string name = own.service + kTenancy;
+    path_.push_back("router:" + name);
+    json::array routes = ListOf(*router, "Routes");
+    routes.push_back(json::object{
+        {"Match", json::object{{"HTTP", json::object{{"PathPrefix", "/"}}}}},
+        {"Destination",
+         json::object{
+             {"Service", own.service}, {"Namespace", "default"}, {"Partition", "default"}}}});
+    const std::string from = NameOf(kServiceRouter, own.service);
+    for (json::value& route : routes) {
+      KONSUL_ASSIGN_OR_RETURN(const std::string next,
+                              Next(own.With(ObjectOf(AsObject(route), "Destination")), from));
+      routed_.insert(next);
+      route = json::object{{"Definition", route}, {"NextNode", next}};
+      KONSUL_RETURN_IF_ERROR(Charge(route.get_object()));
+    }
+    nodes_[path_[0]] = {{"Type", "router"}, {"Name", name}, {"Routes", std::move(routes)}};
+    return path_[0];
+  }
+
+  // `from` names the entry that refers to the target.
+  absl::StatusOr<std::string> Next(const Target& target, const std::string& from) {
+    if (!target.subset.empty()) return Resolver(target, from);
+    KONSUL_ASSIGN_OR_RETURN(const json::object* splitter, FindL7(kServiceSplitter, target.service));
+    return splitter->empty() ? Resolver(target, from) : Splitter(target, *splitter);
+  }
+
+  absl::StatusOr<std::string> Splitter(const Target& own, const json::object& splitter) {
+    const std::string name = own.service + kTenancy, key = "splitter:" + name;
+    const bool cycle = absl::c_linear_search(path_, key);
+    if (nodes_.contains(key)) return key;
+    path_.push_back(key);
+    if (cycle) {
+      return absl::FailedPreconditionError(
+          absl::StrCat("detected circular reference: [", absl::StrJoin(path_, " -> "), "]"));
+    }
+    if (++depth_ > kChainDepthMax)
+      return Refusal(" nests more than ", kChainDepthMax, " splitters");
+    const std::string from = NameOf(kServiceSplitter, own.service);
+    json::array splits;
+    json::value balancer;
+    for (const json::value& each : ListOf(splitter, "Splits")) {
+      const json::object& definition = AsObject(each);
+      const Target target = own.With(definition);
+      KONSUL_ASSIGN_OR_RETURN(const std::string next,
+                              absl::EqualsIgnoreCase(target.service, own.service)
+                                  ? Resolver(target, from)
+                                  : Next(target, from));
+      const json::object& node = nodes_.at(next);
+      for (const json::value& inner : ListOf(node, "Splits")) {
+        splits.push_back(NestSplit(definition, AsObject(inner)));
+        KONSUL_RETURN_IF_ERROR(Charge(splits.back().get_object()));
+      }
+      if (!node.contains("Resolver")) continue;
+      json::object split = {{"Definition", definition}};
+      SetIfAny(split, "Weight", MemberOf(definition, "Weight"));
+      split["NextNode"] = next;
+      KONSUL_RETURN_IF_ERROR(Charge(split));
+      splits.push_back(std::move(split));
+      // A route has one hash policy, so the first one applies to all splits.
+      const json::object& candidate = ObjectOf(node, "LoadBalancer");
+      const std::string policy = TextOf(candidate, "Policy");
+      if (balancer.is_null() && (policy == "ring_hash" || policy == "maglev")) {
+        KONSUL_RETURN_IF_ERROR(Charge(candidate));
+        balancer = candidate;
+      }
+    }
+    path_.pop_back();
+    --depth_;
+    nodes_[key] = {{"Type", "splitter"}, {"Name", name}, {"Splits", std::move(splits)}};
+    SetIfAny(nodes_[key], "LoadBalancer", std::move(balancer));
+    return key;
+  }
+
+  absl::StatusOr<std::string> Resolver(Target target, const std::string& from) {
+    KONSUL_ASSIGN_OR_RETURN(const json::object* entry, Resolve(target, from));
+    const std::string id = target.Id(), key = "resolver:" + id;
+    if (nodes_.contains(key)) return key;
+    json::object resolver = {{"ConnectTimeout", MemberOf(targets_.at(id), "ConnectTimeout")}};
+    SetIfAny(resolver, "Default", IsDefault(*entry));
+    SetIfAny(resolver, "RequestTimeout", MemberOf(*entry, "RequestTimeout"));
+    resolver["Target"] = id;
+    KONSUL_ASSIGN_OR_RETURN(json::array failover, FailoverOf(target, *entry));
+    if (!failover.empty()) Members(resolver, "Failover")["Targets"] = std::move(failover);
+    json::object& node = nodes_[key];
+    node = {{"Type", "resolver"}, {"Name", id}, {"Resolver", std::move(resolver)}};
+    SetIfAny(node, "LoadBalancer", MemberOf(*entry, "LoadBalancer"));
+    KONSUL_RETURN_IF_ERROR(Charge(node));
+    return key;
+  }
+
+  // The IDs of the targets. Their own failovers are not followed.
+  absl::StatusOr<json::array> FailoverOf(const Target& own, const json::object& resolver) {
+    const json::object& all = ObjectOf(resolver, "Failover");
+    const json::object& failover = ObjectOf(all, all.contains(own.subset) ? own.subset : "*");
+    std::vector<Target> targets;
+    for (const json::value& datacenter : ListOf(failover, "Datacenters")) {
+      targets.push_back(own.With(failover).With({{"Datacenter", datacenter}}));
+    }
+    for (const json::value& each : ListOf(failover, "Targets")) {
+      targets.push_back(own.With(AsObject(each)));
+    }
+    if (targets.empty()) targets.push_back(own.With(failover));
+    KONSUL_RETURN_IF_ERROR(Charge(targets.size() * own.service.size()));
+    json::array ids;
+    for (Target& target : targets) {
+      if (target == own) continue;
+      KONSUL_RETURN_IF_ERROR(Resolve(target, NameOf(kServiceResolver, own.service)).status());
+      ids.emplace_back(target.Id());
+    }
+    return ids;
+  }
+
+  // Applies redirects and the default subset to `target`, and adds it. Returns its resolver.
+  absl::StatusOr<const json::object*> Resolve(Target& target, std::string from) {
+    std::vector<std::string> visited;
+    for (size_t redirects = 0; redirects <= kChainDepthMax;) {
+      KONSUL_RETURN_IF_ERROR(NoteProtocol(target.service));
+      KONSUL_ASSIGN_OR_RETURN(const json::object* resolver, Find(kServiceResolver, target.service));
+      const bool cycle = absl::c_linear_search(visited, target.Id());
+      visited.push_back(target.Id());
+      KONSUL_RETURN_IF_ERROR(Charge(visited.back().size()));
+      if (cycle) {
+        return absl::FailedPreconditionError(absl::StrCat("detected circular resolver redirect: [",
+                                                          absl::StrJoin(visited, " -> "), "]"));
+      }
+      Target next = target.With(ObjectOf(*resolver, "Redirect"));
+      if (next != target) {
+        ++redirects;
+      } else if (next.subset.empty()) {
+        next.subset = TextOf(*resolver, "DefaultSubset");
+      }
+      if (next == target) {
+        KONSUL_RETURN_IF_ERROR(AddTarget(target, *resolver, from));
+        return resolver;
+      }
+      from = NameOf(kServiceResolver, target.service);
+      target = std::move(next);
+    }
+    return Refusal(" has more than ", kChainDepthMax, " consecutive redirects");
+  }
+
+  absl::Status AddTarget(const Target& target, const json::object& resolver,
+                         const std::string& from) {
+    const std::string id = target.Id();
+    if (const auto known = targets_.find(id); known != targets_.end()) {
+      if (TextOf(known->second, "Service") == target.service) return absl::OkStatus();
+      return Refusal(" has two targets with the ID ", InQuotes(id), "; rename a service or subset");
+    }
+    if (targets_.size() == kChainTargetsMax) {
+      return Refusal(" has more than ", kChainTargetsMax, " targets");
+    }
+    const json::object& subsets = ObjectOf(resolver, "Subsets");
+    if (!target.subset.empty() && !subsets.contains(target.subset)) {
+      return absl::FailedPreconditionError(
+          absl::StrCat("service ", InQuotes(target.service), " does not have a subset named ",
+                       InQuotes(target.subset), " (used by ", from, ")"));
+    }
+    Duration timeout = DurationOf(resolver, "ConnectTimeout");
+    if (timeout <= Duration()) timeout = kDefaultConnectTimeout;
+    if (request_.connect_timeout > Duration() && request_.connect_timeout != timeout) {
+      timeout = customized_.connect_timeout = request_.connect_timeout;
+    }
+    KONSUL_ASSIGN_OR_RETURN(const json::object* defaults, Find(kServiceDefaults, target.service));
+    const std::string external = TextOf(*defaults, "ExternalSNI");
+    json::object gateway;
+    if (external.empty()) {
+      KONSUL_ASSIGN_OR_RETURN(const std::string mode, GatewayMode(*defaults));
+      SetIfAny(gateway, "Mode", json::string(mode));
+    } else {
+      KONSUL_RETURN_IF_ERROR(CheckExternal(target.service, resolver));
+    }
+    const std::string name = absl::StrCat(target.Qualified(), ".default.", target.datacenter,
+                                          ".internal.", request_.trust_domain);
+    json::object& shown = targets_[id];
+    shown = {{"ID", id}, {"Service", target.service}};
+    SetIfAny(shown, "ServiceSubset", json::string(target.subset));
+    shown["Namespace"] = "default";
+    shown["Partition"] = "default";
+    shown["Datacenter"] = target.datacenter;
+    shown["MeshGateway"] = std::move(gateway);
+    shown["Subset"] = ObjectOf(subsets, target.subset);
+    shown["ConnectTimeout"] = record::FormatDuration(timeout);
+    SetIfAny(shown, "External", !external.empty());
+    shown["SNI"] = external.empty() ? name : external;
+    shown["Name"] = name;
+    return Charge(shown);
+  }
+
+  absl::StatusOr<std::string> GatewayMode(const json::object& defaults) {
+    std::string mode = central::GatewayModeOf(defaults);
+    if (mode.empty()) {
+      KONSUL_ASSIGN_OR_RETURN(const json::object* global, Find(kProxyDefaults, "global"));
+      mode = central::GatewayModeOf(*global);
+    }
+    if (request_.mesh_gateway.empty() || request_.mesh_gateway == mode) return mode;
+    return customized_.mesh_gateway = request_.mesh_gateway;
+  }
+
+  static absl::Status CheckExternal(const std::string& service, const json::object& resolver) {
+    for (const auto& [member, noun] :
+         {std::pair("Redirect", "redirects"), {"Subsets", "subsets"}, {"Failover", "failover"}}) {
+      if (IsEmpty(MemberOf(resolver, member))) continue;
+      return absl::FailedPreconditionError(absl::StrCat("service ", InQuotes(service),
+                                                        " has an external SNI set; cannot define ",
+                                                        noun, " for external services"));
+    }
+    return absl::OkStatus();
+  }
+
+  Entries& entries_;
+  const ChainRequest& request_;
+  const json::object none_;
+  ChainRequest customized_;  // the overrides that changed something
+  std::string protocol_;
+  std::string first_service_;      // the one that set `protocol_`
+  bool routes_ = false;            // whether it has a router or splitter
+  std::vector<std::string> path_;  // the nodes that are being compiled
+  std::set<std::string> routed_;   // the nodes that the router refers to
+  std::map<std::string, json::object> nodes_, targets_;
+  size_t depth_ = 0, bytes_ = 0;
+};
+
+}  // namespace
+
+absl::StatusOr<json::object> CompileChain(Entries& entries, const ChainRequest& request) {
+  return Compiler(entries, request).Compile();
+}
+
+}  // namespace konsul::mesh

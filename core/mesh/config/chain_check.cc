@@ -1,0 +1,179 @@
+// CheckChains of chain.h.
+#include <boost/json/object.hpp>
+#include <boost/json/value.hpp>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/algorithm/container.h"
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/string_view.h"
+#include "core/base/status.h"
+#include "core/mesh/config/chain.h"
+#include "core/mesh/config/chain_parts.h"
+#include "core/mesh/config/entry.h"
+#include "core/mesh/config/place.h"
+#include "core/mesh/defaults/json.h"
+
+namespace konsul::mesh {
+namespace {
+
+namespace json = boost::json;
+using central::AsObject;
+using central::ListOf;
+using central::ObjectOf;
+using central::TextOf;
+
+// Service names by their lower case.
+using Names = std::map<std::string, std::string>;
+
+bool Add(Names& names, const std::string& name) {
+  return names.emplace(absl::AsciiStrToLower(name), name).second;
+}
+
+// The services that a router, splitter or resolver names, in lower case.
+std::set<std::string> ReferencesOf(const json::object& entry) {
+  std::set<std::string> services;
+  const auto add = [&](const json::object& part) {
+    services.insert(absl::AsciiStrToLower(TextOf(part, "Service")));
+  };
+  for (const json::value& route : ListOf(entry, "Routes")) {
+    add(ObjectOf(AsObject(route), "Destination"));
+  }
+  for (const json::value& split : ListOf(entry, "Splits")) add(AsObject(split));
+  add(ObjectOf(entry, "Redirect"));
+  for (const auto& failover : ObjectOf(entry, "Failover")) {
+    add(AsObject(failover.value()));
+    for (const json::value& each : ListOf(AsObject(failover.value()), "Targets")) {
+      add(AsObject(each));
+    }
+  }
+  services.erase("");
+  return services;
+}
+
+// Adds the services whose chains lead to one of `affected`.
+absl::Status AddReferrers(Entries& entries, Names& affected) {
+  std::map<std::string, std::vector<std::string>> referrers;
+  for (const absl::string_view kind : {kServiceResolver, kServiceSplitter}) {
+    KONSUL_RETURN_IF_ERROR(entries.ForEach(kind, [&](const json::object& entry) {
+      for (const std::string& to : ReferencesOf(entry)) {
+        referrers[to].push_back(TextOf(entry, "Name"));
+      }
+      return absl::OkStatus();
+    }));
+  }
+  std::vector<std::string> pending;
+  for (const auto& [key, name] : affected) pending.push_back(key);
+  while (!pending.empty()) {
+    const auto found = referrers.find(pending.back());
+    pending.pop_back();
+    if (found == referrers.end()) continue;
+    for (const std::string& name : found->second) {
+      if (Add(affected, name)) pending.push_back(absl::AsciiStrToLower(name));
+    }
+  }
+  // A router is part of its own service's chain only.
+  Names routed;
+  KONSUL_RETURN_IF_ERROR(entries.ForEach(kServiceRouter, [&](const json::object& entry) {
+    for (const std::string& to : ReferencesOf(entry)) {
+      if (affected.contains(to)) Add(routed, TextOf(entry, "Name"));
+    }
+    return absl::OkStatus();
+  }));
+  affected.merge(routed);
+  return absl::OkStatus();
+}
+
+absl::Status CheckIntentions(Entries& entries, const json::object& intentions) {
+  const std::string service = TextOf(intentions, "Name");
+  const bool l7 = absl::c_any_of(ListOf(intentions, "Sources"), [](const json::value& source) {
+    return !ListOf(AsObject(source), "Permissions").empty();
+  });
+  if (!l7 || service == "*") return absl::OkStatus();
+  KONSUL_ASSIGN_OR_RETURN(const ChainOutline chain, OutlineOf(entries, service));
+  if (IsHttp(chain.protocol)) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      absl::StrCat("service ", InQuotes(service), " has protocol ", InQuotes(chain.protocol),
+                   ", which is incompatible with L7 intentions permissions"));
+}
+
+// Checks the `affected` services, or all. Unless `strict`, a TCP listener may keep a service that
+// has become HTTP without routing: otherwise neither protocol could be changed first.
+absl::Status CheckIngress(Entries& entries, const json::object& gateway, const Names* affected,
+                          bool strict) {
+  for (const json::value& listener : ListOf(gateway, "Listeners")) {
+    const std::string protocol = TextOf(AsObject(listener), "Protocol");
+    for (const json::value& each : ListOf(AsObject(listener), "Services")) {
+      const std::string service = TextOf(AsObject(each), "Name");
+      if (service == "*") continue;
+      if (affected != nullptr && !affected->contains(absl::AsciiStrToLower(service))) continue;
+      KONSUL_ASSIGN_OR_RETURN(const ChainOutline chain, OutlineOf(entries, service));
+      if (chain.protocol == protocol || (!strict && protocol == "tcp" && !chain.routes)) continue;
+      return absl::FailedPreconditionError(
+          absl::StrCat("service ", InQuotes(service), " has protocol ", InQuotes(chain.protocol),
+                       ", which does not match defined listener protocol ", InQuotes(protocol),
+                       " (in ", NameOf(kIngressGateway, TextOf(gateway, "Name")), ")"));
+    }
+  }
+  return absl::OkStatus();
+}
+
+absl::Status CheckGateway(Entries& entries, absl::string_view kind, const json::object& gateway) {
+  const absl::string_view other = kind == kIngressGateway ? kTerminatingGateway : kIngressGateway;
+  const std::string name = TextOf(gateway, "Name");
+  KONSUL_ASSIGN_OR_RETURN(const json::object* clash, entries.Find(other, name));
+  if (clash == nullptr) return CheckIngress(entries, gateway, nullptr, true);
+  return absl::FailedPreconditionError(
+      absl::StrCat("cannot create a ", InQuotes(kind), " config entry with name ", InQuotes(name),
+                   ", a ", InQuotes(other), " config entry with that name already exists"));
+}
+
+absl::Status CheckAll(Entries& entries) {
+  Names services;
+  for (const absl::string_view kind : {kServiceResolver, kServiceSplitter, kServiceRouter}) {
+    KONSUL_RETURN_IF_ERROR(entries.ForEach(kind, [&](const json::object& entry) {
+      const std::string name = TextOf(entry, "Name");
+      return Add(services, name) ? OutlineOf(entries, name).status() : absl::OkStatus();
+    }));
+  }
+  KONSUL_RETURN_IF_ERROR(entries.ForEach(kIngressGateway, [&](const json::object& gateway) {
+    return CheckIngress(entries, gateway, nullptr, false);
+  }));
+  return entries.ForEach(kServiceIntentions, [&](const json::object& intentions) {
+    return CheckIntentions(entries, intentions);
+  });
+}
+
+}  // namespace
+
+absl::Status CheckChains(Entries& after, absl::string_view kind, absl::string_view name) {
+  if (kind == kMeshKind) return absl::OkStatus();
+  if (kind == kProxyDefaults) return CheckAll(after);
+  if (kind == kServiceIntentions || kind == kIngressGateway || kind == kTerminatingGateway) {
+    KONSUL_ASSIGN_OR_RETURN(const json::object* entry, after.Find(kind, name));
+    if (entry == nullptr) return absl::OkStatus();
+    return kind == kServiceIntentions ? CheckIntentions(after, *entry)
+                                      : CheckGateway(after, kind, *entry);
+  }
+  // The service's own chain first, because its error is the most relevant.
+  KONSUL_RETURN_IF_ERROR(OutlineOf(after, name).status());
+  Names affected;
+  Add(affected, std::string(name));
+  if (kind != kServiceRouter) KONSUL_RETURN_IF_ERROR(AddReferrers(after, affected));
+  for (const auto& [key, service] : affected) {
+    if (service != name) KONSUL_RETURN_IF_ERROR(OutlineOf(after, service).status());
+    KONSUL_ASSIGN_OR_RETURN(const json::object* intentions, after.Find(kServiceIntentions, key));
+    if (intentions != nullptr) KONSUL_RETURN_IF_ERROR(CheckIntentions(after, *intentions));
+  }
+  return after.ForEach(kIngressGateway, [&](const json::object& gateway) {
+    return CheckIngress(after, gateway, &affected, false);
+  });
+}
+
+}  // namespace konsul::mesh

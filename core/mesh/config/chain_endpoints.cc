@@ -1,0 +1,194 @@
+// /v1/discovery-chain and /v1/mesh/service-config (docs/reference/api/discovery-chain.md).
+#include <algorithm>
+#include <boost/json/object.hpp>
+#include <boost/json/value.hpp>
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
+#include "absl/strings/string_view.h"
+#include "core/api/endpoint.h"
+#include "core/api/permission.h"
+#include "core/base/ids.h"
+#include "core/base/status.h"
+#include "core/base/time.h"
+#include "core/http/message.h"
+#include "core/mesh/ca/trust_domain.h"
+#include "core/mesh/config/chain.h"
+#include "core/mesh/config/entry_watch.h"
+#include "core/mesh/config/feature.h"
+#include "core/mesh/config/request.h"
+#include "core/mesh/config/service_config.h"
+#include "core/mesh/config/store.h"
+#include "core/mesh/defaults/json.h"
+#include "core/mesh/defaults/merge.h"
+#include "core/record/json_reader.h"
+#include "core/record/text.h"
+#include "core/state/meta.h"
+#include "core/state/table.h"
+#include "core/state/table_store.h"
+#include "core/state/watch_index.h"
+
+namespace konsul::mesh {
+namespace {
+
+namespace json = boost::json;
+
+constexpr size_t kProtocolBytesMax = 64;
+
+absl::Status Undecodable(absl::string_view name, absl::string_view expected) {
+  return absl::InvalidArgumentError(
+      absl::StrCat("Request decoding failed: ", name, " must be ", expected));
+}
+
+// Keys may be in any case, with or without underscores. Null if `parent` is.
+absl::StatusOr<json::value> Member(const json::value& parent, absl::string_view parent_name,
+                                   absl::string_view name) {
+  if (!parent.is_null() && !parent.is_object()) return Undecodable(parent_name, "a JSON object");
+  for (const auto& [key, value] : central::AsObject(parent)) {
+    if (absl::EqualsIgnoreCase(absl::StrReplaceAll(std::string(key), {{"_", ""}}), name)) {
+      return value;
+    }
+  }
+  return json::value();
+}
+
+// From the body of a POST, or else from the query.
+absl::Status ReadOverrides(const http::Request& request, ChainRequest& chain) {
+  json::value body;
+  if (request.method == "POST") {
+    KONSUL_ASSIGN_OR_RETURN(body, record::ParseJson(request.body));
+  }
+  KONSUL_ASSIGN_OR_RETURN(json::value protocol, Member(body, "the body", "OverrideProtocol"));
+  KONSUL_ASSIGN_OR_RETURN(json::value timeout, Member(body, "the body", "OverrideConnectTimeout"));
+  KONSUL_ASSIGN_OR_RETURN(const json::value gateway,
+                          Member(body, "the body", "OverrideMeshGateway"));
+  KONSUL_ASSIGN_OR_RETURN(json::value mode, Member(gateway, "OverrideMeshGateway", "Mode"));
+  for (const auto& [value, parameter] : {std::pair(&protocol, "override-protocol"),
+                                         {&timeout, "override-connect-timeout"},
+                                         {&mode, "override-mesh-gateway"}}) {
+    if (value->is_null()) *value = std::string(request.Query(parameter).value_or(""));
+  }
+  if (!protocol.is_string() || protocol.get_string().size() > kProtocolBytesMax) {
+    return Undecodable("OverrideProtocol", "the name of a protocol");
+  }
+  chain.protocol = central::AsText(protocol);
+  if (mode != "" && mode != "none" && mode != "local" && mode != "remote") {
+    return absl::InvalidArgumentError("Invalid OverrideMeshGateway.Mode parameter");
+  }
+  chain.mesh_gateway = central::AsText(mode);
+  const std::optional<Duration> duration = timeout == "" ? Duration()
+                                           : timeout.is_int64()
+                                               ? Duration(timeout.get_int64())
+                                               : record::ParseDuration(central::AsText(timeout));
+  if (!duration) return Undecodable("OverrideConnectTimeout", "a duration such as \"5s\"");
+  chain.connect_timeout = *duration;
+  return absl::OkStatus();
+}
+
+// A parked request comes again without its body, so it holds the overrides.
+absl::StatusOr<ChainRequest> OverridesOf(api::Call& call) {
+  const bool posted = call.request.method == "POST";
+  if (const auto& parked = call.request.parked; posted && parked != nullptr) {
+    if (!parked->held.empty()) return *static_cast<ChainRequest*>(parked->held.front().get());
+    return absl::ResourceExhaustedError("The request was delayed by a rate limit; send it again");
+  }
+  ChainRequest overrides;
+  KONSUL_RETURN_IF_ERROR(ReadOverrides(call.request, overrides));
+  if (posted) call.held.push_back(std::make_shared<ChainRequest>(overrides));
+  return overrides;
+}
+
+// EntryWatch does not count its reads, so pipelined requests need this to yield.
+api::Answer Respond(api::Call& call, const json::value& value) {
+  http::Response response = ValueReply(call.request, value);
+  KONSUL_RETURN_IF_ERROR(call.node.long_reads.Work(response.body.size()));
+  return response;
+}
+
+api::Answer ReadChain(api::Call& call) {
+  if (call.rest.empty()) return absl::InvalidArgumentError("Missing chain name");
+  KONSUL_RETURN_IF_ERROR(CheckTenancy(call.request));
+  KONSUL_ASSIGN_OR_RETURN(ChainRequest request, OverridesOf(call));
+  request.service = std::string(call.rest);
+  request.datacenter = std::string(call.request.Query("compile-dc").value_or(""));
+  if (request.datacenter.empty()) request.datacenter = call.node.options.datacenter;
+  KONSUL_RETURN_IF_ERROR(ca::EnsureInitialized(call.node.root));
+  json::object response;
+  const auto query = [&](const state::ReadTxn& txn,
+                         state::WatchSet& watches) -> absl::StatusOr<Index> {
+    // Not from `txn`, which may suspend.
+    KONSUL_ASSIGN_OR_RETURN(request.trust_domain,
+                            ca::TrustDomain(*call.node.store.Read(), &watches));
+    if (request.trust_domain.empty()) {
+      return absl::UnavailableError("The mesh CA is not initialized yet; try again");
+    }
+    const EntryWatch watched(call.node, txn, watches);
+    KONSUL_ASSIGN_OR_RETURN(const Index roots, state::LastChange(watched, state::Table::kCaRoots));
+    StoredEntries entries(watched);
+    KONSUL_ASSIGN_OR_RETURN(response["Chain"], CompileChain(entries, request));
+    return std::max(roots, entries.index());
+  };
+  KONSUL_RETURN_IF_ERROR(api::Freeze(call, query).status());
+  return Respond(call, std::move(response));
+}
+
+api::Answer ReadServiceConfig(api::Call& call) {
+  if (call.rest.empty()) return absl::InvalidArgumentError("Missing service name");
+  KONSUL_RETURN_IF_ERROR(CheckTenancy(call.request));
+  central::Subject subject{std::string(call.rest)};
+  for (const absl::string_view name : call.request.QueryAll("upstream")) {
+    subject.upstreams.emplace(name);
+  }
+  json::object config;
+  const auto query = [&](const state::ReadTxn& txn,
+                         state::WatchSet& watches) -> absl::StatusOr<Index> {
+    const EntryWatch watched(call.node, txn, watches);
+    StoredEntries entries(watched);
+    KONSUL_ASSIGN_OR_RETURN(config, ResolveConfig(entries, subject));
+    return entries.index();
+  };
+  KONSUL_RETURN_IF_ERROR(api::Freeze(call, query).status());
+  return Respond(call, std::move(config));
+}
+
+}  // namespace
+
+api::Endpoints ChainEndpoints() {
+  return {
+      {.method = "GET",
+       .path = "/v1/discovery-chain/{service}",
+       .name = "discoveryChain",
+       .about = "Read a service's compiled discovery chain.",
+       .needs = api::kServiceRead.OnPath(),
+       .handler = &ReadChain,
+       .reads = api::Reads::kBlocking,
+       .parameters = {"compile-dc", "override-protocol", "override-connect-timeout",
+                      "override-mesh-gateway"}},
+      {.method = "POST",
+       .path = "/v1/discovery-chain/{service}",
+       .name = "discoveryChainOverride",
+       .about = "Read a service's discovery chain, compiled with an upstream's overrides.",
+       .needs = api::kServiceRead.OnPath(),
+       .handler = &ReadChain,
+       .reads = api::Reads::kBlocking,
+       .parameters = {"compile-dc"}},
+      {.method = "GET",
+       .path = "/v1/mesh/service-config/{service}",
+       .name = "meshServiceConfig",
+       .about = "Resolve proxy-defaults and service-defaults for a service and its upstreams.",
+       .needs = api::kServiceRead.OnPath(),
+       .handler = &ReadServiceConfig,
+       .reads = api::Reads::kBlocking,
+       .parameters = {"upstream"}},
+  };
+}
+
+}  // namespace konsul::mesh

@@ -1,0 +1,64 @@
+#include "core/mesh/config/entry.h"
+
+#include <boost/json/object.hpp>
+#include <boost/json/parse.hpp>
+#include <boost/json/value.hpp>
+#include <boost/system/error_code.hpp>
+#include <string>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/string_view.h"
+#include "core/mesh/config/schema.h"
+#include "core/record/codec.h"
+#include "core/record/codec_impl.h"
+#include "core/state/table_store.h"
+
+namespace konsul::mesh {
+namespace {
+
+// Null if it is malformed.
+boost::json::value Parsed(const std::string& body) {
+  boost::system::error_code error;
+  return boost::json::parse(body, error);
+}
+
+}  // namespace
+
+std::string EntryKey(absl::string_view kind, absl::string_view name) {
+  return absl::StrCat(kind, absl::string_view("\0", 1), absl::AsciiStrToLower(name));
+}
+
+// Replicas of all versions must agree on this, so it knows nothing of the schema.
+absl::Status Entry::Validate() const {
+  if (kind.empty() || name.empty() || absl::StrContains(kind + name, '\0') ||
+      Key().size() > state::TableStore::kMaxKeySize) {
+    return absl::InvalidArgumentError("the kind or the name of a config entry is malformed");
+  }
+  if (body.size() > kEntryBytesMax) {
+    return absl::InvalidArgumentError(absl::StrCat("the entry is too large: ", body.size(),
+                                                   " bytes, and the limit is ", kEntryBytesMax));
+  }
+  if (Parsed(body).is_object()) return absl::OkStatus();
+  return absl::InvalidArgumentError("the body of a config entry is not a JSON object");
+}
+
+boost::json::object Entry::Json() const {
+  boost::json::object json;
+  json["Kind"] = kind;
+  json["Name"] = name;
+  boost::json::value members = Parsed(body);
+  if (members.is_object()) {
+    for (auto& member : members.get_object()) json.emplace(member.key(), std::move(member.value()));
+  }
+  json["CreateIndex"] = create_index;
+  json["ModifyIndex"] = modify_index;
+  return json;
+}
+
+}  // namespace konsul::mesh
+
+template struct konsul::record::Codec<konsul::mesh::Entry>;

@@ -1,0 +1,29 @@
+// The descriptor of config entries and discovery chains (core/api/feature.h).
+#ifndef KONSUL_CORE_MESH_CONFIG_FEATURE_H_
+#define KONSUL_CORE_MESH_CONFIG_FEATURE_H_
+
+#include <array>
+#include <tuple>
+
+#include "core/api/endpoint.h"
+#include "core/api/feature.h"
+#include "core/mesh/config/entry.h"
+#include "core/mesh/config/write.h"
+
+namespace konsul::mesh {
+
+api::Endpoints ConfigEndpoints();
+api::Endpoints ChainEndpoints();
+api::Endpoints GatewayEndpoints();
+api::Endpoints InstanceEndpoints();
+
+struct Feature : api::Feature {
+  using Commands = std::tuple<Write>;
+  using Records = std::tuple<Entry>;
+  static constexpr std::array kEndpoints = {&ConfigEndpoints, &ChainEndpoints, &GatewayEndpoints,
+                                            &InstanceEndpoints};
+};
+
+}  // namespace konsul::mesh
+
+#endif  // KONSUL_CORE_MESH_CONFIG_FEATURE_H_

@@ -1,0 +1,31 @@
+// Applies proxy-defaults and service-defaults to the registration of a proxy or gateway
+// (docs/reference/api/discovery-chain.md#central-configuration). `service` is a registration as
+// GET /v1/agent/service/ID shows it; members of the wrong type are ignored. Nothing suspends.
+#ifndef KONSUL_CORE_MESH_DEFAULTS_MERGE_H_
+#define KONSUL_CORE_MESH_DEFAULTS_MERGE_H_
+
+#include <boost/json/object.hpp>
+#include <set>
+#include <string>
+
+namespace konsul::central {
+
+// The services whose defaults apply to a registration.
+struct Subject {
+  std::string service;  // a proxy's destination or a gateway's name; empty for anything else
+  std::set<std::string> upstreams = {};
+};
+Subject SubjectOf(const boost::json::object& service);
+
+// The path and query of its GET /v1/mesh/service-config; empty unless it is a proxy or gateway.
+std::string ConfigTarget(const boost::json::object& service);
+
+// Merges the response to that request into Proxy. What the registration sets takes precedence.
+void Merge(const boost::json::object& config, boost::json::object& service);
+
+// The path and query of the discovery chain for an element of the merged Proxy.Upstreams.
+std::string ChainTarget(const boost::json::object& upstream);
+
+}  // namespace konsul::central
+
+#endif  // KONSUL_CORE_MESH_DEFAULTS_MERGE_H_

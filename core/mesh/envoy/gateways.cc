@@ -1,0 +1,222 @@
+// The listeners and routes of mesh, ingress and terminating gateways.
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "core/env/network.h"
+#include "core/mesh/envoy/message.h"
+#include "core/mesh/envoy/parts.h"
+#include "core/mesh/proxycfg/snapshot.h"
+
+namespace konsul::envoy {
+namespace {
+
+// Also finds the option under its older name.
+View GatewayOption(const Context& context, const std::string& name) {
+  const View option = context.config.Option("envoy_gateway_" + name);
+  return option ? option : context.config.Option("envoy_mesh_gateway_" + name);
+}
+
+// The names of the addresses to listen on.
+std::map<env::Endpoint, std::string> BindAddresses(const Context& context) {
+  std::map<env::Endpoint, std::string> addresses;
+  const auto add = [&](const std::string& name, View from) {
+    // A host name, such as that of a load balancer, cannot be bound.
+    const std::string host = from.Option("Address").Text("0.0.0.0");
+    addresses.try_emplace(
+        {IsHostName(host) ? "0.0.0.0" : host, static_cast<uint16_t>(from.Option("Port").Count())},
+        name);
+  };
+  if (!GatewayOption(context, "no_default_bind").Bool()) add("default", context.service);
+  if (GatewayOption(context, "bind_tagged_addresses").Bool()) {
+    for (const auto& [name, from] : context.service["TaggedAddresses"].Members()) add(name, from);
+  }
+  std::vector<View> blocks = GatewayOption(context, "bind_addresses").List();  // as HCL has them
+  blocks.push_back(GatewayOption(context, "bind_addresses"));
+  for (const View block : blocks) {
+    for (const auto& [name, from] : block.Members()) add(name, from);
+  }
+  return addresses;
+}
+
+// A listener that chooses among `chains` by server name, and closes other connections.
+void AddSniListeners(Context& context, const std::vector<Message>& chains) {
+  for (const auto& [address, name] : BindAddresses(context)) {
+    Message listener = Listener(context, name, SocketAddress(address.host, address.port), true);
+    listener.Add("listener_filters", TlsInspector());
+    for (const Message& chain : chains) listener.Add("filter_chains", chain);
+    if (chains.empty()) listener.Add("filter_chains", Message());
+    context.Add(context.out.listeners, std::move(listener));
+  }
+}
+
+void AddMeshGateway(Context& context) {
+  std::set<std::string> datacenters = {absl::AsciiStrToLower(context.snapshot.datacenter)};
+  const std::string local = *datacenters.begin();
+  for (const auto& each : context.snapshot.gateways) {
+    datacenters.insert(absl::AsciiStrToLower(each.first));
+  }
+  std::vector<Message> chains;
+  for (const std::string& datacenter : datacenters) {
+    const std::string cluster = absl::StrCat(datacenter, ".internal.", context.trust_domain);
+    Message chain;
+    chain.Add("filter_chain_match.server_names", "*." + cluster);
+    // The server name selects the cluster. The suffix keeps callers away from the clusters of the
+    // bootstrap file, which lead to the agent and to Envoy's admin interface.
+    if (datacenter == local) {
+      chain.Add("filters", Extension("filters.network.sni_cluster",
+                                     "filters.network.sni_cluster.v3.SniCluster"));
+    }
+    const std::string stats =
+        datacenter == local ? "mesh_gateway_local" : "mesh_gateway_remote." + datacenter;
+    chains.push_back(chain.Add("filters", TcpProxy(context, stats, cluster)));
+  }
+  AddSniListeners(context, chains);
+}
+
+void AddTerminatingGateway(Context& context) {
+  std::vector<Message> chains;
+  std::set<std::string> seen;
+  for (const Backend& backend : Backends(context)) {
+    const std::string& sni = backend.source.cluster;
+    if (absl::StrContains(sni, '*') || !seen.insert(sni).second) {
+      context.out.problems.push_back(absl::StrCat(
+          "service \"", backend.service, "\" is left out: its server name ", sni, " is ambiguous"));
+      continue;
+    }
+    Message action("cluster", sni);
+    action.SetTime("timeout", backend.resolver["RequestTimeout"]);
+    if (!LinkedService(context, backend.service)["DisableAutoHostRewrite"].Bool()) {
+      action.Set("auto_host_rewrite", true);
+    }
+    SetHashPolicies(backend.resolver["LoadBalancer"], action);
+    chains.push_back(InboundChain(context, backend.service, ProtocolOf(context, backend.service),
+                                  absl::StrCat("upstream.", backend.service, ".default.default.",
+                                               context.snapshot.datacenter),
+                                  "inbound/" + sni, std::move(action))
+                         .Add("filter_chain_match.server_names", sni));
+  }
+  AddSniListeners(context, chains);
+}
+
+// The element with this name, or else the wildcard.
+View Named(View services, const std::string& name) {
+  View wildcard;
+  for (const View service : services.List()) {
+    if (absl::EqualsIgnoreCase(service["Name"].Text(), name)) return service;
+    if (service["Name"].Text() == "*") wildcard = service;
+  }
+  return wildcard;
+}
+
+// The hosts of an ingress service that no earlier one has. Envoy rejects duplicates.
+std::vector<std::string> Domains(View definition, int64_t port, std::set<std::string>& taken) {
+  std::vector<std::string> domains;
+  const auto add = [&](const std::string& domain) {
+    if (taken.insert(absl::AsciiStrToLower(domain)).second) domains.push_back(domain);
+  };
+  const std::vector<View> hosts = definition["Hosts"].List();
+  if (hosts.empty()) add(definition["DestinationName"].Text() + ".ingress.*");
+  for (const View each : hosts) {
+    const std::string host = each.Text();
+    add(host);
+    if (host != "*" && !absl::StrContains(host, ':')) add(absl::StrCat(host, ":", port));
+  }
+  return domains;
+}
+
+// The filter chains of an element of an ingress gateway's Listeners. Adds its route.
+std::vector<Message> IngressChains(Context& context, View entry, View listener) {
+  const int64_t port = listener["Port"].Count();
+  const std::string protocol = listener["Protocol"].Text("tcp"), name = absl::StrCat(port);
+  const Message http = HttpFilter(HttpManager(context, "ingress_upstream_" + name, protocol, name));
+  std::vector<Message> chains;
+  Message chain, route("name", name);
+  std::set<std::string> domains_taken;
+  for (const proxycfg::Upstream& upstream : context.snapshot.upstreams) {
+    const View definition(upstream.definition.get());
+    if (definition["LocalBindPort"].Count() != port) continue;
+    const View service = IngressService(context, upstream);
+    if (!service) continue;  // the upstreams follow the entry with a delay
+    if (!IsHttp(protocol)) {
+      chain.Add("filters", UpstreamTcpProxy(context, upstream));
+      break;
+    }
+    const std::vector<std::string> domains = Domains(definition, port, domains_taken);
+    if (domains.empty()) continue;
+    Message host = VirtualHost(context, upstream).Set("name", upstream.id);
+    for (const std::string& domain : domains) host.Add("domains", domain);
+    ChangeHeaders(context, service, host);
+    route.Add("virtual_hosts", std::move(host));
+
+    if (service["TLS"]["SDS"]["CertResource"].Text().empty()) continue;
+    Message own;  // a certificate of its own, chosen by server name
+    for (const std::string& domain : domains) {
+      if (absl::StrContains(domain, ':') || absl::EndsWith(domain, "*")) continue;
+      own.Add("filter_chain_match.server_names", absl::AsciiStrToLower(domain));
+    }
+    const auto tls = IngressTls(context, {service["TLS"], listener["TLS"], entry["TLS"]}, protocol);
+    if (own.json.empty() || !tls) continue;
+    chains.push_back(own.Add("filters", http).Set("transport_socket", *tls));
+  }
+  if (IsHttp(protocol)) {
+    chain.Add("filters", http);
+    context.Add(context.out.routes, std::move(route));
+  }
+  const std::optional<Message> tls = IngressTls(context, {listener["TLS"], entry["TLS"]}, protocol);
+  // Services with certificates of their own must not also be served in plaintext.
+  if (chain.json.empty() || (!tls && !chains.empty())) return chains;
+  chains.push_back(tls ? chain.Set("transport_socket", *tls) : chain);
+  return chains;
+}
+
+void AddIngressGateway(Context& context) {
+  const View entry = context.Entry("ingress-gateway", context.identity);
+  std::set<std::string> hosts;
+  for (const auto& each : BindAddresses(context)) hosts.insert(each.first.host);
+  for (const View from : entry["Listeners"].List()) {
+    const std::vector<Message> chains = IngressChains(context, entry, from);
+    if (chains.empty()) continue;
+    for (const std::string& host : hosts) {
+      // Named without its protocol and service, so that a change of them keeps the socket.
+      Message listener =
+          Listener(context, "ingress", SocketAddress(host, from["Port"].Count()), false);
+      if (chains[0].json.contains("filter_chain_match")) {
+        listener.Add("listener_filters", TlsInspector());
+      }
+      for (const Message& chain : chains) listener.Add("filter_chains", chain);
+      context.Add(context.out.listeners, std::move(listener));
+    }
+  }
+}
+
+}  // namespace
+
+View LinkedService(const Context& context, const std::string& service) {
+  return Named(context.Entry("terminating-gateway", context.identity)["Services"], service);
+}
+
+View IngressService(const Context& context, const proxycfg::Upstream& upstream) {
+  const View definition(upstream.definition.get());
+  for (const View listener :
+       context.Entry("ingress-gateway", context.identity)["Listeners"].List()) {
+    if (listener["Port"].Count() != definition["LocalBindPort"].Count()) continue;
+    return Named(listener["Services"], definition["DestinationName"].Text());
+  }
+  return {};
+}
+
+void AddGatewayListeners(Context& context) {
+  if (context.kind == Context::Kind::kMeshGateway) AddMeshGateway(context);
+  if (context.kind == Context::Kind::kIngressGateway) AddIngressGateway(context);
+  if (context.kind == Context::Kind::kTerminatingGateway) AddTerminatingGateway(context);
+}
+
+}  // namespace konsul::envoy

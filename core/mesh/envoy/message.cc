@@ -1,0 +1,172 @@
+#include "core/mesh/envoy/message.h"
+
+#include <algorithm>
+#include <boost/json.hpp>
+#include <cmath>
+#include <cstddef>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "core/record/text.h"
+
+namespace konsul::envoy {
+namespace {
+
+namespace json = boost::json;
+
+json::string_view Key(absl::string_view text) { return {text.data(), text.size()}; }
+
+std::string Folded(json::string_view key) {
+  std::string folded;
+  for (const char c : key) {
+    if (c != '_') folded += absl::ascii_tolower(static_cast<unsigned char>(c));
+  }
+  return folded;
+}
+
+json::object& ObjectIn(json::value& value) {
+  return value.is_object() ? value.get_object() : value.emplace_object();
+}
+
+}  // namespace
+
+View View::operator[](absl::string_view key) const {
+  return *this && value_->is_object() ? View(value_->get_object().if_contains(Key(key))) : View();
+}
+
+View View::Option(absl::string_view key) const {
+  if (!*this) return {};
+  if (value_->is_array() && value_->get_array().size() == 1) return List()[0].Option(key);
+  if (!value_->is_object()) return {};
+  if (const View exact = (*this)[key]) return exact;
+  const std::string wanted = Folded(Key(key));
+  for (const auto& member : value_->get_object()) {
+    if (Folded(member.key()) == wanted) return View(&member.value());
+  }
+  return {};
+}
+
+std::string View::Text(absl::string_view fallback) const {
+  if (!*this || !value_->is_string() || value_->get_string().empty()) return std::string(fallback);
+  return {value_->get_string().data(), value_->get_string().size()};
+}
+
+double View::Number() const {
+  if (*this && value_->is_number()) return value_->to_number<double>();
+  double number = 0;
+  return absl::SimpleAtod(Text(), &number) && std::isfinite(number) ? number : 0;
+}
+
+bool View::Bool() const {
+  if (*this && value_->is_bool()) return value_->get_bool();
+  return absl::EqualsIgnoreCase(Text(), "true") || Number() != 0;
+}
+
+int64_t View::Count() const {
+  return static_cast<int64_t>(std::clamp(Number(), 0.0, 4294967295.0));
+}
+
+Duration View::Time() const {
+  return record::ParseDuration(Text()).value_or(
+      Duration(static_cast<int64_t>(std::clamp(Number(), -1e18, 1e18))));
+}
+
+std::vector<View> View::List() const {
+  std::vector<View> list;
+  if (!*this || !value_->is_array()) return list;
+  for (const json::value& each : value_->get_array()) list.emplace_back(&each);
+  return list;
+}
+
+std::vector<std::pair<std::string, View>> View::Members() const {
+  std::vector<std::pair<std::string, View>> members;
+  if (!*this || !value_->is_object()) return members;
+  for (const auto& each : value_->get_object()) members.emplace_back(each.key(), &each.value());
+  return members;
+}
+
+Message::Value::Value(const char* text) : json(text) {}
+Message::Value::Value(const std::string& text) : json(Key(text)) {}
+Message::Value::Value(bool flag) : json(flag) {}
+Message::Value::Value(int number) : json(number) {}
+Message::Value::Value(int64_t number) : json(number) {}
+Message::Value::Value(Message message) : json(std::move(message.json)) {}
+Message::Value::Value(Duration time) {
+  constexpr int64_t kSecond = 1'000'000'000;
+  const int64_t ns = std::max<int64_t>(time.count(), 0);
+  json = Key(ns % kSecond == 0 ? absl::StrCat(ns / kSecond, "s")
+                               : absl::StrFormat("%d.%09ds", ns / kSecond, ns % kSecond));
+}
+
+Message::Message() = default;
+Message::Message(json::object json) : json(std::move(json)) {}
+Message::Message(absl::string_view path, Value value) { At(path) = std::move(value.json); }
+
+json::value& Message::At(absl::string_view path) {
+  json::object* object = &json;
+  for (size_t dot = path.find('.'); dot != absl::string_view::npos; dot = path.find('.')) {
+    object = &ObjectIn((*object)[Key(path.substr(0, dot))]);
+    path.remove_prefix(dot + 1);
+  }
+  return (*object)[Key(path)];
+}
+
+Message& Message::Set(absl::string_view path, Value value) {
+  At(path) = std::move(value.json);
+  return *this;
+}
+
+Message& Message::Add(absl::string_view path, Value value) {
+  json::value& list = At(path);
+  (list.is_array() ? list.get_array() : list.emplace_array()).push_back(std::move(value.json));
+  return *this;
+}
+
+Message& Message::Put(absl::string_view path, absl::string_view key, Value value) {
+  ObjectIn(At(path))[Key(key)] = std::move(value.json);
+  return *this;
+}
+
+Message& Message::SetText(absl::string_view path, View from) {
+  return from.Text().empty() ? *this : Set(path, from.Text());
+}
+
+Message& Message::SetCount(absl::string_view path, View from) {
+  return from.Count() == 0 ? *this : Set(path, from.Count());
+}
+
+Message& Message::SetTime(absl::string_view path, View from) {
+  return from.Time() == 0s ? *this : Set(path, from.Time());
+}
+
+Message Any(absl::string_view type, Message message) {
+  Message any("@type", absl::StrCat("type.googleapis.com/envoy.extensions.", type));
+  for (auto& member : message.json) any.json[member.key()] = std::move(member.value());
+  return any;
+}
+
+Message Extension(absl::string_view name, absl::string_view type, Message config) {
+  Message extension("name", absl::StrCat("envoy.", name));
+  extension.Set("typed_config", Any(type, std::move(config)));
+  return extension;
+}
+
+Message SocketAddress(const std::string& host, int64_t port) {
+  return Message("socket_address.address", host).Set("socket_address.port_value", port);
+}
+
+Message Ads() { return Message("ads", Message()).Set("resource_api_version", "V3"); }
+
+std::optional<Message> ParseMessage(absl::string_view text) {
+  json::error_code error;
+  json::parse_options options;
+  options.max_depth = 64;
+  json::value value = json::parse(Key(text), error, {}, options);
+  if (error || !value.is_object()) return std::nullopt;
+  return Message(std::move(value.get_object()));
+}
+
+}  // namespace konsul::envoy

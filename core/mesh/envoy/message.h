@@ -1,0 +1,92 @@
+// Reading API responses and building proto3 JSON. Everything is out of line, because brace
+// initializers of boost::json are slow to compile. Nothing suspends or fails.
+#ifndef KONSUL_CORE_MESH_ENVOY_MESSAGE_H_
+#define KONSUL_CORE_MESH_ENVOY_MESSAGE_H_
+
+#include <boost/json/object.hpp>
+#include <boost/json/value.hpp>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/string_view.h"
+#include "core/base/time.h"
+
+namespace konsul::envoy {
+
+// A JSON value that outlives the view. What is missing or of another type reads as empty.
+class View {
+ public:
+  View() = default;
+  explicit View(const boost::json::value* value) : value_(value) {}
+
+  View operator[](absl::string_view key) const;
+  // A member of an opaque `Config` map. Ignores case and underscores, and looks inside the list of
+  // one element that an HCL block becomes.
+  View Option(absl::string_view key) const;
+
+  explicit operator bool() const { return value_ != nullptr && !value_->is_null(); }
+  const boost::json::value* json() const { return value_; }
+  std::string Text(absl::string_view fallback = "") const;  // the fallback also replaces ""
+  // These two also read strings, such as "5" and "true".
+  double Number() const;
+  bool Bool() const;
+  int64_t Count() const;  // Number, clamped to the range of uint32
+  // "5s", or a number of nanoseconds.
+  Duration Time() const;
+  std::vector<View> List() const;
+  std::vector<std::pair<std::string, View>> Members() const;
+
+ private:
+  const boost::json::value* value_ = nullptr;
+};
+
+// A protobuf message under construction. A path such as "a.b" creates the messages on its way.
+class Message {
+ public:
+  struct Value {  // converts implicitly
+    Value(const char* text);
+    Value(const std::string& text);
+    Value(bool flag);
+    Value(int number);
+    Value(int64_t number);
+    Value(Duration time);  // a negative one becomes zero
+    Value(Message message);
+    boost::json::value json;
+  };
+
+  Message();
+  explicit Message(boost::json::object json);
+  Message(absl::string_view path, Value value);
+
+  Message& Set(absl::string_view path, Value value);
+  Message& Add(absl::string_view path, Value value);  // to a repeated field
+  // Sets an entry of a map, whose key may contain dots.
+  Message& Put(absl::string_view path, absl::string_view key, Value value);
+  // These set nothing if `from` is zero or empty.
+  Message& SetText(absl::string_view path, View from);
+  Message& SetCount(absl::string_view path, View from);
+  Message& SetTime(absl::string_view path, View from);
+
+  boost::json::object json;
+
+ private:
+  boost::json::value& At(absl::string_view path);
+};
+
+// An Any of the type "envoy.extensions." + `type`.
+Message Any(absl::string_view type, Message message = {});
+// A filter, transport socket or logger: {name: "envoy." + `name`, typed_config: Any(...)}.
+Message Extension(absl::string_view name, absl::string_view type, Message config = {});
+// envoy.config.core.v3.Address
+Message SocketAddress(const std::string& host, int64_t port);
+// The ConfigSource that refers to the ADS stream.
+Message Ads();
+// The object in the text of an escape hatch; nothing if it is not one.
+std::optional<Message> ParseMessage(absl::string_view text);
+
+}  // namespace konsul::envoy
+
+#endif  // KONSUL_CORE_MESH_ENVOY_MESSAGE_H_

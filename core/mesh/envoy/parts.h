@@ -1,0 +1,142 @@
+// What the generators of core/mesh/envoy share. Internal; as in resources.h, nothing suspends or
+// fails.
+#ifndef KONSUL_CORE_MESH_ENVOY_PARTS_H_
+#define KONSUL_CORE_MESH_ENVOY_PARTS_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/strings/string_view.h"
+#include "core/base/time.h"
+#include "core/mesh/envoy/message.h"
+#include "core/mesh/envoy/resources.h"
+#include "core/mesh/proxycfg/snapshot.h"
+
+namespace konsul::envoy {
+
+// One snapshot, which outlives it, and the resources generated so far.
+struct Context {
+  enum class Kind { kSidecar, kMeshGateway, kIngressGateway, kTerminatingGateway, kProxyless };
+
+  explicit Context(const proxycfg::Snapshot& snapshot);
+  View Entry(absl::string_view entry_kind, absl::string_view name) const;
+  // The server name of "SERVICE" or "SUBSET.SERVICE" in this datacenter.
+  std::string Sni(absl::string_view service_or_subset) const;
+  // Adds a resource by its name. Of two with one name the first stays.
+  void Add(Resources& resources, Message resource);
+  // The JSON under `key` of a Config map. If it is faulty, a problem is reported.
+  std::optional<Message> EscapeHatch(View from, absl::string_view key, absl::string_view owner);
+
+  const proxycfg::Snapshot& snapshot;
+  View service, proxy, config;  // the registration, its Proxy, and its Proxy.Config
+  Kind kind = Kind::kProxyless;
+  std::string identity;  // the service whose certificate the proxy presents
+  std::string trust_domain;
+  Config out;
+};
+
+// backends.cc
+
+// A cluster whose endpoints are instances from the catalog.
+struct Backend {
+  Assignment source;  // without instances while they are not known
+  // For an upstream: the peer's server name and identity.
+  std::string sni, service, datacenter;
+  const proxycfg::Upstream* upstream = nullptr;  // null behind a mesh or terminating gateway
+  View resolver;                                 // a chain's node, or the service-resolver entry
+  Duration connect_timeout = 0s;
+  std::string aggregate;  // the failover cluster that it belongs to, if any
+};
+// In the order of failover. A name may occur twice; the first counts.
+std::vector<Backend> Backends(const Context& context);
+// The cluster for the resolver node with this key, or for a prepared query.
+std::string ClusterName(const Context& context, const proxycfg::Upstream& upstream,
+                        absl::string_view node);
+bool IsHostName(const std::string& host);
+bool HasHostNames(const proxycfg::Instances& instances);
+Message Endpoint(Message address);
+// With `host_names` it is for a DNS cluster, and lists only the healthy instances.
+Message LoadAssignment(const Assignment& assignment, bool host_names);
+
+// clusters.cc
+
+void AddBackendClusters(Context& context);
+// A plaintext cluster with one address.
+void AddLocalCluster(Context& context, const std::string& name, Message address,
+                     const std::string& protocol);
+// Adds the cluster under `name`, and also under its own name if it has another.
+void AddCustomCluster(Context& context, const std::string& name, Message cluster);
+std::string ProtocolOf(const proxycfg::Upstream& upstream);
+// The protocol of a service behind a terminating gateway.
+std::string ProtocolOf(const Context& context, const std::string& service);
+bool IsHttp(const std::string& protocol);
+bool IsHttp2(const std::string& protocol);
+
+// tls.cc
+
+void AddSecrets(Context& context);
+// Transport sockets for mutual TLS within the mesh.
+Message InboundTls(const Context& context, const std::string& service, const std::string& protocol);
+Message OutboundTls(const Context& context, const Backend& backend);
+// For an element of a terminating gateway's Services.
+Message OriginatedTls(View linked);
+// For the TLS blocks of an ingress gateway, the most specific first. Nothing if none enables TLS.
+std::optional<Message> IngressTls(const Context& context, const std::vector<View>& blocks,
+                                  const std::string& protocol);
+
+// rbac.cc
+
+// The envoy.config.rbac.v3.RBAC for connections to `service`, or with `http` for requests.
+Message Rbac(const Context& context, const std::string& service, bool http);
+// StringMatchers for the SPIFFE IDs that may complete a handshake with a TCP service; none admits
+// all. The RBAC filter alone decides only when the client sends data, so a denied client could read
+// what a server sends first.
+std::vector<Message> AdmittedPeers(const Context& context, const std::string& service);
+
+// routes.cc
+
+// The matchers for the Path*, Header and Methods of a route or a permission.
+std::optional<Message> PathMatcher(View http);  // StringMatcher
+Message HeaderMatcher(View header);
+Message MethodMatcher(View methods);
+// A virtual host with the routes of the upstream's chain, without name and domains.
+Message VirtualHost(Context& context, const proxycfg::Upstream& upstream);
+// Applies RequestHeaders and ResponseHeaders of `from` to a route, split or virtual host.
+void ChangeHeaders(Context& context, View from, Message& to);
+void SetHashPolicies(View load_balancer, Message& action);
+
+// listeners.cc
+
+Message Listener(const Context& context, const std::string& name, Message address, bool inbound);
+Message TcpProxy(const Context& context, const std::string& stats, const std::string& cluster,
+                 View load_balancer = {});
+// An HttpConnectionManager that gets `route` by RDS, with `first` before its other HTTP filters.
+Message HttpManager(const Context& context, const std::string& stats, const std::string& protocol,
+                    const std::string& route, std::optional<Message> first = std::nullopt);
+Message HttpFilter(Message manager);
+Message TlsInspector();
+// Adds a route configuration with one virtual host for all domains.
+void AddRoute(Context& context, const std::string& name, Message host);
+std::string StatsPrefix(const Context& context, const proxycfg::Upstream& upstream);
+// The filter that sends connections to an upstream over TCP.
+Message UpstreamTcpProxy(const Context& context, const proxycfg::Upstream& upstream);
+// A filter chain that terminates mutual TLS as `service`, enforces its intentions, and forwards to
+// the cluster of `action`, a RouteAction.
+Message InboundChain(Context& context, const std::string& service, const std::string& protocol,
+                     const std::string& stats, const std::string& route, Message action);
+// Adds mutual TLS and the intentions to every filter chain of a user's listener.
+void Secure(const Context& context, const std::string& protocol, Message& listener);
+
+// gateways.cc
+
+void AddGatewayListeners(Context& context);
+// The element of a terminating gateway's Services that applies to the service.
+View LinkedService(const Context& context, const std::string& service);
+// The element of an ingress listener's Services that the upstream comes from.
+View IngressService(const Context& context, const proxycfg::Upstream& upstream);
+
+}  // namespace konsul::envoy
+
+#endif  // KONSUL_CORE_MESH_ENVOY_PARTS_H_

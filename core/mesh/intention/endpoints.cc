@@ -1,0 +1,372 @@
+// /v1/connect/intentions: the routes, and the handlers that read.
+#include <algorithm>
+#include <boost/json/parse.hpp>
+#include <boost/json/value.hpp>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "core/api/mesh.h"
+#include "core/base/status.h"
+#include "core/catalog/kept.h"
+#include "core/filter/filter.h"
+#include "core/mesh/config/request.h"
+#include "core/mesh/config/store.h"
+#include "core/mesh/intention/feature.h"
+#include "core/mesh/intention/handlers.h"
+#include "core/mesh/intention/intention.h"
+#include "core/state/meta.h"
+
+namespace konsul::intention {
+namespace {
+
+namespace json = boost::json;
+using api::Access;
+using api::Call;
+using api::Resource;
+using mesh::kServiceIntentions;
+using state::Table;
+using Tables = std::unique_ptr<api::FrozenTables>;
+
+constexpr size_t kMatchNamesMax = 64;
+constexpr absl::string_view kNotFound = "Intention not found";
+
+// Consul responds to missing parameters with 500.
+absl::Status Missing(absl::string_view parameter) {
+  return absl::FailedPreconditionError(
+      absl::StrCat("required query parameter '", parameter, "' not set"));
+}
+
+// [[PARTITION/]NAMESPACE/]NAME. Only the longest form allows slashes in the name.
+absl::StatusOr<std::string> ParseName(absl::string_view text) {
+  std::vector<absl::string_view> parts = absl::StrSplit(text, absl::MaxSplits('/', 2));
+  const absl::string_view name = parts.back();
+  parts.pop_back();
+  for (const absl::string_view part : parts) {
+    if (part.empty() || part == "default" || (part == kWildcard && name == kWildcard)) continue;
+    return absl::InvalidArgumentError(absl::StrCat(
+        "name \"", text, "\" is invalid: the service mesh has only the default namespace"));
+  }
+  if (name.empty()) return absl::InvalidArgumentError("a service name must not be empty");
+  return std::string(name);
+}
+
+bool MayReadName(const api::Caller& caller, absl::string_view name) {
+  if (name != kWildcard || caller.identity == nullptr) {
+    return caller.Allows(Resource::kIntention, name, Access::kRead);
+  }
+  return !caller.identity->authorizer.DecidePrefix(Resource::kIntention, "", Access::kDeny).allowed;
+}
+
+absl::Status RequireRead(const api::Caller& caller, absl::string_view name) {
+  if (name == kWildcard && MayReadName(caller, name)) return absl::OkStatus();
+  return caller.Require(Resource::kIntention, name, Access::kRead);
+}
+
+// For a query about all intentions.
+absl::StatusOr<Tables> FreezeAll(Call& call) {
+  return api::Freeze(call, [](const state::ReadTxn& txn, state::WatchSet& watches) {
+    watches.Prefix(Table::kConfigEntries, mesh::EntryKey(kServiceIntentions, ""));
+    return state::LastChange(txn, Table::kConfigEntries);
+  });
+}
+
+// For a query that only the entries of these destinations concern.
+absl::StatusOr<Tables> FreezeSome(Call& call, const std::vector<std::string>& destinations) {
+  return api::Freeze(
+      call, [&](const state::ReadTxn& txn, state::WatchSet& watches) -> absl::StatusOr<Index> {
+        for (const std::string& name : destinations) {
+          watches.Key(Table::kConfigEntries, mesh::EntryKey(kServiceIntentions, name));
+        }
+        mesh::StoredEntries entries(txn);
+        for (const std::string& name : destinations) {
+          KONSUL_RETURN_IF_ERROR(entries.Find(kServiceIntentions, name).status());
+        }
+        return entries.index();
+      });
+}
+
+// A response of intentions in the order of their precedence. Each is kept as text, so that the step
+// that cannot yield is short.
+class SortedList {
+ public:
+  explicit SortedList(const api::FrozenTables& tables) : tables_(tables) {}
+
+  // Adds the intentions of `entry`, which may be null, that `wanted` accepts. Suspends.
+  absl::Status Add(const json::object* entry, absl::FunctionRef<bool(const json::value&)> wanted,
+                   size_t filter_steps = 0) {
+    if (entry == nullptr) return absl::OkStatus();
+    for (const json::value& source : ListOf(*entry, "Sources")) {
+      const json::value intention = FromSource(*entry, source);
+      record::JsonWriter text(false);
+      catalog::CopyJson(intention, text);
+      KONSUL_RETURN_IF_ERROR(tables_.Work((4 + filter_steps) * text.size()));
+      if (!wanted(intention)) continue;
+      rows_.emplace_back(-intention.at("Precedence").as_int64(), TextOf(source, "Name"),
+                         TextOf(*entry, "Name"), text.Take());
+    }
+    return absl::OkStatus();
+  }
+
+  void AppendTo(std::string& out) {
+    std::sort(rows_.begin(), rows_.end());
+    out += '[';
+    for (const auto& row : rows_) {
+      absl::StrAppend(&out, &row == rows_.data() ? "" : ",", std::get<3>(row));
+    }
+    out += ']';
+  }
+
+ private:
+  const api::FrozenTables& tables_;
+  std::vector<std::tuple<int64_t, std::string, std::string, std::string>> rows_;
+};
+
+http::Response ListResponse(const Call& call, std::string body) {
+  http::Response response = call.request.HasQuery("pretty")
+                                ? mesh::ValueReply(call.request, json::parse(body))
+                                : http::Response::Json(200, std::move(body));
+  response.headers.Set(kDefaultHeader, DefaultPolicy::Of(call.node).action());
+  return response;
+}
+
+absl::StatusOr<std::optional<filter::Filter>> FilterOf(const http::Request& request) {
+  using filter::Type;
+  static const auto* const kType = [] {
+    std::vector<Type::Member> members = {{"Meta", Type::Map(Type::Text())},
+                                         {"Precedence", Type::Signed(64)}};
+    for (const char* name : {"ID", "Description", "SourceNS", "SourceName", "SourcePeer",
+                             "SourcePartition", "SourceSamenessGroup", "SourceType", "Action",
+                             "DestinationNS", "DestinationName", "DestinationPartition"}) {
+      members.emplace_back(name, Type::Text());
+    }
+    return new Type(Type::Object(std::move(members)));
+  }();
+  const absl::string_view expression = request.Query("filter").value_or("");
+  if (expression.empty()) return std::nullopt;
+  const absl::StatusOr<filter::Filter> made = filter::Filter::Make(expression, *kType);
+  if (made.ok()) return std::optional(*made);
+  return absl::InternalError(
+      absl::StrCat("Failed to create boolean expression evaluator: ", made.status().message()));
+}
+
+api::Answer List(Call& call) {
+  KONSUL_RETURN_IF_ERROR(CheckRequest(call));
+  KONSUL_ASSIGN_OR_RETURN(const auto filter, FilterOf(call.request));
+  KONSUL_ASSIGN_OR_RETURN(const Tables tables, FreezeAll(call));
+  const auto wanted = [&](const json::value& intention) {
+    const bool visible = MayRead(call.caller, intention.get_object());
+    call.caller.filtered |= !visible;
+    return visible && (!filter || filter->Keeps(intention));
+  };
+  SortedList list(*tables);
+  KONSUL_RETURN_IF_ERROR(
+      mesh::StoredEntries(*tables).ForEach(kServiceIntentions, [&](const json::object& entry) {
+        return list.Add(&entry, wanted, filter ? filter->steps() : 0);
+      }));
+  KONSUL_RETURN_IF_ERROR(tables->status());
+  std::string body;
+  list.AppendTo(body);
+  return ListResponse(call, std::move(body));
+}
+
+absl::Status AddMatches(mesh::Entries& entries, bool by_source, absl::string_view name,
+                        SortedList& list) {
+  const auto wanted = [&](const json::value& intention) {
+    const absl::string_view source = TextOf(intention, "SourceName");
+    return !by_source || source == kWildcard || absl::EqualsIgnoreCase(source, name);
+  };
+  if (by_source) {
+    return entries.ForEach(kServiceIntentions,
+                           [&](const json::object& entry) { return list.Add(&entry, wanted); });
+  }
+  for (const absl::string_view destination : std::set{name, kWildcard}) {
+    KONSUL_ASSIGN_OR_RETURN(const json::object* entry,
+                            entries.Find(kServiceIntentions, destination));
+    KONSUL_RETURN_IF_ERROR(list.Add(entry, wanted));
+  }
+  return absl::OkStatus();
+}
+
+api::Answer Match(Call& call) {
+  KONSUL_RETURN_IF_ERROR(CheckRequest(call));
+  const std::vector<absl::string_view> by = call.request.QueryAll("by");
+  if (by.size() != 1) return Missing("by");
+  const bool by_source = by[0] == "source";
+  if (!by_source && by[0] != "destination") {
+    return absl::FailedPreconditionError("'by' parameter must be one of 'source' or 'destination'");
+  }
+  const std::vector<absl::string_view> all = call.request.QueryAll("name");
+  const std::set<absl::string_view> keys(all.begin(), all.end());
+  if (keys.empty()) return Missing("name");
+  if (keys.size() > kMatchNamesMax) {
+    return absl::InvalidArgumentError(absl::StrCat("at most ", kMatchNamesMax, " names per match"));
+  }
+  std::vector<std::string> names;
+  for (const absl::string_view key : keys) {
+    KONSUL_ASSIGN_OR_RETURN(names.emplace_back(), ParseName(key));
+    KONSUL_RETURN_IF_ERROR(RequireRead(call.caller, names.back()));
+  }
+  names.emplace_back(kWildcard);
+  KONSUL_ASSIGN_OR_RETURN(const Tables tables,
+                          by_source ? FreezeAll(call) : FreezeSome(call, names));
+  mesh::StoredEntries entries(*tables);
+  std::string body;
+  size_t next = 0;
+  for (const absl::string_view key : keys) {
+    SortedList list(*tables);
+    KONSUL_RETURN_IF_ERROR(AddMatches(entries, by_source, names[next++], list));
+    record::JsonWriter quoted(false);
+    quoted.String(key);
+    absl::StrAppend(&body, body.empty() ? "{" : ",", quoted.Take(), ":");
+    list.AppendTo(body);
+  }
+  KONSUL_RETURN_IF_ERROR(tables->status());
+  return ListResponse(call, std::move(body) + "}");
+}
+
+api::Answer Check(Call& call) {
+  KONSUL_RETURN_IF_ERROR(CheckRequest(call));
+  KONSUL_ASSIGN_OR_RETURN(const Pair pair, Pair::Parse(call.request));
+  if (const auto type = call.request.Query("source-type"); type && *type != "consul") {
+    return absl::FailedPreconditionError(absl::StrCat("unsupported SourceType: \"", *type, "\""));
+  }
+  KONSUL_RETURN_IF_ERROR(call.caller.Require(Resource::kService, pair.destination, Access::kRead));
+  KONSUL_ASSIGN_OR_RETURN(const Tables tables,
+                          FreezeSome(call, {pair.destination, std::string(kWildcard)}));
+  mesh::StoredEntries entries(*tables);
+  KONSUL_ASSIGN_OR_RETURN(const auto found, Deciding(entries, pair.source, pair.destination));
+  KONSUL_RETURN_IF_ERROR(tables->status());
+  const absl::string_view action =
+      found ? TextOf(*found, "Action") : DefaultPolicy::Of(call.node).action();
+  return mesh::ValueReply(call.request, json::object{{"Allowed", action == "allow"}});
+}
+
+api::Answer ReadExact(Call& call) {
+  KONSUL_RETURN_IF_ERROR(CheckRequest(call));
+  KONSUL_ASSIGN_OR_RETURN(const Pair pair, Pair::Parse(call.request));
+  if (!MayReadName(call.caller, pair.source)) {
+    KONSUL_RETURN_IF_ERROR(RequireRead(call.caller, pair.destination));
+  }
+  KONSUL_ASSIGN_OR_RETURN(const Tables tables, FreezeSome(call, {pair.destination}));
+  mesh::StoredEntries entries(*tables);
+  KONSUL_ASSIGN_OR_RETURN(const json::object* entry,
+                          entries.Find(kServiceIntentions, pair.destination));
+  KONSUL_RETURN_IF_ERROR(tables->status());
+  const json::value* source = FindSource(entry, pair.source);
+  if (source == nullptr) return http::Response::Text(404, kNotFound);
+  return mesh::ValueReply(call.request, FromSource(*entry, *source));
+}
+
+api::Answer ReadById(Call& call) {
+  KONSUL_RETURN_IF_ERROR(CheckRequest(call));
+  const absl::StatusOr<json::object> found = FindById(call, call.rest);
+  if (absl::IsNotFound(found.status())) return http::Response::Text(404, kNotFound);
+  KONSUL_RETURN_IF_ERROR(found.status());
+  // The denial names no service: the caller knows only the ID.
+  if (!MayRead(call.caller, *found)) {
+    return absl::PermissionDeniedError("Permission denied: the token lacks 'intention:read'");
+  }
+  return mesh::ValueReply(call.request, *found);
+}
+
+}  // namespace
+
+absl::Status CheckRequest(const Call& call) {
+  if (call.node.mesh != nullptr && !call.node.mesh->options.enabled) {
+    return absl::FailedPreconditionError("Connect must be enabled in order to use this endpoint");
+  }
+  return mesh::CheckTenancy(call.request);
+}
+
+absl::StatusOr<Pair> Pair::Parse(const http::Request& request) {
+  Pair pair;
+  for (const auto& [key, name] :
+       {std::pair("source", &pair.source), {"destination", &pair.destination}}) {
+    const std::vector<absl::string_view> values = request.QueryAll(key);
+    if (values.size() != 1 || values[0].empty()) return Missing(key);
+    KONSUL_ASSIGN_OR_RETURN(*name, ParseName(values[0]));
+  }
+  return pair;
+}
+
+bool MayRead(const api::Caller& caller, const json::object& intention) {
+  return MayReadName(caller, TextOf(intention, "SourceName")) ||
+         MayReadName(caller, TextOf(intention, "DestinationName"));
+}
+
+absl::StatusOr<json::object> FindById(Call& call, absl::string_view id) {
+  if (id.size() != 36) {
+    return absl::InvalidArgumentError("failed intention lookup: UUID must be 36 characters");
+  }
+  KONSUL_ASSIGN_OR_RETURN(const Tables tables, FreezeAll(call));
+  absl::StatusOr<json::object> found = absl::NotFoundError(kNotFound);
+  KONSUL_RETURN_IF_ERROR(
+      mesh::StoredEntries(*tables).ForEach(kServiceIntentions, [&](const json::object& entry) {
+        for (const json::value& source : ListOf(entry, "Sources")) {
+          if (absl::EqualsIgnoreCase(TextOf(source, "LegacyID"), id)) {
+            found = FromSource(entry, source);
+          }
+        }
+        return absl::OkStatus();
+      }));
+  KONSUL_RETURN_IF_ERROR(tables->status());
+  return found;
+}
+
+api::Endpoints MakeEndpoints() {
+  using api::kIntentionRead;
+  using api::kIntentionWrite;
+  using enum api::Reads;
+  constexpr absl::string_view kAll = "/v1/connect/intentions", kId = "/v1/connect/intentions/{id}",
+                              kExact = "/v1/connect/intentions/exact";
+  const std::vector<absl::string_view> write = {"source", "destination", "cas"};
+  // clang-format off
+  api::Endpoints endpoints = {
+      {"GET", kAll, "intentionList", "List intentions by precedence.",
+       kIntentionRead.Rows(), &List, kBlocking, {"filter"}},
+      {"POST", kAll, "intentionCreate", "Create an intention with an ID.",
+       kIntentionWrite, &Create},
+      {"GET", kId, "intentionRead", "Read an intention by ID.",
+       kIntentionRead, &ReadById, kBlocking},
+      {"PUT", kId, "intentionUpdate", "Update an intention by ID.", kIntentionWrite, &UpdateById},
+      {"DELETE", kId, "intentionDelete", "Delete an intention by ID.",
+       kIntentionWrite, &DeleteById},
+      {"GET", kExact, "intentionReadExact", "Read an intention by source and destination.",
+       kIntentionRead, &ReadExact, kBlocking, {"source", "destination"}},
+      {"PUT", kExact, "intentionPutExact",
+       "Create or replace an intention by source and destination.",
+       kIntentionWrite, &PutExact, kNothing, write},
+      {"DELETE", kExact, "intentionDeleteExact", "Delete an intention by source and destination.",
+       kIntentionWrite, &DeleteExact, kNothing, write},
+      {"GET", "/v1/connect/intentions/match", "intentionMatch",
+       "List the intentions that apply to a source or destination.",
+       kIntentionRead, &Match, kBlocking, {"by", "name"}},
+      {"GET", "/v1/connect/intentions/check", "intentionCheck",
+       "Test whether intentions allow a connection.",
+       api::kServiceRead, &Check, kBlocking, {"source", "destination", "source-type"}},
+      {"GET", "/v1/connect/intentions/explain", "intentionExplain",
+       "Explain why one service can or cannot reach another through the mesh.",
+       api::kServiceRead, &Explain, kConsistency,
+       {"source", "destination", "method", "path", "header"}},
+      {"POST", "/v1/agent/connect/authorize", "agentConnectAuthorize",
+       "Authorize an inbound connection to a local service.",
+       api::kServiceWrite, &AuthorizeConnection}};
+  // clang-format on
+  endpoints.back().own = true;
+  for (api::Endpoint& each : endpoints) {
+    if (each.path == kId || (each.path == kAll && each.method == "POST")) each.successor = kExact;
+  }
+  return endpoints;
+}
+
+}  // namespace konsul::intention

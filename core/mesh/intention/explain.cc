@@ -1,0 +1,386 @@
+// /v1/connect/intentions/explain. Everything but the intentions is read through the HTTP API with
+// the caller's token, so the response shows nothing that the caller could not read itself.
+#include <algorithm>
+#include <boost/json/array.hpp>
+#include <boost/json/value.hpp>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/algorithm/container.h"
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
+#include "core/base/status.h"
+#include "core/catalog/scans.h"
+#include "core/mesh/config/request.h"
+#include "core/mesh/config/store.h"
+#include "core/mesh/intention/handlers.h"
+#include "core/mesh/intention/intention.h"
+#include "core/mesh/intention/permission.h"
+
+namespace konsul::intention {
+namespace {
+
+namespace json = boost::json;
+using absl::StrCat;
+using api::Access;
+using api::Resource;
+
+constexpr size_t kRequestBytesMax = 4096;  // of the path and the headers
+constexpr size_t kRejectionsMax = 10;      // for each service
+constexpr size_t kTargetsMax = 32;         // of the discovery chain; each costs a query
+
+const json::value& MemberOf(const json::value& object, const char* key) {
+  static const auto* const kNull = new json::value();
+  const json::value* member = object.is_object() ? object.get_object().if_contains(key) : nullptr;
+  return member == nullptr ? *kNull : *member;
+}
+
+bool IsCritical(const json::value& check) { return TextOf(check, "Status") == "critical"; }
+bool IsHealthy(const json::value& instance) {
+  return absl::c_none_of(ListOf(instance, "Checks"), IsCritical);
+}
+
+// As one word of a shell command.
+std::string Quoted(absl::string_view word) {
+  const bool plain = absl::c_all_of(
+      word, [](char c) { return absl::ascii_isalnum(c) || absl::StrContains("-_.", c); });
+  return plain ? std::string(word) : StrCat("'", absl::StrReplaceAll(word, {{"'", "'\\''"}}), "'");
+}
+
+absl::StatusOr<HttpRequest> ParseHttpRequest(const http::Request& request) {
+  const absl::string_view method = request.Query("method").value_or("");
+  const absl::string_view path = request.Query("path").value_or("");
+  if (!path.empty() && path[0] != '/') return absl::InvalidArgumentError("path must start with /");
+  HttpRequest out{
+      .method = method.empty() ? "GET" : absl::AsciiStrToUpper(method),
+      .path = path.empty() ? "/" : std::string(path.substr(0, path.find_first_of("?#"))),
+      .headers = {}};
+  size_t bytes = path.size();
+  for (const absl::string_view header : request.QueryAll("header")) {
+    const size_t colon = header.find(':', 1);
+    if (colon == header.npos) return absl::InvalidArgumentError("header must be NAME:VALUE");
+    const auto [slot, added] =
+        out.headers.try_emplace(absl::AsciiStrToLower(header.substr(0, colon)));
+    absl::StrAppend(&slot->second, added ? "" : ",",
+                    absl::StripAsciiWhitespace(header.substr(colon + 1)));
+    bytes += header.size();
+  }
+  if (bytes <= kRequestBytesMax) return out;
+  return absl::InvalidArgumentError(
+      StrCat("path and headers must not exceed ", kRequestBytesMax, " bytes"));
+}
+
+// Collects the response to one request. All methods but Add suspend.
+class Explainer {
+ public:
+  Explainer(api::Call& call, Pair pair)
+      : call_(call), source_(std::move(pair.source)), destination_(std::move(pair.destination)) {}
+
+  absl::StatusOr<json::object> Run(const HttpRequest& request) {
+    out_["Source"] = source_;
+    out_["Destination"] = destination_;
+    KONSUL_RETURN_IF_ERROR(CheckIntentions(request));
+    CheckSource();
+    CheckDestination();
+    for (const std::string& service : std::set{source_, destination_}) CheckRejections(service);
+    // A mistyped name is the likely reason for the other causes.
+    std::stable_partition(causes_.begin(), causes_.end(), [](const json::value& cause) {
+      return TextOf(cause, "Kind") == "not-registered";
+    });
+    out_["Reachable"] = !blocked_;
+    out_["Causes"] = std::move(causes_);
+    return std::move(out_);
+  }
+
+ private:
+  void Add(const char* kind, bool blocking, const std::string& message, const std::string& fix) {
+    blocked_ |= blocking;
+    causes_.emplace_back(
+        json::object{{"Kind", kind}, {"Blocking", blocking}, {"Message", message}, {"Fix", fix}});
+  }
+
+  // For a conclusion from the absence of instances, which ACLs may hide.
+  void AddMissing(const char* kind, bool blocking, const std::string& message,
+                  const std::string& fix) {
+    const bool certain = catalog::ReadsAll(call_.caller, Resource::kNode) &&
+                         catalog::ReadsAll(call_.caller, Resource::kService);
+    Add(kind, blocking && certain,
+        StrCat(message, certain ? "" : " (among the instances that the token can read)"), fix);
+  }
+
+  // Null, after adding a cause, if the request fails.
+  json::value Get(const std::string& path, std::vector<http::QueryParameter> query = {}) {
+    if (call_.request.HasQuery("stale")) query.push_back({"stale", ""});
+    json::value body;
+    const absl::Status status = call_.node.mesh == nullptr
+                                    ? absl::UnavailableError("this node does not serve the mesh")
+                                    : Query(call_, path, std::move(query), body).status();
+    if (!status.ok())
+      Add("unchecked", false, StrCat("Cannot read ", path, ": ", status.message()), "");
+    return body;
+  }
+
+  absl::Status CheckIntentions(const HttpRequest& request) {
+    const auto query = [](const state::ReadTxn&, state::WatchSet&) -> absl::StatusOr<Index> {
+      return Index(1);
+    };
+    KONSUL_ASSIGN_OR_RETURN(const auto tables, api::Freeze(call_, query));
+    call_.meta.reset();  // no index describes the whole response
+    mesh::StoredEntries entries(*tables);
+    KONSUL_ASSIGN_OR_RETURN(const auto found, Deciding(entries, source_, destination_));
+    const DefaultPolicy fallback = DefaultPolicy::Of(call_.node);
+    const std::string by_default =
+        StrCat("the default policy is ", fallback.action(), " (", fallback.origin, ")");
+    const std::string names = StrCat(Quoted(source_), " ", Quoted(destination_));
+    absl::string_view action = fallback.action();
+    std::string reason = StrCat("No intention matches, and ", by_default);
+    std::string fix = StrCat("konsulctl intention create -replace -allow ", names);
+    std::optional<size_t> permission;
+    if (found) {
+      const std::string name = StrCat("intention ", TextOf(*found, "SourceName"), " => ",
+                                      TextOf(*found, "DestinationName"));
+      const std::string line = StrCat(request.method, " ", request.path);
+      const json::array& permissions = ListOf(*found, "Permissions");
+      for (size_t i = 0; i < permissions.size() && !permission; ++i) {
+        KONSUL_RETURN_IF_ERROR(tables->Work(kRequestBytesMax));
+        if (Applies(permissions[i], request)) permission = i;
+      }
+      if (permissions.empty() || permission) {
+        action = permission ? TextOf(permissions[*permission], "Action") : TextOf(*found, "Action");
+        const char* verb = action == "allow" ? " allows " : " denies ";
+        reason = permission ? StrCat("Permission ", *permission + 1, " of the ", name, verb, line)
+                            : StrCat("The ", name, verb, "the connection");
+      } else {
+        reason = StrCat("No permission of the ", name, " matches ", line, ", and ", by_default);
+      }
+      if (!permissions.empty()) {
+        fix = StrCat("konsulctl config read -kind service-intentions -name ", Quoted(destination_),
+                     " > intentions.json  # edit Permissions, then: konsulctl config write "
+                     "intentions.json");
+      }
+    }
+    KONSUL_RETURN_IF_ERROR(tables->status());
+    // Without intention:read, this is /v1/connect/intentions/check: the paths stay hidden, too.
+    const bool readable =
+        MayRead(call_.caller, {{"SourceName", source_}, {"DestinationName", destination_}});
+    if (!readable) {
+      if (found) action = TextOf(*found, "Action");
+      reason = StrCat("Connections are ", action == "allow" ? "allowed" : "denied or restricted",
+                      "; the details need intention:read");
+      fix.clear();
+    }
+    out_["Allowed"] = action == "allow";
+    out_["Reason"] = reason;
+    out_["DefaultPolicy"] = std::string(fallback.action());
+    if (found && readable) out_["Intention"] = *found;
+    if (permission && readable) out_["Permission"] = *permission;
+    if (action != "allow") Add("denied", true, reason, fix);
+    return absl::OkStatus();
+  }
+
+  void AddNotInMesh(const char* kind, bool blocking, const std::string& service) {
+    AddMissing(kind, blocking, StrCat(service, " has no sidecar proxy and no mesh-native instance"),
+               StrCat("konsulctl services register FILE  # with connect { sidecar_service {} } in ",
+                      "the definition of ", Quoted(service)));
+  }
+
+  void AddNotRegistered(const std::string& service) {
+    AddMissing(
+        "not-registered", true,
+        StrCat("No service named ", service, " is registered in ", call_.node.options.datacenter),
+        "konsulctl catalog services  # check the name");
+  }
+
+  bool IsUpstream(const json::value& upstream) const {
+    return TextOf(upstream, "DestinationType") != "prepared_query" &&
+           absl::EqualsIgnoreCase(TextOf(upstream, "DestinationName"), destination_);
+  }
+
+  void CheckSource() {
+    if (!call_.caller.Allows(Resource::kService, source_, Access::kRead)) {
+      return Add("unchecked", false, StrCat("Checking ", source_, " needs service:read on it"), "");
+    }
+    const json::value instances = Get("/v1/health/connect/" + source_);
+    if (!instances.is_array()) return;
+    if (instances.get_array().empty()) return CheckGateway();
+    size_t without = 0;
+    for (const json::value& instance : instances.get_array()) {
+      const json::value& service = MemberOf(instance, "Service");
+      if (TextOf(service, "Kind") != "connect-proxy") continue;
+      bool declared = false;
+      for (const json::value& upstream : ListOf(MemberOf(service, "Proxy"), "Upstreams")) {
+        if (!IsUpstream(upstream)) continue;
+        declared = true;
+        const absl::string_view datacenter = TextOf(upstream, "Datacenter");
+        const bool local =
+            datacenter.empty() || absl::EqualsIgnoreCase(datacenter, call_.node.options.datacenter);
+        if (!local) remote_.emplace(datacenter);
+      }
+      without += !declared;
+    }
+    if (without == 0) return;
+    const size_t total = instances.get_array().size();
+    AddMissing("no-upstream", without == total,
+               StrCat(without, " of ", total, " instances of ", source_,
+                      " declare no upstream for ", destination_),
+               StrCat("konsulctl services register FILE  # with an upstream for ",
+                      Quoted(destination_), " in connect.sidecar_service.proxy.upstreams"));
+  }
+
+  // A source without a sidecar may be an ingress gateway, whose config entry names its upstreams.
+  void CheckGateway() {
+    const json::value instances = Get("/v1/health/service/" + source_);
+    if (!instances.is_array()) return;
+    if (instances.get_array().empty()) return AddNotRegistered(source_);
+    if (TextOf(MemberOf(instances.get_array()[0], "Service"), "Kind") != "ingress-gateway") {
+      return AddNotInMesh("no-sidecar", true, source_);
+    }
+    const json::value links = Get("/v1/catalog/gateway-services/" + source_);
+    if (!links.is_array() || absl::c_any_of(links.get_array(), [&](const json::value& link) {
+          return absl::EqualsIgnoreCase(TextOf(MemberOf(link, "Service"), "Name"), destination_);
+        })) {
+      return;
+    }
+    Add("no-upstream", true, StrCat("No listener of ", source_, " exposes ", destination_),
+        StrCat("konsulctl config read -kind ingress-gateway -name ", Quoted(source_),
+               " > gateway.json  # add the service, then: konsulctl config write gateway.json"));
+  }
+
+  // True if some traffic may go to another service or datacenter.
+  bool CheckRouting(const json::value& chain) {
+    std::set<std::pair<std::string, std::string>> others;  // service, datacenter
+    for (const std::string& datacenter : remote_) others.emplace(destination_, datacenter);
+    if (const json::object* targets = MemberOf(chain, "Targets").if_object()) {
+      for (const auto& target : *targets) {
+        const absl::string_view service = TextOf(target.value(), "Service");
+        const absl::string_view datacenter = TextOf(target.value(), "Datacenter");
+        if (!absl::EqualsIgnoreCase(service, destination_) ||
+            !absl::EqualsIgnoreCase(datacenter, call_.node.options.datacenter)) {
+          others.emplace(service, datacenter);
+        }
+      }
+    }
+    for (const auto& [service, datacenter] : others) {
+      Add("routed", false,
+          StrCat("Traffic for ", destination_, " may go to ", service, " in ", datacenter,
+                 ", whose intentions and instances then apply"),
+          StrCat("konsulctl intention explain -datacenter=", Quoted(datacenter), " ",
+                 Quoted(source_), " ", Quoted(service)));
+    }
+    return !others.empty();
+  }
+
+  // Warns of each target that has neither a failover nor a healthy instance.
+  void CheckTargets(const json::value& chain) {
+    const json::object* nodes = MemberOf(chain, "Nodes").if_object();
+    if (nodes == nullptr) return;
+    size_t count = 0;
+    for (const auto& node : *nodes) {
+      const json::value& resolver = MemberOf(node.value(), "Resolver");
+      if (resolver.is_null() || !MemberOf(resolver, "Failover").is_null()) continue;
+      if (++count > kTargetsMax) {
+        return Add("unchecked", false,
+                   StrCat("Only ", kTargetsMax, " targets of the discovery chain were checked"),
+                   "");
+      }
+      CheckTarget(
+          MemberOf(MemberOf(chain, "Targets"), std::string(TextOf(resolver, "Target")).c_str()));
+    }
+  }
+
+  void CheckTarget(const json::value& target) {
+    const std::string service(TextOf(target, "Service")), subset(TextOf(target, "ServiceSubset"));
+    const std::string datacenter(TextOf(target, "Datacenter"));
+    const bool local = absl::EqualsIgnoreCase(datacenter, call_.node.options.datacenter);
+    // CheckInstances covers the destination as a whole.
+    if (local && subset.empty() && absl::EqualsIgnoreCase(service, destination_)) return;
+    const json::value& selection = MemberOf(target, "Subset");
+    const std::string filter(TextOf(selection, "Filter"));
+    std::vector<http::QueryParameter> query;
+    if (!local) query.push_back({"dc", datacenter});
+    if (!filter.empty()) query.push_back({"filter", filter});
+    if (MemberOf(selection, "OnlyPassing") == true) query.push_back({"passing", ""});
+    const json::value instances = Get("/v1/health/connect/" + service, std::move(query));
+    if (!instances.is_array() || absl::c_any_of(instances.get_array(), IsHealthy)) return;
+    AddMissing(
+        "empty-target", false,
+        StrCat("Traffic that is routed to ",
+               subset.empty() ? "" : StrCat("subset ", subset, " of "), service, " in ", datacenter,
+               " fails: it has no failover and no healthy instance in the mesh",
+               filter.empty() ? "" : StrCat(" that matches ", filter)),
+        StrCat("konsulctl explain service -datacenter=", Quoted(datacenter), " ", Quoted(service)));
+  }
+
+  void CheckDestination() {
+    const json::value response = Get("/v1/discovery-chain/" + destination_);
+    const json::value& chain = MemberOf(response, "Chain");
+    CheckInstances(CheckRouting(chain));
+    CheckTargets(chain);
+  }
+
+  void CheckInstances(bool routed) {
+    const json::value instances = Get("/v1/health/connect/" + destination_);
+    if (!instances.is_array()) return;
+    const json::array& all = instances.get_array();
+    if (all.empty()) {
+      // A name that only routes to other services needs no registration.
+      if (!routed && Get("/v1/health/service/" + destination_) == json::array()) {
+        return AddNotRegistered(destination_);
+      }
+      return AddNotInMesh("not-in-mesh", !routed, destination_);
+    }
+    if (absl::c_any_of(all, IsHealthy)) return;
+    const json::value& check = *absl::c_find_if(ListOf(all[0], "Checks"), IsCritical);
+    AddMissing("unhealthy", !routed,
+               StrCat("No instance of ", destination_, " in the mesh is healthy (", all.size(),
+                      " registered); check \"", TextOf(check, "Name"), "\" on ",
+                      TextOf(check, "Node"), " is critical"),
+               StrCat("konsulctl explain service ",
+                      Quoted(TextOf(MemberOf(all[0], "Service"), "Service"))));
+  }
+
+  // Not blocking: the proxy keeps its last accepted configuration, which may still work.
+  void CheckRejections(const std::string& service) {
+    const json::value reports = Get("/v1/connect/rejections", {{"service", service}});
+    if (!reports.is_array()) return;
+    size_t count = 0;
+    for (const json::value& report : reports.get_array()) {
+      for (const json::value& rejection : ListOf(report, "Rejections")) {
+        if (++count > kRejectionsMax) return;
+        const absl::string_view proxy = TextOf(report, "ProxyID"), node = TextOf(report, "Node");
+        Add("rejected", false,
+            StrCat("Proxy ", proxy, " on ", node, " rejected an ", TextOf(rejection, "Type"),
+                   " update and uses an outdated configuration: ", TextOf(rejection, "Message")),
+            StrCat("konsulctl connect status ", Quoted(proxy), "  # on ", Quoted(node)));
+      }
+    }
+  }
+
+  api::Call& call_;
+  const std::string source_, destination_;
+  std::set<std::string> remote_;  // other datacenters that the source's upstreams name
+  json::object out_;
+  json::array causes_;
+  bool blocked_ = false;
+};
+
+}  // namespace
+
+api::Answer Explain(api::Call& call) {
+  KONSUL_RETURN_IF_ERROR(CheckRequest(call));
+  KONSUL_ASSIGN_OR_RETURN(Pair pair, Pair::Parse(call.request));
+  if (pair.source == kWildcard || pair.destination == kWildcard) {
+    return absl::InvalidArgumentError("source and destination must be service names, not *");
+  }
+  KONSUL_ASSIGN_OR_RETURN(const HttpRequest request, ParseHttpRequest(call.request));
+  KONSUL_RETURN_IF_ERROR(call.caller.Require(Resource::kService, pair.destination, Access::kRead));
+  KONSUL_ASSIGN_OR_RETURN(const json::object result, Explainer(call, std::move(pair)).Run(request));
+  return mesh::ValueReply(call.request, result);
+}
+
+}  // namespace konsul::intention

@@ -1,0 +1,151 @@
+// The parts of Proxy that only gateways need.
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+#include <boost/json/value.hpp>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/string_view.h"
+#include "absl/strings/strip.h"
+#include "core/http/uri.h"
+#include "core/mesh/defaults/json.h"
+#include "core/mesh/proxycfg/proxy.h"
+#include "core/mesh/proxycfg/snapshot.h"
+#include "core/mesh/proxycfg/watch.h"
+
+namespace konsul::proxycfg {
+namespace {
+
+namespace json = boost::json;
+using central::AsObject;
+using central::MemberOf;
+using central::ObjectOf;
+using central::TextOf;
+
+const json::array& ItemsOf(const Json& list) {
+  static const json::array kNone;
+  return list != nullptr && list->is_array() ? list->get_array() : kNone;
+}
+
+Source ServicesOf(const std::string& gateway) {
+  return {http::BuildTarget("/v1/catalog/gateway-services/" + gateway, {})};
+}
+
+// A list of config entries, by name in lower case.
+std::map<std::string, Json> ByName(const Json& list) {
+  std::map<std::string, Json> entries;
+  for (const json::value& entry : ItemsOf(list)) {
+    entries[absl::AsciiStrToLower(TextOf(AsObject(entry), "Name"))] = Json(list, &entry);
+  }
+  return entries;
+}
+
+// The names under which an ingress gateway terminates TLS.
+std::set<std::string> DnsNamesOf(const json::object& entry, const Registry& registry) {
+  const auto has_tls = [](const json::object& object) {
+    return MemberOf(ObjectOf(object, "TLS"), "Enabled") == true;
+  };
+  const absl::string_view domain = absl::StripSuffix(registry.domain, ".");
+  std::set<std::string> names;
+  for (const json::value& listener : central::ListOf(entry, "Listeners")) {
+    if (!has_tls(entry) && !has_tls(AsObject(listener))) continue;
+    names.insert(absl::StrCat("*.ingress.", domain));
+    names.insert(absl::StrCat("*.ingress.", registry.datacenter, ".", domain));
+    for (const json::value& service : central::ListOf(AsObject(listener), "Services")) {
+      for (const json::value& each : central::ListOf(AsObject(service), "Hosts")) {
+        const std::string host = central::AsText(each);
+        if (host != "*") names.insert(host.substr(0, host.find(':')));
+      }
+    }
+  }
+  return names;
+}
+
+}  // namespace
+
+void Proxy::AddIngressGateway(const std::string& name, Draft& draft) {
+  AddEntry("ingress-gateway", name, draft);
+  const json::object& proxy = ObjectOf(AsObject(*draft.snapshot.service), "Proxy");
+  const Json rows = Optional(ServicesOf(name), draft);
+  for (const json::value& value : ItemsOf(rows)) {
+    const json::object& row = AsObject(value);
+    const std::string service = TextOf(ObjectOf(row, "Service"), "Name");
+    const json::value& port = MemberOf(row, "Port");
+    if (TextOf(row, "GatewayKind") != "ingress-gateway" || !port.is_int64()) continue;
+    json::object definition = {{"DestinationName", service}, {"LocalBindPort", port}};
+    central::SetIfAny(definition, "Hosts", MemberOf(row, "Hosts"));
+    central::SetIfAny(definition, "MeshGateway", MemberOf(proxy, "MeshGateway"));
+    const std::string id = absl::StrCat(service, ":", port.get_int64());
+    if (!draft.routes.contains(id)) AddUpstream(id, definition, draft);
+  }
+
+  const auto entry = draft.snapshot.entries.find("ingress-gateway/" + name);
+  if (entry == draft.snapshot.entries.end()) return;
+  const WatchPtr leaf = LeafOf(name, DnsNamesOf(AsObject(*entry->second), registry_));
+  if (!AddCredentials(name, *leaf, false, draft) && leaf->pending() && snapshot_ != nullptr &&
+      snapshot_->leaves.contains(name)) {
+    draft.snapshot.leaves[name] = snapshot_->leaves.at(name);  // it has most of the names
+  }
+}
+
+void Proxy::AddTerminatingGateway(const std::string& name, Draft& draft) {
+  AddEntry("terminating-gateway", name, draft);
+  std::vector<std::string> names;
+  const Json rows = Optional(ServicesOf(name), draft);
+  if (rows != nullptr) draft.snapshot.entries["gateway-services/" + name] = rows;
+  for (const json::value& row : ItemsOf(rows)) {
+    if (TextOf(AsObject(row), "GatewayKind") != "terminating-gateway") continue;
+    std::string service = TextOf(ObjectOf(AsObject(row), "Service"), "Name");
+    // One service for which the token lacks service:write does not affect the others.
+    if (AddCredentials(service, *LeafOf(service), true, draft)) names.push_back(std::move(service));
+  }
+  AddBackends(names, "/v1/health/service/", draft);
+}
+
+void Proxy::AddMeshGateway(Draft& draft) {
+  const Json datacenters = Optional({"/v1/catalog/datacenters"}, draft);
+  for (const json::value& each : ItemsOf(datacenters)) {
+    const std::string datacenter = central::AsText(each);
+    if (datacenter != registry_.datacenter) draft.feeds.push_back(GatewaysOf(datacenter));
+  }
+  std::vector<std::string> names;
+  const Json services = Optional({"/v1/mesh/services"}, draft);
+  for (const json::value& each : ItemsOf(services)) names.push_back(central::AsText(each));
+  AddBackends(names, "/v1/health/connect/", draft);
+}
+
+void Proxy::AddBackends(const std::vector<std::string>& names, absl::string_view path,
+                        Draft& draft) {
+  const auto resolvers = ByName(Optional({"/v1/config/service-resolver"}, draft));
+  const auto defaults = ByName(Optional({"/v1/config/service-defaults"}, draft));
+  const json::value none;
+  std::set<std::string> taken;
+  for (const std::string& name : names) taken.insert(absl::AsciiStrToLower(name));
+  for (const std::string& name : names) {
+    const std::string lower = absl::AsciiStrToLower(name);
+    if (const auto found = defaults.find(lower); found != defaults.end()) {
+      draft.snapshot.entries["service-defaults/" + name] = found->second;
+    }
+    const auto found = resolvers.find(lower);
+    if (found != resolvers.end())
+      draft.snapshot.entries["service-resolver/" + name] = found->second;
+    const json::object& resolver = AsObject(found == resolvers.end() ? none : *found->second);
+    const json::object& subsets = ObjectOf(resolver, "Subsets");
+    const std::string target = absl::StrCat(path, name);
+    draft.feeds.push_back(
+        FeedOf(name, target, ObjectOf(subsets, TextOf(resolver, "DefaultSubset")), ""));
+    for (const auto& [subset, definition] : subsets) {
+      // The subset "a" of "b" has the server name of the service "a.b", which keeps it.
+      const std::string key = absl::StrCat(std::string(subset), ".", name);
+      if (taken.contains(absl::AsciiStrToLower(key))) continue;
+      draft.feeds.push_back(FeedOf(key, target, AsObject(definition), ""));
+    }
+  }
+}
+
+}  // namespace konsul::proxycfg
