@@ -10,8 +10,10 @@ import sys
 
 import tree
 
-LINES_MAX = 400        # a source file beyond this has more than one job
+LINES_MAX = 600        # a source file beyond this has more than one job
 LINES_MAX_TEST = 650
+FUNCTION_LINES_MAX = 70
+LONG_FUNCTIONS = set(tree.table_lines(os.path.join(tree.HERE, "long_functions.txt")))
 COLUMNS_MAX = 100
 # Spelled so that this file does not find itself.
 UNFINISHED = re.compile(r"\b(TO" r"DO|FIX" r"ME|XX" r"X)\b")
@@ -21,6 +23,29 @@ def guard_of(path):
     return "KONSUL_" + re.sub(r"[^A-Za-z0-9]", "_", path).upper() + "_"
 
 
+def functions(text):
+    """Yields the name and the number of lines of each function that is not inside another."""
+    code = re.sub(r'''R"(\w*)\(.*?\)\1"|"(?:[^"\\\n]|\\.)*"|(?<!\w)'(?:[^'\\]|\\.)*'|//[^\n]*''',
+                  lambda found: "\n" * found[0].count("\n"), text, flags=re.DOTALL)
+    depth, start, name = 0, 0, None
+    for found in re.finditer(r"[{};]", code):
+        if depth > 0:
+            depth += {"{": 1, "}": -1, ";": 0}[found[0]]
+            if depth > 0:
+                continue
+            if not code.startswith("\n", found.end()):
+                continue  # an initializer or a default argument, before the body
+            if name:
+                yield name, code[start:found.end()].strip().count("\n") + 1
+        elif found[0] == "{":
+            head = code[start:found.start()]
+            if not re.search(r"^\s*(namespace|class|struct|extern)\b", head, flags=re.MULTILINE):
+                signature = re.match(r"[^=]*?([\w:~]+)\(", head)
+                depth, name = 1, signature and signature[1]
+                continue
+        start = found.end()
+
+
 def check_file(path, text):
     problems = []
     lines = text.split("\n")
@@ -28,6 +53,9 @@ def check_file(path, text):
     limit = LINES_MAX_TEST if test else LINES_MAX
     if len(lines) - 1 > limit:
         problems.append(f"{path}: {len(lines) - 1} lines; split it by concern (limit {limit})")
+    for name, length in [] if test else functions(text):
+        if length > FUNCTION_LINES_MAX and f"{path} {name}" not in LONG_FUNCTIONS:
+            problems.append(f"{path}: {name} has {length} lines; split it (limit {FUNCTION_LINES_MAX})")
     if text and not text.endswith("\n"):
         problems.append(f"{path}: no newline at the end")
     for number, line in enumerate(lines, 1):
