@@ -13,7 +13,7 @@ file(SHA256 ${list} sum)
 add_custom_target(list_headers BYPRODUCTS ${list} COMMAND ${list_headers} VERBATIM
                   COMMENT "Looking for changed packages")
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${list})
-set(KONSUL_WITH_HEADERS ${CMAKE_COMMAND} -E env KONSUL_HEADERS=${sum})
+set(KONSUL_WITH_HEADERS sh ${CMAKE_CURRENT_LIST_DIR}/compile.sh KONSUL_HEADERS=${sum})
 set(CMAKE_CXX_COMPILER_LAUNCHER ${KONSUL_WITH_HEADERS})
 
 find_program(KONSUL_CCACHE ccache)
@@ -44,7 +44,7 @@ function(konsul_precompiled name)
   if(NOT ARGN MATCHES gtest)
     set(GTest_VERSION "")  # builds with and without tests share their objects
   endif()
-  string(SHA256 sum "${CMAKE_CXX_COMPILER} ${CMAKE_CXX_COMPILER_VERSION} ${CMAKE_BUILD_TYPE} ${CMAKE_CXX_FLAGS} ${options} ${definitions} ${ARGN} ${absl_VERSION} ${GTest_VERSION}")
+  string(SHA256 sum "${CMAKE_CXX_COMPILER} ${CMAKE_CXX_COMPILER_VERSION} ${CMAKE_BUILD_TYPE} ${CMAKE_CXX_FLAGS} ${name} ${KONSUL_HOT_FLAGS} ${options} ${definitions} ${ARGN} ${absl_VERSION} ${GTest_VERSION}")
   set(suffix gch)
   if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
     set(suffix pch)

@@ -3,9 +3,9 @@
 # things out; runs until Ctrl-C. Their data and logs stay in DATA_DIR and are used again the next
 # time.
 #
-#   cmd/dev-cluster.sh [BIN_DIR [DATA_DIR]]     default: build/release/bin run
+#   cmd/dev-cluster.sh [BIN_DIR [DATA_DIR]]     default: build/dev/bin run
 set -u
-bin=${1:-build/release/bin}
+bin=${1:-build/dev/bin}
 data=${2:-run}
 hosts=(127.0.0.1 127.0.0.2 127.0.0.3)
 # Each agent has the program behind it that has its address, too.

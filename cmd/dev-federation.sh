@@ -2,12 +2,12 @@
 # Runs two federated datacenters of three servers each on loopback until Ctrl-C. Their data and logs
 # stay in DATA_DIR and are used again the next time.
 #
-#   cmd/dev-federation.sh [BIN_DIR [DATA_DIR]]     default: build/release/bin run/federation
+#   cmd/dev-federation.sh [BIN_DIR [DATA_DIR]]     default: build/dev/bin run/federation
 #
 # KONSUL_SUBNET (127.0.10) selects other loopback addresses, and KONSUL_DOWNTIME (60) the seconds
 # after which a killed server is restarted.
 set -u
-bin=${1:-build/release/bin}
+bin=${1:-build/dev/bin}
 data=${2:-run/federation}
 subnet=${KONSUL_SUBNET:-127.0.10}
 downtime=${KONSUL_DOWNTIME:-60}

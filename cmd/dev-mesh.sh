@@ -2,11 +2,11 @@
 # Runs a server and two services with built-in proxies on loopback until Ctrl-C. Their data and logs
 # stay in DATA_DIR and are used again the next time.
 #
-#   cmd/dev-mesh.sh [BIN_DIR [DATA_DIR]]     default: build/release/bin run/mesh
+#   cmd/dev-mesh.sh [BIN_DIR [DATA_DIR]]     default: build/dev/bin run/mesh
 #
 # KONSUL_SUBNET (127.0.11) selects other loopback addresses.
 set -u
-bin=${1:-build/release/bin}
+bin=${1:-build/dev/bin}
 data=${2:-run/mesh}
 subnet=${KONSUL_SUBNET:-127.0.11}
 names=(server web db web-proxy db-proxy)

@@ -1,5 +1,5 @@
 # libFuzzer targets, one per decoder of foreign or durable bytes. They fuzz with KONSUL_FUZZ (the
-# preset "fuzz", run by fuzz/run.sh). In other builds each is a test that replays its corpus.
+# preset "asan", run by fuzz/run.sh). In other builds each is a test that replays its corpus.
 #
 # konsul_fuzz_target(<name> SRCS ... DEPS <folder or library> ...)
 #
@@ -13,7 +13,7 @@ function(konsul_fuzz_target name)
   cmake_parse_arguments(ARG "" "" "SRCS;DEPS" ${ARGN})
   list(TRANSFORM ARG_DEPS REPLACE "/" "_")
   add_executable(${name}_fuzz ${ARG_SRCS})
-  konsul_precompile(${name}_fuzz)
+  konsul_compile(${name}_fuzz)
   target_link_libraries(${name}_fuzz PRIVATE ${ARG_DEPS})
   if(KONSUL_FUZZ)
     target_link_options(${name}_fuzz PRIVATE -fsanitize=fuzzer)

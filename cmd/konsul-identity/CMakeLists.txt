@@ -3,11 +3,11 @@ pkg_check_modules(IDENTITY REQUIRED IMPORTED_TARGET ldap xmlsec1-openssl libxml-
 
 # A library, for the fuzzer.
 add_library(cmd_konsul_identity STATIC ldap_connection.cc ldap_users.cc saml.cc xml.cc)
-konsul_precompile(cmd_konsul_identity)
+konsul_compile(cmd_konsul_identity)
 target_link_libraries(cmd_konsul_identity PUBLIC core_record absl::time PkgConfig::IDENTITY)
 
 add_executable(konsul-identity main.cc)
-konsul_precompile(konsul-identity)
+konsul_compile(konsul-identity)
 target_link_libraries(konsul-identity PRIVATE cmd_konsul_identity)
 set_target_properties(konsul-identity PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 add_dependencies(konsul konsul-identity)

@@ -26,7 +26,7 @@ int List() {
     std::printf("%-26s %s%s\n", mutant.name.c_str(), mutant.what.c_str(),
                 mutant.available() ? "" : " (not in this build)");
   }
-  if (!mutation::kCompiledIn) std::printf("For all of them: cmake --preset mutants\n");
+  if (!mutation::kCompiledIn) std::printf("For all of them: cmake --preset dev\n");
   return 0;
 }
 

@@ -4,7 +4,7 @@ file(GLOB_RECURSE test_sources CONFIGURE_DEPENDS *_test.cc)
 file(GLOB test_helpers CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/support/cmd/konsulctl/*.cc)
 list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cc ${test_sources})
 add_library(cmd_konsulctl STATIC ${sources})
-konsul_precompile(cmd_konsulctl)
+konsul_compile(cmd_konsulctl)
 target_link_libraries(cmd_konsulctl PUBLIC cmd_client cmd_cloud cmd_flags net_http core_archive cmd_addresses core_agent_watch core_hcl core_template
                       core_mesh_envoy core_mesh_defaults core_snapshot storage_snapshot core_state net_proxy net_tls Boost::json re2
                       core_catalog core_jsonschema core_mesh_config core_acl_policy core_yaml)
@@ -13,14 +13,14 @@ set(schema_file ${CMAKE_SOURCE_DIR}/docs/reference/resources.schema.json)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${schema_file})
 file(READ ${schema_file} schema)
 file(CONFIGURE OUTPUT resources_schema.inc CONTENT "R\"json(@schema@)json\"" @ONLY)
-set_source_files_properties(apply/source.cc PROPERTIES INCLUDE_DIRECTORIES ${CMAKE_CURRENT_BINARY_DIR})
-set_source_files_properties(debug.cc man.cc version.cc PROPERTIES COMPILE_DEFINITIONS
-                            KONSUL_VERSION="${PROJECT_VERSION}")
+target_include_directories(cmd_konsulctl PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
+target_compile_definitions(cmd_konsulctl PRIVATE KONSUL_VERSION="${PROJECT_VERSION}")
 if(KONSUL_TESTS)
   konsul_test(cmd_konsulctl_test SRCS ${test_sources} ${test_helpers} DEPS cmd_konsulctl net/http_support
               storage/wal_support)
 endif()
 
 add_executable(konsulctl main.cc)
+konsul_compile(konsulctl)
 target_link_libraries(konsulctl PRIVATE cmd_konsulctl)
 set_target_properties(konsulctl PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)

@@ -3,11 +3,6 @@
 namespace konsul::mutation {
 
 #ifdef KONSUL_MUTANTS
-namespace {
-Mutation active = Mutation::kNone;
-}  // namespace
-
-bool On(Mutation m) { return active == m; }
 void Activate(Mutation m) { active = m; }
 #endif
 

@@ -2,10 +2,10 @@
 // only those that nothing around a server can commit; the others, and the list of all, are in
 // sim/mutants/mutants.h. Those of what is not simulated are found by unit tests (tests/planted.sh).
 //
-// The code asks for one in a single expression: `mutation::On(Mutation::kForgetVote)`. In every
-// ordinary build this is the constant false and the compiler removes it; only a build with
-// KONSUL_MUTANTS (the preset "mutants") can switch one on, with `konsul-sim --mutant NAME` or, for
-// a test, KONSUL_MUTANT=NAME.
+// The code asks for one in a single expression: `mutation::On(Mutation::kForgetVote)`. In a
+// release build this is the constant false and the compiler removes it. With KONSUL_MUTANTS (the
+// preset "dev"), `konsul-sim --mutant NAME` switches one on, and KONSUL_MUTANT=NAME does so in a
+// test. No other program can.
 #ifndef KONSUL_CORE_BASE_MUTATION_H_
 #define KONSUL_CORE_BASE_MUTATION_H_
 
@@ -116,7 +116,8 @@ namespace mutation {
 
 #ifdef KONSUL_MUTANTS
 inline constexpr bool kCompiledIn = true;
-bool On(Mutation m);
+inline Mutation active = Mutation::kNone;
+inline bool On(Mutation m) { return active == m; }
 // Process-wide; set once before a run starts.
 void Activate(Mutation m);
 #else

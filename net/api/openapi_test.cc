@@ -153,7 +153,7 @@ TEST_F(OpenApiTest, TheFileHasWhatTheCodeSays) {
   ADD_FAILURE()
       << "Summaries, permissions or schemas in docs/reference/openapi.yaml are not those of the "
          "endpoints and records. To have them written:\n  KONSUL_WRITE_OPENAPI=1 "
-         "build/release/net/api/net_api_test --gtest_filter='OpenApi*'";
+         "build/dev/net/api/net_api_test --gtest_filter='OpenApi*'";
 }
 
 TEST_F(OpenApiTest, ParametersAreThoseOfTheEndpoints) {

@@ -5,7 +5,7 @@ if(KONSUL_TESTS AND TARGET konsul)
   set_tests_properties(clients.consul_api clients.eureka clients.patroni PROPERTIES COST 60)
   # Our side of the comparison with Porcupine in test_chaos_results.py.
   add_executable(history-verdicts history_verdicts.cc)
-  konsul_precompile(history-verdicts)
+  konsul_compile(history-verdicts)
   target_link_libraries(history-verdicts PRIVATE sim_checkers Boost::json)
   set_target_properties(history-verdicts PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 endif()

@@ -26,7 +26,7 @@ import unittest
 import urllib.parse
 
 BIN = os.environ.get("KONSUL_BIN") or os.path.join(
-    os.path.dirname(os.path.abspath(__file__)), "../../build/release/bin")
+    os.path.dirname(os.path.abspath(__file__)), "../../build/dev/bin")
 HTTP_PORT = 8500
 RPC_PORT = 8300
 # Of whatever is sure to come: so late that a machine on which others build is no reason to give up.

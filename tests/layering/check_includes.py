@@ -17,10 +17,11 @@ INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
 
 def read_layers(path):
     """{folder: set of folders} in the table's order; "*" stands for all."""
-    allowed = {}
+    allowed, groups = {}, {}
     for line in tree.table_lines(path):
         name, _, names = line.partition(":")
-        allowed[name.strip()] = set(names.split())
+        folders = {folder for each in names.split() for folder in groups.get(each, [each])}
+        (groups if name.startswith("+") else allowed)[name.strip()] = folders
     return allowed
 
 

@@ -52,6 +52,12 @@ class Includes(unittest.TestCase):
         self.assertEqual(len(self.check("misc/a.cc", "")), 1)
         self.assertEqual(len(self.check("core/new/a.cc", "")), 1)
 
+    def test_a_group_stands_for_its_folders(self):
+        with tempfile.NamedTemporaryFile("w") as file:
+            file.write("a:\nb:\n+g: a\n+h: +g b\nc: +h\n")
+            file.flush()
+            self.assertEqual(check_includes.read_layers(file.name), {"a": set(), "b": set(), "c": {"a", "b"}})
+
     def test_a_cycle_in_the_table_is_refused(self):
         self.assertEqual(len(check_includes.check_table({"a": {"b"}, "b": {"a"}})), 1)
         self.assertEqual(check_includes.check_table(layers()), [])
@@ -109,6 +115,35 @@ class Symbols(unittest.TestCase):
             self.assertEqual(len(problems), 1)
 
 
+class Batches(unittest.TestCase):
+    def groups(self, *texts):
+        with tempfile.TemporaryDirectory() as directory:
+            for name, text in zip("ab", texts):
+                with open(os.path.join(directory, name), "w") as file:
+                    file.write(text)
+            script = os.path.join(tree.HERE, "..", "..", "cmake", "batches.awk")
+            return subprocess.check_output(["awk", "-v", "lines=100", "-f", script, "a", "b"],
+                                           cwd=directory, text=True).splitlines()
+
+    def test_files_with_the_same_local_name_stay_apart(self):
+        for local in ["int F(long x) {", "struct F {", "enum class F : char {", "using F = int;",
+                      "constexpr int kA = 1, kF = 2;", "std::map<int, std::function<void(int)>> F() {"]:
+            other = "constexpr int kF = 3;" if "kF" in local else "void F();"
+            texts = [f"namespace {{\n{each}\n}}  // namespace\n" for each in (local, other)]
+            self.assertEqual(self.groups(*texts), ["a", "b"], local)
+
+    def test_a_local_name_never_precedes_a_use_of_another(self):
+        self.assertEqual(self.groups("static int F(long);\n", "int G() { return F(1); }\n"), ["b a"])
+        self.assertEqual(self.groups("using namespace x;\n", "int G();\n"), ["b a"])
+
+    def test_members_and_repeated_aliases_do_not_collide(self):
+        self.assertEqual(self.groups("using x::T;\nstatic int F();\n", "using x::T;\nint y = z.F();\n"), ["a b"])
+
+    def test_macros_and_large_files_stay_alone(self):
+        self.assertEqual(self.groups("#define A 1\n", "int x;\n"), ["a", "b"])
+        self.assertEqual(self.groups("\n" * 60, "\n" * 60), ["a", "b"])
+
+
 class Tidy(unittest.TestCase):
     GOOD = "#ifndef KONSUL_A_B_H_\n#define KONSUL_A_B_H_\n\n#endif\n"
 
@@ -117,8 +152,15 @@ class Tidy(unittest.TestCase):
         for text in ["#pragma once\n", self.GOOD.replace("A_B", "B_A")]:
             self.assertEqual(len(check_tidy.check_file("a/b.h", text)), 1, text)
         for text in ["x" * 101 + "\n", "\tx\n", "x \n", "x", "// TO" "DO: y\n",
-                     "using namespace std;\n", "x\n" * 401]:
+                     "using namespace std;\n", "x\n" * 601]:
             self.assertEqual(len(check_tidy.check_file("a/b.cc", text)), 1, text[:40])
+
+    def test_long_functions_are_found(self):
+        for head in ["int F() {", "A::A(B b = {}) : c_{1} {", "template <typename T>\nvoid A::F() const {"]:
+            for lines, expected in [(70, 0), (71, 1)]:
+                body = '  if (x) { y = "}"; }\n' * (lines - 2 - head.count("\n"))
+                text = f"namespace a {{\nclass B {{\n  int c;\n}};\n\n{head}\n{body}}}\n}}\n"
+                self.assertEqual(len(check_tidy.check_file("a/b.cc", text)), expected, head)
 
     def test_pages_that_are_not_there_are_found(self):
         root = os.path.join(tree.HERE, "..", "..")

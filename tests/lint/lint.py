@@ -22,6 +22,7 @@ PLUGIN = ROOT / "build/tools/clang-tidy/plugin.so"  # built by .ci/install-tools
 sys.path.insert(0, str(HERE.parent / "layering"))
 
 from tree import source_files, table_lines  # noqa: E402
+from units import units_of  # noqa: E402
 
 
 def passes(*command):
@@ -47,11 +48,14 @@ def clang_tidy(build, sources, headers):
     """Yields a job for each source, and for each header that none of them includes."""
     command = [shutil.which("clang-tidy-19") or "clang-tidy", "--quiet",
                f"--config-file={HERE}/clang-tidy.yaml", "--extra-arg=-w"]
-    objects = {each["file"]: build / re.search(r" -o (\S+)", each["command"])[1]
-               for each in json.loads((build / "compile_commands.json").read_text())}
+    units = units_of(build, ROOT)
     included = {name: re.findall(r'#include "(.*)"', (ROOT / name).read_text())
                 for name in sources + headers}
     (build / "linted").mkdir(exist_ok=True)
+    # Each file is checked alone, which also shows an include that only its batch provides.
+    (build / "linted/compile_commands.json").write_text(json.dumps([
+        {"directory": str(build), "file": str(ROOT / name), "arguments": [*unit.command, str(ROOT / name)]}
+        for name, unit in units.items()]))
     if PLUGIN.exists():
         command.append(f"--load={PLUGIN}")
         yield finds_planted, build, command
@@ -65,17 +69,17 @@ def clang_tidy(build, sources, headers):
 
     def lint(name):
         paths = [*inputs(name), HERE / "clang-tidy.yaml", ROOT / PLUGIN_SOURCE,
-                 objects.get(str(ROOT / name), ROOT / name)]
+                 units[name].output if name in units else ROOT / name]
         flags = ["--", "-std=c++20", f"-isystem{PLUGIN.parent}/include"] if name == PLUGIN_SOURCE else []
         stamp = build / "linted" / hashlib.sha256(b"".join(p.read_bytes() for p in paths)).hexdigest()
         if not stamp.exists() and passes(
-                *command, f"-p={build}", f"--header-filter={'|'.join(headers)}", name, *flags):
+                *command, f"-p={build}/linted", f"--header-filter={'|'.join(headers)}", name, *flags):
             stamp.touch()
         return stamp.exists()
 
     reached = {each for names in included.values() for each in names}
     # Precompiled headers count as system headers, on which clang-tidy is silent.
-    precompiled = re.findall(r"<(core/.*?)>", (ROOT / "CMakeLists.txt").read_text())
+    precompiled = re.findall(r"<(core/.*?)>", (ROOT / "cmake/compile.cmake").read_text())
     for name in precompiled:
         precompiled += set(re.findall(r'#include "(core/.*)"', (ROOT / name).read_text())) - set(precompiled)
     for name in included:

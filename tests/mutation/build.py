@@ -1,11 +1,18 @@
 """Compiles changed copies of source files and links them ahead of the libraries of a build."""
 
 import functools
-import json
 import os
 import pathlib
+import re
 import shlex
 import subprocess
+import sys
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "layering"))
+
+from units import units_of  # noqa: E402
+
+COMMAND_FOLDER = re.compile("^cmd/[^/]+")  # its subfolders belong to its library
 
 
 class Build:
@@ -14,8 +21,7 @@ class Build:
     def __init__(self, folder: pathlib.Path, root: pathlib.Path) -> None:
         self.folder = folder
         self.root = root
-        self.compiles = {each["file"]: each["command"]
-                         for each in json.loads((folder / "compile_commands.json").read_text())}
+        self.units = units_of(folder, root)
         self.link_command = functools.cache(self.find_link_command)
 
     def ninja(self, *arguments: str) -> list[str]:
@@ -30,12 +36,13 @@ class Build:
         return words[:words.index("&&")]
 
     def compile(self, path: str, source: bytes, output: pathlib.Path, *flags: str) -> str:
-        """Compiles `source` in place of the file `path`. Returns the errors, if any."""
+        """Compiles `source` in place of the file `path`, with the rest of its batch. Returns the errors, if any."""
         copy = output.with_suffix("") / pathlib.Path(path).name  # objects contain this name
         copy.parent.mkdir(exist_ok=True)
-        copy.write_bytes(f'#line 1 "{path}"\n'.encode() + source)
-        words = shlex.split(self.compiles[str(self.root / path)])
-        command = [*words[:words.index("-o")], "-w", *flags, "-o", str(output), "-c", str(copy)]
+        unit = self.units[path]
+        copy.write_bytes(b"".join(f'#line 1 "{path}"\n'.encode() + source if each == path
+                                  else f'#include "{each}"\n'.encode() for each in unit.sources))
+        command = [*unit.command, "-w", *flags, "-o", str(output), "-c", str(copy)]
         done = subprocess.run(command, cwd=self.folder, capture_output=True, text=True, check=False)
         return "" if done.returncode == 0 else done.stderr or "the compiler failed"
 
@@ -47,7 +54,8 @@ class Build:
             words = list(self.link_command(program))
             # Each folder is a library. The linker takes each symbol from the first one that has it.
             folders = {os.path.dirname(word) for word in words if word.endswith(".a")}
-            used = [each for path, each in objects.items() if os.path.dirname(path) in folders]
+            used = [each for path, each in objects.items()
+                    if folders & {os.path.dirname(path), *COMMAND_FOLDER.findall(path)}]
             library = output.with_suffix(".a")
             subprocess.run(["ar", "rcs", library, *used], check=True)
             at = words.index("-o")
@@ -66,8 +74,7 @@ class Build:
         return code(self.original(path)) == code(compiled)
 
     def original(self, path: str) -> pathlib.Path:
-        words = shlex.split(self.compiles[str(self.root / path)])
-        return self.folder / words[words.index("-o") + 1]
+        return self.units[path].output
 
 
 def code(compiled: pathlib.Path) -> list[str]:

@@ -32,7 +32,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--hold-out", type=int, nargs="*", default=[], metavar="SEED",
                         help="ignore the mutants of these samples, to measure with them later")
     parser.add_argument("--forget", action="store_true", help="try mutants again that were killed before")
-    parser.add_argument("--build", type=pathlib.Path, default=ROOT / "build/release")
+    parser.add_argument("--build", type=pathlib.Path, default=ROOT / "build/unbatched")
     parser.add_argument("--out", type=pathlib.Path, default=ROOT / "out/mutation/explore")
     return parser.parse_args()
 

@@ -131,7 +131,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--sim-seeds", type=int, default=16, help="seeds of each scenario to choose from")
     parser.add_argument("--jobs", type=int, default=len(os.sched_getaffinity(0)))
     parser.add_argument("--process-jobs", type=int, default=4, help="process tests at once; they mostly wait")
-    parser.add_argument("--build", type=pathlib.Path, default=ROOT / "build/release")
+    parser.add_argument("--build", type=pathlib.Path, default=ROOT / "build/unbatched")
     parser.add_argument("--out", type=pathlib.Path, default=ROOT / "out/mutation")
     return parser.parse_args()
 

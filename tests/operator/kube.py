@@ -128,7 +128,7 @@ class Kube:
                 (directory / target).chmod(0o755)
             return directory
 
-        built = pathlib.Path(os.environ.get("KONSUL_BIN", ROOT / "build/release/bin"))
+        built = pathlib.Path(os.environ.get("KONSUL_BIN", ROOT / "build/dev/bin"))
         programs = {"konsulctl": built / "konsulctl", "entry": ROOT / "cmd/packages/container/entrypoint.sh"}
         old = {name: pathlib.Path(os.environ.get("KONSUL_PREVIOUS", built), name)
                for name in ("konsul", "konsulctl")}

@@ -1,6 +1,6 @@
 """Runs a command against a real cluster with TLS, ACLs and a JWT auth method, for the SDK tests.
 
-    KONSUL_BIN=build/release/bin python3 tests/sdk/cluster.py go -C sdk/go test -tags cluster ./...
+    KONSUL_BIN=build/dev/bin python3 tests/sdk/cluster.py go -C sdk/go test -tags cluster ./...
 
 Agents 0 to 2 are servers. Agent 3 is a client agent whose HTTPS port requires a client certificate.
 SdkCluster.environment lists the command's variables. The control API maps

@@ -20,10 +20,3 @@ if(KONSUL_TESTS AND TARGET konsul-sim)
            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/picture.sh $<TARGET_FILE:konsul-sim>)
   set_tests_properties(simulator_picture PROPERTIES LABELS clients SKIP_RETURN_CODE 77 TIMEOUT 120)
 endif()
-if(KONSUL_MUTANTS AND TARGET konsul-sim)
-  enable_testing()
-  add_test(NAME simulator_mutants
-           COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/mutants.sh $<TARGET_FILE:konsul-sim>)
-  add_test(NAME simulator_nondeterminism
-           COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/nondeterminism.sh $<TARGET_FILE:konsul-sim>)
-endif()

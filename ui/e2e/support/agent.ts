@@ -15,7 +15,7 @@ export const userPath = (path: string) => resolve(process.env.INIT_CWD ?? '.', p
 
 const { KONSUL_BIN, KONSUL_UI_DIR } = process.env;
 const PROGRAM = join(
-  KONSUL_BIN ? userPath(KONSUL_BIN) : join(REPOSITORY, 'build/release/bin'),
+  KONSUL_BIN ? userPath(KONSUL_BIN) : join(REPOSITORY, 'build/dev/bin'),
   'konsul',
 );
 const UI_FLAG = KONSUL_UI_DIR ? `-ui-dir=${userPath(KONSUL_UI_DIR)}` : '-ui';

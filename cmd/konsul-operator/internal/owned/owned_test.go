@@ -40,7 +40,7 @@ func startServer(t *testing.T, flags ...string) string {
 	address := fmt.Sprintf("127.65.%d.%d", 1+rand.N(250), 1+rand.N(250))
 	config := filepath.Join(t.TempDir(), "acl.hcl")
 	must(t, os.WriteFile(config, fmt.Appendf(nil, "primary_datacenter = \"dc1\"\nacl {\nenabled = true\ntokens { initial_management = %q }\n}", token), 0o600))
-	program := filepath.Join(cmp.Or(os.Getenv("KONSUL_BIN"), "../../../../build/release/bin"), "konsul")
+	program := filepath.Join(cmp.Or(os.Getenv("KONSUL_BIN"), "../../../../build/dev/bin"), "konsul")
 	args := append([]string{"agent", "-dev", "-bind", address, "-client", address, "-config-file", config}, flags...)
 	process := exec.CommandContext(t.Context(), program, args...)
 	must(t, process.Start())
