@@ -2,7 +2,7 @@
 # Does the search for schedules find anything? Plants bugs, one after the other, and lets
 # schedule_fuzz look for each. What finds it must pass without it.
 #
-#   fuzz/planted.sh [BUILD_DIR [SECONDS [NAME...]]]     default: build/fuzz 240, and the four below
+#   fuzz/planted.sh [BUILD_DIR [SECONDS [NAME...]]]     default: build/asan 240, and the four below
 #
 # One search for each processor looks for it, each with a random seed of its own: how many runs a
 # search needs is a matter of luck, and any change of the code makes it another number. So the four
@@ -10,7 +10,7 @@
 # badly. The first finding ends all of them, or SECONDS do. Exit code 1 when a bug was not found, or what found it
 # fails anyhow; the logs are BUILD_DIR/fuzz/planted/NAME/SEED.log.
 set -u
-build=${1:-build/fuzz}
+build=${1:-build/asan}
 seconds=${2:-240}
 [ $# -gt 2 ] && shift 2 || set -- ack-before-sync clear-vote-on-step-down forget-vote roll-back-to-commit
 dir=$(cd "$build/fuzz" 2>/dev/null && pwd) && [ -x "$dir/schedule_fuzz" ] ||

@@ -2,14 +2,14 @@
 # Runs every fuzz target of a build for a while, two at a time, from its seeds and from what earlier
 # runs found.
 #
-#   fuzz/run.sh [BUILD_DIR [SECONDS]]     default: build/fuzz 20
+#   fuzz/run.sh [BUILD_DIR [SECONDS]]     default: build/asan 20
 #
 # A target fails when it crashes, leaks, hangs or has no seeds. Then the end says why, and the input
 # stays in BUILD_DIR/fuzz/found/NAME. Exit code 1 when one failed or none was built.
 set -u
-build=${1:-build/fuzz}
+build=${1:-build/asan}
 seconds=${2:-20}
-dir=$(cd "$build/fuzz" 2>/dev/null && pwd) || { echo "no fuzz targets in $build" >&2; exit 1; }
+dir=$(cd "$build/asan" 2>/dev/null && pwd) || { echo "no fuzz targets in $build" >&2; exit 1; }
 
 if [ "${FUZZ_ONE:-}" ]; then
   name=$FUZZ_ONE

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Planted bugs of what is not simulated: each makes a unit test fail that passes without it.
 #
-#   tests/planted.sh [BUILD_DIR]     default: build/mutants, with the programs below
+#   tests/planted.sh [BUILD_DIR]     default: build/dev, with the programs below
 set -u
-build=${1:-build/mutants}
+build=${1:-build/dev}
 passed=0
 failed=0
 while read -r name program test; do

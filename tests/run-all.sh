@@ -1,80 +1,45 @@
 #!/usr/bin/env bash
-# Installs, builds and runs phases of tests (docs/development/testing.md). Stops at the first phase
-# that fails, with exit code 1. The last line is "N passed, M failed, K skipped".
+# Installs, builds and runs phases of tests (docs/development/testing.md), and ends with a table of
+# their results and the line "N passed, M failed, K skipped". Exit code 1 if a phase failed.
 #
 #   tests/run-all.sh [quick | full | PHASE...]     default: full
 #
+# A phase that passes without skips on a clean tree writes the commit to build/test-logs/passed/PHASE.
+# `full` skips the phases that have passed on the same code; phases that are named always run.
+#
 # Logs are in build/test-logs. KONSUL_FUZZ_SECONDS (20), KONSUL_SEARCH_SEEDS (50 of each scenario) and
-# KONSUL_DETERMINISM_SEEDS (8) make the full run shorter or longer.
+# KONSUL_DETERMINISM_SEEDS (8) make the full run shorter or longer; such a run is not recorded.
 # shellcheck disable=SC2317,SC2329  # phases are called by name
 set -u
 cd "$(dirname "$0")/.." || exit 1
-quick="lint ui unit seeds corpora smoke"
+quick="lint ui unit seeds planted corpora smoke"
 full="$quick cluster browser netem timing conformance clients sdk operator upgrades packages search determinism mutants fuzz asan tsan"
 PATH=$PWD/build/tools/bin:$PATH:/usr/sbin:/sbin
 jobs=$(nproc)
-logs=build/test-logs
-passed=0 failed=0 skipped=0
-linters=  # their process, while they run in the background
-declare -A built
-mkdir -p "$logs"
+# shellcheck source=tests/phases.sh
+. tests/phases.sh
 
-say() { printf '[%2d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*"; }
-
-finish() {
-  await_linters
-  say "done"
-  echo "$passed passed, $failed failed, $skipped skipped"
-  exit $((failed > 0))
-}
-
-# count NAME PASSED FAILED [SKIPPED]
-count() {
-  passed=$((passed + $2)) failed=$((failed + $3)) skipped=$((skipped + ${4:-0}))
-  say "$1: $2 passed, $3 failed, ${4:-0} skipped"
-}
-
-# must COMMAND...: a preparation, without which nothing can be tested.
-must() { "$@" || { count "$*" 0 1; finish; }; }
-
-# step NAME COMMAND...: its output goes to the log, and is shown when it fails.
-step() {
-  local name=$1
-  shift
-  "$@" >"$logs/$name.log" 2>&1 && return
-  tail -n 40 "$logs/$name.log"
-  say "$name failed; see $logs/$name.log"
-  return 1
-}
-
-# build PRESET [TARGET...]
+# build PRESET [TARGET...]: once in a run, also if it fails.
 build() {
-  local preset=$1 tests=OFF
-  [ -z "${built[$*]:-}${built[$1]:-}" ] || return 0
-  built[$*]=1
+  local preset=$1 began=$SECONDS result
+  result=$state/$(tr / - <<<"build-$*")
   shift
-  case $preset in release | mutants | asan) tests=ON ;; esac
-  say "building $preset ${*:-everything}"
-  must step "configure-$preset" cmake --preset "$preset" -DKONSUL_TESTS="$tests"
-  must cmake/build.sh "build/$preset" "$@"
-  # The servers' own syncs would wait behind what the build wrote.
-  sync
+  [ ! -e "$state/build-$preset" ] || result=$state/build-$preset
+  if [ ! -e "$result" ]; then
+    say "building $preset ${*:-everything}"
+    { [ -e "$state/configured-$preset" ] || step "configure-$preset" cmake --preset "$preset" -DKONSUL_TESTS=ON; } &&
+      touch "$state/configured-$preset" && cmake/build.sh "build/$preset" "$@"
+    echo $? >"$result"
+    cmake/compile-times.sh "build/$preset"
+    # The servers' own syncs would wait behind what the build wrote.
+    sync
+    echo $((SECONDS - began)) >>"$state/$phase.builds"
+  fi
+  [ "$(<"$result")" = 0 ] || { count "build $preset" 0 1; exit 1; }
 }
 
-# counted NAME COMMAND...: a script whose last "N passed, M failed" counts; without one, it is a
-# single test.
-counted() {
-  step "$@"
-  count_log "$1" $?
-}
-
-# count_log NAME EXIT_CODE: the same for a step that has ended.
-count_log() {
-  local name=$1 ok=$(($2 == 0)) good bad
-  read -r good _ bad _ < <(grep -oE '[0-9]+ passed, [0-9]+ failed' "$logs/$name.log" | tail -n 1)
-  # A script that failed in spite of its own count must not be taken for a success.
-  count "$name" "${good:-$ok}" $((${bad:-0} > 0 ? bad : 1 - ok))
-}
+# The phases beyond the quick ones test the optimised programs, which are those that ship.
+build_release() { build release konsul konsulctl konsul-chaos konsul-sim konsul-bench history-verdicts; }
 
 # ctests NAME PRESET CTEST_ARGUMENT...: $within may name a command to run ctest with.
 ctests() {
@@ -90,10 +55,10 @@ ctests() {
   count "$name" "$(grep -cE 'Test +#.* Passed ' "$log")" "${bad:-1}" "$(grep -cF '***Skipped' "$log")"
 }
 
-# labelled LABEL [CTEST_ARGUMENT...]
+# labelled LABEL: the process tests with this label, on the optimised programs.
 labelled() {
-  build release
-  ctests "$1" release -L "^$1\$" "${@:2}"
+  build_release
+  ctests "$1" release -L "^$1\$"
 }
 
 # Runs a command in a network namespace that has only loopback.
@@ -113,26 +78,22 @@ npm_tests() {
   count "$1" "${counts[0]:-0}" "${counts[1]:-$((1 - ok))}" "${counts[2]:-0}"
 }
 
-await_linters() {
-  [ -n "$linters" ] || return 0
-  wait "$linters"
-  count_log linters $?
-  linters=
-}
-
-phase_lint() {
+# Runs before phase_lint, whose checks take only the CPU time that the other quick phases leave idle.
+prepare_lint() {
   # Configuration and the first steps of a cold build leave a core idle.
   step install-lint sh -c '.ci/install-tools lint && .ci/install-tools ui && .ci/install-tools mutation' &
   local installer=$!
-  build release
-  wait "$installer" || { count install-lint 0 1; finish; }
+  build dev
+  must wait "$installer"
   grep '^No clang-tidy plugin' "$logs/install-lint.log"
-  # At the lowest priority, the linters take only the CPU time that the quick phases leave idle.
-  # Background jobs ignore Ctrl-C unless it is restored.
-  step linters env --default-signal=INT nice -n 19 python3 tests/lint/lint.py build/release &
-  linters=$!
-  labelled lint
+  return 0
+}
+
+phase_lint() {
+  ctests lint dev -L '^lint$'
   counted mutation-sites mutation-python -B tests/mutation/test_sites.py
+  counted phases python3 -B tests/test_phases.py
+  counted linters python3 -B tests/lint/lint.py build/dev
 }
 
 phase_ui() {
@@ -151,20 +112,32 @@ exhaustive+='|ExplorerTest\.(OldEntries|Snapshots)|RunnerTest\.TheScenariosPassA
 exhaustive+='|Archive\.NoChangedBitOfAFileGoesUnnoticedByItsSum|LinearizabilityProperty\.WindowsAreIllegalAndMinimal)$'
 
 phase_unit() {
-  build release
-  RC_PARAMS=${RC_PARAMS:-seed=1} ctests unit release -LE . -E "$exhaustive"
+  build dev
+  RC_PARAMS=${RC_PARAMS:-seed=1} ctests unit dev -LE . -E "$exhaustive"
 }
 
 phase_seeds() {
-  build release konsul-sim
-  counted seeds build/release/bin/konsul-sim search all --seeds 3 --bundle "$logs/seeds.bundle.yaml"
-  counted trials build/release/bin/konsul-sim trials --seeds 2
+  build dev konsul-sim
+  counted seeds build/dev/bin/konsul-sim search all --seeds 3 --bundle "$logs/seeds.bundle.yaml"
+  counted trials build/dev/bin/konsul-sim trials --seeds 2
 }
 
-phase_corpora() { labelled corpora; }
+phase_planted() {
+  build dev
+  counted planted-simulator build/dev/bin/konsul-sim mutants --search --seeds 1000
+  counted planted tests/planted.sh build/dev
+}
+
+phase_corpora() {
+  build dev
+  ctests corpora dev -L '^corpora$'
+}
 
 # These tests mostly wait.
-phase_smoke() { jobs=$((2 * jobs)) labelled smoke; }
+phase_smoke() {
+  build dev
+  jobs=$((2 * jobs)) ctests smoke dev -L '^smoke$'
+}
 
 phase_cluster() {
   must .ci/install-tools cluster
@@ -173,24 +146,25 @@ phase_cluster() {
 
 phase_browser() {
   must step install-ui .ci/install-tools ui
-  build release konsul konsulctl konsul-chaos
+  build_release
   KONSUL_BIN=$PWD/build/release/bin npm_tests browser e2e
 }
 
 phase_netem() {
   must .ci/install-tools netem
-  build release chaos_real_test konsul konsul-chaos
+  build_release
+  build release chaos_real_test
   counted netem tests/netem/guest.sh build/release leader-partition packet-loss network-latency
 }
 
 phase_timing() {
-  build release
+  build_release
   KONSUL_TIMING=1 jobs=1 ctests timing release -R '^cluster\.(cluster_api|leader_election|lock|membership|rolling_restart)$'
 }
 
 phase_conformance() {
   must .ci/install-tools conformance
-  build release
+  build_release
   CONSUL=$(command -v consul) within=isolated ctests conformance release -R '^conformance\.'
 }
 
@@ -210,7 +184,7 @@ phase_operator() {
 }
 
 phase_upgrades() {
-  build release
+  build_release
   local release
   for release in tests/cluster/released/*.tar.xz; do
     release=$(basename "$release" .tar.xz)
@@ -225,8 +199,9 @@ phase_packages() {
 }
 
 phase_search() {
-  build release
-  ctests exhaustive release -R "$exhaustive"
+  build dev
+  build_release
+  ctests exhaustive dev -R "$exhaustive"
   counted search build/release/bin/konsul-sim search all --seeds "${KONSUL_SEARCH_SEEDS:-50}" \
     --coverage --cover --bundle "$logs/search.bundle.yaml"
   grep -E '^(seeds|simulated|never|verdict|finding|repeat|[0-9]+ cells)' "$logs/search.log"
@@ -235,25 +210,24 @@ phase_search() {
 }
 
 phase_determinism() {
-  build release konsul-sim
+  build_release
   build gcc konsul-sim konsul konsul-identity konsulctl konsul-chaos
-  counted determinism tests/sim/determinism.sh "${KONSUL_DETERMINISM_SEEDS:-8}" \
-    build/{release,gcc}/bin/konsul-sim
+  counted determinism tests/sim/determinism.sh "${KONSUL_DETERMINISM_SEEDS:-8}" build/{release,gcc}/bin/konsul-sim
+  counted compilers python3 -B tests/sim/every_scenario.py build/{release,gcc}/bin/konsul-sim
 }
 
 phase_mutants() {
-  build mutants konsul-sim core_dns_test cmd_konsulctl_test
-  counted mutants tests/sim/mutants.sh build/mutants/bin/konsul-sim
-  counted nondeterminism tests/sim/nondeterminism.sh build/mutants/bin/konsul-sim
-  counted planted tests/planted.sh build/mutants
-  build release konsul-sim
+  build dev konsul-sim
+  counted mutants tests/sim/mutants.sh build/dev/bin/konsul-sim
+  counted nondeterminism tests/sim/nondeterminism.sh build/dev/bin/konsul-sim
+  build_release
   counted targeted python3 -B tests/mutation/targeted.py --jobs "$jobs"
 }
 
 phase_fuzz() {
-  build fuzz fuzz/all
-  counted fuzz fuzz/run.sh build/fuzz "${KONSUL_FUZZ_SECONDS:-20}"
-  counted fuzz-planted fuzz/planted.sh build/fuzz
+  build asan fuzz/all
+  counted fuzz fuzz/run.sh build/asan "${KONSUL_FUZZ_SECONDS:-20}"
+  counted fuzz-planted fuzz/planted.sh build/asan
 }
 
 stress() {
@@ -266,6 +240,7 @@ phase_asan() {
   build asan
   stress asan
   ctests asan asan -LE .
+  counted asan-scenarios python3 -B tests/sim/every_scenario.py build/asan/bin/konsul-sim
 }
 
 phase_tsan() { stress tsan; }
@@ -276,6 +251,8 @@ phase_secrets() {
 }
 
 phases=${*:-full}
+[[ $phases != full ]] || resume=yes
+[ -z "${KONSUL_FUZZ_SECONDS:-}${KONSUL_SEARCH_SEEDS:-}${KONSUL_DETERMINISM_SEEDS:-}" ] || record=
 phases=${phases/full/$full}
 phases=${phases/quick/$quick}
 needs=--test
@@ -283,12 +260,11 @@ for phase in $phases; do
   declare -F "phase_$phase" >/dev/null || { echo "Unknown phase $phase. Phases: $full secrets" >&2; exit 2; }
   [[ " $quick secrets search determinism mutants " == *" $phase "* ]] || needs=--full
 done
-must .ci/install-packages $needs
+.ci/install-packages $needs || { echo "0 passed, 1 failed, 0 skipped"; exit 1; }
 for phase in $phases; do
   # Further phases rebuild, or need an idle machine.
-  [[ " $quick " == *" $phase "* ]] || await_linters
-  [ $failed -eq 0 ] || break
-  say "phase $phase"
-  "phase_$phase"
+  [[ " $quick " == *" $phase "* ]] || wait
+  run_phase
 done
-finish
+# shellcheck disable=SC2086  # a list of words
+finish $phases

@@ -1,10 +1,10 @@
 #!/bin/sh
-# Each planted bug is found by an oracle, in a seed that is clean without it, also when the checks
-# inside the servers are off, and nothing is found without one.
+# Each planted bug is found by an oracle, in a seed that is clean without it, when the checks inside
+# the servers are off, and nothing is found without one. `make test` searches with the checks on.
 #
 #   mutants.sh KONSUL_SIM [SEEDS]
 #
-# KONSUL_SIM is of a build with the planted bugs (the preset "mutants"); SEEDS of each scenario are
+# KONSUL_SIM is of a build with the planted bugs (the preset "dev"); SEEDS of each scenario are
 # tried at most.
 set -eu
 
@@ -14,10 +14,6 @@ if [ $# -lt 1 ]; then
 fi
 sim=$1
 seeds=${2:-1000}
-
-for mutant in $("$sim" mutants | sed -n 's/^\([a-z][a-z-]*\)  .*/\1/p'); do
-  "$sim" mutants "$mutant" --search --seeds "$seeds"
-done
 
 # Those that are about what is on the disk are found by the crash images, too.
 for mutant in ack-before-sync vote-before-sync compact-before-snapshot segment-without-syncdir \

@@ -4,7 +4,7 @@
 #
 #   nondeterminism.sh KONSUL_SIM
 #
-# KONSUL_SIM is of a build with the planted bugs (the preset "mutants"). The third guard, which looks
+# KONSUL_SIM is of a build with the planted bugs (the preset "dev"). The third guard, which looks
 # for clocks and entropy in the built libraries, is tests/layering/check_symbols.py.
 set -eu
 
