@@ -1,95 +1,120 @@
 # awk -v lines=N -f batches.awk FILE...: groups source files that can be compiled as one translation
 # unit, and prints a line for each group. A group has about N lines at most.
 #
-# A file may follow another if it mentions none of the other's file-local names. This rules out both
+# A file may follow another if it mentions none of the other's file-local names, and if neither
+# brings in a header of their folder that declares a local name of the other. This rules out both
 # redefinitions and calls that would silently pick another overload. The scan relies on clang-format:
 # declarations at namespace scope, and only those, start in the first column.
 
-function declare(name, text) {
-  names[n] = names[n] " " name
-  # An alias or using-declaration may be repeated, word for word.
-  if (text != "") aliases[n, name] = text
+# An alias or using-declaration has a `text`: it may be repeated, word for word.
+function declare(file, name, text) {
+  names[file] = names[file] " " name
+  if (text != "") aliases[file, name] = text
 }
 
-function scan_declaration(line,    rest) {
+function scan_declaration(file, line,    rest, words) {
   if (line ~ /^using (namespace|enum) /) {
     gsub(/ /, "_", line)
-    declare(line, line)
-    uses[n, line]
+    declare(file, line, line)
     directives[line]
   } else if (line ~ /^(using|namespace) [A-Za-z0-9_]+ =/) {
     split(line, words, " ")
-    declare(words[2], line ~ /;/ ? line : "")
+    declare(file, words[2], line ~ /;/ ? line : "")
   } else if (line ~ /^using /) {
     for (rest = line; match(rest, /[A-Za-z0-9_]+[,;]/); rest = substr(rest, RSTART + RLENGTH)) {
-      uses[n, substr(rest, RSTART, RLENGTH - 1)]
-      declare(substr(rest, RSTART, RLENGTH - 1), line)
+      uses[file, substr(rest, RSTART, RLENGTH - 1)]
+      declare(file, substr(rest, RSTART, RLENGTH - 1), line)
     }
   } else if (line ~ /^(struct|class|enum|union|concept) /) {
     sub(/^(enum class|[a-z]+) (\[\[[a-z_]+\]\] )?/, "", line)
-    if (match(line, /^[A-Za-z0-9_]+[ ;]/)) declare(substr(line, 1, RLENGTH - 1))
-  } else if (line !~ /^([A-Z_]+|static_assert)\(/) {
+    if (match(line, /^[A-Za-z0-9_]+[ ;]/)) declare(file, substr(line, 1, RLENGTH - 1))
+  } else if (line !~ /^([A-Z_]+|static_assert)\(|^namespace /) {
     while (gsub(/<[^<>]*>/, " ", line)) {}
     if (match(line, /(::)?[A-Za-z0-9_]+ *[[({=;]/) && substr(line, RSTART, 1) != ":") {
       rest = substr(line, RSTART, RLENGTH - 1)
       sub(/ +$/, "", rest)
-      declare(rest)
+      declare(file, rest)
     }
     for (rest = line; match(rest, /, k[A-Za-z0-9]+ =/); rest = substr(rest, RSTART + RLENGTH))
-      declare(substr(rest, RSTART + 2, RLENGTH - 4))
+      declare(file, substr(rest, RSTART + 2, RLENGTH - 4))
   }
 }
 
-function may_follow(first, second,    count, list, i, name) {
-  count = split(names[first], list, " ")
+# Records the names that a source file declares locally and uses, or that a header declares.
+function scan(file,    line, local, words, i) {
+  scanned[file]
+  while ((getline line <file) > 0) {
+    size[file]++
+    if (line ~ /^# *(define|pragma)/) alone[file]
+    if (split(line, words, "\"") == 3 && words[1] == "#include ") includes[file] = includes[file] " " words[2]
+    if (line == "namespace {" || line == "}  // namespace") local = line == "namespace {"
+    if (line ~ /^#/) continue
+    gsub(/"([^"\\]|\\.)*"/, "", line)
+    gsub(/^__extension__ | *\/\/.*/, "", line)
+    if (line ~ /^(static|const|constexpr|inline|struct|class|enum|using) |^namespace .* =/ ||
+        ((local || file ~ /\.h$/) && line ~ /^[A-Za-z]/)) scan_declaration(file, line)
+    if (file ~ /\.h$/) continue
+    gsub(/(\.|->|::)[A-Za-z0-9_]+/, " ", line)
+    for (i = split(line, words, /[^A-Za-z0-9_]+/); i > 0; i--) uses[file, words[i]]
+  }
+  close(file)
+}
+
+# Records the headers below `folder` that `file` includes through `from`, and the names in them.
+function reach(file, from, folder,    count, list, words, i, j) {
+  count = split(includes[from], list, " ")
   for (i = 1; i <= count; i++) {
+    if (index(list[i], folder) != 1 || (file, list[i]) in reaches) continue
+    reaches[file, list[i]]
+    if (!(list[i] in scanned)) scan(list[i])
+    for (j = split(names[list[i]], words, " "); j > 0; j--) sees[file, words[j]] = sees[file, words[j]] " " list[i]
+    reach(file, list[i], folder)
+  }
+}
+
+# Whether `other` brings in a header that declares `name`, and that `file` does not include itself.
+function brings(other, name, file,    list, i) {
+  if (!((other, name) in sees)) return 0
+  for (i = split(sees[other, name], list, " "); i > 0; i--) if (!((file, list[i]) in reaches)) return 1
+  return 0
+}
+
+function may_follow(first, second,    list, i, name) {
+  for (i = split(names[first], list, " "); i > 0; i--) {
     name = list[i]
+    if (brings(second, name, first)) return 0
     if ((first, name) in aliases && (second, name) in aliases &&
         aliases[first, name] == aliases[second, name]) continue
     if (name in directives || (second, name) in uses) return 0
   }
+  for (i = split(names[second], list, " "); i > 0; i--) if (brings(first, list[i], second)) return 0
   return 1
 }
 
 # Puts the file into group g, before the first member that it may not follow.
-function join(g, f,    count, list, at, i) {
-  if (f in alone || g in closed || (size[g] > 0 && size[g] + length_of[f] > lines)) return 0
+function join(g, file,    count, list, at, i) {
   count = split(members[g], list, " ")
-  for (at = 1; at <= count && may_follow(list[at], f); at++) {}
-  for (i = at; i <= count; i++) if (!may_follow(f, list[i])) return 0
-  list[at] = f " " list[at]
-  members[g] = ""
-  for (i = 1; i <= count + 1; i++) members[g] = members[g] " " list[i]
-  size[g] += length_of[f]
+  if (file in alone || list[1] in alone || size[g] + size[file] > lines) return 0
+  for (at = 1; at <= count && may_follow(list[at], file); at++) {}
+  for (i = at; i <= count; i++) if (!may_follow(file, list[i])) return 0
+  list[at] = at > count ? file : file " " list[at]
+  members[g] = list[1]
+  for (i = 2; i <= count || i == at; i++) members[g] = members[g] " " list[i]
+  size[g] += size[file]
   return 1
 }
 
-FNR == 1 { paths[++n] = FILENAME; unnamed = 0 }
-{ length_of[n]++ }
-/^# *(define|pragma)/ { alone[n] }
-/^#/ { next }
-/^namespace \{/ { unnamed = 1; next }
-/^}  \/\/ namespace$/ { unnamed = 0 }
-{
-  line = $0
-  gsub(/"([^"\\]|\\.)*"/, "", line)
-  sub(/ *\/\/.*/, "", line)
-  if (line ~ /^(static|const|constexpr|inline|struct|class|enum|using) |^namespace .* =/ ||
-      (unnamed && line ~ /^[A-Za-z]/ && line !~ /^namespace /)) scan_declaration(line)
-  gsub(/(\.|->|::)[A-Za-z0-9_]+/, " ", line)
-  for (i = split(line, words, /[^A-Za-z0-9_]+/); i > 0; i--) uses[n, words[i]]
-}
-
-END {
-  for (f = 1; f <= n; f++) {
-    for (g = 1; g <= groups && !join(g, f); g++) {}
+BEGIN {
+  for (f = 1; f < ARGC; f++) {
+    file = ARGV[f]
+    scan(file)
+    # The first two folders: cmd/konsulctl/acl shares a C++ namespace with cmd/konsulctl.
+    match(file, /^([^\/]+\/)?([^\/]+\/)?/)
+    reach(file, file, substr(file, 1, RLENGTH))
+    for (g = 1; g <= groups && !join(g, file); g++) {}
     if (g <= groups) continue
-    members[++groups] = f
-    size[groups] = length_of[f]
-    if (f in alone) closed[groups]
+    members[++groups] = file
+    size[groups] = size[file]
   }
-  for (g = 1; g <= groups; g++) {
-    count = split(members[g], list, " ")
-    for (i = 1; i <= count; i++) printf "%s%s", paths[list[i]], (i < count ? " " : "\n")
-  }
+  for (g = 1; g <= groups; g++) print members[g]
 }

@@ -118,12 +118,13 @@ class Symbols(unittest.TestCase):
 class Batches(unittest.TestCase):
     def groups(self, *texts):
         with tempfile.TemporaryDirectory() as directory:
-            for name, text in zip("ab", texts):
-                with open(os.path.join(directory, name), "w") as file:
+            os.mkdir(os.path.join(directory, "d"))
+            for name, text in zip(["a", "b", "c.h"], texts):
+                with open(os.path.join(directory, "d", name), "w") as file:
                     file.write(text)
             script = os.path.join(tree.HERE, "..", "..", "cmake", "batches.awk")
-            return subprocess.check_output(["awk", "-v", "lines=100", "-f", script, "a", "b"],
-                                           cwd=directory, text=True).splitlines()
+            return subprocess.check_output(["awk", "-v", "lines=100", "-f", script, "d/a", "d/b"],
+                                           cwd=directory, text=True).replace("d/", "").splitlines()
 
     def test_files_with_the_same_local_name_stay_apart(self):
         for local in ["int F(long x) {", "struct F {", "enum class F : char {", "using F = int;",
@@ -135,6 +136,10 @@ class Batches(unittest.TestCase):
     def test_a_local_name_never_precedes_a_use_of_another(self):
         self.assertEqual(self.groups("static int F(long);\n", "int G() { return F(1); }\n"), ["b a"])
         self.assertEqual(self.groups("using namespace x;\n", "int G();\n"), ["b a"])
+
+    def test_a_local_name_never_meets_a_header_that_declares_it(self):
+        self.assertEqual(self.groups("static int F();\n", '#include "d/c.h"\n', "int F(int);\n"), ["a", "b"])
+        self.assertEqual(self.groups("static int G();\n", '#include "d/c.h"\n', "int F(int);\n"), ["a b"])
 
     def test_members_and_repeated_aliases_do_not_collide(self):
         self.assertEqual(self.groups("using x::T;\nstatic int F();\n", "using x::T;\nint y = z.F();\n"), ["a b"])
