@@ -39,7 +39,7 @@ struct Rows {
   // Keys of sorted lists are held in memory.
   static constexpr size_t kRankedMax = 65'536;
 
-  state::Table table = state::Table::kCount;
+  state::Table table = state::Table::kNone;
   std::string prefix;
   Write write;
   // Runs before `rank` and `write`. A list without it is an error when ACLs are enabled.

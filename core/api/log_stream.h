@@ -20,7 +20,7 @@ namespace konsul::api {
 // A table whose keys are consecutive numbers from 1 (state::EncodeU64), in the order of their
 // indexes, and whose oldest rows are removed. The functions must not refer to the request.
 struct Log {
-  state::Table table = state::Table::kCount;
+  state::Table table = state::Table::kNone;
   absl::string_view count;  // key in kMeta of the newest row's number
   absl::string_view items;  // name of the list in a `change` event
   size_t names = 0;         // that the client filters by, for Streams::Check

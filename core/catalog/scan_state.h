@@ -45,7 +45,7 @@ struct Scan {
   // Scans with the same name and prefix must be the same in every other respect.
   std::string name;
   Kind kind = Kind::kKeys;
-  state::Table table = state::Table::kCount;
+  state::Table table = state::Table::kNone;
   std::string prefix = {};
   Classify classify;
   bool reads_nodes = false, reads_checks = false;

@@ -2,7 +2,6 @@
 #ifndef KONSUL_CORE_SNAPSHOT_RECORDS_H_
 #define KONSUL_CORE_SNAPSHOT_RECORDS_H_
 
-#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -30,11 +29,6 @@ constexpr Result VisitRecord(state::Table table, Result otherwise, auto visit) {
   }
 }
 
-static_assert(std::all_of(state::kTables.begin(), state::kTables.end(), [](const auto& info) {
-  return info.noun.empty() ||
-         VisitRecord(info.table, false, []<typename Record>() { return true; });
-}));
-
 // The feature level from which the table's records exist.
 constexpr uint64_t LevelOf(state::Table table) {
   return VisitRecord(table, uint64_t{0}, []<typename Record>() -> uint64_t {
@@ -42,6 +36,29 @@ constexpr uint64_t LevelOf(state::Table table) {
     return 0;
   });
 }
+
+// How many records are stored in the table.
+template <typename... Record>
+constexpr int RecordsIn(state::Table table, const std::tuple<Record...>* /*records*/) {
+  return ((Record::kTable == table ? 1 : 0) + ...);
+}
+
+static_assert(
+    [] {
+      constexpr const Records* kRecords = nullptr;
+      size_t listed = 0;
+      for (const state::TableInfo& info : state::kTables) {
+        const int count = RecordsIn(info.table, kRecords);
+        if (count > 1 || (count == 0 && !info.noun.empty())) return false;
+        if (count == 1 && info.table >= state::Table::kFederation &&
+            LevelOf(info.table) != info.level)
+          return false;
+        listed += static_cast<size_t>(count);
+      }
+      return listed == std::tuple_size_v<Records>;
+    }(),
+    "each record needs its own entry in kTables, with its level, and each entry with a noun a "
+    "record");
 
 enum class Change : uint8_t { kAdded, kChanged, kRemoved };
 absl::string_view NameOf(Change change);  // "added"

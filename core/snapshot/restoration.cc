@@ -256,7 +256,7 @@ absl::Status Restoration::Run(state::RowSource& rows, Emit emit, Yield yield) {
                       : table == Table::kSessions ? "missing, though a prepared query has it"
                                                   : "missing, though a session depends on it");
   }
-  return EmitDerived(Table::kCount, emit, yield);
+  return EmitDerived(Table::kNone, emit, yield);
 }
 
 absl::Status Restoration::EmitDerived(Table end, Emit emit, Yield yield) {

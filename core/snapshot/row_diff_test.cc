@@ -11,6 +11,7 @@
 #include "core/record/codec.h"
 #include "core/session/session.h"
 #include "core/state/meta.h"
+#include "core/state/table_info.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "rapidcheck/gtest.h"

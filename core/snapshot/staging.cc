@@ -7,6 +7,7 @@
 #include "core/record/codec_impl.h"
 #include "core/snapshot/row_bytes.h"
 #include "core/state/meta.h"
+#include "core/state/table_info.h"
 
 namespace konsul::snapshot {
 namespace {

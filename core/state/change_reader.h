@@ -24,7 +24,7 @@ std::vector<std::string> DistinctPrefixes(std::vector<std::string> prefixes);
 
 // The log does not know the keys of a range deletion (ChangeLog::NotePrefix). It keeps one change
 // for it, of this pseudo-table, which sorts last in its group.
-inline constexpr Table kRangeDeletions = Table::kCount;
+inline constexpr Table kRangeDeletions = Table::kNone;
 std::string RangeKey(Table table, absl::string_view prefix);
 // Whether the command deleted a range that may contain keys with this prefix.
 bool DeletesRange(const ChangeLog::Group& group, Table table, absl::string_view prefix);

@@ -7,6 +7,8 @@
 
 namespace konsul::state {
 
+constinit const uint64_t kLevelMax = kLevelSchemas;
+
 uint64_t LevelOf(const ReadTxn& txn) { return ReadMetaU64(txn, kMetaLevel).value_or(0); }
 
 OutcomeOr Apply(Effects& effects, const RaiseLevel& raise) {

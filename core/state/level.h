@@ -33,8 +33,10 @@ inline constexpr uint64_t kLevelTenancy = 6;
 inline constexpr uint64_t kLevelMesh = 7;
 // JSON Schemas on KV prefixes.
 inline constexpr uint64_t kLevelSchemas = 8;
+// Half of all files depend on this header, so later features declare their level in their own.
+
 // The highest that this version supports.
-inline constexpr uint64_t kLevelMax = kLevelSchemas;
+extern const uint64_t kLevelMax;
 
 inline constexpr absl::string_view kMetaLevel = "level";  // u64, in Table::kMeta
 

@@ -14,6 +14,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
 #include "core/state/effects.h"
+#include "core/state/table_info.h"
 #include "core/state/table_store.h"
 
 namespace konsul::state {

@@ -1,4 +1,6 @@
-// The numbers of all tables. Each also has an entry in kTables (table_info.h).
+// The type that names a table. Every file depends on this header, so a new table gets no
+// enumerator: its record declares `static constexpr state::Table kTable{NUMBER}`, and table_info.h
+// lists it.
 #ifndef KONSUL_CORE_STATE_TABLE_H_
 #define KONSUL_CORE_STATE_TABLE_H_
 
@@ -66,9 +68,11 @@ enum class Table : uint8_t {
   kCaState = 52,         // the configuration, keys and intermediates of this datacenter's CA
   kProxyReports = 53,    // node, proxy -> the updates that the proxy rejects
   kKvSchemas = 54,       // prefix, version -> the JSON Schema that its values must satisfy
-  kCount,
+  kNone = 255,           // no table; sorts after all others
 };
-inline constexpr int kTableCount = static_cast<int>(Table::kCount);
+
+// At least kTableCount (table_info.h). Sizes the arrays of widely included headers.
+inline constexpr int kTableCapacity = 80;
 
 }  // namespace konsul::state
 

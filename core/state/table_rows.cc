@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/state/scope.h"
+#include "core/state/table_info.h"
 
 namespace konsul::state {
 namespace {

@@ -139,7 +139,7 @@ class WatchIndex {
     std::vector<std::string> keys;  // that changed in the present transaction
   };
 
-  std::array<Part, kTableCount> parts_;
+  std::array<Part, kTableCapacity> parts_;
   std::multimap<Table, Follower> followers_;
   bool changing_ = false;  // a transaction has changed something and is not committed
   std::vector<Entry*> noted_;

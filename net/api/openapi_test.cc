@@ -60,7 +60,7 @@ class OpenApiTest : public RoutesTest {
 
   http::Response Replay(const TriedExample& tried) {
     // Raised late, so that it shifts no index of an earlier example.
-    const uint64_t level = tried.step >= kFirstSchemaStep ? state::kLevelSchemas
+    const uint64_t level = tried.step >= kFirstSchemaStep ? state::kLevelMax
                            : tried.step >= kFirstMeshStep ? state::kLevelMesh
                                                           : state::kLevelTenancy;
     if (tried.step >= kFirstTenancyStep && state::LevelOf(*store_.Read()) < level) {

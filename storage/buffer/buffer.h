@@ -13,6 +13,7 @@
 
 #include "absl/strings/string_view.h"
 #include "core/state/table.h"
+#include "core/state/table_info.h"
 
 namespace konsul::buffer {
 

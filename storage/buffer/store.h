@@ -20,6 +20,7 @@
 #include "core/env/env.h"
 #include "core/fiber/scheduler.h"
 #include "core/state/table.h"
+#include "core/state/table_info.h"
 #include "core/state/table_store.h"
 #include "storage/buffer/view.h"
 #include "storage/lmdb/store.h"

@@ -15,6 +15,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "core/state/table.h"
+#include "core/state/table_info.h"
 
 namespace konsul::lmdb {
 

@@ -8,6 +8,7 @@
 #include "core/base/check.h"
 #include "core/base/crc32c.h"
 #include "core/base/status.h"
+#include "core/state/table_info.h"
 #include "storage/snapshot/portable.h"
 
 namespace konsul::snapshot {
@@ -124,7 +125,7 @@ absl::StatusOr<bool> FileRows::Next(state::Row& row) {
     if (!more) return false;
     const bool is_guard =
         row.table == state::Table::kLockDelays && row.key == kPortableGuard && row.value.empty();
-    if (!is_guard && row.table < state::Table::kCount) return true;
+    if (!is_guard && row.table < state::Table{state::kTableCount}) return true;
   }
 }
 
@@ -149,7 +150,7 @@ absl::StatusOr<bool> FileRows::NextStored(state::Row& row) {
     absl::string_view wrapped = row.value;
     is_row = TakeRow(wrapped, row) && wrapped.empty() && row.table > state::Table::kStaged;
   }
-  if (is_row && row.table >= state::Table::kCount && !skips_unknown_) {
+  if (is_row && row.table >= state::Table{state::kTableCount} && !skips_unknown_) {
     return reader_.Damaged(reader_.offset(),
                            "the block before holds something that is no row of this version's "
                            "tables; a newer Konsul may read it");

@@ -10,6 +10,7 @@
 
 #include "core/base/crc32c.h"
 #include "core/base/fixed.h"
+#include "core/state/table_info.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/support/storage/snapshot/snapshot_fixture.h"

@@ -25,7 +25,7 @@ absl::Status StartIndexes(state::Effects& effects, uint64_t level) {
   const std::string index = state::EncodeU64(effects.index().value);
   for (const state::TableInfo& info : state::kTables) {
     // A server that lacks the table would compute another state.
-    if (info.table == state::Table::kKvSchemas && level < state::kLevelSchemas) continue;
+    if (level < info.level) continue;
     for (const absl::string_view key : {info.changed, info.removed}) {
       if (info.scoped && !key.empty())
         KONSUL_RETURN_IF_ERROR(effects.Put(state::Table::kMeta, key, index));

@@ -207,7 +207,7 @@ void CheckFollowing(Bench& bench, ScriptedTls& tls) {
   bench.script.damaged = acl::Authority::kTable;
   bench.Store(acl::Authority{{}, "peer", "key"});
   bench.Sleep(1s);
-  bench.script.damaged = state::Table::kCount;
+  bench.script.damaged = state::Table::kNone;
   tls.broken = true;
   bench.Sleep(1s);
   tls.broken = false;

@@ -68,7 +68,7 @@ struct Script {
   Duration latency{};
   std::vector<std::string> old_servers;
   uint64_t more_rows = 0;                            // are counted in each table
-  state::Table damaged = state::Table::kCount;       // its rows cannot be decoded
+  state::Table damaged = state::Table::kNone;        // its rows cannot be decoded
   std::function<void()> before_command;              // runs once
   std::function<void(Instant, bool)> after_barrier;  // with its start and its success
   std::function<bool()> fetch_replica;               // api::Replication::CatchUp

@@ -342,7 +342,7 @@ void CheckBindings(Bench& bench) {
                {403, "does not accept"});
     bench.script.damaged = acl::BindingRule::kTable;
     bench.Send("POST login", Login(user, kAccepted), {500});
-    bench.script.damaged = state::Table::kCount;
+    bench.script.damaged = state::Table::kNone;
   }
   // A role alone is enough, and the method takes its rules with it.
   bench.Remove(acl::AuthMethod::kTable, "k8s");

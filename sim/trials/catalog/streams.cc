@@ -201,7 +201,7 @@ class Streams {
     const size_t queued = Queued();
     const bool must_wake =
         Count([](const Client& c) { return c.queued == Client::kYes && c.IsWaiting(); }) > 0;
-    const Table missing = !s_.OneIn(25) ? Table::kCount
+    const Table missing = !s_.OneIn(25) ? Table::kNone
                           : s_.OneIn(2) ? Node::kTable
                                         : Service::kTable;
     s_.meter.lens = [missing](Table table, absl::string_view, absl::string_view value) {
@@ -212,7 +212,7 @@ class Streams {
     s_.meter.lens = nullptr;
     run_.Note("client ", &client - clients_, " at ", client.id, " gets ", text.substr(0, 150));
     if (!step.ok()) {
-      run_.Expect(missing != Table::kCount, "result", step.status().message());
+      run_.Expect(missing != Table::kNone, "result", step.status().message());
       client.id = 0;
       return Disconnect(client);
     }

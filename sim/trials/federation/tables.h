@@ -8,6 +8,7 @@
 #include <memory>
 #include <string>
 
+#include "core/state/table_info.h"
 #include "core/state/table_store.h"
 
 namespace konsul::federation::trial {

@@ -109,7 +109,7 @@ class Episode {
  private:
   Place DrawPlace() {
     const Table table = kUsed[random_.Below(kUsed.size())];
-    const bool owned = state::InfoOf(table).owner != Table::kCount || random_.Chance(1, 4);
+    const bool owned = state::InfoOf(table).owner != Table::kNone || random_.Chance(1, 4);
     return {table, DrawKey(random_).substr(0, 2) + (owned ? '\0' + DrawKey(random_) : "")};
   }
   Value DrawValue() { return random_.Chance(1, 3) ? Value() : DrawKey(random_, 0); }

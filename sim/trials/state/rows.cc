@@ -10,6 +10,7 @@
 
 #include "core/state/keys.h"
 #include "core/state/pace.h"
+#include "core/state/table_info.h"
 #include "core/state/table_rows.h"
 #include "sim/trials/state/map_tables.h"
 #include "sim/trials/state/state_trials.h"

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "core/state/table_info.h"
 #include "sim/trials/storage/snapshot_model.h"
 
 namespace konsul::sim::storage {

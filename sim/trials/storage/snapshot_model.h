@@ -13,6 +13,7 @@
 #include "core/base/crc32c.h"
 #include "core/base/fixed.h"
 #include "core/base/status.h"
+#include "core/state/table_info.h"
 #include "sim/trials/storage/trials.h"
 #include "storage/snapshot/store.h"
 

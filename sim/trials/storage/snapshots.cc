@@ -11,6 +11,7 @@
 #include <deque>
 #include <set>
 
+#include "core/state/table_info.h"
 #include "sim/trials/storage/snapshot_history.h"
 #include "sim/trials/storage/trials.h"
 
@@ -126,9 +127,9 @@ class StoreProcess {
       const Call* failure = rig_.FirstFailure(from);
       if (failure != nullptr && (failure->Is(kWrite) || failure->Is(kSync))) {
         const size_t failed_at = rig_.calls.size();
-        const bool sticks =
-            (*writer)->Add({state::Table::kCount, "k", std::string(kBlockBytes, 'v')}) == status &&
-            (*writer)->Finish().status() == status;
+        const bool sticks = (*writer)->Add({state::Table{state::kTableCount}, "k",
+                                            std::string(kBlockBytes, 'v')}) == status &&
+                            (*writer)->Finish().status() == status;
         run_.Expect(sticks && rig_.calls.size() == failed_at, "result", "the writer went on after ",
                     status.ToString());
       }

@@ -16,6 +16,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/strings/match.h"
 #include "core/base/check.h"
+#include "core/state/table_info.h"
 #include "sim/trials/storage/lmdb/spy.h"
 #include "sim/trials/trial.h"
 #include "storage/lmdb/store.h"

@@ -18,7 +18,7 @@ namespace konsul::state {
 // Must outlive its transactions. A write transaction copies all tables: keep them small.
 class MemoryStore : public TableStore {
  public:
-  using Tables = std::array<std::map<std::string, std::string>, kTableCount>;
+  using Tables = std::array<std::map<std::string, std::string>, kTableCapacity>;
 
   std::unique_ptr<ReadTxn> Read() override;
   std::unique_ptr<ReadTxn> Freeze() override;

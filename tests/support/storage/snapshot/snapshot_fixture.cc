@@ -5,6 +5,7 @@
 
 #include "core/base/check.h"
 #include "core/base/status.h"
+#include "core/state/table_info.h"
 #include "storage/snapshot/directory.h"
 
 namespace konsul::snapshot {
