@@ -211,6 +211,20 @@ std::vector<std::string> IndexKeysOf(const Row& any) {
   return keys;
 }
 
+state::WrittenRows Store::ListWrites() const {
+  state::WrittenRows written;
+  const auto add = [&]<typename Record>(const Record& row) {
+    if constexpr (requires { row.local; }) {
+      if (row.local) return;
+    }
+    // Every datacenter creates the built-in objects, so that it works before it has replicated.
+    if (mode == Mode::kIfMissing && absl::StartsWith(row.Key(), kReservedIdPrefix)) return;
+    written.push_back({Record::kTable, row.Key()});
+  };
+  for (const Row& row : rows) std::visit(add, row);
+  return written;
+}
+
 state::OutcomeOr Apply(Effects& effects, const Store& store) {
   std::vector<const Row*> accepted;
   for (const Row& row : store.rows) {
@@ -275,6 +289,14 @@ absl::Status FollowNamespace(Effects& effects, absl::string_view name,
   if (replica) return absl::OkStatus();
   KONSUL_RETURN_IF_ERROR((DeleteIn<Role, Policy>(effects, name)));
   return after ? Put(effects, NamespacePolicy(name, after->id)) : absl::OkStatus();
+}
+
+state::WrittenRows Remove::ListWrites() const {
+  state::WrittenRows written;
+  written.reserve(keys.size());
+  for (const std::string& key : keys)
+    written.push_back({.table = table, .key = key, .when = state::WrittenRow::When::kUnlessLocal});
+  return written;
 }
 
 state::OutcomeOr Apply(Effects& effects, const Remove& remove) {

@@ -11,6 +11,7 @@
 #include "core/acl/directory.h"
 #include "core/acl/records.h"
 #include "core/api/feature.h"
+#include "core/state/command_policy.h"
 #include "core/state/effects.h"
 #include "core/state/outcome.h"
 #include "core/state/rows.h"
@@ -42,6 +43,9 @@ struct Store {
 
   static constexpr uint8_t kCommand = 18;
   static constexpr uint64_t kLevel = state::kLevelSecurity;
+  static constexpr auto kWrites = state::Writes::kListed;
+  static constexpr auto kInNamespace = state::InNamespace::kRefused;
+  state::WrittenRows ListWrites() const;
   static constexpr auto Fields() {
     return record::List(record::Hidden(&Store::mode, 0), record::Hidden(&Store::rows, 1),
                         record::Bytes("", &Store::if_hash, 2), record::Hidden(&Store::scope, 3));
@@ -59,6 +63,9 @@ struct Remove {
 
   static constexpr uint8_t kCommand = 19;
   static constexpr uint64_t kLevel = state::kLevelSecurity;
+  static constexpr auto kWrites = state::Writes::kListed;
+  static constexpr auto kInNamespace = state::InNamespace::kRefused;
+  state::WrittenRows ListWrites() const;
   static constexpr auto Fields() {
     return record::List(record::Hidden(&Remove::table, 0), record::Hidden(&Remove::keys, 1),
                         record::Hidden(&Remove::index, 2));

@@ -13,6 +13,7 @@
 #include "core/acl/records.h"
 #include "core/base/time.h"
 #include "core/record/field.h"
+#include "core/state/command_policy.h"
 #include "core/state/effects.h"
 #include "core/state/level.h"
 #include "core/state/outcome.h"
@@ -113,6 +114,8 @@ struct SyncUsers {
 
   static constexpr uint8_t kCommand = 33;
   static constexpr uint64_t kLevel = state::kLevelTenancy;
+  static constexpr auto kWrites = state::Writes::kUnfenced;  // may revoke tokens
+  static constexpr auto kInNamespace = state::InNamespace::kRefused;
   static constexpr auto Fields() {
     using record::Hidden;
     return record::List(Hidden(&SyncUsers::method, 0), Hidden(&SyncUsers::changed, 1),

@@ -11,6 +11,7 @@
 #include "absl/strings/string_view.h"
 #include "core/base/time.h"
 #include "core/record/field.h"
+#include "core/state/command_policy.h"
 #include "core/state/effects.h"
 #include "core/state/level.h"
 #include "core/state/outcome.h"
@@ -44,6 +45,8 @@ struct UseLoginState {
 
   static constexpr uint8_t kCommand = 34;
   static constexpr uint64_t kLevel = state::kLevelTenancy;
+  static constexpr auto kWrites = state::Writes::kLocal;
+  static constexpr auto kInNamespace = state::InNamespace::kRefused;
   static constexpr auto Fields() {
     return record::List(
         record::Bytes("", &UseLoginState::key, 0), record::Bytes("", &UseLoginState::state, 1),

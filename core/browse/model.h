@@ -19,7 +19,6 @@
 #include "absl/strings/string_view.h"
 #include "core/api/long_reads.h"
 #include "core/state/table.h"
-#include "core/state/table_info.h"
 
 namespace konsul::browse {
 

@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include "core/state/table_info.h"
-
 namespace konsul::browse {
 
 Summaries::Summaries(api::Node& node, state::WatchIndex& watches) : Summaries(node) {

@@ -11,6 +11,7 @@
 #include "absl/strings/string_view.h"
 #include "core/gossip/coordinate.h"
 #include "core/gossip/pool.h"
+#include "core/state/command_policy.h"
 #include "core/state/effects.h"
 #include "core/state/level.h"
 
@@ -29,6 +30,8 @@ struct StoredCoordinate {
   static constexpr absl::string_view kNoun = "coordinate";
   static constexpr uint8_t kCommand = 17;
   static constexpr uint64_t kLevel = state::kLevelConsulParity;
+  static constexpr auto kWrites = state::Writes::kLocal;
+  static constexpr auto kInNamespace = state::InNamespace::kRefused;
   static constexpr auto Fields() {
     return record::List(record::Hidden(&StoredCoordinate::node, 0),
                         record::Bytes("", &StoredCoordinate::numbers, 1));

@@ -12,6 +12,7 @@
 #include "core/base/time.h"
 #include "core/catalog/service.h"
 #include "core/record/field.h"
+#include "core/state/command_policy.h"
 #include "core/state/table.h"
 
 namespace konsul::catalog {
@@ -116,6 +117,8 @@ struct Register {
   Duration asked = {};                 // state::Effects::asked
 
   static constexpr uint8_t kCommand = 9;
+  static constexpr auto kWrites = state::Writes::kUnfenced;  // may end sessions
+  static constexpr auto kInNamespace = state::InNamespace::kChecked;
   static constexpr auto Fields() {
     return record::List(
         record::Embedded("", &Register::node, 0), record::Field("", &Register::skip_node, 1),
@@ -132,6 +135,9 @@ struct Deregister {
   Duration asked = {};       // state::Effects::asked
 
   static constexpr uint8_t kCommand = 10;
+  static constexpr auto kWrites = state::Writes::kUnfenced;  // may end sessions
+  static constexpr auto kInNamespace = state::InNamespace::kChecked;
+  static constexpr bool kAddsNothing = true;
   static constexpr auto Fields() {
     return record::List(
         record::Field("", &Deregister::node, 0), record::Field("", &Deregister::check, 1),

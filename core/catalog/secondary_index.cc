@@ -12,7 +12,6 @@
 #include "core/catalog/node.h"
 #include "core/record/codec.h"
 #include "core/state/pace.h"
-#include "core/state/table_info.h"
 
 namespace konsul::catalog {
 namespace {

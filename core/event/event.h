@@ -13,6 +13,7 @@
 #include "core/base/ids.h"
 #include "core/base/time.h"
 #include "core/record/field.h"
+#include "core/state/command_policy.h"
 #include "core/state/effects.h"
 #include "core/state/outcome.h"
 #include "core/state/rows.h"
@@ -40,6 +41,8 @@ struct Event {
   static constexpr state::Table kTable = state::Table::kEvents;
   static constexpr absl::string_view kNoun = "event";
   static constexpr uint8_t kCommand = 11;
+  static constexpr auto kWrites = state::Writes::kLocal;
+  static constexpr auto kInNamespace = state::InNamespace::kChecked;
   // What people call it.
   std::string Title() const { return absl::StrCat(ltime, " ", name); }
   static constexpr auto Fields() {

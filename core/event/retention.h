@@ -14,6 +14,7 @@
 #include "core/base/time.h"
 #include "core/event/event.h"
 #include "core/record/field.h"
+#include "core/state/command_policy.h"
 #include "core/state/effects.h"
 #include "core/state/level.h"
 #include "core/state/outcome.h"
@@ -31,6 +32,8 @@ struct Expire {
 
   static constexpr uint8_t kCommand = 24;
   static constexpr uint64_t kLevel = state::kLevelHistory;
+  static constexpr auto kWrites = state::Writes::kLocal;
+  static constexpr auto kInNamespace = state::InNamespace::kCleanup;
   static constexpr auto Fields() { return record::List(record::Hidden(&Expire::through, 0)); }
   friend bool operator==(const Expire&, const Expire&) = default;
 };

@@ -7,15 +7,17 @@
 #include <utility>
 
 #include "core/agent/feature.h"
+#include "core/browse/feature.h"
 #include "core/cluster/feature.h"
 #include "core/eureka/feature.h"
 #include "core/features/registry/registry.h"
+#include "core/federation/feature.h"
 #include "core/snapshot/feature.h"
 
 namespace konsul::features {
 
-using All =
-    registry::Features::With<snapshot::Feature, cluster::Feature, agent::Feature, eureka::Feature>;
+using All = registry::Features<federation::Feature, browse::Feature>::With<
+    snapshot::Feature, cluster::Feature, agent::Feature, eureka::Feature>;
 
 inline constexpr size_t kCommandCount = std::tuple_size_v<All::Commands>;
 

@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 #include <tuple>
+#include <type_traits>
 #include <utility>
 
 #include "absl/memory/memory.h"
@@ -53,13 +54,45 @@ absl::StatusOr<bool> RecordsDeletions(const state::ReadTxn& txn, absl::string_vi
   return federation::ReplicatesUnder(txn, prefix);
 }
 
+struct Declared {
+  state::InNamespace in_namespace = state::InNamespace::kRefused;
+  bool local = false;
+  bool adds_nothing = false;
+};
+
+template <typename Command, typename... Registered>
+constexpr bool IsOneOf(const std::tuple<Registered...>*) {
+  return (std::is_same_v<Command, Registered> || ...);
+}
+
+template <typename Command>
+constexpr Declared DeclaredBy() {
+  static_assert(state::DeclaresPolicy<Command>, "see core/state/command_policy.h");
+  static_assert(!state::ListsWrites<Command> ||
+                    IsOneOf<Command>(static_cast<registry::Features<>::Commands*>(nullptr)),
+                "the fence knows only the commands of core/features/registry");
+  Declared declared = {Command::kInNamespace, Command::kWrites == state::Writes::kLocal};
+  if constexpr (requires { Command::kAddsNothing; }) declared.adds_nothing = Command::kAddsNothing;
+  return declared;
+}
+
+// By command number.
+constexpr auto kDeclared = []<size_t... I>(std::index_sequence<I...>) {
+  return std::array{Declared(), DeclaredBy<std::tuple_element_t<I, Commands>>()...};
+}(std::make_index_sequence<kCommandCount>());
+
+Declared DeclaredBy(absl::string_view bytes) {
+  const size_t kind = state::CommandKind(bytes);
+  return kind <= kCommandCount ? kDeclared[kind] : Declared();
+}
+
 // `scoped`: inside a namespace, whose envelope has passed the fence.
 state::OutcomeOr Dispatch(Effects& effects, absl::string_view bytes, bool scoped);
 
 state::OutcomeOr Apply(Effects& effects, const namespaces::Scoped& scoped) {
-  return namespaces::Apply(effects, scoped, [](Effects& inside, absl::string_view bytes) {
-    return Dispatch(inside, bytes, true);
-  });
+  return namespaces::Apply(
+      effects, scoped, DeclaredBy(scoped.command).in_namespace,
+      [](Effects& inside, absl::string_view bytes) { return Dispatch(inside, bytes, true); });
 }
 
 template <typename Command>
@@ -86,7 +119,11 @@ state::OutcomeOr Dispatch(Effects& effects, absl::string_view bytes, bool scoped
   static constexpr auto kApply = []<size_t... I>(std::index_sequence<I...>) {
     return std::array{&DecodeAndApply<std::tuple_element_t<I, Commands>>...};
   }(std::make_index_sequence<kCommandCount>());
-  return kApply[state::CommandKind(bytes) - 1](effects, bytes, scoped);
+  const size_t kind = state::CommandKind(bytes);
+  state::OutcomeOr outcome = kApply[kind - 1](effects, bytes, scoped);
+  KONSUL_CHECK(!kDeclared[kind].local || !effects.wrote_replicated(), "command ", kind,
+               " declares Writes::kLocal, but changed a replicated table");
+  return outcome;
 }
 
 }  // namespace
@@ -363,16 +400,6 @@ state::OutcomeOr TableMachine::ApplyCommand(Effects& effects, absl::string_view 
 
 bool TableMachine::AddsNothing(absl::string_view command) const {
   switch (state::CommandKind(command)) {
-    case kv::Delete::kCommand:
-    case session::Destroy::kCommand:
-    case session::Renew::kCommand:
-    case session::Expire::kCommand:
-    case catalog::Deregister::kCommand:
-    case history::DeleteRule::kCommand:
-    case history::Upkeep::kCommand:
-    case namespaces::Remove::kCommand:
-    case schema::Remove::kCommand:
-      return true;
     case namespaces::Scoped::kCommand: {
       namespaces::Scoped scoped;
       return state::DecodeCommand(command, scoped) &&
@@ -384,7 +411,7 @@ bool TableMachine::AddsNothing(absl::string_view command) const {
       return state::DecodeCommand(command, op) && op.verb == kv::Verb::kUnlock;
     }
     default:
-      return false;
+      return DeclaredBy(command).adds_nothing;
   }
 }
 

@@ -221,16 +221,12 @@ state::OutcomeOr Apply(Effects& effects, const Replicate& replicate) {
   bool changed = false;
   for (const Change& change : replicate.changes) {
     const Kind* kind = KindOf(change.row);
-    // Older servers do not know these tables.
     if (kind == nullptr ||
-        (kind->table >= Table::kNamespaces &&
-         state::LevelOf(effects.read()) < state::kLevelTenancy) ||
-        (kind->table >= Table::kConfigEntries &&
-         state::LevelOf(effects.read()) < state::kLevelMesh) ||
-        (SeenTable(kind->table, change.row.substr(1)) == Table::kKvSchemas &&
-         state::LevelOf(effects.read()) < state::kLevelSchemas) ||
         StreamOfRow(settings, kind->table, change.row.substr(1)) != cursor.stream)
       continue;
+    // Older servers do not know the row's table.
+    const uint64_t level = LevelOfRow(change.row);
+    if (level > Replicate::kLevel && state::LevelOf(effects.read()) < level) continue;
     KONSUL_ASSIGN_OR_RETURN(const std::string present, PortableOf(effects.read(), change.row));
     if (inflow->shared) {
       KONSUL_ASSIGN_OR_RETURN(const bool wins,

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/federation/records.h"
+#include "core/state/command_policy.h"
 #include "core/state/effects.h"
 #include "core/state/outcome.h"
 
@@ -19,6 +20,8 @@ struct Configure {
 
   static constexpr uint8_t kCommand = 20;
   static constexpr uint64_t kLevel = state::kLevelFederation;
+  static constexpr auto kWrites = state::Writes::kUnfenced;
+  static constexpr auto kInNamespace = state::InNamespace::kRefused;
   static constexpr auto Fields() { return record::List(Hidden(&Configure::settings, 0)); }
   friend bool operator==(const Configure&, const Configure&) = default;
 };
@@ -32,6 +35,8 @@ struct Replicate {
 
   static constexpr uint8_t kCommand = 21;
   static constexpr uint64_t kLevel = state::kLevelFederation;
+  static constexpr auto kWrites = state::Writes::kUnfenced;
+  static constexpr auto kInNamespace = state::InNamespace::kRefused;
   static constexpr auto Fields() {
     return record::List(Hidden(&Replicate::cursor, 0), Hidden(&Replicate::changes, 1),
                         Hidden(&Replicate::repairs, 2));
@@ -46,6 +51,8 @@ struct Prune {
 
   static constexpr uint8_t kCommand = 22;
   static constexpr uint64_t kLevel = state::kLevelFederation;
+  static constexpr auto kWrites = state::Writes::kLocal;
+  static constexpr auto kInNamespace = state::InNamespace::kRefused;
   static constexpr auto Fields() {
     return record::List(Hidden(&Prune::stream, 0), Hidden(&Prune::history, 1),
                         Hidden(&Prune::through, 2));
@@ -59,6 +66,8 @@ struct PublishRoot {
 
   static constexpr uint8_t kCommand = 23;
   static constexpr uint64_t kLevel = state::kLevelFederation;
+  static constexpr auto kWrites = state::Writes::kUnfenced;
+  static constexpr auto kInNamespace = state::InNamespace::kRefused;
   static constexpr auto Fields() { return record::List(Hidden(&PublishRoot::root, 0)); }
   friend bool operator==(const PublishRoot&, const PublishRoot&) = default;
 };

@@ -5,7 +5,7 @@
 
 #include "core/api/feature.h"
 #include "core/federation/commands.h"
-#include "core/federation/journal.h"
+#include "core/federation/triggers.h"
 
 namespace konsul::federation {
 
@@ -13,36 +13,11 @@ api::Endpoints StatusEndpoints();
 api::Endpoints SetupEndpoints();
 api::Endpoints OperationEndpoints();  // a part of those
 
-template <state::Table kTable>
-inline constexpr state::Trigger kJournals = {
-    kTable,
-    [](state::Effects& effects, absl::string_view key, std::optional<absl::string_view> value) {
-      return NoteWrite(effects, kTable, key, !value);
-    }};
-
-inline constexpr state::Trigger kNamespaceEnd = {state::Table::kNamespaces, &NoteNamespaceEnd,
-                                                 true};
-
 struct Feature : api::Feature {
-  using Table = state::Table;
   using Commands = std::tuple<Configure, Replicate, Prune, PublishRoot>;
   using Records = std::tuple<Settings, Cursor, Conflict, Root>;
   static constexpr std::array kEndpoints = {&StatusEndpoints, &SetupEndpoints};
-  static constexpr std::array kTriggers = {&kJournals<Table::kKv>,
-                                           &kJournals<Table::kQueries>,
-                                           &kJournals<Table::kAclPolicies>,
-                                           &kJournals<Table::kAclRoles>,
-                                           &kJournals<Table::kAclMethods>,
-                                           &kJournals<Table::kAclBindingRules>,
-                                           &kJournals<Table::kAclTokens>,
-                                           &kJournals<Table::kAclBootstrap>,
-                                           &kJournals<Table::kRoots>,
-                                           &kJournals<Table::kNamespaces>,
-                                           &kJournals<Table::kScoped>,
-                                           &kNamespaceEnd,
-                                           &kJournals<Table::kAclAssignments>,
-                                           &kJournals<Table::kConfigEntries>,
-                                           &kJournals<Table::kKvSchemas>};
+  static constexpr std::array kTriggers = kJournalTriggers;
 };
 
 }  // namespace konsul::federation

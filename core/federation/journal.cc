@@ -14,6 +14,7 @@
 #include "core/state/meta.h"
 #include "core/state/rows.h"
 #include "core/state/scope.h"
+#include "core/state/table_info.h"
 #include "core/tenancy/tenant/namespace.h"
 
 namespace konsul::federation {
@@ -185,8 +186,9 @@ absl::Status NoteNamespaceEnd(Effects& effects, absl::string_view name,
   if (value && record::Decode<tenant::Namespace>(*value).value_or(*before).id == before->id)
     return absl::OkStatus();
   std::vector<std::string> keys;  // a scan does not survive a write
-  for (const Table table : {Table::kKv, Table::kQueries, Table::kKvSchemas}) {
-    effects.read().ScanPrefix(Table::kScoped, state::ScopedKey{before->id, table, ""}.Stored(),
+  for (const state::TableInfo& info : state::kTables) {
+    if (!info.scoped || !info.replicated()) continue;
+    effects.read().ScanPrefix(Table::kScoped, state::ScopedKey{before->id, info.table, ""}.Stored(),
                               [&](absl::string_view key, absl::string_view) {
                                 keys.emplace_back(key);
                                 return true;

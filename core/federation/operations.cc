@@ -82,9 +82,9 @@ absl::Status Force(Call& call, Which which, Role role) {
 
 absl::Status CheckInSync(Call& call, const Inflow& inflow) {
   KONSUL_ASSIGN_OR_RETURN(const Cursor cursor, CursorOf(*call.node.store.Read(), inflow));
-  const uint64_t level = state::LevelOf(*call.node.store.Read());
-  const bool compared = cursor.complete && (cursor.mesh || level < state::kLevelMesh) &&
-                        (cursor.schemas || level < state::kLevelSchemas);
+  const uint64_t level = LastReplicatedLevel(state::LevelOf(*call.node.store.Read()));
+  const bool compared =
+      cursor.complete && (level < state::kLevelMesh || StatedLevel(cursor) >= level);
   if (compared && cursor.refusal.empty() && cursor.skipped.empty()) return absl::OkStatus();
   const std::string why = !cursor.refusal.empty()  ? cursor.refusal
                           : cursor.skipped.empty() ? "the first comparison is not finished"

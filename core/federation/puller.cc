@@ -74,13 +74,9 @@ class Puller {
   absl::StatusOr<Pull> NextPull() {
     const std::unique_ptr<state::ReadTxn> txn = node_.store.Read();
     KONSUL_ASSIGN_OR_RETURN(cursor_, CursorOf(*txn, inflow_));
-    const bool tenancy = state::LevelOf(*txn) >= state::kLevelTenancy;
-    const bool mesh = state::LevelOf(*txn) >= state::kLevelMesh;
-    const bool schemas = state::LevelOf(*txn) >= state::kLevelSchemas;
+    const uint64_t level = state::LevelOf(*txn);
     // The source has left out rows until now.
-    if (((tenancy && !cursor_.tenancy) || (mesh && !cursor_.mesh) ||
-         (schemas && !cursor_.schemas)) &&
-        cursor_.complete)
+    if (cursor_.complete && StatedLevel(cursor_) < LastReplicatedLevel(level))
       verify_at_ = Instant::Past();
     const bool due =
         node_.env.clock.Now() >= verify_at_ || cursor_.verification < settings_.verifications;
@@ -88,26 +84,23 @@ class Puller {
     if (!scan_ && (!cursor_.complete || due)) {
       scan_ = cursor_.complete ? "" : cursor_.scan;
       from_start_ = scan_->empty();
-      with_tenancy_ = tenancy;
-      with_mesh_ = mesh;
-      with_schemas_ = schemas;
+      scan_level_ = level;
       fetches_ = false;
     }
-    return Pull{.stream = inflow_.stream,
-                .from = settings_.self,
-                .shared = inflow_.shared,
-                .acls = node_.options.acl.enabled,
-                .history = cursor_.history,
-                .sequence = cursor_.sequence,
-                .own_history = HistoryOf(*txn, SourceSince(settings_, inflow_.stream)),
-                .bytes_max = page_bytes_,
-                .waits = !scan_ && cursor_.refusal.empty() && (role_ == nullptr || !role_->pending),
-                .scans = scan_.has_value(),
-                .fetches = fetches_,
-                .after = scan_.value_or(""),
-                .tenancy = tenancy,
-                .mesh = mesh,
-                .schemas = schemas};
+    Pull pull{.stream = inflow_.stream,
+              .from = settings_.self,
+              .shared = inflow_.shared,
+              .acls = node_.options.acl.enabled,
+              .history = cursor_.history,
+              .sequence = cursor_.sequence,
+              .own_history = HistoryOf(*txn, SourceSince(settings_, inflow_.stream)),
+              .bytes_max = page_bytes_,
+              .waits = !scan_ && cursor_.refusal.empty() && (role_ == nullptr || !role_->pending),
+              .scans = scan_.has_value(),
+              .fetches = fetches_,
+              .after = scan_.value_or("")};
+    SetLevel(pull, level);
+    return pull;
   }
 
   absl::StatusOr<Page> Fetch(const Pull& pull) {
@@ -206,8 +199,7 @@ class Puller {
     if (!repairs) cursor_.scan = page.until;
     if (ends) cursor_.complete = true;
     if (ends && from_start_) cursor_.verification = settings_.verifications;
-    if (ends && from_start_) cursor_.tenancy = with_tenancy_, cursor_.mesh = with_mesh_;
-    if (ends && from_start_) cursor_.schemas = with_schemas_;
+    if (ends && from_start_) SetLevel(cursor_, scan_level_);
     if (ends) cursor_.verified = record::FormatRfc3339(node_.env.clock.WallNow());
     if (ends || !changes.empty()) KONSUL_RETURN_IF_ERROR(Commit(std::move(changes), repairs));
     scan_ = ends ? std::nullopt : std::optional(page.until);
@@ -257,9 +249,7 @@ class Puller {
   std::optional<std::string> scan_;  // the last row that the comparison under way has passed
   bool from_start_ = false;          // it did not resume an earlier one
   bool fetches_ = false;             // the last range differed
-  bool with_tenancy_ = false;        // the comparison began at that level
-  bool with_mesh_ = false;
-  bool with_schemas_ = false;
+  uint64_t scan_level_ = 0;          // the feature level at which the comparison began
 };
 
 }  // namespace

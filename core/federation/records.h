@@ -108,6 +108,24 @@ struct Settings {
 
 absl::StatusOr<Settings> SettingsOf(const state::ReadTxn& txn);
 
+// A Cursor or a Pull states a feature level. Released servers know one flag each for levels 6 to 8,
+// and would drop the number when they store a cursor, so it is 0 up to level 8.
+template <typename Record>
+void SetLevel(Record& record, uint64_t level) {
+  record.tenancy = level >= state::kLevelTenancy;
+  record.mesh = level >= state::kLevelMesh;
+  record.schemas = level >= state::kLevelSchemas;
+  record.level = level > state::kLevelSchemas ? level : 0;
+}
+// Levels below 6 are not told apart.
+template <typename Record>
+uint64_t StatedLevel(const Record& record) {
+  if (record.level > 0) return record.level;
+  if (record.schemas) return state::kLevelSchemas;
+  if (record.mesh) return state::kLevelMesh;
+  return record.tenancy ? state::kLevelTenancy : state::kLevelTenancy - 1;
+}
+
 // How far a stream has been replicated from its source. Committed together with each batch.
 struct Cursor {
   static constexpr size_t kSkippedMax = 16;
@@ -127,9 +145,9 @@ struct Cursor {
   uint64_t repairs = 0;
   uint64_t verification = 0;  // Settings::verifications when the last comparison began
   std::string verified;       // when it ended, in RFC 3339
-  bool tenancy = false;       // one has covered the rows of state::kLevelTenancy
-  bool mesh = false;          // likewise of state::kLevelMesh
-  bool schemas = false;       // and of state::kLevelSchemas
+  // The feature level whose tables a comparison has covered (SetLevel).
+  bool tenancy = false, mesh = false, schemas = false;
+  uint64_t level = 0;
   // The source took over without the config entries, so those here are not compared with it.
   bool keeps_entries = false;
   bool gives_up_entries = false;  // an operator has accepted the next source
@@ -147,7 +165,8 @@ struct Cursor {
         Hidden(&Cursor::repairs, 14), Hidden(&Cursor::verification, 15),
         Hidden(&Cursor::verified, 16), Hidden(&Cursor::skipped_rows, 17),
         Hidden(&Cursor::tenancy, 18), Hidden(&Cursor::mesh, 19), Hidden(&Cursor::keeps_entries, 20),
-        Hidden(&Cursor::gives_up_entries, 21), Hidden(&Cursor::schemas, 22));
+        Hidden(&Cursor::gives_up_entries, 21), Hidden(&Cursor::schemas, 22),
+        Hidden(&Cursor::level, 23));
   }
   friend bool operator==(const Cursor&, const Cursor&) = default;
 };
@@ -245,10 +264,10 @@ struct Pull {
   uint64_t bytes_max = 0;
   bool waits = false;  // for a change
   bool scans = false, fetches = false;
-  std::string after;     // the range begins behind this row
-  bool tenancy = false;  // the destination is at state::kLevelTenancy
-  bool mesh = false;     // and at state::kLevelMesh
-  bool schemas = false;  // and at state::kLevelSchemas
+  std::string after;  // the range begins behind this row
+  // The destination's feature level (SetLevel).
+  bool tenancy = false, mesh = false, schemas = false;
+  uint64_t level = 0;
 
   static constexpr absl::string_view kNoun = "replication request";
   static constexpr auto Fields() {
@@ -257,7 +276,8 @@ struct Pull {
         Hidden(&Pull::acls, 3), Hidden(&Pull::history, 4), Hidden(&Pull::sequence, 5),
         Hidden(&Pull::own_history, 6), Hidden(&Pull::bytes_max, 7), Hidden(&Pull::waits, 8),
         Hidden(&Pull::scans, 9), Hidden(&Pull::fetches, 10), record::Bytes("", &Pull::after, 11),
-        Hidden(&Pull::tenancy, 12), Hidden(&Pull::mesh, 13), Hidden(&Pull::schemas, 14));
+        Hidden(&Pull::tenancy, 12), Hidden(&Pull::mesh, 13), Hidden(&Pull::schemas, 14),
+        Hidden(&Pull::level, 15));
   }
 };
 

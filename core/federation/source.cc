@@ -114,12 +114,7 @@ class Pager {
 
  private:
   // Whether the destination's feature level has the row's table.
-  bool HasTableOf(absl::string_view row) const {
-    const state::Table table = KindOf(row)->table;
-    return (pull_.tenancy || table < state::Table::kNamespaces) &&
-           (pull_.mesh || table < state::Table::kConfigEntries) &&
-           (pull_.schemas || SeenTable(table, row.substr(1)) != state::Table::kKvSchemas);
-  }
+  bool HasTableOf(absl::string_view row) const { return LevelOfRow(row) <= StatedLevel(pull_); }
 
   const state::ReadTxn& txn_;
   const Options& options_;

@@ -1,5 +1,11 @@
 #include "core/federation/streams.h"
 
+#include <algorithm>
+#include <array>
+#include <tuple>
+#include <type_traits>
+#include <utility>
+
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
@@ -7,14 +13,15 @@
 #include "core/acl/commands.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
+#include "core/features/registry/registry.h"
+#include "core/federation/triggers.h"
 #include "core/kv/history/recorder.h"
 #include "core/kv/rules.h"
-#include "core/kv/schema/store.h"
-#include "core/mesh/config/entry.h"
 #include "core/query/query.h"
 #include "core/state/meta.h"
 #include "core/state/rows.h"
 #include "core/state/scope.h"
+#include "core/state/table_info.h"
 #include "core/tenancy/tenant/namespace.h"
 
 namespace konsul::federation {
@@ -45,8 +52,8 @@ Text StoreKey(Effects& effects, absl::string_view key, absl::string_view portabl
 
 template <typename Record>
 bool IsLocal(const Record& row) {
-  if constexpr (requires { row.local; }) return row.local;
-  if constexpr (requires { row.session; }) return !row.session.empty();
+  if constexpr (std::is_same_v<Record, acl::Token>) return row.local;
+  if constexpr (std::is_same_v<Record, query::PreparedQuery>) return !row.session.empty();
   return false;
 }
 
@@ -116,23 +123,28 @@ Text StoreEntry(Effects& effects, absl::string_view key, absl::string_view porta
   return "";
 }
 
+// Null for a table that is not replicated.
+const Kind* KindOf(Table table);
+
+// Of the table within the namespace, for a key of Table::kScoped.
+const Kind* ScopedKindOf(absl::string_view key) {
+  const Kind* kind = KindOf(SeenTable(Table::kScoped, key));
+  return kind != nullptr && state::InfoOf(kind->table).scoped ? kind : nullptr;
+}
+
 Text PortableScoped(absl::string_view key, absl::string_view stored) {
-  const Table table = SeenTable(Table::kScoped, key);
-  if (table == Table::kKv) return PortableKey(key, stored);
-  if (table == Table::kKvSchemas) return Portable<schema::Schema>(key, stored);
-  return table == Table::kQueries ? Portable<query::PreparedQuery>(key, stored) : "";
+  const Kind* kind = ScopedKindOf(key);
+  return kind == nullptr ? "" : kind->portable(key, stored);
 }
 
 // The namespace itself may arrive later, in another stream.
 Text StoreScoped(Effects& effects, absl::string_view key, absl::string_view portable) {
   const std::optional<state::ScopedKey> seen = state::ScopedKey::Parse(key);
-  if (!seen || seen->scope == 0) return "it is malformed";
-  const auto store = seen->table == Table::kKv          ? &StoreKey
-                     : seen->table == Table::kKvSchemas ? &StoreEntry<schema::Schema>
-                                                        : &Store<query::PreparedQuery>;
+  const Kind* kind = ScopedKindOf(key);
+  if (!seen || seen->scope == 0 || kind == nullptr) return "it is malformed";
   std::string why;
   const auto run = [&](Effects& inside) -> absl::Status {
-    KONSUL_ASSIGN_OR_RETURN(why, store(inside, seen->key, portable));
+    KONSUL_ASSIGN_OR_RETURN(why, kind->store(inside, seen->key, portable));
     return history::FinishCommand(inside);
   };
   KONSUL_RETURN_IF_ERROR(state::RunInScope(effects, seen->scope, run).status());
@@ -157,32 +169,49 @@ Text WithoutTenancyFields(const std::string& portable) {
 bool Never(absl::string_view) { return false; }
 bool Always(absl::string_view) { return true; }
 
-template <typename Record>
-constexpr Kind Of(absl::string_view stream,
-                  bool (*is_builtin)(absl::string_view) = &IsBuiltinObject) {
-  return {Record::kTable, stream, Record::kNoun, &Portable<Record>, &Store<Record>, is_builtin};
+template <Table kTable, size_t kAt = 0>
+auto RegisteredRecord() {
+  using Records = registry::Features<>::Records;
+  static_assert(kAt < std::tuple_size_v<Records>,
+                "a replicated table needs a record in core/features/registry");
+  using Record = std::tuple_element_t<kAt, Records>;
+  if constexpr (Record::kTable == kTable) {
+    return std::type_identity<Record>();
+  } else {
+    return RegisteredRecord<kTable, kAt + 1>();
+  }
 }
 
-// Ascending by table. Each also needs a trigger in feature.h.
-constexpr Kind kKinds[] = {
-    {Table::kKv, kDrStream, "key", &PortableKey, &StoreKey, &Never},
-    Of<query::PreparedQuery>(kDrStream),
-    Of<acl::Policy>(kAclStream),
-    Of<acl::Role>(kAclStream),
-    Of<acl::AuthMethod>(kDrStream),
-    Of<acl::BindingRule>(kDrStream),
-    Of<acl::Token>(kAclStream),
-    Of<acl::Bootstrap>(kAclStream, &Always),
-    {Root::kTable, kAclStream, Root::kNoun, &Portable<Root>, &StoreRoot, &Always},
-    {Table::kNamespaces, kAclStream, tenant::Namespace::kNoun, &Portable<tenant::Namespace>,
-     &StoreNamespace, &Never},
-    {Table::kScoped, kDrStream, "namespaced row", &PortableScoped, &StoreScoped, &Never},
-    Of<acl::Assignment>(kAclStream),
-    {Table::kConfigEntries, kAclStream, mesh::Entry::kNoun, &Portable<mesh::Entry>,
-     &StoreEntry<mesh::Entry>, &Never},
-    {Table::kKvSchemas, kDrStream, schema::Schema::kNoun, &Portable<schema::Schema>,
-     &StoreEntry<schema::Schema>, &Never},
-};
+template <typename Record>
+constexpr Kind KindOfRecord() {
+  constexpr Table kTable = Record::kTable;
+  if constexpr (kTable == Table::kNamespaces) {
+    return {kTable, Record::kNoun, &Portable<Record>, &StoreNamespace, &Never};
+  } else if constexpr (kTable == Table::kQueries || std::is_constructible_v<acl::Row, Record>) {
+    return {kTable, Record::kNoun, &Portable<Record>, &Store<Record>,
+            kTable == Table::kAclBootstrap ? &Always : &IsBuiltinObject};
+  } else {
+    return {kTable, Record::kNoun, &Portable<Record>, &StoreEntry<Record>, &Never};
+  }
+}
+
+template <Table kTable>
+constexpr Kind KindOfTable() {
+  if constexpr (kTable == Table::kKv) {
+    return {kTable, "key", &PortableKey, &StoreKey, &Never};
+  } else if constexpr (kTable == Table::kScoped) {
+    return {kTable, "namespaced row", &PortableScoped, &StoreScoped, &Never};
+  } else if constexpr (kTable == Root::kTable) {
+    return {kTable, Root::kNoun, &Portable<Root>, &StoreRoot, &Always};
+  } else {
+    return KindOfRecord<typename decltype(RegisteredRecord<kTable>())::type>();
+  }
+}
+
+// Ascending by table.
+constexpr auto kKinds = []<size_t... I>(std::index_sequence<I...>) {
+  return std::array{KindOfTable<kReplicatedTables[I]>()...};
+}(std::make_index_sequence<kReplicatedTables.size()>());
 
 const Kind* KindOf(Table table) {
   for (const Kind& kind : kKinds) {
@@ -191,10 +220,12 @@ const Kind* KindOf(Table table) {
   return nullptr;
 }
 
-// Without an ACL primary, a standby still needs the namespaces of its keys, and the mesh.
+// Unless a rule says otherwise.
 absl::string_view StreamOf(const Settings& settings, const Kind& kind) {
-  const bool needed = kind.table == Table::kNamespaces || kind.table == Table::kConfigEntries;
-  return needed && settings.acl.epoch == 0 ? kDrStream : kind.stream;
+  const state::Stream stream = state::InfoOf(kind.table).stream;
+  const bool acl = stream == state::Stream::kAcl ||
+                   (stream == state::Stream::kAclOrDr && settings.acl.epoch > 0);
+  return acl ? kAclStream : kDrStream;
 }
 
 }  // namespace
@@ -202,6 +233,22 @@ absl::string_view StreamOf(const Settings& settings, const Kind& kind) {
 Table SeenTable(Table table, absl::string_view key) {
   if (table != Table::kScoped || key.size() < state::kScopeBytes) return table;
   return static_cast<Table>(key[state::kScopeBytes - 1]);
+}
+
+uint64_t LevelOfRow(absl::string_view row) {
+  const auto table = static_cast<Table>(row.front());
+  const Kind* inner = table == Table::kScoped ? ScopedKindOf(row.substr(1)) : nullptr;
+  return std::max(state::InfoOf(table).level,
+                  inner == nullptr ? 0 : state::InfoOf(inner->table).level);
+}
+
+uint64_t LastReplicatedLevel(uint64_t level) {
+  uint64_t last = 0;
+  for (const Table table : kReplicatedTables) {
+    const uint64_t added = state::InfoOf(table).level;
+    if (added <= level) last = std::max(last, added);
+  }
+  return last;
 }
 
 Text WithoutTenancy(absl::string_view row, std::string portable) {
@@ -243,11 +290,7 @@ std::string StreamOfRow(const Settings& settings, Table table, absl::string_view
     if (table == Table::kKv && absl::StartsWith(key, rule.prefix)) return StreamOf(rule);
   }
   const Kind* kind = KindOf(table);
-  if (kind == nullptr) return "";
-  const Table seen = SeenTable(table, key);
-  if (table == Table::kScoped && seen != Table::kKv && seen != Table::kQueries &&
-      seen != Table::kKvSchemas)
-    return "";
+  if (kind == nullptr || (table == Table::kScoped && ScopedKindOf(key) == nullptr)) return "";
   const absl::string_view stream = StreamOf(settings, *kind);
   return RoleOf(settings, stream) != nullptr ? std::string(stream) : "";
 }

@@ -1,6 +1,6 @@
 // Streams: the sets of rows that are replicated together, and where each comes from. A table joins
-// replication with a line in kKinds (streams.cc). Nothing suspends but through its `txn` or
-// `effects`; errors are the store's.
+// replication by declaring a stream (core/state/table_info.h). Nothing suspends but through its
+// `txn` or `effects`; errors are the store's.
 #ifndef KONSUL_CORE_FEDERATION_STREAMS_H_
 #define KONSUL_CORE_FEDERATION_STREAMS_H_
 
@@ -48,7 +48,6 @@ std::string RowId(state::Table table, absl::string_view key);
 
 struct Kind {
   state::Table table;
-  absl::string_view stream;  // unless a rule says otherwise
   absl::string_view noun;
   // The row without what is local to a datacenter; empty when it is not replicated.
   absl::StatusOr<std::string> (*portable)(absl::string_view key, absl::string_view stored);
@@ -66,6 +65,11 @@ absl::StatusOr<std::string> PortableOf(const state::ReadTxn& txn, absl::string_v
 
 // The table that a row is seen in: for one of Table::kScoped, that within its namespace.
 state::Table SeenTable(state::Table table, absl::string_view key);
+
+// The feature level that a datacenter needs to store the row, which has a Kind.
+uint64_t LevelOfRow(absl::string_view row);
+// The highest feature level up to `level` that adds a replicated table.
+uint64_t LastReplicatedLevel(uint64_t level);
 
 // The portable form for a datacenter below state::kLevelTenancy, which would take a namespace's
 // objects for those of the default one. Empty if it must not have the row.

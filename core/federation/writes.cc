@@ -89,8 +89,8 @@ absl::StatusOr<std::string> Runtime::UnderLease(std::string command, Execute exe
   const bool waits_for_peers = mutation::On(Mutation::kWriteWaitsForPeers);
   if (!waits_for_peers && (now.dr.witness.empty() || !now.dr.Pairs(now.self)))
     return execute(std::move(command));
-  KONSUL_ASSIGN_OR_RETURN(const std::vector<Write> writes, WritesOf(*node_.store.Read(), command));
-  if (absl::c_none_of(writes, [&](const Write& each) {
+  KONSUL_ASSIGN_OR_RETURN(const state::WrittenRows writes, WritesOf(*node_.store.Read(), command));
+  if (absl::c_none_of(writes, [&](const state::WrittenRow& each) {
         return !waits_for_peers ? !StreamOfRow(now, each.table, each.key).empty() : true;
       }))
     return execute(std::move(command));

@@ -9,6 +9,7 @@
 
 #include "absl/strings/string_view.h"
 #include "core/record/field.h"
+#include "core/state/command_policy.h"
 #include "core/state/table.h"
 
 namespace konsul::kv {
@@ -63,6 +64,9 @@ struct Put {
   uint64_t validated = 0;         // schema::IsStale; only where keys have a schema
 
   static constexpr uint8_t kCommand = 1;
+  static constexpr auto kWrites = state::Writes::kListed;
+  static constexpr auto kInNamespace = state::InNamespace::kChecked;
+  state::WrittenRows ListWrites() const;
   static constexpr auto Fields() {
     return record::List(record::Bytes("", &Put::key, 0), record::Bytes("", &Put::value, 1),
                         record::Field("", &Put::flags, 2), record::Field("", &Put::cas, 3),
@@ -80,6 +84,10 @@ struct Delete {
   absl::string_view author = {};  // as in Put
 
   static constexpr uint8_t kCommand = 2;
+  static constexpr auto kWrites = state::Writes::kListed;
+  static constexpr auto kInNamespace = state::InNamespace::kRemoval;
+  static constexpr bool kAddsNothing = true;
+  state::WrittenRows ListWrites() const;
   static constexpr auto Fields() {
     return record::List(record::Bytes("", &Delete::key, 0), record::Field("", &Delete::recurse, 1),
                         record::Field("", &Delete::cas, 2), record::Field("", &Delete::asked, 3),
@@ -120,6 +128,9 @@ struct Op {
   uint64_t validated = 0;   // likewise
 
   static constexpr uint8_t kCommand = 3;
+  static constexpr auto kWrites = state::Writes::kListed;
+  static constexpr auto kInNamespace = state::InNamespace::kChecked;
+  state::WrittenRows ListWrites() const;
   static constexpr auto Fields() {
     return record::List(
         record::Hidden(&Op::verb, 0), record::Field("Key", &Op::key, 1),

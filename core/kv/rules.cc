@@ -158,6 +158,10 @@ std::string InvalidSession(absl::string_view id) {
   return absl::StrCat("invalid session \"", absl::Utf8SafeCEscape(id), "\"");
 }
 
+state::WrittenRows Put::ListWrites() const {
+  return {{.table = Table::kKv, .key = std::string(key), .conditional = cas.has_value()}};
+}
+
 OutcomeOr Apply(Effects& effects, const Put& put) {
   if (const absl::Status valid = ValidateKey(put.key); !valid.ok()) {
     return Outcome::Refused(std::string(valid.message()));
@@ -177,6 +181,10 @@ OutcomeOr Apply(Effects& effects, const Put& put) {
   return Outcome::Done();
 }
 
+state::WrittenRows Delete::ListWrites() const {
+  return {{Table::kKv, std::string(key), recurse, cas.has_value()}};
+}
+
 OutcomeOr Apply(Effects& effects, const Delete& del) {
   if (del.recurse) {
     if (del.cas) return Outcome::Refused("recursive deletion with a condition");
@@ -190,6 +198,12 @@ OutcomeOr Apply(Effects& effects, const Delete& del) {
   if (del.cas && *del.cas != existing->modify_index) return Outcome::No();
   KONSUL_RETURN_IF_ERROR(Remove(effects, del.key, *existing));
   return Outcome::Done();
+}
+
+state::WrittenRows Op::ListWrites() const {
+  if (!Writes(verb)) return {};
+  const bool tree = verb == Verb::kDeleteTree;
+  return {{Table::kKv, key, tree, !tree && verb != Verb::kSet && verb != Verb::kDelete}};
 }
 
 OutcomeOr Apply(Effects& effects, const Op& op) {

@@ -101,6 +101,14 @@ std::vector<DerivedRow> RowsOf(const PreparedQuery& query) {
   return rows;
 }
 
+// A query with a session is local, but may replace one that is not.
+state::WrittenRows Store::ListWrites() const {
+  state::WrittenRows rows = Remove{query.id}.ListWrites();
+  if (query.session.empty())
+    rows.insert(rows.begin(), state::WrittenRow{Table::kQueries, query.id});
+  return rows;
+}
+
 state::OutcomeOr Apply(Effects& effects, const Store& store) {
   const PreparedQuery& query = store.query;
   // Both become keys of tables.
@@ -147,6 +155,10 @@ absl::StatusOr<std::string> StoreReplica(Effects& effects, const PreparedQuery& 
   const bool is_new = !effects.read().Get(Table::kQueries, query.id);
   KONSUL_ASSIGN_OR_RETURN(const Outcome outcome, Apply(effects, Store{query, is_new}));
   return outcome.error;
+}
+
+state::WrittenRows Remove::ListWrites() const {
+  return {{.table = Table::kQueries, .key = id, .when = state::WrittenRow::When::kIfReplicated}};
 }
 
 state::OutcomeOr Apply(Effects& effects, const Remove& remove) {

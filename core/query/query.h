@@ -10,6 +10,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
 #include "core/record/field.h"
+#include "core/state/command_policy.h"
 #include "core/state/effects.h"
 #include "core/state/outcome.h"
 #include "core/state/table.h"
@@ -134,6 +135,9 @@ struct Store {
   bool is_new = false;  // otherwise it takes the place of the one with its id
 
   static constexpr uint8_t kCommand = 13;
+  static constexpr auto kWrites = state::Writes::kListed;
+  static constexpr auto kInNamespace = state::InNamespace::kChecked;
+  state::WrittenRows ListWrites() const;
   static constexpr auto Fields() {
     return record::List(record::Embedded("", &Store::query, 0),
                         record::Field("", &Store::is_new, 1));
@@ -144,6 +148,9 @@ struct Remove {
   std::string id;
 
   static constexpr uint8_t kCommand = 14;
+  static constexpr auto kWrites = state::Writes::kListed;
+  static constexpr auto kInNamespace = state::InNamespace::kCleanup;
+  state::WrittenRows ListWrites() const;
   static constexpr auto Fields() { return record::List(record::Field("", &Remove::id, 0)); }
   friend bool operator==(const Remove&, const Remove&) = default;
 };

@@ -16,6 +16,7 @@
 #include "core/base/ids.h"
 #include "core/base/time.h"
 #include "core/record/field.h"
+#include "core/state/command_policy.h"
 #include "core/state/effects.h"
 #include "core/state/outcome.h"
 #include "core/state/table.h"
@@ -59,6 +60,8 @@ struct ConfigureAutopilot {
   std::optional<uint64_t> cas = std::nullopt;  // only if modify_index is this
 
   static constexpr uint8_t kCommand = 15;
+  static constexpr auto kWrites = state::Writes::kLocal;
+  static constexpr auto kInNamespace = state::InNamespace::kRefused;
   static constexpr auto Fields() {
     return record::List(record::Field("", &ConfigureAutopilot::config, 0),
                         record::Field("", &ConfigureAutopilot::cas, 1));

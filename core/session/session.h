@@ -11,6 +11,7 @@
 #include "core/base/time.h"
 #include "core/record/field.h"
 #include "core/record/json_writer.h"
+#include "core/state/command_policy.h"
 #include "core/state/table.h"
 
 namespace konsul::session {
@@ -80,6 +81,8 @@ struct Create {
   Session session;
 
   static constexpr uint8_t kCommand = 5;
+  static constexpr auto kWrites = state::Writes::kLocal;
+  static constexpr auto kInNamespace = state::InNamespace::kChecked;
   static constexpr auto Fields() { return record::List(record::Embedded("", &Create::session, 0)); }
   friend bool operator==(const Create&, const Create&) = default;
 };
@@ -88,6 +91,9 @@ struct Destroy {
   std::string id;
 
   static constexpr uint8_t kCommand = 6;
+  static constexpr auto kWrites = state::Writes::kUnfenced;  // releases locks; replicas hold none
+  static constexpr auto kInNamespace = state::InNamespace::kCleanup;
+  static constexpr bool kAddsNothing = true;
   static constexpr auto Fields() { return record::List(record::Field("ID", &Destroy::id, 0)); }
   friend bool operator==(const Destroy&, const Destroy&) = default;
 };
@@ -96,6 +102,9 @@ struct Renew {
   std::string id;
 
   static constexpr uint8_t kCommand = 7;
+  static constexpr auto kWrites = state::Writes::kLocal;
+  static constexpr auto kInNamespace = state::InNamespace::kCleanup;
+  static constexpr bool kAddsNothing = true;
   static constexpr auto Fields() { return record::List(record::Field("ID", &Renew::id, 0)); }
   friend bool operator==(const Renew&, const Renew&) = default;
 };
@@ -126,6 +135,9 @@ struct Expire {
   std::vector<EndedLockDelay> lock_delays;
 
   static constexpr uint8_t kCommand = 8;
+  static constexpr auto kWrites = state::Writes::kUnfenced;  // as Destroy
+  static constexpr auto kInNamespace = state::InNamespace::kCleanup;
+  static constexpr bool kAddsNothing = true;
   static constexpr auto Fields() {
     return record::List(record::Field("", &Expire::sessions, 0),
                         record::Field("", &Expire::lock_delays, 1));

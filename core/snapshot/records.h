@@ -8,13 +8,14 @@
 #include <tuple>
 
 #include "core/features/registry/registry.h"
+#include "core/federation/feature.h"
 #include "core/state/table.h"
 #include "core/state/table_info.h"
 
 namespace konsul::snapshot {
 
 // The records of all tables that have a noun (TableInfo), in any order.
-using Records = registry::Features::Records;
+using Records = registry::Features<federation::Feature>::Records;
 
 // Calls `visit.operator()<Record>()` with the type of the table's rows. Returns `otherwise` for a
 // table without one.
@@ -31,7 +32,9 @@ constexpr Result VisitRecord(state::Table table, Result otherwise, auto visit) {
 
 // The feature level from which the table's records exist.
 constexpr uint64_t LevelOf(state::Table table) {
-  return VisitRecord(table, uint64_t{0}, []<typename Record>() -> uint64_t {
+  // Released servers take 0 for a table without a record.
+  const uint64_t otherwise = table > state::Table::kKvSchemas ? state::InfoOf(table).level : 0;
+  return VisitRecord(table, otherwise, []<typename Record>() -> uint64_t {
     if constexpr (requires { Record::kLevel; }) return Record::kLevel;
     return 0;
   });

@@ -12,6 +12,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "core/record/field.h"
+#include "core/state/command_policy.h"
 #include "core/state/effects.h"
 #include "core/state/outcome.h"
 #include "core/state/snapshot_rows.h"
@@ -33,6 +34,8 @@ struct Restore {
   uint64_t seen = 0;
 
   static constexpr uint8_t kCommand = 12;
+  static constexpr auto kWrites = state::Writes::kUnfenced;
+  static constexpr auto kInNamespace = state::InNamespace::kRefused;
   static constexpr auto Fields() {
     return record::List(record::Field("", &Restore::id, 0), record::Field("", &Restore::step, 1),
                         record::Field("", &Restore::number, 2),

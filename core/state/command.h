@@ -1,7 +1,8 @@
 // Commands: what an entry of the replicated log asks of the state machine.
 //
 // A command is a record (core/record/field.h) with a number of its own, C::kCommand, and beside it
-// a function `OutcomeOr Apply(Effects&, const C&)` that does it. The list of all is in
+// a function `OutcomeOr Apply(Effects&, const C&)` that does it. It declares its policy
+// (command_policy.h). The list of all is in
 // core/features/features.h. Format: docs/internals/formats/kv.md.
 #ifndef KONSUL_CORE_STATE_COMMAND_H_
 #define KONSUL_CORE_STATE_COMMAND_H_

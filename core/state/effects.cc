@@ -23,6 +23,7 @@ void Effects::Mention(Table table, absl::string_view key) {
 
 absl::Status Effects::Replay(Table table, absl::string_view key,
                              std::optional<absl::string_view> value) {
+  wrote_replicated_ |= InfoOf(table).replicated();
   digest_.Add((value ? kPut : kDelete) << 8 | static_cast<uint64_t>(table));
   digest_.Add(key);
   if (value) digest_.Add(*value);
@@ -48,6 +49,7 @@ absl::Status Effects::Delete(Table table, absl::string_view key) {
 }
 
 absl::Status Effects::DeletePrefix(Table table, absl::string_view prefix) {
+  wrote_replicated_ |= InfoOf(table).replicated();
   digest_.Add(kDeletePrefix << 8 | static_cast<uint64_t>(table));
   digest_.Add(prefix);
   if (listeners_.watches != nullptr) listeners_.watches->NotePrefix(table, prefix);

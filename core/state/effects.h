@@ -92,6 +92,8 @@ class Effects {
   void SetAuthor(absl::string_view author) { author_ = author; }
   Tombstones& tombstones() { return tombstones_; }
   Pace& pace() const { return pace_; }
+  // Whether a replicated table was changed through this object.
+  bool wrote_replicated() const { return wrote_replicated_; }
 
   // Both also keep the index of the table's last change, and of its last removal (TableInfo), and
   // run the triggers. `key` and `value` may not lie in the tables.
@@ -115,6 +117,7 @@ class Effects {
   Duration asked_;
   absl::string_view author_;
   bool scoped_ = false;
+  bool wrote_replicated_ = false;
   Tombstones& tombstones_;
   const absl::Span<const Trigger> triggers_;
   RollingHash& digest_;

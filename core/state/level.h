@@ -8,6 +8,7 @@
 
 #include "absl/strings/string_view.h"
 #include "core/record/field.h"
+#include "core/state/command_policy.h"
 #include "core/state/outcome.h"
 
 namespace konsul::state {
@@ -48,6 +49,8 @@ struct RaiseLevel {
   uint64_t level = 0;
 
   static constexpr uint8_t kCommand = 16;
+  static constexpr auto kWrites = Writes::kLocal;
+  static constexpr auto kInNamespace = InNamespace::kRefused;
   static constexpr auto Fields() { return record::List(record::Hidden(&RaiseLevel::level, 0)); }
   friend bool operator==(const RaiseLevel&, const RaiseLevel&) = default;
 };

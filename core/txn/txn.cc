@@ -79,6 +79,25 @@ state::OutcomeOr Try(const state::ReadTxn& tables, absl::Span<const Op> ops) {
 
 }  // namespace
 
+state::WrittenRows Txn::ListWrites() const {
+  state::WrittenRows rows;
+  for (const Op& each : ops) {
+    const auto* op = std::get_if<kv::Op>(&each);
+    if (op == nullptr) continue;
+    for (state::WrittenRow& row : op->ListWrites()) rows.push_back(std::move(row));
+  }
+  // A check of a key that the transaction writes is a check-and-set.
+  for (const Op& each : ops) {
+    const auto* op = std::get_if<kv::Op>(&each);
+    if (op == nullptr ||
+        (op->verb != kv::Verb::kCheckIndex && op->verb != kv::Verb::kCheckSession &&
+         op->verb != kv::Verb::kCheckNotExists))
+      continue;
+    for (state::WrittenRow& row : rows) row.conditional = row.conditional || row.key == op->key;
+  }
+  return rows;
+}
+
 state::OutcomeOr Apply(Effects& effects, const Txn& txn) {
   if (txn.ops.size() > kOpsMax) {
     return Outcome::Refused(absl::StrCat("Transaction contains too many operations (",

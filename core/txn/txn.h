@@ -18,6 +18,7 @@
 #include "core/kv/rules.h"
 #include "core/record/field.h"
 #include "core/session/session.h"
+#include "core/state/command_policy.h"
 #include "core/state/effects.h"
 #include "core/state/outcome.h"
 
@@ -37,6 +38,9 @@ struct Txn {
   uint64_t validated = 0;   // schema::IsStale
 
   static constexpr uint8_t kCommand = 4;
+  static constexpr auto kWrites = state::Writes::kListed;
+  static constexpr auto kInNamespace = state::InNamespace::kChecked;
+  state::WrittenRows ListWrites() const;
   static constexpr auto Fields() {
     return record::List(record::Field("", &Txn::ops, 0), record::Field("", &Txn::asked, 1),
                         record::Bytes("", &Txn::author, 2), record::Field("", &Txn::validated, 3));

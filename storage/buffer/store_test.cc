@@ -13,7 +13,6 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
 #include "core/fiber/stack_pool.h"
-#include "core/state/table_info.h"
 #include "gtest/gtest.h"
 #include "storage/lmdb/bulk_write.h"
 #include "tests/support/core/state/memory_store.h"

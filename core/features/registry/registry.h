@@ -3,10 +3,8 @@
 #define KONSUL_CORE_FEATURES_REGISTRY_REGISTRY_H_
 
 #include "core/acl/feature.h"
-#include "core/browse/feature.h"
 #include "core/catalog/feature.h"
 #include "core/event/feature.h"
-#include "core/federation/feature.h"
 #include "core/kv/feature.h"
 #include "core/kv/history/feature.h"
 #include "core/kv/schema/feature.h"
@@ -23,11 +21,14 @@
 
 namespace konsul::registry {
 
+// Federation reads this list, so neither it nor a feature that builds on it can be included here.
+// core/features/features.h fills in their places.
+template <typename Federation = api::Feature, typename Browse = api::Feature>
 using Features =
     api::FeatureList<kv::Feature, txn::Feature, session::Feature, event::Feature, catalog::Feature,
-                     query::Feature, acl::Feature, federation::Feature, history::Feature,
-                     browse::Feature, namespaces::Feature, segment::Feature, quota::Feature,
-                     xds::Feature, ca::Feature, mesh::Feature, intention::Feature, schema::Feature>;
+                     query::Feature, acl::Feature, Federation, history::Feature, Browse,
+                     namespaces::Feature, segment::Feature, quota::Feature, xds::Feature,
+                     ca::Feature, mesh::Feature, intention::Feature, schema::Feature>;
 
 }  // namespace konsul::registry
 

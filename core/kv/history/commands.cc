@@ -172,6 +172,10 @@ OutcomeOr Apply(Effects& effects, const Upkeep& /*upkeep*/) {
   return Outcome::Done();
 }
 
+state::WrittenRows Rollback::ListWrites() const {
+  return {{state::Table::kKv, scope.key, scope.prefix, cas.has_value()}};
+}
+
 // The outcome carries a refusal as a TxnError whose `op` is the status code, and the result as the
 // entry of a TxnResult.
 OutcomeOr Apply(Effects& effects, const Rollback& rollback) {

@@ -12,6 +12,7 @@
 #include "core/kv/entry.h"
 #include "core/kv/history/reader.h"
 #include "core/record/field.h"
+#include "core/state/command_policy.h"
 #include "core/state/effects.h"
 #include "core/state/level.h"
 #include "core/state/outcome.h"
@@ -36,6 +37,8 @@ struct SetRule {
 
   static constexpr uint8_t kCommand = 25;
   static constexpr uint64_t kLevel = state::kLevelHistory;
+  static constexpr auto kWrites = state::Writes::kLocal;
+  static constexpr auto kInNamespace = state::InNamespace::kChecked;
   static constexpr auto Fields() {
     using record::Hidden;
     return record::List(Hidden(&SetRule::prefix, 0), Hidden(&SetRule::max_versions, 1),
@@ -51,6 +54,9 @@ struct DeleteRule {
 
   static constexpr uint8_t kCommand = 26;
   static constexpr uint64_t kLevel = state::kLevelHistory;
+  static constexpr auto kWrites = state::Writes::kLocal;
+  static constexpr auto kInNamespace = state::InNamespace::kCleanup;
+  static constexpr bool kAddsNothing = true;
   static constexpr auto Fields() { return record::List(record::Hidden(&DeleteRule::prefix, 0)); }
   friend bool operator==(const DeleteRule&, const DeleteRule&) = default;
 };
@@ -61,6 +67,9 @@ struct Upkeep {
 
   static constexpr uint8_t kCommand = 27;
   static constexpr uint64_t kLevel = state::kLevelHistory;
+  static constexpr auto kWrites = state::Writes::kLocal;
+  static constexpr auto kInNamespace = state::InNamespace::kCleanup;
+  static constexpr bool kAddsNothing = true;
   static constexpr auto Fields() { return record::List(record::Hidden(&Upkeep::asked, 0)); }
   friend bool operator==(const Upkeep&, const Upkeep&) = default;
 };
@@ -78,6 +87,9 @@ struct Rollback {
 
   static constexpr uint8_t kCommand = 28;
   static constexpr uint64_t kLevel = state::kLevelHistory;
+  static constexpr auto kWrites = state::Writes::kListed;
+  static constexpr auto kInNamespace = state::InNamespace::kChecked;
+  state::WrittenRows ListWrites() const;
   static constexpr auto Fields() {
     using record::Hidden;
     return record::List(Hidden(&Rollback::scope, 0), Hidden(&Rollback::point, 1),

@@ -47,6 +47,8 @@ absl::Status CheckVersion(const std::optional<Schema>& current, std::optional<ui
                                     : "there is no schema"));
 }
 
+state::WrittenRows Set::ListWrites() const { return {{Schema::kTable, RowKey(prefix)}}; }
+
 state::OutcomeOr Apply(state::Effects& effects, const Set& set) {
   const std::string key = RowKey(set.prefix);
   KONSUL_ASSIGN_OR_RETURN(const auto before, state::FindRow<Schema>(effects.read(), key));
@@ -71,6 +73,8 @@ state::OutcomeOr Apply(state::Effects& effects, const Set& set) {
   return Outcome{.txn_results = {
                      {.entry = std::string(effects.read().Get(Schema::kTable, key).value_or(""))}}};
 }
+
+state::WrittenRows Remove::ListWrites() const { return {{Schema::kTable, RowKey(prefix)}}; }
 
 state::OutcomeOr Apply(state::Effects& effects, const Remove& remove) {
   const std::string key = RowKey(remove.prefix);

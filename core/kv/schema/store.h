@@ -14,6 +14,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "core/record/field.h"
+#include "core/state/command_policy.h"
 #include "core/state/effects.h"
 #include "core/state/level.h"
 #include "core/state/outcome.h"
@@ -77,6 +78,9 @@ struct Set {
 
   static constexpr uint8_t kCommand = 41;
   static constexpr uint64_t kLevel = state::kLevelSchemas;
+  static constexpr auto kWrites = state::Writes::kListed;
+  static constexpr auto kInNamespace = state::InNamespace::kChecked;
+  state::WrittenRows ListWrites() const;
   static constexpr auto Fields() {
     using record::Hidden;
     return record::List(Hidden(&Set::prefix, 0), Hidden(&Set::text, 1), Hidden(&Set::cas, 2));
@@ -91,6 +95,10 @@ struct Remove {
 
   static constexpr uint8_t kCommand = 42;
   static constexpr uint64_t kLevel = state::kLevelSchemas;
+  static constexpr auto kWrites = state::Writes::kListed;
+  static constexpr auto kInNamespace = state::InNamespace::kChecked;
+  static constexpr bool kAddsNothing = true;
+  state::WrittenRows ListWrites() const;
   static constexpr auto Fields() {
     return record::List(record::Hidden(&Remove::prefix, 0), record::Hidden(&Remove::cas, 1));
   }

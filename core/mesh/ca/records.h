@@ -10,6 +10,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "core/record/field.h"
+#include "core/state/command_policy.h"
 #include "core/state/effects.h"
 #include "core/state/level.h"
 #include "core/state/outcome.h"
@@ -129,6 +130,8 @@ struct Set {
 
   static constexpr uint8_t kCommand = 39;
   static constexpr uint64_t kLevel = state::kLevelMesh;
+  static constexpr auto kWrites = state::Writes::kLocal;
+  static constexpr auto kInNamespace = state::InNamespace::kRefused;
   static constexpr auto Fields() {
     return record::List(record::Hidden(&Set::state, 0), record::Hidden(&Set::roots, 1));
   }

@@ -156,6 +156,8 @@ absl::Status StoredEntries::Work(size_t bytes) {
   return tables != nullptr ? tables->Work(bytes) : absl::OkStatus();
 }
 
+state::WrittenRows Write::ListWrites() const { return {{Entry::kTable, entry.Key()}}; }
+
 state::OutcomeOr Apply(state::Effects& effects, const Write& write) {
   KONSUL_ASSIGN_OR_RETURN(const Index changed, state::LastChange(effects.read(), Entry::kTable));
   if (changed.value != write.changed && DigestOf(effects.read(), write.reads) != write.digest) {

@@ -8,6 +8,7 @@
 
 #include "core/mesh/config/entry.h"
 #include "core/record/field.h"
+#include "core/state/command_policy.h"
 #include "core/state/effects.h"
 #include "core/state/level.h"
 #include "core/state/outcome.h"
@@ -25,6 +26,9 @@ struct Write {
 
   static constexpr uint8_t kCommand = 40;
   static constexpr uint64_t kLevel = state::kLevelMesh;
+  static constexpr auto kWrites = state::Writes::kListed;
+  static constexpr auto kInNamespace = state::InNamespace::kRefused;
+  state::WrittenRows ListWrites() const;
   static constexpr auto Fields() {
     using record::Hidden;
     return record::List(Hidden(&Write::entry, 0), Hidden(&Write::remove, 1),

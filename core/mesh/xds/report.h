@@ -13,6 +13,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
 #include "core/record/field.h"
+#include "core/state/command_policy.h"
 #include "core/state/effects.h"
 #include "core/state/level.h"
 #include "core/state/outcome.h"
@@ -52,6 +53,8 @@ struct Report {
   static constexpr absl::string_view kNoun = "proxy report";
   static constexpr uint8_t kCommand = 38;
   static constexpr uint64_t kLevel = state::kLevelMesh;
+  static constexpr auto kWrites = state::Writes::kLocal;
+  static constexpr auto kInNamespace = state::InNamespace::kRefused;
   std::string Key() const;
   absl::Status Validate() const;
   static constexpr auto Fields() {

@@ -36,6 +36,8 @@ absl::Status StartIndexes(state::Effects& effects, uint64_t level) {
 
 }  // namespace
 
+state::WrittenRows Store::ListWrites() const { return {{Namespace::kTable, row.name}}; }
+
 state::OutcomeOr Apply(state::Effects& effects, const Store& store) {
   if (const absl::Status valid = store.row.Validate(); !valid.ok()) {
     return Outcome::Refused(std::string(valid.message()));
@@ -62,6 +64,8 @@ state::OutcomeOr Apply(state::Effects& effects, const Store& store) {
   KONSUL_RETURN_IF_ERROR(state::StoreRow(effects, store.row, before));
   return Outcome::Done();
 }
+
+state::WrittenRows Remove::ListWrites() const { return {{Namespace::kTable, name}}; }
 
 state::OutcomeOr Apply(state::Effects& effects, const Remove& remove) {
   if (remove.name == api::kDefaultNamespace) {

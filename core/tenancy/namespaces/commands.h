@@ -9,6 +9,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
 #include "core/record/field.h"
+#include "core/state/command_policy.h"
 #include "core/state/effects.h"
 #include "core/state/level.h"
 #include "core/state/outcome.h"
@@ -23,6 +24,9 @@ struct Store {
 
   static constexpr uint8_t kCommand = 30;
   static constexpr uint64_t kLevel = state::kLevelTenancy;
+  static constexpr auto kWrites = state::Writes::kListed;
+  static constexpr auto kInNamespace = state::InNamespace::kRefused;
+  state::WrittenRows ListWrites() const;
   static constexpr auto Fields() {
     return record::List(record::Embedded("", &Store::row, 0), record::Hidden(&Store::index, 1));
   }
@@ -35,6 +39,10 @@ struct Remove {
 
   static constexpr uint8_t kCommand = 31;
   static constexpr uint64_t kLevel = state::kLevelTenancy;
+  static constexpr auto kWrites = state::Writes::kListed;
+  static constexpr auto kInNamespace = state::InNamespace::kRefused;
+  static constexpr bool kAddsNothing = true;
+  state::WrittenRows ListWrites() const;
   static constexpr auto Fields() { return record::List(record::Hidden(&Remove::name, 0)); }
   friend bool operator==(const Remove&, const Remove&) = default;
 };

@@ -4,7 +4,6 @@
 #include <utility>
 #include <variant>
 
-#include "absl/algorithm/container.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
@@ -13,13 +12,8 @@
 #include "core/base/status.h"
 #include "core/catalog/reader.h"
 #include "core/catalog/rules.h"
-#include "core/event/event.h"
-#include "core/event/retention.h"
 #include "core/kv/entry.h"
-#include "core/kv/history/commands.h"
 #include "core/kv/history/recorder.h"
-#include "core/kv/schema/store.h"
-#include "core/query/query.h"
 #include "core/record/codec_impl.h"
 #include "core/session/session.h"
 #include "core/state/command.h"
@@ -41,24 +35,13 @@ namespace konsul::namespaces {
 namespace {
 
 using state::Effects;
+using state::InNamespace;
 using state::Outcome;
 using state::OutcomeOr;
 using state::Table;
 using state::Usage;
 
 constexpr absl::string_view kQuotaExceeded = "Quota exceeded", kDenied = "Permission denied";
-
-// These add no key that could be too long, and are exempt from quotas.
-constexpr uint8_t kRemovals[] = {kv::Delete::kCommand,      session::Destroy::kCommand,
-                                 session::Renew::kCommand,  session::Expire::kCommand,
-                                 event::Expire::kCommand,   history::DeleteRule::kCommand,
-                                 history::Upkeep::kCommand, query::Remove::kCommand};
-constexpr uint8_t kOthers[] = {kv::Put::kCommand,           kv::Op::kCommand,
-                               txn::Txn::kCommand,          session::Create::kCommand,
-                               catalog::Register::kCommand, catalog::Deregister::kCommand,
-                               event::Event::kCommand,      query::Store::kCommand,
-                               history::SetRule::kCommand,  history::Rollback::kCommand,
-                               schema::Set::kCommand,       schema::Remove::kCommand};
 
 Outcome CheckOfNode(absl::string_view id) {
   return Outcome::Refused(absl::StrCat("Check \"", absl::Utf8SafeCEscape(id),
@@ -190,22 +173,21 @@ std::string Exceeded(const tenant::Namespace& space, const Usage& before, const 
 
 }  // namespace
 
-OutcomeOr Apply(Effects& root, const Scoped& scoped, ApplyInner apply) {
+OutcomeOr Apply(Effects& root, const Scoped& scoped, InNamespace policy, ApplyInner apply) {
   KONSUL_ASSIGN_OR_RETURN(const auto space, tenant::Find(root.read(), scoped.name));
   if (!space || space->id == 0 || space->id != scoped.id) {
     return Outcome::Refused(std::string(api::NoSuchNamespace(scoped.name).message()));
   }
-  const uint8_t kind = state::CommandKind(scoped.command);
+  if (policy == InNamespace::kRefused) return Outcome::Refused("unknown command");
   // Also through a server that has not applied the suspension yet. Sessions and events still
   // expire.
-  if (space->suspended && (kind == kv::Delete::kCommand || absl::c_linear_search(kOthers, kind))) {
+  if (space->suspended && policy != InNamespace::kCleanup) {
     return Outcome::Refused(absl::StrCat(kDenied, ": namespace \"", space->name,
                                          "\" is suspended; an operator can resume it"));
   }
-  if (absl::c_linear_search(kRemovals, kind)) {
+  if (policy != InNamespace::kChecked) {
     return Application(root, space->id, apply).Inside(scoped.command);
   }
-  if (!absl::c_linear_search(kOthers, kind)) return Outcome::Refused("unknown command");
 
   state::Overlay overlay(root.read());
   RollingHash unused;
@@ -229,6 +211,7 @@ OutcomeOr Apply(Effects& root, const Scoped& scoped, ApplyInner apply) {
   } else if (tombstones.changes() != changes) {
     // Only a change of a node can delete keys in other namespaces.
     tombstones.Forget(space->id);
+    const uint8_t kind = state::CommandKind(scoped.command);
     if (kind == catalog::Register::kCommand || kind == catalog::Deregister::kCommand) {
       KONSUL_RETURN_IF_ERROR(tombstones.Load(root.read()));
     }

@@ -10,6 +10,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
 #include "core/record/field.h"
+#include "core/state/command_policy.h"
 #include "core/state/effects.h"
 #include "core/state/level.h"
 #include "core/state/outcome.h"
@@ -24,6 +25,8 @@ struct Scoped {
 
   static constexpr uint8_t kCommand = 29;
   static constexpr uint64_t kLevel = state::kLevelTenancy;
+  static constexpr auto kWrites = state::Writes::kEnclosed;
+  static constexpr auto kInNamespace = state::InNamespace::kRefused;
   static constexpr auto Fields() {
     return record::List(record::Bytes("", &Scoped::name, 0), record::Hidden(&Scoped::id, 1),
                         record::Bytes("", &Scoped::command, 2));
@@ -35,8 +38,9 @@ struct Scoped {
 using ApplyInner = absl::FunctionRef<state::OutcomeOr(state::Effects&, absl::string_view command)>;
 
 // All or nothing. A command is refused if it raises a use above its quota; one that lowers the use
-// or keeps it is not.
-state::OutcomeOr Apply(state::Effects& root, const Scoped& scoped, ApplyInner apply);
+// or keeps it is not. `policy` is that of the enclosed command.
+state::OutcomeOr Apply(state::Effects& root, const Scoped& scoped, state::InNamespace policy,
+                       ApplyInner apply);
 
 // The status of a refusal that the envelope caused: ResourceExhausted for a quota, InvalidArgument
 // for a missing namespace or a long key. OK for any other Outcome::error.

@@ -16,6 +16,7 @@
 #include "absl/strings/string_view.h"
 #include "core/base/time.h"
 #include "core/record/field.h"
+#include "core/state/command_policy.h"
 #include "core/state/effects.h"
 #include "core/state/level.h"
 #include "core/state/outcome.h"
@@ -68,6 +69,8 @@ struct SetTokenQuota {
 
   static constexpr uint8_t kCommand = 35;
   static constexpr uint64_t kLevel = state::kLevelTenancy;
+  static constexpr auto kWrites = state::Writes::kLocal;
+  static constexpr auto kInNamespace = state::InNamespace::kRefused;
   static constexpr auto Fields() {
     return record::List(record::Embedded("", &SetTokenQuota::row, 0));
   }
@@ -123,6 +126,8 @@ struct SetSettings {
 
   static constexpr uint8_t kCommand = 36;
   static constexpr uint64_t kLevel = state::kLevelTenancy;
+  static constexpr auto kWrites = state::Writes::kLocal;
+  static constexpr auto kInNamespace = state::InNamespace::kRefused;
   static constexpr auto Fields() {
     return record::List(record::Embedded("", &SetSettings::row, 0));
   }
@@ -206,6 +211,8 @@ struct Flush {
 
   static constexpr uint8_t kCommand = 37;
   static constexpr uint64_t kLevel = state::kLevelTenancy;
+  static constexpr auto kWrites = state::Writes::kLocal;
+  static constexpr auto kInNamespace = state::InNamespace::kRefused;
   static constexpr auto Fields() {
     using record::Hidden;
     return record::List(Hidden(&Flush::run, 0), Hidden(&Flush::sequence, 1), Hidden(&Flush::now, 2),
