@@ -12,6 +12,7 @@
 #include "cmd/konsulctl/child.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
+#include "core/env/backoff.h"
 
 namespace konsul::ctl {
 namespace {
@@ -49,7 +50,7 @@ absl::Status TemplateRun::Parse() {
 
 absl::Status TemplateRun::Follow() {
   bool written = false;
-  Duration retry = kRetryMin;
+  env::Backoff backoff(kRetryMin, kRetryMax);
   while (true) {
     const Pass pass = WriteAll();
     if (api_.env().scheduler.cancelled()) return absl::CancelledError();
@@ -58,10 +59,9 @@ absl::Status TemplateRun::Follow() {
     written = written || pass.complete;
     Instant deadline = pass.read_files ? api_.env().After(kLookAtFiles) : Instant::Never();
     if (!pass.failed.ok()) {
-      deadline = std::min(deadline, api_.env().After(retry));
-      retry = std::min(2 * retry, kRetryMax);
+      deadline = std::min(deadline, api_.env().After(backoff.Next()));
     } else {
-      retry = kRetryMin;
+      backoff.Reset();
     }
     const absl::Status changed = answers_.AwaitChange(deadline);
     if (absl::IsDeadlineExceeded(changed)) continue;

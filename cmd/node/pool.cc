@@ -12,6 +12,7 @@
 #include "core/base/status.h"
 #include "core/catalog/alive.h"
 #include "core/catalog/server_id.h"
+#include "core/env/backoff.h"
 #include "core/server/node_uuid.h"
 
 namespace konsul::node {
@@ -117,7 +118,9 @@ void AddServers(const gossip::Gossip& gossip, std::vector<env::Endpoint>& places
 
 void JoinServers(const env::Env& env, const std::function<ServersFound()>& servers,
                  gossip::Driver& pool, const std::function<void()>& on_move) {
-  Duration pause = kLookPause / 4;
+  env::Random random = env.random.Fork("join-servers");
+  env::Backoff backoff(kLookPause / 4, kLookPauseMax);
+  Duration pause = backoff.Next();
   std::string told;
   while (env.Sleep(pause).ok()) {
     const ServersFound found = servers();
@@ -139,7 +142,8 @@ void JoinServers(const env::Env& env, const std::function<ServersFound()>& serve
       told = std::string(status.message());
       env.logger.Warn("gossip", told);
     }
-    pause = complete ? kLookPause : std::min(2 * pause, kLookPauseMax);
+    if (complete) backoff = env::Backoff(kLookPause, kLookPauseMax);
+    pause = complete ? backoff.Next() : backoff.Next(random);
   }
 }
 

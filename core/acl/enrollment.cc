@@ -12,6 +12,7 @@
 #include "core/api/execute.h"
 #include "core/api/reply.h"
 #include "core/base/mutation.h"
+#include "core/env/backoff.h"
 #include "core/record/json_reader.h"
 
 namespace konsul::acl {
@@ -182,7 +183,8 @@ void KeepEnrolled(api::Node& node, const Enrollment& enrollment, const Ask& ask,
   const env::Env& env = node.env;
   env::Random random = env.random.Fork("enrollment");
   Instant renew_at = Instant::Past(), linked_at = env.clock.Now();
-  Duration pause = 100ms;
+  env::Backoff backoff(200ms, kRetryMax);
+  Duration pause{};
   absl::Status logged;
   do {
     const Instant now = env.clock.Now();
@@ -201,7 +203,8 @@ void KeepEnrolled(api::Node& node, const Enrollment& enrollment, const Ask& ask,
                       {{"error", lifetime.status().message()}});
     }
     logged = lifetime.status();
-    pause = lifetime.ok() ? 1s : std::min<Duration>(2 * pause, kRetryMax);
+    if (lifetime.ok()) backoff = env::Backoff(1s, kRetryMax);
+    pause = backoff.Next();
   } while (env.Sleep(pause).ok());
 }
 

@@ -12,6 +12,7 @@
 #include "core/base/status.h"
 #include "core/catalog/alive.h"
 #include "core/catalog/server_id.h"
+#include "core/env/backoff.h"
 #include "core/state/keys.h"
 #include "core/state/rows.h"
 
@@ -300,7 +301,7 @@ void Syncer::RememberPresence() {
 
 void Syncer::KeepTelling() {
   Instant compare_at = env_.clock.Now();
-  Duration retry = kRetryMin, denied_retry = kRetryMin;
+  env::Backoff backoff(kRetryMin, kRetryMax), denials = backoff;
   Instant late = Instant::Past();  // until then, a command that has failed may still be done
   while (true) {
     uint64_t count = state_.change_count();
@@ -322,9 +323,8 @@ void Syncer::KeepTelling() {
     // What the comparison has noted counts as changes, and was sent too.
     if (status.ok()) count = state_.change_count();
     // The token may be about to be created, or the node to be registered.
-    if (std::exchange(denied_, false) && env_.After(denied_retry) < compare_at) {
-      compare_at = env_.After(denied_retry);
-      denied_retry = std::min(2 * denied_retry, kRetryMax);
+    if (std::exchange(denied_, false) && env_.After(denials.delay()) < compare_at) {
+      compare_at = env_.After(denials.Next());
     }
     // Without it, the next restart has all checks looked at anew.
     if (status.ok()) RememberPresence();
@@ -334,13 +334,14 @@ void Syncer::KeepTelling() {
     const bool is_done = status.ok() && compared_ && state_.changes.empty();
     if ((is_done || IsMissingNamespace(status)) && retire_()) return;
     if (status.ok()) {
-      retry = kRetryMin;
+      backoff.Reset();
       if (compared_ && state_.changes.empty()) {
         status = state_.changed.Wait(std::min(compare_at, env_.After(kRestoreLook)));
       }
     } else {
       compared_ = false;
       late = env_.After(kLate);
+      const Duration retry = backoff.Next();
       // An election, or a server that is not in the catalog yet, is nothing to report.
       if (root_ != nullptr) {
         // Not at once: a registration that is undone has reported the error to its caller.
@@ -356,7 +357,6 @@ void Syncer::KeepTelling() {
       if (status.ok() && state_.change_count() == noted) {
         status = state_.changed.Wait(env_.After(retry - kRetryMin));
       }
-      retry = std::min(2 * retry, kRetryMax);
     }
     if (absl::IsCancelled(status)) return;
   }

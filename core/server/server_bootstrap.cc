@@ -12,6 +12,7 @@
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
+#include "core/env/backoff.h"
 #include "core/server/server_impl.h"
 
 namespace konsul::server {
@@ -172,14 +173,13 @@ absl::Status ServerImpl::BootstrapTogether() {
 // Members remember where the others were. That is of no help when these have moved, too: so whoever
 // misses a member asks around, as it did before it was one itself.
 absl::Status ServerImpl::RunSearch() {
-  Duration pause = kSearchPauseMin;
+  env::Backoff backoff(kSearchPauseMin, kSearchPauseMax);
   while (true) {
-    KONSUL_RETURN_IF_ERROR(env_.Sleep(pause));
+    KONSUL_RETURN_IF_ERROR(env_.Sleep(backoff.Next()));
     if (MissesMembers() && !IsClusterNew()) {
       KONSUL_RETURN_IF_ERROR(AskForMembers());
-      pause = std::min(2 * pause, kSearchPauseMax);
     } else {
-      pause = kSearchPauseMin;
+      backoff.Reset();
     }
   }
 }

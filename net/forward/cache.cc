@@ -14,6 +14,7 @@
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/client/protocol.h"
+#include "core/env/backoff.h"
 #include "core/http/uri.h"
 #include "core/record/text.h"
 #include "core/server/consensus.h"
@@ -249,7 +250,7 @@ Duration Cache::AgeOf(const Entry& entry) const {
 
 void Cache::KeepFresh(Entry& entry) {
   entry.fiber = env_.scheduler.current();
-  Duration pause = options_.pause_min;
+  env::Backoff backoff(options_.pause_min, options_.pause_max);
   while (!entry.forgotten && env_.clock.Now() < entry.used + options_.idle) {
     const Instant asked = env_.clock.Now();
     const bool subscribes = CanSubscribe(entry.request) && asked >= entry.subscribes_from;
@@ -266,18 +267,15 @@ void Cache::KeepFresh(Entry& entry) {
       if (!subscribes) entry.service.reset();
       const bool news = Store(entry, *std::move(answer));
       if (news || env_.clock.Now() >= asked + options_.wait) {
-        pause = options_.pause_min;
+        backoff.Reset();
         continue;
       }
       // A server for which too many wait answers at once.
     } else if (!Fail(entry, std::move(answer))) {
       break;
     }
-    const auto most = static_cast<uint64_t>(pause.count());
-    env_.Sleep(entry.too_large ? kTooLargeFor
-                               : Duration(static_cast<int64_t>(random_.Between(most / 2, most))))
-        .IgnoreError();
-    pause = std::min(2 * pause, options_.pause_max);
+    const Duration pause = backoff.Next(random_);
+    env_.Sleep(entry.too_large ? kTooLargeFor : pause).IgnoreError();
   }
   entry.fiber = nullptr;
   Forget(entry);

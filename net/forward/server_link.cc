@@ -7,6 +7,7 @@
 #include "absl/strings/str_split.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
+#include "core/env/backoff.h"
 
 namespace konsul::forward {
 namespace {
@@ -47,13 +48,8 @@ ServerLink::~ServerLink() {
   fibers_.Join();
 }
 
-Duration ServerLink::About(Duration most) {
-  const auto count = static_cast<uint64_t>(most.count());
-  return Duration(static_cast<int64_t>(random_.Between(count / 2, count)));
-}
-
 void ServerLink::Run() {
-  Duration pause = options_.pause_min;
+  env::Backoff backoff(options_.pause_min, options_.pause_max);
   while (!env_.scheduler.cancelled()) {
     connecting_ = env_.clock.Now();
     const bool connected = current() != nullptr || Connect();
@@ -64,21 +60,21 @@ void ServerLink::Run() {
     if (current_ != nullptr) continue;
     // A server that ends connections at once is no better than none.
     if (connected && env_.clock.Now() - since >= options_.pause_max) {
-      pause = options_.pause_min;
+      backoff.Reset();
       if (!linked_.empty()) continue;
       const auto leisure = static_cast<uint64_t>(options_.leisure.count());
       const Duration some(static_cast<int64_t>(random_.Below(leisure)));
       wanted_.Wait(env_.After(some)).IgnoreError();
     } else {
-      env_.Sleep(About(pause)).IgnoreError();
-      pause = std::min(2 * pause, options_.pause_max);
+      env_.Sleep(backoff.Next(random_)).IgnoreError();
     }
   }
 }
 
 void ServerLink::Stay() {
-  const Instant draw = env_.After(2 * About(options_.stay));
+  const Instant draw = env_.After(2 * env::Jitter(options_.stay, random_));
   int looks = 0;  // in a row that have found no leader
+  env::Backoff backoff(options_.look, options_.look_max);
   while (current() != nullptr && !env_.scheduler.cancelled()) {
     const std::shared_ptr<Connection> connection = current_;
     if (!options_.open) AskForServers(*connection);
@@ -88,9 +84,9 @@ void ServerLink::Stay() {
     if (looks > 1 && (FindLed() || current_ != connection)) return;
     // It belonged to no cluster when it introduced itself.
     if (led && connection->tunnel.server.cluster == ClusterId()) return GiveUp(connection);
-    Duration pause = looks == 1 ? options_.second_look : options_.look;
-    for (int i = 2; i < looks && pause < options_.look_max; ++i) pause *= 2;
-    if (lost_.Wait(std::min(draw, env_.After(About(pause)))).ok()) return;
+    if (looks <= 2) backoff.Reset();
+    const Duration pause = looks == 1 ? options_.second_look : backoff.Next();
+    if (lost_.Wait(std::min(draw, env_.After(env::Jitter(pause, random_)))).ok()) return;
     if (env_.clock.Now() >= draw) return DrawAgain();
   }
 }

@@ -103,8 +103,6 @@ class ServerLink {
   }
 
  private:
-  // Between half of it and all.
-  Duration About(Duration most);
   // All addresses, in an order left to chance.
   std::vector<env::Endpoint> Shuffled();
   // False when no server can be reached.

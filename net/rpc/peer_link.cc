@@ -27,7 +27,7 @@ PeerLink::PeerLink(const env::Env& env, Dialer& dialer, server::TransportHandler
       options_(dialer.options()),
       handler_(handler),
       peer_(peer),
-      backoff_(options_.redial_min),
+      backoff_(options_.redial_min, options_.redial_max),
       pause_ends_(env.scheduler) {}
 
 void PeerLink::Run() {
@@ -74,11 +74,9 @@ void PeerLink::NoteFailure(const env::Endpoint& endpoint, const absl::Status& st
 }
 
 absl::Status PeerLink::Pause(const absl::Status& status) {
-  const Duration pause = IsRefusal(status) ? options_.refused : backoff_;
-  backoff_ = std::min(2 * backoff_, options_.redial_max);
-  // Between a half and the whole of it, so that servers which failed together do not dial together.
-  const uint64_t jitter = random_.Below(static_cast<uint64_t>(pause.count()) / 2 + 1);
-  const Instant end = env_.After(pause - Duration(jitter));
+  const Duration delay = backoff_.Next();
+  const Instant end =
+      env_.After(env::Jitter(IsRefusal(status) ? options_.refused : delay, random_));
   while (!dial_now_ && !stopped_) {
     const absl::Status waited = pause_ends_.Wait(end);
     if (absl::IsCancelled(waited)) return waited;
@@ -126,7 +124,7 @@ absl::Status PeerLink::RunOnce() {
   Abandon(absl::AbortedError("the connection to the leader broke; the outcome is unknown"));
   // A connection that lived earns quick attempts again; one that is cut down at once does not.
   if (env_.clock.Now() - began > options_.redial_max) {
-    backoff_ = options_.redial_min;
+    backoff_.Reset();
     addresses_.front().refusal.clear();
   }
   if (!env_.scheduler.cancelled()) handler_.OnPeerLost(peer_, connection->closed_by_peer());

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "core/env/backoff.h"
 #include "core/env/env.h"
 #include "core/server/transport.h"
 #include "net/rpc/connection.h"
@@ -79,7 +80,7 @@ class PeerLink {
   const NodeId peer_;
   std::vector<Address> addresses_;    // the first one is where it answered last
   Connection* connection_ = nullptr;  // while it is up
-  Duration backoff_{};                // before the next attempt
+  env::Backoff backoff_;
   bool dial_now_ = false;
   bool stopped_ = false;
   fiber::WaitList pause_ends_;

@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "core/env/backoff.h"
 #include "core/env/env.h"
 #include "sim/checkers/leases.h"
 #include "sim/checkers/lock_exclusion.h"
@@ -41,16 +42,7 @@ struct LockClients {
 
 // How long a client pauses that gets no answers: twice as long each time. A cluster whose network
 // and disks are drawn slow would otherwise never be done with what nobody waits for any more.
-class Backoff {
- public:
-  Duration Next() { return std::exchange(next_, std::min(2 * next_, kLongest)); }
-  void Reset() { next_ = kShortest; }
-
- private:
-  static constexpr Duration kShortest = 20ms;
-  static constexpr Duration kLongest = 4s;
-  Duration next_ = kShortest;
-};
+inline constexpr env::Backoff kClientBackoff(20ms, 4s);
 
 // Creates a session, gets one of few locks that all compete for, writes under it with its token as
 // long as it holds, renews the session meanwhile, and in the end releases the lock, ends the

@@ -244,7 +244,7 @@ class Locker {
   const std::string name_;
   LockClients& shared_;
   env::Random random_;
-  Backoff backoff_;
+  env::Backoff backoff_ = kClientBackoff;
   std::unique_ptr<http::Client> server_;
   std::string session_;
   std::string lock_;

@@ -171,7 +171,7 @@ class TxnClient {
   const uint32_t number_;
   LockClients& shared_;
   env::Random random_;
-  Backoff backoff_;
+  env::Backoff backoff_ = kClientBackoff;
   std::unique_ptr<http::Client> server_;
   std::string set_;  // the prefix of the keys
   checkers::History::Id id_ = 0;

@@ -42,7 +42,6 @@ using central::TextOf;
 constexpr size_t kSigningMax = 4, kTokensMax = 8, kResponseBytesMax = 4 << 20;
 constexpr int kForbidden = 403, kTooManyRequests = 429;
 constexpr Duration kSignTimeout = 30s, kRootsTimeout = 6min;
-constexpr Duration kBackoffMin = 500ms, kBackoffMax = 30s;
 // The wall clock may jump, as after a suspension, so it is read at least this often.
 constexpr Duration kClockCheck = 15s;
 // Even a certificate with almost no lifetime is not renewed sooner.
@@ -90,12 +89,6 @@ Duration Leaves::Between(Duration low, Duration high) {
   return low + Duration(random_.Below(static_cast<uint64_t>((high - low).count()) + 1));
 }
 
-Duration Leaves::Backoff(uint64_t failures) {
-  const Duration most =
-      std::min<Duration>(kBackoffMin * (1 << std::min<uint64_t>(failures, 6)), kBackoffMax);
-  return Between(most / 2, most);
-}
-
 http::Response Leaves::Ask(http::Request request, Duration timeout) {
   request.target = http::BuildTarget(request.path, request.query);
   std::optional<http::Response> result;
@@ -123,7 +116,8 @@ Leaves::Item& Leaves::Roots(bool hurry) {
 
 // From the leader: the roots of a lagging server could take back a rotation.
 void Leaves::FollowRoots() {
-  uint64_t index = 0, retries = 0;
+  uint64_t index = 0;
+  env::Backoff backoff(kBackoffMin, kBackoffMax);
   do {
     const http::Response response = Ask(
         {.path = "/v1/connect/ca/roots", .query = {{"index", absl::StrCat(index)}}}, kRootsTimeout);
@@ -131,7 +125,7 @@ void Leaves::FollowRoots() {
     if (response.status == 200 &&
         absl::SimpleAtoi(response.headers.Get("X-Consul-Index").value_or(""), &index) &&
         TakeRoots(response, index)) {
-      retries = 0;
+      backoff.Reset();
       continue;
     }
     index = 0;
@@ -139,10 +133,10 @@ void Leaves::FollowRoots() {
     roots_.error = http::Response::Text(
         500, response.status == 200 ? "the CA has no active root" : response.body);
     roots_.changed.WakeAll();
-    if (retries == 0) {
+    if (backoff.retries() == 0) {
       env_.logger.Warn("ca", "cannot read the CA roots; retrying", {{"error", roots_.error.body}});
     }
-    roots_needed_.Wait(env_.After(Backoff(retries++))).IgnoreError();
+    roots_needed_.Wait(env_.After(backoff.Next(random_))).IgnoreError();
   } while (env_.Sleep(100ms).ok());
 }
 
@@ -261,29 +255,29 @@ void Leaves::Renew(Entry& entry) {
   entry.changed.WakeAll();
   if (response.status == 200) {
     ++issued_;
-    entry.retries = 0;
+    entry.backoff.Reset();
     entry.error = {};
     entry.retry_at = env_.After(kRenewalMin);
     return;
   }
-  const bool is_new_error = entry.error.body != response.body && entry.retries < 3;
+  const bool is_new_error = entry.error.body != response.body && entry.backoff.retries() < 3;
   entry.error = http::Response::Text(response.status == 404 ? 500 : response.status, response.body);
   if (response.status == kTooManyRequests) {
     paused_until_ = env_.After(Between(100ms, 300ms));
-    entry.retry_at =
-        env_.After(Backoff(std::min<uint64_t>(entry.retries++, IsUsable(entry) ? 6 : 2)));
+    const Duration cap = IsUsable(entry) ? kBackoffMax : 4 * kBackoffMin;
+    entry.retry_at = env_.After(env::Jitter(std::min(entry.backoff.Next(), cap), random_));
     return;
   }
   ++failed_;
   ++entry.failures;
-  if (is_new_error || entry.retries % 64 == 0) {
+  if (is_new_error || entry.backoff.retries() % 64 == 0) {
     env_.logger.Warn(
         "ca", "cannot obtain a leaf certificate; retrying",
         {{"service", entry.subject.first},
          {"error", response.body},
          {"expires", entry.root.empty() ? "" : record::FormatRfc3339(entry.expires_wall)}});
   }
-  entry.retry_at = env_.After(Backoff(entry.retries++));
+  entry.retry_at = env_.After(entry.backoff.Next(random_));
   if (mutation::On(Mutation::kLeafNotRenewed) && !entry.root.empty())
     entry.retry_at = Instant::Never();
 }

@@ -22,6 +22,7 @@
 #include "core/api/mesh.h"
 #include "core/api/node.h"
 #include "core/base/time.h"
+#include "core/env/backoff.h"
 #include "core/env/env.h"
 #include "core/env/random.h"
 #include "core/fiber/scheduler.h"
@@ -66,6 +67,8 @@ class Leaves {
   void Close();
 
  private:
+  static constexpr Duration kBackoffMin = 500ms, kBackoffMax = 30s;
+
   struct Entry : Item {
     Entry(fiber::Scheduler& scheduler, Subject subject_in)
         : Item(scheduler), subject(std::move(subject_in)) {}
@@ -83,7 +86,7 @@ class Leaves {
     Instant rotates = Instant::Never();  // while `root` is not the active one
     std::string key, request;            // of the next certificate; kept across retries
     bool busy = false;
-    uint64_t retries = 0;
+    env::Backoff backoff{kBackoffMin, kBackoffMax};
     Instant attempted;  // at first, when it was created
     Instant retry_at = Instant::Past();
   };
@@ -92,7 +95,6 @@ class Leaves {
   // Suspends. A timeout is a response with status 500.
   http::Response Ask(http::Request request, Duration timeout);
   Duration Between(Duration low, Duration high);
-  Duration Backoff(uint64_t failures);
 
   void FollowRoots();
   // False if the response has no roots.

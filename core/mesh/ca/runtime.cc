@@ -14,6 +14,7 @@
 #include "core/api/federation.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
+#include "core/env/backoff.h"
 #include "core/mesh/ca/config.h"
 #include "core/mesh/ca/editor.h"
 #include "core/mesh/ca/spiffe.h"
@@ -102,6 +103,7 @@ void Runtime::Run() {
   const env::Env& env = node_.env;
   env::Random random = env.random.Fork("mesh-ca");
   Instant check_at = Instant::Past(), warn_at = Instant::Past();
+  env::Backoff backoff(2 * kInterval, kRetryMax);
   Duration pause = kInterval;
   do {
     if (node_.cluster.Stats().role != raft::Role::kLeader) continue;
@@ -109,8 +111,9 @@ void Runtime::Run() {
     const bool check_root = env.clock.Now() >= check_at;
     const absl::Status status = Maintain(check_root);
     if (absl::IsCancelled(status)) return;
-    pause = status.ok() ? kInterval : std::min(2 * pause, kRetryMax);
+    pause = status.ok() ? kInterval : backoff.Next();
     if (status.ok()) {
+      backoff.Reset();
       if (check_root) check_at = env.After(kRootCheck);
       continue;
     }

@@ -23,6 +23,7 @@
 #include "core/base/ids.h"
 #include "core/base/status.h"
 #include "core/base/time.h"
+#include "core/env/backoff.h"
 #include "core/mesh/config/chain.h"
 #include "core/mesh/config/entry.h"
 #include "core/mesh/config/entry_watch.h"
@@ -179,7 +180,7 @@ state::OutcomeOr Apply(state::Effects& effects, const Write& write) {
 absl::StatusOr<bool> EditEntries(
     api::Node& node, absl::FunctionRef<absl::StatusOr<std::optional<Change>>(Entries&)> edit) {
   const Instant deadline = node.WriteDeadline();
-  for (Duration backoff = kBackoffMin;; backoff = std::min(2 * backoff, kBackoffMax)) {
+  for (env::Backoff backoff(kBackoffMin, kBackoffMax);;) {
     std::optional<Write> write;
     bool matches = true;
     const auto prepare = [&](const state::ReadTxn& txn, state::WatchSet&) -> absl::StatusOr<Index> {
@@ -211,8 +212,9 @@ absl::StatusOr<bool> EditEntries(
       return absl::ResourceExhaustedError(
           "Too many concurrent changes of related config entries: nothing was written, try again");
     }
-    const uint64_t pause = node.ids.NewRandom() % static_cast<uint64_t>(backoff.count());
-    KONSUL_RETURN_IF_ERROR(node.env.Sleep(Duration(static_cast<int64_t>(pause))));
+    // A fork by name would give all competing writers on this node the same delays.
+    env::Random random(node.ids.NewRandom());
+    KONSUL_RETURN_IF_ERROR(node.env.Sleep(backoff.Next(random)));
   }
 }
 

@@ -110,18 +110,16 @@ void Reporter::Write(const std::string& id, Proxy& proxy) {
   if (response.status == 200 || (removes && refused)) {
     proxy.stored = report.rejections;
     proxy.reported = !removes;
-    proxy.backoff = kInterval;
+    proxy.backoff.Reset();
     proxy.not_before = now + kInterval;
     return;
   }
-  if (proxy.backoff == kInterval && proxy.reported && !node_.env.scheduler.cancelled()) {
+  if (proxy.backoff.retries() == 0 && proxy.reported && !node_.env.scheduler.cancelled()) {
     node_.env.logger.Warn("xds", "cannot report the status of a proxy to the servers",
                           {{"proxy", id}, {"error", response.body}});
   }
   proxy.stored.reset();
-  proxy.backoff = std::min(2 * proxy.backoff, kRetryMax);
-  const auto half = static_cast<uint64_t>(proxy.backoff.count() / 2);
-  proxy.not_before = now + Duration(random_.Between(half, 2 * half));
+  proxy.not_before = now + proxy.backoff.Next(random_);
 }
 
 }  // namespace konsul::xds

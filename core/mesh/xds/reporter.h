@@ -11,6 +11,7 @@
 
 #include "core/api/node.h"
 #include "core/base/time.h"
+#include "core/env/backoff.h"
 #include "core/fiber/scheduler.h"
 #include "core/http/message.h"
 #include "core/mesh/xds/report.h"
@@ -42,7 +43,7 @@ class Reporter {
     std::optional<std::vector<Rejection>> stored;
     bool reported = false;  // by this process
     Instant not_before = Instant::Past();
-    Duration backoff = kInterval;
+    env::Backoff backoff{2 * kInterval, kRetryMax};
 
     std::vector<Rejection> Wanted() const;
     Instant Due() const;
