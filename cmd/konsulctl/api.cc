@@ -5,7 +5,6 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "cmd/client/address.h"
 #include "cmd/konsulctl/json.h"
@@ -130,17 +129,22 @@ absl::StatusOr<http::Response> Api::Call(absl::string_view method, absl::string_
   return reply;
 }
 
+absl::StatusOr<http::Response> Api::Poll(client::Follower& follower, absl::string_view path,
+                                         std::vector<http::QueryParameter> query) {
+  KONSUL_RETURN_IF_ERROR(follower.Wait());
+  follower.Prepare(query);
+  // Servers add up to a sixteenth to the wait.
+  KONSUL_ASSIGN_OR_RETURN(http::Response reply,
+                          Call("GET", path, std::move(query), "", follower.wait() + kTimeout));
+  follower.Take(reply);
+  return reply;
+}
+
 absl::Status UnexpectedReply(const http::Response& reply) {
   return absl::Status(
       reply.status == 403 ? absl::StatusCode::kPermissionDenied : absl::StatusCode::kUnknown,
       absl::StrCat("Error! Unexpected response code: ", reply.status, " (",
                    absl::StripAsciiWhitespace(reply.body), ")"));
-}
-
-uint64_t IndexOf(const http::Response& reply) {
-  const absl::string_view text = reply.headers.Get("X-Consul-Index").value_or("");
-  uint64_t index = 0;
-  return absl::SimpleAtoi(text, &index) ? index : 0;
 }
 
 absl::StatusOr<std::vector<KvPair>> ParsePairs(absl::string_view text) {

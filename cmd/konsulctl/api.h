@@ -11,6 +11,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "cmd/client/tls_network.h"
+#include "core/client/follower.h"
 #include "core/env/env.h"
 #include "net/http/client.h"
 
@@ -72,6 +73,10 @@ class Api {
   absl::StatusOr<http::Response> Call(absl::string_view method, absl::string_view path,
                                       std::vector<http::QueryParameter> query = {},
                                       std::string body = "", Duration timeout = kTimeout);
+  // As Call, for the next GET of `follower`, once that is due. Passes a response to the follower;
+  // after an error, a caller that retries calls Follower::Fail.
+  absl::StatusOr<http::Response> Poll(client::Follower& follower, absl::string_view path,
+                                      std::vector<http::QueryParameter> query = {});
 
   // The same server over a connection of its own.
   std::unique_ptr<Api> Clone() const {
@@ -97,8 +102,6 @@ class Api {
 
 // The error that says what a server answered; PermissionDenied for status 403.
 absl::Status UnexpectedReply(const http::Response& reply);
-// X-Consul-Index of a reply; 0 when there is none.
-uint64_t IndexOf(const http::Response& reply);
 
 // Reads the JSON array with which /v1/kv answers.
 absl::StatusOr<std::vector<KvPair>> ParsePairs(absl::string_view json);

@@ -14,27 +14,20 @@ namespace konsul::ctl {
 namespace {
 
 constexpr Duration kRetry = 1s;
-constexpr Duration kWait = 30s;
+constexpr client::Follower::Options kClaimQuery{.wait = 30s, .backoff = {kRetry, kRetry}};
 
 std::string Milliseconds(Duration d) { return absl::StrCat(ToMillis(d), "ms"); }
 
-// The claim's state, once it may have changed since `index`, which moves on.
-absl::StatusOr<ClaimState> LookAgain(Api& api, Claim& claim, uint64_t& index) {
+// The claim's state, once it may have changed.
+absl::StatusOr<ClaimState> LookAgain(Api& api, Claim& claim, client::Follower& follower) {
   std::vector<http::QueryParameter> query = {{"consistent", ""}};
   if (claim.watched().recurse) query.push_back({"recurse", ""});
-  if (index > 0) {
-    query.push_back({"index", absl::StrCat(index)});
-    query.push_back({"wait", absl::StrCat(kWait / 1s, "s")});
-  }
-  KONSUL_ASSIGN_OR_RETURN(
-      const http::Response reply,
-      api.Call("GET", claim.watched().path, std::move(query), "", kWait + Api::kTimeout));
+  KONSUL_ASSIGN_OR_RETURN(const http::Response reply,
+                          api.Poll(follower, claim.watched().path, std::move(query)));
   std::vector<KvPair> pairs;
   if (reply.status == 200) {
     KONSUL_ASSIGN_OR_RETURN(pairs, ParsePairs(reply.body));
   }
-  const uint64_t now = IndexOf(reply);
-  index = now < index ? 0 : now;
   return claim.Look(pairs);
 }
 
@@ -89,15 +82,15 @@ absl::Status KeepSession(Api& api, const std::string& session, Duration ttl, Ins
 
 absl::Status Obtain(Api& api, Claim& claim) {
   bool prepared = false;
-  uint64_t index = 0;
+  client::Follower follower(api.env(), kClaimQuery);
   while (true) {
     const absl::Status status = [&]() -> absl::Status {
       if (!prepared) KONSUL_RETURN_IF_ERROR(claim.Prepare(api));
       prepared = true;
-      KONSUL_ASSIGN_OR_RETURN(const ClaimState state, LookAgain(api, claim, index));
+      KONSUL_ASSIGN_OR_RETURN(const ClaimState state, LookAgain(api, claim, follower));
       if (state == ClaimState::kOurs) return absl::AlreadyExistsError("");
       if (state == ClaimState::kTaken) return absl::OkStatus();
-      index = 0;
+      follower.Restart();
       KONSUL_ASSIGN_OR_RETURN(const bool taken, claim.Take(api));
       // Others were faster, or the last holder was lost and its lock delay is not over: there is
       // nothing to wait for but time.
@@ -109,24 +102,23 @@ absl::Status Obtain(Api& api, Claim& claim) {
     if (absl::StrContains(status.message(), "Keys below \""))
       return absl::FailedPreconditionError(status.message());
     if (IsFinal(status)) return status;
-    index = 0;
-    KONSUL_RETURN_IF_ERROR(api.env().Sleep(kRetry));
+    follower.Fail();
+    KONSUL_RETURN_IF_ERROR(follower.Wait());
   }
 }
 
 absl::Status WatchClaim(Api& api, Claim& claim, uint64_t retries) {
-  uint64_t index = 0;
+  client::Follower follower(api.env(), kClaimQuery);
   uint64_t failures = 0;
   while (true) {
-    const absl::StatusOr<ClaimState> state = LookAgain(api, claim, index);
+    const absl::StatusOr<ClaimState> state = LookAgain(api, claim, follower);
     if (state.ok()) {
       if (*state != ClaimState::kOurs) return absl::AbortedError("somebody took it away");
       failures = 0;
       continue;
     }
     if (absl::IsCancelled(state.status()) || ++failures > retries) return state.status();
-    index = 0;
-    KONSUL_RETURN_IF_ERROR(api.env().Sleep(kRetry));
+    follower.Fail();
   }
 }
 

@@ -42,21 +42,17 @@ using Tree = std::map<std::string, Entry>;
 
 struct Keys {
   Tree tree;
-  uint64_t index = 0;
   size_t locked = 0;
 };
 
-// As soon as there is something newer than `index`.
-absl::StatusOr<Keys> ReadKeys(Api& api, const std::string& prefix, uint64_t index = 0) {
-  std::vector<http::QueryParameter> query = {{"recurse", ""}};
-  if (index > 0) {
-    query.push_back({"index", absl::StrCat(index)});
-    query.push_back({"wait", absl::StrCat(ToSeconds(kWait), "s")});
-  }
-  KONSUL_ASSIGN_OR_RETURN(const http::Response reply,
-                          api.Call("GET", absl::StrCat("/v1/kv/", prefix), std::move(query), "",
-                                   kWait + Api::kTimeout));
-  Keys keys{.index = IndexOf(reply)};
+// With `follower`, as soon as they have changed since its last response.
+absl::StatusOr<Keys> ReadKeys(Api& api, const std::string& prefix,
+                              client::Follower* follower = nullptr) {
+  client::Follower once(api.env(), {.wait = kWait});
+  KONSUL_ASSIGN_OR_RETURN(
+      const http::Response reply,
+      api.Poll(follower != nullptr ? *follower : once, "/v1/kv/" + prefix, {{"recurse", ""}}));
+  Keys keys;
   if (reply.status == 404) return keys;
   KONSUL_ASSIGN_OR_RETURN(std::vector<KvPair> pairs, ParsePairs(reply.body));
   for (KvPair& pair : pairs) {
@@ -291,7 +287,8 @@ absl::StatusOr<Outcome> RunCopy(Api& api, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const std::unique_ptr<Api> other, OtherCluster(api, parsed));
   const std::string prefix = parsed.Get("prefix");
   const bool remove = parsed.GetBool("delete"), follow = parsed.GetBool("follow");
-  KONSUL_ASSIGN_OR_RETURN(Keys there, ReadKeys(*other, prefix));
+  client::Follower follower(other->env(), {.wait = kWait});
+  KONSUL_ASSIGN_OR_RETURN(Keys there, ReadKeys(*other, prefix, &follower));
   std::string told;
   while (true) {
     KONSUL_ASSIGN_OR_RETURN(Copied copied, CopyKeys(there.tree, api, prefix, remove));
@@ -314,8 +311,7 @@ absl::StatusOr<Outcome> RunCopy(Api& api, const flags::Parsed& parsed) {
     if (!refused.empty() && refused != told) std::cerr << refused << std::endl;
     told = refused;
     if (copied.written + copied.deleted > 0) std::cout << line << std::flush;
-    const uint64_t index = there.index;
-    KONSUL_ASSIGN_OR_RETURN(there, ReadKeys(*other, prefix, index));
+    KONSUL_ASSIGN_OR_RETURN(there, ReadKeys(*other, prefix, &follower));
   }
 }
 

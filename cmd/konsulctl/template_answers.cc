@@ -12,9 +12,6 @@ namespace konsul::ctl {
 namespace {
 
 constexpr Duration kWait = 5min;
-// How long a reply may take beyond the blocking query's own wait, to which servers add up to a
-// sixteenth.
-constexpr Duration kReplyTimeout = 1min;
 constexpr Duration kRetryMin = 250ms;
 constexpr Duration kRetryMax = 30s;
 // How often to ask what no blocking query can wait for: datacenters, the own name.
@@ -89,54 +86,60 @@ TemplateAnswers::Trigger& TemplateAnswers::TriggerFor(const TemplateQuery& query
 
 void TemplateAnswers::Follow(const TemplateQuery& query, Trigger& trigger) {
   const std::unique_ptr<Api> api = api_.Clone();
-  uint64_t index = 0;
-  do {
-    const absl::StatusOr<http::Response> reply = Get(*api, query, index);
-    index = reply.ok() ? IndexOf(*reply) : 0;
+  client::Follower follower(api->env(), {.wait = kWait,
+                                         .interval = kLookAgain,
+                                         .poll = kAskAgain,
+                                         .backoff = {kLookAgain, kAskAgain}});
+  while (follower.Wait().ok()) {
+    const absl::StatusOr<http::Response> reply = Get(*api, query, &follower);
+    reply.ok() ? follower.Take(*reply) : follower.Fail();
     ++trigger.count;
     trigger.fired.NotifyAll();
-  } while (api->env().Sleep(index == 0 ? kAskAgain : kLookAgain).ok());
+  }
 }
 
-absl::StatusOr<http::Response> TemplateAnswers::GetShared(Question& question, uint64_t index) {
+absl::StatusOr<http::Response> TemplateAnswers::GetShared(Question& question, bool at_once) {
   Trigger& trigger = *question.trigger;
   KONSUL_RETURN_IF_ERROR(
-      trigger.fired.Await([&] { return index == 0 || trigger.count != question.triggered; }));
+      trigger.fired.Await([&] { return at_once || trigger.count != question.triggered; }));
   if (pending_++ == 0) shared_ = api_.Clone();  // the server may have closed an idle connection
   const absl::Cleanup done = [this] { --pending_; };
   KONSUL_RETURN_IF_ERROR(sharing_.Lock());
   const fiber::MutexLock lock(sharing_);
   question.triggered = trigger.count;
-  return Get(*shared_, question.query, 0);
+  return Get(*shared_, question.query, nullptr);
 }
 
 void TemplateAnswers::Ask(Question& question) {
   const std::unique_ptr<Api> api = api_.Clone();
   const env::Env& env = api->env();
-  uint64_t index = 0;
+  client::Follower::Options pace{
+      .wait = kWait, .poll = kAskAgain, .backoff = {kRetryMin, kRetryMax}};
+  // Jitter would use up a limited number of attempts sooner.
+  if (!options_.attempts) pace.jitter = env.random.Fork("template-" + question.query.name);
+  client::Follower follower(env, pace);
   uint64_t newest = 0;
   Instant doubtful_until = Instant::Never();
-  Duration retry = kRetryMin;
   int failures = 0;
-  while (true) {
-    const absl::StatusOr<http::Response> reply =
-        question.trigger == nullptr ? Get(*api, question.query, index) : GetShared(question, index);
-    const uint64_t now = reply.ok() ? IndexOf(*reply) : 0;
+  while (follower.Wait().ok()) {
+    const absl::StatusOr<http::Response> reply = question.trigger == nullptr
+                                                     ? Get(*api, question.query, &follower)
+                                                     : GetShared(question, !follower.blocks());
+    const uint64_t now = reply.ok() ? client::IndexOf(*reply) : 0;
     const bool is_older = reply.ok() && now < newest;
     if (is_older) doubtful_until = std::min(doubtful_until, env.After(kDoubt));
     if (is_older && env.clock.Now() < doubtful_until) {
-      index = 0;
+      follower.Restart();
       if (!env.Sleep(kLookAgain).ok()) return;
       continue;
     }
     const absl::Status status = reply.ok() ? Take(question, *reply) : reply.status();
     if (absl::IsCancelled(status)) return;
     if (status.ok()) {
-      index = newest = now;
+      follower.Take(*reply);
+      newest = now;
       doubtful_until = Instant::Never();
-      retry = kRetryMin;
       failures = 0;
-      if (now == 0 && !env.Sleep(kAskAgain).ok()) return;
       continue;
     }
     if (options_.attempts && !question.answer && ++failures >= *options_.attempts) {
@@ -146,21 +149,18 @@ void TemplateAnswers::Ask(Question& question) {
     }
     // What may end the program is told at its end.
     if (!options_.attempts || question.answer) Complain(status);
-    // Another server may answer next.
-    index = 0;
-    if (!env.Sleep(retry).ok()) return;
-    retry = std::min(2 * retry, kRetryMax);
+    follower.Fail();
   }
 }
 
 absl::StatusOr<http::Response> TemplateAnswers::Get(Api& api, const TemplateQuery& query,
-                                                    uint64_t index) const {
+                                                    client::Follower* follower) const {
   std::vector<http::QueryParameter> parameters = query.parameters;
   parameters.insert(parameters.end(), options_.mode.begin(), options_.mode.end());
-  if (index == 0) return api.Call("GET", query.path, std::move(parameters));
-  parameters.push_back({"index", absl::StrCat(index)});
-  parameters.push_back({"wait", absl::StrCat(kWait / 1s, "s")});
-  return api.Call("GET", query.path, std::move(parameters), "", kWait + kReplyTimeout);
+  const bool blocks = follower != nullptr && follower->blocks();
+  if (blocks) follower->Prepare(parameters);
+  return api.Call("GET", query.path, std::move(parameters), "",
+                  Api::kTimeout + (blocks ? kWait : 0s));
 }
 
 absl::Status TemplateAnswers::Take(Question& question, const http::Response& reply) {

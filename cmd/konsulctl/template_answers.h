@@ -71,8 +71,9 @@ class TemplateAnswers {
 
   void Ask(Question& question);
   // Waits for a change of what had that index, unless it is 0.
-  absl::StatusOr<http::Response> Get(Api& api, const TemplateQuery& query, uint64_t index) const;
-  absl::StatusOr<http::Response> GetShared(Question& question, uint64_t index);
+  absl::StatusOr<http::Response> Get(Api& api, const TemplateQuery& query,
+                                     client::Follower* follower) const;
+  absl::StatusOr<http::Response> GetShared(Question& question, bool at_once);
   Trigger& TriggerFor(const TemplateQuery& query);
   void Follow(const TemplateQuery& query, Trigger& trigger);
   absl::Status Take(Question& question, const http::Response& reply);

@@ -22,9 +22,6 @@ namespace {
 using flags::Kind;
 
 constexpr Duration kWait = 5min;
-// How long a reply may take beyond the blocking query's own wait, to which servers add up to a
-// sixteenth.
-constexpr Duration kReplyTimeout = 1min;
 constexpr Duration kRetryMin = 1s;
 constexpr Duration kRetryMax = 30s;
 // A revoked token never recovers, but an agent may deny requests briefly while it has no servers.
@@ -33,19 +30,23 @@ constexpr int kDenialsMax = 5;
 class Watcher {
  public:
   Watcher(Api& api, client::Host& host, const flags::Parsed& parsed, watch::View view)
-      : api_(api), host_(host), parsed_(parsed), view_(std::move(view)) {}
+      : api_(api),
+        host_(host),
+        parsed_(parsed),
+        view_(std::move(view)),
+        follower_(api.env(),
+                  {.wait = kWait, .backoff = {kRetryMin, kRetryMax}, .by_hash = view_.by_hash()}) {}
 
   // Returns when the handler fails or, without a handler, when the first change was printed.
   // Suspends.
   absl::Status Follow() {
-    Duration retry = kRetryMin;
     int denials = 0;  // consecutive
     while (true) {
-      const absl::StatusOr<http::Response> reply = Poll();
+      const absl::StatusOr<http::Response> reply =
+          api_.Poll(follower_, view_.path(), view_.query());
       denials = absl::IsPermissionDenied(reply.status()) ? denials + 1 : 0;
       if (denials == kDenialsMax) return reply.status();
       if (reply.ok()) {
-        retry = kRetryMin;
         KONSUL_ASSIGN_OR_RETURN(const bool done, Report(*reply));
         if (done) return absl::OkStatus();
         continue;
@@ -54,8 +55,7 @@ class Watcher {
       // and pass.
       if (!told_ || absl::IsCancelled(reply.status())) return reply.status();
       host_.PrintError(reply.status().message());
-      KONSUL_RETURN_IF_ERROR(api_.env().Sleep(retry));
-      retry = std::min(2 * retry, kRetryMax);
+      follower_.Fail();
     }
   }
 
@@ -65,29 +65,13 @@ class Watcher {
   }
 
  private:
-  absl::StatusOr<http::Response> Poll() {
-    std::vector<http::QueryParameter> query = view_.query();
-    if (!position_.value.empty()) {
-      query.push_back(position_);
-      query.push_back({"wait", absl::StrCat(kWait / 1s, "s")});
-    }
-    return api_.Call("GET", view_.path(), std::move(query), "", kWait + kReplyTimeout);
-  }
-
   absl::StatusOr<bool> Report(const http::Response& reply) {
-    const uint64_t index = IndexOf(reply);
-    // A server that cannot wait must not be asked all the time.
-    const http::QueryParameter position = view_.PositionOf(reply);
-    if (position.value.empty() || position.value == "0")
-      KONSUL_RETURN_IF_ERROR(api_.env().Sleep(told_ ? kRetryMin : 0s));
-    // An index that goes back means that the data was replaced.
-    position_ = index < index_ ? http::QueryParameter() : position;
-    index_ = index < index_ ? 0 : index;
     KONSUL_ASSIGN_OR_RETURN(const auto news, view_.Update(reply));
     if (!news) return false;
     told_ = true;
     if (!parsed_.positional.empty()) {
-      KONSUL_RETURN_IF_ERROR(RunHandler(*news, position.value.empty() ? "0" : position.value));
+      const std::string position(follower_.PositionOf(reply));
+      KONSUL_RETURN_IF_ERROR(RunHandler(*news, position.empty() ? "0" : position));
       return false;
     }
     const bool follow = parsed_.GetBool("follow");
@@ -111,8 +95,7 @@ class Watcher {
   client::Host& host_;
   const flags::Parsed& parsed_;
   watch::View view_;
-  uint64_t index_ = 0;
-  http::QueryParameter position_;
+  client::Follower follower_;
   bool told_ = false;
   std::unique_ptr<client::Child> handler_;
 };

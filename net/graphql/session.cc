@@ -11,6 +11,7 @@
 #include "core/api/caller.h"
 #include "core/base/hash.h"
 #include "core/base/status.h"
+#include "core/client/follower.h"
 #include "core/fiber/scheduler.h"
 #include "core/record/json_reader.h"
 #include "net/http/connection.h"
@@ -245,35 +246,37 @@ absl::StatusOr<std::string> Session::RunOnce(absl::string_view id, const graphql
 }
 
 absl::StatusOr<std::string> Session::Follow(absl::string_view id, const graphql::Plan& plan) {
-  uint64_t index = 0;  // the first read does not block
+  client::Follower follower(env_, {.interval = kLimits.query_interval,
+                                   .poll = kLimits.poll_interval,
+                                   .backoff = {kRetryInterval, kRetryInterval}});
   bool polls = false;
   std::optional<uint64_t> known;  // hash of the client's result
   std::optional<Instant> give_up;
   while (true) {
     std::string message;
-    Duration pause = kRetryInterval;
     {
       // This memory is released before waiting for the client.
       graph::Budget budget(engine_.backend());
       graph::Loader loader(engine_.backend(), caller_, budget);
-      loader.BlockOn(index, polls ? kLimits.poll_interval : kWait);
+      follower.Begin();
+      loader.BlockOn(follower.index(), polls ? kLimits.poll_interval : kWait);
       const Result result = engine_.Execute(plan, loader);
-      index = loader.first().value_or(0);
       if (loader.first().ok()) {
         give_up.reset();
         // Only the top-level field is watched, but relations change and errors pass without it.
         polls = budget.requests > 1 || !result.errors.empty();
-        pause = index == 0 ? kLimits.poll_interval : kLimits.query_interval;
+        follower.Take(absl::StrCat(*loader.first()));
         const uint64_t hash = HashContent(result.data, HashContent(result.errors));
         if (std::exchange(known, hash) != hash) message = Message(id, "next", result.ToJson());
       } else {
+        follower.Fail();
         if (!give_up) give_up = env_.After(kRetryTimeout);
         const bool transient = known && absl::IsUnavailable(loader.first().status());
         if (!transient || env_.clock.Now() > *give_up) return ErrorMessage(id, result);
       }
     }
     if (!message.empty()) KONSUL_RETURN_IF_ERROR(socket_->Send(std::exchange(message, {})));
-    KONSUL_RETURN_IF_ERROR(env_.Sleep(pause));
+    KONSUL_RETURN_IF_ERROR(follower.Wait());
   }
 }
 

@@ -8,13 +8,13 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "core/api/reply.h"
 #include "core/base/hash.h"
 #include "core/base/status.h"
 #include "core/base/time.h"
+#include "core/client/follower.h"
 #include "core/http/await.h"
 #include "core/http/uri.h"
 
@@ -33,7 +33,7 @@ class Subscription {
   absl::StatusOr<std::string> FollowQuery();
 
  private:
-  absl::StatusOr<http::Response> Get(uint64_t index);
+  absl::StatusOr<http::Response> Get(http::Request request);
   absl::Status Send(const std::string& message);
   absl::Status TooLarge() const;
   std::string Refusal(const http::Response& response) const {
@@ -46,9 +46,7 @@ class Subscription {
   Socket& socket_;
 };
 
-absl::StatusOr<http::Response> Subscription::Get(uint64_t index) {
-  http::Request request = command_.request;
-  if (index != 0) request.query.push_back({"index", absl::StrCat(index)});
+absl::StatusOr<http::Response> Subscription::Get(http::Request request) {
   request.target = http::BuildTarget(request.path, request.query);
   return http::Await(env_, backend_.handler, std::move(request));
 }
@@ -64,7 +62,9 @@ absl::Status Subscription::TooLarge() const {
 }
 
 absl::StatusOr<std::string> Subscription::FollowStream() {
-  KONSUL_ASSIGN_OR_RETURN(http::Response response, Get(command_.index));
+  http::Request request = command_.request;
+  if (command_.index != 0) request.query.push_back({"index", absl::StrCat(command_.index)});
+  KONSUL_ASSIGN_OR_RETURN(http::Response response, Get(std::move(request)));
   if (response.status != 200) return Refusal(response);
   EventReader reader;
   // A forwarded stream that has ended already arrives as a body.
@@ -95,10 +95,15 @@ absl::StatusOr<std::string> Subscription::FollowQuery() {
         "Invalid Path: it must be a GET endpoint that supports blocking queries");
   }
   // The first read does not block, so that errors and a changed index are reported at once.
-  uint64_t index = 0;
+  client::Follower follower(env_, {.interval = backend_.limits.query_interval,
+                                   .poll = backend_.limits.poll_interval,
+                                   .backoff = {backend_.limits.query_interval, 1s}});
   std::optional<uint64_t> known;  // hash of the client's result
   while (true) {
-    KONSUL_ASSIGN_OR_RETURN(http::Response response, Get(index));
+    KONSUL_RETURN_IF_ERROR(follower.Wait());
+    http::Request request = command_.request;
+    follower.Prepare(request.query);
+    KONSUL_ASSIGN_OR_RETURN(http::Response response, Get(std::move(request)));
     const absl::Status read =
         http::GatherBody(env_, response, backend_.limits.result_bytes_max, &backend_.replies);
     if (absl::IsOutOfRange(read) || response.body.size() > backend_.limits.result_bytes_max) {
@@ -106,7 +111,8 @@ absl::StatusOr<std::string> Subscription::FollowQuery() {
     }
     KONSUL_RETURN_IF_ERROR(read);
     if (response.status != 200 && response.status != 404) return Refusal(response);
-    if (!absl::SimpleAtoi(response.headers.Get("X-Consul-Index").value_or(""), &index)) index = 0;
+    follower.Take(response);
+    const uint64_t index = client::IndexOf(response);
     const bool json =
         !response.body.empty() &&
         absl::StartsWith(response.headers.Get("Content-Type").value_or(""), "application/json");
@@ -120,8 +126,6 @@ absl::StatusOr<std::string> Subscription::FollowQuery() {
     // The body and the sent message do not count as reply memory, so they are freed at once.
     std::string().swap(response.body);
     if (changed) KONSUL_RETURN_IF_ERROR(Send(std::exchange(message, {})));
-    KONSUL_RETURN_IF_ERROR(
-        env_.Sleep(index == 0 ? backend_.limits.poll_interval : backend_.limits.query_interval));
   }
 }
 

@@ -1,6 +1,5 @@
 // konsulctl connect grpc: the files that a proxyless gRPC client reads.
 #include <boost/json.hpp>
-#include <cstdint>
 #include <filesystem>
 #include <optional>
 #include <string>
@@ -88,12 +87,11 @@ absl::Status WriteIfChanged(const std::string& path, mode_t mode, const std::str
   return file.Publish(false);
 }
 
-// Waits up to 10 s for a leaf other than that of `index`, then writes both files.
+// Waits for a new leaf or the end of the blocking query, then writes both files.
 absl::Status Refresh(Api& api, const flags::Parsed& parsed, const std::string& service,
-                     uint64_t& index) {
+                     client::Follower& follower) {
   KONSUL_ASSIGN_OR_RETURN(const http::Response reply,
-                          api.Call("GET", "/v1/agent/connect/ca/leaf/" + service,
-                                   {{"index", absl::StrCat(index)}, {"wait", "10s"}}));
+                          api.Poll(follower, "/v1/agent/connect/ca/leaf/" + service));
   if (reply.status != 200) return UnexpectedReply(reply);
   KONSUL_ASSIGN_OR_RETURN(const boost::json::object leaf, ParseObject(reply.body));
   KONSUL_ASSIGN_OR_RETURN(const boost::json::value roots,
@@ -104,7 +102,6 @@ absl::Status Refresh(Api& api, const flags::Parsed& parsed, const std::string& s
   KONSUL_RETURN_IF_ERROR(WriteIfChanged(CertificatePath(parsed, kRootsFile), 0644, trusted));
   KONSUL_RETURN_IF_ERROR(WriteIfChanged(CertificatePath(parsed, kIdentityFile), 0600,
                                         Text(leaf, "CertPEM") + Text(leaf, "PrivateKeyPEM")));
-  index = IndexOf(reply);
   return absl::OkStatus();
 }
 
@@ -116,13 +113,14 @@ absl::StatusOr<Outcome> RunCerts(Api& api, client::Host& host, const flags::Pars
     KONSUL_ASSIGN_OR_RETURN(const boost::json::value registration,
                             Registration(api, parsed.Get("service-id")));
     const std::string service = View(&registration)["Service"].Text();
-    uint64_t index = 0;
-    KONSUL_RETURN_IF_ERROR(Refresh(api, parsed, service, index));
+    client::Follower follower(api.env(), {.wait = 10s, .interval = 100ms, .backoff = {5s, 5s}});
+    KONSUL_RETURN_IF_ERROR(Refresh(api, parsed, service, follower));
     while (!parsed.GetBool("once")) {
-      const absl::Status status = Refresh(api, parsed, service, index);
+      const absl::Status status = Refresh(api, parsed, service, follower);
       if (absl::IsCancelled(status)) return status;
-      if (!status.ok()) host.PrintError(absl::StrCat("Retrying in 5 s: ", status.message()));
-      KONSUL_RETURN_IF_ERROR(api.env().Sleep(status.ok() ? 100ms : 5s));
+      if (status.ok()) continue;
+      host.PrintError(absl::StrCat("Retrying in 5 s: ", status.message()));
+      follower.Fail();
     }
     return absl::OkStatus();
   }));

@@ -1,11 +1,11 @@
 #include "core/agent/watch/plan.h"
 
-#include <algorithm>
 #include <boost/json/serialize.hpp>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
+#include "core/client/follower.h"
 #include "core/http/await.h"
 #include "core/http/uri.h"
 #include "core/record/json_reader.h"
@@ -56,16 +56,17 @@ absl::Status Handle(const env::Env& env, agent::CheckDefinition handler, const a
       absl::StrCat(handler.args[0], " exited with code ", end.code, ": ", end.output));
 }
 
-// Waits for a result beyond `index`, and updates that. Nothing: the result is the same as before.
+// Waits for the next result, and sets `index` to its index or hash. Nothing: it has not changed.
 absl::StatusOr<std::optional<json::value>> Poll(const env::Env& env, Plan& plan,
-                                                const http::Handler& api, std::string& index) {
+                                                const http::Handler& api,
+                                                client::Follower& follower, std::string& index) {
   http::Request request{.path = plan.view.path(), .query = plan.view.query()};
-  request.query.push_back({plan.view.PositionOf({}).key, std::exchange(index, "")});
+  follower.Prepare(request.query);
   request.target = http::BuildTarget(request.path, request.query);
   if (!plan.token.empty()) request.headers.Set("X-Consul-Token", plan.token);
   KONSUL_ASSIGN_OR_RETURN(http::Response response, http::Await(env, api, std::move(request)));
   KONSUL_RETURN_IF_ERROR(http::GatherBody(env, response, Plan::kResultBytesMax));
-  index = plan.view.PositionOf(response).value;
+  index = std::string(follower.PositionOf(response));
   if (index.empty())
     return absl::UnavailableError(absl::StrCat(response.status, " ", response.body));
   return plan.view.Update(response);
@@ -127,11 +128,16 @@ absl::StatusOr<Plan> Plan::Read(absl::string_view definition) {
 }
 
 void Run(const env::Env& env, Plan plan, const http::Handler& api, const agent::Means& means) {
-  constexpr Duration kPause = 10ms, kRetryMin = 1s, kRetryMax = 30s;
-  std::string index;
-  for (Duration pause = kPause; env.Sleep(pause).ok();) {
-    const auto result = Poll(env, plan, api, index);
-    pause = result.ok() ? kPause : std::clamp(2 * pause, kRetryMin, kRetryMax);
+  constexpr Duration kPause = 10ms;
+  client::Follower follower(env, {.interval = kPause,
+                                  .backoff = {1s, 30s},
+                                  .jitter = env.random.Fork("watch-" + plan.view.path()),
+                                  .by_hash = plan.view.by_hash()});
+  if (!env.Sleep(kPause).ok()) return;
+  while (follower.Wait().ok()) {
+    std::string index;
+    const auto result = Poll(env, plan, api, follower, index);
+    result.ok() ? follower.Take(index) : follower.Fail();
     const absl::Status status = result.ok() && *result
                                     ? Handle(env, plan.handler, means, **result, index)
                                     : result.status();

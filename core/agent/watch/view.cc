@@ -108,13 +108,6 @@ absl::StatusOr<View> View::Of(const Parameters& parsed) {
   return view;
 }
 
-http::QueryParameter View::PositionOf(const http::Response& reply) const {
-  const bool by_hash = type_ == "agent_service";
-  return {by_hash ? "hash" : "index",
-          std::string(
-              reply.headers.Get(by_hash ? "X-Consul-ContentHash" : "X-Consul-Index").value_or(""))};
-}
-
 absl::StatusOr<json::value> View::Read(const http::Response& reply) const {
   const bool is_local = absl::StartsWith(path_, "/v1/agent/"),
              is_object = is_local || type_ == "services";

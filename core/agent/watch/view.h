@@ -33,9 +33,8 @@ class View {
   const std::string& path() const { return path_; }
   const std::vector<http::QueryParameter>& query() const { return query_; }
 
-  // The parameter that makes the next request wait for a change: an index or a hash. Its value is
-  // empty if the reply has none.
-  http::QueryParameter PositionOf(const http::Response& reply) const;
+  // Whether its queries block on a hash instead of an index.
+  bool by_hash() const { return type_ == "agent_service"; }
 
   // What to show of a reply with status 200 or 404; nothing when nothing has changed. Only events
   // that were not shown before.

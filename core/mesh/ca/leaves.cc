@@ -16,13 +16,13 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
 #include "core/api/mesh.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/base/time.h"
+#include "core/client/follower.h"
 #include "core/env/env.h"
 #include "core/env/pki.h"
 #include "core/fiber/scheduler.h"
@@ -116,27 +116,29 @@ Leaves::Item& Leaves::Roots(bool hurry) {
 
 // From the leader: the roots of a lagging server could take back a rotation.
 void Leaves::FollowRoots() {
-  uint64_t index = 0;
-  env::Backoff backoff(kBackoffMin, kBackoffMax);
+  client::Follower follower(
+      env_, {.backoff = {kBackoffMin, kBackoffMax}, .jitter = env_.random.Fork("ca-roots")});
+  bool failing = false;
   do {
-    const http::Response response = Ask(
-        {.path = "/v1/connect/ca/roots", .query = {{"index", absl::StrCat(index)}}}, kRootsTimeout);
+    http::Request request{.path = "/v1/connect/ca/roots"};
+    follower.Prepare(request.query);
+    const http::Response response = Ask(std::move(request), kRootsTimeout);
     if (env_.scheduler.cancelled()) return;
-    if (response.status == 200 &&
-        absl::SimpleAtoi(response.headers.Get("X-Consul-Index").value_or(""), &index) &&
-        TakeRoots(response, index)) {
-      backoff.Reset();
-      continue;
+    if (response.status == 200 && TakeRoots(response, client::IndexOf(response))) {
+      follower.Take(response);
+      failing = false;
+    } else {
+      follower.Fail();
+      ++roots_.failures;
+      roots_.error = http::Response::Text(
+          500, response.status == 200 ? "the CA has no active root" : response.body);
+      roots_.changed.WakeAll();
+      if (!std::exchange(failing, true)) {
+        env_.logger.Warn("ca", "cannot read the CA roots; retrying",
+                         {{"error", roots_.error.body}});
+      }
     }
-    index = 0;
-    ++roots_.failures;
-    roots_.error = http::Response::Text(
-        500, response.status == 200 ? "the CA has no active root" : response.body);
-    roots_.changed.WakeAll();
-    if (backoff.retries() == 0) {
-      env_.logger.Warn("ca", "cannot read the CA roots; retrying", {{"error", roots_.error.body}});
-    }
-    roots_needed_.Wait(env_.After(backoff.Next(random_))).IgnoreError();
+    if (follower.due() > env_.clock.Now()) roots_needed_.Wait(follower.due()).IgnoreError();
   } while (env_.Sleep(100ms).ok());
 }
 

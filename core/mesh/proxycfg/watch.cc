@@ -21,7 +21,6 @@
 #include "core/http/message.h"
 #include "core/http/uri.h"
 #include "core/mesh/proxycfg/content.h"
-#include "core/record/text.h"
 
 namespace konsul::proxycfg {
 namespace {
@@ -44,7 +43,14 @@ constexpr size_t kBodyBytesMax = 256 << 20;
 constexpr size_t kErrorBytesMax = 512;
 constexpr size_t kLaneFibers = 32;
 
-Duration WaitOf(Lane lane) { return lane == Lane::kIntentions ? kIntentionsWait : kWait; }
+client::Follower::Options FollowerOptionsOf(Lane lane, env::Random jitter) {
+  const bool urgent = lane == Lane::kIntentions || lane == Lane::kCertificates;
+  return {.wait = lane == Lane::kIntentions ? kIntentionsWait : kWait,
+          .poll = kPollInterval,
+          .backoff = {kBackoffMin, urgent ? kUrgentBackoffMax : kBackoffMax},
+          .jitter = jitter,
+          .by_hash = lane == Lane::kAgent};
+}
 
 // Whether any other request would have failed, too.
 bool IsOutage(const http::Response& response) {
@@ -71,6 +77,8 @@ Watch::Watch(Watches& owner, std::string key, const Source& source, absl::string
       id_(++owner.clock_),
       format_(source.format),
       lane_(source.lane),
+      follower_(owner.env_, FollowerOptionsOf(
+                                lane_, owner.env_.random.Fork(absl::StrCat("proxy-watch-", id_)))),
       interrupted_(owner.env_.scheduler) {
   error_ = http::ParseTarget("GET", source.target, request_.path, request_.query);
   overdue_ = !error_.ok();
@@ -104,7 +112,7 @@ bool Watch::Confirm(const Watch& other, uint64_t number) {
   if (confirmed_ > other.changed_) return true;
   confirming_.emplace(number, users_.at(number));
   // Otherwise a request that will do is in flight or about to be sent.
-  if (!version_.empty() || asked_ < other.changed_) {
+  if (follower_.blocks() || asked_ < other.changed_) {
     restart_ = true;
     Interrupt();
   }
@@ -135,13 +143,9 @@ void Watch::Schedule(Instant deadline, std::unique_ptr<fiber::Continuation> wake
 
 void Watch::Prepare() {
   request_.query.resize(parameters_);
-  if (!version_.empty()) {
-    request_.query.push_back({lane_ == Lane::kAgent ? "hash" : "index", version_});
-    request_.query.push_back({"wait", record::FormatDuration(WaitOf(lane_))});
-  }
+  follower_.Prepare(request_.query);
   request_.target = http::BuildTarget(request_.path, request_.query);
   asked_ = ++owner_.clock_;
-  sent_ = owner_.env_.clock.Now();
 }
 
 void Watch::Step() {
@@ -150,10 +154,10 @@ void Watch::Step() {
   if (stopped_ || env.scheduler.cancelled()) return;
   if (std::exchange(restart_, false)) {
     request_.parked.reset();
-    version_.clear();
+    follower_.Restart();
   }
   if (request_.parked == nullptr) Prepare();
-  const Instant timeout = sent_ + WaitOf(lane_) + kResponseTimeout;
+  const Instant timeout = follower_.sent() + follower_.wait() + kResponseTimeout;
 
   fiber_ = env.scheduler.current();
   http::Response response = owner_.ask_(request_);
@@ -176,7 +180,8 @@ void Watch::Step() {
     pause = Fail(absl::DeadlineExceededError("timed out"), true);
   }
   if (users_.empty() && content_ == nullptr) Stop();
-  if (!stopped_ && !env.scheduler.cancelled()) Schedule(env.After(pause));
+  if (!stopped_ && !env.scheduler.cancelled())
+    Schedule(std::max(follower_.due(), env.After(pause)));
 }
 
 Duration Watch::Take(http::Response response) {
@@ -203,25 +208,14 @@ Duration Watch::Take(http::Response response) {
   }
   for (const auto& [number, user] : std::exchange(confirming_, {})) user->OnChange(false);
 
-  // An index that went backwards, after a restore, is as good as any: the response is complete.
-  std::string version(
-      response.headers.Get(lane_ == Lane::kAgent ? "X-Consul-ContentHash" : "X-Consul-Index")
-          .value_or(""));
-  if (version.empty() || version == "0" || format_ == Format::kQuery) {
-    version_.clear();
-    return kPollInterval;
-  }
-  // An overloaded server does not wait.
-  if (version == version_ && env.clock.Now() < sent_ + WaitOf(lane_) / 2) return BackOff();
-  version_ = std::move(version);
-  backoff_ = {};
+  follower_.Take(format_ == Format::kQuery ? "" : follower_.PositionOf(response));
   if (before == nullptr || before == content_) return {};
   // The watches that still hold the old response are about to get this change, and go first.
   return std::min(kPausePerWatch * (before.use_count() - 1), kPauseMax);
 }
 
 Duration Watch::Fail(absl::Status error, bool outage) {
-  version_.clear();  // the next response may come from a server with another history
+  follower_.Fail();
   const bool is_new = error.code() != error_.code();
   error_ = std::move(error);
   // Another datacenter may just not have the token yet.
@@ -232,14 +226,7 @@ Duration Watch::Fail(absl::Status error, bool outage) {
   const bool was_overdue = overdue_;
   overdue_ = overdue_ || refused || remote() || failures_ >= kFailuresMax;
   if (overdue_ != was_overdue || (refused && is_new)) Notify(false);
-  return BackOff();
-}
-
-Duration Watch::BackOff() {
-  const bool urgent = lane_ == Lane::kIntentions || lane_ == Lane::kCertificates;
-  backoff_ = std::clamp(2 * backoff_, kBackoffMin, urgent ? kUrgentBackoffMax : kBackoffMax);
-  const auto most = static_cast<uint64_t>(backoff_.count());
-  return Duration(static_cast<int64_t>(owner_.random_.Between(most / 2, most)));
+  return {};
 }
 
 void Watch::Notify(bool endpoints) {
@@ -250,7 +237,6 @@ Watches::Watches(const env::Env& env, http::Handler ask, bool in_process)
     : env_(env),
       ask_(std::move(ask)),
       in_process_(in_process),
-      random_(env.random.Fork("proxy-watches")),
       contents_(env_),
       timers_(env.scheduler) {
   for (std::unique_ptr<fiber::Group>& lane : lanes_) {

@@ -13,8 +13,8 @@
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
 #include "core/base/time.h"
+#include "core/client/follower.h"
 #include "core/env/env.h"
-#include "core/env/random.h"
 #include "core/fiber/continuation.h"
 #include "core/fiber/scheduler.h"
 #include "core/http/message.h"
@@ -77,10 +77,9 @@ class Watch : public std::enable_shared_from_this<Watch> {
   void Schedule(Instant deadline, std::unique_ptr<fiber::Continuation> wakes = nullptr);
   void Step();
   void Prepare();
-  // Both return the pause before the next request.
+  // Both return the minimum pause before the next request.
   Duration Take(http::Response response);
   Duration Fail(absl::Status error, bool outage);
-  Duration BackOff();
   void Notify(bool endpoints);
   void Interrupt();
   void Stop();
@@ -98,15 +97,13 @@ class Watch : public std::enable_shared_from_this<Watch> {
   absl::Status error_;
   bool overdue_ = false;
   int failures_ = 0;  // in a row
-  Duration backoff_{};
   // On the logical clock of Watches: when the current request was made, when the last successful
   // one was made, and when the content changed.
   uint64_t asked_ = 0, confirmed_ = 0, changed_ = 0;
 
   http::Request request_;
   size_t parameters_ = 0;  // of the source; those for blocking follow
-  std::string version_;    // index or hash of the content; empty: the next request does not block
-  Instant sent_;
+  client::Follower follower_;
   fiber::WaitList interrupted_;
   fiber::Fiber* fiber_ = nullptr;  // that is in the handler
   bool restart_ = false;
@@ -134,7 +131,6 @@ class Watches {
   const env::Env env_;
   const http::Handler ask_;
   const bool in_process_;
-  env::Random random_;
   uint64_t clock_ = 0;  // logical
   Contents contents_;
   std::map<absl::string_view, std::shared_ptr<Watch>> all_;  // by key
