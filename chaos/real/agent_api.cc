@@ -4,20 +4,16 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "core/record/json_view.h"
 
 namespace konsul::chaos::real {
 namespace {
 
 namespace json = boost::json;
+using record::JsonView;
 
 constexpr size_t kResponseMax = 4 << 20;
 constexpr size_t kShownMax = 300;
-
-json::value At(const json::value& document, const char* pointer) {
-  boost::system::error_code error;
-  const json::value* value = document.find_pointer(pointer, error);
-  return value == nullptr ? json::value() : *value;
-}
 
 }  // namespace
 
@@ -54,17 +50,15 @@ absl::StatusOr<json::value> AgentApi::Call(const char* method, const std::string
 }
 
 std::string TextAt(const json::value& document, const char* pointer) {
-  const json::value value = At(document, pointer);
-  return value.is_string() ? std::string(value.get_string()) : "";
+  return JsonView(document).At(pointer).Text();
 }
 
 uint64_t NumberAt(const json::value& document, const char* pointer) {
-  boost::system::error_code error;
-  return At(document, pointer).to_number<uint64_t>(error);
+  return JsonView(document).At(pointer).Unsigned();
 }
 
 bool FlagAt(const json::value& document, const char* pointer) {
-  return At(document, pointer) == true;
+  return JsonView(document).At(pointer).IsTrue();
 }
 
 }  // namespace konsul::chaos::real

@@ -2,17 +2,12 @@
 
 #include <utility>
 
+#include "core/record/json_view.h"
+
 namespace konsul::ctl {
 
 namespace json = boost::json;
-
-namespace {
-
-const json::value* Find(const json::object& object, absl::string_view key) {
-  return object.if_contains({key.data(), key.size()});
-}
-
-}  // namespace
+using record::JsonView;
 
 absl::Status NotUnderstood() {
   return absl::InternalError(
@@ -34,28 +29,20 @@ absl::StatusOr<json::object> ParseObject(absl::string_view text) {
 }
 
 uint64_t Number(const json::object& object, absl::string_view key) {
-  const json::value* value = Find(object, key);
-  if (value == nullptr || !value->is_number()) return 0;
-  boost::system::error_code ignored;
-  return value->to_number<uint64_t>(ignored);
+  return JsonView(object, key).Unsigned();
 }
 
 std::string Text(const json::object& object, absl::string_view key) {
-  const json::value* value = Find(object, key);
-  if (value == nullptr || !value->is_string()) return "";
-  return std::string(value->get_string().data(), value->get_string().size());
+  return JsonView(object, key).Text();
 }
 
 bool Bool(const json::object& object, absl::string_view key) {
-  const json::value* value = Find(object, key);
-  return value != nullptr && value->is_bool() && value->get_bool();
+  return JsonView(object, key).IsTrue();
 }
 
 std::vector<json::object> Objects(const json::object& object, absl::string_view key) {
   std::vector<json::object> objects;
-  const json::value* value = Find(object, key);
-  if (value == nullptr || !value->is_array()) return objects;
-  for (const json::value& element : value->get_array()) {
+  for (const json::value& element : JsonView(object, key).Array()) {
     if (element.is_object()) objects.push_back(element.get_object());
   }
   return objects;

@@ -17,6 +17,7 @@ absl::Status NotUnderstood();
 absl::StatusOr<boost::json::array> ParseArray(absl::string_view text);
 absl::StatusOr<boost::json::object> ParseObject(absl::string_view text);
 
+// Shorthands for record::JsonView(object, key).
 uint64_t Number(const boost::json::object& object, absl::string_view key);
 std::string Text(const boost::json::object& object, absl::string_view key);
 bool Bool(const boost::json::object& object, absl::string_view key);

@@ -20,6 +20,7 @@
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
+#include "core/record/json_view.h"
 #include "core/record/text.h"
 
 namespace konsul::ctl {
@@ -106,8 +107,7 @@ std::string Cell(const std::string& text) {
 
 // Null if it is missing or no object.
 const object* Member(const object& parent, const char* name) {
-  const boost::json::value* value = parent.if_contains(name);
-  return value == nullptr ? nullptr : value->if_object();
+  return record::JsonView(parent, name).Value().if_object();
 }
 
 absl::StatusOr<Outcome> RunHistory(Api& api, const flags::Parsed& parsed) {

@@ -19,12 +19,14 @@
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
 #include "core/hcl/hcl.h"
+#include "core/record/json_view.h"
 
 namespace konsul::ctl {
 namespace {
 
 namespace json = boost::json;
 using flags::Kind;
+using record::JsonView;
 
 struct QuotaFlag {
   const char *flag, *key, *help;
@@ -44,11 +46,6 @@ struct DefaultsFlag {
 constexpr DefaultsFlag kDefaults[] = {{"policy", "PolicyDefaults", "Default Policies"},
                                       {"role", "RoleDefaults", "Default Roles"}};
 
-json::object Member(const json::object& object, const char* key) {
-  const json::value* member = object.if_contains(key);
-  return member != nullptr && member->is_object() ? member->get_object() : json::object();
-}
-
 std::string Summary(const json::object& space, bool meta) {
   std::string out = absl::StrCat("Name: ", Text(space, "Name"), "\n");
   if (const std::string text = Text(space, "Description"); !text.empty())
@@ -58,13 +55,14 @@ std::string Summary(const json::object& space, bool meta) {
     if (!lines.empty()) absl::StrAppend(&out, title, ":\n", lines);
   };
   std::string pairs, links, limits;
-  const json::object all = Member(space, "Meta"), quota = Member(space, "Quota");
+  const json::object all = JsonView(space, "Meta").Object(),
+                     quota = JsonView(space, "Quota").Object();
   for (const auto& each : all) {
     const std::string key(each.key());
     absl::StrAppend(&pairs, "   ", key, "=", Text(all, key), "\n");
   }
   for (const DefaultsFlag& kind : kDefaults) {
-    const std::vector<json::object> list = Objects(Member(space, "ACLs"), kind.key);
+    const std::vector<json::object> list = Objects(JsonView(space, "ACLs").Object(), kind.key);
     if (!list.empty()) absl::StrAppend(&links, "   ", kind.title, ":\n");
     for (const json::object& link : list)
       absl::StrAppend(&links, "      ", Text(link, "ID"), " / ", Text(link, "Name"), "\n");
@@ -185,7 +183,7 @@ absl::StatusOr<Outcome> RunUsage(Api& api, const flags::Parsed& parsed) {
   if (WantsJson(parsed)) return Outcome::Ok(PrettyJson(usage));
   std::vector<std::vector<std::string>> rows = {{"Resource", "Used", "Quota"}};
   for (const QuotaFlag& each : kQuotas) {
-    const uint64_t limit = Number(Member(usage, "Quota"), each.key);
+    const uint64_t limit = Number(JsonView(usage, "Quota").Object(), each.key);
     rows.push_back({each.key,
                     usage.contains(each.key) ? absl::StrCat(Number(usage, each.key)) : "-",
                     limit == 0 ? "none" : absl::StrCat(limit)});
@@ -224,8 +222,8 @@ std::vector<flags::Flag> NamespaceFlags(std::vector<flags::Flag> own) {
 
 absl::StatusOr<json::object> ApplyNamespaceFlags(const flags::Parsed& parsed, json::object space) {
   if (parsed.Has("description")) space["Description"] = parsed.Get("description");
-  json::object meta = Member(space, "Meta"), acls = Member(space, "ACLs");
-  json::object quota = Member(space, "Quota");
+  json::object meta = JsonView(space, "Meta").Object(), acls = JsonView(space, "ACLs").Object();
+  json::object quota = JsonView(space, "Quota").Object();
   if (parsed.Has("meta") && !parsed.GetBool("merge-meta")) meta.clear();
   for (const std::string& pair : ValuesOf(parsed, "meta")) {
     const size_t sign = pair.find('=');

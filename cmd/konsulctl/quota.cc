@@ -12,6 +12,7 @@
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
+#include "core/record/json_view.h"
 
 namespace konsul::ctl {
 namespace {
@@ -22,6 +23,7 @@ using flags::Parsed;
 using Result = absl::StatusOr<Outcome>;
 using Rows = std::vector<std::vector<std::string>>;
 using Query = std::vector<http::QueryParameter>;
+using record::JsonView;
 
 // A flag, and the member of the request that it sets.
 struct Setting {
@@ -41,14 +43,9 @@ flags::Flag Option(const char* name, const char* placeholder, const char* help) 
   return {name, Kind::kString, placeholder, help, {}};
 }
 
-object Part(const object& whole, const char* key) {
-  const auto* part = whole.if_contains(key);
-  return part != nullptr && part->is_object() ? part->get_object() : object();
-}
-
 double Decimal(const object& whole, const char* key) {
-  const auto* part = whole.if_contains(key);
-  return part != nullptr && part->is_number() ? part->to_number<double>() : 0;
+  const JsonView part(whole, key);
+  return part.Value().is_number() ? part.Number() : 0;
 }
 
 std::string Fixed(const object& whole, const char* key) {
@@ -88,17 +85,18 @@ std::string Limit(const object& limits, const char* key) {
 }
 
 std::string QuotaText(const object& quota) {
-  const object limits = Part(quota, "Limits"), use = Part(quota, "Use");
-  const object refused = Part(quota, "Refused");
+  const object limits = JsonView(quota, "Limits").Object(), use = JsonView(quota, "Use").Object();
+  const object refused = JsonView(quota, "Refused").Object();
   const auto number = [](const object& of, const char* key) {
     return absl::StrCat(Number(of, key));
   };
   Rows head = {{"Namespace:", Text(quota, "Namespace")}};
   if (quota.contains("AccessorID")) head.push_back({"AccessorID:", Text(quota, "AccessorID")});
   if (quota.contains("Server")) head.push_back({"Server:", Text(quota, "Server")});
-  head.push_back({"Suspended:", Bool(Part(quota, "Operator"), "Suspended") ? "true, by an operator"
-                                : Bool(quota, "Suspended")                 ? "true"
-                                                                           : "false"});
+  head.push_back({"Suspended:", Bool(JsonView(quota, "Operator").Object(), "Suspended")
+                                    ? "true, by an operator"
+                                : Bool(quota, "Suspended") ? "true"
+                                                           : "false"});
   return absl::StrCat(Table(head), "\n",
                       Table({{"Quota", "Use", "Limit", "Refused"},
                              {"RequestsPerSecond", number(use, "RequestsPerSecond"),
@@ -120,7 +118,7 @@ Result ListQuotas(Api& api, const Parsed& parsed) {
     Rows rows = {
         {"AccessorID", "Namespace", "Rate", "Burst", "Watches", "Suspended", "Description"}};
     for (const object& each : Objects(list, "Items")) {
-      const object limits = Part(each, "Limits");
+      const object limits = JsonView(each, "Limits").Object();
       rows.push_back({Text(each, "AccessorID"), Text(each, "Namespace"),
                       Limit(limits, "RequestsPerSecond"), Limit(limits, "Burst"),
                       Limit(limits, "Watches"), Bool(each, "Suspended") ? "true" : "false",
@@ -176,11 +174,12 @@ std::string UsageText(const object& report) {
   };
   for (const object& row : Objects(report, "Rows")) {
     const std::string name = Text(row, "Namespace") + (Bool(row, "Deleted") ? " (deleted)" : "");
-    for (const object& each : kPoints ? Objects(row, "Points") : std::vector{Part(row, "Total")}) {
+    for (const object& each :
+         kPoints ? Objects(row, "Points") : std::vector{JsonView(row, "Total").Object()}) {
       add(name, Text(row, "Service"), each);
     }
   }
-  add("Total", "", Part(report, "Total"));
+  add("Total", "", JsonView(report, "Total").Object());
   for (auto& row : rows) {
     if (!kPoints) row.erase(row.begin() + 2);
   }
@@ -214,8 +213,9 @@ Result Configure(Api& api, const Parsed& parsed) {
   return Show(parsed, reply, [](const object& settings) {
     Rows rows = {{"Currency:", Text(settings, "Currency")}};
     for (const Setting& each : kPrices) {
-      rows.push_back({absl::StrCat(each.member, ":"),
-                      absl::StrFormat("%.15g", Decimal(Part(settings, "Prices"), each.member))});
+      rows.push_back(
+          {absl::StrCat(each.member, ":"),
+           absl::StrFormat("%.15g", Decimal(JsonView(settings, "Prices").Object(), each.member))});
     }
     rows.push_back({"FlushInterval:", Text(settings, "FlushInterval")});
     rows.push_back({"RetentionDays:", absl::StrCat(Number(settings, "RetentionDays"))});
@@ -255,7 +255,7 @@ std::string IdleText(const object& idle) {
   for (const auto& [kind, name] :
        {std::pair("Service", "Name"), std::pair("Key", "Key"), std::pair("Token", "AccessorID")}) {
     const std::string plural = absl::StrCat(kind, "s");
-    const object list = Part(idle, plural.c_str());
+    const object list = JsonView(idle, plural.c_str()).Object();
     absl::StrAppend(&counts, plural, ": ", Number(list, "Count"), ". ");
     for (const object& each : Objects(list, "Items")) {
       const std::string last = Text(each, "LastUsed");

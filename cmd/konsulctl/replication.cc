@@ -16,6 +16,7 @@
 #include "cmd/konsulctl/snapshot_text.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
+#include "core/record/json_view.h"
 
 namespace konsul::ctl {
 namespace {
@@ -24,6 +25,7 @@ using boost::json::object;
 using flags::Kind;
 using Query = std::vector<http::QueryParameter>;
 using Rows = std::vector<std::vector<std::string>>;
+using record::JsonView;
 
 constexpr char kReplication[] = "/v1/operator/replication";
 constexpr char kConflicts[] = "/v1/operator/replication/conflicts";
@@ -64,12 +66,13 @@ absl::StatusOr<Outcome> RunStatus(Api& api, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const http::Response reply, Request(api, "GET", kReplication));
   KONSUL_ASSIGN_OR_RETURN(const object status, ParseObject(reply.body));
   const Rows rows = {{"Datacenter", Text(status, "Datacenter")},
-                     {"ACL primary", RoleText(Child(status, "Primary"))},
-                     {"DR primary", RoleText(Child(status, "DR"))},
+                     {"ACL primary", RoleText(JsonView(status, "Primary").Object())},
+                     {"DR primary", RoleText(JsonView(status, "DR").Object())},
                      {"Conflicts", absl::StrCat(Number(status, "Conflicts"))}};
-  return Show(parsed, reply,
-              absl::StrCat(Table(rows), StreamsText(Objects(status, "Streams")),
-                           ForcedText(Child(status, "Primary")), SplitBrainText(status)));
+  return Show(
+      parsed, reply,
+      absl::StrCat(Table(rows), StreamsText(Objects(status, "Streams")),
+                   ForcedText(JsonView(status, "Primary").Object()), SplitBrainText(status)));
 }
 
 // Fails unless the stream `needed`, or any if that is empty, was among those compared.
@@ -214,7 +217,8 @@ absl::StatusOr<Outcome> DrStatus(Api& api, const flags::Parsed& parsed, const ch
       const http::Response reply,
       Request(api, method, absl::StrCat(kDr, action), Switches(parsed, {"force"})));
   KONSUL_ASSIGN_OR_RETURN(const object status, ParseObject(reply.body));
-  const object role = Child(status, "State"), stream = Child(status, "Replication");
+  const object role = JsonView(status, "State").Object(),
+               stream = JsonView(status, "Replication").Object();
   Rows rows = {{"Datacenter", Text(status, "Datacenter")},
                {"Role", Text(status, "Role")},
                {"Writable", Bool(status, "Writable") ? "true" : "false"}};

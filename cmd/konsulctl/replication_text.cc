@@ -4,22 +4,16 @@
 #include "absl/strings/str_join.h"
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/table.h"
+#include "core/record/json_view.h"
 
 namespace konsul::ctl {
 
 using boost::json::object;
 using Rows = std::vector<std::vector<std::string>>;
 
-object Child(const object& parent, const char* key) {
-  const auto* value = parent.if_contains(key);
-  return value != nullptr && value->is_object() ? value->get_object() : object();
-}
-
 std::vector<std::string> Texts(const object& parent, const char* key) {
   std::vector<std::string> texts;
-  const auto* list = parent.if_contains(key);
-  if (list == nullptr || !list->is_array()) return texts;
-  for (const boost::json::value& each : list->get_array()) {
+  for (const boost::json::value& each : record::JsonView(parent, key).Array()) {
     texts.push_back(each.is_string() ? std::string(each.get_string()) : serialize(each));
   }
   return texts;

@@ -8,7 +8,6 @@
 
 namespace konsul::ctl {
 
-boost::json::object Child(const boost::json::object& parent, const char* key);
 std::vector<std::string> Texts(const boost::json::object& parent, const char* key);
 
 std::string StreamsText(const std::vector<boost::json::object>& streams);

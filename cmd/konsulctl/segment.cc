@@ -17,6 +17,7 @@
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
+#include "core/record/json_view.h"
 
 namespace konsul::ctl {
 namespace {
@@ -42,12 +43,7 @@ absl::StatusOr<std::string> Get(Api& api, const Parsed& parsed, const std::strin
 }
 
 std::string Joined(const boost::json::object& object, const char* key) {
-  std::vector<std::string> texts;
-  if (const auto* list = object.if_contains(key); list != nullptr && list->is_array()) {
-    for (const boost::json::value& each : list->get_array()) {
-      if (each.is_string()) texts.emplace_back(each.get_string().c_str());
-    }
-  }
+  const std::vector<std::string> texts = record::JsonView(object, key).Texts();
   return texts.empty() ? "-" : absl::StrJoin(texts, ",");
 }
 

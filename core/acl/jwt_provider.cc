@@ -10,6 +10,7 @@
 #include "core/acl/runtime.h"
 #include "core/base/status.h"
 #include "core/record/json_reader.h"
+#include "core/record/json_view.h"
 
 namespace konsul::acl {
 namespace {
@@ -150,10 +151,8 @@ struct JwtProvider final : JwtVerifier {
 }  // namespace
 
 json::value ClaimAt(const json::value& payload, const std::string& name) {
-  boost::system::error_code missing;
-  const json::value* found = name.starts_with('/') ? payload.find_pointer(name, missing)
-                                                   : payload.as_object().if_contains(name);
-  return found == nullptr ? json::value() : *found;
+  const record::JsonView claims(payload);
+  return (name.starts_with('/') ? claims.At(name) : claims[name]).Value();
 }
 
 absl::StatusOr<std::unique_ptr<JwtVerifier>> MakeJwtProvider(const AuthMethod& method,

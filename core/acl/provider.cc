@@ -12,6 +12,7 @@
 #include "core/acl/oauth.h"
 #include "core/acl/runtime.h"
 #include "core/record/json_reader.h"
+#include "core/record/json_view.h"
 
 namespace konsul::acl {
 
@@ -97,9 +98,7 @@ absl::StatusOr<boost::json::value> FetchJson(api::Node& node, const std::string&
 }
 
 std::string TextAt(const boost::json::value& value, const char* pointer) {
-  boost::system::error_code missing;
-  const boost::json::value* found = value.find_pointer(pointer, missing);
-  return found != nullptr && found->is_string() ? std::string(found->get_string()) : "";
+  return record::JsonView(value).At(pointer).Text();
 }
 
 }  // namespace konsul::acl

@@ -23,16 +23,15 @@
 #include "core/agent/definition.h"
 #include "core/base/status.h"
 #include "core/catalog/service.h"
-#include "core/mesh/defaults/json.h"
+#include "core/mesh/defaults/merge.h"
 #include "core/record/json_reader.h"
+#include "core/record/json_view.h"
 
 namespace konsul::agent {
 namespace {
 
 namespace json = boost::json;
-using central::IsEmpty;
-using central::MemberOf;
-using central::TextOf;
+using record::JsonView;
 
 enum class Type : uint8_t { kText, kPort, kBool, kMap, kAny, kBlock, kBlocks };
 struct Field {
@@ -87,11 +86,11 @@ absl::Status Invalid(const Parts&... parts) {
 }
 
 json::object Parse(absl::string_view text) {
-  return central::AsObject(record::ParseJson(text).value_or(nullptr));
+  return JsonView(record::ParseJson(text).value_or(nullptr)).Object();
 }
 
 uint64_t PortOf(const json::object& object, absl::string_view name) {
-  const json::value& port = MemberOf(object, name);
+  const json::value& port = JsonView(object, name).Value();
   return port.is_int64() ? static_cast<uint64_t>(port.get_int64()) : 0;
 }
 
@@ -109,7 +108,7 @@ absl::StatusOr<json::value> ReadField(const json::value& value, const Field& fie
       break;
     case kPort: {
       double port = value.is_number() ? value.to_number<double>() : -1;
-      if (value.is_string() && !absl::SimpleAtod(central::AsText(value), &port)) port = -1;
+      if (value.is_string() && !absl::SimpleAtod(JsonView(value).Text(), &port)) port = -1;
       if (port >= 0 && port <= UINT16_MAX && port == std::floor(port))
         return json::value(static_cast<int64_t>(port));
       return Invalid(where, " must be a port from 1 to 65535");
@@ -146,7 +145,8 @@ absl::StatusOr<json::object> ReadBlock(const json::value& written, absl::Span<co
     std::erase(key, '_');
     const Field* const field = absl::c_find_if(
         fields, [&](const Field& each) { return absl::EqualsIgnoreCase(key, each.name); });
-    if (IsEmpty(member) && (field == fields.end() || field->type != kAny || !member.is_object()))
+    if (JsonView(member).IsEmpty() &&
+        (field == fields.end() || field->type != kAny || !member.is_object()))
       continue;
     if (field == fields.end()) {
       return Invalid(record::kDecodeFailed, "json: unknown field \"", std::string(name), "\" in ",
@@ -154,13 +154,13 @@ absl::StatusOr<json::object> ReadBlock(const json::value& written, absl::Span<co
     }
     KONSUL_ASSIGN_OR_RETURN(json::value read,
                             ReadField(member, *field, absl::StrCat(where, ".", field->name)));
-    if (field->type == kAny || !IsEmpty(read)) block[field->name] = std::move(read);
+    if (field->type == kAny || !JsonView(read).IsEmpty()) block[field->name] = std::move(read);
   }
   return block;
 }
 
 absl::Status RequireDefault(const json::object& block, absl::string_view name) {
-  const std::string value = TextOf(block, name);
+  const std::string value = JsonView(block, name).Text();
   if (value.empty() || absl::EqualsIgnoreCase(value, "default")) return absl::OkStatus();
   return Invalid(name, " \"", value,
                  "\" is not supported: the service mesh covers only the default "
@@ -180,11 +180,11 @@ absl::Status CompleteUpstreams(json::array& upstreams, bool is_transparent) {
     json::object& upstream = each.get_object();
     upstream.emplace("DestinationType", "service");
     upstream.emplace("MeshGateway", json::object());
-    const std::string type = TextOf(upstream, "DestinationType"),
-                      name = TextOf(upstream, "DestinationName"),
-                      path = TextOf(upstream, "LocalBindSocketPath"),
-                      host = TextOf(upstream, "LocalBindAddress"),
-                      datacenter = TextOf(upstream, "Datacenter");
+    const std::string type = JsonView(upstream, "DestinationType").Text(),
+                      name = JsonView(upstream, "DestinationName").Text(),
+                      path = JsonView(upstream, "LocalBindSocketPath").Text(),
+                      host = JsonView(upstream, "LocalBindAddress").Text(),
+                      datacenter = JsonView(upstream, "Datacenter").Text();
     const uint64_t port = PortOf(upstream, "LocalBindPort");
     if (type != "service" && type != "prepared_query")
       return Invalid("unknown upstream destination type: \"", type, "\"");
@@ -225,8 +225,8 @@ absl::Status CompletePaths(json::array& paths) {
     json::object& exposed = each.get_object();
     // The agent has added it to a response, and will do so again.
     if (exposed.contains("ParsedFromCheck")) continue;
-    const std::string path = TextOf(exposed, "Path"),
-                      protocol = absl::AsciiStrToLower(TextOf(exposed, "Protocol"));
+    const std::string path = JsonView(exposed, "Path").Text(),
+                      protocol = absl::AsciiStrToLower(JsonView(exposed, "Protocol").Text());
     const uint64_t port = PortOf(exposed, "ListenerPort");
     if (path.empty()) return Invalid("expose.paths: empty path exposed");
     if (port == 0) return Invalid("expose.paths: invalid listener port: 0");
@@ -244,7 +244,8 @@ absl::Status CompletePaths(json::array& paths) {
 }
 
 absl::Status ValidateKind(const catalog::Service& service, const json::object& proxy) {
-  if (service.kind == catalog::kConnectProxy && TextOf(proxy, "DestinationServiceName") == "*") {
+  if (service.kind == catalog::kConnectProxy &&
+      JsonView(proxy, "DestinationServiceName").Text() == "*") {
     return Invalid(
         "Proxy.DestinationServiceName must not be a wildcard for Connect proxy services");
   }
@@ -272,7 +273,7 @@ absl::StatusOr<json::value> TakeSidecar(const json::value& definition, catalog::
   if (connect.contains("Native") && service.kind == catalog::kConnectProxy) {
     return Invalid("A Proxy cannot also be Connect Native, only typical services");
   }
-  json::value sidecar = MergeBlocks(MemberOf(connect, "SidecarService"));
+  json::value sidecar = MergeBlocks(JsonView(connect, "SidecarService").Value());
   connect.erase("SidecarService");
   KONSUL_RETURN_IF_ERROR(service.connect.ReadFrom(connect));
   return sidecar;
@@ -291,7 +292,7 @@ absl::StatusOr<json::object> CompleteSidecar(const json::value& written,
     for (const char* known : kSidecarMembers) {
       if (absl::EqualsIgnoreCase(key, known)) key = known;
     }
-    if (!IsEmpty(member)) sidecar[key] = member;
+    if (!JsonView(member).IsEmpty()) sidecar[key] = member;
   }
   if (sidecar.contains("ID"))
     return Invalid("A SidecarService cannot specify an ID as this is managed by the agent");
@@ -338,12 +339,12 @@ absl::Status NormalizeProxy(catalog::Service& service) {
   KONSUL_ASSIGN_OR_RETURN(json::object proxy, ReadBlock(Parse(service.proxy), kProxy, "Proxy"));
   KONSUL_RETURN_IF_ERROR(ValidateKind(service, proxy));
   KONSUL_RETURN_IF_ERROR(ValidateGatewayMode(proxy));
-  const std::string mode = TextOf(proxy, "Mode");
+  const std::string mode = JsonView(proxy, "Mode").Text();
   if (!mode.empty() && mode != "direct" && mode != "transparent") {
     return Invalid("Invalid Proxy Mode: \"", mode, "\"; use direct or transparent");
   }
-  for (const json::value& each : central::ListOf(proxy, "EnvoyExtensions")) {
-    const std::string name = TextOf(each.get_object(), "Name");
+  for (const json::value& each : JsonView(proxy, "EnvoyExtensions").Array()) {
+    const std::string name = JsonView(each)["Name"].Text();
     if (!each.get_object().contains("Required") && name != "builtin/ext-authz") continue;
     return Invalid("Envoy extension \"", name,
                    "\" may restrict traffic, and Konsul does not apply extensions: remove it");
@@ -351,10 +352,10 @@ absl::Status NormalizeProxy(catalog::Service& service) {
   if (json::value* upstreams = proxy.if_contains("Upstreams")) {
     KONSUL_RETURN_IF_ERROR(CompleteUpstreams(upstreams->get_array(), mode == "transparent"));
   }
-  if (central::ObjectOf(proxy, "Expose").contains("Paths")) {
+  if (JsonView(proxy, "Expose").Object().contains("Paths")) {
     json::object& expose = proxy["Expose"].get_object();
     KONSUL_RETURN_IF_ERROR(CompletePaths(expose["Paths"].get_array()));
-    if (IsEmpty(expose["Paths"])) expose.erase("Paths");
+    if (JsonView(expose["Paths"]).IsEmpty()) expose.erase("Paths");
   }
   return service.proxy.ReadFrom(proxy);
 }
@@ -386,9 +387,9 @@ absl::Status ReadMesh(const json::value& definition, Registration& registration,
 std::string ExposedService(const catalog::Service& proxy) {
   if (proxy.kind != catalog::kConnectProxy) return "";
   const json::object block = Parse(proxy.proxy);
-  return IsEmpty(MemberOf(central::ObjectOf(block, "Expose"), "Checks"))
+  return JsonView(block, "Expose")["Checks"].IsEmpty()
              ? ""
-             : TextOf(block, "DestinationServiceID");
+             : JsonView(block, "DestinationServiceID").Text();
 }
 
 }  // namespace konsul::agent

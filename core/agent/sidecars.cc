@@ -26,8 +26,8 @@
 #include "core/base/status.h"
 #include "core/catalog/service.h"
 #include "core/env/network.h"
-#include "core/mesh/defaults/json.h"
 #include "core/record/json_reader.h"
+#include "core/record/json_view.h"
 
 namespace konsul::agent {
 namespace {
@@ -35,7 +35,7 @@ namespace {
 namespace json = boost::json;
 
 json::object DefinitionOf(const Registration& parent) {
-  return central::AsObject(record::ParseJson(parent.sidecar).value_or(nullptr));
+  return record::JsonView(record::ParseJson(parent.sidecar).value_or(nullptr)).Object();
 }
 
 bool NeedsPort(const json::object& sidecar) {
@@ -82,7 +82,7 @@ absl::StatusOr<Registration> SidecarOf(const Registration& parent, uint16_t port
                        .token = parent.token,
                        .is_sidecar = true};
   KONSUL_RETURN_IF_ERROR(ReadServiceInto(definition, parent.configured, nullptr, sidecar));
-  if (const std::string token = central::TextOf(definition, "Token"); !token.empty())
+  if (const std::string token = record::JsonView(definition, "Token").Text(); !token.empty())
     sidecar.token = token;
   if (sidecar.checks.empty()) {
     const catalog::Service& service = sidecar.service;

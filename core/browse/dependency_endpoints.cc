@@ -22,6 +22,7 @@
 #include "core/mesh/config/store.h"
 #include "core/mesh/intention/intention.h"
 #include "core/record/json_impl.h"
+#include "core/record/json_view.h"
 #include "core/state/keys.h"
 
 namespace konsul::browse {
@@ -172,7 +173,7 @@ class GraphReader {
       return absl::OkStatus();
     }
     KONSUL_ASSIGN_OR_RETURN(const auto found, intention::Deciding(entries_, edge.from, edge.to));
-    edge.intention = std::string(found ? intention::TextOf(*found, "Action")
+    edge.intention = std::string(found ? record::JsonView(*found, "Action").TextView()
                                        : intention::DefaultPolicy::Of(call_.node).action());
     if (edge.intention.empty()) edge.intention = "l7";
     return view_.tables().Work(8 * api::LongReads::kRowBytes);

@@ -14,6 +14,7 @@
 #include "core/client/follower.h"
 #include "core/fiber/scheduler.h"
 #include "core/record/json_reader.h"
+#include "core/record/json_view.h"
 #include "net/http/connection.h"
 #include "net/http/upgrade.h"
 #include "net/websocket/handshake.h"
@@ -47,9 +48,7 @@ enum class Code : uint16_t {
 
 // Empty for anything but a string.
 absl::string_view TextOf(const json::value& object, absl::string_view name) {
-  const json::value* member = MemberOf(object, name);
-  if (member == nullptr || !member->is_string()) return {};
-  return {member->get_string().data(), member->get_string().size()};
+  return record::JsonView(MemberOf(object, name)).TextView();
 }
 
 // `id` is JSON, as everywhere below.

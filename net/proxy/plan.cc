@@ -24,20 +24,17 @@
 #include "core/env/network.h"
 #include "core/env/random.h"
 #include "core/mesh/ca/spiffe.h"
-#include "core/mesh/defaults/json.h"
+#include "core/mesh/defaults/merge.h"
 #include "core/mesh/proxycfg/snapshot.h"
+#include "core/record/json_view.h"
 #include "core/record/text.h"
 
 namespace konsul::proxy {
 namespace {
 
 namespace json = boost::json;
-using central::AsObject;
-using central::ListOf;
-using central::MemberOf;
-using central::ObjectOf;
-using central::TextOf;
 using proxycfg::Instance;
+using record::JsonView;
 
 constexpr Duration kConnectTimeout = 5s;
 constexpr Duration kApplicationTimeout = 5s;
@@ -47,11 +44,11 @@ constexpr uint64_t kPortMax = 65535;
 
 // Config is opaque, so a number may have been written as a string. 0 if it is neither.
 uint64_t NumberOf(const json::object& object, absl::string_view name, uint64_t most) {
-  const json::value& value = MemberOf(object, name);
+  const json::value& value = JsonView(object, name).Value();
   double number = 0;
   if (value.is_number()) {
     number = value.to_number<double>();
-  } else if (!absl::SimpleAtod(central::AsText(value), &number)) {
+  } else if (!absl::SimpleAtod(JsonView(value).Text(), &number)) {
     return 0;
   }
   return number >= 1 ? static_cast<uint64_t>(std::min(number, static_cast<double>(most))) : 0;
@@ -73,11 +70,11 @@ std::string Or(std::string text, absl::string_view fallback) {
 
 // From the members PREFIXSocketPath, or PREFIXAddress and PREFIXPort. Empty without either.
 env::Endpoint AddressOf(const json::object& object, const std::string& prefix) {
-  std::string path = TextOf(object, prefix + "SocketPath");
+  std::string path = JsonView(object, prefix + "SocketPath").Text();
   if (path.starts_with('/')) return {std::move(path), 0};
   const auto port = static_cast<uint16_t>(NumberOf(object, prefix + "Port", kPortMax));
   if (port == 0) return {};
-  return {Or(TextOf(object, prefix + "Address"), "127.0.0.1"), port};
+  return {Or(JsonView(object, prefix + "Address").Text(), "127.0.0.1"), port};
 }
 
 proxycfg::Instances Find(const std::map<std::string, proxycfg::Instances>& map,
@@ -90,9 +87,9 @@ bool IsHealthy(const Instance& instance) { return instance.health != Instance::H
 
 Target TargetOf(const proxycfg::Snapshot& snapshot, const json::object& chain,
                 const std::string& id, Duration timeout) {
-  const json::object& from = ObjectOf(ObjectOf(chain, "Targets"), id);
-  Target target{TextOf(from, "Service"), TextOf(from, "Datacenter"), TextOf(from, "SNI"), timeout,
-                Find(snapshot.instances, id)};
+  const json::object& from = JsonView(chain, "Targets")[id].Object();
+  Target target{JsonView(from, "Service").Text(), JsonView(from, "Datacenter").Text(),
+                JsonView(from, "SNI").Text(), timeout, Find(snapshot.instances, id)};
   target.wan = target.datacenter != snapshot.datacenter;
   const std::string mode = central::GatewayModeOf(from);
   // A gateway is of no use if nothing behind it is healthy.
@@ -108,43 +105,46 @@ Target TargetOf(const proxycfg::Snapshot& snapshot, const json::object& chain,
 
 Split SplitOf(const proxycfg::Snapshot& snapshot, const json::object& chain,
               const json::object& node, double weight) {
-  const json::object& resolver = ObjectOf(node, "Resolver");
-  Duration timeout = record::ParseDuration(TextOf(resolver, "ConnectTimeout")).value_or(Duration());
+  const json::object& resolver = JsonView(node, "Resolver").Object();
+  Duration timeout =
+      record::ParseDuration(JsonView(resolver, "ConnectTimeout").Text()).value_or(Duration());
   if (timeout <= Duration()) timeout = kConnectTimeout;
-  Split split{weight, {TargetOf(snapshot, chain, TextOf(resolver, "Target"), timeout)}};
-  for (const json::value& id : ListOf(ObjectOf(resolver, "Failover"), "Targets")) {
-    split.targets.push_back(TargetOf(snapshot, chain, central::AsText(id), timeout));
+  Split split{weight, {TargetOf(snapshot, chain, JsonView(resolver, "Target").Text(), timeout)}};
+  for (const json::value& id : JsonView(resolver, "Failover")["Targets"].Array()) {
+    split.targets.push_back(TargetOf(snapshot, chain, JsonView(id).Text(), timeout));
   }
   return split;
 }
 
 std::vector<Split> SplitsOf(const proxycfg::Snapshot& snapshot, const proxycfg::Upstream& upstream,
                             Plan& plan) {
-  const json::object& definition = AsObject(*upstream.definition);
+  const json::object& definition = JsonView(*upstream.definition).Object();
   if (upstream.chain == nullptr) {
-    const std::string datacenter = TextOf(definition, "ResolvedDatacenter");
-    const std::string service = TextOf(definition, "ResolvedService");
+    const std::string datacenter = JsonView(definition, "ResolvedDatacenter").Text();
+    const std::string service = JsonView(definition, "ResolvedService").Text();
     return {{1,
              {{service, datacenter,
                absl::StrCat(service, ".default.", datacenter, ".internal.", plan.trust_domain),
-               TimeoutOf(ObjectOf(definition, "Config"), "connect_timeout_ms", kConnectTimeout),
+               TimeoutOf(JsonView(definition, "Config").Object(), "connect_timeout_ms",
+                         kConnectTimeout),
                Find(snapshot.instances, upstream.id), datacenter != snapshot.datacenter}}}};
   }
-  const json::object& chain = AsObject(*upstream.chain);
-  const json::object& nodes = ObjectOf(chain, "Nodes");
-  const json::object* node = &ObjectOf(nodes, TextOf(chain, "StartNode"));
-  if (const json::array& routes = ListOf(*node, "Routes"); !routes.empty()) {
+  const json::object& chain = JsonView(*upstream.chain).Object();
+  const json::object& nodes = JsonView(chain, "Nodes").Object();
+  const json::object* node = &JsonView(nodes, JsonView(chain, "StartNode").Text()).Object();
+  if (const json::array& routes = JsonView(*node, "Routes").Array(); !routes.empty()) {
     if (routes.size() > 1) {
       plan.warnings.push_back(absl::StrCat("upstream \"", upstream.id,
                                            "\" has HTTP routes, which need Envoy; all its "
                                            "connections take the default route"));
     }
-    node = &ObjectOf(nodes, TextOf(AsObject(routes.back()), "NextNode"));
+    node = &JsonView(nodes, JsonView(routes.back())["NextNode"].Text()).Object();
   }
   std::vector<Split> splits;
-  for (const json::value& each : ListOf(*node, "Splits")) {
-    const json::value& weight = MemberOf(AsObject(each), "Weight");
-    splits.push_back(SplitOf(snapshot, chain, ObjectOf(nodes, TextOf(AsObject(each), "NextNode")),
+  for (const json::value& each : JsonView(*node, "Splits").Array()) {
+    const json::value& weight = JsonView(each)["Weight"].Value();
+    splits.push_back(SplitOf(snapshot, chain,
+                             JsonView(nodes, JsonView(each)["NextNode"].Text()).Object(),
                              weight.is_number() ? weight.to_number<double>() : 0));
   }
   if (splits.empty()) splits.push_back(SplitOf(snapshot, chain, *node, 1));
@@ -168,14 +168,15 @@ absl::StatusOr<ca::ServiceId> IdentityOf(absl::string_view uri, absl::string_vie
 absl::StatusOr<std::string> Plan::Authorize(absl::string_view client) const {
   KONSUL_ASSIGN_OR_RETURN(ca::ServiceId id, IdentityOf(client, trust_domain));
   for (const json::value& each : intentions->get_array()) {
-    const json::object& intention = AsObject(each);
-    const std::string source = TextOf(intention, "SourceName");
+    const json::object& intention = JsonView(each).Object();
+    const std::string source = JsonView(intention, "SourceName").Text();
     if (source != "*" && !absl::EqualsIgnoreCase(source, id.service)) continue;
-    const bool http = !ListOf(intention, "Permissions").empty();
-    if (!http && TextOf(intention, "Action") == "allow") return std::move(id.service);
-    return absl::PermissionDeniedError(absl::StrCat(
-        id.service, " => ", service, " is denied by the intention ", source, " => ",
-        TextOf(intention, "DestinationName"), http ? ", whose HTTP permissions need Envoy" : ""));
+    const bool http = !JsonView(intention, "Permissions").Array().empty();
+    if (!http && JsonView(intention, "Action").Text() == "allow") return std::move(id.service);
+    return absl::PermissionDeniedError(
+        absl::StrCat(id.service, " => ", service, " is denied by the intention ", source, " => ",
+                     JsonView(intention, "DestinationName").Text(),
+                     http ? ", whose HTTP permissions need Envoy" : ""));
   }
   if (default_allow) return std::move(id.service);
   return absl::PermissionDeniedError(
@@ -194,21 +195,21 @@ absl::Status Plan::Verify(absl::string_view server, const Target& target) const 
 }
 
 absl::StatusOr<Plan> MakePlan(const proxycfg::Snapshot& snapshot) {
-  const json::object& service = AsObject(*snapshot.service);
-  if (TextOf(service, "Kind") != "connect-proxy") {
-    return absl::FailedPreconditionError(
-        absl::StrCat("\"", TextOf(service, "ID"), "\" is a ", TextOf(service, "Kind"),
-                     "; run gateways with `konsulctl connect envoy`"));
+  const json::object& service = JsonView(*snapshot.service).Object();
+  if (JsonView(service, "Kind").Text() != "connect-proxy") {
+    return absl::FailedPreconditionError(absl::StrCat(
+        "\"", JsonView(service, "ID").Text(), "\" is a ", JsonView(service, "Kind").Text(),
+        "; run gateways with `konsulctl connect envoy`"));
   }
-  const json::object& proxy = ObjectOf(service, "Proxy");
-  const json::object& config = ObjectOf(proxy, "Config");
+  const json::object& proxy = JsonView(service, "Proxy").Object();
+  const json::object& config = JsonView(proxy, "Config").Object();
   Plan plan;
-  plan.service = TextOf(proxy, "DestinationServiceName");
-  plan.trust_domain = TextOf(AsObject(*snapshot.roots), "TrustDomain");
+  plan.service = JsonView(proxy, "DestinationServiceName").Text();
+  plan.trust_domain = JsonView(*snapshot.roots)["TrustDomain"].Text();
   plan.intentions = snapshot.intentions.at(plan.service);
   plan.default_allow = snapshot.default_allow;
   plan.application = AddressOf(proxy, "LocalService");
-  if (const auto address = env::Endpoint::Parse(TextOf(config, "local_service_address"));
+  if (const auto address = env::Endpoint::Parse(JsonView(config, "local_service_address").Text());
       address.ok()) {
     plan.application = *address;
   }
@@ -218,18 +219,18 @@ absl::StatusOr<Plan> MakePlan(const proxycfg::Snapshot& snapshot) {
   uint64_t port = NumberOf(config, "bind_port", kPortMax);
   if (port == 0) port = NumberOf(service, "Port", kPortMax);
   if (port != 0) {
-    const env::Endpoint address{
-        Or(TextOf(config, "bind_address"), Or(TextOf(service, "Address"), "0.0.0.0")),
-        static_cast<uint16_t>(port)};
+    const env::Endpoint address{Or(JsonView(config, "bind_address").Text(),
+                                   Or(JsonView(service, "Address").Text(), "0.0.0.0")),
+                                static_cast<uint16_t>(port)};
     plan.listeners[address] = {address, LimitOf(config, "max_inbound_connections"), "", {}};
   }
   for (const proxycfg::Upstream& upstream : snapshot.upstreams) {
-    const json::object& definition = AsObject(*upstream.definition);
+    const json::object& definition = JsonView(*upstream.definition).Object();
     const env::Endpoint address = AddressOf(definition, "LocalBind");
     const char* const problem =
         address.host.empty()               ? "has no local port or absolute socket path"
         : plan.listeners.contains(address) ? "has the address of another listener"
-        : address.port == 0 && !TextOf(definition, "LocalBindSocketMode").empty()
+        : address.port == 0 && !JsonView(definition, "LocalBindSocketMode").Text().empty()
             ? "has a LocalBindSocketMode, which needs Envoy"
             : nullptr;
     if (problem != nullptr) {
@@ -237,12 +238,12 @@ absl::StatusOr<Plan> MakePlan(const proxycfg::Snapshot& snapshot) {
           absl::StrCat("skipping upstream \"", upstream.id, "\": it ", problem));
       continue;
     }
-    const json::object& limits = ObjectOf(ObjectOf(definition, "Config"), "limits");
+    const json::object& limits = JsonView(definition, "Config")["limits"].Object();
     plan.listeners[address] = {
         address, std::min(LimitOf(limits, "max_connections"), LimitOf(limits, "MaxConnections")),
         upstream.id, SplitsOf(snapshot, upstream, plan)};
   }
-  if (!ListOf(ObjectOf(proxy, "Expose"), "Paths").empty()) {
+  if (!JsonView(proxy, "Expose")["Paths"].Array().empty()) {
     plan.warnings.emplace_back("exposed paths and checks need Envoy, and are not served");
   }
   return plan;

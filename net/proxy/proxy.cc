@@ -24,8 +24,8 @@
 #include "core/env/network.h"
 #include "core/env/unix_socket.h"
 #include "core/fiber/scheduler.h"
-#include "core/mesh/defaults/json.h"
 #include "core/mesh/proxycfg/snapshot.h"
+#include "core/record/json_view.h"
 #include "net/proxy/plan.h"
 #include "net/tls/context.h"
 #include "net/tls/mutual.h"
@@ -34,9 +34,7 @@ namespace konsul::proxy {
 namespace {
 
 namespace json = boost::json;
-using central::AsObject;
-using central::ObjectOf;
-using central::TextOf;
+using record::JsonView;
 
 constexpr char kLog[] = "proxy";
 constexpr size_t kBufferBytes = 16 << 10;  // one TLS record
@@ -90,10 +88,10 @@ void Relay(const env::Env& env, env::Stream& a, env::Stream& b) {
 tls::PortSettings SettingsOf(const proxycfg::Json& mesh, absl::string_view direction) {
   tls::PortSettings settings;
   if (mesh == nullptr) return settings;
-  const json::object& limits = ObjectOf(ObjectOf(AsObject(*mesh), "TLS"), direction);
-  settings.tls13_only = TextOf(limits, "TLSMinVersion") == "TLSv1_3";
-  for (const json::value& suite : central::ListOf(limits, "CipherSuites")) {
-    settings.cipher_suites.push_back(central::AsText(suite));
+  const json::object& limits = JsonView(*mesh)["TLS"][direction].Object();
+  settings.tls13_only = JsonView(limits, "TLSMinVersion").Text() == "TLSv1_3";
+  for (const json::value& suite : JsonView(limits, "CipherSuites").Array()) {
+    settings.cipher_suites.push_back(JsonView(suite).Text());
   }
   return settings;
 }
@@ -151,10 +149,10 @@ absl::Status Proxy::UseCertificates(const proxycfg::Snapshot& snapshot) {
   const auto entry = snapshot.entries.find("mesh/mesh");
   const proxycfg::Json mesh = entry == snapshot.entries.end() ? nullptr : entry->second;
   if (leaf == leaf_ && snapshot.roots == roots_ && mesh == mesh_) return absl::OkStatus();
-  tls::Material material{"", TextOf(AsObject(*leaf), "CertPEM"),
-                         TextOf(AsObject(*leaf), "PrivateKeyPEM")};
-  for (const json::value& root : central::ListOf(AsObject(*snapshot.roots), "Roots")) {
-    absl::StrAppend(&material.authorities, TextOf(AsObject(root), "RootCert"), "\n");
+  tls::Material material{"", JsonView(*leaf)["CertPEM"].Text(),
+                         JsonView(*leaf)["PrivateKeyPEM"].Text()};
+  for (const json::value& root : JsonView(*snapshot.roots)["Roots"].Array()) {
+    absl::StrAppend(&material.authorities, JsonView(root)["RootCert"].Text(), "\n");
   }
   auto server = tls::Mutual::Make(env_.scheduler, SettingsOf(mesh, "Incoming"), material);
   auto client = tls::Mutual::Make(env_.scheduler, SettingsOf(mesh, "Outgoing"), material);
@@ -166,8 +164,8 @@ absl::Status Proxy::UseCertificates(const proxycfg::Snapshot& snapshot) {
   client_ = *std::move(client);
   if (leaf != leaf_) {
     env_.logger.Info(kLog, "loaded certificate",
-                     {{"serial", TextOf(AsObject(*leaf), "SerialNumber")},
-                      {"expires", TextOf(AsObject(*leaf), "ValidBefore")}});
+                     {{"serial", JsonView(*leaf)["SerialNumber"].Text()},
+                      {"expires", JsonView(*leaf)["ValidBefore"].Text()}});
   }
   leaf_ = leaf;
   roots_ = snapshot.roots;

@@ -4,19 +4,16 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
+#include "core/record/json_view.h"
 
 namespace konsul::checkers {
 namespace {
 
 namespace json = boost::json;
+using record::JsonView;
 
 constexpr char kExact[] = "(exactly)";
 constexpr size_t kShownMax = 600;
-
-const json::value& Null() {
-  static const auto* const null = new json::value;
-  return *null;
-}
 
 bool IsEmpty(const json::value& value) {
   if (const auto* object = value.if_object()) return object->size() == object->count(kExact);
@@ -32,7 +29,7 @@ std::string Compare(const json::value& actual, const json::value& expected,
       if (key == kExact) continue;
       const json::value* member = has.if_contains(key);
       std::string difference =
-          Compare(member == nullptr ? Null() : *member, value, place + "/" + std::string(key));
+          Compare(JsonView(member).Value(), value, place + "/" + std::string(key));
       if (!difference.empty()) return difference;
     }
     if (!wanted.contains(kExact) || has.size() + 1 == wanted.size()) return "";
@@ -61,14 +58,11 @@ json::value Exactly(json::value object) {
 }
 
 const json::value& At(const json::value& document, const std::string& pointer) {
-  boost::system::error_code error;
-  const json::value* found = document.find_pointer(pointer, error);
-  return found == nullptr ? Null() : *found;
+  return JsonView(document).At(pointer).Value();
 }
 
 std::string TextAt(const json::value& document, const std::string& pointer) {
-  const json::value& found = At(document, pointer);
-  return found.is_string() ? std::string(found.get_string()) : "";
+  return JsonView(document).At(pointer).Text();
 }
 
 json::value MustParse(absl::string_view text) {

@@ -12,6 +12,7 @@
 #include "absl/strings/substitute.h"
 #include "cmd/node/node.h"
 #include "core/base/status.h"
+#include "core/record/json_view.h"
 #include "sim/workloads/kv_reply.h"
 #include "sim/workloads/token_admin.h"
 
@@ -22,6 +23,7 @@ namespace json = boost::json;
 using checkers::Operation;
 using checkers::OpKind;
 using checkers::Outcome;
+using record::JsonView;
 
 constexpr uint16_t kWanPort = 8302;
 // Added to the clients' timeout for a request that crosses datacenters.
@@ -42,17 +44,6 @@ json::value ParseJson(const std::string& text) {
 }
 
 // The value at a JSON pointer; null if there is none.
-json::value At(const json::value& document, const char* pointer) {
-  boost::system::error_code error;
-  const json::value* value = document.find_pointer(pointer, error);
-  return value == nullptr ? json::value() : *value;
-}
-
-std::string TextAt(const json::value& document, const char* pointer) {
-  const json::value value = At(document, pointer);
-  return value.is_string() ? std::string(value.get_string()) : "";
-}
-
 json::array ItemsOf(json::value value) {
   return value.is_array() ? std::move(value.get_array()) : json::array();
 }
@@ -221,8 +212,9 @@ absl::StatusOr<FederationClient::Rows> FederationClient::List(size_t datacenter,
                                absl::StrCat("a list of tokens is \"", absl::CEscape(body), "\""));
     }
     for (const json::value& token : ItemsOf(tokens)) {
-      const std::string value = TextAt(token, "/Description");
-      if (absl::StartsWith(value, "v")) rows[prefix + TextAt(token, "/AccessorID")] = value;
+      const std::string value = JsonView(token).At("/Description").Text();
+      if (absl::StartsWith(value, "v"))
+        rows[prefix + JsonView(token).At("/AccessorID").Text()] = value;
     }
     return rows;
   }
@@ -253,9 +245,9 @@ absl::Status FederationClient::AddListed(size_t datacenter, checkers::ListedWrit
                           Call(datacenter, "GET", "/v1/operator/replication/conflicts?consistent"));
   for (const json::value& entry : ItemsOf(ParseJson(body))) {
     std::optional<std::string> value;
-    if (At(entry, "/Deleted") != true)
-      absl::Base64Unescape(TextAt(entry, "/Value"), &value.emplace());
-    out.emplace(datacenter, TextAt(entry, "/Key"), std::move(value));
+    if (JsonView(entry).At("/Deleted").Value() != true)
+      absl::Base64Unescape(JsonView(entry).At("/Value").Text(), &value.emplace());
+    out.emplace(datacenter, JsonView(entry).At("/Key").Text(), std::move(value));
   }
   return absl::OkStatus();
 }
@@ -271,12 +263,12 @@ absl::StatusOr<FederationClient::DrStatus> FederationClient::Dr(size_t datacente
     if (response.status != 200) return Unexpected(response);
   }
   const json::value status = ParseJson(response.body);
-  const json::value epoch = At(status, "/State/Epoch");
-  return DrStatus{.role = TextAt(status, "/Role"),
-                  .writable = At(status, "/Writable") == true,
-                  .in_sync = TextAt(status, "/Replication/State") == "replicating",
-                  .split_brain = !ItemsOf(At(status, "/SplitBrain")).empty(),
-                  .forced = At(status, "/State/Forced") == true,
+  const json::value epoch = JsonView(status).At("/State/Epoch").Value();
+  return DrStatus{.role = JsonView(status).At("/Role").Text(),
+                  .writable = JsonView(status).At("/Writable").IsTrue(),
+                  .in_sync = JsonView(status).At("/Replication/State").Text() == "replicating",
+                  .split_brain = !ItemsOf(JsonView(status).At("/SplitBrain").Value()).empty(),
+                  .forced = JsonView(status).At("/State/Forced").IsTrue(),
                   .epoch = epoch.is_int64() ? static_cast<uint64_t>(epoch.get_int64()) : 0};
 }
 

@@ -15,17 +15,14 @@
 #include "absl/strings/substitute.h"
 #include "core/base/status.h"
 #include "core/http/message.h"
-#include "core/mesh/defaults/json.h"
+#include "core/record/json_view.h"
 #include "net/grpc/ads_client.h"
 #include "sim/workloads/token_admin.h"
 
 namespace konsul::workloads {
 namespace {
 
-using central::AsObject;
-using central::ListOf;
-using central::ObjectOf;
-using central::TextOf;
+using record::JsonView;
 
 constexpr char kClusters[] = "type.googleapis.com/envoy.config.cluster.v3.Cluster";
 constexpr char kEndpoints[] = "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment";
@@ -86,8 +83,8 @@ absl::Status MeshProxy::Follow(const env::Env& env, env::Random& random) {
     KONSUL_ASSIGN_OR_RETURN(const boost::json::value response,
                             ads.Receive(impatient ? env.After(kSilenceMax) : Instant::Never()));
     connected = true;
-    const std::string type = TextOf(AsObject(response), "type_url");
-    Apply(type, AsObject(response));
+    const std::string type = JsonView(response)["type_url"].Text();
+    Apply(type, JsonView(response).Object());
     KONSUL_RETURN_IF_ERROR(env.Sleep(std::chrono::milliseconds(random.Below(300))));
     KONSUL_RETURN_IF_ERROR(Acknowledge(ads, type));
   }
@@ -121,17 +118,17 @@ absl::Status MeshProxy::Acknowledge(grpc::AdsClient& ads, const std::string& typ
 }
 
 void MeshProxy::Apply(const std::string& type, const boost::json::object& response) {
-  subscriptions_[type].nonce = TextOf(response, "nonce");
+  subscriptions_[type].nonce = JsonView(response, "nonce").Text();
   Resources& held = held_[type];
   if (!delta_ && (type == kClusters || type == kListeners)) held.clear();
-  for (const boost::json::value& each : ListOf(response, "resources")) {
+  for (const boost::json::value& each : JsonView(response, "resources").Array()) {
     const boost::json::object& json =
-        delta_ ? ObjectOf(AsObject(each), "resource") : AsObject(each);
-    held[TextOf(json, type == kEndpoints ? "cluster_name" : "name")] = {
-        TextOf(AsObject(each), "version"), json};
+        delta_ ? JsonView(each)["resource"].Object() : JsonView(each).Object();
+    held[JsonView(json, type == kEndpoints ? "cluster_name" : "name").Text()] = {
+        JsonView(each)["version"].Text(), json};
   }
-  for (const boost::json::value& name : ListOf(response, "removed_resources")) {
-    held.erase(central::AsText(name));
+  for (const boost::json::value& name : JsonView(response, "removed_resources").Array()) {
+    held.erase(JsonView(name).Text());
   }
 }
 
@@ -150,7 +147,7 @@ std::string MeshProxy::Roots() const { return Secret("roots", "validation_contex
 std::string MeshProxy::Secret(const std::string& name, const char* kind, const char* part) const {
   const auto found = Held(kSecrets).find(name);
   if (found == Held(kSecrets).end()) return "";
-  return TextOf(ObjectOf(ObjectOf(found->second.json, kind), part), "inline_string");
+  return JsonView(found->second.json, kind)[part]["inline_string"].Text();
 }
 
 std::set<uint64_t> MeshProxy::Guests() const {
@@ -169,9 +166,9 @@ std::set<uint64_t> MeshProxy::Guests() const {
 std::set<uint64_t> MeshProxy::Ports() const {
   std::set<uint64_t> ports;
   for (const auto& [name, assignment] : Held(kEndpoints)) {
-    for (const boost::json::value& locality : ListOf(assignment.json, "endpoints")) {
-      for (const boost::json::value& each : ListOf(AsObject(locality), "lb_endpoints")) {
-        if (TextOf(AsObject(each), "health_status") == "UNHEALTHY") continue;
+    for (const boost::json::value& locality : JsonView(assignment.json, "endpoints").Array()) {
+      for (const boost::json::value& each : JsonView(locality)["lb_endpoints"].Array()) {
+        if (JsonView(each)["health_status"].Text() == "UNHEALTHY") continue;
         ports.insert(
             each.at_pointer("/endpoint/address/socket_address/port_value").to_number<uint64_t>());
       }

@@ -21,8 +21,8 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/substitute.h"
 #include "cmd/node/node.h"
-#include "core/mesh/defaults/json.h"
 #include "core/record/json_reader.h"
+#include "core/record/json_view.h"
 #include "sim/pki.h"
 #include "sim/workloads/mesh_proxy.h"
 #include "sim/workloads/token_admin.h"
@@ -214,7 +214,7 @@ class MeshWorkload final : public Workload {
     const auto entries = Ask(env, 0, "GET", "/v1/config/service-intentions?consistent");
     if (!entries) return std::nullopt;
     if (entries->as_array().empty()) return Numbers();
-    const std::string name = central::AsText(entries->at_pointer("/0/Sources/0/Name"));
+    const std::string name = record::JsonView(entries->at_pointer("/0/Sources/0/Name")).Text();
     return Numbers{std::stoull(name.substr(name.find_first_of("0123456789")))};
   }
 

@@ -15,6 +15,7 @@
 #include "cmd/konsulctl/table.h"
 #include "core/base/escape.h"
 #include "core/base/status.h"
+#include "core/record/json_view.h"
 
 namespace konsul::ctl {
 namespace {
@@ -24,19 +25,10 @@ using flags::Kind;
 using Flags = std::vector<flags::Flag>;
 using Cells = std::vector<std::string>;
 using Query = std::vector<http::QueryParameter>;
+using record::JsonView;
 
 constexpr AclKind kAssignment = {"assignment", "assignments", "assignment", "ID"};
 constexpr AclKind kUser = {"user", "users", "user", "ID"};
-
-std::string Joined(const json::object& object, const char* key, const char* separator) {
-  Cells texts;
-  if (const json::value* list = object.if_contains(key); list != nullptr && list->is_array()) {
-    for (const json::value& each : list->get_array()) {
-      if (each.is_string()) texts.emplace_back(each.get_string());
-    }
-  }
-  return absl::StrJoin(texts, separator);
-}
 
 // Without fractions of a second.
 std::string TimeOf(const json::object& object, const char* key) {
@@ -75,7 +67,7 @@ constexpr View kAssignments = {
 constexpr View kUsers = {"ID,Auth Method,Name,Last Login,Groups", [](const json::object& each) {
                            return Cells{Text(each, "ID"), Text(each, "AuthMethod"),
                                         Text(each, "Name"), TimeOf(each, "LastLogin"),
-                                        Joined(each, "Groups", ", ")};
+                                        absl::StrJoin(JsonView(each, "Groups").Texts(), ", ")};
                          }};
 constexpr View kGroups = {"Auth Method,Name,Users", [](const json::object& each) {
                             return Cells{Text(each, "AuthMethod"), Text(each, "Name"),
@@ -92,9 +84,10 @@ constexpr View kSyncs = {"Auth Method,Interval,Last Success,Users,Changed,Remove
                          }};
 constexpr View kRoles = {"Role,Namespace,Expires,Path", [](const json::object& each) {
                            const std::string name_space = Text(each, "Namespace");
-                           return Cells{
-                               Text(each, "Name"), name_space.empty() ? "default" : name_space,
-                               TimeOf(each, "ExpirationTime"), Joined(each, "Path", " -> ")};
+                           return Cells{Text(each, "Name"),
+                                        name_space.empty() ? "default" : name_space,
+                                        TimeOf(each, "ExpirationTime"),
+                                        absl::StrJoin(JsonView(each, "Path").Texts(), " -> ")};
                          }};
 
 // The query parameters for the flags that are set.
@@ -203,7 +196,7 @@ absl::StatusOr<Outcome> Effective(Api& api, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const json::object all, CallAclObject(api, {.path = "/v1/acl/effective",
                                                                       .query = std::move(query)}));
   if (WantsJson(parsed)) return Outcome::Ok(PrettyJson(all));
-  const std::string groups = EscapeControls(Joined(all, "Groups", ", "));
+  const std::string groups = EscapeControls(absl::StrJoin(JsonView(all, "Groups").Texts(), ", "));
   std::string out = groups.empty() ? "" : absl::StrCat("Groups: ", groups, "\n\n");
   out += kRoles.Format(Objects(all, "Roles"));
   for (const json::object& policy : Objects(all, "Policies")) {

@@ -14,6 +14,7 @@
 #include "cmd/konsulctl/json.h"
 #include "core/base/escape.h"
 #include "core/base/utf8.h"
+#include "core/record/json_view.h"
 #include "core/record/text.h"
 
 namespace konsul::ctl::apply {
@@ -109,9 +110,7 @@ absl::Status Refusal(const Lines& problems) {
 }
 
 const json::value& At(const json::object& object, absl::string_view key) {
-  static const json::value kNull;
-  const json::value* value = object.if_contains({key.data(), key.size()});
-  return value != nullptr ? *value : kNull;
+  return record::JsonView(object, key).Value();
 }
 
 const json::object& ObjectAt(const json::object& object, absl::string_view key) {

@@ -30,13 +30,14 @@
 #include "core/base/status.h"
 #include "core/mesh/defaults/merge.h"
 #include "core/mesh/envoy/message.h"
+#include "core/record/json_view.h"
 
 namespace konsul::ctl {
 namespace {
 
 using envoy::Message;
-using envoy::View;
 using flags::Kind;
+using record::JsonView;
 
 constexpr uint16_t kGatewayPort = 443;
 
@@ -105,8 +106,8 @@ absl::StatusOr<std::string> FindProxy(Api& api, const std::string& kind,
   KONSUL_ASSIGN_OR_RETURN(const boost::json::value services, GetJson(api, "/v1/agent/services"));
   const bool sidecar = kind == "connect-proxy";
   std::vector<std::string> ids;
-  for (const auto& [id, service] : View(&services).Members()) {
-    const View owner = sidecar ? service["Proxy"]["DestinationServiceID"] : service["Service"];
+  for (const auto& [id, service] : JsonView(&services).Members()) {
+    const JsonView owner = sidecar ? service["Proxy"]["DestinationServiceID"] : service["Service"];
     if (service["Kind"].Text() != kind) continue;
     if (wanted.empty() || absl::EqualsIgnoreCase(owner.Text(), wanted)) ids.push_back(id);
   }

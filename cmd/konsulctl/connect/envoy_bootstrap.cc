@@ -15,13 +15,14 @@
 #include "core/base/status.h"
 #include "core/env/cidr.h"
 #include "core/mesh/envoy/message.h"
+#include "core/record/json_view.h"
 #include "re2/re2.h"
 
 namespace konsul::ctl {
 namespace {
 
 using envoy::Message;
-using envoy::View;
+using record::JsonView;
 
 absl::Status Faulty(absl::string_view key, absl::string_view why) {
   return absl::FailedPreconditionError(absl::StrCat(key, " in the proxy's Config: ", why));
@@ -100,7 +101,7 @@ absl::Status AddAdminListener(const std::string& name, const std::string& addres
   return absl::OkStatus();
 }
 
-absl::Status AddAdminListeners(const EnvoyBootstrap& from, View config, Message& bootstrap) {
+absl::Status AddAdminListeners(const EnvoyBootstrap& from, JsonView config, Message& bootstrap) {
   const std::string prometheus = config["envoy_prometheus_bind_addr"].Text();
   const std::string stats = config["envoy_stats_bind_addr"].Text();
   const std::string ready = config["envoy_ready_bind_addr"].Text(from.ready_address);
@@ -124,7 +125,7 @@ absl::Status AddAdminListeners(const EnvoyBootstrap& from, View config, Message&
                           bootstrap);
 }
 
-absl::Status AddSink(View config, const char* key, const char* type, const Variables& variables,
+absl::Status AddSink(JsonView config, const char* key, const char* type, const Variables& variables,
                      Message& bootstrap) {
   const std::string given = config[key].Text();
   if (given.empty()) return absl::OkStatus();
@@ -155,14 +156,14 @@ absl::Status AddSink(View config, const char* key, const char* type, const Varia
   return absl::OkStatus();
 }
 
-Message StatsConfig(const EnvoyBootstrap& from, View config, const std::string& service) {
+Message StatsConfig(const EnvoyBootstrap& from, JsonView config, const std::string& service) {
   Message stats("use_all_default_tags", true);
   std::set<std::string> names;
   const auto add = [&](const std::string& name, const char* how, const std::string& value) {
     if (names.insert(name).second)
       stats.Add("stats_tags", Message("tag_name", name).Set(how, value));
   };
-  for (const View tag : config["envoy_stats_tags"].List()) {
+  for (const JsonView tag : config["envoy_stats_tags"].List()) {
     const std::pair<std::string, std::string> parts =
         absl::StrSplit(tag.Text(), absl::MaxSplits('=', 1));
     add(parts.first, "fixed_value", parts.second.empty() ? "1" : parts.second);
@@ -188,7 +189,7 @@ Message StatsConfig(const EnvoyBootstrap& from, View config, const std::string& 
 }
 
 // Keys whose value is JSON: one object, or for a repeated field several, separated by commas.
-absl::Status AddEscapeHatches(View config, Message& bootstrap) {
+absl::Status AddEscapeHatches(JsonView config, Message& bootstrap) {
   struct Hatch {
     const char *key, *field;
     bool repeated;
@@ -204,9 +205,9 @@ absl::Status AddEscapeHatches(View config, Message& bootstrap) {
     if (text.empty()) continue;
     const auto parsed = envoy::ParseMessage(absl::StrCat("{\"list\":[", text, "]}"));
     if (!parsed) return Faulty(hatch.key, "not valid JSON");
-    for (const View each : View(parsed->json.if_contains("list")).List()) {
-      if (!each.json()->is_object()) return Faulty(hatch.key, "not a JSON object");
-      const Message message(each.json()->get_object());
+    for (const JsonView each : JsonView(parsed->json.if_contains("list")).List()) {
+      if (!each.Value().is_object()) return Faulty(hatch.key, "not a JSON object");
+      const Message message(each.Value().get_object());
       hatch.repeated ? bootstrap.Add(hatch.field, message) : bootstrap.Set(hatch.field, message);
     }
   }
@@ -218,7 +219,7 @@ absl::Status AddEscapeHatches(View config, Message& bootstrap) {
 absl::StatusOr<std::string> RenderBootstrap(const EnvoyBootstrap& from,
                                             const Variables& variables) {
   const boost::json::value registration = from.service;
-  const View service(&registration), config = service["Proxy"]["Config"];
+  const JsonView service(&registration), config = service["Proxy"]["Config"];
   if (!config["envoy_bootstrap_json_tpl"].Text().empty()) {
     return Faulty("envoy_bootstrap_json_tpl",
                   "not supported; remove it, and edit the output of -bootstrap instead");

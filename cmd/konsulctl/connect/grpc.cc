@@ -16,13 +16,14 @@
 #include "core/base/status.h"
 #include "core/env/network.h"
 #include "core/mesh/envoy/message.h"
+#include "core/record/json_view.h"
 
 namespace konsul::ctl {
 namespace {
 
 using envoy::Message;
-using envoy::View;
 using flags::Kind;
+using record::JsonView;
 
 // The key and its certificate share a file, so that they are replaced together.
 constexpr const char* kIdentityFile = "identity.pem";
@@ -45,7 +46,7 @@ absl::StatusOr<Outcome> RunBootstrap(Api& api, const flags::Parsed& parsed) {
   bool native = false;
   if (!id.empty()) {
     KONSUL_ASSIGN_OR_RETURN(const boost::json::value service, Registration(api, id));
-    native = View(&service)["Connect"]["Native"].Bool();
+    native = JsonView(&service)["Connect"]["Native"].Bool();
   }
   if (native != secure) {
     return absl::InvalidArgumentError(
@@ -97,7 +98,7 @@ absl::Status Refresh(Api& api, const flags::Parsed& parsed, const std::string& s
   KONSUL_ASSIGN_OR_RETURN(const boost::json::value roots,
                           GetJson(api, "/v1/agent/connect/ca/roots"));
   std::string trusted;
-  for (const View root : View(&roots)["Roots"].List()) trusted += root["RootCert"].Text();
+  for (const JsonView root : JsonView(&roots)["Roots"].List()) trusted += root["RootCert"].Text();
   if (trusted.empty() || Text(leaf, "CertPEM").empty()) return NotUnderstood();
   KONSUL_RETURN_IF_ERROR(WriteIfChanged(CertificatePath(parsed, kRootsFile), 0644, trusted));
   KONSUL_RETURN_IF_ERROR(WriteIfChanged(CertificatePath(parsed, kIdentityFile), 0600,
@@ -112,7 +113,7 @@ absl::StatusOr<Outcome> RunCerts(Api& api, client::Host& host, const flags::Pars
   KONSUL_RETURN_IF_ERROR(RunUntilSignal(api.env(), host, [&]() -> absl::Status {
     KONSUL_ASSIGN_OR_RETURN(const boost::json::value registration,
                             Registration(api, parsed.Get("service-id")));
-    const std::string service = View(&registration)["Service"].Text();
+    const std::string service = JsonView(&registration)["Service"].Text();
     client::Follower follower(api.env(), {.wait = 10s, .interval = 100ms, .backoff = {5s, 5s}});
     KONSUL_RETURN_IF_ERROR(Refresh(api, parsed, service, follower));
     while (!parsed.GetBool("once")) {

@@ -39,9 +39,9 @@
 #include "core/env/network.h"
 #include "core/fiber/scheduler.h"
 #include "core/http/message.h"
-#include "core/mesh/defaults/json.h"
 #include "core/mesh/proxycfg/manager.h"
 #include "core/mesh/proxycfg/snapshot.h"
+#include "core/record/json_view.h"
 #include "core/record/text.h"
 #include "net/proxy/proxy.h"
 
@@ -49,10 +49,8 @@ namespace konsul::ctl {
 namespace {
 
 namespace json = boost::json;
-using central::AsObject;
-using central::ObjectOf;
-using central::TextOf;
 using flags::Kind;
+using record::JsonView;
 
 constexpr char kLog[] = "proxy";
 constexpr Duration kRequestTimeout = 90s;  // longer than the manager's blocking queries
@@ -162,8 +160,8 @@ absl::StatusOr<std::string> SidecarOf(Api& api, const std::string& service) {
   KONSUL_ASSIGN_OR_RETURN(const json::object services, ParseObject(response.body));
   std::vector<std::string> ids;
   for (const auto& [id, each] : services) {
-    const json::object& proxy = ObjectOf(AsObject(each), "Proxy");
-    if (absl::EqualsIgnoreCase(TextOf(proxy, "DestinationServiceID"), service))
+    const json::object& proxy = JsonView(each)["Proxy"].Object();
+    if (absl::EqualsIgnoreCase(JsonView(proxy, "DestinationServiceID").Text(), service))
       ids.emplace_back(id);
   }
   if (ids.size() == 1) return ids.front();
@@ -228,8 +226,8 @@ absl::Status Put(Api& api, const std::string& path, std::string body = "") {
 
 // Registers the proxy, and again whenever the agent has lost it. Returns when it is cancelled.
 void KeepRegistered(const env::Env& env, Api& api, json::object service) {
-  const std::string check = TextOf(service, "ID") + "-ttl";
-  service["Name"] = TextOf(ObjectOf(service, "Proxy"), "DestinationServiceName") + "-proxy";
+  const std::string check = JsonView(service, "ID").Text() + "-ttl";
+  service["Name"] = JsonView(service, "Proxy")["DestinationServiceName"].Text() + "-proxy";
   service["Check"] = json::object{
       {"CheckID", check}, {"Name", "proxy heartbeat"}, {"TTL", "30s"}, {"Status", "passing"}};
   absl::Status status = absl::UnknownError("not registered");
@@ -272,7 +270,7 @@ class Runner {
     heartbeat_.Join();
     if (started_ && registers_) {
       const absl::Status status =
-          Put(api_, "/v1/agent/service/deregister/" + TextOf(AsObject(*identity_.service), "ID"));
+          Put(api_, "/v1/agent/service/deregister/" + JsonView(*identity_.service)["ID"].Text());
       if (!status.ok()) Report(LogLevel::kWarn, "cannot deregister", std::string(status.message()));
     }
     if (proxy_) proxy_->Drain(env_.After(kDrainTime));
@@ -313,8 +311,9 @@ class Runner {
     env_.logger.Info(kLog, "ready", {{"id", identity_.id}});
     reported_.clear();
     if (std::exchange(started_, true) || !registers_) return;
-    heartbeat_.Spawn("proxy-heartbeat",
-                     [this] { KeepRegistered(env_, *api_.Clone(), AsObject(*identity_.service)); });
+    heartbeat_.Spawn("proxy-heartbeat", [this] {
+      KeepRegistered(env_, *api_.Clone(), JsonView(*identity_.service).Object());
+    });
   }
 
   // Logs a problem once, and its end.

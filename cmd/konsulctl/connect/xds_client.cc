@@ -13,13 +13,14 @@
 #include "cmd/konsulctl/json.h"
 #include "core/base/status.h"
 #include "core/mesh/envoy/message.h"
+#include "core/record/json_view.h"
 #include "re2/re2.h"
 
 namespace konsul::ctl {
 namespace {
 
-using envoy::View;
 using flags::Kind;
+using record::JsonView;
 
 constexpr uint16_t kGrpcPort = 8502;
 constexpr Duration kProbeTimeout = 2s;
@@ -95,7 +96,7 @@ absl::StatusOr<XdsServer> FindXdsServer(Api& api, const flags::Parsed& parsed) {
   server.port_assumed = absl::IsPermissionDenied(self.status());
   if (server.port_assumed) return server;
   KONSUL_RETURN_IF_ERROR(self.status());
-  const View ports = View(&*self)["xDS"]["Ports"];
+  const JsonView ports = JsonView(&*self)["xDS"]["Ports"];
   const int64_t plain = ports["Plaintext"].Count(), secure = ports["TLS"].Count();
   if (plain == 0 && secure == 0) {
     return absl::FailedPreconditionError(

@@ -14,6 +14,7 @@
 #include "core/graphql/language/lexer.h"
 #include "core/graphql/resolvers/loader.h"
 #include "core/graphql/resolvers/schema.h"
+#include "core/record/json_view.h"
 
 namespace konsul::graph {
 namespace {
@@ -30,10 +31,7 @@ constexpr size_t kItemWork = 64;       // for Loader::Work
 Loader& LoaderOf(const Call& call) { return static_cast<Loader&>(call.context); }
 
 // Empty for anything but a string.
-absl::string_view Text(const json::value* value) {
-  if (value == nullptr || !value->is_string()) return {};
-  return {value->get_string().data(), value->get_string().size()};
-}
+absl::string_view Text(const json::value* value) { return record::JsonView(value).TextView(); }
 
 // Null if it is missing or null.
 const json::value* Given(const json::object& arguments, const char* name) {

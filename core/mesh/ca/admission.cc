@@ -20,10 +20,12 @@
 #include "core/base/time.h"
 #include "core/mesh/ca/records.h"
 #include "core/mesh/ca/runtime.h"
-#include "core/mesh/defaults/json.h"
+#include "core/record/json_view.h"
 
 namespace konsul::ca {
 namespace {
+
+using record::JsonView;
 
 constexpr int kShares = 10;  // each requester may take a tenth of the rate from the reserve
 constexpr double kStepNanosMax = 1e16;
@@ -39,10 +41,10 @@ std::set<std::string> NamesOf(const boost::json::object& entry, const std::strin
     names.insert(absl::StrCat("*.ingress.", each));
     names.insert(absl::StrCat("*.ingress.", datacenter, ".", each));
   }
-  for (const boost::json::value& listener : central::ListOf(entry, "Listeners")) {
-    for (const auto& service : central::ListOf(central::AsObject(listener), "Services")) {
-      for (const boost::json::value& each : central::ListOf(central::AsObject(service), "Hosts")) {
-        const std::string host = absl::AsciiStrToLower(central::AsText(each));
+  for (const boost::json::value& listener : JsonView(entry, "Listeners").Array()) {
+    for (const auto& service : JsonView(listener)["Services"].Array()) {
+      for (const boost::json::value& each : JsonView(service)["Hosts"].Array()) {
+        const std::string host = absl::AsciiStrToLower(JsonView(each).Text());
         names.insert(host.substr(0, host.find(':')));
       }
     }

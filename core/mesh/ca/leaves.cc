@@ -29,15 +29,15 @@
 #include "core/http/await.h"
 #include "core/http/message.h"
 #include "core/http/uri.h"
-#include "core/mesh/defaults/json.h"
 #include "core/record/json_reader.h"
+#include "core/record/json_view.h"
 #include "core/record/text.h"
 
 namespace konsul::ca {
 namespace {
 
 namespace json = boost::json;
-using central::TextOf;
+using record::JsonView;
 
 constexpr size_t kSigningMax = 4, kTokensMax = 8, kResponseBytesMax = 4 << 20;
 constexpr int kForbidden = 403, kTooManyRequests = 429;
@@ -51,7 +51,8 @@ constexpr Duration kUnused = 30min, kUnusedIfMissing = 1min;
 
 std::optional<WallTime> TimeOf(const json::object& object, const char* name) {
   absl::Time time;
-  if (!absl::ParseTime(absl::RFC3339_full, TextOf(object, name), &time, nullptr)) return {};
+  if (!absl::ParseTime(absl::RFC3339_full, JsonView(object, name).Text(), &time, nullptr))
+    return {};
   return WallTime{absl::ToUnixNanos(time)};
 }
 
@@ -144,13 +145,13 @@ void Leaves::FollowRoots() {
 
 bool Leaves::TakeRoots(const http::Response& response, uint64_t index) {
   json::value value = record::ParseJson(response.body).value_or(nullptr);
-  const json::object& roots = central::AsObject(value);
-  if (TextOf(roots, "ActiveRootID").empty()) return false;
+  const json::object& roots = JsonView(value).Object();
+  if (JsonView(roots, "ActiveRootID").Text().empty()) return false;
   if (value == roots_.value) return true;
-  active_root_ = TextOf(roots, "ActiveRootID");
+  active_root_ = JsonView(roots, "ActiveRootID").Text();
   root_ids_.clear();
-  for (const json::value& root : central::ListOf(roots, "Roots")) {
-    root_ids_.insert(TextOf(central::AsObject(root), "ID"));
+  for (const json::value& root : JsonView(roots, "Roots").Array()) {
+    root_ids_.insert(JsonView(root)["ID"].Text());
   }
   roots_.value = std::move(value);
   roots_.usable = true;
@@ -316,8 +317,8 @@ absl::Status Leaves::Install(Entry& entry, const std::string& signed_leaf) {
   const Instant received = env_.clock.Now();
   const WallTime received_wall = env_.clock.WallNow();
   const json::value parsed = record::ParseJson(signed_leaf).value_or(nullptr);
-  const json::object& leaf = central::AsObject(parsed);
-  const std::string root = TextOf(leaf, "RootID");
+  const json::object& leaf = JsonView(parsed).Object();
+  const std::string root = JsonView(leaf, "RootID").Text();
   const std::optional<WallTime> issued = TimeOf(leaf, "IssuedAt"),
                                 end = TimeOf(leaf, "ValidBefore");
   if (root.empty() || !issued || !end)
@@ -349,7 +350,7 @@ absl::Status Leaves::Install(Entry& entry, const std::string& signed_leaf) {
   json::object& shown = entry.value.emplace_object();
   for (const char* name : {"SerialNumber", "CertPEM", "PrivateKeyPEM", "Service", "ServiceURI",
                            "ValidAfter", "ValidBefore"}) {
-    shown[name] = TextOf(leaf, name);
+    shown[name] = JsonView(leaf, name).Text();
   }
   shown["PrivateKeyPEM"] = std::exchange(entry.key, "");
   shown["CreateIndex"] = entry.index;

@@ -24,6 +24,7 @@
 #include "core/fiber/mutex.h"
 #include "core/http/uri.h"
 #include "core/record/json_reader.h"
+#include "core/record/json_view.h"
 #include "core/record/text.h"
 
 namespace konsul::ca {
@@ -31,6 +32,7 @@ namespace {
 
 namespace json = boost::json;
 using Profile = env::Pki::Profile;
+using record::JsonView;
 
 class BuiltIn final : public Provider {
  public:
@@ -73,16 +75,6 @@ constexpr size_t kResponseBytesMax = 1 << 20;
 constexpr std::array<Duration, 4> kBackdates = {kClockSkew, 5min, 30s, 1s};
 constexpr char kServiceAccountToken[] = "/var/run/secrets/kubernetes.io/serviceaccount/token";
 
-const json::value* At(const json::value& value, const std::string& pointer) {
-  boost::system::error_code missing;
-  return value.find_pointer(pointer, missing);
-}
-
-std::string TextAt(const json::value& value, const std::string& pointer) {
-  const json::value* found = At(value, pointer);
-  return found != nullptr && found->is_string() ? std::string(found->get_string()) : "";
-}
-
 std::string Seconds(Duration duration) { return absl::StrCat(duration / 1s, "s"); }
 std::string RoleOf(Duration backdate) { return "konsul-leaf-" + Seconds(backdate); }
 
@@ -116,9 +108,9 @@ class Vault final : public Provider {
     KONSUL_ASSIGN_OR_RETURN(const json::value made,
                             Call("POST", mount + "/root/generate/internal", body));
     if (root.ok()) {
-      KONSUL_RETURN_IF_ERROR(
-          Call("POST", mount + "/config/issuers", {{"default", TextAt(made, "/data/issuer_id")}})
-              .status());
+      KONSUL_RETURN_IF_ERROR(Call("POST", mount + "/config/issuers",
+                                  {{"default", JsonView(made).At("/data/issuer_id").Text()}})
+                                 .status());
     }
     return DefaultRoot();
   }
@@ -143,15 +135,16 @@ class Vault final : public Provider {
     AddKeyType(body);
     KONSUL_ASSIGN_OR_RETURN(const json::value made,
                             Call("POST", mount + "/intermediate/generate/internal", body));
-    const absl::StatusOr<std::string> certificate = sign(TextAt(made, "/data/csr"));
+    const absl::StatusOr<std::string> certificate = sign(JsonView(made).At("/data/csr").Text());
     if (!certificate.ok()) {  // or each retry would leave a key behind
-      Call("DELETE", absl::StrCat(mount, "/key/", TextAt(made, "/data/key_id"))).IgnoreError();
+      Call("DELETE", absl::StrCat(mount, "/key/", JsonView(made).At("/data/key_id").Text()))
+          .IgnoreError();
       return certificate.status();
     }
     KONSUL_ASSIGN_OR_RETURN(
         const json::value stored,
         Call("POST", mount + "/intermediate/set-signed", {{"certificate", *certificate}}));
-    const std::string id = TextAt(stored, "/data/imported_issuers/0");
+    const std::string id = JsonView(stored).At("/data/imported_issuers/0").Text();
     if (id.empty()) return absl::UnavailableError("Vault has not imported the intermediate");
     return Issuer{*certificate, absl::StrCat(mount, "/issuer/", id)};
   }
@@ -182,7 +175,7 @@ class Vault final : public Provider {
   void Discard(const Issuer& intermediate) override {
     const absl::StatusOr<json::value> found = Call("GET", intermediate.key);
     if (!found.ok() || !Call("DELETE", intermediate.key).ok()) return;
-    Call("DELETE", vault_.intermediate_path + "/key/" + TextAt(*found, "/data/key_id"))
+    Call("DELETE", vault_.intermediate_path + "/key/" + JsonView(*found).At("/data/key_id").Text())
         .IgnoreError();
   }
 
@@ -232,10 +225,11 @@ class Vault final : public Provider {
       return absl::NotFoundError(found.status().message());
     }
     KONSUL_RETURN_IF_ERROR(found.status());
-    Issuer root{.key =
-                    absl::StrCat(vault_.root_path, "/issuer/", TextAt(*found, "/data/issuer_id"))};
+    Issuer root{.key = absl::StrCat(vault_.root_path, "/issuer/",
+                                    JsonView(*found).At("/data/issuer_id").Text())};
     for (int i = 0;; ++i) {
-      const std::string next = NormalizePem(TextAt(*found, absl::StrCat("/data/ca_chain/", i)));
+      const std::string next =
+          NormalizePem(JsonView(*found).At(absl::StrCat("/data/ca_chain/", i)).Text());
       if (next.empty()) return root;
       root.certificate += next;
     }
@@ -253,12 +247,12 @@ class Vault final : public Provider {
 
   absl::StatusOr<std::string> CertificateOf(const std::string& path, const json::object& body) {
     KONSUL_ASSIGN_OR_RETURN(const json::value response, Call("POST", path, body));
-    return NormalizePem(TextAt(response, "/data/certificate"));
+    return NormalizePem(JsonView(response).At("/data/certificate").Text());
   }
 
   void Schedule(const json::value& response) {
-    const json::value* lease = At(response, "/auth/lease_duration");
-    const int64_t seconds = lease != nullptr && lease->is_int64() ? lease->get_int64() : 0;
+    const json::value& lease = JsonView(response).At("/auth/lease_duration").Value();
+    const int64_t seconds = lease.is_int64() ? lease.get_int64() : 0;
     renew_at_ = env_.After(seconds <= 0 ? 1h : 1s * std::min<int64_t>(seconds, 86'400) / 3);
   }
 
@@ -275,7 +269,7 @@ class Vault final : public Provider {
     }
     KONSUL_ASSIGN_OR_RETURN(const json::value response,
                             Send("POST", "auth/" + vault_.login_path + "/login", body, ""));
-    const std::string token = TextAt(response, "/auth/client_token");
+    const std::string token = JsonView(response).At("/auth/client_token").Text();
     if (token.empty() || !absl::c_all_of(token, absl::ascii_isgraph)) {
       return absl::UnavailableError("the Vault login returned no token");
     }
@@ -330,12 +324,13 @@ class Vault final : public Provider {
     json::value parsed = record::ParseJson(response->body).value_or(nullptr);
     if (response->status / 100 == 2) return parsed;
     using enum absl::StatusCode;
-    return absl::Status(response->status == 400   ? kInvalidArgument
-                        : response->status == 403 ? kPermissionDenied
-                        : response->status == 404 ? kNotFound
-                                                  : kUnavailable,
-                        absl::StrCat("Vault returned ", response->status, " for ", method, " ",
-                                     path, ": ", TextAt(parsed, "/errors/0").substr(0, 512)));
+    return absl::Status(
+        response->status == 400   ? kInvalidArgument
+        : response->status == 403 ? kPermissionDenied
+        : response->status == 404 ? kNotFound
+                                  : kUnavailable,
+        absl::StrCat("Vault returned ", response->status, " for ", method, " ", path, ": ",
+                     JsonView(parsed).At("/errors/0").Text().substr(0, 512)));
   }
 
   const Config::Vault& vault_ = config.vault;

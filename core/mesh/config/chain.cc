@@ -24,20 +24,16 @@
 #include "core/mesh/config/chain_parts.h"
 #include "core/mesh/config/entry.h"
 #include "core/mesh/config/place.h"
-#include "core/mesh/defaults/json.h"
+#include "core/mesh/defaults/merge.h"
+#include "core/record/json_view.h"
 #include "core/record/text.h"
 
 namespace konsul::mesh {
 namespace {
 
 namespace json = boost::json;
-using central::AsObject;
-using central::IsEmpty;
-using central::ListOf;
-using central::MemberOf;
-using central::ObjectOf;
 using central::SetIfAny;
-using central::TextOf;
+using record::JsonView;
 
 constexpr Duration kDefaultConnectTimeout = 5s;
 constexpr char kTenancy[] = ".default.default";  // namespace and partition
@@ -50,18 +46,20 @@ struct Target {
   // With the members of a redirect, failover, route destination or split.
   Target With(const json::object& change) const {
     Target next = *this;
-    if (std::string name = TextOf(change, "Service"); !name.empty() && name != service) {
+    if (std::string name = JsonView(change, "Service").Text(); !name.empty() && name != service) {
       next = {std::move(name), "", datacenter};
     }
-    if (std::string name = TextOf(change, "ServiceSubset"); !name.empty()) next.subset = name;
-    if (std::string name = TextOf(change, "Datacenter"); !name.empty()) next.datacenter = name;
+    if (std::string name = JsonView(change, "ServiceSubset").Text(); !name.empty())
+      next.subset = name;
+    if (std::string name = JsonView(change, "Datacenter").Text(); !name.empty())
+      next.datacenter = name;
     return next;
   }
   friend bool operator==(const Target&, const Target&) = default;
 };
 
 Duration DurationOf(const json::object& object, absl::string_view name) {
-  return record::ParseDuration(TextOf(object, name)).value_or(Duration());
+  return record::ParseDuration(JsonView(object, name).Text()).value_or(Duration());
 }
 
 bool IsDefault(const json::object& resolver) {
@@ -91,7 +89,7 @@ class Compiler {
       protocol_ = customized_.protocol = request_.protocol;
     }
     KONSUL_ASSIGN_OR_RETURN(const json::object* defaults, Find(kServiceDefaults, request_.service));
-    const json::object& resolver = ObjectOf(nodes_.at(start), "Resolver");
+    const json::object& resolver = JsonView(nodes_.at(start), "Resolver").Object();
     json::object chain = {{"ServiceName", request_.service},
                           {"Namespace", "default"},
                           {"Partition", "default"},
@@ -99,9 +97,10 @@ class Compiler {
     SetIfAny(chain, "CustomizationHash", json::string(CustomizationHash(customized_)));
     SetIfAny(chain, "Default",
              resolver.contains("Default") &&
-                 TextOf(targets_.at(TextOf(resolver, "Target")), "Service") == request_.service);
+                 JsonView(targets_.at(JsonView(resolver, "Target").Text()), "Service").Text() ==
+                     request_.service);
     chain["Protocol"] = protocol_;
-    SetIfAny(chain, "ServiceMeta", MemberOf(*defaults, "Meta"));
+    SetIfAny(chain, "ServiceMeta", JsonView(*defaults, "Meta").Value());
     chain["StartNode"] = start;
     // Splitters that were only nested in others are left out.
     for (auto& [key, node] : nodes_) {
@@ -167,7 +166,7 @@ class Compiler {
     KONSUL_RETURN_IF_ERROR(NoteProtocol(own.service));
     const std::string name = own.service + kTenancy;
     path_.push_back("router:" + name);
-    json::array routes = ListOf(*router, "Routes");
+    json::array routes = JsonView(*router, "Routes").Array();
     routes.push_back(json::object{
         {"Match", json::object{{"HTTP", json::object{{"PathPrefix", "/"}}}}},
         {"Destination",
@@ -176,7 +175,7 @@ class Compiler {
     const std::string from = NameOf(kServiceRouter, own.service);
     for (json::value& route : routes) {
       KONSUL_ASSIGN_OR_RETURN(const std::string next,
-                              Next(own.With(ObjectOf(AsObject(route), "Destination")), from));
+                              Next(own.With(JsonView(route)["Destination"].Object()), from));
       routed_.insert(next);
       route = json::object{{"Definition", route}, {"NextNode", next}};
       KONSUL_RETURN_IF_ERROR(Charge(route.get_object()));
@@ -206,27 +205,27 @@ class Compiler {
     const std::string from = NameOf(kServiceSplitter, own.service);
     json::array splits;
     json::value balancer;
-    for (const json::value& each : ListOf(splitter, "Splits")) {
-      const json::object& definition = AsObject(each);
+    for (const json::value& each : JsonView(splitter, "Splits").Array()) {
+      const json::object& definition = JsonView(each).Object();
       const Target target = own.With(definition);
       KONSUL_ASSIGN_OR_RETURN(const std::string next,
                               absl::EqualsIgnoreCase(target.service, own.service)
                                   ? Resolver(target, from)
                                   : Next(target, from));
       const json::object& node = nodes_.at(next);
-      for (const json::value& inner : ListOf(node, "Splits")) {
-        splits.push_back(NestSplit(definition, AsObject(inner)));
+      for (const json::value& inner : JsonView(node, "Splits").Array()) {
+        splits.push_back(NestSplit(definition, JsonView(inner).Object()));
         KONSUL_RETURN_IF_ERROR(Charge(splits.back().get_object()));
       }
       if (!node.contains("Resolver")) continue;
       json::object split = {{"Definition", definition}};
-      SetIfAny(split, "Weight", MemberOf(definition, "Weight"));
+      SetIfAny(split, "Weight", JsonView(definition, "Weight").Value());
       split["NextNode"] = next;
       KONSUL_RETURN_IF_ERROR(Charge(split));
       splits.push_back(std::move(split));
       // A route has one hash policy, so the first one applies to all splits.
-      const json::object& candidate = ObjectOf(node, "LoadBalancer");
-      const std::string policy = TextOf(candidate, "Policy");
+      const json::object& candidate = JsonView(node, "LoadBalancer").Object();
+      const std::string policy = JsonView(candidate, "Policy").Text();
       if (balancer.is_null() && (policy == "ring_hash" || policy == "maglev")) {
         KONSUL_RETURN_IF_ERROR(Charge(candidate));
         balancer = candidate;
@@ -243,29 +242,31 @@ class Compiler {
     KONSUL_ASSIGN_OR_RETURN(const json::object* entry, Resolve(target, from));
     const std::string id = target.Id(), key = "resolver:" + id;
     if (nodes_.contains(key)) return key;
-    json::object resolver = {{"ConnectTimeout", MemberOf(targets_.at(id), "ConnectTimeout")}};
+    json::object resolver = {
+        {"ConnectTimeout", JsonView(targets_.at(id), "ConnectTimeout").Value()}};
     SetIfAny(resolver, "Default", IsDefault(*entry));
-    SetIfAny(resolver, "RequestTimeout", MemberOf(*entry, "RequestTimeout"));
+    SetIfAny(resolver, "RequestTimeout", JsonView(*entry, "RequestTimeout").Value());
     resolver["Target"] = id;
     KONSUL_ASSIGN_OR_RETURN(json::array failover, FailoverOf(target, *entry));
     if (!failover.empty()) Members(resolver, "Failover")["Targets"] = std::move(failover);
     json::object& node = nodes_[key];
     node = {{"Type", "resolver"}, {"Name", id}, {"Resolver", std::move(resolver)}};
-    SetIfAny(node, "LoadBalancer", MemberOf(*entry, "LoadBalancer"));
+    SetIfAny(node, "LoadBalancer", JsonView(*entry, "LoadBalancer").Value());
     KONSUL_RETURN_IF_ERROR(Charge(node));
     return key;
   }
 
   // The IDs of the targets. Their own failovers are not followed.
   absl::StatusOr<json::array> FailoverOf(const Target& own, const json::object& resolver) {
-    const json::object& all = ObjectOf(resolver, "Failover");
-    const json::object& failover = ObjectOf(all, all.contains(own.subset) ? own.subset : "*");
+    const json::object& all = JsonView(resolver, "Failover").Object();
+    const json::object& failover =
+        JsonView(all, all.contains(own.subset) ? own.subset : "*").Object();
     std::vector<Target> targets;
-    for (const json::value& datacenter : ListOf(failover, "Datacenters")) {
+    for (const json::value& datacenter : JsonView(failover, "Datacenters").Array()) {
       targets.push_back(own.With(failover).With({{"Datacenter", datacenter}}));
     }
-    for (const json::value& each : ListOf(failover, "Targets")) {
-      targets.push_back(own.With(AsObject(each)));
+    for (const json::value& each : JsonView(failover, "Targets").Array()) {
+      targets.push_back(own.With(JsonView(each).Object()));
     }
     if (targets.empty()) targets.push_back(own.With(failover));
     KONSUL_RETURN_IF_ERROR(Charge(targets.size() * own.service.size()));
@@ -291,11 +292,11 @@ class Compiler {
         return absl::FailedPreconditionError(absl::StrCat("detected circular resolver redirect: [",
                                                           absl::StrJoin(visited, " -> "), "]"));
       }
-      Target next = target.With(ObjectOf(*resolver, "Redirect"));
+      Target next = target.With(JsonView(*resolver, "Redirect").Object());
       if (next != target) {
         ++redirects;
       } else if (next.subset.empty()) {
-        next.subset = TextOf(*resolver, "DefaultSubset");
+        next.subset = JsonView(*resolver, "DefaultSubset").Text();
       }
       if (next == target) {
         KONSUL_RETURN_IF_ERROR(AddTarget(target, *resolver, from));
@@ -311,13 +312,13 @@ class Compiler {
                          const std::string& from) {
     const std::string id = target.Id();
     if (const auto known = targets_.find(id); known != targets_.end()) {
-      if (TextOf(known->second, "Service") == target.service) return absl::OkStatus();
+      if (JsonView(known->second, "Service").Text() == target.service) return absl::OkStatus();
       return Refusal(" has two targets with the ID ", InQuotes(id), "; rename a service or subset");
     }
     if (targets_.size() == kChainTargetsMax) {
       return Refusal(" has more than ", kChainTargetsMax, " targets");
     }
-    const json::object& subsets = ObjectOf(resolver, "Subsets");
+    const json::object& subsets = JsonView(resolver, "Subsets").Object();
     if (!target.subset.empty() && !subsets.contains(target.subset)) {
       return absl::FailedPreconditionError(
           absl::StrCat("service ", InQuotes(target.service), " does not have a subset named ",
@@ -329,7 +330,7 @@ class Compiler {
       timeout = customized_.connect_timeout = request_.connect_timeout;
     }
     KONSUL_ASSIGN_OR_RETURN(const json::object* defaults, Find(kServiceDefaults, target.service));
-    const std::string external = TextOf(*defaults, "ExternalSNI");
+    const std::string external = JsonView(*defaults, "ExternalSNI").Text();
     json::object gateway;
     if (external.empty()) {
       KONSUL_ASSIGN_OR_RETURN(const std::string mode, GatewayMode(*defaults));
@@ -346,7 +347,7 @@ class Compiler {
     shown["Partition"] = "default";
     shown["Datacenter"] = target.datacenter;
     shown["MeshGateway"] = std::move(gateway);
-    shown["Subset"] = ObjectOf(subsets, target.subset);
+    shown["Subset"] = JsonView(subsets, target.subset).Object();
     shown["ConnectTimeout"] = record::FormatDuration(timeout);
     SetIfAny(shown, "External", !external.empty());
     shown["SNI"] = external.empty() ? name : external;
@@ -367,7 +368,7 @@ class Compiler {
   static absl::Status CheckExternal(const std::string& service, const json::object& resolver) {
     for (const auto& [member, noun] :
          {std::pair("Redirect", "redirects"), {"Subsets", "subsets"}, {"Failover", "failover"}}) {
-      if (IsEmpty(MemberOf(resolver, member))) continue;
+      if (JsonView(resolver, member).IsEmpty()) continue;
       return absl::FailedPreconditionError(absl::StrCat("service ", InQuotes(service),
                                                         " has an external SNI set; cannot define ",
                                                         noun, " for external services"));

@@ -18,16 +18,13 @@
 #include "core/mesh/config/chain_parts.h"
 #include "core/mesh/config/entry.h"
 #include "core/mesh/config/place.h"
-#include "core/mesh/defaults/json.h"
+#include "core/record/json_view.h"
 
 namespace konsul::mesh {
 namespace {
 
 namespace json = boost::json;
-using central::AsObject;
-using central::ListOf;
-using central::ObjectOf;
-using central::TextOf;
+using record::JsonView;
 
 // Service names by their lower case.
 using Names = std::map<std::string, std::string>;
@@ -40,17 +37,17 @@ bool Add(Names& names, const std::string& name) {
 std::set<std::string> ReferencesOf(const json::object& entry) {
   std::set<std::string> services;
   const auto add = [&](const json::object& part) {
-    services.insert(absl::AsciiStrToLower(TextOf(part, "Service")));
+    services.insert(absl::AsciiStrToLower(JsonView(part, "Service").Text()));
   };
-  for (const json::value& route : ListOf(entry, "Routes")) {
-    add(ObjectOf(AsObject(route), "Destination"));
+  for (const json::value& route : JsonView(entry, "Routes").Array()) {
+    add(JsonView(route)["Destination"].Object());
   }
-  for (const json::value& split : ListOf(entry, "Splits")) add(AsObject(split));
-  add(ObjectOf(entry, "Redirect"));
-  for (const auto& failover : ObjectOf(entry, "Failover")) {
-    add(AsObject(failover.value()));
-    for (const json::value& each : ListOf(AsObject(failover.value()), "Targets")) {
-      add(AsObject(each));
+  for (const json::value& split : JsonView(entry, "Splits").Array()) add(JsonView(split).Object());
+  add(JsonView(entry, "Redirect").Object());
+  for (const auto& failover : JsonView(entry, "Failover").Object()) {
+    add(JsonView(failover.value()).Object());
+    for (const json::value& each : JsonView(failover.value())["Targets"].Array()) {
+      add(JsonView(each).Object());
     }
   }
   services.erase("");
@@ -63,7 +60,7 @@ absl::Status AddReferrers(Entries& entries, Names& affected) {
   for (const absl::string_view kind : {kServiceResolver, kServiceSplitter}) {
     KONSUL_RETURN_IF_ERROR(entries.ForEach(kind, [&](const json::object& entry) {
       for (const std::string& to : ReferencesOf(entry)) {
-        referrers[to].push_back(TextOf(entry, "Name"));
+        referrers[to].push_back(JsonView(entry, "Name").Text());
       }
       return absl::OkStatus();
     }));
@@ -82,7 +79,7 @@ absl::Status AddReferrers(Entries& entries, Names& affected) {
   Names routed;
   KONSUL_RETURN_IF_ERROR(entries.ForEach(kServiceRouter, [&](const json::object& entry) {
     for (const std::string& to : ReferencesOf(entry)) {
-      if (affected.contains(to)) Add(routed, TextOf(entry, "Name"));
+      if (affected.contains(to)) Add(routed, JsonView(entry, "Name").Text());
     }
     return absl::OkStatus();
   }));
@@ -91,10 +88,10 @@ absl::Status AddReferrers(Entries& entries, Names& affected) {
 }
 
 absl::Status CheckIntentions(Entries& entries, const json::object& intentions) {
-  const std::string service = TextOf(intentions, "Name");
-  const bool l7 = absl::c_any_of(ListOf(intentions, "Sources"), [](const json::value& source) {
-    return !ListOf(AsObject(source), "Permissions").empty();
-  });
+  const std::string service = JsonView(intentions, "Name").Text();
+  const bool l7 = absl::c_any_of(
+      JsonView(intentions, "Sources").Array(),
+      [](const json::value& source) { return !JsonView(source)["Permissions"].Array().empty(); });
   if (!l7 || service == "*") return absl::OkStatus();
   KONSUL_ASSIGN_OR_RETURN(const ChainOutline chain, OutlineOf(entries, service));
   if (IsHttp(chain.protocol)) return absl::OkStatus();
@@ -107,10 +104,10 @@ absl::Status CheckIntentions(Entries& entries, const json::object& intentions) {
 // has become HTTP without routing: otherwise neither protocol could be changed first.
 absl::Status CheckIngress(Entries& entries, const json::object& gateway, const Names* affected,
                           bool strict) {
-  for (const json::value& listener : ListOf(gateway, "Listeners")) {
-    const std::string protocol = TextOf(AsObject(listener), "Protocol");
-    for (const json::value& each : ListOf(AsObject(listener), "Services")) {
-      const std::string service = TextOf(AsObject(each), "Name");
+  for (const json::value& listener : JsonView(gateway, "Listeners").Array()) {
+    const std::string protocol = JsonView(listener)["Protocol"].Text();
+    for (const json::value& each : JsonView(listener)["Services"].Array()) {
+      const std::string service = JsonView(each)["Name"].Text();
       if (service == "*") continue;
       if (affected != nullptr && !affected->contains(absl::AsciiStrToLower(service))) continue;
       KONSUL_ASSIGN_OR_RETURN(const ChainOutline chain, OutlineOf(entries, service));
@@ -118,7 +115,7 @@ absl::Status CheckIngress(Entries& entries, const json::object& gateway, const N
       return absl::FailedPreconditionError(
           absl::StrCat("service ", InQuotes(service), " has protocol ", InQuotes(chain.protocol),
                        ", which does not match defined listener protocol ", InQuotes(protocol),
-                       " (in ", NameOf(kIngressGateway, TextOf(gateway, "Name")), ")"));
+                       " (in ", NameOf(kIngressGateway, JsonView(gateway, "Name").Text()), ")"));
     }
   }
   return absl::OkStatus();
@@ -126,7 +123,7 @@ absl::Status CheckIngress(Entries& entries, const json::object& gateway, const N
 
 absl::Status CheckGateway(Entries& entries, absl::string_view kind, const json::object& gateway) {
   const absl::string_view other = kind == kIngressGateway ? kTerminatingGateway : kIngressGateway;
-  const std::string name = TextOf(gateway, "Name");
+  const std::string name = JsonView(gateway, "Name").Text();
   KONSUL_ASSIGN_OR_RETURN(const json::object* clash, entries.Find(other, name));
   if (clash == nullptr) return CheckIngress(entries, gateway, nullptr, true);
   return absl::FailedPreconditionError(
@@ -138,7 +135,7 @@ absl::Status CheckAll(Entries& entries) {
   Names services;
   for (const absl::string_view kind : {kServiceResolver, kServiceSplitter, kServiceRouter}) {
     KONSUL_RETURN_IF_ERROR(entries.ForEach(kind, [&](const json::object& entry) {
-      const std::string name = TextOf(entry, "Name");
+      const std::string name = JsonView(entry, "Name").Text();
       return Add(services, name) ? OutlineOf(entries, name).status() : absl::OkStatus();
     }));
   }

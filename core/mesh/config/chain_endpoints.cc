@@ -27,9 +27,9 @@
 #include "core/mesh/config/request.h"
 #include "core/mesh/config/service_config.h"
 #include "core/mesh/config/store.h"
-#include "core/mesh/defaults/json.h"
 #include "core/mesh/defaults/merge.h"
 #include "core/record/json_reader.h"
+#include "core/record/json_view.h"
 #include "core/record/text.h"
 #include "core/state/meta.h"
 #include "core/state/table.h"
@@ -40,6 +40,7 @@ namespace konsul::mesh {
 namespace {
 
 namespace json = boost::json;
+using record::JsonView;
 
 constexpr size_t kProtocolBytesMax = 64;
 
@@ -52,7 +53,7 @@ absl::Status Undecodable(absl::string_view name, absl::string_view expected) {
 absl::StatusOr<json::value> Member(const json::value& parent, absl::string_view parent_name,
                                    absl::string_view name) {
   if (!parent.is_null() && !parent.is_object()) return Undecodable(parent_name, "a JSON object");
-  for (const auto& [key, value] : central::AsObject(parent)) {
+  for (const auto& [key, value] : JsonView(parent).Object()) {
     if (absl::EqualsIgnoreCase(absl::StrReplaceAll(std::string(key), {{"_", ""}}), name)) {
       return value;
     }
@@ -79,15 +80,15 @@ absl::Status ReadOverrides(const http::Request& request, ChainRequest& chain) {
   if (!protocol.is_string() || protocol.get_string().size() > kProtocolBytesMax) {
     return Undecodable("OverrideProtocol", "the name of a protocol");
   }
-  chain.protocol = central::AsText(protocol);
+  chain.protocol = JsonView(protocol).Text();
   if (mode != "" && mode != "none" && mode != "local" && mode != "remote") {
     return absl::InvalidArgumentError("Invalid OverrideMeshGateway.Mode parameter");
   }
-  chain.mesh_gateway = central::AsText(mode);
+  chain.mesh_gateway = JsonView(mode).Text();
   const std::optional<Duration> duration = timeout == "" ? Duration()
                                            : timeout.is_int64()
                                                ? Duration(timeout.get_int64())
-                                               : record::ParseDuration(central::AsText(timeout));
+                                               : record::ParseDuration(JsonView(timeout).Text());
   if (!duration) return Undecodable("OverrideConnectTimeout", "a duration such as \"5s\"");
   chain.connect_timeout = *duration;
   return absl::OkStatus();

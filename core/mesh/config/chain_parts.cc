@@ -18,17 +18,15 @@
 #include "core/mesh/config/chain.h"
 #include "core/mesh/config/entry.h"
 #include "core/mesh/config/place.h"
-#include "core/mesh/defaults/json.h"
+#include "core/mesh/defaults/merge.h"
+#include "core/record/json_view.h"
 
 namespace konsul::mesh {
 namespace {
 
 namespace json = boost::json;
-using central::ListOf;
-using central::MemberOf;
-using central::ObjectOf;
 using central::SetIfAny;
-using central::TextOf;
+using record::JsonView;
 
 // FNV-1 with 64 bits.
 uint64_t Hash(absl::string_view bytes) {
@@ -48,7 +46,7 @@ uint64_t HashField(absl::string_view name, uint64_t value) {
 }
 
 float WeightOf(const json::object& split) {
-  const json::value& weight = MemberOf(split, "Weight");
+  const json::value& weight = JsonView(split, "Weight").Value();
   return weight.is_number() ? static_cast<float>(weight.to_number<double>()) : 0;
 }
 
@@ -75,20 +73,20 @@ json::object NestSplit(const json::object& outer, json::object inner) {
   const float weight = WeightOf(outer) * WeightOf(inner) / 100;
   inner.erase("Weight");
   SetIfAny(inner, "Weight", std::round(static_cast<double>(weight * 100)) / 100);
-  json::object definition = ObjectOf(inner, "Definition");
+  json::object definition = JsonView(inner, "Definition").Object();
   for (const char* side : {"RequestHeaders", "ResponseHeaders"}) {
-    json::object merged = ObjectOf(outer, side);
-    const json::object& own = ObjectOf(definition, side);
+    json::object merged = JsonView(outer, side).Object();
+    const json::object& own = JsonView(definition, side).Object();
     for (const char* operation : {"Add", "Set"}) {
-      json::object headers = ObjectOf(merged, operation);
-      for (const auto& [name, value] : ObjectOf(own, operation)) headers[name] = value;
+      json::object headers = JsonView(merged, operation).Object();
+      for (const auto& [name, value] : JsonView(own, operation).Object()) headers[name] = value;
       SetIfAny(merged, operation, std::move(headers));
     }
-    json::array removed = ListOf(merged, "Remove");
+    json::array removed = JsonView(merged, "Remove").Array();
     std::set<std::string> known;
-    for (const json::value& name : removed) known.insert(central::AsText(name));
-    for (const json::value& name : ListOf(own, "Remove")) {
-      if (known.insert(central::AsText(name)).second) removed.push_back(name);
+    for (const json::value& name : removed) known.insert(JsonView(name).Text());
+    for (const json::value& name : JsonView(own, "Remove").Array()) {
+      if (known.insert(JsonView(name).Text()).second) removed.push_back(name);
     }
     SetIfAny(merged, "Remove", std::move(removed));
     SetIfAny(definition, side, std::move(merged));
@@ -103,10 +101,10 @@ bool IsHttp(absl::string_view protocol) {
 
 absl::StatusOr<std::string> ProtocolOf(Entries& entries, absl::string_view service) {
   KONSUL_ASSIGN_OR_RETURN(const json::object* defaults, entries.Find(kServiceDefaults, service));
-  std::string protocol = defaults == nullptr ? "" : TextOf(*defaults, "Protocol");
+  std::string protocol = defaults == nullptr ? "" : JsonView(*defaults, "Protocol").Text();
   if (protocol.empty()) {
     KONSUL_ASSIGN_OR_RETURN(const json::object* global, entries.Find(kProxyDefaults, "global"));
-    if (global != nullptr) protocol = TextOf(ObjectOf(*global, "Config"), "protocol");
+    if (global != nullptr) protocol = JsonView(*global, "Config")["protocol"].Text();
   }
   return protocol.empty() ? "tcp" : absl::AsciiStrToLower(protocol);
 }
@@ -117,8 +115,8 @@ absl::StatusOr<ChainOutline> OutlineOf(Entries& entries, absl::string_view servi
                                 .datacenter = "dc1",
                                 .trust_domain = "00000000-0000-0000-0000-000000000000.consul"};
   KONSUL_ASSIGN_OR_RETURN(const json::object chain, CompileChain(entries, request));
-  return ChainOutline{TextOf(chain, "Protocol"),
-                      !TextOf(chain, "StartNode").starts_with("resolver:")};
+  return ChainOutline{JsonView(chain, "Protocol").Text(),
+                      !JsonView(chain, "StartNode").Text().starts_with("resolver:")};
 }
 
 }  // namespace konsul::mesh

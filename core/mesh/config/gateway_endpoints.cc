@@ -36,8 +36,9 @@
 #include "core/mesh/config/gateways.h"
 #include "core/mesh/config/request.h"
 #include "core/mesh/config/store.h"
-#include "core/mesh/defaults/json.h"
+#include "core/mesh/defaults/merge.h"
 #include "core/record/codec.h"
+#include "core/record/json_view.h"
 #include "core/record/json_writer.h"
 #include "core/state/meta.h"
 #include "core/state/table.h"
@@ -49,10 +50,7 @@ namespace {
 
 namespace json = boost::json;
 using api::FrozenTables;
-using central::AsObject;
-using central::ListOf;
-using central::MemberOf;
-using central::TextOf;
+using record::JsonView;
 using state::Table;
 
 constexpr size_t kResponseBytesMax = 32 << 20;
@@ -97,12 +95,13 @@ absl::StatusOr<Candidates> FindCandidates(api::Call& call, api::Query query) {
   return found;
 }
 
-bool IsWildcard(const json::value& service) { return TextOf(AsObject(service), "Name") == "*"; }
+bool IsWildcard(const json::value& service) { return JsonView(service)["Name"].Text() == "*"; }
 
 // The listeners of an ingress gateway, or a terminating gateway itself: each has Services.
 std::vector<const json::object*> OwnersOf(const json::object& gateway) {
   std::vector<const json::object*> owners = {&gateway};
-  for (const json::value& each : ListOf(gateway, "Listeners")) owners.push_back(&AsObject(each));
+  for (const json::value& each : JsonView(gateway, "Listeners").Array())
+    owners.push_back(&JsonView(each).Object());
   return owners;
 }
 
@@ -134,14 +133,14 @@ absl::StatusOr<Links> LinksOf(const json::object& gateway, const Candidates& can
   Names protocols;
   Links links;
   for (const json::object* owner : OwnersOf(gateway)) {
-    const int64_t* port = MemberOf(*owner, "Port").if_int64();
+    const int64_t* port = JsonView(*owner, "Port").Value().if_int64();
     const auto key_of = [&](const std::string& name) {
       return std::pair(absl::AsciiStrToLower(name), port == nullptr ? 0 : *port);
     };
     const bool listener = owner != &gateway;
-    for (const json::value& each : ListOf(*owner, "Services")) {
+    for (const json::value& each : JsonView(*owner, "Services").Array()) {
       if (!IsWildcard(each)) {
-        const std::string name = TextOf(AsObject(each), "Name");
+        const std::string name = JsonView(each)["Name"].Text();
         links.insert_or_assign(key_of(name), Link{name, owner, &each});
         continue;
       }
@@ -150,7 +149,7 @@ absl::StatusOr<Links> LinksOf(const json::object& gateway, const Candidates& can
         if (listener && !protocols.contains(key)) {
           KONSUL_ASSIGN_OR_RETURN(protocols[key], WildcardProtocolOf(entries, name));
         }
-        if (listener && protocols[key] != TextOf(*owner, "Protocol")) continue;
+        if (listener && protocols[key] != JsonView(*owner, "Protocol").Text()) continue;
         links.emplace(key_of(name), Link{name, owner, &each});
         if (links.size() * kLinkBytesMin > kResponseBytesMax) return TooLarge();
       }
@@ -160,17 +159,18 @@ absl::StatusOr<Links> LinksOf(const json::object& gateway, const Candidates& can
 }
 
 json::object Show(const json::object& gateway, const Link& link) {
-  json::object row = {{"Gateway", json::object{{"Name", MemberOf(gateway, "Name")}}},
+  json::object row = {{"Gateway", json::object{{"Name", JsonView(gateway, "Name").Value()}}},
                       {"Service", json::object{{"Name", link.service}}},
-                      {"GatewayKind", MemberOf(gateway, "Kind")}};
+                      {"GatewayKind", JsonView(gateway, "Kind").Value()}};
   for (const char* name : {"Port", "Protocol"}) {
-    central::SetIfAny(row, name, MemberOf(*link.owner, name));
+    central::SetIfAny(row, name, JsonView(*link.owner, name).Value());
   }
   for (const char* name : {"Hosts", "CAFile", "CertFile", "KeyFile", "SNI"}) {
-    central::SetIfAny(row, name, MemberOf(AsObject(*link.settings), name));
+    central::SetIfAny(row, name, JsonView(*link.settings)[name].Value());
   }
   central::SetIfAny(row, "FromWildcard", IsWildcard(*link.settings));
-  for (const char* name : {"CreateIndex", "ModifyIndex"}) row[name] = MemberOf(gateway, name);
+  for (const char* name : {"CreateIndex", "ModifyIndex"})
+    row[name] = JsonView(gateway, name).Value();
   return row;
 }
 
@@ -185,7 +185,7 @@ api::Answer GatewayServices(api::Call& call) {
     StoredEntries entries(watched);
     KONSUL_ASSIGN_OR_RETURN(gateway, FindGateway(entries, call.rest));
     for (const json::object* owner : OwnersOf(gateway)) {
-      wildcard |= absl::c_any_of(ListOf(*owner, "Services"), &IsWildcard);
+      wildcard |= absl::c_any_of(JsonView(*owner, "Services").Array(), &IsWildcard);
     }
     if (!wildcard) return entries.index();
     watched.Widen();
@@ -224,8 +224,8 @@ api::Answer MeshServices(api::Call& call) {
   Names& names = found.in_mesh;
   KONSUL_RETURN_IF_ERROR(
       StoredEntries(*found.tables).ForEach(kTerminatingGateway, [&](const json::object& gateway) {
-        for (const json::value& each : ListOf(gateway, "Services")) {
-          const std::string name = TextOf(AsObject(each), "Name");
+        for (const json::value& each : JsonView(gateway, "Services").Array()) {
+          const std::string name = JsonView(each)["Name"].Text();
           if (name == "*") {
             names.merge(found.plain);
           } else {

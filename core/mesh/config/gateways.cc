@@ -29,8 +29,8 @@
 #include "core/mesh/config/chain_parts.h"
 #include "core/mesh/config/entry.h"
 #include "core/mesh/config/store.h"
-#include "core/mesh/defaults/json.h"
 #include "core/record/codec.h"
+#include "core/record/json_view.h"
 #include "core/record/json_writer.h"
 #include "core/state/keys.h"
 #include "core/state/rows.h"
@@ -44,9 +44,7 @@ namespace {
 namespace json = boost::json;
 using api::FrozenTables;
 using catalog::Service;
-using central::AsObject;
-using central::ListOf;
-using central::TextOf;
+using record::JsonView;
 using state::Table;
 using Keys = std::vector<std::string>;  // in kServices
 using Predicate = std::function<bool(const Service&)>;
@@ -66,8 +64,8 @@ bool IsConnected(const Service& instance, absl::string_view service) {
 
 // Whether Services of a terminating gateway or an ingress listener has this name.
 bool Lists(const json::object& owner, absl::string_view name) {
-  return absl::c_any_of(ListOf(owner, "Services"), [&](const json::value& each) {
-    return absl::EqualsIgnoreCase(TextOf(AsObject(each), "Name"), name);
+  return absl::c_any_of(JsonView(owner, "Services").Array(), [&](const json::value& each) {
+    return absl::EqualsIgnoreCase(JsonView(each)["Name"].Text(), name);
   });
 }
 
@@ -164,7 +162,7 @@ absl::StatusOr<InstanceList> ListConnected(api::Call& call, const std::string& s
   if (call.node.scope == 0 && service != "*") {
     KONSUL_RETURN_IF_ERROR(
         StoredEntries(tables).ForEach(kTerminatingGateway, [&](const json::object& gateway) {
-          const std::string name = state::ServiceNameKey(TextOf(gateway, "Name"));
+          const std::string name = state::ServiceNameKey(JsonView(gateway, "Name").Text());
           if (Lists(gateway, service)) gateways.insert(name);
           if (Lists(gateway, "*")) wildcards.insert(name);
           return absl::OkStatus();
@@ -201,11 +199,11 @@ absl::StatusOr<InstanceList> ListIngress(api::Call& call, const std::string& ser
   KONSUL_ASSIGN_OR_RETURN(const std::string protocol, WildcardProtocolOf(entries, service));
   std::set<std::string> gateways;
   KONSUL_RETURN_IF_ERROR(entries.ForEach(kIngressGateway, [&](const json::object& gateway) {
-    for (const json::value& each : ListOf(gateway, "Listeners")) {
-      const json::object& listener = AsObject(each);
+    for (const json::value& each : JsonView(gateway, "Listeners").Array()) {
+      const json::object& listener = JsonView(each).Object();
       if ((service != "*" && Lists(listener, service)) ||
-          (in_mesh && TextOf(listener, "Protocol") == protocol && Lists(listener, "*"))) {
-        gateways.insert(state::ServiceNameKey(TextOf(gateway, "Name")));
+          (in_mesh && JsonView(listener, "Protocol").Text() == protocol && Lists(listener, "*"))) {
+        gateways.insert(state::ServiceNameKey(JsonView(gateway, "Name").Text()));
       }
     }
     return absl::OkStatus();

@@ -31,10 +31,10 @@
 #include "core/mesh/config/request.h"
 #include "core/mesh/config/service_config.h"
 #include "core/mesh/config/store.h"
-#include "core/mesh/defaults/json.h"
 #include "core/mesh/defaults/merge.h"
 #include "core/record/json.h"
 #include "core/record/json_reader.h"
+#include "core/record/json_view.h"
 #include "core/record/json_writer.h"
 #include "core/state/table_store.h"
 #include "core/state/watch_index.h"
@@ -56,7 +56,7 @@ catalog::WriteInstance Merging(catalog::WriteInstance write) {
       StoredEntries entries(tables);
       KONSUL_ASSIGN_OR_RETURN(const json::object config, ResolveConfig(entries, subject));
       central::Merge(config, service);
-      instance.proxy.assign(json::serialize(central::ObjectOf(service, "Proxy")));
+      instance.proxy.assign(json::serialize(record::JsonView(service, "Proxy").Object()));
     }
     return write(tables, std::move(node), std::move(instance), out);
   };

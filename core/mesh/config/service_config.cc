@@ -18,17 +18,16 @@
 #include "core/base/status.h"
 #include "core/base/time.h"
 #include "core/mesh/config/entry.h"
-#include "core/mesh/defaults/json.h"
 #include "core/mesh/defaults/merge.h"
+#include "core/record/json_view.h"
 #include "core/record/text.h"
 
 namespace konsul::mesh {
 namespace {
 
 namespace json = boost::json;
-using central::MemberOf;
-using central::ObjectOf;
 using central::SetIfAny;
+using record::JsonView;
 
 // A member of an entry, and its key in the Config of a registration.
 using Keys = std::initializer_list<std::pair<const char*, const char*>>;
@@ -49,14 +48,14 @@ void AddUpstreamConfig(const json::object& from, const char* mode_key, json::obj
         {"EnvoyListenerJSON", "envoy_listener_json"},
         {"EnvoyClusterJSON", "envoy_cluster_json"}},
        config);
-  SetIfAny(config, mode_key, MemberOf(from, "MeshGateway"));
+  SetIfAny(config, mode_key, JsonView(from, "MeshGateway").Value());
   json::object limits, passive;
-  Copy(ObjectOf(from, "Limits"),
+  Copy(JsonView(from, "Limits").Object(),
        {{"MaxConnections", "max_connections"},
         {"MaxPendingRequests", "max_pending_requests"},
         {"MaxConcurrentRequests", "max_concurrent_requests"}},
        limits);
-  Copy(ObjectOf(from, "PassiveHealthCheck"),
+  Copy(JsonView(from, "PassiveHealthCheck").Object(),
        {{"Interval", "interval"},
         {"MaxFailures", "max_failures"},
         {"EnforcingConsecutive5xx", "enforcing_consecutive_5xx"},
@@ -64,7 +63,7 @@ void AddUpstreamConfig(const json::object& from, const char* mode_key, json::obj
         {"BaseEjectionTime", "base_ejection_time"}},
        passive);
   for (const char* key : {"interval", "base_ejection_time"}) {
-    if (const int64_t* nanoseconds = MemberOf(passive, key).if_int64()) {
+    if (const int64_t* nanoseconds = JsonView(passive, key).Value().if_int64()) {
       passive[key] = record::FormatDuration(Duration(*nanoseconds));
     }
   }
@@ -77,19 +76,19 @@ absl::StatusOr<json::object> ResolveUpstreams(Entries& entries, const central::S
                                               const json::object& base,
                                               const json::object& settings) {
   std::map<std::string, const json::object*> overrides;
-  for (const json::value& each : central::ListOf(settings, "Overrides")) {
-    const json::object& one = central::AsObject(each);
-    overrides[absl::AsciiStrToLower(central::TextOf(one, "Name"))] = &one;
+  for (const json::value& each : JsonView(settings, "Overrides").Array()) {
+    const json::object& one = JsonView(each).Object();
+    overrides[absl::AsciiStrToLower(JsonView(one, "Name").Text())] = &one;
   }
   json::object all, wildcard = base;
-  AddUpstreamConfig(ObjectOf(settings, "Defaults"), "mesh_gateway", wildcard);
+  AddUpstreamConfig(JsonView(settings, "Defaults").Object(), "mesh_gateway", wildcard);
   all["*"] = std::move(wildcard);
   size_t bytes = 0;
   for (const std::string& name : subject.upstreams) {
     json::object config = base;
     KONSUL_ASSIGN_OR_RETURN(const json::object* own, entries.Find(kServiceDefaults, name));
-    if (own != nullptr) SetIfAny(config, "protocol", MemberOf(*own, "Protocol"));
-    AddUpstreamConfig(ObjectOf(settings, "Defaults"), "mesh_gateway", config);
+    if (own != nullptr) SetIfAny(config, "protocol", JsonView(*own, "Protocol").Value());
+    AddUpstreamConfig(JsonView(settings, "Defaults").Object(), "mesh_gateway", config);
     if (const auto found = overrides.find(absl::AsciiStrToLower(name)); found != overrides.end()) {
       AddUpstreamConfig(*found->second, "mesh_gateway_override", config);
     }
@@ -114,7 +113,7 @@ absl::StatusOr<json::object> ResolveConfig(Entries& entries, const central::Subj
   KONSUL_ASSIGN_OR_RETURN(const json::object* own, entries.Find(kServiceDefaults, subject.service));
   if (global == nullptr) global = &none;
   if (own == nullptr) own = &none;
-  json::object config = ObjectOf(*global, "Config");
+  json::object config = JsonView(*global, "Config").Object();
   Copy(*own,
        {{"Protocol", "protocol"},
         {"BalanceInboundConnections", "balance_inbound_connections"},
@@ -124,22 +123,22 @@ absl::StatusOr<json::object> ResolveConfig(Entries& entries, const central::Subj
        config);
   json::object resolved = {{"ProxyConfig", std::move(config)}};
   for (const char* name : {"MeshGateway", "Expose", "TransparentProxy"}) {
-    json::object merged = ObjectOf(*global, name);
-    for (const auto& [key, value] : ObjectOf(*own, name)) {
-      if (!central::IsEmpty(value)) merged[key] = value;
+    json::object merged = JsonView(*global, name).Object();
+    for (const auto& [key, value] : JsonView(*own, name).Object()) {
+      if (!JsonView(value).IsEmpty()) merged[key] = value;
     }
     resolved[name] = std::move(merged);
   }
   for (const char* name : {"Mode", "MutualTLSMode", "AccessLogs"}) {
-    SetIfAny(resolved, name, MemberOf(*global, name));
-    SetIfAny(resolved, name, MemberOf(*own, name));
+    SetIfAny(resolved, name, JsonView(*global, name).Value());
+    SetIfAny(resolved, name, JsonView(*own, name).Value());
   }
   json::object base;
-  SetIfAny(base, "protocol", MemberOf(ObjectOf(*global, "Config"), "protocol"));
-  SetIfAny(base, "mesh_gateway", MemberOf(resolved, "MeshGateway"));
+  SetIfAny(base, "protocol", JsonView(*global, "Config")["protocol"].Value());
+  SetIfAny(base, "mesh_gateway", JsonView(resolved, "MeshGateway").Value());
   KONSUL_ASSIGN_OR_RETURN(
       resolved["UpstreamConfigs"],
-      ResolveUpstreams(entries, subject, base, ObjectOf(*own, "UpstreamConfig")));
+      ResolveUpstreams(entries, subject, base, JsonView(*own, "UpstreamConfig").Object()));
   return resolved;
 }
 

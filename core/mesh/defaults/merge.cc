@@ -12,17 +12,18 @@
 #include "absl/strings/str_cat.h"
 #include "core/http/message.h"
 #include "core/http/uri.h"
-#include "core/mesh/defaults/json.h"
+#include "core/record/json_view.h"
 
 namespace konsul::central {
 namespace {
 
 namespace json = boost::json;
+using record::JsonView;
 
 constexpr double kTimeoutMsMax = 1e12;  // fits a Duration
 
 bool IsService(const json::object& upstream) {
-  const std::string type = TextOf(upstream, "DestinationType");
+  const std::string type = JsonView(upstream, "DestinationType").Text();
   return type.empty() || type == "service";
 }
 
@@ -30,7 +31,7 @@ bool IsService(const json::object& upstream) {
 void Fill(json::object& object, const json::object& defaults) {
   for (const auto& [name, fallback] : defaults) {
     json::value& member = object[name];
-    if (IsEmpty(member)) {
+    if (JsonView(member).IsEmpty()) {
       member = fallback;
     } else if (member.is_object() && fallback.is_object()) {
       Fill(member.get_object(), fallback.get_object());
@@ -41,12 +42,12 @@ void Fill(json::object& object, const json::object& defaults) {
 // `own_mode` is the mesh gateway mode in the proxy's registration.
 void MergeUpstream(const json::object& configs, const std::string& own_mode,
                    json::object& upstream) {
-  const std::string name = TextOf(upstream, "DestinationName");
-  json::object config = ObjectOf(configs, configs.contains(name) ? name : "*");
+  const std::string name = JsonView(upstream, "DestinationName").Text();
+  json::object config = JsonView(configs, configs.contains(name) ? name : "*").Object();
   // The proxy's own mode ranks above the central defaults, but below a central override.
-  std::string mode = TextOf(ObjectOf(config, "mesh_gateway_override"), "Mode");
+  std::string mode = JsonView(config, "mesh_gateway_override")["Mode"].Text();
   if (mode.empty()) mode = own_mode;
-  if (mode.empty()) mode = TextOf(ObjectOf(config, "mesh_gateway"), "Mode");
+  if (mode.empty()) mode = JsonView(config, "mesh_gateway")["Mode"].Text();
   config.erase("mesh_gateway");
   config.erase("mesh_gateway_override");
   json::object defaults;
@@ -59,19 +60,20 @@ void MergeUpstream(const json::object& configs, const std::string& own_mode,
 double NumberOf(const json::value& value) {
   double number = 0;
   if (value.is_number()) return value.to_number<double>();
-  return absl::SimpleAtod(AsText(value), &number) ? number : 0;
+  return absl::SimpleAtod(JsonView(value).Text(), &number) ? number : 0;
 }
 
 }  // namespace
 
 Subject SubjectOf(const json::object& service) {
-  const std::string kind = TextOf(service, "Kind");
-  if (kind != "connect-proxy") return {kind.empty() ? "" : TextOf(service, "Service")};
-  const json::object& proxy = ObjectOf(service, "Proxy");
-  Subject subject{TextOf(proxy, "DestinationServiceName")};
-  for (const json::value& each : ListOf(proxy, "Upstreams")) {
-    std::string name = TextOf(AsObject(each), "DestinationName");
-    if (IsService(AsObject(each)) && !name.empty()) subject.upstreams.insert(std::move(name));
+  const std::string kind = JsonView(service, "Kind").Text();
+  if (kind != "connect-proxy") return {kind.empty() ? "" : JsonView(service, "Service").Text()};
+  const json::object& proxy = JsonView(service, "Proxy").Object();
+  Subject subject{JsonView(proxy, "DestinationServiceName").Text()};
+  for (const json::value& each : JsonView(proxy, "Upstreams").Array()) {
+    std::string name = JsonView(each)["DestinationName"].Text();
+    if (IsService(JsonView(each).Object()) && !name.empty())
+      subject.upstreams.insert(std::move(name));
   }
   return subject;
 }
@@ -86,19 +88,19 @@ std::string ConfigTarget(const json::object& service) {
 }
 
 void Merge(const json::object& config, json::object& service) {
-  json::object proxy = ObjectOf(service, "Proxy");
+  json::object proxy = JsonView(service, "Proxy").Object();
   if (json::value* list = proxy.if_contains("Upstreams"); list != nullptr && list->is_array()) {
     const std::string own_mode = GatewayModeOf(proxy);
     for (json::value& each : list->get_array()) {
       if (!each.is_object() || !IsService(each.get_object())) continue;
-      MergeUpstream(ObjectOf(config, "UpstreamConfigs"), own_mode, each.get_object());
+      MergeUpstream(JsonView(config, "UpstreamConfigs").Object(), own_mode, each.get_object());
     }
   }
   json::object defaults;
-  SetIfAny(defaults, "Config", MemberOf(config, "ProxyConfig"));
+  SetIfAny(defaults, "Config", JsonView(config, "ProxyConfig").Value());
   for (const char* name :
        {"MeshGateway", "Expose", "Mode", "TransparentProxy", "MutualTLSMode", "AccessLogs"}) {
-    SetIfAny(defaults, name, MemberOf(config, name));
+    SetIfAny(defaults, name, JsonView(config, name).Value());
   }
   Fill(proxy, defaults);
   service["Proxy"] = std::move(proxy);
@@ -109,15 +111,24 @@ std::string ChainTarget(const json::object& upstream) {
   const auto add = [&](const char* name, std::string value) {
     if (!value.empty()) query.push_back({name, std::move(value)});
   };
-  const json::object& config = ObjectOf(upstream, "Config");
-  add("compile-dc", TextOf(upstream, "Datacenter"));
-  add("override-protocol", absl::AsciiStrToLower(TextOf(config, "protocol")));
+  const json::object& config = JsonView(upstream, "Config").Object();
+  add("compile-dc", JsonView(upstream, "Datacenter").Text());
+  add("override-protocol", absl::AsciiStrToLower(JsonView(config, "protocol").Text()));
   add("override-mesh-gateway", GatewayModeOf(upstream));
-  const double timeout = NumberOf(MemberOf(config, "connect_timeout_ms"));
+  const double timeout = NumberOf(JsonView(config, "connect_timeout_ms").Value());
   if (timeout >= 1 && timeout <= kTimeoutMsMax) {
     add("override-connect-timeout", absl::StrCat(static_cast<int64_t>(timeout), "ms"));
   }
-  return http::BuildTarget("/v1/discovery-chain/" + TextOf(upstream, "DestinationName"), query);
+  return http::BuildTarget("/v1/discovery-chain/" + JsonView(upstream, "DestinationName").Text(),
+                           query);
+}
+
+std::string GatewayModeOf(const json::object& object) {
+  return JsonView(object, "MeshGateway")["Mode"].Text();
+}
+
+void SetIfAny(json::object& object, absl::string_view name, json::value value) {
+  if (!JsonView(value).IsEmpty()) object[{name.data(), name.size()}] = std::move(value);
 }
 
 }  // namespace konsul::central

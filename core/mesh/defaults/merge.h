@@ -5,8 +5,11 @@
 #define KONSUL_CORE_MESH_DEFAULTS_MERGE_H_
 
 #include <boost/json/object.hpp>
+#include <boost/json/value.hpp>
 #include <set>
 #include <string>
+
+#include "absl/strings/string_view.h"
 
 namespace konsul::central {
 
@@ -25,6 +28,11 @@ void Merge(const boost::json::object& config, boost::json::object& service);
 
 // The path and query of the discovery chain for an element of the merged Proxy.Upstreams.
 std::string ChainTarget(const boost::json::object& upstream);
+
+// The Mode of the member MeshGateway.
+std::string GatewayModeOf(const boost::json::object& object);
+// Sets the member, unless `value` is empty.
+void SetIfAny(boost::json::object& object, absl::string_view name, boost::json::value value);
 
 }  // namespace konsul::central
 

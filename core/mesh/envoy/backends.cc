@@ -39,14 +39,15 @@ bool IsHealthy(const Instance& instance) {
   return instance.health != Instance::Health::kCritical && instance.weight > 0;
 }
 
-std::string TargetCluster(View chain, View target) {
+std::string TargetCluster(JsonView chain, JsonView target) {
   const std::string hash = chain["CustomizationHash"].Text();
   return absl::StrCat(hash, hash.empty() ? "" : "~", target["Name"].Text());
 }
 
-Backend TargetBackend(const Context& context, View chain, const std::string& id, bool failover) {
+Backend TargetBackend(const Context& context, JsonView chain, const std::string& id,
+                      bool failover) {
   const proxycfg::Snapshot& snapshot = context.snapshot;
-  const View target = chain["Targets"][id];
+  const JsonView target = chain["Targets"][id];
   Backend backend{.source = {.cluster = TargetCluster(chain, target),
                              .instances = Find(snapshot.instances, id),
                              .failover = failover,
@@ -78,9 +79,9 @@ Backend TargetBackend(const Context& context, View chain, const std::string& id,
 
 void AddUpstream(const Context& context, const proxycfg::Upstream& upstream,
                  std::vector<Backend>& backends) {
-  const View chain(upstream.chain.get());
+  const JsonView chain(upstream.chain.get());
   if (!chain) {
-    const View definition(upstream.definition.get());
+    const JsonView definition(upstream.definition.get());
     const std::string name = ClusterName(context, upstream, "");
     const std::string& local = context.snapshot.datacenter;
     const std::string datacenter =
@@ -98,14 +99,14 @@ void AddUpstream(const Context& context, const proxycfg::Upstream& upstream,
     return;
   }
   for (const auto& [key, node] : chain["Nodes"].Members()) {
-    const View resolver = node["Resolver"];
+    const JsonView resolver = node["Resolver"];
     if (!resolver) continue;
-    std::vector<View> targets = resolver["Failover"]["Targets"].List();
+    std::vector<JsonView> targets = resolver["Failover"]["Targets"].List();
     const bool failover = !targets.empty();
     targets.insert(targets.begin(), resolver["Target"]);
     const std::string aggregate = failover ? ClusterName(context, upstream, key) : "";
     int position = 0;
-    for (const View target : targets) {
+    for (const JsonView target : targets) {
       Backend backend = TargetBackend(context, chain, target.Text(), failover);
       backend.upstream = &upstream;
       backend.resolver = node;
@@ -122,7 +123,7 @@ void AddUpstream(const Context& context, const proxycfg::Upstream& upstream,
 
 // `key` is the service's name, or "SUBSET.NAME".
 Backend GatewayBackend(const Context& context, const std::string& service, const std::string& key) {
-  const View resolver = context.Entry("service-resolver", service);
+  const JsonView resolver = context.Entry("service-resolver", service);
   return {
       .source = {.cluster = context.Sni(key), .instances = Find(context.snapshot.instances, key)},
       .service = service,
@@ -142,11 +143,11 @@ bool SameClusters(const InstanceMap& a, const InstanceMap& b) {
 
 std::string ClusterName(const Context& context, const proxycfg::Upstream& upstream,
                         absl::string_view node) {
-  if (const View chain{upstream.chain.get()}) {
+  if (const JsonView chain{upstream.chain.get()}) {
     return TargetCluster(chain,
                          chain["Targets"][chain["Nodes"][node]["Resolver"]["Target"].Text()]);
   }
-  const View definition(upstream.definition.get());
+  const JsonView definition(upstream.definition.get());
   return absl::StrCat(definition["DestinationName"].Text(), ".default.",
                       definition["Datacenter"].Text(context.snapshot.datacenter), ".query.",
                       context.trust_domain);

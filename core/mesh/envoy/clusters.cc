@@ -44,7 +44,7 @@ void SetDiscovery(const Context& context, const Assignment& source, Message& clu
   }
   Message assignment = LoadAssignment(source, true);
   const boost::json::value* groups = assignment.json.if_contains("endpoints");
-  const bool logical = View(groups).List()[0]["lb_endpoints"].List().size() == 1 &&
+  const bool logical = JsonView(groups).List()[0]["lb_endpoints"].List().size() == 1 &&
                        !absl::EqualsIgnoreCase(
                            context.config.Option("envoy_dns_discovery_type").Text(), "strict_dns");
   cluster.Set("type", logical ? "LOGICAL_DNS" : "STRICT_DNS")
@@ -52,7 +52,7 @@ void SetDiscovery(const Context& context, const Assignment& source, Message& clu
       .Set("load_assignment", std::move(assignment));
 }
 
-void SetLoadBalancer(const Context& context, View balancer, Message& cluster) {
+void SetLoadBalancer(const Context& context, JsonView balancer, Message& cluster) {
   std::string policy = absl::AsciiStrToUpper(balancer["Policy"].Text());
   if (context.kind == Kind::kProxyless) {  // which has only round robin and ring hash
     if (policy != "RING_HASH" && policy != "MAGLEV") return;
@@ -61,23 +61,23 @@ void SetLoadBalancer(const Context& context, View balancer, Message& cluster) {
   if (policy.empty()) return;
   cluster.Set("lb_policy", policy);
   if (policy == "RING_HASH") {
-    const View ring = balancer["RingHashConfig"];
+    const JsonView ring = balancer["RingHashConfig"];
     cluster.SetCount("ring_hash_lb_config.minimum_ring_size", ring["MinimumRingSize"])
         .SetCount("ring_hash_lb_config.maximum_ring_size", ring["MaximumRingSize"]);
   }
-  const View choices = balancer["LeastRequestConfig"]["ChoiceCount"];
+  const JsonView choices = balancer["LeastRequestConfig"]["ChoiceCount"];
   if (policy == "LEAST_REQUEST" && choices.Count() >= 2) {
     cluster.SetCount("least_request_lb_config.choice_count", choices);
   }
 }
 
-void AddLimits(View from, Message& thresholds) {
+void AddLimits(JsonView from, Message& thresholds) {
   thresholds.SetCount("max_connections", from.Option("max_connections"))
       .SetCount("max_pending_requests", from.Option("max_pending_requests"))
       .SetCount("max_requests", from.Option("max_concurrent_requests"));
 }
 
-void AddPassiveCheck(View from, Message& detection) {
+void AddPassiveCheck(JsonView from, Message& detection) {
   detection.SetCount("consecutive_5xx", from.Option("max_failures"));
   for (const char* key : {"interval", "base_ejection_time"}) {
     if (from.Option(key).Time() >= 1ms) detection.SetTime(key, from.Option(key));
@@ -88,13 +88,13 @@ void AddPassiveCheck(View from, Message& detection) {
 }
 
 void SetLimits(const Context& context, const Backend& backend, Message& cluster) {
-  const View definition(backend.upstream->definition.get());
+  const JsonView definition(backend.upstream->definition.get());
   Message thresholds, detection;
   AddLimits(definition["Config"].Option("limits"), thresholds);
   AddPassiveCheck(definition["Config"].Option("passive_health_check"), detection);
   if (context.kind == Kind::kIngressGateway) {
-    const View entry = context.Entry("ingress-gateway", context.identity);
-    for (const View from : {entry["Defaults"], IngressService(context, *backend.upstream)}) {
+    const JsonView entry = context.Entry("ingress-gateway", context.identity);
+    for (const JsonView from : {entry["Defaults"], IngressService(context, *backend.upstream)}) {
       AddLimits(from, thresholds);
       AddPassiveCheck(from["PassiveHealthCheck"], detection);
     }
@@ -103,7 +103,7 @@ void SetLimits(const Context& context, const Backend& backend, Message& cluster)
   if (context.kind != Kind::kProxyless) cluster.Set("outlier_detection", std::move(detection));
 }
 
-void SetKeepalive(View config, Message& cluster) {
+void SetKeepalive(JsonView config, Message& cluster) {
   const std::string key = "envoy_gateway_remote_tcp_";
   if (!config.Option(key + "enable_keepalive").Bool()) return;
   Message keepalive;
@@ -133,7 +133,7 @@ Message BackendCluster(const Context& context, const Backend& backend) {
   cluster.Set("outlier_detection", Message());
   if (context.kind == Kind::kTerminatingGateway) {
     // From the list that links the service. The config entry may be older or newer than that.
-    for (const View row : context.Entry("gateway-services", context.identity).List()) {
+    for (const JsonView row : context.Entry("gateway-services", context.identity).List()) {
       if (row["Service"]["Name"].Text() == backend.service && !row["CAFile"].Text().empty()) {
         cluster.Set("transport_socket", OriginatedTls(row));
       }
@@ -149,8 +149,8 @@ Message BackendCluster(const Context& context, const Backend& backend) {
 // Replaces the cluster of an upstream without config entries by its envoy_cluster_json, if any.
 bool AddOverride(Context& context, const Backend& backend) {
   if (backend.upstream == nullptr || context.kind != Kind::kSidecar) return false;
-  const View config = View(backend.upstream->definition.get())["Config"];
-  const View chain(backend.upstream->chain.get());
+  const JsonView config = JsonView(backend.upstream->definition.get())["Config"];
+  const JsonView chain(backend.upstream->chain.get());
   if (config.Option("envoy_cluster_json").Text().empty()) return false;
   if (chain && !chain["Default"].Bool()) {
     context.out.problems.push_back("envoy_cluster_json of " + backend.upstream->id +
@@ -174,12 +174,13 @@ bool IsHttp2(const std::string& protocol) { return protocol == "http2" || protoc
 bool IsHttp(const std::string& protocol) { return protocol == "http" || IsHttp2(protocol); }
 
 std::string ProtocolOf(const proxycfg::Upstream& upstream) {
-  const View configured = View(upstream.definition.get())["Config"].Option("protocol");
-  return absl::AsciiStrToLower(View(upstream.chain.get())["Protocol"].Text(configured.Text("tcp")));
+  const JsonView configured = JsonView(upstream.definition.get())["Config"].Option("protocol");
+  return absl::AsciiStrToLower(
+      JsonView(upstream.chain.get())["Protocol"].Text(configured.Text("tcp")));
 }
 
 std::string ProtocolOf(const Context& context, const std::string& service) {
-  const View global = context.Entry("proxy-defaults", "global")["Config"].Option("protocol");
+  const JsonView global = context.Entry("proxy-defaults", "global")["Config"].Option("protocol");
   return absl::AsciiStrToLower(
       context.Entry("service-defaults", service)["Protocol"].Text(global.Text("tcp")));
 }
@@ -206,7 +207,7 @@ void AddBackendClusters(Context& context) {
 void AddLocalCluster(Context& context, const std::string& name, Message address,
                      const std::string& protocol) {
   Message cluster = Cluster(name, context.config.Option("local_connect_timeout_ms").Count() * 1ms);
-  const std::string host = View(address.json.if_contains("socket_address"))["address"].Text();
+  const std::string host = JsonView(address.json.if_contains("socket_address"))["address"].Text();
   cluster.Set("type", IsHostName(host) ? "STRICT_DNS" : "STATIC");
   if (IsHostName(host)) cluster.Set("dns_lookup_family", "V4_PREFERRED");
   cluster.Set("load_assignment.cluster_name", name)
@@ -218,7 +219,7 @@ void AddLocalCluster(Context& context, const std::string& name, Message address,
 
 void AddCustomCluster(Context& context, const std::string& name, Message cluster) {
   // The user's listeners may refer to the user's name. Endpoints exist only under ours.
-  const std::string own = View(cluster.json.if_contains("name")).Text(name);
+  const std::string own = JsonView(cluster.json.if_contains("name")).Text(name);
   const bool eds =
       cluster.json.contains("eds_cluster_config") || cluster.json.contains("edsClusterConfig");
   if (own != name && !eds) context.Add(context.out.clusters, cluster);

@@ -19,15 +19,15 @@ namespace konsul::envoy {
 namespace {
 
 // Also finds the option under its older name.
-View GatewayOption(const Context& context, const std::string& name) {
-  const View option = context.config.Option("envoy_gateway_" + name);
+JsonView GatewayOption(const Context& context, const std::string& name) {
+  const JsonView option = context.config.Option("envoy_gateway_" + name);
   return option ? option : context.config.Option("envoy_mesh_gateway_" + name);
 }
 
 // The names of the addresses to listen on.
 std::map<env::Endpoint, std::string> BindAddresses(const Context& context) {
   std::map<env::Endpoint, std::string> addresses;
-  const auto add = [&](const std::string& name, View from) {
+  const auto add = [&](const std::string& name, JsonView from) {
     // A host name, such as that of a load balancer, cannot be bound.
     const std::string host = from.Option("Address").Text("0.0.0.0");
     addresses.try_emplace(
@@ -38,9 +38,10 @@ std::map<env::Endpoint, std::string> BindAddresses(const Context& context) {
   if (GatewayOption(context, "bind_tagged_addresses").Bool()) {
     for (const auto& [name, from] : context.service["TaggedAddresses"].Members()) add(name, from);
   }
-  std::vector<View> blocks = GatewayOption(context, "bind_addresses").List();  // as HCL has them
+  std::vector<JsonView> blocks =
+      GatewayOption(context, "bind_addresses").List();  // as HCL has them
   blocks.push_back(GatewayOption(context, "bind_addresses"));
-  for (const View block : blocks) {
+  for (const JsonView block : blocks) {
     for (const auto& [name, from] : block.Members()) add(name, from);
   }
   return addresses;
@@ -107,9 +108,9 @@ void AddTerminatingGateway(Context& context) {
 }
 
 // The element with this name, or else the wildcard.
-View Named(View services, const std::string& name) {
-  View wildcard;
-  for (const View service : services.List()) {
+JsonView Named(JsonView services, const std::string& name) {
+  JsonView wildcard;
+  for (const JsonView service : services.List()) {
     if (absl::EqualsIgnoreCase(service["Name"].Text(), name)) return service;
     if (service["Name"].Text() == "*") wildcard = service;
   }
@@ -117,14 +118,14 @@ View Named(View services, const std::string& name) {
 }
 
 // The hosts of an ingress service that no earlier one has. Envoy rejects duplicates.
-std::vector<std::string> Domains(View definition, int64_t port, std::set<std::string>& taken) {
+std::vector<std::string> Domains(JsonView definition, int64_t port, std::set<std::string>& taken) {
   std::vector<std::string> domains;
   const auto add = [&](const std::string& domain) {
     if (taken.insert(absl::AsciiStrToLower(domain)).second) domains.push_back(domain);
   };
-  const std::vector<View> hosts = definition["Hosts"].List();
+  const std::vector<JsonView> hosts = definition["Hosts"].List();
   if (hosts.empty()) add(definition["DestinationName"].Text() + ".ingress.*");
-  for (const View each : hosts) {
+  for (const JsonView each : hosts) {
     const std::string host = each.Text();
     add(host);
     if (host != "*" && !absl::StrContains(host, ':')) add(absl::StrCat(host, ":", port));
@@ -133,7 +134,7 @@ std::vector<std::string> Domains(View definition, int64_t port, std::set<std::st
 }
 
 // The filter chains of an element of an ingress gateway's Listeners. Adds its route.
-std::vector<Message> IngressChains(Context& context, View entry, View listener) {
+std::vector<Message> IngressChains(Context& context, JsonView entry, JsonView listener) {
   const int64_t port = listener["Port"].Count();
   const std::string protocol = listener["Protocol"].Text("tcp"), name = absl::StrCat(port);
   const Message http = HttpFilter(HttpManager(context, "ingress_upstream_" + name, protocol, name));
@@ -141,9 +142,9 @@ std::vector<Message> IngressChains(Context& context, View entry, View listener) 
   Message chain, route("name", name);
   std::set<std::string> domains_taken;
   for (const proxycfg::Upstream& upstream : context.snapshot.upstreams) {
-    const View definition(upstream.definition.get());
+    const JsonView definition(upstream.definition.get());
     if (definition["LocalBindPort"].Count() != port) continue;
-    const View service = IngressService(context, upstream);
+    const JsonView service = IngressService(context, upstream);
     if (!service) continue;  // the upstreams follow the entry with a delay
     if (!IsHttp(protocol)) {
       chain.Add("filters", UpstreamTcpProxy(context, upstream));
@@ -178,10 +179,10 @@ std::vector<Message> IngressChains(Context& context, View entry, View listener) 
 }
 
 void AddIngressGateway(Context& context) {
-  const View entry = context.Entry("ingress-gateway", context.identity);
+  const JsonView entry = context.Entry("ingress-gateway", context.identity);
   std::set<std::string> hosts;
   for (const auto& each : BindAddresses(context)) hosts.insert(each.first.host);
-  for (const View from : entry["Listeners"].List()) {
+  for (const JsonView from : entry["Listeners"].List()) {
     const std::vector<Message> chains = IngressChains(context, entry, from);
     if (chains.empty()) continue;
     for (const std::string& host : hosts) {
@@ -199,13 +200,13 @@ void AddIngressGateway(Context& context) {
 
 }  // namespace
 
-View LinkedService(const Context& context, const std::string& service) {
+JsonView LinkedService(const Context& context, const std::string& service) {
   return Named(context.Entry("terminating-gateway", context.identity)["Services"], service);
 }
 
-View IngressService(const Context& context, const proxycfg::Upstream& upstream) {
-  const View definition(upstream.definition.get());
-  for (const View listener :
+JsonView IngressService(const Context& context, const proxycfg::Upstream& upstream) {
+  const JsonView definition(upstream.definition.get());
+  for (const JsonView listener :
        context.Entry("ingress-gateway", context.identity)["Listeners"].List()) {
     if (listener["Port"].Count() != definition["LocalBindPort"].Count()) continue;
     return Named(listener["Services"], definition["DestinationName"].Text());

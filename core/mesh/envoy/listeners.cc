@@ -19,7 +19,7 @@ namespace json = boost::json;
 constexpr const char* kManager = "filters.network.http_connection_manager.v3.HttpConnectionManager";
 
 void AddAccessLog(const Context& context, Message& to, bool listener = false) {
-  const View logs = context.proxy["AccessLogs"];
+  const JsonView logs = context.proxy["AccessLogs"];
   if (!logs["Enabled"].Bool() || (listener && logs["DisableListenerLogs"].Bool())) return;
   Message config;
   if (const std::string text = logs["TextFormat"].Text(); !text.empty()) {
@@ -52,7 +52,7 @@ Message HttpRbac(Message rules) {
 
 // Without this, "/x/../admin" would pass an intention that denies "/admin".
 void Normalize(const Context& context, Message& manager) {
-  const View from = context.Entry("mesh", "mesh")["HTTP"]["Incoming"]["RequestNormalization"];
+  const JsonView from = context.Entry("mesh", "mesh")["HTTP"]["Incoming"]["RequestNormalization"];
   manager.Set("normalize_path", !from["InsecureDisablePathNormalization"].Bool())
       .SetText("path_with_escaped_slashes_action", from["PathWithEscapedSlashesAction"])
       .SetText("common_http_protocol_options.headers_with_underscores_action",
@@ -63,13 +63,13 @@ void Normalize(const Context& context, Message& manager) {
 // Proto3 JSON has two spellings for each field. Renames the members, but nothing inside them.
 json::object SnakeCase(const json::value* message) {
   json::object renamed;
-  for (const auto& [key, value] : View(message).Members()) {
+  for (const auto& [key, value] : JsonView(message).Members()) {
     std::string name;
     for (const char c : key) {
       if (absl::ascii_isupper(static_cast<unsigned char>(c))) name += '_';
       name += absl::ascii_tolower(static_cast<unsigned char>(c));
     }
-    renamed[name] = *value.json();
+    renamed[name] = value.Value();
   }
   return renamed;
 }
@@ -80,13 +80,13 @@ void Prepend(Message& to, const char* field, Message first) {
   array.insert(array.begin(), std::move(first.json));
 }
 
-Message SecureChain(const Context& context, const std::string& protocol, View from) {
-  Message chain(SnakeCase(from.json()));
+Message SecureChain(const Context& context, const std::string& protocol, JsonView from) {
+  Message chain(SnakeCase(&from.Value()));
   json::array* filters = chain.json["filters"].if_array();
   if (IsHttp(protocol) && filters != nullptr && !filters->empty()) {
     Message last(SnakeCase(&filters->back()));
     Message manager(SnakeCase(last.json.if_contains("typed_config")));
-    if (absl::EndsWith(View(manager.json.if_contains("@type")).Text(), kManager)) {
+    if (absl::EndsWith(JsonView(manager.json.if_contains("@type")).Text(), kManager)) {
       Prepend(manager, "http_filters", HttpRbac(Rbac(context, context.identity, true)));
       Normalize(context, manager);
       filters->back() = last.Set("typed_config", std::move(manager)).json;
@@ -100,10 +100,10 @@ Message SecureChain(const Context& context, const std::string& protocol, View fr
 }  // namespace
 
 Message Listener(const Context& context, const std::string& name, Message address, bool inbound) {
-  const View socket(address.json.if_contains("socket_address"));
+  const JsonView socket(address.json.if_contains("socket_address"));
   const std::string where =
       socket ? absl::StrCat(socket["address"].Text(), ":", socket["port_value"].Count())
-             : View(address.json.if_contains("pipe"))["path"].Text();
+             : JsonView(address.json.if_contains("pipe"))["path"].Text();
   // The address is part of the name, so that a listener that moves is a new one.
   Message listener("name", absl::StrCat(name, ":", where));
   listener.Set("address", std::move(address))
@@ -113,9 +113,9 @@ Message Listener(const Context& context, const std::string& name, Message addres
 }
 
 Message TcpProxy(const Context& context, const std::string& stats, const std::string& cluster,
-                 View load_balancer) {
+                 JsonView load_balancer) {
   Message proxy = Message("stat_prefix", stats).Set("cluster", cluster);
-  for (const View policy : load_balancer["HashPolicies"].List()) {
+  for (const JsonView policy : load_balancer["HashPolicies"].List()) {
     if (!policy["SourceIP"].Bool()) continue;
     proxy.Add("hash_policy", Message("source_ip", Message()));
     break;
@@ -167,13 +167,13 @@ void AddRoute(Context& context, const std::string& name, Message host) {
 }
 
 std::string StatsPrefix(const Context& context, const proxycfg::Upstream& upstream) {
-  const View definition(upstream.definition.get());
+  const JsonView definition(upstream.definition.get());
   return absl::StrCat("upstream.", definition["DestinationName"].Text(), ".default.default.",
                       definition["Datacenter"].Text(context.snapshot.datacenter));
 }
 
 Message UpstreamTcpProxy(const Context& context, const proxycfg::Upstream& upstream) {
-  const View chain(upstream.chain.get());
+  const JsonView chain(upstream.chain.get());
   const std::string start = chain["StartNode"].Text();
   return TcpProxy(context, StatsPrefix(context, upstream), ClusterName(context, upstream, start),
                   chain["Nodes"][start]["LoadBalancer"]);
@@ -182,7 +182,7 @@ Message UpstreamTcpProxy(const Context& context, const proxycfg::Upstream& upstr
 Message InboundChain(Context& context, const std::string& service, const std::string& protocol,
                      const std::string& stats, const std::string& route, Message action) {
   Message chain("transport_socket", InboundTls(context, service, protocol));
-  if (const View limit = context.config.Option("max_inbound_connections"); limit.Count() > 0) {
+  if (const JsonView limit = context.config.Option("max_inbound_connections"); limit.Count() > 0) {
     chain.Add(
         "filters",
         Extension(
@@ -191,8 +191,8 @@ Message InboundChain(Context& context, const std::string& service, const std::st
             Message("stat_prefix", "inbound_connection_limit").SetCount("max_connections", limit)));
   }
   if (!IsHttp(protocol)) {
-    Message proxy = TcpProxy(context, stats, View(action.json.if_contains("cluster")).Text());
-    if (const View idle{action.json.if_contains("idle_timeout")}) {
+    Message proxy = TcpProxy(context, stats, JsonView(action.json.if_contains("cluster")).Text());
+    if (const JsonView idle{action.json.if_contains("idle_timeout")}) {
       proxy.SetText("typed_config.idle_timeout", idle);
     }
     return chain.Add("filters", NetworkRbac(context, service)).Add("filters", std::move(proxy));
@@ -220,10 +220,10 @@ void Secure(const Context& context, const std::string& protocol, Message& listen
   listener.json = SnakeCase(&original);
   const json::value chains = listener.json["filter_chains"];
   listener.json.erase("filter_chains");
-  for (const View chain : View(&chains).List()) {
+  for (const JsonView chain : JsonView(&chains).List()) {
     listener.Add("filter_chains", SecureChain(context, protocol, chain));
   }
-  if (const View chain{listener.json.if_contains("default_filter_chain")}) {
+  if (const JsonView chain{listener.json.if_contains("default_filter_chain")}) {
     listener.Set("default_filter_chain", SecureChain(context, protocol, chain));
   }
 }

@@ -2,15 +2,10 @@
 
 #include <algorithm>
 #include <boost/json.hpp>
-#include <cmath>
 #include <cstddef>
 
-#include "absl/strings/ascii.h"
-#include "absl/strings/match.h"
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "core/record/text.h"
 
 namespace konsul::envoy {
 namespace {
@@ -19,74 +14,11 @@ namespace json = boost::json;
 
 json::string_view Key(absl::string_view text) { return {text.data(), text.size()}; }
 
-std::string Folded(json::string_view key) {
-  std::string folded;
-  for (const char c : key) {
-    if (c != '_') folded += absl::ascii_tolower(static_cast<unsigned char>(c));
-  }
-  return folded;
-}
-
 json::object& ObjectIn(json::value& value) {
   return value.is_object() ? value.get_object() : value.emplace_object();
 }
 
 }  // namespace
-
-View View::operator[](absl::string_view key) const {
-  return *this && value_->is_object() ? View(value_->get_object().if_contains(Key(key))) : View();
-}
-
-View View::Option(absl::string_view key) const {
-  if (!*this) return {};
-  if (value_->is_array() && value_->get_array().size() == 1) return List()[0].Option(key);
-  if (!value_->is_object()) return {};
-  if (const View exact = (*this)[key]) return exact;
-  const std::string wanted = Folded(Key(key));
-  for (const auto& member : value_->get_object()) {
-    if (Folded(member.key()) == wanted) return View(&member.value());
-  }
-  return {};
-}
-
-std::string View::Text(absl::string_view fallback) const {
-  if (!*this || !value_->is_string() || value_->get_string().empty()) return std::string(fallback);
-  return {value_->get_string().data(), value_->get_string().size()};
-}
-
-double View::Number() const {
-  if (*this && value_->is_number()) return value_->to_number<double>();
-  double number = 0;
-  return absl::SimpleAtod(Text(), &number) && std::isfinite(number) ? number : 0;
-}
-
-bool View::Bool() const {
-  if (*this && value_->is_bool()) return value_->get_bool();
-  return absl::EqualsIgnoreCase(Text(), "true") || Number() != 0;
-}
-
-int64_t View::Count() const {
-  return static_cast<int64_t>(std::clamp(Number(), 0.0, 4294967295.0));
-}
-
-Duration View::Time() const {
-  return record::ParseDuration(Text()).value_or(
-      Duration(static_cast<int64_t>(std::clamp(Number(), -1e18, 1e18))));
-}
-
-std::vector<View> View::List() const {
-  std::vector<View> list;
-  if (!*this || !value_->is_array()) return list;
-  for (const json::value& each : value_->get_array()) list.emplace_back(&each);
-  return list;
-}
-
-std::vector<std::pair<std::string, View>> View::Members() const {
-  std::vector<std::pair<std::string, View>> members;
-  if (!*this || !value_->is_object()) return members;
-  for (const auto& each : value_->get_object()) members.emplace_back(each.key(), &each.value());
-  return members;
-}
 
 Message::Value::Value(const char* text) : json(text) {}
 Message::Value::Value(const std::string& text) : json(Key(text)) {}
@@ -130,15 +62,15 @@ Message& Message::Put(absl::string_view path, absl::string_view key, Value value
   return *this;
 }
 
-Message& Message::SetText(absl::string_view path, View from) {
+Message& Message::SetText(absl::string_view path, JsonView from) {
   return from.Text().empty() ? *this : Set(path, from.Text());
 }
 
-Message& Message::SetCount(absl::string_view path, View from) {
+Message& Message::SetCount(absl::string_view path, JsonView from) {
   return from.Count() == 0 ? *this : Set(path, from.Count());
 }
 
-Message& Message::SetTime(absl::string_view path, View from) {
+Message& Message::SetTime(absl::string_view path, JsonView from) {
   return from.Time() == 0s ? *this : Set(path, from.Time());
 }
 

@@ -1,4 +1,4 @@
-// Reading API responses and building proto3 JSON. Everything is out of line, because brace
+// Building proto3 JSON. Everything is out of line, because brace
 // initializers of boost::json are slow to compile. Nothing suspends or fails.
 #ifndef KONSUL_CORE_MESH_ENVOY_MESSAGE_H_
 #define KONSUL_CORE_MESH_ENVOY_MESSAGE_H_
@@ -8,40 +8,14 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <utility>
-#include <vector>
 
 #include "absl/strings/string_view.h"
 #include "core/base/time.h"
+#include "core/record/json_view.h"
 
 namespace konsul::envoy {
 
-// A JSON value that outlives the view. What is missing or of another type reads as empty.
-class View {
- public:
-  View() = default;
-  explicit View(const boost::json::value* value) : value_(value) {}
-
-  View operator[](absl::string_view key) const;
-  // A member of an opaque `Config` map. Ignores case and underscores, and looks inside the list of
-  // one element that an HCL block becomes.
-  View Option(absl::string_view key) const;
-
-  explicit operator bool() const { return value_ != nullptr && !value_->is_null(); }
-  const boost::json::value* json() const { return value_; }
-  std::string Text(absl::string_view fallback = "") const;  // the fallback also replaces ""
-  // These two also read strings, such as "5" and "true".
-  double Number() const;
-  bool Bool() const;
-  int64_t Count() const;  // Number, clamped to the range of uint32
-  // "5s", or a number of nanoseconds.
-  Duration Time() const;
-  std::vector<View> List() const;
-  std::vector<std::pair<std::string, View>> Members() const;
-
- private:
-  const boost::json::value* value_ = nullptr;
-};
+using record::JsonView;
 
 // A protobuf message under construction. A path such as "a.b" creates the messages on its way.
 class Message {
@@ -66,9 +40,9 @@ class Message {
   // Sets an entry of a map, whose key may contain dots.
   Message& Put(absl::string_view path, absl::string_view key, Value value);
   // These set nothing if `from` is zero or empty.
-  Message& SetText(absl::string_view path, View from);
-  Message& SetCount(absl::string_view path, View from);
-  Message& SetTime(absl::string_view path, View from);
+  Message& SetText(absl::string_view path, JsonView from);
+  Message& SetCount(absl::string_view path, JsonView from);
+  Message& SetTime(absl::string_view path, JsonView from);
 
   boost::json::object json;
 

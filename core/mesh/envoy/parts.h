@@ -21,16 +21,16 @@ struct Context {
   enum class Kind { kSidecar, kMeshGateway, kIngressGateway, kTerminatingGateway, kProxyless };
 
   explicit Context(const proxycfg::Snapshot& snapshot);
-  View Entry(absl::string_view entry_kind, absl::string_view name) const;
+  JsonView Entry(absl::string_view entry_kind, absl::string_view name) const;
   // The server name of "SERVICE" or "SUBSET.SERVICE" in this datacenter.
   std::string Sni(absl::string_view service_or_subset) const;
   // Adds a resource by its name. Of two with one name the first stays.
   void Add(Resources& resources, Message resource);
   // The JSON under `key` of a Config map. If it is faulty, a problem is reported.
-  std::optional<Message> EscapeHatch(View from, absl::string_view key, absl::string_view owner);
+  std::optional<Message> EscapeHatch(JsonView from, absl::string_view key, absl::string_view owner);
 
   const proxycfg::Snapshot& snapshot;
-  View service, proxy, config;  // the registration, its Proxy, and its Proxy.Config
+  JsonView service, proxy, config;  // the registration, its Proxy, and its Proxy.Config
   Kind kind = Kind::kProxyless;
   std::string identity;  // the service whose certificate the proxy presents
   std::string trust_domain;
@@ -45,7 +45,7 @@ struct Backend {
   // For an upstream: the peer's server name and identity.
   std::string sni, service, datacenter;
   const proxycfg::Upstream* upstream = nullptr;  // null behind a mesh or terminating gateway
-  View resolver;                                 // a chain's node, or the service-resolver entry
+  JsonView resolver;                             // a chain's node, or the service-resolver entry
   Duration connect_timeout = 0s;
   std::string aggregate;  // the failover cluster that it belongs to, if any
 };
@@ -81,9 +81,9 @@ void AddSecrets(Context& context);
 Message InboundTls(const Context& context, const std::string& service, const std::string& protocol);
 Message OutboundTls(const Context& context, const Backend& backend);
 // For an element of a terminating gateway's Services.
-Message OriginatedTls(View linked);
+Message OriginatedTls(JsonView linked);
 // For the TLS blocks of an ingress gateway, the most specific first. Nothing if none enables TLS.
-std::optional<Message> IngressTls(const Context& context, const std::vector<View>& blocks,
+std::optional<Message> IngressTls(const Context& context, const std::vector<JsonView>& blocks,
                                   const std::string& protocol);
 
 // rbac.cc
@@ -98,20 +98,20 @@ std::vector<Message> AdmittedPeers(const Context& context, const std::string& se
 // routes.cc
 
 // The matchers for the Path*, Header and Methods of a route or a permission.
-std::optional<Message> PathMatcher(View http);  // StringMatcher
-Message HeaderMatcher(View header);
-Message MethodMatcher(View methods);
+std::optional<Message> PathMatcher(JsonView http);  // StringMatcher
+Message HeaderMatcher(JsonView header);
+Message MethodMatcher(JsonView methods);
 // A virtual host with the routes of the upstream's chain, without name and domains.
 Message VirtualHost(Context& context, const proxycfg::Upstream& upstream);
 // Applies RequestHeaders and ResponseHeaders of `from` to a route, split or virtual host.
-void ChangeHeaders(Context& context, View from, Message& to);
-void SetHashPolicies(View load_balancer, Message& action);
+void ChangeHeaders(Context& context, JsonView from, Message& to);
+void SetHashPolicies(JsonView load_balancer, Message& action);
 
 // listeners.cc
 
 Message Listener(const Context& context, const std::string& name, Message address, bool inbound);
 Message TcpProxy(const Context& context, const std::string& stats, const std::string& cluster,
-                 View load_balancer = {});
+                 JsonView load_balancer = {});
 // An HttpConnectionManager that gets `route` by RDS, with `first` before its other HTTP filters.
 Message HttpManager(const Context& context, const std::string& stats, const std::string& protocol,
                     const std::string& route, std::optional<Message> first = std::nullopt);
@@ -133,9 +133,9 @@ void Secure(const Context& context, const std::string& protocol, Message& listen
 
 void AddGatewayListeners(Context& context);
 // The element of a terminating gateway's Services that applies to the service.
-View LinkedService(const Context& context, const std::string& service);
+JsonView LinkedService(const Context& context, const std::string& service);
 // The element of an ingress listener's Services that the upstream comes from.
-View IngressService(const Context& context, const proxycfg::Upstream& upstream);
+JsonView IngressService(const Context& context, const proxycfg::Upstream& upstream);
 
 }  // namespace konsul::envoy
 

@@ -50,12 +50,13 @@ Message Principal(const Context& context, const std::string& source) {
                        "/ns/default/dc/[^/]+/svc/", name, "$")};
 }
 
-Message Match(View http) {
+Message Match(JsonView http) {
   std::vector<Message> all;
   if (std::optional<Message> path = PathMatcher(http)) {
     all.emplace_back("url_path.path", *std::move(path));
   }
-  for (const View header : http["Header"].List()) all.emplace_back("header", HeaderMatcher(header));
+  for (const JsonView header : http["Header"].List())
+    all.emplace_back("header", HeaderMatcher(header));
   if (!http["Methods"].List().empty()) all.emplace_back("header", MethodMatcher(http["Methods"]));
   return all.empty() ? Message("any", true) : Join("and_rules", std::move(all));
 }
@@ -99,11 +100,11 @@ std::string AllBut(const std::set<std::string>& names) {
 
 std::vector<Message> AdmittedPeers(const Context& context, const std::string& service) {
   const auto found = context.snapshot.intentions.find(service);
-  const View list(found == context.snapshot.intentions.end() ? nullptr : found->second.get());
+  const JsonView list(found == context.snapshot.intentions.end() ? nullptr : found->second.get());
   bool others = list && context.snapshot.default_allow;
   std::set<std::string> allowed, denied;
   size_t bytes = 0;
-  for (const View intention : list.List()) {
+  for (const JsonView intention : list.List()) {
     const bool allow = intention["Action"].Text() == "allow";
     if (intention["SourceName"].Text() == "*") {
       others = allow;
@@ -138,14 +139,14 @@ Message Rbac(const Context& context, const std::string& service, bool http) {
   };
   Message allowed;  // the policy for the sources that may send anything
   int layer7 = 0;
-  for (const View intention : View(found->second.get()).List()) {
+  for (const JsonView intention : JsonView(found->second.get()).List()) {
     const std::string source = absl::AsciiStrToLower(intention["SourceName"].Text());
     if (!seen.insert(source).second) continue;
     Message principal = source == "*" ? others() : Principal(context, source);
     named.push_back(principal);
 
     std::vector<Permission> permissions;
-    for (const View each : intention["Permissions"].List()) {
+    for (const JsonView each : intention["Permissions"].List()) {
       permissions.push_back({each["Action"].Text() == "allow", Match(each["HTTP"])});
     }
     if (permissions.empty()) {

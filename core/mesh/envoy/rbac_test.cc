@@ -25,7 +25,7 @@ struct Request {
   std::string uri, method, path;
 };
 
-bool TextMatches(View matcher, const std::string& text) {
+bool TextMatches(JsonView matcher, const std::string& text) {
   if (matcher["exact"]) return text == matcher["exact"].Text();
   if (matcher["prefix"]) return absl::StartsWith(text, matcher["prefix"].Text());
   if (matcher["suffix"]) return absl::EndsWithIgnoreCase(text, matcher["suffix"].Text());
@@ -33,8 +33,8 @@ bool TextMatches(View matcher, const std::string& text) {
 }
 
 // A principal or a permission.
-bool Matches(View rule, const Request& request) {
-  const auto matches = [&](View each) { return Matches(each, request); };
+bool Matches(JsonView rule, const Request& request) {
+  const auto matches = [&](JsonView each) { return Matches(each, request); };
   const auto members = rule.Members();
   EXPECT_EQ(members.size(), 1U);
   const auto& [kind, value] = members.at(0);
@@ -43,14 +43,14 @@ bool Matches(View rule, const Request& request) {
   if (kind == "authenticated") return TextMatches(value["principal_name"], request.uri);
   if (kind == "url_path") return TextMatches(value["path"], request.path);
   if (kind == "header") return TextMatches(value["string_match"], request.method);
-  const std::vector<View> parts = value[absl::EndsWith(kind, "_ids") ? "ids" : "rules"].List();
+  const std::vector<JsonView> parts = value[absl::EndsWith(kind, "_ids") ? "ids" : "rules"].List();
   EXPECT_FALSE(parts.empty()) << "Envoy rejects an empty " << kind;
   return absl::StartsWith(kind, "and_") ? std::ranges::all_of(parts, matches)
                                         : std::ranges::any_of(parts, matches);
 }
 
-bool RbacAllows(View rules, const Request& request) {
-  const auto matches = [&](View each) { return Matches(each, request); };
+bool RbacAllows(JsonView rules, const Request& request) {
+  const auto matches = [&](JsonView each) { return Matches(each, request); };
   EXPECT_EQ(rules["action"].Text(), "ALLOW");
   return std::ranges::any_of(rules["policies"].Members(), [&](const auto& policy) {
     return std::ranges::any_of(policy.second["principals"].List(), matches) &&
@@ -58,15 +58,15 @@ bool RbacAllows(View rules, const Request& request) {
   });
 }
 
-bool IntentionsAllow(View intentions, bool fallback, bool http, const std::string& source,
+bool IntentionsAllow(JsonView intentions, bool fallback, bool http, const std::string& source,
                      const Request& request) {
-  for (const View intention : intentions.List()) {
+  for (const JsonView intention : intentions.List()) {
     const std::string name = intention["SourceName"].Text();
     if (name != "*" && !absl::EqualsIgnoreCase(name, source)) continue;
     if (intention["Action"]) return intention["Action"].Text() == "allow";
     if (!http) return false;
-    for (const View permission : intention["Permissions"].List()) {
-      const View wanted = permission["HTTP"];
+    for (const JsonView permission : intention["Permissions"].List()) {
+      const JsonView wanted = permission["HTTP"];
       if (!absl::StartsWith(request.path, wanted["PathPrefix"].Text())) continue;
       if (wanted["Methods"] && wanted["Methods"].List()[0].Text() != request.method) continue;
       return permission["Action"].Text() == "allow";
@@ -109,20 +109,20 @@ TEST(Rbac, AgreesWithPrecedence) {
     SCOPED_TRACE(absl::StrCat(serialize(*intentions), "\n", serialize(rules)));
     for (const std::string& source : sources) {
       Request request{ca::ServiceUri(kDomain, "dc2", source), any(methods), any(paths)};
-      const bool expected =
-          IntentionsAllow(View(intentions.get()), snapshot.default_allow, http, source, request);
-      ASSERT_EQ(RbacAllows(View(&rules), request), expected)
+      const bool expected = IntentionsAllow(JsonView(intentions.get()), snapshot.default_allow,
+                                            http, source, request);
+      ASSERT_EQ(RbacAllows(JsonView(&rules), request), expected)
           << source << " " << request.method << " " << request.path;
       const auto admits = [&](const Message& peer) {
         const boost::json::value matcher = peer.json;
-        return TextMatches(View(&matcher), request.uri);
+        return TextMatches(JsonView(&matcher), request.uri);
       };
       if (!http) {
         ASSERT_EQ(peers.empty() || std::ranges::any_of(peers, admits), expected) << source;
       }
       ++(expected ? allowed : denied);
       request.uri = ca::ServiceUri("11111111-consul", "dc2", source);
-      ASSERT_FALSE(RbacAllows(View(&rules), request)) << "another trust domain";
+      ASSERT_FALSE(RbacAllows(JsonView(&rules), request)) << "another trust domain";
     }
   }
   EXPECT_GT(std::min(allowed, denied), 500);

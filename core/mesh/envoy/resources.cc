@@ -22,7 +22,7 @@ using Kind = Context::Kind;
 constexpr const char* kLocalApp = "local_app";
 constexpr const char* kLoopback = "127.0.0.1";
 
-void SetBalance(View option, Message& listener) {
+void SetBalance(JsonView option, Message& listener) {
   if (option.Text() != "exact_balance") return;
   listener.Set("connection_balance_config.exact_balance", Message());
 }
@@ -33,10 +33,10 @@ std::string BindAddress(const Context& context) {
   return IsHostName(host) ? "0.0.0.0" : host;
 }
 
-bool Has(View config, const char* key) { return !config.Option(key).Text().empty(); }
+bool Has(JsonView config, const char* key) { return !config.Option(key).Text().empty(); }
 
 void AddLocalApp(Context& context, const std::string& protocol) {
-  const View proxy = context.proxy;
+  const JsonView proxy = context.proxy;
   if (Has(context.config, "envoy_local_cluster_json")) {
     auto cluster = context.EscapeHatch(context.config, "envoy_local_cluster_json", "the proxy");
     if (cluster) AddCustomCluster(context, kLocalApp, *std::move(cluster));
@@ -51,7 +51,7 @@ void AddLocalApp(Context& context, const std::string& protocol) {
 }
 
 void AddPublicListener(Context& context, const std::string& protocol) {
-  const View config = context.config;
+  const JsonView config = context.config;
   // A faulty escape hatch leaves no listener: ours would lack the user's restrictions.
   if (Has(config, "envoy_public_listener_json")) {
     if (auto listener = context.EscapeHatch(config, "envoy_public_listener_json", "the proxy")) {
@@ -65,10 +65,10 @@ void AddPublicListener(Context& context, const std::string& protocol) {
   const int64_t port = bind_port > 0 ? bind_port : context.service["Port"].Count();
   Message action("cluster", kLocalApp);
   // For these two, zero disables the timeout.
-  if (const View timeout = config.Option("local_request_timeout_ms")) {
+  if (const JsonView timeout = config.Option("local_request_timeout_ms")) {
     action.Set("timeout", Duration(timeout.Count() * 1ms));
   }
-  if (const View timeout = config.Option("local_idle_timeout_ms")) {
+  if (const JsonView timeout = config.Option("local_idle_timeout_ms")) {
     action.Set("idle_timeout", Duration(timeout.Count() * 1ms));
   }
   Message listener =
@@ -80,7 +80,7 @@ void AddPublicListener(Context& context, const std::string& protocol) {
 }
 
 void AddUpstreamListener(Context& context, const proxycfg::Upstream& upstream) {
-  const View definition(upstream.definition.get()), config = definition["Config"];
+  const JsonView definition(upstream.definition.get()), config = definition["Config"];
   const std::string protocol = ProtocolOf(upstream);
   if (Has(config, "envoy_listener_json")) {
     if (auto listener = context.EscapeHatch(config, "envoy_listener_json", upstream.id)) {
@@ -119,7 +119,7 @@ void AddExposedPaths(Context& context) {
     bool checks_only = true;
   };
   std::map<int64_t, Port> ports;
-  for (const View path : context.proxy["Expose"]["Paths"].List()) {
+  for (const JsonView path : context.proxy["Expose"]["Paths"].List()) {
     const int64_t local = path["LocalPathPort"].Count();
     const std::string protocol = absl::AsciiStrToLower(path["Protocol"].Text("http"));
     const std::string cluster =
@@ -162,7 +162,7 @@ Context::Context(const proxycfg::Snapshot& snapshot)
       proxy(service["Proxy"]),
       config(proxy["Config"]),
       identity(proxy["DestinationServiceName"].Text(service["Service"].Text())),
-      trust_domain(View(snapshot.roots.get())["TrustDomain"].Text()) {
+      trust_domain(JsonView(snapshot.roots.get())["TrustDomain"].Text()) {
   const std::string name = service["Kind"].Text();
   if (name == "connect-proxy") kind = Kind::kSidecar;
   if (name == "mesh-gateway") kind = Kind::kMeshGateway;
@@ -170,9 +170,9 @@ Context::Context(const proxycfg::Snapshot& snapshot)
   if (name == "terminating-gateway") kind = Kind::kTerminatingGateway;
 }
 
-View Context::Entry(absl::string_view entry_kind, absl::string_view name) const {
+JsonView Context::Entry(absl::string_view entry_kind, absl::string_view name) const {
   const auto found = snapshot.entries.find(absl::StrCat(entry_kind, "/", name));
-  return found == snapshot.entries.end() ? View() : View(found->second.get());
+  return found == snapshot.entries.end() ? JsonView() : JsonView(found->second.get());
 }
 
 std::string Context::Sni(absl::string_view service_or_subset) const {
@@ -182,20 +182,20 @@ std::string Context::Sni(absl::string_view service_or_subset) const {
 }
 
 void Context::Add(Resources& resources, Message resource) {
-  const std::string name = View(resource.json.if_contains("name")).Text();
+  const std::string name = JsonView(resource.json.if_contains("name")).Text();
   if (name.empty() || !resources.try_emplace(name, std::move(resource.json)).second) {
     out.problems.push_back(absl::StrCat("the resource name \"", name, "\" is empty or used twice"));
   }
 }
 
-std::optional<Message> Context::EscapeHatch(View from, absl::string_view key,
+std::optional<Message> Context::EscapeHatch(JsonView from, absl::string_view key,
                                             absl::string_view owner) {
   std::optional<Message> message = ParseMessage(from.Option(key).Text());
   if (!message) {
     out.problems.push_back(absl::StrCat(key, " of ", owner, " is not a JSON object"));
     return std::nullopt;
   }
-  const std::string type = View(message->json.if_contains("@type")).Text();
+  const std::string type = JsonView(message->json.if_contains("@type")).Text();
   const char* expected = absl::StrContains(key, "cluster") ? "envoy.config.cluster.v3.Cluster"
                                                            : "envoy.config.listener.v3.Listener";
   if (!type.empty() && !absl::EndsWith(type, expected)) {
@@ -223,7 +223,7 @@ Config Generate(const proxycfg::Snapshot& snapshot) {
   AddBackendClusters(context);
   // A mesh gateway does not terminate TLS, and a proxyless client reads files.
   if (context.kind != Kind::kProxyless && context.kind != Kind::kMeshGateway) AddSecrets(context);
-  if (const View tracing = context.config.Option("envoy_listener_tracing_json");
+  if (const JsonView tracing = context.config.Option("envoy_listener_tracing_json");
       !tracing.Text().empty() && !ParseMessage(tracing.Text())) {
     context.out.problems.emplace_back("envoy_listener_tracing_json is not a JSON object");
   }

@@ -19,7 +19,7 @@ namespace konsul::envoy {
 namespace {
 
 // For the members `prefix` + Exact, Prefix, Suffix, Contains and Regex.
-std::optional<Message> StringMatcher(View from, const std::string& prefix) {
+std::optional<Message> StringMatcher(JsonView from, const std::string& prefix) {
   for (const char* kind : {"Exact", "Prefix", "Suffix", "Contains"}) {
     const std::string text = from[prefix + kind].Text();
     if (text.empty()) continue;
@@ -32,7 +32,7 @@ std::optional<Message> StringMatcher(View from, const std::string& prefix) {
   return Message("safe_regex.regex", regex);
 }
 
-Message RouteMatch(View http) {
+Message RouteMatch(JsonView http) {
   const bool any_case = http["CaseInsensitive"].Bool();
   Message match;
   if (const std::string regex = http["PathRegex"].Text(); !regex.empty()) {
@@ -43,9 +43,9 @@ Message RouteMatch(View http) {
     match.Set("prefix", http["PathPrefix"].Text("/"));
   }
   if (any_case) match.Set("case_sensitive", false);
-  for (const View header : http["Header"].List()) match.Add("headers", HeaderMatcher(header));
+  for (const JsonView header : http["Header"].List()) match.Add("headers", HeaderMatcher(header));
   if (!http["Methods"].List().empty()) match.Add("headers", MethodMatcher(http["Methods"]));
-  for (const View parameter : http["QueryParam"].List()) {
+  for (const JsonView parameter : http["QueryParam"].List()) {
     const std::optional<Message> value = StringMatcher(parameter, "");
     Message matcher = value ? Message("string_match", *value) : Message("present_match", true);
     match.Add("query_parameters", matcher.SetText("name", parameter["Name"]));
@@ -53,13 +53,14 @@ Message RouteMatch(View http) {
   return match;
 }
 
-void SetRetries(View destination, Message& action) {
+void SetRetries(JsonView destination, Message& action) {
   std::vector<std::string> conditions;
-  for (const View condition : destination["RetryOn"].List()) conditions.push_back(condition.Text());
+  for (const JsonView condition : destination["RetryOn"].List())
+    conditions.push_back(condition.Text());
   if (destination["RetryOnConnectFailure"].Bool()) conditions.emplace_back("connect-failure");
-  const std::vector<View> codes = destination["RetryOnStatusCodes"].List();
+  const std::vector<JsonView> codes = destination["RetryOnStatusCodes"].List();
   if (!codes.empty()) conditions.emplace_back("retriable-status-codes");
-  for (const View code : codes) action.Add("retry_policy.retriable_status_codes", code.Count());
+  for (const JsonView code : codes) action.Add("retry_policy.retriable_status_codes", code.Count());
   if (!conditions.empty()) action.Set("retry_policy.retry_on", absl::StrJoin(conditions, ","));
   action.SetCount("retry_policy.num_retries", destination["NumRetries"]);
 }
@@ -88,13 +89,13 @@ bool MayChange(Context& context, const std::string& header) {
   return false;
 }
 
-Message Route(Context& context, const proxycfg::Upstream& upstream, View definition,
+Message Route(Context& context, const proxycfg::Upstream& upstream, JsonView definition,
               const std::string& next) {
-  const View nodes = View(upstream.chain.get())["Nodes"], node = nodes[next];
-  const View destination = definition["Destination"];
+  const JsonView nodes = JsonView(upstream.chain.get())["Nodes"], node = nodes[next];
+  const JsonView destination = definition["Destination"];
   Message action;
-  View timeout = node["Resolver"]["RequestTimeout"];
-  for (const View split : node["Splits"].List()) {
+  JsonView timeout = node["Resolver"]["RequestTimeout"];
+  for (const JsonView split : node["Splits"].List()) {
     const int64_t weight = std::llround(split["Weight"].Number() * 100);
     if (weight <= 0) continue;
     const std::string resolver = split["NextNode"].Text();
@@ -103,7 +104,7 @@ Message Route(Context& context, const proxycfg::Upstream& upstream, View definit
     ChangeHeaders(context, split["Definition"], cluster);
     action.Add("weighted_clusters.clusters", std::move(cluster));
     // A route has one timeout for all its splits.
-    const View own = nodes[resolver]["Resolver"]["RequestTimeout"];
+    const JsonView own = nodes[resolver]["Resolver"]["RequestTimeout"];
     if (own.Time() > timeout.Time()) timeout = own;
   }
   if (action.json.empty()) action.Set("cluster", ClusterName(context, upstream, next));
@@ -122,9 +123,9 @@ Message Route(Context& context, const proxycfg::Upstream& upstream, View definit
 
 }  // namespace
 
-std::optional<Message> PathMatcher(View http) { return StringMatcher(http, "Path"); }
+std::optional<Message> PathMatcher(JsonView http) { return StringMatcher(http, "Path"); }
 
-Message HeaderMatcher(View header) {
+Message HeaderMatcher(JsonView header) {
   const std::optional<Message> value = StringMatcher(header, "");
   Message matcher = value ? Message("string_match", *value) : Message("present_match", true);
   // Envoy knows the Host header only by its HTTP/2 name.
@@ -134,15 +135,15 @@ Message HeaderMatcher(View header) {
   return matcher;
 }
 
-Message MethodMatcher(View methods) {
+Message MethodMatcher(JsonView methods) {
   std::vector<std::string> names;
-  for (const View method : methods.List()) names.push_back(RE2::QuoteMeta(method.Text()));
+  for (const JsonView method : methods.List()) names.push_back(RE2::QuoteMeta(method.Text()));
   return Message("name", ":method").Set("string_match.safe_regex.regex", absl::StrJoin(names, "|"));
 }
 
-void ChangeHeaders(Context& context, View from, Message& to) {
+void ChangeHeaders(Context& context, JsonView from, Message& to) {
   for (const std::string side : {"Request", "Response"}) {
-    const View changes = from[side + "Headers"];
+    const JsonView changes = from[side + "Headers"];
     const std::string field = absl::AsciiStrToLower(side) + "_headers_to_";
     for (const std::string how : {"Add", "Set"}) {
       for (const auto& [name, value] : changes[how].Members()) {
@@ -152,14 +153,14 @@ void ChangeHeaders(Context& context, View from, Message& to) {
         to.Add(field + "add", std::move(option));
       }
     }
-    for (const View name : changes["Remove"].List()) {
+    for (const JsonView name : changes["Remove"].List()) {
       if (MayChange(context, name.Text())) to.Add(field + "remove", name.Text());
     }
   }
 }
 
-void SetHashPolicies(View load_balancer, Message& action) {
-  for (const View from : load_balancer["HashPolicies"].List()) {
+void SetHashPolicies(JsonView load_balancer, Message& action) {
+  for (const JsonView from : load_balancer["HashPolicies"].List()) {
     const std::string field = from["Field"].Text();
     Message policy;
     if (from["SourceIP"].Bool()) {
@@ -169,7 +170,7 @@ void SetHashPolicies(View load_balancer, Message& action) {
     } else if (field == "query_parameter") {
       policy.SetText("query_parameter.name", from["FieldValue"]);
     } else if (field == "cookie") {
-      const View cookie = from["CookieConfig"];
+      const JsonView cookie = from["CookieConfig"];
       policy.SetText("cookie.name", from["FieldValue"])
           .SetText("cookie.path", cookie["Path"])
           .SetTime("cookie.ttl", cookie["TTL"]);
@@ -181,13 +182,13 @@ void SetHashPolicies(View load_balancer, Message& action) {
 }
 
 Message VirtualHost(Context& context, const proxycfg::Upstream& upstream) {
-  const View chain(upstream.chain.get());
+  const JsonView chain(upstream.chain.get());
   const std::string start = chain["StartNode"].Text();
   Message host;
-  for (const View route : chain["Nodes"][start]["Routes"].List()) {
+  for (const JsonView route : chain["Nodes"][start]["Routes"].List()) {
     host.Add("routes", Route(context, upstream, route["Definition"], route["NextNode"].Text()));
   }
-  if (host.json.empty()) host.Add("routes", Route(context, upstream, View(), start));
+  if (host.json.empty()) host.Add("routes", Route(context, upstream, JsonView(), start));
   return host;
 }
 

@@ -24,7 +24,7 @@ constexpr const char* kGrpcProvider = "konsul";
 
 Message Secret(const std::string& name) { return Message("name", name).Set("sds_config", Ads()); }
 
-std::string Pem(View from) {
+std::string Pem(JsonView from) {
   const std::string text = from.Text();
   return absl::EndsWith(text, "\n") ? text : text + "\n";
 }
@@ -40,13 +40,13 @@ std::string CipherName(const std::string& name) {
                                     {"_", "-"}});
 }
 
-void SetParameters(View from, Message& common) {
+void SetParameters(JsonView from, Message& common) {
   common.SetText("tls_params.tls_minimum_protocol_version", from["TLSMinVersion"]);
   // As a client, Envoy would stop at TLS 1.2, and so could not reach a server that requires 1.3.
   const std::string highest = from["TLSMaxVersion"].Text("TLS_AUTO");
   common.Set("tls_params.tls_maximum_protocol_version",
              highest == "TLS_AUTO" ? "TLSv1_3" : highest);
-  for (const View cipher : from["CipherSuites"].List()) {
+  for (const JsonView cipher : from["CipherSuites"].List()) {
     common.Add("tls_params.cipher_suites", CipherName(cipher.Text()));
   }
 }
@@ -66,13 +66,13 @@ Message Socket(const char* direction, Message common, Message tls = {}) {
 
 void AddSecrets(Context& context) {
   std::string roots;
-  for (const View root : View(context.snapshot.roots.get())["Roots"].List()) {
+  for (const JsonView root : JsonView(context.snapshot.roots.get())["Roots"].List()) {
     roots += Pem(root["RootCert"]);
   }
   context.Add(context.out.secrets,
               Message("name", "roots").Set("validation_context.trusted_ca.inline_string", roots));
   for (const auto& [service, json] : context.snapshot.leaves) {
-    const View leaf(json.get());
+    const JsonView leaf(json.get());
     context.Add(context.out.secrets,
                 Message("name", "leaf:" + service)
                     .Set("tls_certificate.certificate_chain.inline_string", Pem(leaf["CertPEM"]))
@@ -118,9 +118,9 @@ Message OutboundTls(const Context& context, const Backend& backend) {
                 backend.sni.size() <= kServerNameMax ? Message("sni", backend.sni) : Message());
 }
 
-Message OriginatedTls(View linked) {
+Message OriginatedTls(JsonView linked) {
   Message common("validation_context.trusted_ca.filename", linked["CAFile"].Text());
-  SetParameters(View(), common);
+  SetParameters(JsonView(), common);
   if (!linked["CertFile"].Text().empty()) {
     common.Add("tls_certificates", Message("certificate_chain.filename", linked["CertFile"].Text())
                                        .Set("private_key.filename", linked["KeyFile"].Text()));
@@ -135,17 +135,17 @@ Message OriginatedTls(View linked) {
   return Socket("Upstream", std::move(common), Message().SetText("sni", linked["SNI"]));
 }
 
-std::optional<Message> IngressTls(const Context& context, const std::vector<View>& blocks,
+std::optional<Message> IngressTls(const Context& context, const std::vector<JsonView>& blocks,
                                   const std::string& protocol) {
   std::string cluster, resource;
   boost::json::object merged;
   bool enabled = false;
-  for (const View block : blocks) {
+  for (const JsonView block : blocks) {
     enabled |= block["Enabled"].Bool();
     if (cluster.empty()) cluster = block["SDS"]["ClusterName"].Text();
     if (resource.empty()) resource = block["SDS"]["CertResource"].Text();
     for (const char* key : {"TLSMinVersion", "TLSMaxVersion", "CipherSuites"}) {
-      if (block[key]) merged.emplace(key, *block[key].json());
+      if (block[key]) merged.emplace(key, block[key].Value());
     }
   }
   if (!enabled && resource.empty()) return std::nullopt;
@@ -159,7 +159,7 @@ std::optional<Message> IngressTls(const Context& context, const std::vector<View
   }
   common.Add("tls_certificate_sds_secret_configs", std::move(secret));
   const boost::json::value parameters = std::move(merged);
-  SetParameters(View(&parameters), common);
+  SetParameters(JsonView(&parameters), common);
   SetAlpn(protocol, common);
   return Socket("Downstream", std::move(common));
 }

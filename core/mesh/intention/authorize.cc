@@ -17,11 +17,13 @@
 #include "core/mesh/intention/handlers.h"
 #include "core/mesh/intention/intention.h"
 #include "core/record/json_reader.h"
+#include "core/record/json_view.h"
 
 namespace konsul::intention {
 namespace {
 
 namespace json = boost::json;
+using record::JsonView;
 
 constexpr size_t kResponseMax = 8 << 20;
 
@@ -47,11 +49,10 @@ absl::StatusOr<Decision> Decide(const api::Call& call, const ca::ServiceId& clie
   if (!matches.is_object() || matches.get_object().size() != 1) {
     return absl::InternalError("unexpected response from /v1/connect/intentions/match");
   }
-  const auto key = matches.get_object().begin()->key();
-  for (const json::value& intention : ListOf(matches, {key.data(), key.size()})) {
-    const absl::string_view from = TextOf(intention, "SourceName");
+  for (const json::value& intention : JsonView(matches.get_object().begin()->value()).Array()) {
+    const absl::string_view from = JsonView(intention)["SourceName"].TextView();
     if (from != kWildcard && !absl::EqualsIgnoreCase(from, client.service)) continue;
-    const absl::string_view action = TextOf(intention, "Action");
+    const absl::string_view action = JsonView(intention)["Action"].TextView();
     return Decision{action == "allow",
                     absl::StrCat("Matched ", action.empty() ? "L7" : "L4",
                                  " intention: ", Describe(intention.get_object()))};

@@ -24,6 +24,7 @@
 #include "core/mesh/intention/feature.h"
 #include "core/mesh/intention/handlers.h"
 #include "core/mesh/intention/intention.h"
+#include "core/record/json_view.h"
 #include "core/state/meta.h"
 
 namespace konsul::intention {
@@ -36,6 +37,7 @@ using api::Resource;
 using mesh::kServiceIntentions;
 using state::Table;
 using Tables = std::unique_ptr<api::FrozenTables>;
+using record::JsonView;
 
 constexpr size_t kMatchNamesMax = 64;
 constexpr absl::string_view kNotFound = "Intention not found";
@@ -105,14 +107,15 @@ class SortedList {
   absl::Status Add(const json::object* entry, absl::FunctionRef<bool(const json::value&)> wanted,
                    size_t filter_steps = 0) {
     if (entry == nullptr) return absl::OkStatus();
-    for (const json::value& source : ListOf(*entry, "Sources")) {
+    for (const json::value& source : JsonView(*entry, "Sources").Array()) {
       const json::value intention = FromSource(*entry, source);
       record::JsonWriter text(false);
       catalog::CopyJson(intention, text);
       KONSUL_RETURN_IF_ERROR(tables_.Work((4 + filter_steps) * text.size()));
       if (!wanted(intention)) continue;
-      rows_.emplace_back(-intention.at("Precedence").as_int64(), TextOf(source, "Name"),
-                         TextOf(*entry, "Name"), text.Take());
+      rows_.emplace_back(-intention.at("Precedence").as_int64(),
+                         JsonView(source)["Name"].TextView(), JsonView(*entry, "Name").TextView(),
+                         text.Take());
     }
     return absl::OkStatus();
   }
@@ -182,7 +185,7 @@ api::Answer List(Call& call) {
 absl::Status AddMatches(mesh::Entries& entries, bool by_source, absl::string_view name,
                         SortedList& list) {
   const auto wanted = [&](const json::value& intention) {
-    const absl::string_view source = TextOf(intention, "SourceName");
+    const absl::string_view source = JsonView(intention)["SourceName"].TextView();
     return !by_source || source == kWildcard || absl::EqualsIgnoreCase(source, name);
   };
   if (by_source) {
@@ -247,7 +250,7 @@ api::Answer Check(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const auto found, Deciding(entries, pair.source, pair.destination));
   KONSUL_RETURN_IF_ERROR(tables->status());
   const absl::string_view action =
-      found ? TextOf(*found, "Action") : DefaultPolicy::Of(call.node).action();
+      found ? JsonView(*found, "Action").TextView() : DefaultPolicy::Of(call.node).action();
   return mesh::ValueReply(call.request, json::object{{"Allowed", action == "allow"}});
 }
 
@@ -300,8 +303,8 @@ absl::StatusOr<Pair> Pair::Parse(const http::Request& request) {
 }
 
 bool MayRead(const api::Caller& caller, const json::object& intention) {
-  return MayReadName(caller, TextOf(intention, "SourceName")) ||
-         MayReadName(caller, TextOf(intention, "DestinationName"));
+  return MayReadName(caller, JsonView(intention, "SourceName").TextView()) ||
+         MayReadName(caller, JsonView(intention, "DestinationName").TextView());
 }
 
 absl::StatusOr<json::object> FindById(Call& call, absl::string_view id) {
@@ -312,8 +315,8 @@ absl::StatusOr<json::object> FindById(Call& call, absl::string_view id) {
   absl::StatusOr<json::object> found = absl::NotFoundError(kNotFound);
   KONSUL_RETURN_IF_ERROR(
       mesh::StoredEntries(*tables).ForEach(kServiceIntentions, [&](const json::object& entry) {
-        for (const json::value& source : ListOf(entry, "Sources")) {
-          if (absl::EqualsIgnoreCase(TextOf(source, "LegacyID"), id)) {
+        for (const json::value& source : JsonView(entry, "Sources").Array()) {
+          if (absl::EqualsIgnoreCase(JsonView(source)["LegacyID"].TextView(), id)) {
             found = FromSource(entry, source);
           }
         }

@@ -21,6 +21,7 @@
 #include "core/mesh/intention/handlers.h"
 #include "core/mesh/intention/intention.h"
 #include "core/mesh/intention/permission.h"
+#include "core/record/json_view.h"
 
 namespace konsul::intention {
 namespace {
@@ -29,20 +30,17 @@ namespace json = boost::json;
 using absl::StrCat;
 using api::Access;
 using api::Resource;
+using record::JsonView;
 
 constexpr size_t kRequestBytesMax = 4096;  // of the path and the headers
 constexpr size_t kRejectionsMax = 10;      // for each service
 constexpr size_t kTargetsMax = 32;         // of the discovery chain; each costs a query
 
-const json::value& MemberOf(const json::value& object, const char* key) {
-  static const auto* const kNull = new json::value();
-  const json::value* member = object.is_object() ? object.get_object().if_contains(key) : nullptr;
-  return member == nullptr ? *kNull : *member;
+bool IsCritical(const json::value& check) {
+  return JsonView(check)["Status"].TextView() == "critical";
 }
-
-bool IsCritical(const json::value& check) { return TextOf(check, "Status") == "critical"; }
 bool IsHealthy(const json::value& instance) {
-  return absl::c_none_of(ListOf(instance, "Checks"), IsCritical);
+  return absl::c_none_of(JsonView(instance)["Checks"].Array(), IsCritical);
 }
 
 // As one word of a shell command.
@@ -90,7 +88,7 @@ class Explainer {
     for (const std::string& service : std::set{source_, destination_}) CheckRejections(service);
     // A mistyped name is the likely reason for the other causes.
     std::stable_partition(causes_.begin(), causes_.end(), [](const json::value& cause) {
-      return TextOf(cause, "Kind") == "not-registered";
+      return JsonView(cause)["Kind"].TextView() == "not-registered";
     });
     out_["Reachable"] = !blocked_;
     out_["Causes"] = std::move(causes_);
@@ -142,16 +140,17 @@ class Explainer {
     std::string fix = StrCat("konsulctl intention create -replace -allow ", names);
     std::optional<size_t> permission;
     if (found) {
-      const std::string name = StrCat("intention ", TextOf(*found, "SourceName"), " => ",
-                                      TextOf(*found, "DestinationName"));
+      const std::string name = StrCat("intention ", JsonView(*found, "SourceName").TextView(),
+                                      " => ", JsonView(*found, "DestinationName").TextView());
       const std::string line = StrCat(request.method, " ", request.path);
-      const json::array& permissions = ListOf(*found, "Permissions");
+      const json::array& permissions = JsonView(*found, "Permissions").Array();
       for (size_t i = 0; i < permissions.size() && !permission; ++i) {
         KONSUL_RETURN_IF_ERROR(tables->Work(kRequestBytesMax));
         if (Applies(permissions[i], request)) permission = i;
       }
       if (permissions.empty() || permission) {
-        action = permission ? TextOf(permissions[*permission], "Action") : TextOf(*found, "Action");
+        action = permission ? JsonView(permissions[*permission])["Action"].TextView()
+                            : JsonView(*found, "Action").TextView();
         const char* verb = action == "allow" ? " allows " : " denies ";
         reason = permission ? StrCat("Permission ", *permission + 1, " of the ", name, verb, line)
                             : StrCat("The ", name, verb, "the connection");
@@ -169,7 +168,7 @@ class Explainer {
     const bool readable =
         MayRead(call_.caller, {{"SourceName", source_}, {"DestinationName", destination_}});
     if (!readable) {
-      if (found) action = TextOf(*found, "Action");
+      if (found) action = JsonView(*found, "Action").TextView();
       reason = StrCat("Connections are ", action == "allow" ? "allowed" : "denied or restricted",
                       "; the details need intention:read");
       fix.clear();
@@ -197,8 +196,8 @@ class Explainer {
   }
 
   bool IsUpstream(const json::value& upstream) const {
-    return TextOf(upstream, "DestinationType") != "prepared_query" &&
-           absl::EqualsIgnoreCase(TextOf(upstream, "DestinationName"), destination_);
+    return JsonView(upstream)["DestinationType"].TextView() != "prepared_query" &&
+           absl::EqualsIgnoreCase(JsonView(upstream)["DestinationName"].TextView(), destination_);
   }
 
   void CheckSource() {
@@ -210,13 +209,13 @@ class Explainer {
     if (instances.get_array().empty()) return CheckGateway();
     size_t without = 0;
     for (const json::value& instance : instances.get_array()) {
-      const json::value& service = MemberOf(instance, "Service");
-      if (TextOf(service, "Kind") != "connect-proxy") continue;
+      const json::value& service = JsonView(instance)["Service"].Value();
+      if (JsonView(service)["Kind"].TextView() != "connect-proxy") continue;
       bool declared = false;
-      for (const json::value& upstream : ListOf(MemberOf(service, "Proxy"), "Upstreams")) {
+      for (const json::value& upstream : JsonView(service)["Proxy"]["Upstreams"].Array()) {
         if (!IsUpstream(upstream)) continue;
         declared = true;
-        const absl::string_view datacenter = TextOf(upstream, "Datacenter");
+        const absl::string_view datacenter = JsonView(upstream)["Datacenter"].TextView();
         const bool local =
             datacenter.empty() || absl::EqualsIgnoreCase(datacenter, call_.node.options.datacenter);
         if (!local) remote_.emplace(datacenter);
@@ -237,12 +236,12 @@ class Explainer {
     const json::value instances = Get("/v1/health/service/" + source_);
     if (!instances.is_array()) return;
     if (instances.get_array().empty()) return AddNotRegistered(source_);
-    if (TextOf(MemberOf(instances.get_array()[0], "Service"), "Kind") != "ingress-gateway") {
+    if (JsonView(instances.get_array()[0])["Service"]["Kind"].TextView() != "ingress-gateway") {
       return AddNotInMesh("no-sidecar", true, source_);
     }
     const json::value links = Get("/v1/catalog/gateway-services/" + source_);
     if (!links.is_array() || absl::c_any_of(links.get_array(), [&](const json::value& link) {
-          return absl::EqualsIgnoreCase(TextOf(MemberOf(link, "Service"), "Name"), destination_);
+          return absl::EqualsIgnoreCase(JsonView(link)["Service"]["Name"].TextView(), destination_);
         })) {
       return;
     }
@@ -255,10 +254,10 @@ class Explainer {
   bool CheckRouting(const json::value& chain) {
     std::set<std::pair<std::string, std::string>> others;  // service, datacenter
     for (const std::string& datacenter : remote_) others.emplace(destination_, datacenter);
-    if (const json::object* targets = MemberOf(chain, "Targets").if_object()) {
+    if (const json::object* targets = JsonView(chain)["Targets"].Value().if_object()) {
       for (const auto& target : *targets) {
-        const absl::string_view service = TextOf(target.value(), "Service");
-        const absl::string_view datacenter = TextOf(target.value(), "Datacenter");
+        const absl::string_view service = JsonView(target.value())["Service"].TextView();
+        const absl::string_view datacenter = JsonView(target.value())["Datacenter"].TextView();
         if (!absl::EqualsIgnoreCase(service, destination_) ||
             !absl::EqualsIgnoreCase(datacenter, call_.node.options.datacenter)) {
           others.emplace(service, datacenter);
@@ -277,34 +276,34 @@ class Explainer {
 
   // Warns of each target that has neither a failover nor a healthy instance.
   void CheckTargets(const json::value& chain) {
-    const json::object* nodes = MemberOf(chain, "Nodes").if_object();
+    const json::object* nodes = JsonView(chain)["Nodes"].Value().if_object();
     if (nodes == nullptr) return;
     size_t count = 0;
     for (const auto& node : *nodes) {
-      const json::value& resolver = MemberOf(node.value(), "Resolver");
-      if (resolver.is_null() || !MemberOf(resolver, "Failover").is_null()) continue;
+      const json::value& resolver = JsonView(node.value())["Resolver"].Value();
+      if (resolver.is_null() || !JsonView(resolver)["Failover"].Value().is_null()) continue;
       if (++count > kTargetsMax) {
         return Add("unchecked", false,
                    StrCat("Only ", kTargetsMax, " targets of the discovery chain were checked"),
                    "");
       }
-      CheckTarget(
-          MemberOf(MemberOf(chain, "Targets"), std::string(TextOf(resolver, "Target")).c_str()));
+      CheckTarget(JsonView(chain)["Targets"][JsonView(resolver)["Target"].TextView()].Value());
     }
   }
 
   void CheckTarget(const json::value& target) {
-    const std::string service(TextOf(target, "Service")), subset(TextOf(target, "ServiceSubset"));
-    const std::string datacenter(TextOf(target, "Datacenter"));
+    const std::string service(JsonView(target)["Service"].TextView()),
+        subset(JsonView(target)["ServiceSubset"].TextView());
+    const std::string datacenter = JsonView(target)["Datacenter"].Text();
     const bool local = absl::EqualsIgnoreCase(datacenter, call_.node.options.datacenter);
     // CheckInstances covers the destination as a whole.
     if (local && subset.empty() && absl::EqualsIgnoreCase(service, destination_)) return;
-    const json::value& selection = MemberOf(target, "Subset");
-    const std::string filter(TextOf(selection, "Filter"));
+    const json::value& selection = JsonView(target)["Subset"].Value();
+    const std::string filter = JsonView(selection)["Filter"].Text();
     std::vector<http::QueryParameter> query;
     if (!local) query.push_back({"dc", datacenter});
     if (!filter.empty()) query.push_back({"filter", filter});
-    if (MemberOf(selection, "OnlyPassing") == true) query.push_back({"passing", ""});
+    if (JsonView(selection)["OnlyPassing"].IsTrue()) query.push_back({"passing", ""});
     const json::value instances = Get("/v1/health/connect/" + service, std::move(query));
     if (!instances.is_array() || absl::c_any_of(instances.get_array(), IsHealthy)) return;
     AddMissing(
@@ -318,7 +317,7 @@ class Explainer {
 
   void CheckDestination() {
     const json::value response = Get("/v1/discovery-chain/" + destination_);
-    const json::value& chain = MemberOf(response, "Chain");
+    const json::value& chain = JsonView(response)["Chain"].Value();
     CheckInstances(CheckRouting(chain));
     CheckTargets(chain);
   }
@@ -335,13 +334,13 @@ class Explainer {
       return AddNotInMesh("not-in-mesh", !routed, destination_);
     }
     if (absl::c_any_of(all, IsHealthy)) return;
-    const json::value& check = *absl::c_find_if(ListOf(all[0], "Checks"), IsCritical);
+    const json::value& check = *absl::c_find_if(JsonView(all[0])["Checks"].Array(), IsCritical);
     AddMissing("unhealthy", !routed,
                StrCat("No instance of ", destination_, " in the mesh is healthy (", all.size(),
-                      " registered); check \"", TextOf(check, "Name"), "\" on ",
-                      TextOf(check, "Node"), " is critical"),
+                      " registered); check \"", JsonView(check)["Name"].TextView(), "\" on ",
+                      JsonView(check)["Node"].TextView(), " is critical"),
                StrCat("konsulctl explain service ",
-                      Quoted(TextOf(MemberOf(all[0], "Service"), "Service"))));
+                      Quoted(JsonView(all[0])["Service"]["Service"].TextView())));
   }
 
   // Not blocking: the proxy keeps its last accepted configuration, which may still work.
@@ -350,12 +349,15 @@ class Explainer {
     if (!reports.is_array()) return;
     size_t count = 0;
     for (const json::value& report : reports.get_array()) {
-      for (const json::value& rejection : ListOf(report, "Rejections")) {
+      for (const json::value& rejection : JsonView(report)["Rejections"].Array()) {
         if (++count > kRejectionsMax) return;
-        const absl::string_view proxy = TextOf(report, "ProxyID"), node = TextOf(report, "Node");
+        const absl::string_view proxy = JsonView(report)["ProxyID"].TextView(),
+                                node = JsonView(report)["Node"].TextView();
         Add("rejected", false,
-            StrCat("Proxy ", proxy, " on ", node, " rejected an ", TextOf(rejection, "Type"),
-                   " update and uses an outdated configuration: ", TextOf(rejection, "Message")),
+            StrCat("Proxy ", proxy, " on ", node, " rejected an ",
+                   JsonView(rejection)["Type"].TextView(),
+                   " update and uses an outdated configuration: ",
+                   JsonView(rejection)["Message"].TextView()),
             StrCat("konsulctl connect status ", Quoted(proxy), "  # on ", Quoted(node)));
       }
     }

@@ -12,30 +12,12 @@
 #include "core/api/mesh.h"
 #include "core/base/hash.h"
 #include "core/base/status.h"
+#include "core/record/json_view.h"
 
 namespace konsul::intention {
 
 namespace json = boost::json;
-
-absl::string_view TextOf(const json::object& object, absl::string_view key) {
-  const json::value* member = object.if_contains({key.data(), key.size()});
-  if (member == nullptr || !member->is_string()) return {};
-  return {member->get_string().data(), member->get_string().size()};
-}
-
-const json::array& ListOf(const json::object& object, absl::string_view key) {
-  static const auto* const kEmpty = new json::array();
-  const json::value* member = object.if_contains({key.data(), key.size()});
-  return member != nullptr && member->is_array() ? member->get_array() : *kEmpty;
-}
-
-absl::string_view TextOf(const json::value& object, absl::string_view key) {
-  return object.is_object() ? TextOf(object.get_object(), key) : absl::string_view();
-}
-
-const json::array& ListOf(const json::value& object, absl::string_view key) {
-  return object.is_object() ? ListOf(object.get_object(), key) : ListOf(json::object(), key);
-}
+using record::JsonView;
 
 json::object FromSource(const json::object& entry, const json::value& source) {
   json::object out;
@@ -44,7 +26,8 @@ json::object FromSource(const json::object& entry, const json::value& source) {
     if (member != nullptr) out[as] = *member;
   };
   const json::object* own = source.if_object();
-  const absl::string_view name = TextOf(source, "Name"), destination = TextOf(entry, "Name");
+  const absl::string_view name = JsonView(source)["Name"].TextView(),
+                          destination = JsonView(entry, "Name").TextView();
   copy(own, "LegacyID", "ID");
   copy(own, "Description", "Description");
   out["SourceNS"] = "default";
@@ -67,8 +50,8 @@ json::object FromSource(const json::object& entry, const json::value& source) {
 
 const json::value* FindSource(const json::object* entry, absl::string_view name) {
   if (entry == nullptr) return nullptr;
-  for (const json::value& source : ListOf(*entry, "Sources")) {
-    if (absl::EqualsIgnoreCase(TextOf(source, "Name"), name)) return &source;
+  for (const json::value& source : JsonView(*entry, "Sources").Array()) {
+    if (absl::EqualsIgnoreCase(JsonView(source)["Name"].TextView(), name)) return &source;
   }
   return nullptr;
 }
@@ -88,12 +71,13 @@ absl::StatusOr<std::optional<json::object>> Deciding(mesh::Entries& entries,
 }
 
 std::string Describe(const json::object& intention) {
-  const absl::string_view id = TextOf(intention, "ID"), action = TextOf(intention, "Action");
+  const absl::string_view id = JsonView(intention, "ID").TextView(),
+                          action = JsonView(intention, "Action").TextView();
   const json::value* precedence = intention.if_contains("Precedence");
-  const size_t permissions = ListOf(intention, "Permissions").size();
+  const size_t permissions = JsonView(intention, "Permissions").Array().size();
   return absl::StrCat(absl::AsciiStrToUpper(action), action.empty() ? "" : " ", "default/",
-                      TextOf(intention, "SourceName"), " => default/",
-                      TextOf(intention, "DestinationName"), " (",
+                      JsonView(intention, "SourceName").TextView(), " => default/",
+                      JsonView(intention, "DestinationName").TextView(), " (",
                       id.empty() ? "" : absl::StrCat("ID: ", id, ", "),
                       "Precedence: ", precedence == nullptr ? "0" : json::serialize(*precedence),
                       permissions == 0 ? "" : absl::StrCat(", Permissions: ", permissions), ")");

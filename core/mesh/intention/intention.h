@@ -21,12 +21,6 @@ inline constexpr absl::string_view kWildcard = "*";
 // On the responses of /v1/connect/intentions and its /match: "allow" or "deny".
 inline constexpr absl::string_view kDefaultHeader = "X-Konsul-Default-Intention-Policy";
 
-// A member of an object; empty if it is missing or has another type. Valid as long as `object` is.
-absl::string_view TextOf(const boost::json::value& object, absl::string_view key);
-const boost::json::array& ListOf(const boost::json::value& object, absl::string_view key);
-absl::string_view TextOf(const boost::json::object& object, absl::string_view key);
-const boost::json::array& ListOf(const boost::json::object& object, absl::string_view key);
-
 // The intention that an element of the entry's Sources stands for.
 boost::json::object FromSource(const boost::json::object& entry, const boost::json::value& source);
 // The element of Sources with this name, ignoring case; null if there is none, or no `entry`.

@@ -9,16 +9,13 @@
 #include "absl/strings/str_cat.h"
 #include "core/filter/regex.h"
 #include "core/mesh/intention/intention.h"
+#include "core/record/json_view.h"
 
 namespace konsul::intention {
 namespace {
 
 namespace json = boost::json;
-
-bool IsSet(const json::value& object, const char* key) {
-  const json::value* member = object.is_object() ? object.get_object().if_contains(key) : nullptr;
-  return member != nullptr && member->is_bool() && member->get_bool();
-}
+using record::JsonView;
 
 bool MatchesWhole(absl::string_view pattern, absl::string_view text) {
   const auto regex = filter::Regex::Compile(absl::StrCat("^(?:", pattern, ")$"));
@@ -26,24 +23,26 @@ bool MatchesWhole(absl::string_view pattern, absl::string_view text) {
 }
 
 bool ValueMatches(const json::value& header, absl::string_view value) {
-  if (const absl::string_view regex = TextOf(header, "Regex"); !regex.empty()) {
+  if (const absl::string_view regex = JsonView(header)["Regex"].TextView(); !regex.empty()) {
     return MatchesWhole(regex, value);
   }
   const auto fold = [&](absl::string_view text) {
-    return IsSet(header, "IgnoreCase") ? absl::AsciiStrToLower(text) : std::string(text);
+    return JsonView(header)["IgnoreCase"].IsTrue() ? absl::AsciiStrToLower(text)
+                                                   : std::string(text);
   };
-  const std::string text = fold(value), exact = fold(TextOf(header, "Exact"));
+  const std::string text = fold(value), exact = fold(JsonView(header)["Exact"].TextView());
   return (exact.empty() || text == exact) &&
-         absl::StartsWith(text, fold(TextOf(header, "Prefix"))) &&
-         absl::EndsWith(text, fold(TextOf(header, "Suffix"))) &&
-         absl::StrContains(text, fold(TextOf(header, "Contains")));
+         absl::StartsWith(text, fold(JsonView(header)["Prefix"].TextView())) &&
+         absl::EndsWith(text, fold(JsonView(header)["Suffix"].TextView())) &&
+         absl::StrContains(text, fold(JsonView(header)["Contains"].TextView()));
 }
 
 bool HeaderMatches(const json::value& header, const HttpRequest& request) {
-  const auto found = request.headers.find(absl::AsciiStrToLower(TextOf(header, "Name")));
-  const bool invert = IsSet(header, "Invert");
+  const auto found =
+      request.headers.find(absl::AsciiStrToLower(JsonView(header)["Name"].TextView()));
+  const bool invert = JsonView(header)["Invert"].IsTrue();
   // Envoy inverts no comparison with a missing header, only the test for its presence.
-  if (found == request.headers.end()) return invert && IsSet(header, "Present");
+  if (found == request.headers.end()) return invert && JsonView(header)["Present"].IsTrue();
   return ValueMatches(header, found->second) != invert;
 }
 
@@ -53,13 +52,14 @@ bool Applies(const json::value& permission, const HttpRequest& request) {
   const json::value* http =
       permission.is_object() ? permission.get_object().if_contains("HTTP") : nullptr;
   if (http == nullptr) return false;
-  const absl::string_view exact = TextOf(*http, "PathExact"), regex = TextOf(*http, "PathRegex");
-  const json::array& methods = ListOf(*http, "Methods");
+  const absl::string_view exact = JsonView(*http)["PathExact"].TextView(),
+                          regex = JsonView(*http)["PathRegex"].TextView();
+  const json::array& methods = JsonView(*http)["Methods"].Array();
   return (exact.empty() || request.path == exact) &&
-         absl::StartsWith(request.path, TextOf(*http, "PathPrefix")) &&
+         absl::StartsWith(request.path, JsonView(*http)["PathPrefix"].TextView()) &&
          (regex.empty() || MatchesWhole(regex, request.path)) &&
          (methods.empty() || absl::c_linear_search(methods, json::value(request.method))) &&
-         absl::c_all_of(ListOf(*http, "Header"),
+         absl::c_all_of(JsonView(*http)["Header"].Array(),
                         [&](const json::value& header) { return HeaderMatches(header, request); });
 }
 

@@ -18,6 +18,7 @@
 #include "core/mesh/intention/handlers.h"
 #include "core/mesh/intention/intention.h"
 #include "core/record/json_reader.h"
+#include "core/record/json_view.h"
 #include "core/record/text.h"
 
 namespace konsul::intention {
@@ -27,6 +28,7 @@ namespace json = boost::json;
 using absl::FailedPreconditionError;  // 500, as Consul responds to invalid intentions
 using api::Call;
 using mesh::kServiceIntentions;
+using record::JsonView;
 
 // The body of a request.
 struct Body {
@@ -120,7 +122,7 @@ absl::StatusOr<bool> Edit(Call& call, const std::string& destination, EditSource
     KONSUL_ASSIGN_OR_RETURN(const json::object* before,
                             entries.Find(kServiceIntentions, destination));
     json::object entry = before != nullptr ? *before : NewEntry(destination);
-    json::array sources = ListOf(entry, "Sources");
+    json::array sources = JsonView(entry, "Sources").Array();
     KONSUL_ASSIGN_OR_RETURN(edited, edit(entry, sources));
     if (!edited || (sources.empty() && before == nullptr)) return std::nullopt;
     mesh::Change change{.entry = {std::string(kServiceIntentions), destination, ""},
@@ -139,14 +141,14 @@ absl::StatusOr<bool> Edit(Call& call, const std::string& destination, EditSource
 // Null if no source has this value, ignoring case.
 json::value* Find(json::array& sources, absl::string_view key, absl::string_view value) {
   for (json::value& source : sources) {
-    if (absl::EqualsIgnoreCase(TextOf(source, key), value)) return &source;
+    if (absl::EqualsIgnoreCase(JsonView(source)[key].TextView(), value)) return &source;
   }
   return nullptr;
 }
 
 absl::Status CheckUnique(const json::object& entry, const Body& body, absl::string_view id) {
   const json::value* other = FindSource(&entry, body.pair.source);
-  if (other == nullptr || TextOf(*other, "LegacyID") == id) return absl::OkStatus();
+  if (other == nullptr || JsonView(*other)["LegacyID"].TextView() == id) return absl::OkStatus();
   return FailedPreconditionError(
       absl::StrCat("duplicate intention found: ", Describe(FromSource(entry, *other))));
 }
@@ -163,7 +165,7 @@ absl::StatusOr<std::string> DestinationOfId(Call& call) {
   call.meta.reset();
   if (absl::IsNotFound(found.status())) return NoSuchId(call);
   KONSUL_RETURN_IF_ERROR(found.status());
-  std::string destination(TextOf(*found, "DestinationName"));
+  std::string destination(JsonView(*found, "DestinationName").TextView());
   // The denial names no service: the caller knows only the ID.
   if (!RequireWrite(call, destination).ok()) {
     return absl::PermissionDeniedError("Permission denied: the token lacks 'intention:write'");
@@ -175,7 +177,8 @@ absl::StatusOr<std::string> DestinationOfId(Call& call) {
 bool CasHolds(const Call& call, const json::object& entry, const json::value* source) {
   const auto cas = call.request.Query("cas");
   if (!cas) return true;
-  return source == nullptr ? *cas == "0" : *cas == TextOf(FromSource(entry, *source), "Hash");
+  return source == nullptr ? *cas == "0"
+                           : *cas == JsonView(FromSource(entry, *source), "Hash").TextView();
 }
 
 http::Response IdReply(const Call& call, absl::string_view id) {
@@ -214,7 +217,7 @@ api::Answer UpdateById(Call& call) {
   const auto set = [&](const json::object& entry, json::array& sources) -> absl::StatusOr<bool> {
     json::value* before = Find(sources, "LegacyID", call.rest);
     if (before == nullptr) return NoSuchId(call);
-    KONSUL_RETURN_IF_ERROR(CheckUnique(entry, body, TextOf(*before, "LegacyID")));
+    KONSUL_RETURN_IF_ERROR(CheckUnique(entry, body, JsonView(*before)["LegacyID"].TextView()));
     for (const char* key : {"LegacyID", "LegacyCreateTime"}) {
       if (const json::value* kept = before->get_object().if_contains(key)) source[key] = *kept;
     }
@@ -250,7 +253,8 @@ api::Answer PutExact(Call& call) {
     if (!CasHolds(call, entry, before)) return false;
     json::object after = source;
     // An intention keeps its ID unless it gets permissions, which clients of IDs cannot show.
-    if (before != nullptr && body.permissions.empty() && !TextOf(*before, "LegacyID").empty()) {
+    if (before != nullptr && body.permissions.empty() &&
+        !JsonView(*before)["LegacyID"].TextView().empty()) {
       for (const char* key : {"LegacyID", "LegacyMeta", "LegacyCreateTime"}) {
         if (const json::value* kept = before->get_object().if_contains(key)) after[key] = *kept;
       }

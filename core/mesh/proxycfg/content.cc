@@ -24,17 +24,14 @@
 #include "core/client/view.h"
 #include "core/env/env.h"
 #include "core/http/message.h"
-#include "core/mesh/defaults/json.h"
 #include "core/mesh/proxycfg/snapshot.h"
+#include "core/record/json_view.h"
 
 namespace konsul::proxycfg {
 namespace {
 
 namespace json = boost::json;
-using central::AsObject;
-using central::MemberOf;
-using central::ObjectOf;
-using central::TextOf;
+using record::JsonView;
 
 constexpr size_t kInstanceBytesMax = 16 << 20;
 constexpr size_t kDepthMax = 128;
@@ -51,33 +48,33 @@ absl::StatusOr<json::value> ParseJson(absl::string_view text) {
 }
 
 uint16_t NumberOf(const json::object& object, absl::string_view name, uint16_t fallback) {
-  const int64_t* number = MemberOf(object, name).if_int64();
+  const int64_t* number = JsonView(object, name).Value().if_int64();
   return number == nullptr ? fallback
                            : static_cast<uint16_t>(std::clamp<int64_t>(*number, 0, kUint16Max));
 }
 
 Instance InstanceOf(const json::object& entry, bool only_passing) {
   using Health = Instance::Health;
-  const json::object& node = ObjectOf(entry, "Node");
-  const json::object& service = ObjectOf(entry, "Service");
+  const json::object& node = JsonView(entry, "Node").Object();
+  const json::object& service = JsonView(entry, "Service").Object();
   Instance instance;
-  instance.lan = {TextOf(service, "Address"), NumberOf(service, "Port", 0)};
-  const json::object& wan = ObjectOf(ObjectOf(service, "TaggedAddresses"), "wan");
-  instance.wan = {TextOf(wan, "Address"), NumberOf(wan, "Port", 0)};
+  instance.lan = {JsonView(service, "Address").Text(), NumberOf(service, "Port", 0)};
+  const json::object& wan = JsonView(service, "TaggedAddresses")["wan"].Object();
+  instance.wan = {JsonView(wan, "Address").Text(), NumberOf(wan, "Port", 0)};
   if (instance.wan.port == 0) instance.wan.port = instance.lan.port;
   if (instance.wan.host.empty()) instance.wan.host = instance.lan.host;
   if (instance.wan.host.empty())
-    instance.wan.host = TextOf(ObjectOf(node, "TaggedAddresses"), "wan");
-  if (instance.lan.host.empty()) instance.lan.host = TextOf(node, "Address");
+    instance.wan.host = JsonView(node, "TaggedAddresses")["wan"].Text();
+  if (instance.lan.host.empty()) instance.lan.host = JsonView(node, "Address").Text();
   if (instance.wan.host.empty()) instance.wan.host = instance.lan.host;
 
-  for (const json::value& check : central::ListOf(entry, "Checks")) {
-    const std::string status = TextOf(AsObject(check), "Status");
+  for (const json::value& check : JsonView(entry, "Checks").Array()) {
+    const std::string status = JsonView(check)["Status"].Text();
     if (status == "passing") continue;
     const bool warns = status == "warning" && !only_passing;
     instance.health = std::max(instance.health, warns ? Health::kWarning : Health::kCritical);
   }
-  instance.weight = NumberOf(ObjectOf(service, "Weights"),
+  instance.weight = NumberOf(JsonView(service, "Weights").Object(),
                              instance.health == Health::kWarning ? "Warning" : "Passing", 1);
   if (instance.weight == 0) {  // Envoy refuses that weight
     instance.health = Health::kCritical;
@@ -94,10 +91,10 @@ absl::StatusOr<std::string> ParseInstances(const env::Env& env, absl::string_vie
   response.body = std::string(body);
   const auto add = [&](absl::string_view, std::optional<absl::string_view> text) -> absl::Status {
     KONSUL_ASSIGN_OR_RETURN(const json::value value, ParseJson(text.value_or("")));
-    const json::object& entry = AsObject(value);
-    sorted.emplace(std::pair(TextOf(ObjectOf(entry, "Node"), "Node"),
-                             TextOf(ObjectOf(entry, "Service"), "ID")),
-                   InstanceOf(entry, only_passing));
+    const json::object& entry = JsonView(value).Object();
+    sorted.emplace(
+        std::pair(JsonView(entry, "Node")["Node"].Text(), JsonView(entry, "Service")["ID"].Text()),
+        InstanceOf(entry, only_passing));
     return absl::OkStatus();
   };
   absl::StatusOr<std::string> rest =
@@ -120,7 +117,7 @@ absl::Status ParseBody(const env::Env& env, Format format, absl::string_view bod
   if (format == Format::kChain || format == Format::kIntentions) {
     // Both are wrapped in an object with one member.
     const json::kind kind = format == Format::kChain ? json::kind::object : json::kind::array;
-    if (AsObject(value).empty() || value.get_object().begin()->value().kind() != kind) {
+    if (JsonView(value).Object().empty() || value.get_object().begin()->value().kind() != kind) {
       return absl::DataLossError("the response has an unexpected structure");
     }
     json::value inner = std::move(value.get_object().begin()->value());

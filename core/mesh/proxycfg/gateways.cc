@@ -13,19 +13,17 @@
 #include "absl/strings/string_view.h"
 #include "absl/strings/strip.h"
 #include "core/http/uri.h"
-#include "core/mesh/defaults/json.h"
+#include "core/mesh/defaults/merge.h"
 #include "core/mesh/proxycfg/proxy.h"
 #include "core/mesh/proxycfg/snapshot.h"
 #include "core/mesh/proxycfg/watch.h"
+#include "core/record/json_view.h"
 
 namespace konsul::proxycfg {
 namespace {
 
 namespace json = boost::json;
-using central::AsObject;
-using central::MemberOf;
-using central::ObjectOf;
-using central::TextOf;
+using record::JsonView;
 
 const json::array& ItemsOf(const Json& list) {
   static const json::array kNone;
@@ -40,7 +38,7 @@ Source ServicesOf(const std::string& gateway) {
 std::map<std::string, Json> ByName(const Json& list) {
   std::map<std::string, Json> entries;
   for (const json::value& entry : ItemsOf(list)) {
-    entries[absl::AsciiStrToLower(TextOf(AsObject(entry), "Name"))] = Json(list, &entry);
+    entries[absl::AsciiStrToLower(JsonView(entry)["Name"].Text())] = Json(list, &entry);
   }
   return entries;
 }
@@ -48,17 +46,17 @@ std::map<std::string, Json> ByName(const Json& list) {
 // The names under which an ingress gateway terminates TLS.
 std::set<std::string> DnsNamesOf(const json::object& entry, const Registry& registry) {
   const auto has_tls = [](const json::object& object) {
-    return MemberOf(ObjectOf(object, "TLS"), "Enabled") == true;
+    return JsonView(object, "TLS")["Enabled"].IsTrue();
   };
   const absl::string_view domain = absl::StripSuffix(registry.domain, ".");
   std::set<std::string> names;
-  for (const json::value& listener : central::ListOf(entry, "Listeners")) {
-    if (!has_tls(entry) && !has_tls(AsObject(listener))) continue;
+  for (const json::value& listener : JsonView(entry, "Listeners").Array()) {
+    if (!has_tls(entry) && !has_tls(JsonView(listener).Object())) continue;
     names.insert(absl::StrCat("*.ingress.", domain));
     names.insert(absl::StrCat("*.ingress.", registry.datacenter, ".", domain));
-    for (const json::value& service : central::ListOf(AsObject(listener), "Services")) {
-      for (const json::value& each : central::ListOf(AsObject(service), "Hosts")) {
-        const std::string host = central::AsText(each);
+    for (const json::value& service : JsonView(listener)["Services"].Array()) {
+      for (const json::value& each : JsonView(service)["Hosts"].Array()) {
+        const std::string host = JsonView(each).Text();
         if (host != "*") names.insert(host.substr(0, host.find(':')));
       }
     }
@@ -70,23 +68,23 @@ std::set<std::string> DnsNamesOf(const json::object& entry, const Registry& regi
 
 void Proxy::AddIngressGateway(const std::string& name, Draft& draft) {
   AddEntry("ingress-gateway", name, draft);
-  const json::object& proxy = ObjectOf(AsObject(*draft.snapshot.service), "Proxy");
+  const json::object& proxy = JsonView(*draft.snapshot.service)["Proxy"].Object();
   const Json rows = Optional(ServicesOf(name), draft);
   for (const json::value& value : ItemsOf(rows)) {
-    const json::object& row = AsObject(value);
-    const std::string service = TextOf(ObjectOf(row, "Service"), "Name");
-    const json::value& port = MemberOf(row, "Port");
-    if (TextOf(row, "GatewayKind") != "ingress-gateway" || !port.is_int64()) continue;
+    const json::object& row = JsonView(value).Object();
+    const std::string service = JsonView(row, "Service")["Name"].Text();
+    const json::value& port = JsonView(row, "Port").Value();
+    if (JsonView(row, "GatewayKind").Text() != "ingress-gateway" || !port.is_int64()) continue;
     json::object definition = {{"DestinationName", service}, {"LocalBindPort", port}};
-    central::SetIfAny(definition, "Hosts", MemberOf(row, "Hosts"));
-    central::SetIfAny(definition, "MeshGateway", MemberOf(proxy, "MeshGateway"));
+    central::SetIfAny(definition, "Hosts", JsonView(row, "Hosts").Value());
+    central::SetIfAny(definition, "MeshGateway", JsonView(proxy, "MeshGateway").Value());
     const std::string id = absl::StrCat(service, ":", port.get_int64());
     if (!draft.routes.contains(id)) AddUpstream(id, definition, draft);
   }
 
   const auto entry = draft.snapshot.entries.find("ingress-gateway/" + name);
   if (entry == draft.snapshot.entries.end()) return;
-  const WatchPtr leaf = LeafOf(name, DnsNamesOf(AsObject(*entry->second), registry_));
+  const WatchPtr leaf = LeafOf(name, DnsNamesOf(JsonView(*entry->second).Object(), registry_));
   if (!AddCredentials(name, *leaf, false, draft) && leaf->pending() && snapshot_ != nullptr &&
       snapshot_->leaves.contains(name)) {
     draft.snapshot.leaves[name] = snapshot_->leaves.at(name);  // it has most of the names
@@ -99,8 +97,8 @@ void Proxy::AddTerminatingGateway(const std::string& name, Draft& draft) {
   const Json rows = Optional(ServicesOf(name), draft);
   if (rows != nullptr) draft.snapshot.entries["gateway-services/" + name] = rows;
   for (const json::value& row : ItemsOf(rows)) {
-    if (TextOf(AsObject(row), "GatewayKind") != "terminating-gateway") continue;
-    std::string service = TextOf(ObjectOf(AsObject(row), "Service"), "Name");
+    if (JsonView(row)["GatewayKind"].Text() != "terminating-gateway") continue;
+    std::string service = JsonView(row)["Service"]["Name"].Text();
     // One service for which the token lacks service:write does not affect the others.
     if (AddCredentials(service, *LeafOf(service), true, draft)) names.push_back(std::move(service));
   }
@@ -110,12 +108,12 @@ void Proxy::AddTerminatingGateway(const std::string& name, Draft& draft) {
 void Proxy::AddMeshGateway(Draft& draft) {
   const Json datacenters = Optional({"/v1/catalog/datacenters"}, draft);
   for (const json::value& each : ItemsOf(datacenters)) {
-    const std::string datacenter = central::AsText(each);
+    const std::string datacenter = JsonView(each).Text();
     if (datacenter != registry_.datacenter) draft.feeds.push_back(GatewaysOf(datacenter));
   }
   std::vector<std::string> names;
   const Json services = Optional({"/v1/mesh/services"}, draft);
-  for (const json::value& each : ItemsOf(services)) names.push_back(central::AsText(each));
+  for (const json::value& each : ItemsOf(services)) names.push_back(JsonView(each).Text());
   AddBackends(names, "/v1/health/connect/", draft);
 }
 
@@ -134,16 +132,17 @@ void Proxy::AddBackends(const std::vector<std::string>& names, absl::string_view
     const auto found = resolvers.find(lower);
     if (found != resolvers.end())
       draft.snapshot.entries["service-resolver/" + name] = found->second;
-    const json::object& resolver = AsObject(found == resolvers.end() ? none : *found->second);
-    const json::object& subsets = ObjectOf(resolver, "Subsets");
+    const json::object& resolver =
+        JsonView(found == resolvers.end() ? none : *found->second).Object();
+    const json::object& subsets = JsonView(resolver, "Subsets").Object();
     const std::string target = absl::StrCat(path, name);
-    draft.feeds.push_back(
-        FeedOf(name, target, ObjectOf(subsets, TextOf(resolver, "DefaultSubset")), ""));
+    draft.feeds.push_back(FeedOf(
+        name, target, JsonView(subsets, JsonView(resolver, "DefaultSubset").Text()).Object(), ""));
     for (const auto& [subset, definition] : subsets) {
       // The subset "a" of "b" has the server name of the service "a.b", which keeps it.
       const std::string key = absl::StrCat(std::string(subset), ".", name);
       if (taken.contains(absl::AsciiStrToLower(key))) continue;
-      draft.feeds.push_back(FeedOf(key, target, AsObject(definition), ""));
+      draft.feeds.push_back(FeedOf(key, target, JsonView(definition).Object(), ""));
     }
   }
 }

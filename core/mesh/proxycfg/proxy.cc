@@ -17,26 +17,22 @@
 #include "core/base/mutation.h"
 #include "core/http/message.h"
 #include "core/http/uri.h"
-#include "core/mesh/defaults/json.h"
 #include "core/mesh/defaults/merge.h"
 #include "core/mesh/proxycfg/content.h"
 #include "core/mesh/proxycfg/snapshot.h"
 #include "core/mesh/proxycfg/watch.h"
+#include "core/record/json_view.h"
 
 namespace konsul::proxycfg {
 namespace {
 
 namespace json = boost::json;
-using central::AsObject;
-using central::ListOf;
-using central::MemberOf;
-using central::ObjectOf;
-using central::TextOf;
+using record::JsonView;
 
 Json JsonOf(const Watch& watch) { return watch.content() ? watch.content()->json : nullptr; }
 
 bool IsNative(const json::object& service) {
-  return MemberOf(ObjectOf(service, "Connect"), "Native") == true;
+  return JsonView(service, "Connect")["Native"].IsTrue();
 }
 
 template <typename T>
@@ -46,10 +42,10 @@ T Find(const std::map<std::string, T>& map, const std::string& key) {
 }
 
 std::string IdOf(const json::object& upstream) {
-  const std::string datacenter = TextOf(upstream, "Datacenter");
+  const std::string datacenter = JsonView(upstream, "Datacenter").Text();
   return absl::StrCat(
-      TextOf(upstream, "DestinationType") == "prepared_query" ? "prepared_query:" : "",
-      TextOf(upstream, "DestinationName"), datacenter.empty() ? "" : "?dc=", datacenter);
+      JsonView(upstream, "DestinationType").Text() == "prepared_query" ? "prepared_query:" : "",
+      JsonView(upstream, "DestinationName").Text(), datacenter.empty() ? "" : "?dc=", datacenter);
 }
 
 }  // namespace
@@ -100,11 +96,11 @@ void Proxy::Require(const Watch& watch, absl::string_view what) {
 }
 
 bool Proxy::AddService(const Json& registration, Draft& draft) {
-  const json::object& registered = AsObject(*registration);
-  const std::string kind = identity_.proxyless ? "" : TextOf(registered, "Kind");
+  const json::object& registered = JsonView(*registration).Object();
+  const std::string kind = identity_.proxyless ? "" : JsonView(registered, "Kind").Text();
   const bool sidecar = kind == "connect-proxy";
-  const std::string name = sidecar ? TextOf(ObjectOf(registered, "Proxy"), "DestinationServiceName")
-                                   : TextOf(registered, "Service");
+  const std::string name = sidecar ? JsonView(registered, "Proxy")["DestinationServiceName"].Text()
+                                   : JsonView(registered, "Service").Text();
   if (!identity_.proxyless && !sidecar && kind != "mesh-gateway" && kind != "ingress-gateway" &&
       kind != "terminating-gateway") {
     refusal_.Update(absl::FailedPreconditionError(absl::StrCat(
@@ -138,18 +134,17 @@ bool Proxy::AddService(const Json& registration, Draft& draft) {
   Service service = service_;
   if (service.registration != registration || service.config != config) {
     json::object merged = registered;
-    if (config != nullptr) central::Merge(AsObject(*config), merged);
+    if (config != nullptr) central::Merge(JsonView(*config).Object(), merged);
     service = {registration, config, std::make_shared<const json::value>(std::move(merged))};
   }
   draft.snapshot.service = service.merged;
 
   if (sidecar) {
     std::map<std::string, int> seen;
-    for (const json::value& each :
-         ListOf(ObjectOf(AsObject(*service.merged), "Proxy"), "Upstreams")) {
-      std::string id = IdOf(AsObject(each));
+    for (const json::value& each : JsonView(*service.merged)["Proxy"]["Upstreams"].Array()) {
+      std::string id = IdOf(JsonView(each).Object());
       if (const int count = ++seen[id]; count > 1) absl::StrAppend(&id, "#", count);
-      AddUpstream(id, AsObject(each), draft);
+      AddUpstream(id, JsonView(each).Object(), draft);
     }
   }
   for (const auto& [id, definition] : wanted_) AddUpstream(id, definition, draft);
@@ -183,7 +178,7 @@ bool Proxy::AddCredentials(const std::string& name, const Watch& certificate, bo
   if (snapshot.roots == nullptr && snapshot_ != nullptr) snapshot.roots = snapshot_->roots;
   Json leaf = JsonOf(certificate);
   if (leaf != nullptr && registry_.datacenter.empty()) {  // /v1/agent/self would need agent:read
-    const std::string uri = TextOf(AsObject(*leaf), "ServiceURI");
+    const std::string uri = JsonView(*leaf)["ServiceURI"].Text();
     const size_t end = uri.rfind("/svc/");
     const size_t begin = uri.rfind('/', end - 1) + 1;
     if (end != std::string::npos) registry_.datacenter = uri.substr(begin, end - begin);
@@ -232,24 +227,24 @@ void Proxy::AddUpstream(const std::string& id, const json::object& definition, D
   Route route{{id, nullptr, nullptr}, {}};
   json::object defined = definition;
   WatchPtr watch;
-  if (TextOf(definition, "DestinationType") == "prepared_query") {
+  if (JsonView(definition, "DestinationType").Text() == "prepared_query") {
     std::vector<http::QueryParameter> query = {{"connect", "true"}};
-    const std::string datacenter = TextOf(definition, "Datacenter");
+    const std::string datacenter = JsonView(definition, "Datacenter").Text();
     const bool remote = !datacenter.empty() && datacenter != registry_.datacenter;
     if (remote) query.push_back({"dc", datacenter});
     const std::string path =
-        absl::StrCat("/v1/query/", TextOf(definition, "DestinationName"), "/execute");
+        absl::StrCat("/v1/query/", JsonView(definition, "DestinationName").Text(), "/execute");
     // It may fail over, so it is as slow as another datacenter.
     watch = Use({http::BuildTarget(path, query), Format::kQuery, Lane::kRemote});
     route.feeds.push_back({id, watch});
     if (const Json result = JsonOf(*watch)) {
-      central::SetIfAny(defined, "ResolvedService", MemberOf(AsObject(*result), "Service"));
-      central::SetIfAny(defined, "ResolvedDatacenter", MemberOf(AsObject(*result), "Datacenter"));
+      central::SetIfAny(defined, "ResolvedService", JsonView(*result)["Service"].Value());
+      central::SetIfAny(defined, "ResolvedDatacenter", JsonView(*result)["Datacenter"].Value());
     }
   } else {
     watch = Use({central::ChainTarget(definition), Format::kChain});
     route.upstream.chain = JsonOf(*watch);
-    const bool plain = identity_.proxyless && !IsNative(AsObject(*draft.snapshot.service));
+    const bool plain = identity_.proxyless && !IsNative(JsonView(*draft.snapshot.service).Object());
     if (route.upstream.chain != nullptr) AddTargets(route, plain);
     if (absl::StrContains(watch->error().message(), "ACL not found")) Require(*watch, "be used");
     if (absl::IsPermissionDenied(watch->error())) return;
@@ -281,18 +276,18 @@ void Proxy::AddUpstream(const std::string& id, const json::object& definition, D
 }
 
 void Proxy::AddTargets(Route& route, bool plain) {
-  const json::object& chain = AsObject(*route.upstream.chain);
+  const json::object& chain = JsonView(*route.upstream.chain).Object();
   std::set<std::string> primary;
-  for (const auto& [key, node] : ObjectOf(chain, "Nodes")) {
-    primary.insert(TextOf(ObjectOf(AsObject(node), "Resolver"), "Target"));
+  for (const auto& [key, node] : JsonView(chain, "Nodes").Object()) {
+    primary.insert(JsonView(node)["Resolver"]["Target"].Text());
   }
-  for (const auto& [key, value] : ObjectOf(chain, "Targets")) {
-    const json::object& target = AsObject(value);
+  for (const auto& [key, value] : JsonView(chain, "Targets").Object()) {
+    const json::object& target = JsonView(value).Object();
     const std::string id(key);
-    const std::string datacenter = TextOf(target, "Datacenter");
+    const std::string datacenter = JsonView(target, "Datacenter").Text();
     const std::string path = absl::StrCat(plain ? "/v1/health/service/" : "/v1/health/connect/",
-                                          TextOf(target, "Service"));
-    route.feeds.push_back(FeedOf(id, path, ObjectOf(target, "Subset"), datacenter));
+                                          JsonView(target, "Service").Text());
+    route.feeds.push_back(FeedOf(id, path, JsonView(target, "Subset").Object(), datacenter));
     route.feeds.back().failover = !primary.contains(id);
     const std::string mode = central::GatewayModeOf(target);
     if (datacenter != registry_.datacenter && (mode == "local" || mode == "remote")) {
@@ -307,11 +302,11 @@ Proxy::Feed Proxy::FeedOf(std::string key, absl::string_view path, const json::o
   std::vector<http::QueryParameter> query;
   const bool remote = !datacenter.empty() && datacenter != registry_.datacenter;
   if (remote) query.push_back({"dc", datacenter});
-  if (std::string filter = TextOf(subset, "Filter"); !filter.empty()) {
+  if (std::string filter = JsonView(subset, "Filter").Text(); !filter.empty()) {
     query.push_back({"filter", std::move(filter)});
   }
   const Format format =
-      MemberOf(subset, "OnlyPassing") == true ? Format::kPassing : Format::kInstances;
+      JsonView(subset, "OnlyPassing").IsTrue() ? Format::kPassing : Format::kInstances;
   return {std::move(key),
           Use({http::BuildTarget(path, query), format, remote ? Lane::kRemote : Lane::kCatalog})};
 }

@@ -24,16 +24,18 @@
 #include "core/base/time.h"
 #include "core/fiber/continuation.h"
 #include "core/http/message.h"
-#include "core/mesh/defaults/json.h"
 #include "core/mesh/proxycfg/manager.h"
 #include "core/mesh/xds/messages.h"
 #include "core/mesh/xds/peer.h"
 #include "core/mesh/xds/report.h"
 #include "core/mesh/xds/transport.h"
 #include "core/mesh/xds/types.h"
+#include "core/record/json_view.h"
 
 namespace konsul::xds {
 namespace {
+
+using record::JsonView;
 
 constexpr size_t kWorkingMax = 16;  // streams that have a fiber, and so a stack, at a time
 constexpr int kRequestsPerStep = 16;
@@ -154,8 +156,8 @@ absl::StatusOr<Instant> Proxies::Step(Stream& stream) {
 absl::Status Proxies::Follow(Stream& stream) {
   const auto snapshot = stream.subscription->snapshot();
   if (snapshot == nullptr || snapshot == stream.config.snapshot()) return absl::OkStatus();
-  const boost::json::object& service = central::AsObject(*snapshot->service);
-  const std::string kind = central::TextOf(service, "Kind");
+  const boost::json::object& service = JsonView(*snapshot->service).Object();
+  const std::string kind = JsonView(service, "Kind").Text();
   if (stream.proxyless && !kind.empty()) {
     return absl::FailedPreconditionError(
         "node.id of a gRPC client must not name a proxy or gateway");
@@ -165,9 +167,9 @@ absl::Status Proxies::Follow(Stream& stream) {
   if (stream.authorized) Charge(stream.number, std::nullopt);
   KONSUL_RETURN_IF_ERROR(stream.config.Update(snapshot, endpoints_, node_.env.scheduler));
   stream.kind = stream.proxyless ? "proxyless" : kind;
-  stream.service = kind == "connect-proxy" ? central::TextOf(central::ObjectOf(service, "Proxy"),
-                                                             "DestinationServiceName")
-                                           : central::TextOf(service, "Service");
+  stream.service = kind == "connect-proxy"
+                       ? JsonView(service, "Proxy")["DestinationServiceName"].Text()
+                       : JsonView(service, "Service").Text();
   return absl::OkStatus();
 }
 
