@@ -10,7 +10,6 @@ namespace konsul::chaos::real {
 namespace {
 
 namespace json = boost::json;
-using record::JsonView;
 
 constexpr size_t kResponseMax = 4 << 20;
 constexpr size_t kShownMax = 300;
@@ -50,15 +49,7 @@ absl::StatusOr<json::value> AgentApi::Call(const char* method, const std::string
 }
 
 std::string TextAt(const json::value& document, const char* pointer) {
-  return JsonView(document).At(pointer).Text();
-}
-
-uint64_t NumberAt(const json::value& document, const char* pointer) {
-  return JsonView(document).At(pointer).Unsigned();
-}
-
-bool FlagAt(const json::value& document, const char* pointer) {
-  return JsonView(document).At(pointer).IsTrue();
+  return record::JsonView(document).At(pointer).Text();
 }
 
 }  // namespace konsul::chaos::real

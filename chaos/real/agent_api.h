@@ -30,10 +30,8 @@ class AgentApi {
   const Duration timeout_;
 };
 
-// The value at a JSON pointer; empty, 0 or false if it is missing or has another type.
+// The string at a JSON pointer; empty if it is missing or has another type.
 std::string TextAt(const boost::json::value& document, const char* pointer);
-uint64_t NumberAt(const boost::json::value& document, const char* pointer);
-bool FlagAt(const boost::json::value& document, const char* pointer);
 
 }  // namespace konsul::chaos::real
 

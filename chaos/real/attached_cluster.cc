@@ -16,6 +16,7 @@
 #include "chaos/real/agent_network.h"
 #include "chaos/real/launch.h"
 #include "core/base/status.h"
+#include "core/record/json_view.h"
 #include "re2/re2.h"
 
 namespace konsul::chaos::real {
@@ -23,6 +24,7 @@ namespace {
 
 namespace json = boost::json;
 using Role = Member::Role;
+using record::JsonView;
 
 constexpr Duration kTimeout = 5s;
 // After an abort, the cluster may need an election before keys can be deleted.
@@ -45,8 +47,8 @@ struct Found {
 absl::StatusOr<std::vector<std::string>> ActiveFaults(AgentApi& api) {
   KONSUL_ASSIGN_OR_RETURN(const json::value list, api.Call("GET", kFaultsPath));
   std::vector<std::string> ids;
-  for (const json::value& fault : list.is_array() ? list.get_array() : json::array()) {
-    if (FlagAt(fault, "/Active")) ids.push_back(TextAt(fault, "/ID"));
+  for (const json::value& fault : JsonView(list).Array()) {
+    if (JsonView(fault)["Active"].IsTrue()) ids.push_back(TextAt(fault, "/ID"));
   }
   return ids;
 }
@@ -72,18 +74,18 @@ absl::StatusOr<Found> Discover(AgentNetwork& network, const env::Endpoint& http)
               .datacenter = TextAt(self, "/Config/Datacenter"),
               .ports = {http}};
   const std::string ip = TextAt(self, "/Member/Addr");
-  for (const std::string& port :
-       {absl::StrCat(NumberAt(self, "/Member/Port")), TextAt(self, "/Member/Tags/port")}) {
+  for (const std::string& port : {absl::StrCat(JsonView(self).At("/Member/Port").Unsigned()),
+                                  TextAt(self, "/Member/Tags/port")}) {
     uint32_t number = 0;
     if (absl::SimpleAtoi(port, &number) && number > 0)
       found.ports.push_back({ip, static_cast<uint16_t>(number)});
   }
   if (const auto wan = env::Endpoint::Parse(TextAt(self, "/Member/Tags/wan_join")); wan.ok())
     found.ports.push_back(*wan);
-  if (!FlagAt(self, "/Config/Server")) return found;
+  if (!JsonView(self).At("/Config/Server").IsTrue()) return found;
   KONSUL_ASSIGN_OR_RETURN(const json::value status, api.Call("GET", "/v1/cluster/status"));
   found.cluster = TextAt(status, "/Cluster");
-  found.servers = std::max<uint64_t>(1, NumberAt(status, "/Servers"));
+  found.servers = std::max<uint64_t>(1, JsonView(status)["Servers"].Unsigned());
   return found;
 }
 
@@ -255,7 +257,8 @@ absl::Status Undo(const env::Env& env, const std::string& directory,
     if (!absl::IsUnavailable(status)) KONSUL_RETURN_IF_ERROR(status);
     if (!status.ok()) progress(absl::StrCat(status.message(), "; its faults expire by themselves"));
   }
-  const size_t writers = std::clamp<uint64_t>(NumberAt(record, "/Writers"), 1, addresses.size());
+  const size_t writers =
+      std::clamp<uint64_t>(JsonView(record)["Writers"].Unsigned(), 1, addresses.size());
   const Instant deadline = env.After(kCleanUpLimit);
   absl::Status status;
   for (size_t i = 0; i < writers || env.clock.Now() < deadline; ++i) {

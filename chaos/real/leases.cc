@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "chaos/real/agent_api.h"
 #include "core/base/status.h"
+#include "core/record/json_view.h"
 
 namespace konsul::chaos::real {
 namespace {
@@ -87,7 +88,7 @@ class Leases::Holder {
   absl::Status Call(const char* method, const std::string& body) {
     KONSUL_ASSIGN_OR_RETURN(const auto entry,
                             api_.Call(method, absl::StrCat(kFaultsPath, "/", id_), body));
-    Count(NumberAt(entry, "/Count"));
+    Count(record::JsonView(entry)["Count"].Unsigned());
     return absl::OkStatus();
   }
 

@@ -4,11 +4,13 @@
 
 #include "absl/strings/numbers.h"
 #include "chaos/real/agent_api.h"
+#include "core/record/json_view.h"
 
 namespace konsul::chaos::real {
 namespace {
 
 using Role = Member::Role;
+using record::JsonView;
 
 constexpr Duration kServerInterval = 20ms;
 constexpr Duration kAgentInterval = 200ms;
@@ -24,10 +26,10 @@ raft::Status StatusOf(const boost::json::value& response) {
                 : state == "candidate"     ? raft::Role::kCandidate
                 : state == "pre-candidate" ? raft::Role::kPreCandidate
                                            : raft::Role::kFollower;
-  status.term = Term(NumberAt(response, "/Term"));
-  status.last_index = status.durable_index = Index(NumberAt(response, "/LastIndex"));
-  status.commit = Index(NumberAt(response, "/CommitIndex"));
-  status.applied = Index(NumberAt(response, "/AppliedIndex"));
+  status.term = Term(JsonView(response)["Term"].Unsigned());
+  status.last_index = status.durable_index = Index(JsonView(response)["LastIndex"].Unsigned());
+  status.commit = Index(JsonView(response)["CommitIndex"].Unsigned());
+  status.applied = Index(JsonView(response)["AppliedIndex"].Unsigned());
   return status;
 }
 
@@ -59,7 +61,7 @@ void Monitor::Poll(size_t position) {
     if (response.ok()) {
       samples_[position] = {stage_.Now(), StatusOf(*response),
                             !TextAt(*response, "/Leader/ID").empty(),
-                            NumberAt(*response, "/Voters")};
+                            JsonView(*response)["Voters"].Unsigned()};
       if (server) Record(position, samples_[position]);
     } else if (!api.maybe_sent() || cluster_.Running(member) == false) {
       samples_[position] = {};

@@ -12,6 +12,7 @@
 #include "chaos/real/port.h"
 #include "chaos/real/process.h"
 #include "core/base/status.h"
+#include "core/record/json_view.h"
 
 namespace konsul::chaos::real {
 namespace {
@@ -131,11 +132,8 @@ class Netem final : public Fabric {
     }
     Traffic sum;
     for (const boost::json::value& qdisc : all.get_array()) {
-      const auto word = [&](const char* pointer) {
-        const boost::json::value* found = qdisc.find_pointer(pointer, error);
-        return std::string(found != nullptr && found->is_string() ? found->get_string() : "");
-      };
-      if (wanted.erase({word("/dev"), word("/handle")}) == 0) continue;
+      const record::JsonView view(qdisc);
+      if (wanted.erase({view["dev"].Text(), view["handle"].Text()}) == 0) continue;
       KONSUL_ASSIGN_OR_RETURN(const Traffic traffic, TrafficOf(qdisc.get_object()));
       sum.packets += traffic.packets;
       sum.dropped += traffic.dropped;

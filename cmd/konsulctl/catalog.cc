@@ -14,6 +14,7 @@
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
+#include "core/record/json_view.h"
 
 namespace konsul::ctl {
 namespace {
@@ -29,13 +30,9 @@ absl::StatusOr<Outcome> RunDatacenters(Api& api, const flags::Parsed& parsed) {
 
 // "a=1, b=2".
 std::string PairsOf(const boost::json::object& object, const char* key) {
-  const auto* value = object.if_contains(key);
-  const auto* pairs = value == nullptr ? nullptr : value->if_object();
   std::vector<std::string> texts;
-  if (pairs != nullptr) {
-    for (const auto& [name, each] : *pairs) {
-      texts.push_back(absl::StrCat(std::string(name), "=", Text(*pairs, std::string(name))));
-    }
+  for (const auto& [name, each] : record::JsonView(object, key).Members()) {
+    texts.push_back(absl::StrCat(name, "=", each.Text()));
   }
   return absl::StrJoin(texts, ", ");
 }

@@ -10,6 +10,7 @@
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
+#include "core/record/json_view.h"
 
 namespace konsul::ctl {
 namespace {
@@ -34,12 +35,7 @@ absl::StatusOr<Outcome> RunDependencies(Api& api, const flags::Parsed& parsed) {
   for (const boost::json::value& each : services) {
     if (!each.is_object()) return NotUnderstood();
     const boost::json::object& service = each.get_object();
-    std::vector<std::string> needs;
-    if (const auto* list = service.if_contains("DependsOn"); list != nullptr && list->is_array()) {
-      for (const boost::json::value& need : list->get_array()) {
-        if (need.is_string()) needs.emplace_back(need.get_string().c_str());
-      }
-    }
+    const std::vector<std::string> needs = record::JsonView(service, "DependsOn").Texts();
     const std::string cycle = Text(service, "Cycle");
     rows.push_back({Text(service, "Service"), needs.empty() ? "-" : absl::StrJoin(needs, ", "),
                     Bool(service, "Registered") ? "yes" : "no", cycle.empty() ? "-" : cycle});

@@ -13,6 +13,7 @@
 #include "cmd/konsulctl/table.h"
 #include "core/base/escape.h"
 #include "core/base/status.h"
+#include "core/record/json_view.h"
 
 namespace konsul::ctl {
 namespace {
@@ -41,12 +42,8 @@ std::string Explained(const object& instance) {
   std::string out =
       absl::StrCat(EscapeControls(Text(instance, "ServiceID") + " on " + Text(instance, "Node")),
                    Bool(instance, "Returned") ? " is returned:\n" : " is not returned:\n");
-  if (const auto* why = instance.if_contains("Why"); why != nullptr && why->is_array()) {
-    for (const boost::json::value& each : why->get_array()) {
-      if (each.is_string())
-        absl::StrAppend(&out, "  - ", EscapeControls(each.get_string().c_str()), "\n");
-    }
-  }
+  for (const std::string& why : record::JsonView(instance, "Why").Texts())
+    absl::StrAppend(&out, "  - ", EscapeControls(why), "\n");
   std::vector<std::vector<std::string>> checks, history;
   for (const object& check : Objects(instance, "Checks")) {
     checks.push_back({Text(check, "Status"),

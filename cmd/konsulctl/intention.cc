@@ -18,6 +18,7 @@
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
+#include "core/record/json_view.h"
 
 namespace konsul::ctl {
 namespace {
@@ -165,11 +166,8 @@ Result Get(Api& api, const Parsed& parsed) {
   for (const char* key : {"ID", "Description"}) {
     if (!Text(intention, key).empty()) rows.push_back({StrCat(key, ":"), Text(intention, key)});
   }
-  if (const json::value* meta = intention.if_contains("Meta"); meta && meta->is_object()) {
-    for (const auto& member : meta->get_object()) {
-      const std::string key(member.key());
-      rows.push_back({StrCat("Meta[", key, "]:"), Text(meta->get_object(), key)});
-    }
+  for (const auto& [key, value] : record::JsonView(intention, "Meta").Members()) {
+    rows.push_back({StrCat("Meta[", key, "]:"), value.Text()});
   }
   for (const json::object& permission : Objects(intention, "Permissions")) {
     rows.push_back({"Permission:", json::serialize(permission)});

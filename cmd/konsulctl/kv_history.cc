@@ -106,10 +106,6 @@ std::string Cell(const std::string& text) {
 }
 
 // Null if it is missing or no object.
-const object* Member(const object& parent, const char* name) {
-  return record::JsonView(parent, name).Value().if_object();
-}
-
 absl::StatusOr<Outcome> RunHistory(Api& api, const flags::Parsed& parsed) {
   uint64_t limit = 0;
   if (!absl::SimpleAtoi(parsed.Get("limit", "100"), &limit) || limit == 0 || limit > kLimitMax) {
@@ -127,10 +123,9 @@ absl::StatusOr<Outcome> RunHistory(Api& api, const flags::Parsed& parsed) {
   }
   std::vector<std::vector<std::string>> rows = {
       {"Index", "Time", "Op", "Size", "Key", "Address", "Token"}};
-  const object nobody;
   for (const boost::json::value& each : changes) {
     const object& change = each.get_object();
-    const object& author = Member(change, "Author") != nullptr ? *Member(change, "Author") : nobody;
+    const object& author = record::JsonView(change, "Author").Object();
     const std::string description = Text(author, "Description");
     rows.push_back({absl::StrCat(Number(change, "Index")), Cell(Text(change, "Time")),
                     Cell(Text(change, "Op")), absl::StrCat(Number(change, "Size")),
@@ -167,8 +162,8 @@ std::string DiffLines(const std::string& before, const std::string& after) {
 }
 
 absl::StatusOr<std::string> DiffText(const object& item) {
-  const object* before = Member(item, "Before");
-  const object* after = Member(item, "After");
+  const object* before = record::JsonView(item, "Before").Value().if_object();
+  const object* after = record::JsonView(item, "After").Value().if_object();
   const char* verb = before == nullptr ? "created" : after == nullptr ? "deleted" : "updated";
   std::string out = absl::StrCat("=== ", Cell(Text(item, "Key")), " (", verb, ")\n");
   std::string old_value;

@@ -22,6 +22,7 @@
 #include "cmd/konsulctl/migrate_acl.h"
 #include "cmd/konsulctl/progress.h"
 #include "core/base/status.h"
+#include "core/record/json_view.h"
 
 namespace konsul::ctl {
 namespace {
@@ -175,8 +176,7 @@ absl::StatusOr<Copied> CopyKeys(const Tree& there, Api& api, const std::string& 
 }
 
 boost::json::value ValueOf(const boost::json::object& object, const char* key) {
-  const auto* value = object.if_contains(key);
-  return value == nullptr ? boost::json::value() : *value;
+  return record::JsonView(object, key).Value();
 }
 
 // Nodes that no agent looks after: nobody would register them here. Their number.

@@ -10,6 +10,7 @@
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
+#include "core/record/json_view.h"
 
 namespace konsul::ctl {
 namespace {
@@ -25,13 +26,7 @@ std::string LockDelay(const object& session) {
 std::string Or(std::string text, const char* otherwise) { return text.empty() ? otherwise : text; }
 
 std::string Checks(const object& session) {
-  const boost::json::value* checks = session.if_contains("NodeChecks");
-  if (checks == nullptr || !checks->is_array()) return "-";
-  std::vector<std::string> names;
-  for (const boost::json::value& check : checks->get_array()) {
-    if (check.is_string()) names.emplace_back(check.get_string().c_str());
-  }
-  return Or(absl::StrJoin(names, ", "), "-");
+  return Or(absl::StrJoin(record::JsonView(session, "NodeChecks").Texts(), ", "), "-");
 }
 
 std::string TableOf(const boost::json::array& sessions) {

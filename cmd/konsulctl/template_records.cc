@@ -9,16 +9,17 @@
 #include "cmd/konsulctl/api.h"
 #include "cmd/konsulctl/json.h"
 #include "core/base/status.h"
+#include "core/record/json_view.h"
 
 namespace konsul::ctl {
 namespace {
 
 namespace json = boost::json;
+using record::JsonView;
 using templates::Value;
 
 json::object ObjectIn(const json::object& object, absl::string_view key) {
-  const json::value* value = object.if_contains({key.data(), key.size()});
-  return value != nullptr && value->is_object() ? value->get_object() : json::object();
+  return JsonView(object, key).Object();
 }
 
 Value TextOf(const json::object& object, absl::string_view key) { return Value(Text(object, key)); }
@@ -30,21 +31,12 @@ Value NumberOf(const json::object& object, absl::string_view key) {
 // A map of texts.
 Value MapOf(const json::object& object, absl::string_view key) {
   Value::Map map;
-  const json::object texts = ObjectIn(object, key);
-  for (const auto& member : texts) {
-    const std::string name(member.key());
-    map[name] = TextOf(texts, name);
-  }
+  for (const auto& [name, text] : JsonView(object, key).Members()) map[name] = Value(text.Text());
   return Value::Of(std::move(map), true);
 }
 
 Value TextsOf(const json::value* array, bool sorted = true) {
-  std::vector<std::string> texts;
-  if (array != nullptr && array->is_array()) {
-    for (const json::value& element : array->get_array()) {
-      if (element.is_string()) texts.emplace_back(element.get_string());
-    }
-  }
+  std::vector<std::string> texts = JsonView(array).Texts();
   if (sorted) std::sort(texts.begin(), texts.end());
   Value::List list;
   for (std::string& text : texts) list.emplace_back(std::move(text));

@@ -10,6 +10,7 @@
 #include "core/acl/provider.h"
 #include "core/base/status.h"
 #include "core/record/json_reader.h"
+#include "core/record/json_view.h"
 
 namespace konsul::acl {
 namespace {
@@ -43,9 +44,7 @@ struct KubernetesProvider final : Provider {
     KONSUL_ASSIGN_OR_RETURN(
         const json::value result,
         FetchJson(node, host + "/apis/authentication.k8s.io/v1/tokenreviews", ca, review));
-    boost::system::error_code missing;
-    const json::value* authenticated = result.find_pointer("/status/authenticated", missing);
-    if (authenticated == nullptr || *authenticated != true)
+    if (!record::JsonView(result)["status"]["authenticated"].IsTrue())
       return LoginDenied("Kubernetes does not accept the service account token");
     const std::vector<std::string> user =
         absl::StrSplit(TextAt(result, "/status/user/username"), ':');

@@ -8,6 +8,7 @@
 #include "absl/algorithm/container.h"
 #include "absl/strings/str_cat.h"
 #include "core/record/json_impl.h"
+#include "core/record/json_view.h"
 #include "core/record/text.h"
 
 namespace konsul::catalog {
@@ -22,13 +23,7 @@ object Parse(absl::string_view text) {
   return error || !parsed.is_object() ? object() : std::move(parsed.get_object());
 }
 
-bool IsEmpty(const value& item) {
-  if (const auto* text = item.if_string()) return text->empty();
-  if (const auto* list = item.if_array()) return list->empty();
-  if (const auto* members = item.if_object()) return members->empty();
-  if (const auto* yes = item.if_bool()) return !*yes;
-  return item.is_null() || item.to_number<double>() == 0;
-}
+bool IsEmpty(const value& item) { return record::JsonView(item).IsEmpty(); }
 
 bool IsFinite(const value& item) {
   if (item.is_array()) return absl::c_all_of(item.get_array(), IsFinite);

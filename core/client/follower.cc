@@ -62,8 +62,4 @@ absl::string_view Follower::PositionOf(const http::Response& response) const {
 
 uint64_t Follower::index() const { return options_.by_hash ? 0 : IndexOrZero(position_); }
 
-Duration Follower::NextDelay() {
-  return options_.jitter ? options_.backoff.Next(*options_.jitter) : options_.backoff.Next();
-}
-
 }  // namespace konsul::client

@@ -67,7 +67,9 @@ class Follower {
   Instant due() const { return due_; }
 
  private:
-  Duration NextDelay();
+  Duration NextDelay() {
+    return options_.jitter ? options_.backoff.Next(*options_.jitter) : options_.backoff.Next();
+  }
 
   const env::Env& env_;
   Options options_;

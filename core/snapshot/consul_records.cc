@@ -15,6 +15,7 @@
 #include "core/record/codec.h"
 #include "core/record/json.h"
 #include "core/record/json_reader.h"
+#include "core/record/json_view.h"
 #include "core/record/text.h"
 #include "core/snapshot/consul_entries.h"
 #include "core/snapshot/records.h"
@@ -124,13 +125,9 @@ absl::Status ImportSession(const json::value& value, ImportedRows& rows) {
 absl::Status ImportQuery(const json::value& value, ImportedRows& rows) {
   query::PreparedQuery query;
   KONSUL_RETURN_IF_ERROR(record::ReadJson(value, kAllowed, query));
-  boost::system::error_code missing;
-  const json::value* targets = value.find_pointer("/Service/Failover/Targets", missing);
-  if (targets != nullptr && targets->is_array()) {
-    for (const json::value& each : targets->get_array()) {
-      KONSUL_RETURN_IF_ERROR(
-          record::ReadJson(each, kAllowed, query.service.failover.targets.emplace_back()));
-    }
+  for (const json::value& each : record::JsonView(value).At("/Service/Failover/Targets").Array()) {
+    KONSUL_RETURN_IF_ERROR(
+        record::ReadJson(each, kAllowed, query.service.failover.targets.emplace_back()));
   }
   return Add(query, rows);
 }

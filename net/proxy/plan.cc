@@ -64,17 +64,13 @@ size_t LimitOf(const json::object& config, absl::string_view name) {
   return limit == 0 ? kConnectionsMax : limit;
 }
 
-std::string Or(std::string text, absl::string_view fallback) {
-  return text.empty() ? std::string(fallback) : std::move(text);
-}
-
 // From the members PREFIXSocketPath, or PREFIXAddress and PREFIXPort. Empty without either.
 env::Endpoint AddressOf(const json::object& object, const std::string& prefix) {
   std::string path = JsonView(object, prefix + "SocketPath").Text();
   if (path.starts_with('/')) return {std::move(path), 0};
   const auto port = static_cast<uint16_t>(NumberOf(object, prefix + "Port", kPortMax));
   if (port == 0) return {};
-  return {Or(JsonView(object, prefix + "Address").Text(), "127.0.0.1"), port};
+  return {JsonView(object, prefix + "Address").Text("127.0.0.1"), port};
 }
 
 proxycfg::Instances Find(const std::map<std::string, proxycfg::Instances>& map,
@@ -105,46 +101,43 @@ Target TargetOf(const proxycfg::Snapshot& snapshot, const json::object& chain,
 
 Split SplitOf(const proxycfg::Snapshot& snapshot, const json::object& chain,
               const json::object& node, double weight) {
-  const json::object& resolver = JsonView(node, "Resolver").Object();
-  Duration timeout =
-      record::ParseDuration(JsonView(resolver, "ConnectTimeout").Text()).value_or(Duration());
+  const JsonView resolver(node, "Resolver");
+  Duration timeout = record::ParseDuration(resolver["ConnectTimeout"].Text()).value_or(Duration());
   if (timeout <= Duration()) timeout = kConnectTimeout;
-  Split split{weight, {TargetOf(snapshot, chain, JsonView(resolver, "Target").Text(), timeout)}};
-  for (const json::value& id : JsonView(resolver, "Failover")["Targets"].Array()) {
-    split.targets.push_back(TargetOf(snapshot, chain, JsonView(id).Text(), timeout));
+  Split split{weight, {TargetOf(snapshot, chain, resolver["Target"].Text(), timeout)}};
+  for (const JsonView id : resolver["Failover"]["Targets"].List()) {
+    split.targets.push_back(TargetOf(snapshot, chain, id.Text(), timeout));
   }
   return split;
 }
 
 std::vector<Split> SplitsOf(const proxycfg::Snapshot& snapshot, const proxycfg::Upstream& upstream,
                             Plan& plan) {
-  const json::object& definition = JsonView(*upstream.definition).Object();
+  const JsonView definition(*upstream.definition);
   if (upstream.chain == nullptr) {
-    const std::string datacenter = JsonView(definition, "ResolvedDatacenter").Text();
-    const std::string service = JsonView(definition, "ResolvedService").Text();
+    const std::string datacenter = definition["ResolvedDatacenter"].Text();
+    const std::string service = definition["ResolvedService"].Text();
     return {{1,
              {{service, datacenter,
                absl::StrCat(service, ".default.", datacenter, ".internal.", plan.trust_domain),
-               TimeoutOf(JsonView(definition, "Config").Object(), "connect_timeout_ms",
-                         kConnectTimeout),
+               TimeoutOf(definition["Config"].Object(), "connect_timeout_ms", kConnectTimeout),
                Find(snapshot.instances, upstream.id), datacenter != snapshot.datacenter}}}};
   }
   const json::object& chain = JsonView(*upstream.chain).Object();
-  const json::object& nodes = JsonView(chain, "Nodes").Object();
-  const json::object* node = &JsonView(nodes, JsonView(chain, "StartNode").Text()).Object();
+  const JsonView nodes(chain, "Nodes");
+  const json::object* node = &nodes[JsonView(chain, "StartNode").Text()].Object();
   if (const json::array& routes = JsonView(*node, "Routes").Array(); !routes.empty()) {
     if (routes.size() > 1) {
       plan.warnings.push_back(absl::StrCat("upstream \"", upstream.id,
                                            "\" has HTTP routes, which need Envoy; all its "
                                            "connections take the default route"));
     }
-    node = &JsonView(nodes, JsonView(routes.back())["NextNode"].Text()).Object();
+    node = &nodes[JsonView(routes.back())["NextNode"].Text()].Object();
   }
   std::vector<Split> splits;
-  for (const json::value& each : JsonView(*node, "Splits").Array()) {
-    const json::value& weight = JsonView(each)["Weight"].Value();
-    splits.push_back(SplitOf(snapshot, chain,
-                             JsonView(nodes, JsonView(each)["NextNode"].Text()).Object(),
+  for (const JsonView each : JsonView(*node, "Splits").List()) {
+    const json::value& weight = each["Weight"].Value();
+    splits.push_back(SplitOf(snapshot, chain, nodes[each["NextNode"].Text()].Object(),
                              weight.is_number() ? weight.to_number<double>() : 0));
   }
   if (splits.empty()) splits.push_back(SplitOf(snapshot, chain, *node, 1));
@@ -168,15 +161,14 @@ absl::StatusOr<ca::ServiceId> IdentityOf(absl::string_view uri, absl::string_vie
 absl::StatusOr<std::string> Plan::Authorize(absl::string_view client) const {
   KONSUL_ASSIGN_OR_RETURN(ca::ServiceId id, IdentityOf(client, trust_domain));
   for (const json::value& each : intentions->get_array()) {
-    const json::object& intention = JsonView(each).Object();
-    const std::string source = JsonView(intention, "SourceName").Text();
+    const JsonView intention(each);
+    const std::string source = intention["SourceName"].Text();
     if (source != "*" && !absl::EqualsIgnoreCase(source, id.service)) continue;
-    const bool http = !JsonView(intention, "Permissions").Array().empty();
-    if (!http && JsonView(intention, "Action").Text() == "allow") return std::move(id.service);
-    return absl::PermissionDeniedError(
-        absl::StrCat(id.service, " => ", service, " is denied by the intention ", source, " => ",
-                     JsonView(intention, "DestinationName").Text(),
-                     http ? ", whose HTTP permissions need Envoy" : ""));
+    const bool http = !intention["Permissions"].Array().empty();
+    if (!http && intention["Action"].Text() == "allow") return std::move(id.service);
+    return absl::PermissionDeniedError(absl::StrCat(
+        id.service, " => ", service, " is denied by the intention ", source, " => ",
+        intention["DestinationName"].Text(), http ? ", whose HTTP permissions need Envoy" : ""));
   }
   if (default_allow) return std::move(id.service);
   return absl::PermissionDeniedError(
@@ -219,9 +211,9 @@ absl::StatusOr<Plan> MakePlan(const proxycfg::Snapshot& snapshot) {
   uint64_t port = NumberOf(config, "bind_port", kPortMax);
   if (port == 0) port = NumberOf(service, "Port", kPortMax);
   if (port != 0) {
-    const env::Endpoint address{Or(JsonView(config, "bind_address").Text(),
-                                   Or(JsonView(service, "Address").Text(), "0.0.0.0")),
-                                static_cast<uint16_t>(port)};
+    const env::Endpoint address{
+        JsonView(config, "bind_address").Text(JsonView(service, "Address").Text("0.0.0.0")),
+        static_cast<uint16_t>(port)};
     plan.listeners[address] = {address, LimitOf(config, "max_inbound_connections"), "", {}};
   }
   for (const proxycfg::Upstream& upstream : snapshot.upstreams) {

@@ -88,10 +88,10 @@ void Relay(const env::Env& env, env::Stream& a, env::Stream& b) {
 tls::PortSettings SettingsOf(const proxycfg::Json& mesh, absl::string_view direction) {
   tls::PortSettings settings;
   if (mesh == nullptr) return settings;
-  const json::object& limits = JsonView(*mesh)["TLS"][direction].Object();
-  settings.tls13_only = JsonView(limits, "TLSMinVersion").Text() == "TLSv1_3";
-  for (const json::value& suite : JsonView(limits, "CipherSuites").Array()) {
-    settings.cipher_suites.push_back(JsonView(suite).Text());
+  const JsonView limits = JsonView(*mesh)["TLS"][direction];
+  settings.tls13_only = limits["TLSMinVersion"].Text() == "TLSv1_3";
+  for (const JsonView suite : limits["CipherSuites"].List()) {
+    settings.cipher_suites.push_back(suite.Text());
   }
   return settings;
 }
@@ -151,8 +151,8 @@ absl::Status Proxy::UseCertificates(const proxycfg::Snapshot& snapshot) {
   if (leaf == leaf_ && snapshot.roots == roots_ && mesh == mesh_) return absl::OkStatus();
   tls::Material material{"", JsonView(*leaf)["CertPEM"].Text(),
                          JsonView(*leaf)["PrivateKeyPEM"].Text()};
-  for (const json::value& root : JsonView(*snapshot.roots)["Roots"].Array()) {
-    absl::StrAppend(&material.authorities, JsonView(root)["RootCert"].Text(), "\n");
+  for (const JsonView root : JsonView(*snapshot.roots)["Roots"].List()) {
+    absl::StrAppend(&material.authorities, root["RootCert"].Text(), "\n");
   }
   auto server = tls::Mutual::Make(env_.scheduler, SettingsOf(mesh, "Incoming"), material);
   auto client = tls::Mutual::Make(env_.scheduler, SettingsOf(mesh, "Outgoing"), material);

@@ -8,6 +8,7 @@
 #include "core/api/reply.h"
 #include "core/base/status.h"
 #include "core/record/json_reader.h"
+#include "core/record/json_view.h"
 #include "core/record/list_reader.h"
 
 namespace konsul::wan {
@@ -31,10 +32,8 @@ void Translate(boost::json::value& value) {
     if (member.key() != "Proxy") Translate(member.value());
   }
   for (const std::string prefix : {"", "Service"}) {
-    const boost::json::value* tagged = object->if_contains(prefix + "TaggedAddresses");
-    const boost::json::value* found = tagged != nullptr && tagged->is_object()
-                                          ? tagged->get_object().if_contains("wan")
-                                          : nullptr;
+    const auto* found =
+        record::JsonView(*object, prefix + "TaggedAddresses").Object().if_contains("wan");
     if (found == nullptr) continue;
     // A node's is a text; a service's has a port too.
     const boost::json::object wan =

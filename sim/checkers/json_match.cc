@@ -27,9 +27,8 @@ std::string Compare(const json::value& actual, const json::value& expected,
     const json::object &has = actual.get_object(), &wanted = expected.get_object();
     for (const auto& [key, value] : wanted) {
       if (key == kExact) continue;
-      const json::value* member = has.if_contains(key);
       std::string difference =
-          Compare(JsonView(member).Value(), value, place + "/" + std::string(key));
+          Compare(JsonView(has.if_contains(key)).Value(), value, place + "/" + std::string(key));
       if (!difference.empty()) return difference;
     }
     if (!wanted.contains(kExact) || has.size() + 1 == wanted.size()) return "";

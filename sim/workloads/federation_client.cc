@@ -44,10 +44,6 @@ json::value ParseJson(const std::string& text) {
 }
 
 // The value at a JSON pointer; null if there is none.
-json::array ItemsOf(json::value value) {
-  return value.is_array() ? std::move(value.get_array()) : json::array();
-}
-
 absl::Status Unexpected(const http::Response& response) {
   return absl::UnavailableError(absl::StrCat("status ", response.status, ": ", response.body));
 }
@@ -211,10 +207,9 @@ absl::StatusOr<FederationClient::Rows> FederationClient::List(size_t datacenter,
       context_.findings.Report("unexpected-reply",
                                absl::StrCat("a list of tokens is \"", absl::CEscape(body), "\""));
     }
-    for (const json::value& token : ItemsOf(tokens)) {
-      const std::string value = JsonView(token).At("/Description").Text();
-      if (absl::StartsWith(value, "v"))
-        rows[prefix + JsonView(token).At("/AccessorID").Text()] = value;
+    for (const json::value& token : JsonView(tokens).Array()) {
+      const std::string value = JsonView(token)["Description"].Text();
+      if (absl::StartsWith(value, "v")) rows[prefix + JsonView(token)["AccessorID"].Text()] = value;
     }
     return rows;
   }
@@ -243,11 +238,12 @@ Operation FederationClient::ReadOf(const Rows& rows, const std::string& key,
 absl::Status FederationClient::AddListed(size_t datacenter, checkers::ListedWrites& out) {
   KONSUL_ASSIGN_OR_RETURN(const std::string body,
                           Call(datacenter, "GET", "/v1/operator/replication/conflicts?consistent"));
-  for (const json::value& entry : ItemsOf(ParseJson(body))) {
+  const json::value entries = ParseJson(body);
+  for (const json::value& entry : JsonView(entries).Array()) {
     std::optional<std::string> value;
-    if (JsonView(entry).At("/Deleted").Value() != true)
-      absl::Base64Unescape(JsonView(entry).At("/Value").Text(), &value.emplace());
-    out.emplace(datacenter, JsonView(entry).At("/Key").Text(), std::move(value));
+    if (JsonView(entry)["Deleted"].Value() != true)
+      absl::Base64Unescape(JsonView(entry)["Value"].Text(), &value.emplace());
+    out.emplace(datacenter, JsonView(entry)["Key"].Text(), std::move(value));
   }
   return absl::OkStatus();
 }
@@ -264,10 +260,10 @@ absl::StatusOr<FederationClient::DrStatus> FederationClient::Dr(size_t datacente
   }
   const json::value status = ParseJson(response.body);
   const json::value epoch = JsonView(status).At("/State/Epoch").Value();
-  return DrStatus{.role = JsonView(status).At("/Role").Text(),
-                  .writable = JsonView(status).At("/Writable").IsTrue(),
+  return DrStatus{.role = JsonView(status)["Role"].Text(),
+                  .writable = JsonView(status)["Writable"].IsTrue(),
                   .in_sync = JsonView(status).At("/Replication/State").Text() == "replicating",
-                  .split_brain = !ItemsOf(JsonView(status).At("/SplitBrain").Value()).empty(),
+                  .split_brain = !JsonView(status)["SplitBrain"].Array().empty(),
                   .forced = JsonView(status).At("/State/Forced").IsTrue(),
                   .epoch = epoch.is_int64() ? static_cast<uint64_t>(epoch.get_int64()) : 0};
 }

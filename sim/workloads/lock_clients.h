@@ -3,10 +3,8 @@
 #ifndef KONSUL_SIM_WORKLOADS_LOCK_CLIENTS_H_
 #define KONSUL_SIM_WORKLOADS_LOCK_CLIENTS_H_
 
-#include <algorithm>
 #include <cstdint>
 #include <string>
-#include <utility>
 
 #include "core/env/backoff.h"
 #include "core/env/env.h"

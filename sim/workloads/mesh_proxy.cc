@@ -121,14 +121,13 @@ void MeshProxy::Apply(const std::string& type, const boost::json::object& respon
   subscriptions_[type].nonce = JsonView(response, "nonce").Text();
   Resources& held = held_[type];
   if (!delta_ && (type == kClusters || type == kListeners)) held.clear();
-  for (const boost::json::value& each : JsonView(response, "resources").Array()) {
-    const boost::json::object& json =
-        delta_ ? JsonView(each)["resource"].Object() : JsonView(each).Object();
+  for (const JsonView each : JsonView(response, "resources").List()) {
+    const boost::json::object& json = delta_ ? each["resource"].Object() : each.Object();
     held[JsonView(json, type == kEndpoints ? "cluster_name" : "name").Text()] = {
-        JsonView(each)["version"].Text(), json};
+        each["version"].Text(), json};
   }
-  for (const boost::json::value& name : JsonView(response, "removed_resources").Array()) {
-    held.erase(JsonView(name).Text());
+  for (const JsonView name : JsonView(response, "removed_resources").List()) {
+    held.erase(name.Text());
   }
 }
 
@@ -166,8 +165,8 @@ std::set<uint64_t> MeshProxy::Guests() const {
 std::set<uint64_t> MeshProxy::Ports() const {
   std::set<uint64_t> ports;
   for (const auto& [name, assignment] : Held(kEndpoints)) {
-    for (const boost::json::value& locality : JsonView(assignment.json, "endpoints").Array()) {
-      for (const boost::json::value& each : JsonView(locality)["lb_endpoints"].Array()) {
+    for (const JsonView locality : JsonView(assignment.json, "endpoints").List()) {
+      for (const boost::json::value& each : locality["lb_endpoints"].Array()) {
         if (JsonView(each)["health_status"].Text() == "UNHEALTHY") continue;
         ports.insert(
             each.at_pointer("/endpoint/address/socket_address/port_value").to_number<uint64_t>());

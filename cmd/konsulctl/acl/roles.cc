@@ -52,17 +52,13 @@ struct View {
 
 constexpr View kAssignments = {
     "ID,Role,Subject,Auth Method,Expires,Created By,Description", [](const json::object& each) {
-      const json::value* role = each.if_contains("Role");
       const std::string subject = each.contains("User")    ? "user " + Text(each, "User")
                                   : each.contains("Group") ? "group " + Text(each, "Group")
                                                            : "token " + Text(each, "AccessorID");
-      return Cells{Text(each, "ID"),
-                   role != nullptr && role->is_object() ? Text(role->get_object(), "Name") : "",
-                   subject,
-                   Text(each, "AuthMethod"),
-                   TimeOf(each, "ExpirationTime"),
-                   Text(each, "CreatedBy"),
-                   Text(each, "Description")};
+      return Cells{
+          Text(each, "ID"),         JsonView(each, "Role")["Name"].Text(), subject,
+          Text(each, "AuthMethod"), TimeOf(each, "ExpirationTime"),        Text(each, "CreatedBy"),
+          Text(each, "Description")};
     }};
 constexpr View kUsers = {"ID,Auth Method,Name,Last Login,Groups", [](const json::object& each) {
                            return Cells{Text(each, "ID"), Text(each, "AuthMethod"),

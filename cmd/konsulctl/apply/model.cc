@@ -114,15 +114,11 @@ const json::value& At(const json::object& object, absl::string_view key) {
 }
 
 const json::object& ObjectAt(const json::object& object, absl::string_view key) {
-  static const json::object kEmpty;
-  const json::value& value = At(object, key);
-  return value.is_object() ? value.get_object() : kEmpty;
+  return record::JsonView(object, key).Object();
 }
 
 const json::array& ArrayAt(const json::object& object, absl::string_view key) {
-  static const json::array kEmpty;
-  const json::value& value = At(object, key);
-  return value.is_array() ? value.get_array() : kEmpty;
+  return record::JsonView(object, key).Array();
 }
 
 std::string TextOf(const json::value& value) {

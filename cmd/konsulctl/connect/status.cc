@@ -15,6 +15,7 @@
 #include "cmd/konsulctl/table.h"
 #include "core/base/escape.h"
 #include "core/base/status.h"
+#include "core/record/json_view.h"
 
 namespace konsul::ctl {
 namespace {
@@ -40,12 +41,8 @@ std::string Streams(const json::object& all) {
   for (const json::object& stream : Objects(all, "Proxies")) {
     rows.push_back({Cell(stream, "ProxyID"), Cell(stream, "Service"), Cell(stream, "Kind"),
                     Cell(stream, "Protocol"), Cell(stream, "Status"), Cell(stream, "Connected")});
-    const json::value* const list = stream.if_contains("Problems");
-    if (list == nullptr || !list->is_array()) continue;
-    for (const json::value& each : list->get_array()) {
-      if (!each.is_string()) continue;
-      absl::StrAppend(&problems, Cell(stream, "ProxyID"), ": ",
-                      EscapeControls(each.get_string().c_str()), "\n");
+    for (const std::string& each : record::JsonView(stream, "Problems").Texts()) {
+      absl::StrAppend(&problems, Cell(stream, "ProxyID"), ": ", EscapeControls(each.c_str()), "\n");
     }
   }
   if (rows.size() == 1) return "No proxy is connected to this agent.\n";

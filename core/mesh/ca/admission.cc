@@ -41,10 +41,10 @@ std::set<std::string> NamesOf(const boost::json::object& entry, const std::strin
     names.insert(absl::StrCat("*.ingress.", each));
     names.insert(absl::StrCat("*.ingress.", datacenter, ".", each));
   }
-  for (const boost::json::value& listener : JsonView(entry, "Listeners").Array()) {
-    for (const auto& service : JsonView(listener)["Services"].Array()) {
-      for (const boost::json::value& each : JsonView(service)["Hosts"].Array()) {
-        const std::string host = absl::AsciiStrToLower(JsonView(each).Text());
+  for (const JsonView listener : JsonView(entry, "Listeners").List()) {
+    for (const JsonView service : listener["Services"].List()) {
+      for (const JsonView each : service["Hosts"].List()) {
+        const std::string host = absl::AsciiStrToLower(each.Text());
         names.insert(host.substr(0, host.find(':')));
       }
     }

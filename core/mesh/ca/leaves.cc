@@ -145,13 +145,13 @@ void Leaves::FollowRoots() {
 
 bool Leaves::TakeRoots(const http::Response& response, uint64_t index) {
   json::value value = record::ParseJson(response.body).value_or(nullptr);
-  const json::object& roots = JsonView(value).Object();
-  if (JsonView(roots, "ActiveRootID").Text().empty()) return false;
+  const JsonView roots(value);
+  if (roots["ActiveRootID"].Text().empty()) return false;
   if (value == roots_.value) return true;
-  active_root_ = JsonView(roots, "ActiveRootID").Text();
+  active_root_ = roots["ActiveRootID"].Text();
   root_ids_.clear();
-  for (const json::value& root : JsonView(roots, "Roots").Array()) {
-    root_ids_.insert(JsonView(root)["ID"].Text());
+  for (const JsonView root : roots["Roots"].List()) {
+    root_ids_.insert(root["ID"].Text());
   }
   roots_.value = std::move(value);
   roots_.usable = true;

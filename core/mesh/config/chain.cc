@@ -49,10 +49,8 @@ struct Target {
     if (std::string name = JsonView(change, "Service").Text(); !name.empty() && name != service) {
       next = {std::move(name), "", datacenter};
     }
-    if (std::string name = JsonView(change, "ServiceSubset").Text(); !name.empty())
-      next.subset = name;
-    if (std::string name = JsonView(change, "Datacenter").Text(); !name.empty())
-      next.datacenter = name;
+    next.subset = JsonView(change, "ServiceSubset").Text(next.subset);
+    next.datacenter = JsonView(change, "Datacenter").Text(next.datacenter);
     return next;
   }
   friend bool operator==(const Target&, const Target&) = default;
@@ -205,16 +203,16 @@ class Compiler {
     const std::string from = NameOf(kServiceSplitter, own.service);
     json::array splits;
     json::value balancer;
-    for (const json::value& each : JsonView(splitter, "Splits").Array()) {
-      const json::object& definition = JsonView(each).Object();
+    for (const JsonView each : JsonView(splitter, "Splits").List()) {
+      const json::object& definition = each.Object();
       const Target target = own.With(definition);
       KONSUL_ASSIGN_OR_RETURN(const std::string next,
                               absl::EqualsIgnoreCase(target.service, own.service)
                                   ? Resolver(target, from)
                                   : Next(target, from));
       const json::object& node = nodes_.at(next);
-      for (const json::value& inner : JsonView(node, "Splits").Array()) {
-        splits.push_back(NestSplit(definition, JsonView(inner).Object()));
+      for (const JsonView inner : JsonView(node, "Splits").List()) {
+        splits.push_back(NestSplit(definition, inner.Object()));
         KONSUL_RETURN_IF_ERROR(Charge(splits.back().get_object()));
       }
       if (!node.contains("Resolver")) continue;
@@ -265,8 +263,8 @@ class Compiler {
     for (const json::value& datacenter : JsonView(failover, "Datacenters").Array()) {
       targets.push_back(own.With(failover).With({{"Datacenter", datacenter}}));
     }
-    for (const json::value& each : JsonView(failover, "Targets").Array()) {
-      targets.push_back(own.With(JsonView(each).Object()));
+    for (const JsonView each : JsonView(failover, "Targets").List()) {
+      targets.push_back(own.With(each.Object()));
     }
     if (targets.empty()) targets.push_back(own.With(failover));
     KONSUL_RETURN_IF_ERROR(Charge(targets.size() * own.service.size()));

@@ -39,15 +39,15 @@ std::set<std::string> ReferencesOf(const json::object& entry) {
   const auto add = [&](const json::object& part) {
     services.insert(absl::AsciiStrToLower(JsonView(part, "Service").Text()));
   };
-  for (const json::value& route : JsonView(entry, "Routes").Array()) {
-    add(JsonView(route)["Destination"].Object());
+  for (const JsonView route : JsonView(entry, "Routes").List()) {
+    add(route["Destination"].Object());
   }
-  for (const json::value& split : JsonView(entry, "Splits").Array()) add(JsonView(split).Object());
+  for (const JsonView split : JsonView(entry, "Splits").List()) add(split.Object());
   add(JsonView(entry, "Redirect").Object());
   for (const auto& failover : JsonView(entry, "Failover").Object()) {
     add(JsonView(failover.value()).Object());
-    for (const json::value& each : JsonView(failover.value())["Targets"].Array()) {
-      add(JsonView(each).Object());
+    for (const JsonView each : JsonView(failover.value())["Targets"].List()) {
+      add(each.Object());
     }
   }
   services.erase("");
@@ -104,10 +104,10 @@ absl::Status CheckIntentions(Entries& entries, const json::object& intentions) {
 // has become HTTP without routing: otherwise neither protocol could be changed first.
 absl::Status CheckIngress(Entries& entries, const json::object& gateway, const Names* affected,
                           bool strict) {
-  for (const json::value& listener : JsonView(gateway, "Listeners").Array()) {
-    const std::string protocol = JsonView(listener)["Protocol"].Text();
-    for (const json::value& each : JsonView(listener)["Services"].Array()) {
-      const std::string service = JsonView(each)["Name"].Text();
+  for (const JsonView listener : JsonView(gateway, "Listeners").List()) {
+    const std::string protocol = listener["Protocol"].Text();
+    for (const JsonView each : listener["Services"].List()) {
+      const std::string service = each["Name"].Text();
       if (service == "*") continue;
       if (affected != nullptr && !affected->contains(absl::AsciiStrToLower(service))) continue;
       KONSUL_ASSIGN_OR_RETURN(const ChainOutline chain, OutlineOf(entries, service));

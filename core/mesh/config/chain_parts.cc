@@ -76,16 +76,16 @@ json::object NestSplit(const json::object& outer, json::object inner) {
   json::object definition = JsonView(inner, "Definition").Object();
   for (const char* side : {"RequestHeaders", "ResponseHeaders"}) {
     json::object merged = JsonView(outer, side).Object();
-    const json::object& own = JsonView(definition, side).Object();
+    const JsonView own(definition, side);
     for (const char* operation : {"Add", "Set"}) {
       json::object headers = JsonView(merged, operation).Object();
-      for (const auto& [name, value] : JsonView(own, operation).Object()) headers[name] = value;
+      for (const auto& [name, value] : own[operation].Object()) headers[name] = value;
       SetIfAny(merged, operation, std::move(headers));
     }
     json::array removed = JsonView(merged, "Remove").Array();
     std::set<std::string> known;
     for (const json::value& name : removed) known.insert(JsonView(name).Text());
-    for (const json::value& name : JsonView(own, "Remove").Array()) {
+    for (const json::value& name : own["Remove"].Array()) {
       if (known.insert(JsonView(name).Text()).second) removed.push_back(name);
     }
     SetIfAny(merged, "Remove", std::move(removed));

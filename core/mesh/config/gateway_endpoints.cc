@@ -100,8 +100,7 @@ bool IsWildcard(const json::value& service) { return JsonView(service)["Name"].T
 // The listeners of an ingress gateway, or a terminating gateway itself: each has Services.
 std::vector<const json::object*> OwnersOf(const json::object& gateway) {
   std::vector<const json::object*> owners = {&gateway};
-  for (const json::value& each : JsonView(gateway, "Listeners").Array())
-    owners.push_back(&JsonView(each).Object());
+  for (JsonView each : JsonView(gateway, "Listeners").List()) owners.push_back(&each.Object());
   return owners;
 }
 
@@ -224,8 +223,8 @@ api::Answer MeshServices(api::Call& call) {
   Names& names = found.in_mesh;
   KONSUL_RETURN_IF_ERROR(
       StoredEntries(*found.tables).ForEach(kTerminatingGateway, [&](const json::object& gateway) {
-        for (const json::value& each : JsonView(gateway, "Services").Array()) {
-          const std::string name = JsonView(each)["Name"].Text();
+        for (const JsonView each : JsonView(gateway, "Services").List()) {
+          const std::string name = each["Name"].Text();
           if (name == "*") {
             names.merge(found.plain);
           } else {

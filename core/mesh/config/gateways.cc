@@ -199,8 +199,8 @@ absl::StatusOr<InstanceList> ListIngress(api::Call& call, const std::string& ser
   KONSUL_ASSIGN_OR_RETURN(const std::string protocol, WildcardProtocolOf(entries, service));
   std::set<std::string> gateways;
   KONSUL_RETURN_IF_ERROR(entries.ForEach(kIngressGateway, [&](const json::object& gateway) {
-    for (const json::value& each : JsonView(gateway, "Listeners").Array()) {
-      const json::object& listener = JsonView(each).Object();
+    for (const JsonView each : JsonView(gateway, "Listeners").List()) {
+      const json::object& listener = each.Object();
       if ((service != "*" && Lists(listener, service)) ||
           (in_mesh && JsonView(listener, "Protocol").Text() == protocol && Lists(listener, "*"))) {
         gateways.insert(state::ServiceNameKey(JsonView(gateway, "Name").Text()));

@@ -10,34 +10,30 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
+#include "core/record/json_view.h"
 
 namespace konsul::mesh {
 
+using record::JsonView;
+
 Place Place::operator[](absl::string_view member) const {
-  const boost::json::object* object = value_ != nullptr ? value_->if_object() : nullptr;
-  return Place(object != nullptr ? object->if_contains({member.data(), member.size()}) : nullptr,
+  return Place(JsonView(value_).Object().if_contains({member.data(), member.size()}),
                absl::StrCat(path_, path_.empty() ? "" : ".", member));
 }
 
 std::vector<Place> Place::items() const {
   std::vector<Place> items;
-  if (value_ != nullptr && value_->is_array()) {
-    for (const boost::json::value& each : value_->get_array()) {
-      items.emplace_back(&each, absl::StrCat(path_, "[", items.size(), "]"));
-    }
-  } else if (value_ != nullptr && value_->is_object()) {
-    for (const auto& each : value_->get_object()) {
-      const std::string key = each.key();
-      items.emplace_back(&each.value(), absl::StrCat(path_, "[", InQuotes(key), "]"), key);
-    }
+  for (const boost::json::value& each : JsonView(value_).Array()) {
+    items.emplace_back(&each, absl::StrCat(path_, "[", items.size(), "]"));
+  }
+  for (const auto& [key, each] : JsonView(value_).Members()) {
+    items.emplace_back(&each.Value(), absl::StrCat(path_, "[", InQuotes(key), "]"), key);
   }
   return items;
 }
 
 size_t Place::size() const {
-  if (value_ == nullptr) return 0;
-  if (value_->is_array()) return value_->get_array().size();
-  return value_->is_object() ? value_->get_object().size() : text().size();
+  return JsonView(value_).Array().size() + JsonView(value_).Object().size() + text().size();
 }
 
 int Place::Count(std::initializer_list<absl::string_view> members) const {
@@ -46,10 +42,7 @@ int Place::Count(std::initializer_list<absl::string_view> members) const {
   return count;
 }
 
-absl::string_view Place::text() const {
-  if (value_ == nullptr || !value_->is_string()) return {};
-  return {value_->get_string().data(), value_->get_string().size()};
-}
+absl::string_view Place::text() const { return JsonView(value_).TextView(); }
 
 double Place::number() const {
   if (value_ != nullptr && value_->is_bool()) return value_->get_bool() ? 1 : 0;

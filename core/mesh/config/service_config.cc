@@ -76,8 +76,8 @@ absl::StatusOr<json::object> ResolveUpstreams(Entries& entries, const central::S
                                               const json::object& base,
                                               const json::object& settings) {
   std::map<std::string, const json::object*> overrides;
-  for (const json::value& each : JsonView(settings, "Overrides").Array()) {
-    const json::object& one = JsonView(each).Object();
+  for (const JsonView each : JsonView(settings, "Overrides").List()) {
+    const json::object& one = each.Object();
     overrides[absl::AsciiStrToLower(JsonView(one, "Name").Text())] = &one;
   }
   json::object all, wildcard = base;

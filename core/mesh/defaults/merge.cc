@@ -68,12 +68,11 @@ double NumberOf(const json::value& value) {
 Subject SubjectOf(const json::object& service) {
   const std::string kind = JsonView(service, "Kind").Text();
   if (kind != "connect-proxy") return {kind.empty() ? "" : JsonView(service, "Service").Text()};
-  const json::object& proxy = JsonView(service, "Proxy").Object();
-  Subject subject{JsonView(proxy, "DestinationServiceName").Text()};
-  for (const json::value& each : JsonView(proxy, "Upstreams").Array()) {
-    std::string name = JsonView(each)["DestinationName"].Text();
-    if (IsService(JsonView(each).Object()) && !name.empty())
-      subject.upstreams.insert(std::move(name));
+  const JsonView proxy(service, "Proxy");
+  Subject subject{proxy["DestinationServiceName"].Text()};
+  for (const JsonView each : proxy["Upstreams"].List()) {
+    std::string name = each["DestinationName"].Text();
+    if (IsService(each.Object()) && !name.empty()) subject.upstreams.insert(std::move(name));
   }
   return subject;
 }
@@ -111,11 +110,11 @@ std::string ChainTarget(const json::object& upstream) {
   const auto add = [&](const char* name, std::string value) {
     if (!value.empty()) query.push_back({name, std::move(value)});
   };
-  const json::object& config = JsonView(upstream, "Config").Object();
+  const JsonView config(upstream, "Config");
   add("compile-dc", JsonView(upstream, "Datacenter").Text());
-  add("override-protocol", absl::AsciiStrToLower(JsonView(config, "protocol").Text()));
+  add("override-protocol", absl::AsciiStrToLower(config["protocol"].Text()));
   add("override-mesh-gateway", GatewayModeOf(upstream));
-  const double timeout = NumberOf(JsonView(config, "connect_timeout_ms").Value());
+  const double timeout = NumberOf(config["connect_timeout_ms"].Value());
   if (timeout >= 1 && timeout <= kTimeoutMsMax) {
     add("override-connect-timeout", absl::StrCat(static_cast<int64_t>(timeout), "ms"));
   }

@@ -209,10 +209,10 @@ class Explainer {
     if (instances.get_array().empty()) return CheckGateway();
     size_t without = 0;
     for (const json::value& instance : instances.get_array()) {
-      const json::value& service = JsonView(instance)["Service"].Value();
-      if (JsonView(service)["Kind"].TextView() != "connect-proxy") continue;
+      const JsonView service = JsonView(instance)["Service"];
+      if (service["Kind"].TextView() != "connect-proxy") continue;
       bool declared = false;
-      for (const json::value& upstream : JsonView(service)["Proxy"]["Upstreams"].Array()) {
+      for (const json::value& upstream : service["Proxy"]["Upstreams"].Array()) {
         if (!IsUpstream(upstream)) continue;
         declared = true;
         const absl::string_view datacenter = JsonView(upstream)["Datacenter"].TextView();
@@ -298,12 +298,12 @@ class Explainer {
     const bool local = absl::EqualsIgnoreCase(datacenter, call_.node.options.datacenter);
     // CheckInstances covers the destination as a whole.
     if (local && subset.empty() && absl::EqualsIgnoreCase(service, destination_)) return;
-    const json::value& selection = JsonView(target)["Subset"].Value();
-    const std::string filter = JsonView(selection)["Filter"].Text();
+    const JsonView selection = JsonView(target)["Subset"];
+    const std::string filter = selection["Filter"].Text();
     std::vector<http::QueryParameter> query;
     if (!local) query.push_back({"dc", datacenter});
     if (!filter.empty()) query.push_back({"filter", filter});
-    if (JsonView(selection)["OnlyPassing"].IsTrue()) query.push_back({"passing", ""});
+    if (selection["OnlyPassing"].IsTrue()) query.push_back({"passing", ""});
     const json::value instances = Get("/v1/health/connect/" + service, std::move(query));
     if (!instances.is_array() || absl::c_any_of(instances.get_array(), IsHealthy)) return;
     AddMissing(
@@ -349,15 +349,13 @@ class Explainer {
     if (!reports.is_array()) return;
     size_t count = 0;
     for (const json::value& report : reports.get_array()) {
-      for (const json::value& rejection : JsonView(report)["Rejections"].Array()) {
+      for (const JsonView rejection : JsonView(report)["Rejections"].List()) {
         if (++count > kRejectionsMax) return;
         const absl::string_view proxy = JsonView(report)["ProxyID"].TextView(),
                                 node = JsonView(report)["Node"].TextView();
         Add("rejected", false,
-            StrCat("Proxy ", proxy, " on ", node, " rejected an ",
-                   JsonView(rejection)["Type"].TextView(),
-                   " update and uses an outdated configuration: ",
-                   JsonView(rejection)["Message"].TextView()),
+            StrCat("Proxy ", proxy, " on ", node, " rejected an ", rejection["Type"].TextView(),
+                   " update and uses an outdated configuration: ", rejection["Message"].TextView()),
             StrCat("konsulctl connect status ", Quoted(proxy), "  # on ", Quoted(node)));
       }
     }

@@ -49,8 +49,7 @@ bool HeaderMatches(const json::value& header, const HttpRequest& request) {
 }  // namespace
 
 bool Applies(const json::value& permission, const HttpRequest& request) {
-  const json::value* http =
-      permission.is_object() ? permission.get_object().if_contains("HTTP") : nullptr;
+  const json::value* http = JsonView(permission).Object().if_contains("HTTP");
   if (http == nullptr) return false;
   const absl::string_view exact = JsonView(*http)["PathExact"].TextView(),
                           regex = JsonView(*http)["PathRegex"].TextView();

@@ -55,7 +55,7 @@ uint16_t NumberOf(const json::object& object, absl::string_view name, uint16_t f
 
 Instance InstanceOf(const json::object& entry, bool only_passing) {
   using Health = Instance::Health;
-  const json::object& node = JsonView(entry, "Node").Object();
+  const JsonView node(entry, "Node");
   const json::object& service = JsonView(entry, "Service").Object();
   Instance instance;
   instance.lan = {JsonView(service, "Address").Text(), NumberOf(service, "Port", 0)};
@@ -63,13 +63,12 @@ Instance InstanceOf(const json::object& entry, bool only_passing) {
   instance.wan = {JsonView(wan, "Address").Text(), NumberOf(wan, "Port", 0)};
   if (instance.wan.port == 0) instance.wan.port = instance.lan.port;
   if (instance.wan.host.empty()) instance.wan.host = instance.lan.host;
-  if (instance.wan.host.empty())
-    instance.wan.host = JsonView(node, "TaggedAddresses")["wan"].Text();
-  if (instance.lan.host.empty()) instance.lan.host = JsonView(node, "Address").Text();
+  if (instance.wan.host.empty()) instance.wan.host = node["TaggedAddresses"]["wan"].Text();
+  if (instance.lan.host.empty()) instance.lan.host = node["Address"].Text();
   if (instance.wan.host.empty()) instance.wan.host = instance.lan.host;
 
-  for (const json::value& check : JsonView(entry, "Checks").Array()) {
-    const std::string status = JsonView(check)["Status"].Text();
+  for (const JsonView check : JsonView(entry, "Checks").List()) {
+    const std::string status = check["Status"].Text();
     if (status == "passing") continue;
     const bool warns = status == "warning" && !only_passing;
     instance.health = std::max(instance.health, warns ? Health::kWarning : Health::kCritical);

@@ -25,11 +25,6 @@ namespace {
 namespace json = boost::json;
 using record::JsonView;
 
-const json::array& ItemsOf(const Json& list) {
-  static const json::array kNone;
-  return list != nullptr && list->is_array() ? list->get_array() : kNone;
-}
-
 Source ServicesOf(const std::string& gateway) {
   return {http::BuildTarget("/v1/catalog/gateway-services/" + gateway, {})};
 }
@@ -37,7 +32,7 @@ Source ServicesOf(const std::string& gateway) {
 // A list of config entries, by name in lower case.
 std::map<std::string, Json> ByName(const Json& list) {
   std::map<std::string, Json> entries;
-  for (const json::value& entry : ItemsOf(list)) {
+  for (const json::value& entry : JsonView(list.get()).Array()) {
     entries[absl::AsciiStrToLower(JsonView(entry)["Name"].Text())] = Json(list, &entry);
   }
   return entries;
@@ -50,13 +45,13 @@ std::set<std::string> DnsNamesOf(const json::object& entry, const Registry& regi
   };
   const absl::string_view domain = absl::StripSuffix(registry.domain, ".");
   std::set<std::string> names;
-  for (const json::value& listener : JsonView(entry, "Listeners").Array()) {
-    if (!has_tls(entry) && !has_tls(JsonView(listener).Object())) continue;
+  for (const JsonView listener : JsonView(entry, "Listeners").List()) {
+    if (!has_tls(entry) && !has_tls(listener.Object())) continue;
     names.insert(absl::StrCat("*.ingress.", domain));
     names.insert(absl::StrCat("*.ingress.", registry.datacenter, ".", domain));
-    for (const json::value& service : JsonView(listener)["Services"].Array()) {
-      for (const json::value& each : JsonView(service)["Hosts"].Array()) {
-        const std::string host = JsonView(each).Text();
+    for (const JsonView service : listener["Services"].List()) {
+      for (const JsonView each : service["Hosts"].List()) {
+        const std::string host = each.Text();
         if (host != "*") names.insert(host.substr(0, host.find(':')));
       }
     }
@@ -68,16 +63,16 @@ std::set<std::string> DnsNamesOf(const json::object& entry, const Registry& regi
 
 void Proxy::AddIngressGateway(const std::string& name, Draft& draft) {
   AddEntry("ingress-gateway", name, draft);
-  const json::object& proxy = JsonView(*draft.snapshot.service)["Proxy"].Object();
+  const JsonView proxy = JsonView(*draft.snapshot.service)["Proxy"];
   const Json rows = Optional(ServicesOf(name), draft);
-  for (const json::value& value : ItemsOf(rows)) {
-    const json::object& row = JsonView(value).Object();
-    const std::string service = JsonView(row, "Service")["Name"].Text();
-    const json::value& port = JsonView(row, "Port").Value();
-    if (JsonView(row, "GatewayKind").Text() != "ingress-gateway" || !port.is_int64()) continue;
+  for (const json::value& value : JsonView(rows.get()).Array()) {
+    const JsonView row(value);
+    const std::string service = row["Service"]["Name"].Text();
+    const json::value& port = row["Port"].Value();
+    if (row["GatewayKind"].Text() != "ingress-gateway" || !port.is_int64()) continue;
     json::object definition = {{"DestinationName", service}, {"LocalBindPort", port}};
-    central::SetIfAny(definition, "Hosts", JsonView(row, "Hosts").Value());
-    central::SetIfAny(definition, "MeshGateway", JsonView(proxy, "MeshGateway").Value());
+    central::SetIfAny(definition, "Hosts", row["Hosts"].Value());
+    central::SetIfAny(definition, "MeshGateway", proxy["MeshGateway"].Value());
     const std::string id = absl::StrCat(service, ":", port.get_int64());
     if (!draft.routes.contains(id)) AddUpstream(id, definition, draft);
   }
@@ -96,9 +91,9 @@ void Proxy::AddTerminatingGateway(const std::string& name, Draft& draft) {
   std::vector<std::string> names;
   const Json rows = Optional(ServicesOf(name), draft);
   if (rows != nullptr) draft.snapshot.entries["gateway-services/" + name] = rows;
-  for (const json::value& row : ItemsOf(rows)) {
-    if (JsonView(row)["GatewayKind"].Text() != "terminating-gateway") continue;
-    std::string service = JsonView(row)["Service"]["Name"].Text();
+  for (const JsonView row : JsonView(rows.get()).List()) {
+    if (row["GatewayKind"].Text() != "terminating-gateway") continue;
+    std::string service = row["Service"]["Name"].Text();
     // One service for which the token lacks service:write does not affect the others.
     if (AddCredentials(service, *LeafOf(service), true, draft)) names.push_back(std::move(service));
   }
@@ -107,13 +102,13 @@ void Proxy::AddTerminatingGateway(const std::string& name, Draft& draft) {
 
 void Proxy::AddMeshGateway(Draft& draft) {
   const Json datacenters = Optional({"/v1/catalog/datacenters"}, draft);
-  for (const json::value& each : ItemsOf(datacenters)) {
-    const std::string datacenter = JsonView(each).Text();
+  for (const JsonView each : JsonView(datacenters.get()).List()) {
+    const std::string datacenter = each.Text();
     if (datacenter != registry_.datacenter) draft.feeds.push_back(GatewaysOf(datacenter));
   }
   std::vector<std::string> names;
   const Json services = Optional({"/v1/mesh/services"}, draft);
-  for (const json::value& each : ItemsOf(services)) names.push_back(JsonView(each).Text());
+  for (const JsonView each : JsonView(services.get()).List()) names.push_back(each.Text());
   AddBackends(names, "/v1/health/connect/", draft);
 }
 
@@ -121,7 +116,6 @@ void Proxy::AddBackends(const std::vector<std::string>& names, absl::string_view
                         Draft& draft) {
   const auto resolvers = ByName(Optional({"/v1/config/service-resolver"}, draft));
   const auto defaults = ByName(Optional({"/v1/config/service-defaults"}, draft));
-  const json::value none;
   std::set<std::string> taken;
   for (const std::string& name : names) taken.insert(absl::AsciiStrToLower(name));
   for (const std::string& name : names) {
@@ -132,12 +126,11 @@ void Proxy::AddBackends(const std::vector<std::string>& names, absl::string_view
     const auto found = resolvers.find(lower);
     if (found != resolvers.end())
       draft.snapshot.entries["service-resolver/" + name] = found->second;
-    const json::object& resolver =
-        JsonView(found == resolvers.end() ? none : *found->second).Object();
-    const json::object& subsets = JsonView(resolver, "Subsets").Object();
+    const JsonView resolver(found == resolvers.end() ? nullptr : found->second.get());
+    const json::object& subsets = resolver["Subsets"].Object();
     const std::string target = absl::StrCat(path, name);
-    draft.feeds.push_back(FeedOf(
-        name, target, JsonView(subsets, JsonView(resolver, "DefaultSubset").Text()).Object(), ""));
+    draft.feeds.push_back(
+        FeedOf(name, target, JsonView(subsets, resolver["DefaultSubset"].Text()).Object(), ""));
     for (const auto& [subset, definition] : subsets) {
       // The subset "a" of "b" has the server name of the service "a.b", which keeps it.
       const std::string key = absl::StrCat(std::string(subset), ".", name);

@@ -141,10 +141,10 @@ bool Proxy::AddService(const Json& registration, Draft& draft) {
 
   if (sidecar) {
     std::map<std::string, int> seen;
-    for (const json::value& each : JsonView(*service.merged)["Proxy"]["Upstreams"].Array()) {
-      std::string id = IdOf(JsonView(each).Object());
+    for (const JsonView each : JsonView(*service.merged)["Proxy"]["Upstreams"].List()) {
+      std::string id = IdOf(each.Object());
       if (const int count = ++seen[id]; count > 1) absl::StrAppend(&id, "#", count);
-      AddUpstream(id, JsonView(each).Object(), draft);
+      AddUpstream(id, each.Object(), draft);
     }
   }
   for (const auto& [id, definition] : wanted_) AddUpstream(id, definition, draft);
@@ -276,12 +276,12 @@ void Proxy::AddUpstream(const std::string& id, const json::object& definition, D
 }
 
 void Proxy::AddTargets(Route& route, bool plain) {
-  const json::object& chain = JsonView(*route.upstream.chain).Object();
+  const JsonView chain(*route.upstream.chain);
   std::set<std::string> primary;
-  for (const auto& [key, node] : JsonView(chain, "Nodes").Object()) {
+  for (const auto& [key, node] : chain["Nodes"].Object()) {
     primary.insert(JsonView(node)["Resolver"]["Target"].Text());
   }
-  for (const auto& [key, value] : JsonView(chain, "Targets").Object()) {
+  for (const auto& [key, value] : chain["Targets"].Object()) {
     const json::object& target = JsonView(value).Object();
     const std::string id(key);
     const std::string datacenter = JsonView(target, "Datacenter").Text();

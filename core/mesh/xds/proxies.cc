@@ -156,8 +156,8 @@ absl::StatusOr<Instant> Proxies::Step(Stream& stream) {
 absl::Status Proxies::Follow(Stream& stream) {
   const auto snapshot = stream.subscription->snapshot();
   if (snapshot == nullptr || snapshot == stream.config.snapshot()) return absl::OkStatus();
-  const boost::json::object& service = JsonView(*snapshot->service).Object();
-  const std::string kind = JsonView(service, "Kind").Text();
+  const JsonView service(*snapshot->service);
+  const std::string kind = service["Kind"].Text();
   if (stream.proxyless && !kind.empty()) {
     return absl::FailedPreconditionError(
         "node.id of a gRPC client must not name a proxy or gateway");
@@ -167,9 +167,8 @@ absl::Status Proxies::Follow(Stream& stream) {
   if (stream.authorized) Charge(stream.number, std::nullopt);
   KONSUL_RETURN_IF_ERROR(stream.config.Update(snapshot, endpoints_, node_.env.scheduler));
   stream.kind = stream.proxyless ? "proxyless" : kind;
-  stream.service = kind == "connect-proxy"
-                       ? JsonView(service, "Proxy")["DestinationServiceName"].Text()
-                       : JsonView(service, "Service").Text();
+  stream.service = kind == "connect-proxy" ? service["Proxy"]["DestinationServiceName"].Text()
+                                           : service["Service"].Text();
   return absl::OkStatus();
 }
 
