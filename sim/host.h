@@ -98,7 +98,6 @@ class Host final : public ClientHost, private EventTarget, private Runner {
   void OnEvent(uint32_t what, uint64_t arg) override;
   void RunReady() override;
   void FiberWoke();
-  void RequestRun();
   void RunFibers();
   void ArmTimer();
   void End(bool lose_power);

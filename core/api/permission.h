@@ -28,7 +28,6 @@ struct Permission {
       : name(name_in), resource(resource_in), access(access_in), scope(scope_in) {}
 
   constexpr absl::string_view text() const { return name; }
-  constexpr Permission OnAgent() const { return {name, resource, access, Scope::kAgent}; }
   constexpr Permission OnPath() const { return {name, resource, access, Scope::kPath}; }
   // A list of all such resources, joined with all of type `with`.
   constexpr Permission Rows(std::optional<Resource> with = std::nullopt) const {

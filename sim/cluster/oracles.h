@@ -74,9 +74,7 @@ class NodeObserver : public server::Observer {
   uint64_t OnCall(const server::PeerCall& call) override;
   void OnAnswer(uint64_t call, const absl::Status& status, uint64_t have) override;
 
-  // While a process runs and has its log recovered.
-  bool started() const { return raft_ != nullptr; }
-  // Its consensus then, else null.
+  // Its consensus while a process runs and has its log recovered, else null.
   const raft::Raft* raft() const { return raft_; }
   bool leads() const { return raft_ != nullptr && raft_->status().role == raft::Role::kLeader; }
   // What its consensus knows now, for people; "not running" when it does not.
