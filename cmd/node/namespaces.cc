@@ -120,12 +120,12 @@ Namespaces::Namespaces(const api::TaskContext& root, state::Scopes& scopes)
 Namespaces::~Namespaces() = default;
 
 void Namespaces::Start(fiber::Group& fibers) {
-  root_.watches.Follow(
+  following_.emplace(root_.watches.Follow(
       tenant::Namespace::kTable,
       [this](const std::vector<std::string>& names) {
         for (const std::string& name : names) Update(name);
       },
-      [this] { UpdateAll(); });
+      [this] { UpdateAll(); }));
   UpdateAll();
   fibers.Spawn("namespaces", [this] { Collect(); });
   fibers.Spawn("metering", [this] { meter_.Run(); });
@@ -145,7 +145,6 @@ std::vector<std::string> Namespaces::Names() const {
 }
 
 void Namespaces::Update(const std::string& name) {
-  if (stopped_) return;
   const std::optional<tenant::Namespace> row =
       tenant::Find(*root_.node.store.Read(), name).value_or(std::nullopt);
   if (const auto known = open_.find(name); known != open_.end()) {
@@ -175,7 +174,7 @@ void Namespaces::Collect() {
       if (space.use_count() > 1) closed_.push_back(std::move(space));
     }
   }
-  stopped_ = true;
+  following_.reset();
   for (const auto& [name, space] : open_) {
     scopes_.Drop(space->node.scope);
     space->tasks.Cancel();

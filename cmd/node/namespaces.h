@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -48,7 +49,7 @@ class Namespaces final : public api::Namespaces {
   std::vector<std::shared_ptr<Space>> closed_;
   quota::Meter meter_;
   fiber::WaitList closing_;
-  bool stopped_ = false;
+  std::optional<state::WatchIndex::Following> following_;  // from Start until Collect ends
 };
 
 }  // namespace konsul::node

@@ -6,12 +6,12 @@ namespace konsul::browse {
 
 Summaries::Summaries(api::Node& node, state::WatchIndex& watches) : Summaries(node) {
   for (const state::Table table : Model::kTables) {
-    watches.Follow(
+    following_.push_back(watches.Follow(
         table, [=, this](std::vector<std::string> keys) { Note(table, std::move(keys)); },
-        [this] { Invalidate(); });
+        [this] { Invalidate(); }));
   }
   const auto locks_changed = [this](auto&&...) { locks_index_.reset(); };
-  watches.Follow(state::Table::kSessionKeys, locks_changed, locks_changed);
+  following_.push_back(watches.Follow(state::Table::kSessionKeys, locks_changed, locks_changed));
   node.summaries = this;
 }
 

@@ -46,6 +46,7 @@ class Summaries {
   bool loaded_ = false;  // model_ and changes_ together equal the tables
   std::vector<Model::Change> changes_;
   std::optional<Index> locks_index_;
+  std::vector<state::WatchIndex::Following> following_;
 };
 
 }  // namespace konsul::browse

@@ -63,18 +63,18 @@ Agents::Agents(fiber::Scheduler& scheduler, gossip::Pool& pool, state::TableStor
   };
   const auto replaced = [this] { look_at_all_ = true; };
   const std::string alive = state::CheckKey("", state::kAliveCheck);  // the end of such a key
-  following_.Add(
-      watches, Node::kTable,
+  following_.push_back(watches.Follow(
+      Node::kTable,
       [=](const std::vector<std::string>& keys) { std::for_each(keys.begin(), keys.end(), doubt); },
-      replaced);
-  following_.Add(
-      watches, Check::kTable,
+      replaced));
+  following_.push_back(watches.Follow(
+      Check::kTable,
       [=](const std::vector<std::string>& keys) {
         for (absl::string_view key : keys) {
           if (absl::ConsumeSuffix(&key, alive)) doubt(key);
         }
       },
-      replaced);
+      replaced));
 }
 
 bool Agents::IsUp(const Node& node) const {

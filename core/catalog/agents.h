@@ -28,7 +28,6 @@
 #include "core/fiber/scheduler.h"
 #include "core/gossip/pool.h"
 #include "core/server/operator.h"
-#include "core/state/following.h"
 #include "core/state/table_store.h"
 #include "core/state/watch_index.h"
 
@@ -106,7 +105,7 @@ class Agents {
     Instant since, last;
   };
   std::map<std::string, Oddity> odd_;  // by the keys of nodes
-  state::Following following_;
+  std::vector<state::WatchIndex::Following> following_;
 };
 
 }  // namespace konsul::catalog

@@ -124,9 +124,9 @@ struct ScanCache::Entry {
 ScanCache::ScanCache(state::WatchIndex& watches, const Limits& limits) : limits_(limits) {
   for (const Table table : {Table::kNodes, Table::kServices, Table::kServiceNames, Table::kChecks,
                             Table::kServiceChecks}) {
-    watches.Follow(
+    following_.push_back(watches.Follow(
         table, [=, this](std::vector<std::string> keys) { Note(table, std::move(keys)); },
-        [this] { Invalidate(); });
+        [this] { Invalidate(); }));
   }
 }
 

@@ -85,6 +85,7 @@ class ScanCache {
   Recent recent_;       // most recently used first
   std::map<absl::string_view, Recent::iterator> by_name_;
   size_t bytes_ = 0;
+  std::vector<state::WatchIndex::Following> following_;
 };
 
 }  // namespace konsul::catalog

@@ -37,9 +37,9 @@ SecondaryIndex::SecondaryIndex(api::Node& node, state::WatchIndex& watches,
                                const ScanCache::Limits& limits)
     : node_(node), scans_(watches, limits), updating_(node.env.scheduler) {
   for (const Table table : kTables) {
-    watches.Follow(
+    following_.push_back(watches.Follow(
         table, [=, this](std::vector<std::string> keys) { Note(table, std::move(keys)); },
-        [this] { Forget(); });
+        [this] { Forget(); }));
   }
 }
 

@@ -77,6 +77,7 @@ class SecondaryIndex {
   absl::btree_set<std::pair<uint64_t, std::string>> entries_;
   size_t made_ = 0;  // of these, when it was complete
   std::vector<std::pair<state::Table, std::string>> changed_;
+  std::vector<state::WatchIndex::Following> following_;
 };
 
 // As api::Freeze, for a query about the rows that have this. Before the query runs, `keys` are

@@ -74,6 +74,7 @@ class ExpirerTest : public PartsTest, public Consensus {
   std::vector<std::string> PeerAddresses() const override { return {}; }
 
   void Start(uint32_t drift_max_ppm = 50'000) {
+    expirer_.reset();  // it follows the old index
     watches_ = std::make_unique<state::WatchIndex>(scheduler);
     world_.machine().PublishTo(*watches_);
     group_ = std::make_unique<fiber::Group>(scheduler);

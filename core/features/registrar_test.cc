@@ -85,6 +85,7 @@ class RegistrarTest : public PartsTest, public Consensus, public Operator {
     return proposals_ - before;
   }
   void Start(std::string version = "1.2.3") {
+    registrar_.reset();  // it follows the old index
     watches_ = std::make_unique<state::WatchIndex>(scheduler);
     world_.machine().PublishTo(*watches_);
     registrar_ = std::make_unique<catalog::Registrar>(

@@ -54,6 +54,21 @@ class WatchIndexTest : public ::testing::Test {
   WatchIndex index_{scheduler_};
 };
 
+TEST_F(WatchIndexTest, AFollowerIsCalledUntilItsHandleIsDestroyed) {
+  int changes = 0, restores = 0;
+  std::vector<WatchIndex::Following> following;
+  following.push_back(
+      index_.Follow(Table::kKv, [&](const auto&) { ++changes; }, [&] { ++restores; }));
+  Change("a");
+  index_.PublishAll();
+  index_.Note(Table::kKv, "b");
+  following.clear();  // in the middle of a transaction
+  index_.Publish();
+  index_.PublishAll();
+  EXPECT_EQ(changes, 1);
+  EXPECT_EQ(restores, 1);
+}
+
 TEST_F(WatchIndexTest, AKeyWakesItsOwnWatchersOnly) {
   const auto a = WatchKey("a"), ab = WatchKey("ab"), other = WatchKey("a", Table::kTombstones);
   Change("a");

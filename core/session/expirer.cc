@@ -36,7 +36,7 @@ Expirer::Expirer(const World& world, server::Consensus& consensus, state::TableS
     const auto changed = [this, table](std::vector<std::string> keys) {
       Note(table, std::move(keys));
     };
-    following_.Add(watches, table, changed, [this] { Load(); });
+    following_.push_back(watches.Follow(table, changed, [this] { Load(); }));
   }
   Load();
 }

@@ -26,7 +26,6 @@
 #include "core/server/consensus.h"
 #include "core/session/expiry_queue.h"
 #include "core/session/renewal_clock.h"
-#include "core/state/following.h"
 #include "core/state/table_store.h"
 #include "core/state/watch_index.h"
 
@@ -85,7 +84,7 @@ class Expirer {
   ExpiryQueue lock_delays_;
   std::deque<Changes> changes_;  // that are not looked at yet
   fiber::WaitList changed_;
-  state::Following following_;
+  std::vector<state::WatchIndex::Following> following_;
 };
 
 }  // namespace konsul::session

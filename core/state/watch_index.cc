@@ -5,7 +5,10 @@
 
 namespace konsul::state {
 
-WatchIndex::~WatchIndex() { KONSUL_CHECK(size() == 0, "somebody still watches"); }
+WatchIndex::~WatchIndex() {
+  KONSUL_CHECK(size() == 0, "somebody still watches");
+  KONSUL_CHECK(followers_.empty(), "a follower outlives the watch index");
+}
 
 void WatchIndex::Add(const WatchSet& set, fiber::Continuation& continuation,
                      std::vector<Watch>& watches) {
@@ -38,9 +41,10 @@ void WatchIndex::Drop(Map::value_type* dropped) {
   part.prefixes.erase(part.prefixes.find(dropped->first));
 }
 
-void WatchIndex::Follow(Table table, std::function<void(std::vector<std::string> keys)> changed,
-                        std::function<void()> replaced) {
-  followers_.emplace(table, Follower{std::move(changed), std::move(replaced), {}});
+WatchIndex::Following WatchIndex::Follow(Table table,
+                                         std::function<void(std::vector<std::string> keys)> changed,
+                                         std::function<void()> replaced) {
+  return {this, followers_.emplace(table, Follower{std::move(changed), std::move(replaced), {}})};
 }
 
 void WatchIndex::Note(Table table, absl::string_view key) {

@@ -53,7 +53,8 @@ class WatchSet {
   std::vector<Item> items_;
 };
 
-// Owned by the composition root; outlives the state machine and every Watch. Nothing suspends.
+// Owned by the composition root; outlives the state machine and every Watch and Following. Nothing
+// suspends.
 class WatchIndex {
   struct Part;
   struct Entry {
@@ -66,6 +67,13 @@ class WatchIndex {
     fiber::WaitList waiting;
   };
   using Map = std::map<std::string, Entry, std::less<>>;
+  // Of one table.
+  struct Follower {
+    std::function<void(std::vector<std::string>)> changed;
+    std::function<void()> replaced;
+    std::vector<std::string> keys;  // that changed in the present transaction
+  };
+  using Followers = std::multimap<Table, Follower>;
 
  public:
   explicit WatchIndex(fiber::Scheduler& scheduler) : scheduler_(scheduler) {}
@@ -94,11 +102,30 @@ class WatchIndex {
   // `continuation` is woken by the next change; `watches` are to be kept until then.
   void Add(const WatchSet& set, fiber::Continuation& continuation, std::vector<Watch>& watches);
 
+  // Keeps the callbacks of Follow registered. Destroy it before the index, and not from within its
+  // own callbacks.
+  class [[nodiscard]] Following {
+   public:
+    Following(Following&& other) noexcept
+        : index_(std::exchange(other.index_, nullptr)), follower_(other.follower_) {}
+    ~Following() {
+      if (index_ != nullptr) index_->followers_.erase(follower_);
+    }
+    Following& operator=(Following&&) = delete;
+
+   private:
+    friend class WatchIndex;
+    Following(WatchIndex* index, Followers::iterator follower)
+        : index_(index), follower_(follower) {}
+    WatchIndex* index_;
+    Followers::iterator follower_;
+  };
+
   // Whoever has to know each key of a table that changes: `changed` is called with those that a
   // commit has changed, maybe more than can be looked at in one turn, `replaced` when the tables
-  // are others. Neither suspends, nor changes a table. For ever.
-  void Follow(Table table, std::function<void(std::vector<std::string> keys)> changed,
-              std::function<void()> replaced);
+  // are others. Neither suspends, nor changes a table.
+  Following Follow(Table table, std::function<void(std::vector<std::string> keys)> changed,
+                   std::function<void()> replaced);
 
   // For the state machine ------------------------------------------------------------------------
 
@@ -132,15 +159,8 @@ class WatchIndex {
   void Drop(Map::value_type* entry);
 
   fiber::Scheduler& scheduler_;
-  // Of one table.
-  struct Follower {
-    std::function<void(std::vector<std::string>)> changed;
-    std::function<void()> replaced;
-    std::vector<std::string> keys;  // that changed in the present transaction
-  };
-
   std::array<Part, kTableCapacity> parts_;
-  std::multimap<Table, Follower> followers_;
+  Followers followers_;
   bool changing_ = false;  // a transaction has changed something and is not committed
   std::vector<Entry*> noted_;
   uint64_t replaced_ = 0;

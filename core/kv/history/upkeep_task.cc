@@ -1,6 +1,5 @@
 // The leader task of KV history. Without rules and versions it sets no timer.
 #include <algorithm>
-#include <memory>
 
 #include "core/api/execute.h"
 #include "core/api/long_reads.h"
@@ -33,15 +32,13 @@ absl::StatusOr<bool> ProposeUpkeep(api::Node& node) {
 
 void RunUpkeepTask(const api::TaskContext& context) {
   api::Node& node = context.node;
-  // Shared, because the watch index outlives this task.
-  const auto changed = std::make_shared<fiber::WaitList>(node.env.scheduler);
-  context.watches.Follow(
-      Rule::kTable, [changed](const auto&) { changed->WakeAll(); },
-      [changed] { changed->WakeAll(); });
+  fiber::WaitList changed(node.env.scheduler);
+  const auto wake = [&changed](const auto&...) { changed.WakeAll(); };
+  const auto following = context.watches.Follow(Rule::kTable, wake, wake);
   absl::Status logged;
   while (true) {
     while (node.store.CountRows(Rule::kTable) == 0 && node.store.CountRows(Version::kTable) == 0) {
-      if (!changed->Wait().ok()) return;
+      if (!changed.Wait().ok()) return;
     }
     const bool leads = context.server.Stats().role == raft::Role::kLeader;
     const absl::StatusOr<bool> worked = leads ? ProposeUpkeep(node) : false;

@@ -79,11 +79,8 @@ absl::StatusOr<Runtime*> Runtime::Of(api::Node& node) {
 
 void Runtime::Start() {
   if (options_.pki == nullptr) return;
-  open_ = std::make_shared<bool>(true);
-  const auto changed = [this, open = std::weak_ptr(open_)](const auto&...) {
-    if (!open.expired()) StartIfUsed();
-  };
-  node_.blocking.watches().Follow(Root::kTable, changed, changed);
+  const auto changed = [this](const auto&...) { StartIfUsed(); };
+  following_.emplace(node_.blocking.watches().Follow(Root::kTable, changed, changed));
   StartIfUsed();
 }
 
@@ -94,7 +91,7 @@ void Runtime::StartIfUsed() {
 }
 
 void Runtime::Close() {
-  open_.reset();
+  following_.reset();
   fibers_.Cancel();
   fibers_.Join();
 }

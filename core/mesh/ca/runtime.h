@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,7 @@
 #include "core/fiber/scheduler.h"
 #include "core/mesh/ca/provider.h"
 #include "core/mesh/ca/records.h"
+#include "core/state/watch_index.h"
 
 namespace konsul::ca {
 
@@ -108,7 +110,7 @@ class Runtime {
   std::map<std::string, Instant> next_reserved_;  // by requester; only instants in the future count
   uint64_t signed_ = 0, limited_ = 0, shortened_ = 0, failures_ = 0;
   bool running_ = false;
-  std::shared_ptr<bool> open_;  // shared with the callbacks that outlive this
+  std::optional<state::WatchIndex::Following> following_;
   fiber::Group fibers_;
 };
 

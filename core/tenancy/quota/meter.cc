@@ -101,11 +101,12 @@ Meter::Meter(api::Node& root, state::WatchIndex& watches)
       for (const std::string& name : names) admission_.Reload(kind, name);
     };
   };
-  watches.Follow(Table::kNamespaces, reload(Kind::kNamespace), [this] { admission_.ReloadAll(); });
-  watches.Follow(Table::kTokenQuotas, reload(Kind::kToken), [] {});
-  watches.Follow(
+  following_.push_back(watches.Follow(Table::kNamespaces, reload(Kind::kNamespace),
+                                      [this] { admission_.ReloadAll(); }));
+  following_.push_back(watches.Follow(Table::kTokenQuotas, reload(Kind::kToken), [] {}));
+  following_.push_back(watches.Follow(
       Table::kUsageSettings, [this](const std::vector<std::string>&) { changed_.WakeAll(); },
-      [this] { changed_.WakeAll(); });
+      [this] { changed_.WakeAll(); }));
 }
 
 Meter::Counts& Meter::CountsOf(uint64_t scope, absl::string_view name) {

@@ -80,6 +80,7 @@ class Meter final : public api::Metering {
   uint64_t run_ = 0, sequence_ = 0, failures_ = 0;
   Index sampled_;
   std::vector<Budget> budgets_;  // on the leader
+  std::vector<state::WatchIndex::Following> following_;
 };
 
 }  // namespace konsul::quota

@@ -221,7 +221,7 @@ Enforcer::Enforcer(api::Node& root, state::WatchIndex& watches)
     policy_ = nullptr;
     changed.WakeAll();
   };
-  watches.Follow(Segment::kTable, reset, reset);
+  following_.emplace(watches.Follow(Segment::kTable, reset, reset));
   root.segments = this;
 }
 

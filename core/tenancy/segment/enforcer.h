@@ -6,6 +6,7 @@
 #define KONSUL_CORE_TENANCY_SEGMENT_ENFORCER_H_
 
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "absl/status/statusor.h"
@@ -43,6 +44,7 @@ class Enforcer final : public api::Segments {
 
   api::Node& root_;
   std::shared_ptr<const Policy> policy_;  // null: it has to be read again
+  std::optional<state::WatchIndex::Following> following_;
 };
 
 }  // namespace konsul::segment

@@ -44,11 +44,7 @@ struct Watcher {
 class WatchEpisode {
  public:
   WatchEpisode(TrialRun& run, fiber::Scheduler& scheduler)
-      : run_(run), scheduler_(scheduler), index_(scheduler) {
-    index_.Follow(
-        Table::kKv, [this](std::vector<std::string> keys) { told_.push_back(std::move(keys)); },
-        [this] { ++told_replaced_; });
-  }
+      : run_(run), scheduler_(scheduler), index_(scheduler) {}
 
   void Step() {
     const uint64_t choice = random_.Below(20);
@@ -140,6 +136,9 @@ class WatchEpisode {
   env::Random& random_ = run_.random();
   fiber::Scheduler& scheduler_;
   state::WatchIndex index_;
+  const state::WatchIndex::Following following_ = index_.Follow(
+      Table::kKv, [this](std::vector<std::string> keys) { told_.push_back(std::move(keys)); },
+      [this] { ++told_replaced_; });
   std::list<Watcher> watchers_;
   std::map<Item, int> watched_;
   bool changing_ = false;
