@@ -12,12 +12,14 @@
 #include "cmd/node/frontend.h"
 #include "cmd/node/pool.h"
 #include "cmd/node/security.h"
+#include "cmd/node/settings.h"
 #include "core/agent/agent.h"
 #include "core/agent/remote_catalog.h"
 #include "core/api/node.h"
 #include "core/base/status.h"
 #include "core/catalog/alive.h"
 #include "core/features/endpoints.h"
+#include "core/features/runtimes.h"
 #include "core/fiber/mutex.h"
 #include "core/mesh/intention/intention.h"
 #include "core/server/no_server.h"
@@ -114,9 +116,9 @@ absl::Status RunAgent(const env::Env& env, const Options& options) {
   forward::Cache cache(env, ask,
                        [&](const http::Request& request) { return forwarder.Handle(request); },
                        {.serves_unwatched = !options.acl.denies_when_down()});
-  acl::Runtime security(node, RuntimeOptionsOf(env, options),
-                        options.acl.enabled ? acl::MakeAgentResolver(node, ask) : nullptr);
-  KONSUL_RETURN_IF_ERROR(security.ConfigureTokens(options.tokens));
+  api::Runtimes runtimes(node, SettingsOf(node, options, {.ask = ask}));
+  features::CreateRuntimes(runtimes);
+  KONSUL_RETURN_IF_ERROR(runtimes.Reload(runtimes.settings()));
   agent::RemoteCatalog catalog(options.name, ask, [&] { return link.restored(); }, &node.tokens);
   agent::Agent agent(env,
                      SelfOf(env, options, UuidOf(options, identity.id), pool.get(), node.tokens),
@@ -157,7 +159,8 @@ absl::Status RunAgent(const env::Env& env, const Options& options) {
     return connection == nullptr ? "" : connection->tunnel.server.name;
   };
 
-  Frontend frontend(node, options, routes.router(), ClientDescriptors(options.descriptors), handle);
+  Frontend frontend(runtimes, options, routes.router(), ClientDescriptors(options.descriptors),
+                    handle);
 
   fiber::Group fibers(env.scheduler);
   fibers.Spawn("server link", [&] {
@@ -184,18 +187,21 @@ absl::Status RunAgent(const env::Env& env, const Options& options) {
       JoinServers(env, [&] { return FoundBy(link); }, *pool, [&] { agent.TellAgain(); });
     });
   }
+  runtimes.Start(fibers);
   frontend.Start(std::move(ports));
   env.logger.Info("agent", "serving", {{"http", HttpPlaces(options)}});
   if (options.on_serving) options.on_serving();
   fiber::Condition for_ever(env.scheduler);
   if ((options.stop == nullptr ? for_ever.Await([] { return false; }) : options.stop->Await())
           .ok()) {
+    runtimes.Drain(env.After(kRuntimeDrainTimeout));
     // Nobody is to wait for a machine that was taken away, or to look for its services.
     const bool leaves = options.stop == nullptr || !options.stop->pauses();
     if (pool != nullptr && leaves) (void)pool->Leave();
     frontend.Drain(env.After(kDrainTimeout));
   }
   frontend.Close();
+  runtimes.Stop();
   return absl::OkStatus();
 }
 

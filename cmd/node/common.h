@@ -19,6 +19,8 @@ namespace konsul::node {
 
 // For requests under way, when the node stops in good order.
 inline constexpr Duration kDrainTimeout = 5s;
+// For api::Runtime::Drain, which comes before that.
+inline constexpr Duration kRuntimeDrainTimeout = 1s;
 // For clients that send one request after the other: the next one is answered and tells them.
 inline constexpr Duration kDrainGrace = 100ms;
 

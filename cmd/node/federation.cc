@@ -57,11 +57,11 @@ absl::StatusOr<std::optional<gossip::Ports>> ListenForWan(env::Network& network,
                                                " (-serf-wan-bind and -serf-wan-port)"));
 }
 
-Federation::Federation(api::Node& node, const Options& options, state::WatchIndex& watches,
-                       gossip::Driver* lan, std::optional<gossip::Ports> ports)
+Federation::Federation(api::Node& node, const Options& options, gossip::Driver* lan,
+                       std::optional<gossip::Ports> ports)
     : node_(node),
       options_(options),
-      runtime_(node, watches, options.wan.replication),
+      runtime_(federation::Runtime::Of(node)),
       internal_(node, {query::RemoteEndpoint(), ca::FollowEndpoint()}) {
   if (lan == nullptr || (!ports && !options.wan.gateway)) return;
   wan::Wan::Options wan{
@@ -117,7 +117,6 @@ void Federation::Start(rpc::RpcServer& rpc_server, const http2::ServerOptions& o
                              return server == nullptr ? leaving() : server->Serve(stream);
                            }});
   fibers.Spawn("wan", [this] { wan_->Run(); });
-  fibers.Spawn("replication", [this] { runtime_.Run(); });
 }
 
 void Federation::Stop(Instant deadline) {

@@ -22,9 +22,10 @@ absl::StatusOr<std::optional<gossip::Ports>> ListenForWan(env::Network& network,
 // Owned by the server's composition root; outlives every request. Fibers of its scheduler only.
 class Federation {
  public:
-  // Enters itself in `node`. `lan` is null when the server does not gossip. All outlive it.
-  Federation(api::Node& node, const Options& options, state::WatchIndex& watches,
-             gossip::Driver* lan, std::optional<gossip::Ports> ports);
+  // Enters the WAN in `node`, which has its runtimes. `lan` is null when the server does not
+  // gossip. All outlive it.
+  Federation(api::Node& node, const Options& options, gossip::Driver* lan,
+             std::optional<gossip::Ports> ports);
 
   // Answers with `local`, or forwards to the datacenter that the request names or that owns what it
   // changes. Suspends.
@@ -44,7 +45,7 @@ class Federation {
 
   api::Node& node_;
   const Options& options_;
-  federation::Runtime runtime_;
+  federation::Runtime& runtime_;
   const net_api::Router internal_;
   std::unique_ptr<wan::Wan> wan_;          // null: there is no WAN port
   std::shared_ptr<http2::Server> server_;  // null: other datacenters are refused

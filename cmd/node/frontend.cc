@@ -2,8 +2,10 @@
 
 #include "cmd/node/common.h"
 #include "cmd/node/security.h"
+#include "cmd/node/settings.h"
 #include "core/agent/agent.h"
 #include "core/agent/watch/plan.h"
+#include "core/api/mesh.h"
 #include "core/api/reply.h"
 #include "core/base/check.h"
 #include "core/base/status.h"
@@ -72,52 +74,50 @@ absl::StatusOr<ClientPorts> ClientPorts::Listen(const env::Env& env, const Optio
   return ports;
 }
 
-Frontend::Frontend(api::Node& node, const Options& options, const net_api::Router& router,
+Frontend::Frontend(api::Runtimes& runtimes, const Options& options, const net_api::Router& router,
                    size_t descriptors_max, http::Handler api)
-    : node_(node),
+    : runtimes_(runtimes),
+      node_(runtimes.node()),
       options_(options),
       api_(std::move(api)),
       for_clients_(!options.wan.translates ? api_ : [this](const http::Request& request) { return wan::Translated(node_.env, node_.options.datacenter, request, api_); }),
-      mesh_(node, options, api_),
       policy_(options.http_policy),
-      access_log_(node.env, options.access_log == nullptr ? access_defaults_ : *options.access_log),
-      websockets_({.env = node.env,
+      access_log_(node_.env, options.access_log == nullptr ? access_defaults_ : *options.access_log),
+      websockets_({.env = node_.env,
                    .handler = access_log_.Around([this](const http::Request& request) {
                      return policy_.Handle(request, for_clients_);
                    }),
                    .blocks = [&router](const http::Request& request) { return Blocks(router, request); },
-                   .replies = node.replies},
-                  node.options.hosts),
-      graphql_({.env = node.env,
+                   .replies = node_.replies},
+                  node_.options.hosts),
+      graphql_({.env = node_.env,
                 .handler = access_log_.Around([this](const http::Request& request) {
                   return policy_.Handle(request, [this](const http::Request& each) {
                     return cluster::Measured(node_, each, for_clients_);
                   });
                 }),
-                .replies = node.replies},
-               node.options.hosts),
+                .replies = node_.replies},
+               node_.options.hosts),
       serve_(access_log_.Around([this](const http::Request& request) {
         return policy_.Handle(request, [this](const http::Request& each) {
           return versions_.Handle(each, [this](const http::Request& r) { return Serve(r); });
         });
       })),
-      http2_(node.env, Http2Options(HttpOptions(node, options, router, descriptors_max, nullptr)),
+      http2_(node_.env, Http2Options(HttpOptions(node_, options, router, descriptors_max, nullptr)),
              [this](const http::Request& request) {
                http::Response response = serve_(request);
                response.headers.Add("Date", http_.Date());
                return response;
              }),
-      http_(node.env, HttpOptions(node, options, router, descriptors_max, &http2_), serve_),
-      fibers_(node.env.scheduler) {
-  if (options.sample_memory) node.metric_history = &metric_history_.emplace(node.env.clock);
-  node.http_load = [this] { return load(); };
-  node.dns_load = [this] { return dns_ ? dns_->load() : api::DnsLoad(); };
-  node.metrics.emplace_back([this](auto& readings) { versions_.AppendMetrics(readings); });
-  node.metrics.emplace_back([this](auto& out) { graphql_.AppendMetrics(out); });
-  node.reload = [this] { return Reload(); };
-  node.audit = options.audit;
-  if (options.security_load) node.security_load = options.security_load;
-  node.acl->tokens_changed = [this] {
+      http_(node_.env, HttpOptions(node_, options, router, descriptors_max, &http2_), serve_),
+      fibers_(node_.env.scheduler) {
+  node_.Get<api::Mesh>().ask = api_;
+  node_.http_load = [this] { return load(); };
+  node_.dns_load = [this] { return dns_ ? dns_->load() : api::DnsLoad(); };
+  node_.metrics.push_back(this);
+  node_.reload = [this] { return Reload(); };
+  node_.audit = options.audit;
+  acl::Runtime::Of(node_).tokens_changed = [this] {
     node_.agent->TellAgain();
     if (dns_) dns_->Flush();
   };
@@ -153,6 +153,27 @@ api::HttpLoad Frontend::load() const {
   return load;
 }
 
+void Frontend::AppendMetrics(std::vector<api::Reading>& readings) {
+  const auto add = [&](absl::string_view name, absl::string_view help, auto value) {
+    readings.push_back({name, help, {}, static_cast<double>(value)});
+  };
+  const auto load = options_.security_load ? options_.security_load() : api::SecurityLoad();
+  if (load.certificate_expires != WallTime()) {
+    add("konsul_tls_certificate_expiry_seconds",
+        "Time until the first of this node's certificates expires.",
+        ToSeconds(Duration(load.certificate_expires.ns - node_.env.clock.WallNow().ns)));
+    add("konsul_tls_failed_handshakes_total", "TLS handshakes that failed.",
+        load.handshakes_failed);
+  }
+  if (node_.audit != nullptr) {
+    add("konsul_audit_lost_entries_total", "Audit entries that could not be written.",
+        load.audit_dropped);
+  }
+  versions_.AppendMetrics(readings);
+  graphql_.AppendMetrics(readings);
+  if (grpc_) grpc_->AppendMetrics(readings);
+}
+
 void Frontend::Start(ClientPorts ports, std::function<void(const Options&)> on_reload) {
   on_reload_ = std::move(on_reload);
   for (std::unique_ptr<env::Listener>& each : ports.http) {
@@ -167,12 +188,10 @@ void Frontend::Start(ClientPorts ports, std::function<void(const Options&)> on_r
         return WithToken(node_.tokens.dns, request, for_clients_);
       },
       node_.segments);
-  mesh_.Start();
+  const api::MeshOptions& mesh = options_.mesh;
+  if (mesh.enabled && (!mesh.grpc.empty() || !mesh.grpc_tls.empty()))
+    grpc_.emplace(node_, options_);
   Watch(options_.watches);
-  if (metric_history_) {
-    fibers_.Spawn("metric-history",
-                  [this] { cluster::SampleMetrics(node_, {store_bytes, options_.sample_memory}); });
-  }
   if (options_.reload == nullptr) return;
   fibers_.Spawn("reload", [this] {
     while (options_.reload->Await().ok()) Reload().IgnoreError();  // it is logged
@@ -194,7 +213,7 @@ void Frontend::Close() {
   fibers_.Join();
   watches_.clear();
   dns_.reset();
-  mesh_.Close();
+  if (grpc_) grpc_->Close();
 }
 
 absl::Status Frontend::Reload() {
@@ -209,7 +228,7 @@ absl::Status Frontend::Reload() {
   if (on_reload_) on_reload_(now);
   if (dns_) dns_->Use(now.dns);
   Watch(now.watches);
-  status.Update(node_.acl->ConfigureTokens(now.tokens));
+  status.Update(runtimes_.Reload(SettingsOf(node_, now)));
   return status;
 }
 

@@ -14,10 +14,10 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "cmd/node/dns.h"
-#include "cmd/node/mesh.h"
+#include "cmd/node/grpc.h"
 #include "cmd/node/node.h"
 #include "core/api/node.h"
-#include "core/cluster/metric_history.h"
+#include "core/api/runtimes.h"
 #include "net/api/routes.h"
 #include "net/api/version.h"
 #include "net/graphql/gateway.h"
@@ -37,17 +37,18 @@ struct ClientPorts {
 };
 
 // Owned by the composition root, on a fiber; all references outlive it.
-class Frontend {
+class Frontend final : api::MetricSource {
  public:
   // `api` serves a request: from the tables on a server, mostly by forwarding on a client agent.
-  Frontend(api::Node& node, const Options& options, const net_api::Router& router,
+  Frontend(api::Runtimes& runtimes, const Options& options, const net_api::Router& router,
            size_t descriptors_max, http::Handler api);
-  ~Frontend() {
+  ~Frontend() override {
     Close();
-    node_.metrics.clear();
+    std::erase(node_.metrics, static_cast<api::MetricSource*>(this));
   }
 
-  // Serves until Close. `on_reload` takes over what else may change.
+  // Serves until Close. A gRPC port that cannot be bound is logged. `on_reload` takes over what
+  // else may change.
   void Start(ClientPorts ports, std::function<void(const Options&)> on_reload = nullptr);
   // For a graceful shutdown: finishes the pending requests, and saves what they left in memory.
   // Suspends.
@@ -59,22 +60,19 @@ class Frontend {
   http::Handler Logged();
   api::HttpLoad load() const;
 
-  // For the metric history of a server; set it before Start.
-  std::function<uint64_t()> store_bytes;
-
  private:
   // A request from the listeners that `http_config` has admitted.
   http::Response Serve(const http::Request& request);
   absl::Status Reload();
+  void AppendMetrics(std::vector<api::Reading>& readings) override;
   // Watches that stay the same keep running, so a reload neither repeats nor interrupts a handler.
   void Watch(const std::vector<std::string>& definitions);
 
+  api::Runtimes& runtimes_;
   api::Node& node_;
   const Options& options_;
   const http::Handler api_;
   const http::Handler for_clients_;  // the same with translate_wan_addrs
-  std::optional<cluster::MetricHistory> metric_history_;
-  Mesh mesh_;
   net_api::Policy policy_;
   net_api::Versions versions_;
   const http::AccessLogOptions access_defaults_;
@@ -86,6 +84,7 @@ class Frontend {
   http::Server http_;
   DnsPorts dns_ports_;
   std::optional<Dns> dns_;
+  std::optional<Grpc> grpc_;
   std::function<void(const Options&)> on_reload_;
   std::map<std::string, fiber::Group> watches_;
   fiber::Group fibers_;

@@ -24,8 +24,8 @@ constexpr uint64_t kDescriptorShare = 4;  // gRPC connections may take a quarter
 
 }  // namespace
 
-Grpc::Grpc(api::Node& node, const Options& options, api::MeshOptions& mesh_options)
-    : mesh_(*node.mesh),
+Grpc::Grpc(api::Node& node, const Options& options)
+    : mesh_(node.Get<api::Mesh>()),
       server_(
           node.env, options.descriptors == 0 ? SIZE_MAX : options.descriptors / kDescriptorShare,
           [this](std::shared_ptr<xds::Transport> transport, xds::Protocol protocol,
@@ -40,7 +40,7 @@ Grpc::Grpc(api::Node& node, const Options& options, api::MeshOptions& mesh_optio
         server_.Serve(*std::move(listener), tls);
         return false;
       }
-      const LogLevel level = mesh_options.grpc_port_chosen ? LogLevel::kError : LogLevel::kWarn;
+      const LogLevel level = mesh_.options.grpc_port_chosen ? LogLevel::kError : LogLevel::kWarn;
       if (node.env.logger.Enabled(level)) {
         node.env.logger.Write(level, "xds",
                               "cannot serve xDS; choose another ports.grpc or ports.grpc_tls",
@@ -49,20 +49,20 @@ Grpc::Grpc(api::Node& node, const Options& options, api::MeshOptions& mesh_optio
       return true;
     });
   };
-  serve(mesh_options.grpc, nullptr);
-  if (options.node_tls == nullptr) mesh_options.grpc_tls.clear();
-  serve(mesh_options.grpc_tls, options.node_tls);
+  serve(mesh_.options.grpc, nullptr);
+  if (options.node_tls == nullptr) mesh_.options.grpc_tls.clear();
+  serve(mesh_.options.grpc_tls, options.node_tls);
   mesh_.proxies = &proxies_;
-  node.metrics.emplace_back([this](std::vector<api::Reading>& readings) {
-    proxies_.AddMetrics(readings);
-    readings.push_back({.name = "konsul_grpc_connections",
-                        .help = "Open gRPC connections.",
-                        .value = static_cast<double>(server_.connection_count())});
-    readings.push_back({.name = "konsul_grpc_connections_refused_total",
-                        .help = "gRPC connections refused at the limit.",
-                        .value = static_cast<double>(server_.refused_count()),
-                        .counter = true});
-  });
+}
+
+void Grpc::AppendMetrics(std::vector<api::Reading>& readings) const {
+  proxies_.AddMetrics(readings);
+  readings.push_back({.name = "konsul_grpc_connections",
+                      .help = "Open gRPC connections.",
+                      .value = static_cast<double>(server_.connection_count())});
+  readings.push_back({.name = "konsul_grpc_connections_refused_total",
+                      .help = "gRPC connections refused at the limit.",
+                      .value = static_cast<double>(server_.refused_count())});
 }
 
 Grpc::~Grpc() {

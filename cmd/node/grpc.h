@@ -2,6 +2,8 @@
 #ifndef KONSUL_CMD_NODE_GRPC_H_
 #define KONSUL_CMD_NODE_GRPC_H_
 
+#include <vector>
+
 #include "cmd/node/node.h"
 #include "core/api/mesh.h"
 #include "core/api/node.h"
@@ -10,16 +12,17 @@
 
 namespace konsul::node {
 
-// Owned by the Mesh, on a fiber. Serves from its construction until Close.
+// Owned by the Frontend, on a fiber. Serves from its construction until Close.
 class Grpc {
  public:
-  // `node` and its `mesh` outlive this. An address of `mesh_options` that cannot be bound is logged
+  // `node` and its api::Mesh outlive this. An address of the latter that cannot be bound is logged
   // and removed, so that no proxy is sent to another process.
-  Grpc(api::Node& node, const Options& options, api::MeshOptions& mesh_options);
+  Grpc(api::Node& node, const Options& options);
   ~Grpc();
 
   // Suspends; may be repeated.
   void Close();
+  void AppendMetrics(std::vector<api::Reading>& readings) const;
 
  private:
   api::Mesh& mesh_;

@@ -5,10 +5,8 @@
 
 #include "core/api/federation.h"
 #include "core/base/status.h"
-#include "core/browse/summaries.h"
-#include "core/catalog/secondary_index.h"
-#include "core/catalog/views.h"
 #include "core/features/features.h"
+#include "core/features/runtimes.h"
 #include "core/state/command.h"
 #include "core/state/scope.h"
 #include "core/tenancy/namespaces/scoped.h"
@@ -73,7 +71,8 @@ class ScopedAccess final : public api::AccessControl {
 }  // namespace
 
 struct Namespaces::Space {
-  Space(const api::TaskContext& root, const tenant::Namespace& row, state::Scopes& scopes)
+  Space(const api::TaskContext& root, const api::RuntimeSettings& settings,
+        const tenant::Namespace& row, state::Scopes& scopes)
       : listeners(scopes.Open(row.id)),
         store(root.node.store, row.id),
         consensus(root.node, row),
@@ -82,14 +81,12 @@ struct Namespaces::Space {
               root.node.process},
              row.name, row.id),
         access(node),
-        index(node, listeners->watches),
-        views(node),
-        summaries(node, listeners->watches),
+        runtimes(node, settings),
         context{node, root.server, listeners->watches, root.raft, root.reconnect_timeout},
         tasks(node.env.scheduler) {
     if (root.node.access != nullptr) node.access = &access;
-    node.catalog_index = &index;
-    node.views = &views;
+    features::CreateRuntimes(runtimes);
+    runtimes.Start(tasks);
     features::All::ForEach([&](auto feature) {
       for (const api::Task task : feature.kTasks) {
         if (task.scoped) tasks.Spawn(task.name, [this, task] { task.run(context); });
@@ -102,18 +99,14 @@ struct Namespaces::Space {
   ScopedConsensus consensus;
   api::Node node;
   ScopedAccess access;
-  catalog::SecondaryIndex index;
-  catalog::Views views;
-  browse::Summaries summaries;
+  api::Runtimes runtimes;
   const api::TaskContext context;
-  fiber::Group tasks;
+  fiber::Group tasks;  // last: its fibers use everything above
 };
 
-Namespaces::Namespaces(const api::TaskContext& root, state::Scopes& scopes)
-    : root_(root),
-      scopes_(scopes),
-      meter_(root.node, root.watches),
-      closing_(root.node.env.scheduler) {
+Namespaces::Namespaces(const api::TaskContext& root, const api::RuntimeSettings& settings,
+                       state::Scopes& scopes)
+    : root_(root), settings_(settings), scopes_(scopes), closing_(root.node.env.scheduler) {
   root.node.namespaces = this;
 }
 
@@ -128,7 +121,6 @@ void Namespaces::Start(fiber::Group& fibers) {
       [this] { UpdateAll(); }));
   UpdateAll();
   fibers.Spawn("namespaces", [this] { Collect(); });
-  fibers.Spawn("metering", [this] { meter_.Run(); });
 }
 
 std::shared_ptr<api::Node> Namespaces::Find(absl::string_view name) const {
@@ -155,7 +147,7 @@ void Namespaces::Update(const std::string& name) {
     open_.erase(known);
     closing_.WakeAll();
   }
-  if (row && row->id != 0) open_[name] = std::make_shared<Space>(root_, *row, scopes_);
+  if (row && row->id != 0) open_[name] = std::make_shared<Space>(root_, settings_, *row, scopes_);
 }
 
 void Namespaces::UpdateAll() {

@@ -1,5 +1,4 @@
-// Keeps an api::Node, with its caches and leader tasks, for each namespace in a server's tables,
-// and the quotas and metering of all of them.
+// Keeps an api::Node, with its runtimes and leader tasks, for each namespace in a server's tables.
 //
 // Owned by the composition root. It outlives all requests, and its destructor suspends.
 #ifndef KONSUL_CMD_NODE_NAMESPACES_H_
@@ -15,16 +14,17 @@
 #include "absl/strings/string_view.h"
 #include "core/api/feature.h"
 #include "core/api/namespaces.h"
+#include "core/api/runtime.h"
 #include "core/fiber/scheduler.h"
 #include "core/state/scopes.h"
-#include "core/tenancy/quota/meter.h"
 
 namespace konsul::node {
 
 class Namespaces final : public api::Namespaces {
  public:
-  // Enters itself in the root node. Both arguments outlive it.
-  Namespaces(const api::TaskContext& root, state::Scopes& scopes);
+  // Enters itself in the root node. All arguments outlive it.
+  Namespaces(const api::TaskContext& root, const api::RuntimeSettings& settings,
+             state::Scopes& scopes);
   ~Namespaces() override;
 
   // Once the root node is complete, and before the state machine runs. The tasks of all namespaces
@@ -44,10 +44,10 @@ class Namespaces final : public api::Namespaces {
   void Collect();
 
   const api::TaskContext& root_;
+  const api::RuntimeSettings& settings_;
   state::Scopes& scopes_;
   std::map<std::string, std::shared_ptr<Space>, std::less<>> open_;
   std::vector<std::shared_ptr<Space>> closed_;
-  quota::Meter meter_;
   fiber::WaitList closing_;
   std::optional<state::WatchIndex::Following> following_;  // from Start until Collect ends
 };

@@ -16,23 +16,21 @@
 #include "cmd/node/namespaces.h"
 #include "cmd/node/pool.h"
 #include "cmd/node/security.h"
+#include "cmd/node/settings.h"
 #include "cmd/node/storage.h"
 #include "core/agent/agent.h"
 #include "core/agent/remote_catalog.h"
 #include "core/agent/server_catalog.h"
 #include "core/api/node.h"
 #include "core/base/status.h"
-#include "core/browse/summaries.h"
-#include "core/catalog/secondary_index.h"
-#include "core/catalog/views.h"
 #include "core/cluster/membership.h"
 #include "core/features/endpoints.h"
 #include "core/features/features.h"
+#include "core/features/runtimes.h"
 #include "core/server/disk_reserve.h"
 #include "core/server/node_uuid.h"
 #include "core/state/change_log.h"
 #include "core/state/watch_index.h"
-#include "core/tenancy/segment/enforcer.h"
 #include "net/api/routes.h"
 #include "net/forward/server_link.h"
 #include "net/http/server.h"
@@ -113,10 +111,11 @@ bool LeftToRebuild(api::Node& node, server::Server& server, const Storage& stora
 }
 
 // Suspends until the node has to end: its failure, OK when it was asked to and is ready, Cancelled.
-absl::Status AwaitEnd(const env::Env& env, const Options& options, api::Node& node,
+absl::Status AwaitEnd(const env::Env& env, const Options& options, api::Runtimes& runtimes,
                       server::Server& server, Storage& storage, Frontend& frontend,
                       rpc::RpcServer& rpc_server, http2::Server& agents, Federation& federation,
                       Succession& next) {
+  api::Node& node = runtimes.node();
   bool& again = next.again;
   absl::Status failure;
   bool stopped = false;
@@ -140,7 +139,7 @@ absl::Status AwaitEnd(const env::Env& env, const Options& options, api::Node& no
   watchers.Spawn("stop", [&] {
     if (options.stop == nullptr || !options.stop->Await().ok()) return;
     env.logger.Info("server", "stopping in good order");
-    node.metering->Stop(env.After(1s));
+    runtimes.Drain(env.After(kRuntimeDrainTimeout));
     server.PrepareToStop();
     if (!options.stop->pauses()) {
       federation.Stop(env.After(1s));
@@ -254,31 +253,25 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
   node.keep_leaving = [&](bool leaving) { return storage.StoreLeaving(leaving); };
   node.keep_left = [&] { return storage.StoreLeft(true); };
   const api::TaskContext tasks{node, *server, watches, options.raft, options.reconnect_timeout};
-  catalog::SecondaryIndex catalog_index(node, watches);
-  node.catalog_index = &catalog_index;
-  catalog::Views views(node);
-  node.views = &views;
-  browse::Summaries summaries(node, watches);
-  segment::Enforcer segments(node, watches);
+  api::Runtimes runtimes(
+      node, SettingsOf(node, options, {.store_bytes = [&] { return storage.TableBytes(); }}));
+  features::CreateRuntimes(runtimes);
   agent::ServerCatalog catalog(node);
-  Federation federation(node, options, watches, pool.get(), std::move(wan_ports));
-  acl::Runtime security(node, RuntimeOptionsOf(env, options),
-                        options.acl.enabled ? acl::MakeServerResolver(node, watches) : nullptr);
-  KONSUL_RETURN_IF_ERROR(security.ConfigureTokens(options.tokens));
+  Federation federation(node, options, pool.get(), std::move(wan_ports));
+  KONSUL_RETURN_IF_ERROR(runtimes.Reload(runtimes.settings()));
   agent::Agent agent(
       env, SelfOf(env, options, server::NodeUuid(storage.identity().id), pool.get(), node.tokens),
       catalog, MeansOf(env, options));
   KONSUL_RETURN_IF_ERROR(agent.Load(process.definitions()));
   node.agent = &agent;
-  Namespaces namespaces(tasks, scopes);
+  Namespaces namespaces(tasks, runtimes.settings(), scopes);
 
   const net_api::Routes routes(node, features::AllEndpoints());
   const Descriptors descriptors = ShareOut(options.descriptors);
-  Frontend frontend(node, options, routes.router(), descriptors.clients,
+  Frontend frontend(runtimes, options, routes.router(), descriptors.clients,
                     [&, local = routes.handler()](const http::Request& request) {
                       return federation.Handle(request, local);
                     });
-  frontend.store_bytes = [&] { return storage.TableBytes(); };
   http2::ServerOptions agent_options;
   agent_options.uploads = [&](const http::Request& request) { return routes.Uploads(request); };
   agent_options.replies = &node.replies;
@@ -327,7 +320,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
     fiber::Group fibers(env.scheduler);
     server->Start(transport, fibers);
     namespaces.Start(fibers);
-    security.Start(fibers);
+    runtimes.Start(fibers);
     federation.Start(rpc_server, agent_options, for_clients, fibers);
     features::All::ForEach([&](auto feature) {
       for (const api::Task task : feature.kTasks)
@@ -358,7 +351,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
                     {{"http", HttpPlaces(options)}, {"rpc", server_options.address.ToString()}});
     if (options.meter != nullptr) options.meter->Serves(&node);
     if (options.on_serving) options.on_serving();
-    status = AwaitEnd(env, options, node, *server, storage, frontend, rpc_server, agents,
+    status = AwaitEnd(env, options, runtimes, *server, storage, frontend, rpc_server, agents,
                       federation, next);
     next.peers = server->PeerAddresses();
     // Nobody is to wait for one that does not come back.
@@ -370,6 +363,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
     agents.Stop(Instant::Past());
     newcomers.Stop(Instant::Past());
     federation.Stop(Instant::Past());
+    runtimes.Stop();
     fibers.Cancel();
     fibers.Join();
     links.Cancel();

@@ -17,6 +17,7 @@
 #include "core/acl/enrollment.h"
 #include "core/api/agent_process.h"
 #include "core/api/mesh.h"
+#include "core/api/runtime.h"
 #include "core/api/streams.h"
 #include "core/dns/options.h"
 #include "core/env/env.h"
@@ -81,6 +82,7 @@ struct Options {
   Duration reconnect_timeout = std::chrono::hours(72);
   WanOptions wan;
   api::MeshOptions mesh;
+  api::RuntimeSettings settings;  // of features that have no member here
   raft::Options raft;
   // How many times longer than on a LAN an answer of another server may take; 1 or more. As the
   // times in `raft` were multiplied.
@@ -140,7 +142,7 @@ struct Options {
   std::function<absl::StatusOr<std::vector<konsul::acl::PolicyFile>>()>
       policy_files;                                  // acl::Runtime::Options
   std::function<void(std::string)> audit;            // api::Node
-  std::function<api::SecurityLoad()> security_load;  // likewise
+  std::function<api::SecurityLoad()> security_load;  // for metrics
   env::NodeTls* node_tls = nullptr;  // null: no TLS for RPC or HTTPS; needed by the next three
   std::vector<env::Endpoint> https;
   bool signs_agents = false;                               // auto_encrypt.allow_tls

@@ -72,7 +72,7 @@ api::Answer Set(api::Call& call) {
     return absl::InvalidArgumentError(
         absl::StrCat("A token has at most ", kTokenBytesMax, " printable characters"));
   }
-  KONSUL_RETURN_IF_ERROR(call.node.acl->SetToken(slot->member, std::move(token)));
+  KONSUL_RETURN_IF_ERROR(Runtime::Of(call.node).SetToken(slot->member, std::move(token)));
   call.node.env.logger.Info("acl", "updated an agent token", {{"token", slot->names[0]}});
   return http::Response();
 }

@@ -37,7 +37,7 @@ absl::StatusOr<Authority> FindOrCreateAuthority(api::Node& node) {
   if (!authority) {
     KONSUL_ASSIGN_OR_RETURN(
         env::KeyPair pair,
-        node.acl->options.tls->CreateAuthority(
+        Runtime::Of(node).options.tls->CreateAuthority(
             absl::StrCat("Konsul auto_encrypt CA ", node.ids.NewUuid()), kAuthorityLifetime));
     Authority made;
     made.certificate = std::move(pair.certificate);
@@ -48,7 +48,7 @@ absl::StatusOr<Authority> FindOrCreateAuthority(api::Node& node) {
     KONSUL_ASSIGN_OR_RETURN(authority, FindAuthority(node));
   }
   if (!authority) return absl::UnavailableError("the CA for agents does not exist yet");
-  KONSUL_RETURN_IF_ERROR(node.acl->options.tls->TrustForAgents(authority->certificate));
+  KONSUL_RETURN_IF_ERROR(Runtime::Of(node).options.tls->TrustForAgents(authority->certificate));
   return *std::move(authority);
 }
 
@@ -78,7 +78,7 @@ absl::StatusOr<std::string> NodeToken(api::Node& node, const std::string& name) 
 
 api::Answer Enroll(api::Call& call) {
   api::Node& node = call.node;
-  const Runtime::Options& options = node.acl->options;
+  const Runtime::Options& options = Runtime::Of(node).options;
   if (!options.signs_agents)
     return absl::FailedPreconditionError("this server does not have auto_encrypt.allow_tls");
   KONSUL_ASSIGN_OR_RETURN(const boost::json::value body, ReadBody(call));
@@ -126,7 +126,7 @@ api::Answer Enroll(api::Call& call) {
 
 // Returns the new certificate's lifetime.
 absl::StatusOr<Duration> Renew(api::Node& node, const Enrollment& enrollment, const Ask& ask) {
-  env::NodeTls& tls = *node.acl->options.tls;
+  env::NodeTls& tls = *Runtime::Of(node).options.tls;
   KONSUL_ASSIGN_OR_RETURN(env::KeyPair pair, tls.CreateRequest());
   const std::string body = boost::json::serialize(
       boost::json::object{{"Node", node.options.name},
@@ -158,7 +158,8 @@ absl::StatusOr<Duration> Renew(api::Node& node, const Enrollment& enrollment, co
   reader.Read("Lifetime", lifetime);
   reader.Read("Token", token);
   KONSUL_RETURN_IF_ERROR(reader.status());
-  if (!token.empty()) KONSUL_RETURN_IF_ERROR(node.acl->SetToken(&api::AgentTokens::agent, token));
+  if (!token.empty())
+    KONSUL_RETURN_IF_ERROR(Runtime::Of(node).SetToken(&api::AgentTokens::agent, token));
   KONSUL_RETURN_IF_ERROR(tls.UseCertificate(pair));
   return lifetime;
 }
@@ -173,7 +174,7 @@ void FollowAuthority(api::Node& node) {
   do {
     const auto authority = FindAuthority(node);
     if (authority.ok() && *authority &&
-        node.acl->options.tls->TrustForAgents((*authority)->certificate).ok())
+        Runtime::Of(node).options.tls->TrustForAgents((*authority)->certificate).ok())
       return;
   } while (node.env.Sleep(100ms).ok());
 }

@@ -85,7 +85,8 @@ absl::StatusOr<std::shared_ptr<const api::Identity>> SubjectOf(const Call& call,
     KONSUL_ASSIGN_OR_RETURN(grants, GrantsOf(call.node, *txn, *token, unwatched));
   }
   const auto subject = std::make_shared<FixedIdentity>();
-  KONSUL_RETURN_IF_ERROR(call.node.acl->resolver->compiler.Compile(grants, *subject, name_space));
+  KONSUL_RETURN_IF_ERROR(
+      Runtime::Of(call.node).resolver->compiler.Compile(grants, *subject, name_space));
   return subject;
 }
 

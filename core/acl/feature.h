@@ -16,6 +16,7 @@ api::Endpoints ExplainEndpoints();
 api::Endpoints AgentTokenEndpoints();
 api::Endpoints AssignmentEndpoints();
 api::Endpoints UserEndpoints();
+void AddRuntimes(api::Runtimes& runtimes);
 
 inline constexpr state::Trigger kNamespaceObjects = {state::Table::kNamespaces, &FollowNamespace,
                                                      true};
@@ -29,6 +30,8 @@ struct Feature : api::Feature {
       &AgentTokenEndpoints, &AssignmentEndpoints, &UserEndpoints,  &BrowserLoginEndpoints};
   static constexpr std::array kTriggers = {&kNamespaceObjects};
   static constexpr api::Tenancy kTenancy = api::Tenancy::kNamed;
+  static constexpr api::RuntimeDeclaration kRuntime = {api::kOnServers | api::kOnClientAgents,
+                                                       &AddRuntimes};
 };
 
 }  // namespace konsul::acl

@@ -24,7 +24,7 @@ absl::Status ErrorIn(const json::value& response) {
 
 absl::StatusOr<json::value> RunHelper(api::Node& node, env::IdentityHelper::Purpose purpose,
                                       json::object request, Duration timeout) {
-  env::IdentityHelper* const helper = node.acl->options.identity_helper;
+  env::IdentityHelper* const helper = Runtime::Of(node).options.identity_helper;
   if (helper == nullptr) return absl::FailedPreconditionError("this node has no konsul-identity");
   request["Now"] = std::max<int64_t>(node.env.clock.WallNow().ns / 1'000'000'000, 0);
   KONSUL_ASSIGN_OR_RETURN(const std::string text,

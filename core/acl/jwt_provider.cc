@@ -42,7 +42,7 @@ struct JwtProvider final : JwtVerifier {
   }
 
   absl::StatusOr<json::value> Discover(api::Node& node) const override {
-    const std::shared_ptr<Runtime::KeySet> set = KeySetOf(*node.acl);
+    const std::shared_ptr<Runtime::KeySet> set = KeySetOf(Runtime::Of(node));
     if (node.env.clock.Now() >= set->fetched + kKeysAgeMax)
       KONSUL_RETURN_IF_ERROR(DownloadKeys(node, *set));
     return record::ParseJson(set->discovery);
@@ -53,7 +53,7 @@ struct JwtProvider final : JwtVerifier {
     Expectations bound = expected;
     absl::StatusOr<json::value> payload = VerifySignature(bearer_token, keys, algorithms);
     if (keys.empty() && absl::IsNotFound(payload.status())) {
-      const std::shared_ptr<Runtime::KeySet> set = KeySetOf(*node.acl);
+      const std::shared_ptr<Runtime::KeySet> set = KeySetOf(Runtime::Of(node));
       const Instant now = node.env.clock.Now();
       if (now < set->fetched + kKeysAgeMax)
         payload = VerifySignature(bearer_token, set->keys, algorithms);

@@ -47,7 +47,8 @@ class PolicyDirectory {
 
   // Stores what differs, and removes the policies whose files are gone.
   absl::Status Sync() {
-    KONSUL_ASSIGN_OR_RETURN(const std::vector<PolicyFile> files, node_.acl->options.policy_files());
+    KONSUL_ASSIGN_OR_RETURN(const std::vector<PolicyFile> files,
+                            Runtime::Of(node_).options.policy_files());
     std::set<std::string> names;
     absl::Status status;
     for (const PolicyFile& file : files) {
@@ -138,7 +139,7 @@ void Maintain(api::Node& node) {
     status.Update(RemoveExpired(node));
     if (IsPrimary(node)) status.Update(RemoveExpiredAssignments(node));
     if (IsPrimary(node)) status.Update(ApplyBootstrapReset(node));
-    if (node.acl->options.policy_files && IsPrimary(node)) status.Update(directory.Sync());
+    if (Runtime::Of(node).options.policy_files && IsPrimary(node)) status.Update(directory.Sync());
     if (!status.ok() && !absl::IsCancelled(status) && status != logged)
       node.env.logger.Error("acl", status.message());
     logged = status;

@@ -65,10 +65,10 @@ absl::Status OAuthProvider::Configure(record::JsonReader& reader) {
 absl::StatusOr<OAuthProvider::Reply> OAuthProvider::Send(api::Node& node, const std::string& url,
                                                          http::Request request) const {
   if (!IsProtected(url)) return Unusable(url, "it is not an HTTPS URL");
-  if (!node.acl->options.fetch) return Unusable(url, "this node makes no HTTP requests");
+  if (!Runtime::Of(node).options.fetch) return Unusable(url, "this node makes no HTTP requests");
   request.headers.Set("Accept", "application/json");
   request.headers.Set("User-Agent", "Konsul");
-  const auto response = node.acl->options.fetch(url, ca, std::move(request));
+  const auto response = Runtime::Of(node).options.fetch(url, ca, std::move(request));
   if (absl::IsCancelled(response.status())) return response.status();
   if (!response.ok()) return Unusable(url, response.status().message());
   return Reply{response->status, record::ParseJson(response->body).value_or(nullptr)};

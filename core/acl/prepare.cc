@@ -127,7 +127,7 @@ absl::Status NameLinks(const state::ReadTxn& txn, Token& token) {
 }
 
 absl::Status RefuseIfFromFile(const api::Call& call, const Policy& policy) {
-  if (!policy.from_file || !call.node.acl->options.policy_files) return absl::OkStatus();
+  if (!policy.from_file || !Runtime::Of(call.node).options.policy_files) return absl::OkStatus();
   return Refused(absl::StrCat("Policy \"", policy.name,
                               "\" is loaded from acl.policy_dir: change its file instead"));
 }

@@ -49,7 +49,7 @@ void HideSecrets(AuthMethod& method) {
 api::Answer CountLogin(api::Node& node, const AuthMethod& method, api::Answer answer) {
   const absl::Status& status = answer.status();
   const bool denied = absl::IsPermissionDenied(status) || absl::IsInvalidArgument(status);
-  ++node.acl->logins[{method.type, status.ok() ? "success" : denied ? "denied" : "error"}];
+  ++Runtime::Of(node).logins[{method.type, status.ok() ? "success" : denied ? "denied" : "error"}];
   return answer;
 }
 
@@ -86,10 +86,10 @@ absl::StatusOr<boost::json::value> FetchJson(api::Node& node, const std::string&
     return absl::UnavailableError(
         absl::StrCat("the auth method cannot use ", absl::Utf8SafeCEscape(url), ": ", why));
   };
-  if (!node.acl->options.fetch) return failed("this node makes no HTTP requests");
+  if (!Runtime::Of(node).options.fetch) return failed("this node makes no HTTP requests");
   request.headers.Set("Accept", "application/json");
   const absl::StatusOr<http::Response> response =
-      node.acl->options.fetch(url, ca_pem, std::move(request));
+      Runtime::Of(node).options.fetch(url, ca_pem, std::move(request));
   if (absl::IsCancelled(response.status())) return response.status();
   if (!response.ok()) return failed(response.status().message());
   if (response->status / 100 != 2) return failed(absl::StrCat("status ", response->status));

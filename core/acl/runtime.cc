@@ -3,7 +3,10 @@
 #include <utility>
 
 #include "core/acl/enrollment.h"
+#include "core/acl/feature.h"
+#include "core/acl/user_sync.h"
 #include "core/api/federation.h"
+#include "core/api/runtimes.h"
 #include "core/base/status.h"
 
 namespace konsul::acl {
@@ -13,15 +16,50 @@ Runtime::Runtime(api::Node& node, Options options_in, std::unique_ptr<Resolver> 
       resolver(std::move(resolver_in)),
       node_(node),
       setting_(node.env.scheduler) {
-  node.acl = this;
   node.access = resolver.get();
 }
 
 void Runtime::Start(fiber::Group& fibers) {
+  if (!node_.options.server) return;
   if (options.signs_agents) fibers.Spawn("agent-ca", [this] { FollowAuthority(node_); });
   if (resolver == nullptr) return;
   fibers.Spawn("acl-resolver", [this] { resolver->Run(); });
   fibers.Spawn("acl-maintenance", [this] { Maintain(node_); });
+}
+
+absl::Status Runtime::Reload(const api::RuntimeSettings& settings) {
+  return ConfigureTokens(settings.Get<api::AgentTokens>());
+}
+
+void Runtime::AppendMetrics(std::vector<api::Reading>& readings) {
+  if (resolver == nullptr) return;
+  const auto add = [&](absl::string_view name, absl::string_view help, uint64_t value) {
+    readings.push_back({name, help, {}, static_cast<double>(value)});
+  };
+  const api::AccessControl::Stats& stats = resolver->stats;
+  add("konsul_acl_token_cache_hits_total", "Tokens resolved from the cache.", stats.hits);
+  add("konsul_acl_token_cache_misses_total", "Tokens resolved from the tables or by a server.",
+      stats.misses);
+  add("konsul_acl_denied_total", "Requests that ACLs denied.", stats.denied);
+  for (const auto& [key, count] : logins) {
+    add("konsul_acl_logins_total", "Logins, by auth method type and result.", count);
+    readings.back().labels = {{"type", key.first}, {"result", key.second}};
+  }
+  if (user_sync == nullptr) return;
+  add("konsul_acl_users", "Users who have logged in.", node_.store.CountRows(User::kTable));
+  add("konsul_acl_assignments", "Role assignments.", node_.store.CountRows(Assignment::kTable));
+  user_sync->AddReadings(readings);
+}
+
+void AddRuntimes(api::Runtimes& runtimes) {
+  api::Node& node = runtimes.node();
+  auto options = runtimes.settings().Get<Runtime::Options>();
+  std::unique_ptr<Resolver> resolver;
+  if (node.options.acl.enabled) {
+    resolver = options.ask ? MakeAgentResolver(node, options.ask)
+                           : MakeServerResolver(node, runtimes.watches());
+  }
+  runtimes.Add<Runtime>(std::move(options), std::move(resolver));
 }
 
 bool IsPrimary(const api::Node& node) {

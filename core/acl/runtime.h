@@ -28,8 +28,8 @@ struct PolicyFile {
   absl::StatusOr<std::string> rules;  // an error keeps the stored policy as it is
 };
 
-// Owned by the composition root; outlives every request. Fibers of the node's scheduler only.
-class Runtime {
+// A runtime of servers and client agents (core/api/runtime.h).
+class Runtime final : public api::Runtime {
  public:
   struct Options {
     Fetch fetch = nullptr;
@@ -40,6 +40,7 @@ class Runtime {
     Duration certificate_lifetime = 72h;
     std::string domain = "consul";
     env::IdentityHelper* identity_helper = nullptr;  // null: LDAP and SAML logins fail
+    Ask ask = nullptr;  // null: tokens are resolved from the node's own tables
   };
 
   // The signing keys that a JWT auth method has downloaded.
@@ -53,13 +54,16 @@ class Runtime {
     std::vector<std::string> keys;  // each a JWK
   };
 
-  // Enters itself in `node`, which outlives it. `resolver` is null when ACLs are disabled.
+  // Sets Node::access. `resolver` is null when ACLs are disabled.
   Runtime(api::Node& node, Options options_in, std::unique_ptr<Resolver> resolver_in);
-  Runtime(const Runtime&) = delete;
-  Runtime& operator=(const Runtime&) = delete;
+  ~Runtime() override { node_.access = nullptr; }
+  static Runtime& Of(const api::Node& node) { return node.root.Get<Runtime>(); }
 
   // Spawns what a server needs in the background; nothing if all is disabled.
-  void Start(fiber::Group& fibers);
+  void Start(fiber::Group& fibers) override;
+  // ConfigureTokens with the api::AgentTokens of `settings`.
+  absl::Status Reload(const api::RuntimeSettings& settings) override;
+  void AppendMetrics(std::vector<api::Reading>& readings) override;
 
   // At the start and at each reload. Tokens that were set through the API stay, unless they are
   // not persisted and the configuration has another. Suspends; errors are those of env::Disk.

@@ -155,11 +155,11 @@ struct SamlProvider final : Provider {
   // Downloaded metadata is cached like signing keys, with the SSO URL as the last of them.
   absl::StatusOr<SamlIdp> Idp(api::Node& node, Duration age_max = kMetadataAgeMax) const {
     if (metadata_url.empty()) return configured;
-    const auto* known = node.acl->key_sets.Find(method);
+    const auto* known = Runtime::Of(node).key_sets.Find(method);
     const bool current = known != nullptr && (*known)->method_index == method_index;
     const auto cache = current ? *known : std::make_shared<Runtime::KeySet>();
     cache->method_index = method_index;
-    if (!current) node.acl->key_sets.Put(method, cache);
+    if (!current) Runtime::Of(node).key_sets.Put(method, cache);
     while (cache->fetching) KONSUL_RETURN_IF_ERROR(node.env.Sleep(20ms));
     if (node.env.clock.Now() >= cache->tried + (cache->status.ok() ? age_max : kFetchPause)) {
       cache->fetching = true;
@@ -181,9 +181,9 @@ struct SamlProvider final : Provider {
   }
 
   absl::StatusOr<SamlIdp> Download(api::Node& node) const {
-    if (!node.acl->options.fetch) return Invalid("this node makes no HTTP requests");
+    if (!Runtime::Of(node).options.fetch) return Invalid("this node makes no HTTP requests");
     KONSUL_ASSIGN_OR_RETURN(const http::Response response,
-                            node.acl->options.fetch(metadata_url, metadata_ca, {}));
+                            Runtime::Of(node).options.fetch(metadata_url, metadata_ca, {}));
     if (response.status != 200) return Invalid(absl::StrCat("status ", response.status));
     return ParseSamlMetadata(response.body);
   }

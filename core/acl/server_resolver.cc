@@ -200,7 +200,7 @@ api::Answer SendGrants(api::Call& call) {
   state::WatchSet unwatched(false);
   KONSUL_ASSIGN_OR_RETURN(Grants grants, GrantsOf(call.node, *txn, token, unwatched));
   if (!call.request.headers.Has(kNamespacesHeader))
-    KONSUL_RETURN_IF_ERROR(call.node.acl->resolver->compiler.Flatten(grants));
+    KONSUL_RETURN_IF_ERROR(Runtime::Of(call.node).resolver->compiler.Flatten(grants));
   return http::Response{.body = record::Encode(grants)};
 }
 

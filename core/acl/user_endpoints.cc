@@ -144,7 +144,7 @@ Answer ListSyncs(Call& call) {
     const auto provider = MakeProvider(method);
     if (!provider.ok() || (*provider)->SyncInterval() == Duration::zero()) continue;
     KONSUL_ASSIGN_OR_RETURN(const SyncState stored, FindSyncState(*tables, method.Key()));
-    const UserSync* sync = call.node.acl->user_sync;
+    const UserSync* sync = Runtime::Of(call.node).user_sync;
     const SyncState* latest = sync == nullptr ? nullptr : sync->Latest(method.Key());
     all.push_back({method.name, (*provider)->SyncInterval(), latest == nullptr ? stored : *latest,
                    latest != nullptr});
@@ -171,7 +171,8 @@ Answer SyncNow(Call& call) {
       const state::Outcome request,
       api::ExecuteAsServer(node, SyncUsers{.method = method->Key(), .request = true}));
   for (const Instant end = node.AdminDeadline(); node.env.clock.Now() < end;) {
-    if (node.acl->user_sync != nullptr) KONSUL_RETURN_IF_ERROR(node.acl->user_sync->Poll());
+    if (Runtime::Of(node).user_sync != nullptr)
+      KONSUL_RETURN_IF_ERROR(Runtime::Of(node).user_sync->Poll());
     KONSUL_RETURN_IF_ERROR(node.env.Sleep(50ms));
     KONSUL_ASSIGN_OR_RETURN(const SyncState state,
                             FindSyncState(*node.store.Read(), method->Key()));

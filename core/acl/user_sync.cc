@@ -48,10 +48,10 @@ void NoteFailure(const absl::Status& status, SyncState& result) {
 }  // namespace
 
 UserSync::UserSync(api::Node& node) : node_(node), fibers_(node.env.scheduler) {
-  node_.acl->user_sync = this;
+  Runtime::Of(node_).user_sync = this;
 }
 
-UserSync::~UserSync() { node_.acl->user_sync = nullptr; }
+UserSync::~UserSync() { Runtime::Of(node_).user_sync = nullptr; }
 
 bool UserSync::Leads() const { return node_.cluster.Stats().role == raft::Role::kLeader; }
 
@@ -200,7 +200,7 @@ const SyncState* UserSync::Latest(const std::string& method) const {
   return job == jobs_.end() ? nullptr : &job->second.state;
 }
 
-void UserSync::AddReadings(std::vector<api::Replication::Reading>& readings) const {
+void UserSync::AddReadings(std::vector<api::Reading>& readings) const {
   const auto add = [&](absl::string_view name, absl::string_view help, auto value_of) {
     for (const auto& [method, job] : jobs_) {
       if (job.interval > Duration::zero())
@@ -213,16 +213,6 @@ void UserSync::AddReadings(std::vector<api::Replication::Reading>& readings) con
   add("konsul_acl_user_sync_last_success_seconds",
       "Unix time of this leader's last user sync without an error; 0 if there was none.",
       [](const Job& job) { return ToSeconds(Duration(job.succeeded.ns)); });
-}
-
-std::vector<api::Replication::Reading> DirectoryReadings(const api::Node& node) {
-  if (node.acl == nullptr || node.acl->user_sync == nullptr) return {};
-  const auto count = [&](Table table) { return static_cast<double>(node.store.CountRows(table)); };
-  std::vector<api::Replication::Reading> readings = {
-      {"konsul_acl_users", "Users who have logged in.", {}, count(User::kTable)},
-      {"konsul_acl_assignments", "Role assignments.", {}, count(Assignment::kTable)}};
-  node.acl->user_sync->AddReadings(readings);
-  return readings;
 }
 
 }  // namespace konsul::acl

@@ -33,7 +33,7 @@ class UserSync {
   // The result of the last sync, which is stored only if it changed anything. Null except on the
   // leader.
   const SyncState* Latest(const std::string& method) const;
-  void AddReadings(std::vector<api::Replication::Reading>& readings) const;
+  void AddReadings(std::vector<api::Reading>& readings) const;
 
  private:
   struct Job {
@@ -57,10 +57,6 @@ class UserSync {
   std::map<std::string, Job> jobs_;  // by the auth method's key
   fiber::Group fibers_;
 };
-
-// The metrics of users, assignments and syncs; none on a client agent or without ACLs. Never
-// suspends.
-std::vector<api::Replication::Reading> DirectoryReadings(const api::Node& node);
 
 // Deletes expired assignments, and records that in the audit log (assignment_endpoints.cc). For the
 // leader of the primary datacenter. Suspends.

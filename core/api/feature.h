@@ -4,6 +4,7 @@
 #define KONSUL_CORE_API_FEATURE_H_
 
 #include <array>
+#include <cstdint>
 #include <map>
 #include <string>
 #include <tuple>
@@ -50,6 +51,19 @@ struct Restored {
   std::vector<RowId> needed;
 };
 
+class Runtimes;
+
+// The roles of a Node. kOnServers is the root node, which serves the default namespace, and
+// kInNamespaces the node of each other one.
+inline constexpr uint8_t kOnServers = 1, kOnClientAgents = 2, kInNamespaces = 4;
+
+// A feature's state in memory (runtime.h). `add` is called for each node with one of the roles, and
+// calls Runtimes::Add for each object that the settings enable. It must not suspend.
+struct RuntimeDeclaration {
+  uint8_t roles = 0;
+  void (*add)(Runtimes&) = nullptr;
+};
+
 // A feature derives from this and redeclares the members that it has.
 struct Feature {
   using Commands = std::tuple<>;  // each with kCommand, Fields() and a function Apply
@@ -57,6 +71,7 @@ struct Feature {
   static constexpr std::array<Endpoints (*)(), 0> kEndpoints = {};
   static constexpr std::array<const state::Trigger*, 0> kTriggers = {};
   static constexpr std::array<Task, 0> kTasks = {};
+  static constexpr RuntimeDeclaration kRuntime = {};
   static constexpr Tenancy kTenancy = Tenancy::kGlobal;  // of its endpoints
 };
 

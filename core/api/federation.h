@@ -7,7 +7,6 @@
 #include <functional>
 #include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
@@ -49,12 +48,6 @@ class Datacenters {
 
 class Replication {
  public:
-  struct Reading {
-    absl::string_view name, help;  // of a metric
-    std::vector<std::pair<std::string, std::string>> labels;
-    double value = 0;
-  };
-
   virtual ~Replication() = default;
 
   // Whether this datacenter may change policies, roles and global tokens.
@@ -78,9 +71,6 @@ class Replication {
   // An upper bound on the staleness of the replicated keys at or below `key`, in milliseconds; -1
   // when it is unknown. Nothing when they are not replicated to here.
   virtual std::optional<int64_t> LagOf(absl::string_view key, bool prefix) = 0;
-
-  // Equal names are adjacent.
-  virtual std::vector<Reading> Readings() = 0;
 };
 
 }  // namespace konsul::api

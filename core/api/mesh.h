@@ -1,12 +1,14 @@
-// A node's service mesh settings, and the parts of the mesh that handlers reach through Node::mesh
-// (docs/internals/mesh.md). The composition root owns all of it, and it outlives every request.
+// A node's service mesh settings, and the runtime that the mesh features share
+// (docs/internals/mesh.md). ca::Feature adds it to servers and client agents.
 #ifndef KONSUL_CORE_API_MESH_H_
 #define KONSUL_CORE_API_MESH_H_
 
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "core/api/runtime.h"
 #include "core/env/network.h"
 #include "core/http/message.h"
 
@@ -15,10 +17,6 @@ class Names;
 class Pki;
 class Tls;
 }  // namespace konsul::env
-namespace konsul::ca {
-class Leaves;
-class Runtime;
-}  // namespace konsul::ca
 namespace konsul::xds {
 class Proxies;
 }
@@ -46,16 +44,16 @@ struct MeshOptions {
   env::Names* names = nullptr;
 };
 
-struct Mesh {
-  const MeshOptions& options;
+struct Node;
+
+struct Mesh final : Runtime {
+  Mesh(Node&, MeshOptions options_in) : options(std::move(options_in)) {}
+
+  MeshOptions options;  // without the gRPC addresses that could not be bound
   // This node's HTTP API as clients see it, including ACLs and forwarding. Suspends, and may return
-  // a parked or streamed response.
+  // a parked or streamed response. The composition root sets it before the first request.
   http::Handler ask;
-  ca::Runtime* ca = nullptr;        // null: not a server
-  ca::Leaves* leaves = nullptr;     // the certificates of local services
-  xds::Proxies* proxies = nullptr;  // the xDS clients of this node
-  // Responses of /v1/agent/connect/authorize.
-  uint64_t connections_allowed = 0, connections_denied = 0;
+  xds::Proxies* proxies = nullptr;  // the xDS clients of this node; null: there is no gRPC port
 };
 
 }  // namespace konsul::api

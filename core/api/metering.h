@@ -1,6 +1,6 @@
 // Counts requests, and notes which keys, services and tokens are in use
 // (docs/reference/api/metering.md). core/tenancy/quota implements it. Owned by the composition
-// root; outlives every request. Fibers of the node's scheduler only; only Stop suspends.
+// root; outlives every request. Fibers of the node's scheduler only; nothing suspends.
 #ifndef KONSUL_CORE_API_METERING_H_
 #define KONSUL_CORE_API_METERING_H_
 
@@ -9,9 +9,7 @@
 
 #include "absl/strings/string_view.h"
 #include "core/api/endpoint.h"
-#include "core/api/federation.h"
 #include "core/api/node.h"
-#include "core/base/time.h"
 
 namespace konsul::api {
 
@@ -32,11 +30,6 @@ class Metering {
   // For handlers whose path does not name what they read. `node` is that of the namespace.
   virtual void UseKey(const Node& node, absl::string_view key, bool prefix) = 0;
   virtual void UseService(const Node& node, absl::string_view name) = 0;
-
-  // The metrics of all namespaces. Equal names are adjacent.
-  virtual std::vector<Replication::Reading> Readings() = 0;
-  // Before a graceful shutdown: tries to store what has been counted.
-  virtual void Stop(Instant deadline) = 0;
 };
 
 }  // namespace konsul::api

@@ -64,7 +64,6 @@ Node::Node(Node& root_in, const Parts& parts, std::string name_space_in, uint64_
       answers(root.answers),
       reads(root.reads),
       agent(root.agent),
-      acl(root.acl),
       audit(root.audit),
       pool(root.pool),
       datacenters(root.datacenters),

@@ -17,7 +17,9 @@
 #include "core/api/caller.h"
 #include "core/api/list_memory.h"
 #include "core/api/long_reads.h"
+#include "core/api/runtime.h"
 #include "core/api/streams.h"
+#include "core/base/check.h"
 #include "core/base/ids.h"
 #include "core/base/time.h"
 #include "core/env/env.h"
@@ -30,21 +32,8 @@
 #include "core/state/table_store.h"
 #include "core/state/watch_index.h"
 
-namespace konsul::acl {
-class Runtime;
-}
 namespace konsul::agent {
 class Agent;
-}
-namespace konsul::catalog {
-class SecondaryIndex;
-class Views;
-}  // namespace konsul::catalog
-namespace konsul::browse {
-class Summaries;
-}
-namespace konsul::cluster {
-class MetricHistory;
 }
 namespace konsul::gossip {
 class Pool;
@@ -54,7 +43,6 @@ namespace konsul::api {
 
 class Admission;
 class Datacenters;
-struct Mesh;
 class Metering;
 class Namespaces;
 class Replication;
@@ -124,14 +112,6 @@ struct SecurityLoad {
   uint64_t handshakes_failed = 0, audit_dropped = 0;
 };
 
-// One sample of a metric. The samples of a metric are consecutive.
-struct Reading {
-  absl::string_view name, help;
-  std::vector<std::pair<std::string, std::string>> labels;
-  double value = 0;
-  bool counter = false;  // otherwise a gauge
-};
-
 // Owned by the composition root; outlives every request. Fibers of the node's scheduler only.
 //
 // The root serves the default namespace. Each other namespace has a Node of its own, whose tables,
@@ -156,7 +136,7 @@ struct Node {
 
   Node(const env::Env& env_in, const Parts& parts, Options options_in);
   // For a namespace. Takes the pointers and `audit` of `root_in`, which outlives it, except for
-  // `access`, `replication` and the catalog's caches.
+  // `access` and `replication`. It has runtimes of its own.
   Node(Node& root_in, const Parts& parts, std::string name_space_in, uint64_t scope_in);
   Node(const Node&) = delete;
   Node& operator=(const Node&) = delete;
@@ -183,9 +163,11 @@ struct Node {
   size_t snapshot_transfers = 0;  // under way to and from clients (core/snapshot/transfer.h)
   std::function<HttpLoad()> http_load = [] { return HttpLoad(); };
   std::function<DnsLoad()> dns_load = [] { return DnsLoad(); };
-  std::function<SecurityLoad()> security_load = [] { return SecurityLoad(); };
-  // Each appends its current readings to /v1/agent/metrics. None suspends.
-  std::vector<std::function<void(std::vector<Reading>&)>> metrics = {};
+  // For /v1/agent/metrics; only those of the root are read. Runtimes enters each runtime.
+  std::vector<MetricSource*> metrics = {};
+  TypeSlots<Runtime*> runtimes = {};  // filled by Runtimes
+  const Node* unfiltered =
+      nullptr;  // for a read within a network segment: the node that it filters
   // Of an agent that is no server: the name of the one that it asks; empty: there is none.
   std::function<std::string()> asks = [] { return std::string(); };
   // Reads the configuration anew and has it followed; may suspend. The error is fit for a client.
@@ -193,30 +175,37 @@ struct Node {
   // What is registered with this node itself (core/agent). The composition root sets it before the
   // first request.
   agent::Agent* agent = nullptr;
-  // Null: ACLs are disabled. Otherwise `access` is a part of `acl`.
-  AccessControl* access = nullptr;
-  acl::Runtime* acl = nullptr;
   // Takes an entry of the audit log without suspending. Null: there is none.
   std::function<void(std::string)> audit;
-  // Null: all rows are looked at.
-  catalog::SecondaryIndex* catalog_index = nullptr;
-  catalog::Views* views = nullptr;                   // null: no subscriptions are served
-  browse::Summaries* summaries = nullptr;            // null: not a server
-  cluster::MetricHistory* metric_history = nullptr;  // null: disabled
-  gossip::Pool* pool = nullptr;                      // null: this node does not gossip
-  Datacenters* datacenters = nullptr;                // null: not a server, or no WAN port
-  Replication* replication = nullptr;                // null: not a server
-  Namespaces* namespaces = nullptr;                  // null: not a server
-  Admission* admission = nullptr;                    // null: no quotas apply
-  Metering* metering = nullptr;                      // null: requests are not metered
-  Segments* segments = nullptr;                      // null: discovery is not restricted
-  Mesh* mesh = nullptr;  // null: this node serves no clients, or is that of a namespace
+  gossip::Pool* pool = nullptr;        // null: this node does not gossip
+  Datacenters* datacenters = nullptr;  // null: not a server, or no WAN port
+  Namespaces* namespaces = nullptr;    // null: not a server
+  // What the request pipeline calls. The runtimes that implement them set and clear them.
+  AccessControl* access = nullptr;     // null: ACLs are disabled
+  Replication* replication = nullptr;  // null: not a server
+  Admission* admission = nullptr;      // null: no quotas apply
+  Metering* metering = nullptr;        // null: requests are not metered
+  Segments* segments = nullptr;        // null: discovery is not restricted
   std::function<void()> stop = [] {};  // asks the process to end in good order
   // Keeps on the disk whether this server is about to leave its cluster: if it is ended before it
   // knows that it has, it finds out when it is started again. And that it has left: it comes back
   // as a new one.
   std::function<absl::Status(bool)> keep_leaving = [](bool) { return absl::OkStatus(); };
   std::function<absl::Status()> keep_left = [] { return absl::OkStatus(); };
+
+  // This node's runtime of type T, or null. Ask `root` for one that namespaces share.
+  template <typename T>
+  T* Find() const {
+    if (T::kServesFilteredReads && unfiltered != nullptr) return unfiltered->Find<T>();
+    return runtimes.Find<T>();
+  }
+  // The same for one that must exist.
+  template <typename T>
+  T& Get() const {
+    T* const runtime = Find<T>();
+    KONSUL_CHECK(runtime != nullptr, "the node lacks a runtime: ", __PRETTY_FUNCTION__);
+    return *runtime;
+  }
 
   Instant WriteDeadline() const { return env.After(options.write_timeout); }
   Instant ReadDeadline() const { return env.After(options.read_timeout); }

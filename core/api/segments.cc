@@ -57,8 +57,7 @@ struct FilteredNode {
              base.name_space, base.scope) {
     node.access = base.access;
     node.replication = base.replication;
-    node.catalog_index = base.catalog_index;
-    node.views = base.views;
+    node.unfiltered = &base;
   }
 
   FilteredStore store;

@@ -17,12 +17,15 @@ api::Endpoints KvEndpoints();
 api::Endpoints SessionEndpoints();
 api::Endpoints AclEndpoints();
 api::Endpoints ConflictEndpoints();
+void AddRuntimes(api::Runtimes& runtimes);
 
 struct Feature : api::Feature {
   static constexpr std::array kEndpoints = {
       &ServiceEndpoints, &InstanceEndpoints, &DependencyEndpoints, &KvEndpoints,
       &SessionEndpoints, &AclEndpoints,      &ConflictEndpoints};
   static constexpr api::Tenancy kTenancy = api::Tenancy::kScoped;
+  static constexpr api::RuntimeDeclaration kRuntime = {api::kOnServers | api::kInNamespaces,
+                                                       &AddRuntimes};
 };
 
 }  // namespace konsul::browse

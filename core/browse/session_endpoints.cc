@@ -48,7 +48,8 @@ struct LockItem {
 
 Index WatchLocks(api::Node& node, state::WatchSet& watches, absl::string_view session) {
   watches.Prefix(Table::kSessionKeys, session);
-  return node.summaries != nullptr ? node.summaries->LocksIndex() : node.streams.changes.end();
+  Summaries* const summaries = node.Find<Summaries>();
+  return summaries != nullptr ? summaries->LocksIndex() : node.streams.changes.end();
 }
 
 // A list of locks reveals key names, so acl.enable_key_list_policy applies to it.

@@ -2,6 +2,9 @@
 
 #include <utility>
 
+#include "core/api/runtimes.h"
+#include "core/browse/feature.h"
+
 namespace konsul::browse {
 
 Summaries::Summaries(api::Node& node, state::WatchIndex& watches) : Summaries(node) {
@@ -12,7 +15,6 @@ Summaries::Summaries(api::Node& node, state::WatchIndex& watches) : Summaries(no
   }
   const auto locks_changed = [this](auto&&...) { locks_index_.reset(); };
   following_.push_back(watches.Follow(state::Table::kSessionKeys, locks_changed, locks_changed));
-  node.summaries = this;
 }
 
 Index Summaries::LocksIndex() {
@@ -30,5 +32,7 @@ void Summaries::Invalidate() {
   loaded_ = false;
   changes_.clear();
 }
+
+void AddRuntimes(api::Runtimes& runtimes) { runtimes.Add<Summaries>(runtimes.watches()); }
 
 }  // namespace konsul::browse

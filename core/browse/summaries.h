@@ -17,19 +17,17 @@
 
 namespace konsul::browse {
 
-// Owned by the composition root; outlives every request and the state machine's last change.
+// A runtime of servers and namespaces. It is not keyed by segment, so filtered reads lack it.
 // Fibers of the node's scheduler only. Nothing suspends; View (view.h) reads the model.
-class Summaries {
+class Summaries final : public api::Runtime {
  public:
   // Changed keys that no request has applied yet. With more, the next request reloads the model.
   static constexpr size_t kChangesMax = 16'384;
 
   // Follows no changes, so it is valid for one request only.
   explicit Summaries(api::Node& node) : node_(node), mutex_(node.env.scheduler) {}
-  // Follows the changes, and sets node.summaries.
+  // Follows the changes.
   Summaries(api::Node& node, state::WatchIndex& watches);
-  Summaries(const Summaries&) = delete;
-  Summaries& operator=(const Summaries&) = delete;
 
   // At least the index at which a lock was last acquired or released, which no table records.
   Index LocksIndex();

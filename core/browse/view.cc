@@ -52,7 +52,8 @@ absl::Status View::Open(api::Query query) {
   // These tables are dropped before waiting for the mutex: its holder may need their long read
   // slot.
   KONSUL_RETURN_IF_ERROR(api::Freeze(call_, query).status());
-  summaries_ = node.summaries != nullptr ? node.summaries : &uncached_.emplace(node);
+  summaries_ = node.Find<Summaries>();
+  if (summaries_ == nullptr) summaries_ = &uncached_.emplace(node);
   model_ = &summaries_->model_;
   const absl::Status locked = summaries_->mutex_.Lock(node.ReadDeadline());
   if (absl::IsDeadlineExceeded(locked)) {

@@ -60,7 +60,7 @@ class View {
   bool SeesNode(absl::string_view name) const;
 
   api::Call& call_;
-  std::optional<Summaries> uncached_;  // for a node without api::Node::summaries
+  std::optional<Summaries> uncached_;  // for a node without that runtime
   Summaries* summaries_ = nullptr;
   Model* model_ = nullptr;
   std::optional<fiber::MutexLock> lock_;

@@ -1,6 +1,9 @@
 #include "core/catalog/feature.h"
 
+#include "core/api/runtimes.h"
 #include "core/catalog/registrar.h"
+#include "core/catalog/secondary_index.h"
+#include "core/catalog/views.h"
 
 namespace konsul::catalog {
 
@@ -12,6 +15,11 @@ void RunRegistrar(const api::TaskContext& context) {
                       node.options.datacenter, node.options.version);
   if (node.pool != nullptr) registrar.Follow(*node.pool, context.reconnect_timeout);
   registrar.Run();
+}
+
+void AddRuntimes(api::Runtimes& runtimes) {
+  runtimes.Add<SecondaryIndex>(runtimes.watches());
+  runtimes.Add<Views>();
 }
 
 }  // namespace konsul::catalog

@@ -21,6 +21,7 @@ api::Endpoints HealthStreamEndpoints();
 api::Endpoints DiscoveryEndpoints();
 api::Endpoints UsageEndpoints();
 void RunRegistrar(const api::TaskContext& context);
+void AddRuntimes(api::Runtimes& runtimes);
 
 struct Feature : api::Feature {
   using Commands = std::tuple<Register, Deregister, StoredCoordinate>;
@@ -32,6 +33,8 @@ struct Feature : api::Feature {
   static constexpr std::array kTriggers = {&kNodeIdMigration};
   static constexpr std::array kTasks = {api::Task{"registrar", &RunRegistrar}};
   static constexpr api::Tenancy kTenancy = api::Tenancy::kScoped;
+  static constexpr api::RuntimeDeclaration kRuntime = {api::kOnServers | api::kInNamespaces,
+                                                       &AddRuntimes};
 };
 
 }  // namespace konsul::catalog

@@ -25,8 +25,7 @@
 
 namespace konsul::catalog {
 
-// Owned by SecondaryIndex; outlives every request and the state machine's last change. Fibers of
-// one scheduler only.
+// Owned by SecondaryIndex; outlives every request. Fibers of one scheduler only.
 class ScanCache {
  public:
   struct Limits {

@@ -67,8 +67,8 @@ std::string ScanNameOf(const api::Call& call, bool by_rights) {
 
 absl::StatusOr<ScanCache::Snapshot> FreezeAndScan(api::Call& call, api::Query query,
                                                   const Scan& scan) {
-  if (call.node.catalog_index != nullptr) {
-    return call.node.catalog_index->scans().Read(call, query, scan);
+  if (SecondaryIndex* const index = call.node.Find<SecondaryIndex>()) {
+    return index->scans().Read(call, query, scan);
   }
   if (!scan.optional) return ScanCache().Read(call, query, scan);
   KONSUL_ASSIGN_OR_RETURN(auto tables, api::Freeze(call, query));

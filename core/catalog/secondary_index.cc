@@ -142,7 +142,7 @@ std::optional<SecondaryIndex::Keys> SecondaryIndex::Find(By by, absl::string_vie
 absl::StatusOr<std::unique_ptr<api::FrozenTables>> FreezeAndFind(
     api::Call& call, By by, absl::string_view text, std::optional<SecondaryIndex::Keys>& keys,
     api::Query query) {
-  SecondaryIndex* const index = call.node.catalog_index;
+  SecondaryIndex* const index = call.node.Find<SecondaryIndex>();
   if (index == nullptr || text.empty()) return api::Freeze(call, query);
   KONSUL_RETURN_IF_ERROR(index->Update());
   return api::Freeze(call, [&](const state::ReadTxn& txn, state::WatchSet& watches) {

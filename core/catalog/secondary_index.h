@@ -35,9 +35,10 @@ enum class By : uint8_t {
   kKind,            // a proxy or gateway
 };
 
-// Owned by the composition root; outlives the state machine's last change. Fibers of one scheduler.
-class SecondaryIndex {
+// A runtime of servers and namespaces; without it, all rows are looked at. Fibers of one scheduler.
+class SecondaryIndex final : public api::Runtime {
  public:
+  static constexpr bool kServesFilteredReads = true;
   using Keys = std::vector<std::string>;
   // Rows that have the same. For more, all rows are looked at: that is no more work by much.
   static constexpr size_t kFoundMax = 1024;
@@ -45,8 +46,6 @@ class SecondaryIndex {
   static constexpr size_t kChangesMax = 16'384;
 
   SecondaryIndex(api::Node& node, state::WatchIndex& watches, const ScanCache::Limits& limits = {});
-  SecondaryIndex(const SecondaryIndex&) = delete;
-  SecondaryIndex& operator=(const SecondaryIndex&) = delete;
 
   // Takes in what has changed; suspends.
   absl::Status Update();

@@ -104,8 +104,9 @@ api::Rows WithKeys(api::Rows rows, Keys changed) {
 }  // namespace
 
 bool Subscribes(const api::Call& call, absl::string_view service) {
-  if (call.node.views == nullptr || !subscription::IsRequested(call.request)) return false;
-  call.node.views->Follow(service);
+  Views* const views = call.node.Find<Views>();
+  if (views == nullptr || !subscription::IsRequested(call.request)) return false;
+  views->Follow(service);
   return true;
 }
 
@@ -117,7 +118,7 @@ api::Answer SubscriptionReply(const api::Call& call, std::unique_ptr<api::Frozen
   std::optional<Keys> changed;
   // The service's journal also names instances in hidden network segments.
   if (selection != nullptr || !api::IsRestricted(caller)) {
-    changed = ChangedSince(*call.node.views, service, version, cursor, selection);
+    changed = ChangedSince(call.node.Get<Views>(), service, version, cursor, selection);
   }
   const bool delta = changed.has_value();
   // An anonymous caller must not learn that instances are hidden (core/api/guard.cc).
@@ -158,8 +159,8 @@ api::Answer HealthSubscriptionReply(const api::Call& call,
   std::shared_ptr<const Selection> selection;
   if (api::IsRestricted(call.caller)) {
     KONSUL_ASSIGN_OR_RETURN(selection,
-                            call.node.views->Select(call.caller, *tables, call.rest, version,
-                                                    [](const Instance&) { return true; }));
+                            call.node.Get<Views>().Select(call.caller, *tables, call.rest, version,
+                                                          [](const Instance&) { return true; }));
     call.caller.filtered |= selection != nullptr && selection->hides();
   }
   return SubscriptionReply(call, std::move(tables), call.rest, version,

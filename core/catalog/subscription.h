@@ -20,7 +20,7 @@ bool Subscribes(const api::Call& call, absl::string_view service);
 // As api::ListReply for `rows` of InstancesOf, which write at most one record each and have no
 // rank: the instances that changed since `cursor`, or all if that is not possible. With a
 // `selection`, which is at `version`, no other instance is read or named, and
-// `call.caller.filtered` is up to the caller. Needs api::Node::views. Suspends.
+// `call.caller.filtered` is up to the caller. Needs the Views runtime. Suspends.
 api::Answer SubscriptionReply(const api::Call& call, std::unique_ptr<api::FrozenTables> tables,
                               absl::string_view service, const Version& version,
                               absl::string_view cursor, api::Rows rows, const Selection* selection);

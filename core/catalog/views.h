@@ -72,10 +72,11 @@ class Selection {
   subscription::Journal journal_;
 };
 
-// Owned by the composition root, which destroys it on a fiber, before the node. Fibers of the
+// A runtime of servers and namespaces, whose destructor suspends. Fibers of the
 // node's scheduler only. Costs nothing until a service is followed.
-class Views {
+class Views final : public api::Runtime {
  public:
+  static constexpr bool kServesFilteredReads = true;
   struct Options {
     size_t services_max = 16'384;
     size_t selections_max = 64;  // of one service
@@ -85,9 +86,7 @@ class Views {
 
   Views(api::Node& node, const Options& options);
   explicit Views(api::Node& node) : Views(node, Options()) {}
-  ~Views();
-  Views(const Views&) = delete;
-  Views& operator=(const Views&) = delete;
+  ~Views() override;
 
   // Records the changes after the service's current index, if it has instances and no large commit
   // is still being read. Never suspends.

@@ -214,7 +214,8 @@ Answer Self(Call& call) {
     return member.name == stats.name;
   });
   const api::MeshOptions none{.enabled = false};
-  const api::MeshOptions& mesh = call.node.mesh == nullptr ? none : call.node.mesh->options;
+  const auto* shared = call.node.Find<api::Mesh>();
+  const api::MeshOptions& mesh = shared == nullptr ? none : shared->options;
   const auto ttl_min = [&](JsonWriter& json) {
     json.Add("SessionTTLMin", static_cast<uint64_t>(options.session_ttl_min.count()));
     json.EndObject();

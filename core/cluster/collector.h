@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "absl/strings/match.h"
-#include "core/api/federation.h"
 #include "core/api/node.h"
 #include "core/cluster/metrics.h"
 
@@ -28,20 +27,17 @@ class Collector {
   void Counter(std::string name, std::string help, double value) {
     Add(std::move(name), std::move(help), MetricType::kCounter, {{.value = value}});
   }
-  // Another sample of the last metric, if it has that name.
-  void Append(const api::Replication::Reading& reading) {
-    if (metrics_.empty() || metrics_.back().name != reading.name) {
-      Add(std::string(reading.name), std::string(reading.help),
-          absl::EndsWith(reading.name, "_total") ? MetricType::kCounter : MetricType::kGauge, {});
-    }
-    metrics_.back().samples.push_back({.labels = reading.labels, .value = reading.value});
-  }
+  // Those of Node::metrics. Consecutive readings with one name become one metric.
   void AppendReadings(const api::Node& node) {
     std::vector<api::Reading> readings;
-    for (const auto& source : node.metrics) source(readings);
-    for (const auto& each : readings) {
-      Append(api::Replication::Reading{each.name, each.help, each.labels, each.value});
-      if (each.counter) metrics_.back().type = MetricType::kCounter;
+    for (api::MetricSource* source : node.metrics) source->AppendMetrics(readings);
+    for (api::Reading& each : readings) {
+      if (metrics_.empty() || metrics_.back().name != each.name) {
+        const bool counter = each.counter || absl::EndsWith(each.name, "_total");
+        Add(std::string(each.name), std::string(each.help),
+            counter ? MetricType::kCounter : MetricType::kGauge, {});
+      }
+      metrics_.back().samples.push_back({.labels = std::move(each.labels), .value = each.value});
     }
   }
   void Summaries(std::string name, std::string help, std::vector<Sample> samples) {

@@ -18,6 +18,7 @@ api::Endpoints KeyringEndpoints();
 api::Endpoints CoordinateEndpoints();
 api::Endpoints UiEndpoints();
 void RunAutopilot(const api::TaskContext& context);
+void AddRuntimes(api::Runtimes& runtimes);
 
 struct Feature : api::Feature {
   using Commands = std::tuple<server::ConfigureAutopilot, state::RaiseLevel>;
@@ -26,6 +27,8 @@ struct Feature : api::Feature {
       &OperatorEndpoints,   &PoolEndpoints,      &KeyringEndpoints,
       &CoordinateEndpoints, &ChaosEndpoints,     &UiEndpoints};
   static constexpr std::array kTasks = {api::Task{"autopilot", &RunAutopilot}};
+  static constexpr api::RuntimeDeclaration kRuntime = {api::kOnServers | api::kOnClientAgents,
+                                                       &AddRuntimes};
 };
 
 }  // namespace konsul::cluster

@@ -4,6 +4,8 @@
 #include <cstdint>
 
 #include "absl/status/statusor.h"
+#include "core/api/runtimes.h"
+#include "core/cluster/feature.h"
 #include "core/cluster/membership.h"
 #include "core/cluster/metric_history.h"
 
@@ -41,20 +43,27 @@ MetricReading Read(api::Node& node, const MetricSources& sources) {
 
 }  // namespace
 
-void SampleMetrics(api::Node& node, const MetricSources& sources) {
-  MetricHistory& history = *node.metric_history;
-  while (node.env.scheduler.SleepUntil(history.NextSample()).ok()) {
-    history.Sample(Read(node, sources));
-  }
+void MetricSampler::Start(fiber::Group& fibers) {
+  fibers.Spawn("metric-history", [this] {
+    while (node_.env.scheduler.SleepUntil(history.NextSample()).ok()) {
+      history.Sample(Read(node_, sources_));
+    }
+  });
 }
 
 http::Response Measured(api::Node& node, const http::Request& request, const http::Handler& next) {
-  if (node.metric_history == nullptr) return next(request);
+  MetricSampler* const sampler = node.Find<MetricSampler>();
+  if (sampler == nullptr) return next(request);
   const Instant received =
       request.parked == nullptr ? node.env.clock.Now() : request.parked->received;
   http::Response response = next(request);
-  if (response.parked == nullptr) node.metric_history->Record(request, received);
+  if (response.parked == nullptr) sampler->history.Record(request, received);
   return response;
+}
+
+void AddRuntimes(api::Runtimes& runtimes) {
+  const auto sources = runtimes.settings().Get<MetricSources>();
+  if (sources.memory_bytes) runtimes.Add<MetricSampler>(sources);
 }
 
 }  // namespace konsul::cluster

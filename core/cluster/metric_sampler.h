@@ -5,8 +5,10 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <utility>
 
 #include "core/api/node.h"
+#include "core/cluster/metric_history.h"
 #include "core/http/message.h"
 
 namespace konsul::cluster {
@@ -17,11 +19,24 @@ struct MetricSources {
   std::function<std::optional<uint64_t>()> memory_bytes;  // may suspend
 };
 
-// Samples into `*node.metric_history` until the fiber is cancelled. The cost of a sample does not
-// depend on the size of the store.
-void SampleMetrics(api::Node& node, const MetricSources& sources);
+// Samples into `history` in the background, at a cost that does not depend on the size of the
+// store. A runtime of the servers and client agents whose settings have
+// MetricSources::memory_bytes.
+class MetricSampler final : public api::Runtime {
+ public:
+  MetricSampler(api::Node& node, MetricSources sources)
+      : history(node.env.clock), node_(node), sources_(std::move(sources)) {}
 
-// The response of `next`, counted in `node.metric_history` if there is one. Call it inside
+  void Start(fiber::Group& fibers) override;
+
+  MetricHistory history;
+
+ private:
+  api::Node& node_;
+  const MetricSources sources_;
+};
+
+// The response of `next`, counted in the node's history if there is one. Call it inside
 // http::AccessLog, which records when a parked request arrived. Suspends as `next` does.
 http::Response Measured(api::Node& node, const http::Request& request, const http::Handler& next);
 

@@ -6,12 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/acl/runtime.h"
-#include "core/acl/user_sync.h"
 #include "core/agent/agent.h"
-#include "core/api/federation.h"
-#include "core/api/metering.h"
-#include "core/api/segments.h"
 #include "core/base/status.h"
 #include "core/catalog/node.h"
 #include "core/cluster/collector.h"
@@ -29,17 +24,6 @@ namespace {
 using server::ServerStats;
 
 double Value(Index index) { return static_cast<double>(index.value); }
-
-void AddFederation(const api::Node& node, Collector& out) {
-  if (node.datacenters == nullptr) return;
-  for (const std::string& name : node.datacenters->Others()) {
-    out.Append({"konsul_wan_datacenter_up",
-                "1 if this server has a connection to the datacenter.",
-                {{"datacenter", name}},
-                node.datacenters->IsConnected(name) ? 1.0 : 0.0});
-  }
-  for (const api::Replication::Reading& each : node.replication->Readings()) out.Append(each);
-}
 
 void AddState(const ServerStats& stats, Collector& out) {
   std::vector<Sample> states;
@@ -155,17 +139,6 @@ void AddRows(state::TableStore& tables, Collector& out) {
   out.Gauges("konsul_state_entries", "What this server holds, by kind.", std::move(samples));
 }
 
-void AddSegments(api::Node& node, Collector& out) {
-  out.Gauge("konsul_segments", "Network segments that are defined.",
-            static_cast<double>(node.store.CountRows(state::Table::kSegments)));
-  out.Counter("konsul_segment_restricted_reads_total",
-              "Discovery reads that were limited to some network segments.",
-              node.segments->restricted_reads);
-  out.Counter("konsul_segment_unidentified_reads_total",
-              "Discovery reads that failed because the agent's node was not in the catalog.",
-              node.segments->unidentified_reads);
-}
-
 void AddSnapshots(const ServerStats& stats, Collector& out) {
   out.Gauge("konsul_raft_snapshot_index", "The last entry that the latest snapshot covers.",
             Value(stats.snapshot_index));
@@ -254,34 +227,6 @@ void AddGossip(const gossip::Gossip& gossip, Collector& out) {
               gossip.counters().refutations);
 }
 
-void AddSecurity(const api::Node& node, Collector& out) {
-  if (node.access != nullptr) {
-    const api::AccessControl::Stats& stats = node.access->stats;
-    out.Counter("konsul_acl_token_cache_hits_total", "Tokens resolved from the cache.", stats.hits);
-    out.Counter("konsul_acl_token_cache_misses_total",
-                "Tokens resolved from the tables or by a server.", stats.misses);
-    out.Counter("konsul_acl_denied_total", "Requests that ACLs denied.", stats.denied);
-    for (const auto& [key, count] : node.acl->logins) {
-      out.Append({.name = "konsul_acl_logins_total",
-                  .help = "Logins, by auth method type and result.",
-                  .labels = {{"type", key.first}, {"result", key.second}},
-                  .value = static_cast<double>(count)});
-    }
-    for (const auto& reading : acl::DirectoryReadings(node)) out.Append(reading);
-  }
-  const api::SecurityLoad load = node.security_load();
-  if (load.certificate_expires != WallTime()) {
-    out.Gauge("konsul_tls_certificate_expiry_seconds",
-              "Time until the first of this node's certificates expires.",
-              ToSeconds(Duration(load.certificate_expires.ns - node.env.clock.WallNow().ns)));
-    out.Counter("konsul_tls_failed_handshakes_total", "TLS handshakes that failed.",
-                load.handshakes_failed);
-  }
-  if (node.audit != nullptr)
-    out.Counter("konsul_audit_lost_entries_total", "Audit entries that could not be written.",
-                load.audit_dropped);
-}
-
 void AddHttp(const api::HttpLoad& http, bool server, Collector& out) {
   if (server) {
     out.Gauge("konsul_connected_agents", "Agents that are no servers, and ask this one.",
@@ -362,7 +307,6 @@ absl::StatusOr<std::vector<Metric>> Metrics(api::Node& node) {
     AddLog(stats, out);
     AddSnapshots(stats, out);
     AddRows(node.store, out);
-    if (node.segments != nullptr) AddSegments(node, out);
     out.Counter("konsul_reads_total", "Reads of what the servers hold, answered by this one.",
                 node.reads);
   }
@@ -384,11 +328,6 @@ absl::StatusOr<std::vector<Metric>> Metrics(api::Node& node) {
   if (node.agent != nullptr && !node.agent->namespaces().empty()) {
     out.Gauge("konsul_agent_refused_namespaces", "Namespaces that refuse local services.",
               static_cast<double>(node.agent->CountRefusing()));
-  }
-  AddSecurity(node, out);
-  AddFederation(node, out);
-  if (node.metering != nullptr) {
-    for (const api::Replication::Reading& each : node.metering->Readings()) out.Append(each);
   }
   out.AppendReadings(node.root);
   AddAnswers(node, out);

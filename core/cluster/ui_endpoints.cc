@@ -11,6 +11,7 @@
 #include "core/api/reply.h"
 #include "core/cluster/feature.h"
 #include "core/cluster/metric_history.h"
+#include "core/cluster/metric_sampler.h"
 #include "core/cluster/ui_host.h"
 #include "core/record/json.h"
 #include "core/record/text.h"
@@ -83,10 +84,11 @@ api::Answer History(api::Call& call) {
   if (!range || *range <= 0s || *range > MetricHistory::kRangeMax) {
     return absl::InvalidArgumentError("range must be a positive duration up to 24h, such as 5m");
   }
-  if (call.node.metric_history == nullptr) {
+  MetricSampler* const sampler = call.node.Find<MetricSampler>();
+  if (sampler == nullptr) {
     return absl::NotFoundError("This agent keeps no metric history");
   }
-  const MetricHistory::Window window = call.node.metric_history->Last(*range);
+  const MetricHistory::Window window = sampler->history.Last(*range);
   return api::JsonReply(call.request, [&](JsonWriter& json) {
     json.BeginObject();
     json.Add("Node", call.node.cluster.Stats().name);

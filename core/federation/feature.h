@@ -11,6 +11,7 @@ namespace konsul::federation {
 
 api::Endpoints StatusEndpoints();
 api::Endpoints SetupEndpoints();
+void AddRuntimes(api::Runtimes& runtimes);
 api::Endpoints OperationEndpoints();  // a part of those
 
 struct Feature : api::Feature {
@@ -18,6 +19,7 @@ struct Feature : api::Feature {
   using Records = std::tuple<Settings, Cursor, Conflict, Root>;
   static constexpr std::array kEndpoints = {&StatusEndpoints, &SetupEndpoints};
   static constexpr std::array kTriggers = kJournalTriggers;
+  static constexpr api::RuntimeDeclaration kRuntime = {api::kOnServers, &AddRuntimes};
 };
 
 }  // namespace konsul::federation

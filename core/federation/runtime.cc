@@ -6,8 +6,10 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/api/reply.h"
+#include "core/api/runtimes.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
+#include "core/federation/feature.h"
 #include "core/federation/journal.h"
 #include "core/federation/roles.h"
 #include "core/federation/transfer.h"
@@ -40,6 +42,10 @@ Runtime::Runtime(api::Node& node, state::WatchIndex& watches, const Options& opt
 Settings Runtime::settings() const { return SettingsOf(*node_.store.Read()).value_or(Settings()); }
 
 bool Runtime::IsConfigured() const { return node_.store.CountRows(Settings::kTable) > 0; }
+
+void Runtime::Start(fiber::Group& fibers) {
+  if (node_.datacenters != nullptr) fibers.Spawn("replication", [this] { Run(); });
+}
 
 void Runtime::Run() {
   const env::Env& env = node_.env;
@@ -271,7 +277,19 @@ std::vector<std::string> Runtime::SplitBrain() const {
   return all;
 }
 
-std::vector<Runtime::Reading> Runtime::Readings() {
+void Runtime::AppendMetrics(std::vector<api::Reading>& readings) {
+  if (node_.datacenters == nullptr) return;
+  for (const std::string& name : node_.datacenters->Others()) {
+    readings.push_back({"konsul_wan_datacenter_up",
+                        "1 if this server has a connection to the datacenter.",
+                        {{"datacenter", name}},
+                        node_.datacenters->IsConnected(name) ? 1.0 : 0.0});
+  }
+  for (api::Reading& each : Readings()) readings.push_back(std::move(each));
+}
+
+std::vector<api::Reading> Runtime::Readings() {
+  using api::Reading;
   if (!IsConfigured()) return {};
   const Settings now = settings();
   std::vector<Reading> all = {{"konsul_replication_conflicts",
@@ -304,6 +322,10 @@ std::vector<Runtime::Reading> Runtime::Readings() {
   }
   absl::c_stable_sort(all, [](const Reading& a, const Reading& b) { return a.name < b.name; });
   return all;
+}
+
+void AddRuntimes(api::Runtimes& runtimes) {
+  runtimes.Add<Runtime>(runtimes.watches(), runtimes.settings().Get<Options>());
 }
 
 }  // namespace konsul::federation

@@ -1,7 +1,7 @@
 // The part of replication that a server keeps outside the tables: its contact with other
 // datacenters, from which it knows its lease and its lag, and the leader's background work.
 //
-// Owned by the composition root; outlives every request. Fibers of the node's scheduler only.
+// A runtime of servers (core/api/runtime.h). Fibers of the node's scheduler only.
 #ifndef KONSUL_CORE_FEDERATION_RUNTIME_H_
 #define KONSUL_CORE_FEDERATION_RUNTIME_H_
 
@@ -20,7 +20,7 @@
 
 namespace konsul::federation {
 
-class Runtime final : public api::Replication {
+class Runtime final : public api::Replication, public api::Runtime {
  public:
   // What this server knows of another datacenter.
   struct Peer {
@@ -37,9 +37,12 @@ class Runtime final : public api::Replication {
 
   // Enters itself in `node`. Both references outlive it.
   Runtime(api::Node& node, state::WatchIndex& watches, const Options& options);
-  Runtime(const Runtime&) = delete;
-  Runtime& operator=(const Runtime&) = delete;
-  static Runtime& Of(const api::Node& node) { return static_cast<Runtime&>(*node.replication); }
+  ~Runtime() override { node_.replication = nullptr; }
+  static Runtime& Of(const api::Node& node) { return node.root.Get<Runtime>(); }
+
+  // Both do nothing on a server without Node::datacenters.
+  void Start(fiber::Group& fibers) override;
+  void AppendMetrics(std::vector<api::Reading>& readings) override;
 
   // Until the fiber is cancelled.
   void Run();
@@ -64,6 +67,8 @@ class Runtime final : public api::Replication {
   // As LagOf.
   int64_t Lag(const Inflow& inflow);
   std::vector<std::string> SplitBrain() const;
+  // The metrics of replication. Equal names are adjacent.
+  std::vector<api::Reading> Readings();
 
   bool OwnsAcls() const override;
   bool CatchUp() override;
@@ -72,7 +77,6 @@ class Runtime final : public api::Replication {
   absl::Status CheckRestore() const override;
   bool IsConfigured() const override;
   std::optional<int64_t> LagOf(absl::string_view key, bool prefix) override;
-  std::vector<Reading> Readings() override;
 
  private:
   // Of one inflow.

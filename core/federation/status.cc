@@ -163,7 +163,7 @@ Answer DeleteConflicts(Call& call) {
 }  // namespace
 
 Answer ReplicationStatus(Call& call) {
-  const Runtime* runtime = call.node.replication == nullptr ? nullptr : &Runtime::Of(call.node);
+  const Runtime* runtime = call.node.Find<Runtime>();
   if (runtime == nullptr) return absl::FailedPreconditionError("this node does not replicate");
   const Settings settings = runtime->settings();
   KONSUL_ASSIGN_OR_RETURN(const std::vector<Report> reports, ReportsOf(call.node, settings));
@@ -183,7 +183,7 @@ Answer ReplicationStatus(Call& call) {
 }
 
 Answer DrStatus(Call& call) {
-  const Runtime* runtime = call.node.replication == nullptr ? nullptr : &Runtime::Of(call.node);
+  const Runtime* runtime = call.node.Find<Runtime>();
   if (runtime == nullptr) return absl::FailedPreconditionError("this node does not replicate");
   const std::string& self = call.node.options.datacenter;
   const Settings settings = runtime->settings();

@@ -124,16 +124,16 @@ api::Answer Run(api::Call& call, Resolved resolved, uint64_t failovers,
   const api::Call& reader = as_query ? *as_query : call;
   env::Random random(call.node.ids.NewRandom());
 
-  if (is_here && !connect && call.node.views != nullptr) {
+  catalog::Views* const views = call.node.Find<catalog::Views>();
+  if (is_here && !connect && views != nullptr) {
     KONSUL_ASSIGN_OR_RETURN(const catalog::Version version,
                             catalog::Version::Read(reader, *resolved.tables, service.service,
                                                    record::Encode(PreparedQuery{
                                                        .service = service, .dns = query.dns})));
     KONSUL_ASSIGN_OR_RETURN(
         const std::shared_ptr<const catalog::Selection> selection,
-        call.node.views->Select(
-            reader.caller, *resolved.tables, service.service, version,
-            [&](const catalog::Instance& each) { return Finds(service, each); }));
+        views->Select(reader.caller, *resolved.tables, service.service, version,
+                      [&](const catalog::Instance& each) { return Finds(service, each); }));
     if (selection != nullptr) {
       reader.caller.filtered |= selection->hides();
       const std::optional<absl::string_view> cursor = CursorOf(call.request);

@@ -7,10 +7,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
+#include "core/acl/feature.h"
 #include "core/acl/resolver.h"
 #include "core/acl/runtime.h"
 #include "core/agent/remote_catalog.h"
 #include "core/agent/server_catalog.h"
+#include "core/api/runtimes.h"
 #include "core/catalog/node.h"
 #include "core/state/command.h"
 #include "core/state/level.h"
@@ -30,6 +32,7 @@ class AclTest : public RoutesTest {
  protected:
   AclTest() {
     node_.options.acl = {.enabled = true, .default_deny = true, .initial_management = "root"};
+    acl_runtimes_.Create(acl::Feature::kRuntime);
     const std::string raise = state::EncodeCommand(state::RaiseLevel{state::kLevelSecurity});
     EXPECT_TRUE(consensus_.machine().Apply({{consensus_.applied() + 1, raise}}).ok());
     As("root");
@@ -70,7 +73,7 @@ class AclTest : public RoutesTest {
     return all;
   }
 
-  acl::Runtime runtime_{node_, {}, acl::MakeServerResolver(node_, watches_)};
+  api::Runtimes acl_runtimes_{node_};
   const Router internal_{node_, InternalEndpoints()};
   int policies_ = 0;
   std::string policy_id_;

@@ -12,6 +12,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
+#include "core/api/runtimes.h"
 #include "core/catalog/node.h"
 #include "core/catalog/views.h"
 #include "core/server/node_uuid.h"
@@ -168,7 +169,7 @@ class Catalog : public BrowseTest {
     pool_.Say(gossip::State::kAlive, Member(3));
     pool_.Say(gossip::State::kFailed, Member(3));
     node_.pool = &pool_;
-    node_.views = &views_.emplace(node_);
+    views_.emplace(node_).Add<catalog::Views>();
     request_headers_.Set("Accept", "application/json");
     std::vector<std::string> commands = {state::EncodeCommand(state::RaiseLevel{state::kLevelMax})};
     for (int i = 0; i < nodes; ++i) commands.push_back(state::EncodeCommand(Host(i, "v0")));
@@ -269,7 +270,7 @@ class Catalog : public BrowseTest {
   }
 
   gossip::testing::FakePool pool_{Member(1), clock_.Now()};
-  std::optional<catalog::Views> views_;
+  std::optional<api::Runtimes> views_;
   int changes_made_ = 0;
 };
 

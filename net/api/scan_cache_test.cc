@@ -39,7 +39,7 @@ std::string Uuid(uint64_t number) {
 class ScanCacheTest : public RandomBrowseTest {
  protected:
   ScanCache& Limit(const ScanCache::Limits& limits) {
-    node_.catalog_index = &limited_.emplace(node_, watches_, limits);
+    node_.runtimes.At<catalog::SecondaryIndex>() = &limited_.emplace(node_, watches_, limits);
     return limited_->scans();
   }
   void Raise(uint64_t level) {
@@ -59,9 +59,10 @@ class ScanCacheTest : public RandomBrowseTest {
   // `target` has a query. An unknown parameter keeps the two out of each other's list cache.
   void ExpectAsFullScan(const std::string& target) {
     const std::string cached = Get(target);
-    catalog::SecondaryIndex* const index = std::exchange(node_.catalog_index, nullptr);
+    api::Runtime* const index =
+        std::exchange(node_.runtimes.At<catalog::SecondaryIndex>(), nullptr);
     EXPECT_EQ(cached, Get(target + "&full")) << target;
-    node_.catalog_index = index;
+    node_.runtimes.At<catalog::SecondaryIndex>() = index;
   }
   uint64_t RowsFor(const std::string& target) {
     const uint64_t before = store_.rows_read();

@@ -3,6 +3,7 @@
 #include "core/catalog/secondary_index.h"
 
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -91,9 +92,10 @@ TEST_F(SecondaryIndexTest, FindsAllThatALookAtEverythingFinds) {
     if (random.Chance(1, 10)) watches_.PublishAll();
     const uint64_t node = random.Below(20);
     for (const std::string& question : QuestionsAbout(node, random.Below(5), random.Below(5))) {
-      node_.catalog_index = nullptr;
+      api::Runtime* const index =
+          std::exchange(node_.runtimes.At<catalog::SecondaryIndex>(), nullptr);
       const std::string all = Answer(question);
-      node_.catalog_index = &catalog_index_;
+      node_.runtimes.At<catalog::SecondaryIndex>() = index;
       ASSERT_EQ(Answer(question), all) << question;
     }
   }

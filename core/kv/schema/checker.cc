@@ -3,15 +3,16 @@
 #include <algorithm>
 #include <functional>
 #include <map>
-#include <memory>
 #include <utility>
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "core/api/runtimes.h"
 #include "core/base/status.h"
 #include "core/fiber/mutex.h"
 #include "core/jsonschema/schema.h"
+#include "core/kv/schema/feature.h"
 
 namespace konsul::schema {
 namespace {
@@ -24,9 +25,21 @@ constexpr size_t kFieldBytesMax = 512;
 constexpr size_t kLargeValueBytes = 16 << 10, kLargeValuesMax = 16;
 
 // What the namespaces of a server share.
-struct Runtime {
-  explicit Runtime(fiber::Scheduler& scheduler) : finished(scheduler) {}
+struct Runtime final : api::Runtime {
+  explicit Runtime(api::Node& node) : finished(node.env.scheduler) {}
 
+  void AppendMetrics(std::vector<api::Reading>& readings) override {
+    if (!used) return;
+    for (const auto& [result, count] :
+         {std::pair("valid", valid), {"invalid", invalid}, {"retried", retried}}) {
+      readings.push_back({"konsul_kv_schema_checks_total",
+                          "Writes that this server has validated against a KV schema.",
+                          {{"result", result}},
+                          static_cast<double>(count)});
+    }
+  }
+
+  bool used = false;        // a node without schemas has none of their metrics
   size_t large_values = 0;  // that are being validated
   fiber::Condition finished;
   std::map<std::string, jsonschema::Schema, std::less<>> compiled;  // by text
@@ -34,30 +47,10 @@ struct Runtime {
   uint64_t valid = 0, invalid = 0, retried = 0;
 };
 
-// The metric source, which also owns the Runtime: a node without schemas has neither.
-struct Metrics {
-  std::shared_ptr<Runtime> runtime;
-
-  void operator()(std::vector<api::Reading>& out) const {
-    for (const auto& [result, count] : {std::pair("valid", runtime->valid),
-                                        {"invalid", runtime->invalid},
-                                        {"retried", runtime->retried}}) {
-      out.push_back({"konsul_kv_schema_checks_total",
-                     "Writes that this server has validated against a KV schema.",
-                     {{"result", result}},
-                     static_cast<double>(count),
-                     true});
-    }
-  }
-};
-
-Runtime& RuntimeOf(api::Node& node) {
-  for (const auto& source : node.root.metrics) {
-    if (const auto* own = source.target<Metrics>()) return *own->runtime;
-  }
-  const Metrics metrics{std::make_shared<Runtime>(node.env.scheduler)};
-  node.root.metrics.emplace_back(metrics);
-  return *metrics.runtime;
+Runtime& UseRuntime(api::Node& node) {
+  Runtime& runtime = node.root.Get<Runtime>();
+  runtime.used = true;
+  return runtime;
 }
 
 absl::Status TimedOut() { return absl::DeadlineExceededError("Schema validation timed out"); }
@@ -84,7 +77,7 @@ jsonschema::Limits Checker::MakeLimits() const {
 }
 
 absl::StatusOr<jsonschema::Schema> Checker::Compile(absl::string_view text) {
-  Runtime& runtime = RuntimeOf(node_);
+  Runtime& runtime = UseRuntime(node_);
   if (const auto cached = runtime.compiled.find(text); cached != runtime.compiled.end()) {
     return cached->second;
   }
@@ -111,7 +104,7 @@ absl::Status Checker::CheckAgainst(const Current& schema, absl::string_view key,
   if (folder || out.size() >= kViolationsMax) return absl::OkStatus();
   KONSUL_RETURN_IF_ERROR(tables_.Work(value.size() + schema.text.size() / 16));
   const absl::StatusOr<jsonschema::Schema> compiled = Compile(schema.text);
-  Runtime& runtime = RuntimeOf(node_);
+  Runtime& runtime = UseRuntime(node_);
   const bool large = value.size() > kLargeValueBytes;
   if (large) {
     const auto has_room = [&] { return runtime.large_values < kLargeValuesMax; };
@@ -179,18 +172,20 @@ absl::StatusOr<state::Outcome> ExecuteChecked(
       // The schema may have been relaxed since the last entry that this server has applied.
       if (!valid.ok() && first && !absl::IsDeadlineExceeded(valid)) continue;
       validated = checker.validated();
-      if (validated != 0 && absl::IsInvalidArgument(valid)) ++RuntimeOf(node).invalid;
+      if (validated != 0 && absl::IsInvalidArgument(valid)) ++UseRuntime(node).invalid;
       KONSUL_RETURN_IF_ERROR(valid);
     }
     absl::StatusOr<state::Outcome> outcome = execute(validated);
     if (outcome.status().message() != kStale) {
-      if (validated != 0) ++RuntimeOf(node).valid;
+      if (validated != 0) ++UseRuntime(node).valid;
       return outcome;
     }
-    ++RuntimeOf(node).retried;
+    ++UseRuntime(node).retried;
   }
   return absl::UnavailableError(
       "The schema or the keys kept changing during validation; nothing was written");
 }
+
+void AddRuntimes(api::Runtimes& runtimes) { runtimes.Add<Runtime>(); }
 
 }  // namespace konsul::schema

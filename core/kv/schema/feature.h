@@ -10,9 +10,12 @@
 
 namespace konsul::schema {
 
+void AddRuntimes(api::Runtimes& runtimes);
+
 struct Feature : api::Feature {
   using Commands = std::tuple<Set, Remove>;
   using Records = std::tuple<Schema>;
+  static constexpr api::RuntimeDeclaration kRuntime = {api::kOnServers, &AddRuntimes};
 };
 
 }  // namespace konsul::schema

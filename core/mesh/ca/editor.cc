@@ -36,7 +36,7 @@ auto SignerSettings(const Config& config) {
 
 Editor::Editor(api::Node& node, Set& ca, Provider& provider, Provider* previous)
     : node_(node),
-      pki_(*node.mesh->options.pki),
+      pki_(*node.Get<api::Mesh>().options.pki),
       ca_(ca),
       state_(ca.state),
       provider_(provider),

@@ -18,6 +18,7 @@ http::Response ValueReply(const http::Request& request, const boost::json::value
 
 api::Endpoints MakeEndpoints();
 api::Endpoints LeafEndpoints();
+void AddRuntimes(api::Runtimes& runtimes);
 // Served only to the servers of other datacenters.
 api::Endpoint FollowEndpoint();
 
@@ -25,6 +26,8 @@ struct Feature : api::Feature {
   using Commands = std::tuple<Set>;
   using Records = std::tuple<Root, State>;
   static constexpr std::array kEndpoints = {&MakeEndpoints, &LeafEndpoints};
+  static constexpr api::RuntimeDeclaration kRuntime = {api::kOnServers | api::kOnClientAgents,
+                                                       &AddRuntimes};
 };
 
 }  // namespace konsul::ca

@@ -25,6 +25,7 @@
 #include "core/http/message.h"
 #include "core/mesh/ca/feature.h"
 #include "core/mesh/ca/leaves.h"
+#include "core/mesh/ca/local_leaves.h"
 
 namespace konsul::ca {
 namespace {
@@ -43,7 +44,7 @@ struct ParkedFetch : http::Parked {
 absl::StatusOr<Leaves*> LeavesOf(const Call& call) {
   KONSUL_RETURN_IF_ERROR(CheckTenancy(call.request));
   KONSUL_RETURN_IF_ERROR(api::ParseRead(call.request).status());
-  if (call.node.mesh != nullptr && call.node.mesh->leaves != nullptr) return call.node.mesh->leaves;
+  if (auto* const leaves = call.node.Find<LocalLeaves>()) return &leaves->cache;
   return absl::FailedPreconditionError("Connect must be enabled in order to use this endpoint");
 }
 

@@ -12,11 +12,14 @@
 #include "absl/strings/str_cat.h"
 #include "core/api/execute.h"
 #include "core/api/federation.h"
+#include "core/api/runtimes.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/env/backoff.h"
 #include "core/mesh/ca/config.h"
 #include "core/mesh/ca/editor.h"
+#include "core/mesh/ca/feature.h"
+#include "core/mesh/ca/local_leaves.h"
 #include "core/mesh/ca/spiffe.h"
 #include "core/mesh/ca/trust_domain.h"
 #include "core/raft/types.h"
@@ -57,28 +60,23 @@ absl::Status EnsureInitialized(api::Node& node) {
   return node.store.CountRows(Root::kTable) > 0 ? absl::OkStatus() : runtime->Initialize();
 }
 
-Runtime::Runtime(api::Node& node, api::Mesh& mesh, Fetch fetch, Context context)
+Runtime::Runtime(api::Node& node, Context context)
     : node_(node),
-      options_(mesh.options),
-      fetch_(std::move(fetch)),
+      options_(node.Get<api::Mesh>().options),
       context_(std::move(context)),
       updating_(node.env.scheduler),
-      fibers_(node.env.scheduler) {
-  mesh.ca = this;
-  node.metrics.emplace_back([this](auto& readings) { AddReadings(readings); });
-}
+      fibers_(node.env.scheduler) {}
 
 absl::StatusOr<Runtime*> Runtime::Of(api::Node& node) {
-  const api::Mesh* mesh = node.mesh;
-  if (mesh != nullptr && mesh->options.enabled && mesh->options.pki != nullptr &&
-      mesh->ca != nullptr) {
-    return mesh->ca;
+  Runtime* const runtime = node.Find<Runtime>();
+  if (runtime != nullptr && runtime->options_.enabled && runtime->options_.pki != nullptr) {
+    return runtime;
   }
   return absl::FailedPreconditionError("Connect must be enabled in order to use this endpoint");
 }
 
-void Runtime::Start() {
-  if (options_.pki == nullptr) return;
+void Runtime::Start(fiber::Group&) {
+  if (!options_.enabled || options_.pki == nullptr) return;
   const auto changed = [this](const auto&...) { StartIfUsed(); };
   following_.emplace(node_.blocking.watches().Follow(Root::kTable, changed, changed));
   StartIfUsed();
@@ -90,7 +88,7 @@ void Runtime::StartIfUsed() {
   fibers_.Spawn("mesh-ca", [this] { Run(); });
 }
 
-void Runtime::Close() {
+void Runtime::Stop() {
   following_.reset();
   fibers_.Cancel();
   fibers_.Join();
@@ -157,7 +155,7 @@ absl::StatusOr<Set> Runtime::Current() {
 
 std::shared_ptr<Provider> Runtime::Make(Config config) const {
   if (config.provider == kVault) {
-    return MakeVaultProvider(std::move(config), node_.env, options_, fetch_);
+    return MakeVaultProvider(std::move(config), node_.env, options_, context_.fetch);
   }
   return MakeBuiltInProvider(std::move(config), *options_.pki);
 }
@@ -337,7 +335,7 @@ absl::StatusOr<Runtime::Leaf> Runtime::Sign(const api::Caller& caller, const std
   return leaf;
 }
 
-void Runtime::AddReadings(std::vector<api::Reading>& readings) {
+void Runtime::AppendMetrics(std::vector<api::Reading>& readings) {
   if (!running_) return;
   const absl::StatusOr<Set> ca = Load(*node_.store.Read());
   if (!ca.ok() || ca->active() == nullptr) return;
@@ -354,12 +352,22 @@ void Runtime::AddReadings(std::vector<api::Reading>& readings) {
   readings.push_back(
       {"konsul_mesh_ca_roots", "Trusted roots.", {}, static_cast<double>(ca->roots.size())});
   const auto count = [&](absl::string_view name, absl::string_view help, uint64_t value) {
-    readings.push_back({name, help, {}, static_cast<double>(value), true});
+    readings.push_back({name, help, {}, static_cast<double>(value)});
   };
   count("konsul_mesh_ca_signed_total", "Leaves that this server signed.", signed_);
   count("konsul_mesh_ca_shortened_total", "Leaves cut short by their issuer's expiry.", shortened_);
   count("konsul_mesh_ca_rate_limited_total", "Signing requests above CSRMaxPerSecond.", limited_);
   count("konsul_mesh_ca_failures_total", "Failed CA maintenance runs; on the leader.", failures_);
+}
+
+void AddRuntimes(api::Runtimes& runtimes) {
+  const auto* options = runtimes.settings().Find<api::MeshOptions>();
+  if (options == nullptr) return;
+  runtimes.Add<api::Mesh>(*options);
+  if (options->enabled && options->pki != nullptr) runtimes.Add<LocalLeaves>();
+  if (runtimes.node().options.server) {
+    runtimes.Add<Runtime>(runtimes.settings().Get<Runtime::Context>());
+  }
 }
 
 }  // namespace konsul::ca

@@ -26,13 +26,14 @@
 
 namespace konsul::ca {
 
-// Owned by the composition root; outlives every request. Any server signs and updates; the leader
+// A runtime of servers (core/api/runtime.h). Any server signs and updates; the leader
 // also renews, in a fiber that starts once the tables hold a CA. Functions suspend unless stated
 // otherwise, and their errors are fit for clients.
-class Runtime {
+class Runtime final : public api::Runtime {
  public:
-  // What the CA needs from features above it. None of the functions suspends.
+  // What the CA needs from features above it. Only `fetch` suspends.
   struct Context {
+    Fetch fetch;
     std::string domain;                    // of DNS, in lower case and without a final dot
     std::function<std::string()> primary;  // the primary datacenter, or an empty name
     std::function<bool()> has_intentions;  // whether those of the primary are replicated to here
@@ -40,16 +41,14 @@ class Runtime {
     std::function<absl::StatusOr<boost::json::object>(const std::string&)> ingress;
   };
 
-  // Enters itself in `mesh`.
-  Runtime(api::Node& node, api::Mesh& mesh, Fetch fetch, Context context);
-  Runtime(const Runtime&) = delete;
-  Runtime& operator=(const Runtime&) = delete;
+  // `node` has an api::Mesh.
+  Runtime(api::Node& node, Context context);
   // An error if the mesh is disabled. Does not suspend.
   static absl::StatusOr<Runtime*> Of(api::Node& node);
 
-  void Start();
-  // May be repeated.
-  void Close();
+  void Start(fiber::Group& fibers) override;
+  void Stop() override;
+  void AppendMetrics(std::vector<api::Reading>& readings) override;
 
   absl::Status Initialize();
   // The configuration from the agent's files, which applies until one is stored. Does not suspend.
@@ -95,11 +94,9 @@ class Runtime {
   void StartIfUsed();
   void Run();
   absl::Status Maintain(bool check_root);
-  void AddReadings(std::vector<api::Reading>& readings);
 
   api::Node& node_;
   const api::MeshOptions& options_;
-  const Fetch fetch_;
   const Context context_;
   fiber::Mutex updating_;
   std::shared_ptr<Provider> provider_;

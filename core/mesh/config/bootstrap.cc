@@ -11,10 +11,13 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "core/api/federation.h"
+#include "core/api/mesh.h"
 #include "core/api/node.h"
+#include "core/api/runtimes.h"
 #include "core/base/status.h"
 #include "core/base/time.h"
 #include "core/mesh/config/entry.h"
+#include "core/mesh/config/feature.h"
 #include "core/mesh/config/fields.h"
 #include "core/mesh/config/schema.h"
 #include "core/mesh/config/store.h"
@@ -84,6 +87,33 @@ void BootstrapEntries(api::Node& node, const std::vector<std::string>& entries) 
     if (status.ok() || absl::IsCancelled(status)) return;
     if (poll == kPollMax && std::exchange(logged, status) != status) Log(node, status);
   }
+}
+
+namespace {
+
+class EntryRuntime final : public api::Runtime {
+ public:
+  EntryRuntime(api::Node& node, std::vector<std::string> entries)
+      : node_(node), entries_(std::move(entries)) {}
+
+  void Start(fiber::Group& fibers) override {
+    if (entries_.empty()) return;
+    fibers.Spawn("config-bootstrap", [this] { BootstrapEntries(node_, entries_); });
+  }
+  void AppendMetrics(std::vector<api::Reading>& readings) override {
+    const auto count = static_cast<double>(node_.store.CountRows(Entry::kTable));
+    readings.push_back({"konsul_config_entries", "Config entries that are stored.", {}, count});
+  }
+
+ private:
+  api::Node& node_;
+  const std::vector<std::string> entries_;
+};
+
+}  // namespace
+
+void AddRuntimes(api::Runtimes& runtimes) {
+  runtimes.Add<EntryRuntime>(runtimes.settings().Get<api::MeshOptions>().entries);
 }
 
 }  // namespace konsul::mesh

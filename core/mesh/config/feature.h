@@ -16,12 +16,14 @@ api::Endpoints ConfigEndpoints();
 api::Endpoints ChainEndpoints();
 api::Endpoints GatewayEndpoints();
 api::Endpoints InstanceEndpoints();
+void AddRuntimes(api::Runtimes& runtimes);
 
 struct Feature : api::Feature {
   using Commands = std::tuple<Write>;
   using Records = std::tuple<Entry>;
   static constexpr std::array kEndpoints = {&ConfigEndpoints, &ChainEndpoints, &GatewayEndpoints,
                                             &InstanceEndpoints};
+  static constexpr api::RuntimeDeclaration kRuntime = {api::kOnServers, &AddRuntimes};
 };
 
 }  // namespace konsul::mesh

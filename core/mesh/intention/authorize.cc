@@ -2,6 +2,7 @@
 // which follows them with a blocking query and keeps them while the servers are down.
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
+#include <cstdint>
 #include <string>
 #include <utility>
 #include <vector>
@@ -9,11 +10,13 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/api/mesh.h"
+#include "core/api/runtimes.h"
 #include "core/base/status.h"
 #include "core/http/await.h"
 #include "core/http/uri.h"
 #include "core/mesh/ca/spiffe.h"
 #include "core/mesh/config/request.h"
+#include "core/mesh/intention/feature.h"
 #include "core/mesh/intention/handlers.h"
 #include "core/mesh/intention/intention.h"
 #include "core/record/json_reader.h"
@@ -26,6 +29,22 @@ namespace json = boost::json;
 using record::JsonView;
 
 constexpr size_t kResponseMax = 8 << 20;
+
+struct AuthorizationCounts final : api::Runtime {
+  explicit AuthorizationCounts(api::Node&) {}
+
+  void AppendMetrics(std::vector<api::Reading>& readings) override {
+    if (allowed + denied == 0) return;
+    for (const auto& [result, count] : {std::pair("allow", allowed), {"deny", denied}}) {
+      readings.push_back({"konsul_connect_authorizations_total",
+                          "Decisions of /v1/agent/connect/authorize.",
+                          {{"result", result}},
+                          static_cast<double>(count)});
+    }
+  }
+
+  uint64_t allowed = 0, denied = 0;
+};
 
 struct Decision {
   bool allowed;
@@ -57,7 +76,7 @@ absl::StatusOr<Decision> Decide(const api::Call& call, const ca::ServiceId& clie
                     absl::StrCat("Matched ", action.empty() ? "L7" : "L4",
                                  " intention: ", Describe(intention.get_object()))};
   }
-  const bool configured = !call.node.mesh->options.default_intention_policy.empty();
+  const bool configured = !call.node.Get<api::Mesh>().options.default_intention_policy.empty();
   return Decision{response.headers.Get(kDefaultHeader) == "allow",
                   configured ? "Default intention policy" : "Default behavior configured by ACLs"};
 }
@@ -74,8 +93,9 @@ absl::StatusOr<http::Response> Query(const api::Call& call, const std::string& p
                         .agent = call.request.agent,
                         .forwarded = call.request.forwarded};
   if (!call.caller.secret.empty()) request.headers.Set("X-Consul-Token", call.caller.secret);
-  KONSUL_ASSIGN_OR_RETURN(http::Response response,
-                          http::Await(call.node.env, call.node.mesh->ask, std::move(request)));
+  KONSUL_ASSIGN_OR_RETURN(
+      http::Response response,
+      http::Await(call.node.env, call.node.Get<api::Mesh>().ask, std::move(request)));
   KONSUL_RETURN_IF_ERROR(http::GatherBody(call.node.env, response, kResponseMax));
   if (response.status == 403) return absl::PermissionDeniedError(response.body);
   if (response.status == 429) return absl::ResourceExhaustedError(response.body);
@@ -103,12 +123,16 @@ api::Answer AuthorizeConnection(api::Call& call) {
   const auto client = ca::ParseServiceUri(uri);
   if (!client) return absl::InvalidArgumentError("ClientCertURI not a valid Service identifier");
   KONSUL_RETURN_IF_ERROR(call.caller.Require(api::Resource::kService, target, api::Access::kWrite));
-  api::Mesh* mesh = call.node.mesh;
-  if (mesh == nullptr) return absl::UnavailableError("this node does not serve the service mesh");
+  if (call.node.Find<api::Mesh>() == nullptr) {
+    return absl::UnavailableError("this node does not serve the service mesh");
+  }
   KONSUL_ASSIGN_OR_RETURN(const Decision decision, Decide(call, *client, target));
-  ++(decision.allowed ? mesh->connections_allowed : mesh->connections_denied);
+  auto& counts = call.node.Get<AuthorizationCounts>();
+  ++(decision.allowed ? counts.allowed : counts.denied);
   return mesh::ValueReply(
       call.request, json::object{{"Authorized", decision.allowed}, {"Reason", decision.reason}});
 }
+
+void AddRuntimes(api::Runtimes& runtimes) { runtimes.Add<AuthorizationCounts>(); }
 
 }  // namespace konsul::intention

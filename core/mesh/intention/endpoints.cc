@@ -285,7 +285,8 @@ api::Answer ReadById(Call& call) {
 }  // namespace
 
 absl::Status CheckRequest(const Call& call) {
-  if (call.node.mesh != nullptr && !call.node.mesh->options.enabled) {
+  if (const auto* shared = call.node.Find<api::Mesh>();
+      shared != nullptr && !shared->options.enabled) {
     return absl::FailedPreconditionError("Connect must be enabled in order to use this endpoint");
   }
   return mesh::CheckTenancy(call.request);

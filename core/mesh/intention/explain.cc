@@ -14,6 +14,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
+#include "core/api/mesh.h"
 #include "core/base/status.h"
 #include "core/catalog/scans.h"
 #include "core/mesh/config/request.h"
@@ -115,7 +116,7 @@ class Explainer {
   json::value Get(const std::string& path, std::vector<http::QueryParameter> query = {}) {
     if (call_.request.HasQuery("stale")) query.push_back({"stale", ""});
     json::value body;
-    const absl::Status status = call_.node.mesh == nullptr
+    const absl::Status status = call_.node.Find<api::Mesh>() == nullptr
                                     ? absl::UnavailableError("this node does not serve the mesh")
                                     : Query(call_, path, std::move(query), body).status();
     if (!status.ok())

@@ -10,9 +10,12 @@
 namespace konsul::intention {
 
 api::Endpoints MakeEndpoints();
+void AddRuntimes(api::Runtimes& runtimes);
 
 struct Feature : api::Feature {
   static constexpr std::array kEndpoints = {&MakeEndpoints};
+  static constexpr api::RuntimeDeclaration kRuntime = {api::kOnServers | api::kOnClientAgents,
+                                                       &AddRuntimes};
 };
 
 }  // namespace konsul::intention

@@ -30,7 +30,7 @@ bool MayRead(const api::Caller& caller, const boost::json::object& intention);
 // The intention with this ID. NotFound; InvalidArgument unless the ID is a UUID.
 absl::StatusOr<boost::json::object> FindById(api::Call& call, absl::string_view id);
 
-// A GET request to this node's own API with the caller's token; Node::mesh must be set. The body of
+// A GET request to this node's own API with the caller's token; it needs api::Mesh. The body of
 // the response is in `body`, too. Errors keep the status code of the response. OutOfRange for a
 // response above 8 MiB.
 absl::StatusOr<http::Response> Query(const api::Call& call, const std::string& path,

@@ -84,8 +84,9 @@ std::string Describe(const json::object& intention) {
 }
 
 DefaultPolicy DefaultPolicy::Of(const api::Node& node) {
-  if (node.mesh != nullptr && !node.mesh->options.default_intention_policy.empty()) {
-    return {node.mesh->options.default_intention_policy == "allow", "default_intention_policy"};
+  const auto* shared = node.Find<api::Mesh>();
+  if (shared != nullptr && !shared->options.default_intention_policy.empty()) {
+    return {shared->options.default_intention_policy == "allow", "default_intention_policy"};
   }
   if (node.options.acl.enabled) return {!node.options.acl.default_deny, "acl.default_policy"};
   return {true, "ACLs are disabled"};

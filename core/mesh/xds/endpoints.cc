@@ -46,7 +46,8 @@ using api::Call;
 using record::JsonWriter;
 
 const Proxies* ProxiesOf(const Call& call) {
-  return call.node.mesh == nullptr ? nullptr : call.node.mesh->proxies;
+  const auto* shared = call.node.Find<api::Mesh>();
+  return shared == nullptr ? nullptr : shared->proxies;
 }
 
 void WriteStream(const Stream& stream, JsonWriter& out) {

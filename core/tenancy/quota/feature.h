@@ -13,6 +13,7 @@ namespace konsul::quota {
 api::Endpoints QuotaEndpoints();
 api::Endpoints UsageEndpoints();
 api::Endpoints IdleEndpoints();
+void AddRuntimes(api::Runtimes& runtimes);
 
 inline constexpr state::Trigger kTokens = {state::Table::kAclTokens, &OnToken};
 inline constexpr state::Trigger kBudgets = {state::Table::kNamespaces, &OnNamespace};
@@ -22,6 +23,7 @@ struct Feature : api::Feature {
   using Records = std::tuple<TokenQuota, UsageRow, Settings>;
   static constexpr std::array kEndpoints = {&QuotaEndpoints, &UsageEndpoints, &IdleEndpoints};
   static constexpr std::array kTriggers = {&kTokens, &kBudgets};
+  static constexpr api::RuntimeDeclaration kRuntime = {api::kOnServers, &AddRuntimes};
 };
 
 }  // namespace konsul::quota

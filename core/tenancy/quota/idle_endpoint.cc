@@ -36,7 +36,7 @@ class Search {
          uint64_t limit, JsonWriter& json)
       : call_(call),
         tables_(tables),
-        meter_(dynamic_cast<const Meter*>(call.node.metering)),
+        meter_(call.node.root.Find<Meter>()),
         cutoff_(cutoff),
         resolution_(resolution),
         limit_(limit),

@@ -11,12 +11,14 @@
 #include "core/api/caller.h"
 #include "core/api/long_reads.h"
 #include "core/api/namespaces.h"
+#include "core/api/runtimes.h"
 #include "core/base/hash.h"
 #include "core/base/status.h"
 #include "core/state/command.h"
 #include "core/state/meta.h"
 #include "core/state/rows.h"
 #include "core/state/scope.h"
+#include "core/tenancy/quota/feature.h"
 #include "core/tenancy/tenant/namespace.h"
 
 namespace konsul::quota {
@@ -107,6 +109,15 @@ Meter::Meter(api::Node& root, state::WatchIndex& watches)
   following_.push_back(watches.Follow(
       Table::kUsageSettings, [this](const std::vector<std::string>&) { changed_.WakeAll(); },
       [this] { changed_.WakeAll(); }));
+}
+
+Meter::~Meter() {
+  node_.admission = nullptr;
+  node_.metering = nullptr;
+}
+
+void Meter::Start(fiber::Group& fibers) {
+  fibers.Spawn("metering", [this] { Run(); });
 }
 
 Meter::Counts& Meter::CountsOf(uint64_t scope, absl::string_view name) {
@@ -309,16 +320,16 @@ void Meter::Run() {
   }
 }
 
-void Meter::Stop(Instant deadline) {
+void Meter::Drain(Instant deadline) {
   // Worth delaying a shutdown only where usage is billed.
   if (node_.store.CountRows(Settings::kTable) != 0) Send(false, deadline).IgnoreError();
 }
 
-std::vector<api::Replication::Reading> Meter::Readings() {
+void Meter::AppendMetrics(std::vector<api::Reading>& readings) {
   std::vector<std::string> names;
   if (node_.namespaces != nullptr) names = node_.namespaces->Names();
   names.emplace(names.begin(), api::kDefaultNamespace);
-  using Reading = api::Replication::Reading;
+  using api::Reading;
   std::vector<Reading> requests, refused, used, limits, suspended, spent, budgets;
   const auto tables = node_.store.Read();
   const Instant now = node_.env.clock.Now();
@@ -353,9 +364,8 @@ std::vector<api::Replication::Reading> Meter::Readings() {
     spent.push_back({.labels = {{"namespace", each.name_space}}, .value = each.spent});
     budgets.push_back({.labels = {{"namespace", each.name_space}}, .value = each.amount});
   }
-  std::vector<Reading> all;
   const auto metric = [&](const char* name, const char* help, const std::vector<Reading>& samples) {
-    for (const Reading& each : samples) all.push_back({name, help, each.labels, each.value});
+    for (const Reading& each : samples) readings.push_back({name, help, each.labels, each.value});
   };
   const auto number = [](uint64_t value) {
     return std::vector<Reading>{{.value = static_cast<double>(value)}};
@@ -372,7 +382,8 @@ std::vector<api::Replication::Reading> Meter::Readings() {
          number(admission_.token_refusals()));
   metric("konsul_metering_failed_flushes_total", "Flushes of usage that have to be repeated.",
          number(failures_));
-  return all;
 }
+
+void AddRuntimes(api::Runtimes& runtimes) { runtimes.Add<Meter>(runtimes.watches()); }
 
 }  // namespace konsul::quota

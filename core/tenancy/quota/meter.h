@@ -1,7 +1,7 @@
 // A server's metering, and the source of its admission limits. It counts in memory, and writes what
 // has changed to the log once per flush interval (docs/internals/decisions/0036).
 //
-// Owned by the composition root; outlives every request and the state machine's fibers.
+// A runtime of servers (core/api/runtime.h).
 #ifndef KONSUL_CORE_TENANCY_QUOTA_METER_H_
 #define KONSUL_CORE_TENANCY_QUOTA_METER_H_
 
@@ -33,15 +33,20 @@ namespace konsul::quota {
 enum class Used : uint8_t { kKey = 1, kFolder, kService, kServices, kToken };
 api::Metering::Item ItemOf(uint64_t scope, Used kind, absl::string_view name);
 
-class Meter final : public api::Metering {
+class Meter final : public api::Metering, public api::Runtime {
  public:
   static constexpr size_t kServicesMax = 10'000;  // of one namespace
 
   // Enters itself and its api::Admission in the root node. Both arguments outlive it.
   Meter(api::Node& root, state::WatchIndex& watches);
+  ~Meter() override;
 
-  // Flushes and checks the budgets until the fiber is cancelled.
-  void Run();
+  void Start(fiber::Group& fibers) override;
+  // Tries to store what has been counted.
+  void Drain(Instant deadline) override;
+  // Those of all namespaces.
+  void AppendMetrics(std::vector<api::Reading>& readings) override;
+
   // Whether this server has seen a use that it has not flushed yet.
   bool IsUsed(Item item) const { return (uses_[PageOf(item)] & SlotsOf(item)) == SlotsOf(item); }
 
@@ -50,8 +55,6 @@ class Meter final : public api::Metering {
   void Use(Item item) override { uses_[PageOf(item)] |= SlotsOf(item); }
   void UseKey(const api::Node& node, absl::string_view key, bool prefix) override;
   void UseService(const api::Node& node, absl::string_view name) override;
-  std::vector<api::Replication::Reading> Readings() override;
-  void Stop(Instant deadline) override;
 
  private:
   // Since the last flush.
@@ -63,6 +66,8 @@ class Meter final : public api::Metering {
 
   Counts& CountsOf(uint64_t scope, absl::string_view name);
   // Everything below may suspend.
+  // Flushes and checks the budgets until the fiber is cancelled.
+  void Run();
   absl::Status Send(bool samples, Instant deadline);
   absl::Status Collect(bool samples);
   // The levels that differ from the stored ones.

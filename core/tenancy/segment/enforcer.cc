@@ -14,6 +14,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
 #include "absl/strings/strip.h"
+#include "core/api/runtimes.h"
 #include "core/api/segments.h"
 #include "core/base/hash.h"
 #include "core/base/status.h"
@@ -25,6 +26,7 @@
 #include "core/record/codec_impl.h"
 #include "core/state/keys.h"
 #include "core/state/meta.h"
+#include "core/tenancy/segment/feature.h"
 #include "core/tenancy/segment/policy.h"
 
 namespace konsul::segment {
@@ -225,6 +227,19 @@ Enforcer::Enforcer(api::Node& root, state::WatchIndex& watches)
   root.segments = this;
 }
 
+void Enforcer::AppendMetrics(std::vector<api::Reading>& readings) {
+  const auto add = [&](absl::string_view name, absl::string_view help, uint64_t value) {
+    readings.push_back({name, help, {}, static_cast<double>(value)});
+  };
+  add("konsul_segments", "Network segments that are defined.",
+      root_.store.CountRows(Segment::kTable));
+  add("konsul_segment_restricted_reads_total",
+      "Discovery reads that were limited to some network segments.", restricted_reads);
+  add("konsul_segment_unidentified_reads_total",
+      "Discovery reads that failed because the agent's node was not in the catalog.",
+      unidentified_reads);
+}
+
 absl::Status Enforcer::Load() {
   if (policy_ != nullptr) return absl::OkStatus();
   KONSUL_ASSIGN_OR_RETURN(Policy policy, Policy::Read(*root_.store.Read()));
@@ -242,5 +257,7 @@ absl::StatusOr<std::shared_ptr<api::SegmentView>> Enforcer::ViewOf(const api::Or
 std::string Enforcer::SegmentAt(const std::string& address) {
   return Load().ok() ? policy_->SegmentAt(address) : "";
 }
+
+void AddRuntimes(api::Runtimes& runtimes) { runtimes.Add<Enforcer>(runtimes.watches()); }
 
 }  // namespace konsul::segment

@@ -1,13 +1,13 @@
 // Decides a client's segment, and which rows of the catalog it may discover.
 //
-// Owned by the composition root; outlives the state machine's last change and every request. Never
-// suspends.
+// A runtime of servers. Never suspends.
 #ifndef KONSUL_CORE_TENANCY_SEGMENT_ENFORCER_H_
 #define KONSUL_CORE_TENANCY_SEGMENT_ENFORCER_H_
 
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
@@ -31,11 +31,13 @@ struct Client {
   Index changed = {};        // of that node
 };
 
-class Enforcer final : public api::Segments {
+class Enforcer final : public api::Segments, public api::Runtime {
  public:
   // Enters itself in the root node.
   Enforcer(api::Node& root, state::WatchIndex& watches);
+  ~Enforcer() override { root_.segments = nullptr; }
 
+  void AppendMetrics(std::vector<api::Reading>& readings) override;
   absl::StatusOr<std::shared_ptr<api::SegmentView>> ViewOf(const api::Origin& origin) override;
   std::string SegmentAt(const std::string& address) override;
 

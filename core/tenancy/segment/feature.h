@@ -11,11 +11,13 @@
 namespace konsul::segment {
 
 api::Endpoints MakeEndpoints();
+void AddRuntimes(api::Runtimes& runtimes);
 
 struct Feature : api::Feature {
   using Commands = std::tuple<Write>;
   using Records = std::tuple<Segment>;
   static constexpr std::array kEndpoints = {&MakeEndpoints};
+  static constexpr api::RuntimeDeclaration kRuntime = {api::kOnServers, &AddRuntimes};
 };
 
 }  // namespace konsul::segment

@@ -28,7 +28,7 @@ void CheckTokens(Bench& bench, AgentTokens& set) {
   const bool persisted = node.options.acl.token_persistence;
   AgentTokens expected;
   int notified = 0;
-  node.acl->tokens_changed = [&] { ++notified; };
+  acl::Runtime::Of(node).tokens_changed = [&] { ++notified; };
   for (int step = 0; step < 6; ++step) {
     const AgentTokens before = expected;
     int changes = 0;
@@ -40,7 +40,8 @@ void CheckTokens(Bench& bench, AgentTokens& set) {
         const bool overridden = !(set.*kind.member).empty() && (persisted || own.empty());
         expected.*kind.member = overridden ? set.*kind.member : own;
       }
-      run.Expect(node.acl->ConfigureTokens(configured).ok(), "tokens", "the reload failed");
+      run.Expect(acl::Runtime::Of(node).ConfigureTokens(configured).ok(), "tokens",
+                 "the reload failed");
       changes = expected == before ? 0 : 1;
     } else {
       // A write or sync that fails changes nothing. Otherwise two requests run at once.
@@ -89,7 +90,7 @@ void CheckPersistence(TrialRun& run, bool persisted) {
              "a token was written to disk");
   machine.host.disk().Restore(kTokenFile, AnyText(run, {"{", R"({"dns":1})"}));
   machine.Run(setup, [&](Bench& bench) {
-    run.Expect(bench.node().acl->ConfigureTokens({}).ok() != persisted, "tokens",
+    run.Expect(acl::Runtime::Of(bench.node()).ConfigureTokens({}).ok() != persisted, "tokens",
                "a damaged file must stop an agent that uses it");
   });
 }
@@ -200,7 +201,7 @@ void CheckSigning(Bench& bench, ScriptedTls& tls) {
 
 // A server trusts the CA soon after another one has created it, and then stops looking.
 void CheckFollowing(Bench& bench, ScriptedTls& tls) {
-  const bool signs = bench.node().acl->options.signs_agents;
+  const bool signs = acl::Runtime::Of(bench.node()).options.signs_agents;
   if (!signs) bench.Send("PUT /agent/certificate", "", {500, "allow_tls"});
   bench.StartBackground();
   bench.Sleep(1s);

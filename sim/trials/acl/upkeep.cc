@@ -300,7 +300,7 @@ class Maintenance {
     if (renewed_) tokens_[renewed_->id] = *renewed_;
     renewed_.reset();
     if (primary && bootstrapped_ != 0 && bootstrapped_ == reset_) bootstrapped_ = 0, ++commands;
-    const bool reads = primary && bench.node().acl->options.policy_files;
+    const bool reads = primary && acl::Runtime::Of(bench.node()).options.policy_files;
     std::string error = reads && unlistable_ ? "cannot list" : "", cause;
     if (reads && !unlistable_) {
       for (const auto& [name, rules] : files_) {
@@ -348,7 +348,7 @@ class Maintenance {
                      (!wanted.id.empty() || !policy->hash.empty()),
                  "policy-files", name, " has a wrong ID, origin or hash");
       if (!policy->from_file || !OneIn(run, 8)) continue;
-      const bool locked = bench.node().acl->options.policy_files != nullptr;
+      const bool locked = acl::Runtime::Of(bench.node()).options.policy_files != nullptr;
       bench.Send("DELETE policy/" + id, "", locked ? Want{500, "change its file"} : Want{});
       if (!locked) policies_.erase(name);
     }

@@ -195,7 +195,7 @@ void CheckCoordinates(Server& s) {
 class IndexedNodes {
  public:
   using Index = catalog::SecondaryIndex;
-  explicit IndexedNodes(Server& s) : s_(s), index_(*s.node().catalog_index) {}
+  explicit IndexedNodes(Server& s) : s_(s), index_(s.node().Get<Index>()) {}
 
   // Two readers update and search while a writer changes rows and restores snapshots.
   void Race() {

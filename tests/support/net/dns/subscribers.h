@@ -12,8 +12,10 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "core/acl/feature.h"
 #include "core/acl/resolver.h"
 #include "core/acl/runtime.h"
+#include "core/api/runtimes.h"
 #include "core/base/status.h"
 #include "core/catalog/node.h"
 #include "core/catalog/views.h"
@@ -38,6 +40,7 @@ class SubscribersTest : public net_api::RoutesTest {
 
   SubscribersTest() {
     node_.options.acl = {.enabled = true, .default_deny = true, .initial_management = "root"};
+    acl_runtimes_.Create(acl::Feature::kRuntime);
     Apply({state::EncodeCommand(state::RaiseLevel{state::kLevelMax})});
     consensus_.machine().RecordIn(changes_);
     request_headers_.Set("X-Consul-Token", "root");
@@ -49,7 +52,7 @@ class SubscribersTest : public net_api::RoutesTest {
       on_server_.reset();
       on_agent_.reset();
       cache_.reset();
-      views_.reset();
+      view_runtimes_.reset();
     });
   }
 
@@ -67,10 +70,7 @@ class SubscribersTest : public net_api::RoutesTest {
 
   // As after a change of servers.
   void RestartViews(const catalog::Views::Options& options = {}) {
-    OnFiber([&] {
-      views_.reset();
-      node_.views = &views_.emplace(node_, options);
-    });
+    OnFiber([&] { views_ = &view_runtimes_.emplace(node_).Add<catalog::Views>(options); });
   }
   void StartAgent(const Options& dns, const forward::Cache::Options& cache) {
     const http::Handler server = [this](const http::Request& each) { return Serve(each); };
@@ -169,11 +169,11 @@ class SubscribersTest : public net_api::RoutesTest {
   }
   // Runs `body` against a server that has neither views nor subscriptions.
   void WithFullReads(const std::function<void()>& body) {
-    catalog::Views* const views = std::exchange(node_.views, nullptr);
+    node_.runtimes.At<catalog::Views>() = nullptr;
     const bool old = std::exchange(old_server_, true);
     body();
     old_server_ = old;
-    node_.views = views;
+    node_.runtimes.At<catalog::Views>() = views_;
   }
   Cost CostOf(const std::function<void()>& body) {
     cost_ = {};
@@ -182,11 +182,12 @@ class SubscribersTest : public net_api::RoutesTest {
     return {store_.rows_read() - rows, cost_.bytes, cost_.instances};
   }
 
-  acl::Runtime runtime_{node_, {}, acl::MakeServerResolver(node_, watches_)};
+  api::Runtimes acl_runtimes_{node_};
   std::string token_ = "root";  // of the subscribers
   bool old_server_ = false;
   size_t deltas_ = 0;
-  std::optional<catalog::Views> views_;
+  std::optional<api::Runtimes> view_runtimes_;
+  catalog::Views* views_ = nullptr;
   std::optional<forward::Cache> cache_;
   std::optional<Zone> on_server_, on_agent_;
 
