@@ -1,5 +1,9 @@
 #include "cmd/node/frontend.h"
 
+#include <functional>
+#include <type_traits>
+#include <utility>
+
 #include "cmd/node/common.h"
 #include "cmd/node/security.h"
 #include "cmd/node/settings.h"
@@ -57,6 +61,33 @@ bool Blocks(const net_api::Router& router, const http::Request& request) {
   return endpoint != nullptr && endpoint->reads == api::Reads::kBlocking;
 }
 
+// Passes a request through the layers from left to right. The last argument is a handler; the
+// others outlive the result.
+http::Handler Chain(http::Handler last) { return last; }
+template <typename Layer, typename Next, typename... Rest>
+http::Handler Chain(Layer& layer, Next&& next, Rest&&... rest) {
+  http::Handler inner = Chain(std::forward<Next>(next), std::forward<Rest>(rest)...);
+  if constexpr (std::is_same_v<Layer, http::AccessLog>) {
+    return layer.Around(std::move(inner));
+  } else {
+    return [&layer, inner = std::move(inner)](const http::Request& request) {
+      return layer.Handle(request, inner);
+    };
+  }
+}
+
+http::Handler Translating(api::Node& node, http::Handler next) {
+  return [&node, next = std::move(next)](const http::Request& request) {
+    return wan::Translated(node.env, node.options.datacenter, request, next);
+  };
+}
+
+http::Handler Measuring(api::Node& node, http::Handler next) {
+  return [&node, next = std::move(next)](const http::Request& request) {
+    return cluster::Measured(node, request, next);
+  };
+}
+
 }  // namespace
 
 absl::StatusOr<ClientPorts> ClientPorts::Listen(const env::Env& env, const Options& options) {
@@ -80,29 +111,21 @@ Frontend::Frontend(api::Runtimes& runtimes, const Options& options, const net_ap
       node_(runtimes.node()),
       options_(options),
       api_(std::move(api)),
-      for_clients_(!options.wan.translates ? api_ : [this](const http::Request& request) { return wan::Translated(node_.env, node_.options.datacenter, request, api_); }),
+      for_clients_(options.wan.translates ? Translating(node_, api_) : api_),
+      measured_(Measuring(node_, for_clients_)),
       policy_(options.http_policy),
-      access_log_(node_.env, options.access_log == nullptr ? access_defaults_ : *options.access_log),
+      access_log_(node_.env,
+                  options.access_log == nullptr ? access_defaults_ : *options.access_log),
       websockets_({.env = node_.env,
-                   .handler = access_log_.Around([this](const http::Request& request) {
-                     return policy_.Handle(request, for_clients_);
-                   }),
-                   .blocks = [&router](const http::Request& request) { return Blocks(router, request); },
+                   .handler = Chain(access_log_, policy_, for_clients_),
+                   .blocks = std::bind_front(&Blocks, std::cref(router)),
                    .replies = node_.replies},
                   node_.options.hosts),
       graphql_({.env = node_.env,
-                .handler = access_log_.Around([this](const http::Request& request) {
-                  return policy_.Handle(request, [this](const http::Request& each) {
-                    return cluster::Measured(node_, each, for_clients_);
-                  });
-                }),
+                .handler = Chain(access_log_, policy_, measured_),
                 .replies = node_.replies},
                node_.options.hosts),
-      serve_(access_log_.Around([this](const http::Request& request) {
-        return policy_.Handle(request, [this](const http::Request& each) {
-          return versions_.Handle(each, [this](const http::Request& r) { return Serve(r); });
-        });
-      })),
+      serve_(Chain(access_log_, policy_, versions_, std::bind_front(&Frontend::Serve, this))),
       http2_(node_.env, Http2Options(HttpOptions(node_, options, router, descriptors_max, nullptr)),
              [this](const http::Request& request) {
                http::Response response = serve_(request);
@@ -126,11 +149,7 @@ Frontend::Frontend(api::Runtimes& runtimes, const Options& options, const net_ap
 http::Response Frontend::Serve(const http::Request& request) {
   if (request.path == net_graphql::Gateway::kPath) return graphql_.Handle(request);
   std::optional<http::Response> page = options_.ui ? options_.ui(request) : std::nullopt;
-  if (!page) {
-    return websockets_.Handle(request, [this](const http::Request& other) {
-      return cluster::Measured(node_, other, for_clients_);
-    });
-  }
+  if (!page) return websockets_.Handle(request, measured_);
   // A UI whose every API call would be refused is of less use than the reason.
   // The POST that it accepts, a SAML response from another site, changes nothing.
   const absl::Status allowed =
@@ -142,10 +161,7 @@ http::Response Frontend::Serve(const http::Request& request) {
   return room.ok() ? *std::move(page) : api::ErrorReply(room);
 }
 
-http::Handler Frontend::Logged() {
-  return access_log_.Around(
-      [this](const http::Request& request) { return cluster::Measured(node_, request, api_); });
-}
+http::Handler Frontend::Logged() { return Chain(access_log_, Measuring(node_, api_)); }
 
 api::HttpLoad Frontend::load() const {
   api::HttpLoad load = LoadOf(http_);

@@ -73,6 +73,7 @@ class Frontend final : api::MetricSource {
   const Options& options_;
   const http::Handler api_;
   const http::Handler for_clients_;  // the same with translate_wan_addrs
+  const http::Handler measured_;     // the latter, counted in the metric history
   net_api::Policy policy_;
   net_api::Versions versions_;
   const http::AccessLogOptions access_defaults_;
