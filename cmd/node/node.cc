@@ -187,32 +187,32 @@ api::Endpoints InternalEndpoints() {
   return all;
 }
 
-// As Run, for one identity of the server.
-absl::Status RunOnce(const env::Env& env, const Options& options, Succession& next) {
-  // Ports first: a second server on the same ports must not touch the data.
-  KONSUL_ASSIGN_OR_RETURN(std::unique_ptr<env::Listener> rpc_listener,
+struct ServerPorts {
+  std::unique_ptr<env::Listener> rpc;
+  ClientPorts clients;
+  std::optional<gossip::Ports> gossip, wan;
+};
+
+absl::StatusOr<ServerPorts> ListenAsServer(const env::Env& env, const Options& options) {
+  ServerPorts ports;
+  KONSUL_ASSIGN_OR_RETURN(ports.rpc,
                           Listen(env, options.server_address, "servers", "-bind and -server-port"));
-  KONSUL_ASSIGN_OR_RETURN(ClientPorts ports, ClientPorts::Listen(env, options));
+  KONSUL_ASSIGN_OR_RETURN(ports.clients, ClientPorts::Listen(env, options));
+  KONSUL_ASSIGN_OR_RETURN(ports.gossip, ListenForGossip(env.network, options));
+  KONSUL_ASSIGN_OR_RETURN(ports.wan, ListenForWan(env.network, options));
+  return ports;
+}
 
-  KONSUL_ASSIGN_OR_RETURN(const std::optional<gossip::Ports> gossip_ports,
-                          ListenForGossip(env.network, options));
-  KONSUL_ASSIGN_OR_RETURN(std::optional<gossip::Ports> wan_ports,
-                          ListenForWan(env.network, options));
-
-  // Whoever watches the tables ends before they do.
-  state::WatchIndex watches(env.scheduler);
-  state::ChangeLog changes(env.scheduler, options.changes);
-  state::Scopes scopes(env.scheduler);
-  Storage storage(env.scheduler);
-  KONSUL_RETURN_IF_ERROR(storage.Open(env, StorageOptionsOf(options)));
-
+// `options` and `storage` outlive the result.
+server::Options ServerOptionsOf(const Options& options, const ServerPorts& ports,
+                                Storage& storage) {
   server::Options server_options;
   server_options.id = storage.identity().id;
   server_options.cluster = storage.identity().cluster;
   server_options.name = options.name;
   server_options.datacenter = options.datacenter;
-  server_options.address = Advertised(options, rpc_listener->local());
-  if (gossip_ports) server_options.gossip_port = gossip_ports->streams->local().port;
+  server_options.address = Advertised(options, ports.rpc->local());
+  if (ports.gossip) server_options.gossip_port = ports.gossip->streams->local().port;
   server_options.bootstrap_expect = storage.identity().left ? 0 : options.bootstrap_expect;
   server_options.retry_join = options.retry_join;
   server_options.raft = options.raft;
@@ -226,8 +226,184 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
   };
   server_options.level_max = options.level_max;
   server_options.observer = options.observer;
+  return server_options;
+}
+
+// What the API of a server builds on. RunOnce owns all of it.
+struct ServerBase {
+  const env::Env& env;
+  const Options& options;
+  ServerPorts& ports;
+  Storage& storage;
+  server::Server& server;
+  gossip::Driver* pool;  // null: it does not gossip
+  gossip::Handover& servers_by_gossip;
+  state::Scopes& scopes;
+  const api::TaskContext& tasks;
+  api::Runtimes& runtimes;
+};
+
+// The API of a server for clients, client agents and other datacenters. On a fiber; its arguments
+// outlive it.
+class ServerApi {
+ public:
+  ServerApi(const ServerBase& base, Federation& federation, agent::ServerCatalog& catalog,
+            agent::Agent& agent);
+
+  // Starts all fibers, suspends as AwaitEnd does, and ends them.
+  absl::Status Serve(Succession& next);
+
+ private:
+  http2::ServerOptions AgentOptions() const;
+  void Start(rpc::RpcServer& rpc_server, fiber::Group& fibers);
+
+  const ServerBase& base_;
+  const env::Env& env_ = base_.env;
+  const Options& options_ = base_.options;
+  server::Server& server_ = base_.server;
+  api::Node& node_ = base_.runtimes.node();
+  Federation& federation_;
+  agent::Agent& agent_;
+  Namespaces namespaces_{base_.tasks, base_.runtimes.settings(), base_.scopes};
+  const net_api::Routes routes_{node_, features::AllEndpoints()};
+  const Descriptors descriptors_ = ShareOut(options_.descriptors);
+  Frontend frontend_;
+  const http::Handler for_clients_ = frontend_.Logged();
+  const net_api::Router internal_{node_, InternalEndpoints()};
+  http2::Server newcomers_, agents_;
+};
+
+ServerApi::ServerApi(const ServerBase& base, Federation& federation, agent::ServerCatalog& catalog,
+                     agent::Agent& agent)
+    : base_(base),
+      federation_(federation),
+      agent_(agent),
+      frontend_(base.runtimes, options_, routes_.router(), descriptors_.clients,
+                [this, local = routes_.handler()](const http::Request& request) {
+                  return federation_.Handle(request, local);
+                }),
+      newcomers_(env_, AgentOptions(),
+                 [this](const http::Request& request) {
+                   if (request.path == acl::kEnrollPath) return internal_.Handle(request);
+                   return http::Response::Text(
+                       403,
+                       "Permission denied: this agent has no certificate; set "
+                       "auto_encrypt.tls, or cert_file and key_file");
+                 }),
+      agents_(env_, AgentOptions(), [this, &catalog](const http::Request& request) {
+        if (IsInternal(request)) return internal_.Handle(request);
+        http::Response response = for_clients_(request);
+        if (request.path == forward::kLookPath) {
+          response.headers.Set(forward::kRestoredHeader, catalog.restored());
+        }
+        return response;
+      }) {
+  node_.http_load = [this] {
+    api::HttpLoad load = frontend_.load();
+    load.agents = agents_.connection_count();
+    return load;
+  };
+}
+
+http2::ServerOptions ServerApi::AgentOptions() const {
+  http2::ServerOptions out;
+  out.uploads = [this](const http::Request& request) { return routes_.Uploads(request); };
+  out.replies = &node_.replies;
+  out.request_bytes_max = options_.request_bytes_max;
+  out.limits.silence *= options_.timeout_factor;
+  return out;
+}
+
+void ServerApi::Start(rpc::RpcServer& rpc_server, fiber::Group& fibers) {
+  namespaces_.Start(fibers);
+  base_.runtimes.Start(fibers);
+  federation_.Start(rpc_server, AgentOptions(), for_clients_, fibers);
+  features::All::ForEach([&](auto feature) {
+    for (const api::Task task : feature.kTasks)
+      fibers.Spawn(task.name, [this, task] { task.run(base_.tasks); });
+  });
+  if (options_.level_max > 0) fibers.Spawn("mark-level", [this] { base_.storage.MarkLevel(env_); });
+  fibers.Spawn("agent", [this] { agent_.Run(); });
+  fibers.Spawn("discovery", [this] {
+    Discover(
+        env_, options_.find_servers, [&] { return server_.Stats().cluster == ClusterId(); },
+        [&](const std::vector<env::Endpoint>& found) { JoinOneOf(env_, server_, found); });
+  });
+  if (base_.pool != nullptr) {
+    fibers.Spawn("gossip", [this] { base_.pool->Run(*base_.ports.gossip); });
+    fibers.Spawn("gossip-servers", [this] {
+      JoinServers(
+          env_, [&] { return ServersFound{server_.Stats().cluster, server_.GossipOfPeers()}; },
+          *base_.pool, [] {});
+    });
+  }
+  fibers.Spawn("rpc-server", [this, &rpc_server] { (void)rpc_server.Serve(*base_.ports.rpc); });
+  fibers.Spawn("rpc-by-gossip",
+               [this, &rpc_server] { (void)rpc_server.Serve(base_.servers_by_gossip); });
+  frontend_.Start(std::move(base_.ports.clients), [this, &rpc_server](const Options& now) {
+    server_.Configure(now.snapshots);
+    rpc_server.Recheck();
+  });
+}
+
+absl::Status ServerApi::Serve(Succession& next) {
+  // The fibers use all members, so they end first. Links are in a group of their own because the
+  // server's fibers send through them until they end.
+  fiber::Group links(env_.scheduler);
+  const rpc::Options rpc_options = RpcOptionsOf(options_, true);
+  rpc::RpcTransport transport(env_, server_, links, rpc_options);
+  rpc::RpcServer rpc_server(
+      env_, server_, [&](NodeId peer) { transport.PeerIsUp(peer); }, rpc_options);
+  rpc_server.ServeAgents(descriptors_.agents,
+                         [&](const server::Introduction& agent, env::Stream& stream) {
+                           return agents_.Serve(stream, agent.gossip_port == 0 ? "" : agent.name);
+                         });
+  if (options_.signs_agents)
+    rpc_server.ServeEnrollment(
+        [&](const server::Introduction&, env::Stream& stream) { return newcomers_.Serve(stream); });
+  fiber::Group fibers(env_.scheduler);
+  server_.Start(transport, fibers);
+  Start(rpc_server, fibers);
+  const env::Endpoint address = Advertised(options_, base_.ports.rpc->local());
+  env_.logger.Info("server", "serving",
+                   {{"http", HttpPlaces(options_)}, {"rpc", address.ToString()}});
+  if (options_.meter != nullptr) options_.meter->Serves(&node_);
+  if (options_.on_serving) options_.on_serving();
+  const absl::Status status = AwaitEnd(env_, options_, base_.runtimes, server_, base_.storage,
+                                       frontend_, rpc_server, agents_, federation_, next);
+  next.peers = server_.PeerAddresses();
+  // Nobody is to wait for one that does not come back.
+  const bool is_out = base_.storage.identity().left || !IsMember(server_);
+  if (status.ok() && is_out) federation_.Leave();
+  if (status.ok() && base_.pool != nullptr && is_out) (void)base_.pool->Leave();
+  // Handlers first: they wait for the server's fibers.
+  frontend_.Close();
+  agents_.Stop(Instant::Past());
+  newcomers_.Stop(Instant::Past());
+  federation_.Stop(Instant::Past());
+  base_.runtimes.Stop();
+  fibers.Cancel();
+  fibers.Join();
+  links.Cancel();
+  links.Join();
+  if (options_.meter != nullptr) options_.meter->Serves(nullptr);
+  return absl::IsCancelled(status) ? absl::OkStatus() : status;
+}
+
+// As Run, for one identity of the server.
+absl::Status RunOnce(const env::Env& env, const Options& options, Succession& next) {
+  // Ports first: a second server on the same ports must not touch the data.
+  KONSUL_ASSIGN_OR_RETURN(ServerPorts ports, ListenAsServer(env, options));
+
+  // Whoever watches the tables ends before they do.
+  state::WatchIndex watches(env.scheduler);
+  state::ChangeLog changes(env.scheduler, options.changes);
+  state::Scopes scopes(env.scheduler);
+  Storage storage(env.scheduler);
+  KONSUL_RETURN_IF_ERROR(storage.Open(env, StorageOptionsOf(options)));
+
   const std::unique_ptr<server::Server> server = server::Server::Create(
-      env, server_options,
+      env, ServerOptionsOf(options, ports, storage),
       {storage.log(), storage.TakeRecovered(), storage.machine(), storage.snapshots(),
        [&](ClusterId cluster) {
          return server::AwaitRoom(env.scheduler, env.clock, env.logger, "the node file",
@@ -236,9 +412,9 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
 
   gossip::Handover servers_by_gossip(env.scheduler);
   std::unique_ptr<gossip::Driver> pool;
-  if (gossip_ports) {
+  if (ports.gossip) {
     KONSUL_ASSIGN_OR_RETURN(
-        pool, MakeDriver(env, options, *gossip_ports, storage.identity().id, &servers_by_gossip));
+        pool, MakeDriver(env, options, *ports.gossip, storage.identity().id, &servers_by_gossip));
   }
 
   storage.machine().PublishTo(watches);
@@ -257,120 +433,17 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
       node, SettingsOf(node, options, {.store_bytes = [&] { return storage.TableBytes(); }}));
   features::CreateRuntimes(runtimes);
   agent::ServerCatalog catalog(node);
-  Federation federation(node, options, pool.get(), std::move(wan_ports));
+  Federation federation(node, options, pool.get(), std::move(ports.wan));
   KONSUL_RETURN_IF_ERROR(runtimes.Reload(runtimes.settings()));
   agent::Agent agent(
       env, SelfOf(env, options, server::NodeUuid(storage.identity().id), pool.get(), node.tokens),
       catalog, MeansOf(env, options));
   KONSUL_RETURN_IF_ERROR(agent.Load(process.definitions()));
   node.agent = &agent;
-  Namespaces namespaces(tasks, runtimes.settings(), scopes);
 
-  const net_api::Routes routes(node, features::AllEndpoints());
-  const Descriptors descriptors = ShareOut(options.descriptors);
-  Frontend frontend(runtimes, options, routes.router(), descriptors.clients,
-                    [&, local = routes.handler()](const http::Request& request) {
-                      return federation.Handle(request, local);
-                    });
-  http2::ServerOptions agent_options;
-  agent_options.uploads = [&](const http::Request& request) { return routes.Uploads(request); };
-  agent_options.replies = &node.replies;
-  agent_options.request_bytes_max = options.request_bytes_max;
-  agent_options.limits.silence *= options.timeout_factor;
-  const http::Handler for_clients = frontend.Logged();
-  const net_api::Router internal(node, InternalEndpoints());
-  http2::Server newcomers(env, agent_options, [&](const http::Request& request) {
-    if (request.path == acl::kEnrollPath) return internal.Handle(request);
-    return http::Response::Text(403,
-                                "Permission denied: this agent has no certificate; set "
-                                "auto_encrypt.tls, or cert_file and key_file");
-  });
-  http2::Server agents(env, agent_options, [&](const http::Request& request) {
-    if (IsInternal(request)) return internal.Handle(request);
-    http::Response response = for_clients(request);
-    if (request.path == forward::kLookPath) {
-      response.headers.Set(forward::kRestoredHeader, catalog.restored());
-    }
-    return response;
-  });
-
-  node.http_load = [&] {
-    api::HttpLoad load = frontend.load();
-    load.agents = agents.connection_count();
-    return load;
-  };
-
-  absl::Status status;
-  {
-    // The fibers use everything above, so they end first. Links are in a group of their own because
-    // the server's fibers send through them until they end.
-    fiber::Group links(env.scheduler);
-    const rpc::Options rpc_options = RpcOptionsOf(options, true);
-    rpc::RpcTransport transport(env, *server, links, rpc_options);
-    rpc::RpcServer rpc_server(
-        env, *server, [&](NodeId peer) { transport.PeerIsUp(peer); }, rpc_options);
-    rpc_server.ServeAgents(descriptors.agents,
-                           [&](const server::Introduction& agent, env::Stream& stream) {
-                             return agents.Serve(stream, agent.gossip_port == 0 ? "" : agent.name);
-                           });
-    if (options.signs_agents)
-      rpc_server.ServeEnrollment([&](const server::Introduction&, env::Stream& stream) {
-        return newcomers.Serve(stream);
-      });
-    fiber::Group fibers(env.scheduler);
-    server->Start(transport, fibers);
-    namespaces.Start(fibers);
-    runtimes.Start(fibers);
-    federation.Start(rpc_server, agent_options, for_clients, fibers);
-    features::All::ForEach([&](auto feature) {
-      for (const api::Task task : feature.kTasks)
-        fibers.Spawn(task.name, [&, task] { task.run(tasks); });
-    });
-    if (options.level_max > 0) fibers.Spawn("mark-level", [&] { storage.MarkLevel(env); });
-    fibers.Spawn("agent", [&] { agent.Run(); });
-    fibers.Spawn("discovery", [&] {
-      Discover(
-          env, options.find_servers, [&] { return server->Stats().cluster == ClusterId(); },
-          [&](const std::vector<env::Endpoint>& found) { JoinOneOf(env, *server, found); });
-    });
-    if (pool != nullptr) {
-      fibers.Spawn("gossip", [&] { pool->Run(*gossip_ports); });
-      fibers.Spawn("gossip-servers", [&] {
-        JoinServers(
-            env, [&] { return ServersFound{server->Stats().cluster, server->GossipOfPeers()}; },
-            *pool, [] {});
-      });
-    }
-    fibers.Spawn("rpc-server", [&] { (void)rpc_server.Serve(*rpc_listener); });
-    fibers.Spawn("rpc-by-gossip", [&] { (void)rpc_server.Serve(servers_by_gossip); });
-    frontend.Start(std::move(ports), [&](const Options& now) {
-      server->Configure(now.snapshots);
-      rpc_server.Recheck();
-    });
-    env.logger.Info("server", "serving",
-                    {{"http", HttpPlaces(options)}, {"rpc", server_options.address.ToString()}});
-    if (options.meter != nullptr) options.meter->Serves(&node);
-    if (options.on_serving) options.on_serving();
-    status = AwaitEnd(env, options, runtimes, *server, storage, frontend, rpc_server, agents,
-                      federation, next);
-    next.peers = server->PeerAddresses();
-    // Nobody is to wait for one that does not come back.
-    const bool is_out = storage.identity().left || !IsMember(*server);
-    if (status.ok() && is_out) federation.Leave();
-    if (status.ok() && pool != nullptr && is_out) (void)pool->Leave();
-    // Handlers first: they wait for the server's fibers.
-    frontend.Close();
-    agents.Stop(Instant::Past());
-    newcomers.Stop(Instant::Past());
-    federation.Stop(Instant::Past());
-    runtimes.Stop();
-    fibers.Cancel();
-    fibers.Join();
-    links.Cancel();
-    links.Join();
-    if (options.meter != nullptr) options.meter->Serves(nullptr);
-  }
-  return absl::IsCancelled(status) ? absl::OkStatus() : status;
+  const ServerBase base{env,        options,           ports,  storage, *server,
+                        pool.get(), servers_by_gossip, scopes, tasks,   runtimes};
+  return ServerApi(base, federation, catalog, agent).Serve(next);
 }
 
 }  // namespace
