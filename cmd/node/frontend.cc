@@ -205,8 +205,9 @@ void Frontend::Start(ClientPorts ports, std::function<void(const Options&)> on_r
       },
       node_.segments);
   const api::MeshOptions& mesh = options_.mesh;
-  if (mesh.enabled && (!mesh.grpc.empty() || !mesh.grpc_tls.empty()))
+  if (mesh.enabled && (!mesh.grpc.empty() || !mesh.grpc_tls.empty())) {
     grpc_.emplace(node_, options_);
+  }
   Watch(options_.watches);
   if (options_.reload == nullptr) return;
   fibers_.Spawn("reload", [this] {

@@ -1,5 +1,5 @@
 // What handlers may ask about other datacenters. net/wan implements Datacenters, and
-// core/federation Replication; the composition root owns both, and they outlive every request.
+// core/federation Replication; both outlive every request.
 // Names of datacenters are in lower case. Fibers of the node's scheduler only.
 #ifndef KONSUL_CORE_API_FEDERATION_H_
 #define KONSUL_CORE_API_FEDERATION_H_

@@ -1,6 +1,6 @@
 // Counts requests, and notes which keys, services and tokens are in use
-// (docs/reference/api/metering.md). core/tenancy/quota implements it. Owned by the composition
-// root; outlives every request. Fibers of the node's scheduler only; nothing suspends.
+// (docs/reference/api/metering.md). A runtime of core/tenancy/quota implements it, and outlives
+// every request. Fibers of the node's scheduler only; nothing suspends.
 #ifndef KONSUL_CORE_API_METERING_H_
 #define KONSUL_CORE_API_METERING_H_
 

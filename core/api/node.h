@@ -166,8 +166,8 @@ struct Node {
   // For /v1/agent/metrics; only those of the root are read. Runtimes enters each runtime.
   std::vector<MetricSource*> metrics = {};
   TypeSlots<Runtime*> runtimes = {};  // filled by Runtimes
-  const Node* unfiltered =
-      nullptr;  // for a read within a network segment: the node that it filters
+  // Set for a read within a network segment: the node whose tables this one filters.
+  const Node* unfiltered = nullptr;
   // Of an agent that is no server: the name of the one that it asks; empty: there is none.
   std::function<std::string()> asks = [] { return std::string(); };
   // Reads the configuration anew and has it followed; may suspend. The error is fit for a client.

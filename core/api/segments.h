@@ -62,7 +62,7 @@ inline absl::string_view SegmentFingerprint(const Caller& caller) {
 }
 inline bool IsRestricted(const Caller& caller) { return !SegmentFingerprint(caller).empty(); }
 
-// Owned by the composition root; outlives every request. Never suspends.
+// Implemented by a runtime of servers; outlives every request. Never suspends.
 class Segments {
  public:
   explicit Segments(fiber::Scheduler& scheduler) : changed(scheduler) {}
