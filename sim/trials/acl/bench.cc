@@ -9,48 +9,18 @@
 #include "core/api/federation.h"
 #include "core/base/status.h"
 #include "core/base/uuid.h"
-#include "core/features/table_machine.h"
-#include "core/http/uri.h"
-#include "net/api/router.h"
+#include "sim/rig/cluster.h"
+#include "sim/rig/rig.h"
 #include "storage/lmdb/store.h"
 
 namespace konsul::sim::acl_trials {
 namespace {
 
 using state::Table;
-using Visit = std::function<bool(absl::string_view, absl::string_view)>;
 
-class ScriptedTxn final : public state::ReadTxn {
- public:
-  ScriptedTxn(std::unique_ptr<ReadTxn> txn, Script& script)
-      : txn_(std::move(txn)), script_(script) {}
-
-  std::optional<absl::string_view> Get(Table table, absl::string_view key) const override {
-    const auto value = txn_->Get(table, key);
-    return value && table == script_.damaged ? "?" : value;
-  }
-  void Scan(Table table, absl::string_view from, const Visit& visit) const override {
-    txn_->Scan(table, from, [&](absl::string_view key, absl::string_view value) {
-      ++script_.scanned_rows;
-      return visit(key, table == script_.damaged ? "?" : value);
-    });
-  }
-
- private:
-  const std::unique_ptr<ReadTxn> txn_;
-  Script& script_;
-};
-
-struct Replica {
-  std::string Apply(const std::string& command) const {
-    return machine->Apply({{machine->applied() + 1, command}}).value().front();
-  }
-
-  std::unique_ptr<lmdb::Store> store = lmdb::Store::OpenInMemory({.map_bytes = 64 << 20}).value();
-  std::unique_ptr<features::TableMachine> machine = features::TableMachine::Open(*store).value();
-};
-
-absl::Status Unused() { return absl::UnimplementedError("not scripted"); }
+std::unique_ptr<state::TableStore> EmptyTables() {
+  return lmdb::Store::OpenInMemory({.map_bytes = 64 << 20}).value();
+}
 
 api::Endpoints AllEndpoints() {
   api::Endpoints all = {acl::ResolveEndpoint(), acl::EnrollEndpoint()};
@@ -60,55 +30,34 @@ api::Endpoints AllEndpoints() {
   return all;
 }
 
-api::Options OptionsOf(const Setup& setup) {
-  return {.long_reads = {.most = 1, .waiting_time_max = 1ms, .piece_bytes = setup.piece_bytes},
-          .name = "Node1",
-          .acl = setup.acl};
-}
-
-}  // namespace
-
-// The node, and everything around it as the Script says.
-class Bench::Parts final : server::Consensus,
-                           server::Operator,
-                           api::Replication,
-                           state::TableStore {
+// The cluster as the Script says.
+class ScriptedCluster final : public rig::Cluster {
  public:
-  Parts(const env::Env& env, Script& script, const Setup& setup)
-      : watches(env.scheduler),
-        script_(script),
-        changes_(env.scheduler, {}),
-        leader_(setup.follower ? std::make_unique<Replica>() : nullptr),
-        node(env, {*this, *this, *this, watches, changes_, process_}, OptionsOf(setup)),
-        runtime(node, setup.runtime,
-                !setup.acl.enabled ? nullptr
-                : setup.ask        ? acl::MakeAgentResolver(node, setup.ask)
-                                   : acl::MakeServerResolver(node, watches)),
-        router(node, AllEndpoints()) {
-    own_.machine->PublishTo(watches);
-    if (setup.secondary) node.replication = this;
-    script.owns_acls = !setup.secondary;
-    Commit(setup.upgraded ? state::EncodeCommand(state::RaiseLevel{state::kLevelMax}) : "");
-    Follow();
+  ScriptedCluster(const env::Env& env, state::TableStore& store, Script& script, bool follower)
+      : Cluster(env.scheduler, store), env_(env), script_(script) {
+    members.peers.push_back({.member = {.name = "server1"}});
+    if (!follower) return;
+    leader_store_ = EmptyTables();
+    leader_.emplace(env.scheduler, *leader_store_);
   }
 
   std::string Commit(const std::string& command) {
-    if (leader_ == nullptr) return own_.Apply(command);
+    if (!leader_) return Apply(command).value();
     unapplied.push_back(command);
-    return leader_->Apply(command);
+    return leader_->Apply(command).value();
   }
   void Follow() {
-    for (const std::string& command : std::exchange(unapplied, {})) own_.Apply(command);
+    for (const std::string& command : std::exchange(unapplied, {}))
+      KONSUL_CHECK(Apply(command).ok());
   }
 
-  state::WatchIndex watches;
   std::vector<std::string> unapplied;
 
  private:
   absl::Status Reach(Instant deadline) const {
     if (script_.reachable)
-      return script_.latency > 0s ? node.env.Sleep(script_.latency) : node.env.scheduler.Yield();
-    KONSUL_RETURN_IF_ERROR(node.env.scheduler.SleepUntil(deadline));
+      return script_.latency > 0s ? env_.Sleep(script_.latency) : env_.scheduler.Yield();
+    KONSUL_RETURN_IF_ERROR(env_.scheduler.SleepUntil(deadline));
     return absl::UnavailableError("No cluster leader");
   }
 
@@ -124,69 +73,73 @@ class Bench::Parts final : server::Consensus,
                                                 Instant deadline) override {
     if (consistency == server::Consistency::kStale) return server::ReadPoint();
     ++script_.barriers;
-    const Instant begun = node.env.clock.Now();
+    const Instant begun = env_.clock.Now();
     const absl::Status status = Reach(deadline);
     if (status.ok()) Follow();
     if (script_.after_barrier) script_.after_barrier(begun, status.ok());
     KONSUL_RETURN_IF_ERROR(status);
     return server::ReadPoint{.known_leader = true};
   }
-  std::string LeaderAddress() const override { return ""; }
-  std::vector<std::string> PeerAddresses() const override { return {}; }
-
-  absl::StatusOr<server::Membership> Members(bool, Instant) override {
-    return server::Membership{.peers = {{.member = {.name = "server1"}}}};
-  }
   server::ServerStats Stats() const override {
     return {.name = "Node1", .role = script_.leads ? raft::Role::kLeader : raft::Role::kFollower};
   }
   std::vector<std::string> ServersBelow(uint64_t) const override { return script_.old_servers; }
-  absl::Status TransferLeadership(NodeId, Instant) override { return Unused(); }
-  absl::Status AddServer(const raft::Member&, Instant) override { return Unused(); }
-  absl::Status RemoveServer(NodeId, Instant) override { return Unused(); }
-  absl::Status Leave(bool, Instant) override { return Unused(); }
-  absl::StatusOr<Index> TakeSnapshot(Instant) override { return Unused(); }
-  absl::StatusOr<std::unique_ptr<server::SnapshotFile>> OpenSnapshot(Instant) override {
-    return Unused();
-  }
-  absl::StatusOr<std::unique_ptr<server::SnapshotSpool>> SpoolSnapshot() override {
-    return Unused();
-  }
-  absl::Status SweepSnapshots() override { return Unused(); }
-  absl::Status Join(const std::string&, Instant) override { return Unused(); }
 
+  const env::Env env_;
+  Script& script_;
+  std::unique_ptr<state::TableStore> leader_store_;
+  std::optional<rig::Cluster> leader_;  // empty: this node leads
+};
+
+// Of a secondary datacenter.
+class ScriptedReplication final : public api::Replication {
+ public:
+  explicit ScriptedReplication(const Script& script) : script_(script) {}
+
+ private:
   bool OwnsAcls() const override { return script_.owns_acls; }
   bool CatchUp() override { return script_.fetch_replica && script_.fetch_replica(); }
   std::string PortableToken(const std::string& secret) const override { return secret; }
-  absl::StatusOr<std::string> UnderLease(std::string command,
-                                         Replication::Execute execute) override {
+  absl::StatusOr<std::string> UnderLease(std::string command, Execute execute) override {
     return execute(std::move(command));
   }
-  absl::Status CheckRestore() const override { return Unused(); }
+  absl::Status CheckRestore() const override { return rig::Cluster::Unscripted(); }
   bool IsConfigured() const override { return true; }
   std::optional<int64_t> LagOf(absl::string_view, bool) override { return std::nullopt; }
   std::vector<Reading> Readings() override { return {}; }
 
-  std::unique_ptr<state::ReadTxn> Read() override {
-    return std::make_unique<ScriptedTxn>(own_.store->Read(), script_);
-  }
-  std::unique_ptr<state::ReadTxn> Freeze() override { return Read(); }
-  uint64_t CountRows(Table table) override {
-    return own_.store->CountRows(table) + script_.more_rows;
-  }
-  std::unique_ptr<state::WriteTxn> Write() override { return own_.store->Write(); }
-  absl::StatusOr<std::unique_ptr<state::Replacement>> Replace() override { return Unused(); }
+  const Script& script_;
+};
 
-  Script& script_;
-  state::ChangeLog changes_;
-  api::NoProcess process_;
-  Replica own_;
-  const std::unique_ptr<Replica> leader_;  // null: `own_` is the leader's
+}  // namespace
 
- public:
-  api::Node node;
-  acl::Runtime runtime;
-  const net_api::Router router;
+struct Bench::Parts {
+  Parts(const env::Env& env, Script& script, const Setup& setup)
+      : store(env.scheduler, EmptyTables(), script),
+        cluster(env, store.inner(), script, setup.follower),
+        replication(script),
+        rig(env, cluster.Parts(&store),
+            {.node = {.long_reads = {.most = 1,
+                                     .waiting_time_max = 1ms,
+                                     .piece_bytes = setup.piece_bytes},
+                      .name = "Node1",
+                      .acl = setup.acl},
+             .endpoints = AllEndpoints(),
+             .acl = setup.runtime,
+             .ask_servers = setup.ask,
+             .replication = setup.secondary ? &replication : nullptr}) {
+    script.lens = [&script](Table table, absl::string_view, absl::string_view value) {
+      return std::optional<absl::string_view>(table == script.damaged ? "?" : value);
+    };
+    script.owns_acls = !setup.secondary;
+    cluster.Commit(setup.upgraded ? state::EncodeCommand(state::RaiseLevel{state::kLevelMax}) : "");
+    cluster.Follow();
+  }
+
+  rig::MeteredStore store;
+  ScriptedCluster cluster;
+  ScriptedReplication replication;
+  rig::Rig rig;
 };
 
 std::string Uuid(uint64_t number) { return FormatUuid(0xabcdef01'0000'4000, number); }
@@ -213,10 +166,10 @@ Bench::Bench(Machine& machine, const env::Env& env_in, const Setup& setup)
 
 Bench::~Bench() { fibers.Cancel(); }
 
-api::Node& Bench::node() const { return parts_->node; }
-state::WatchIndex& Bench::watches() const { return parts_->watches; }
-void Bench::CatchUp() { parts_->Follow(); }
-bool Bench::lags() const { return !parts_->unapplied.empty(); }
+api::Node& Bench::node() const { return parts_->rig.node; }
+state::WatchIndex& Bench::watches() const { return parts_->cluster.watches; }
+void Bench::CatchUp() { parts_->cluster.Follow(); }
+bool Bench::lags() const { return !parts_->cluster.unapplied.empty(); }
 
 void Bench::Inject(const std::function<void(Host&)>& fault) const {
   machine_.world.After(0ns, [&host = machine_.host, fault] { fault(host); });
@@ -232,7 +185,7 @@ std::vector<std::string> Bench::TakeLog(LogLevel level) {
 }
 
 state::Outcome Bench::Commit(const std::string& command) {
-  return record::Decode<state::Outcome>(parts_->Commit(command)).value();
+  return record::Decode<state::Outcome>(parts_->cluster.Commit(command)).value();
 }
 
 uint64_t Bench::Store(acl::Row row) {
@@ -248,13 +201,12 @@ uint64_t Bench::Remove(Table table, const std::string& key) {
 
 Reply Bench::Send(absl::string_view line, const std::string& body, const Want& want) {
   const std::pair<std::string, std::string> words = absl::StrSplit(line, ' ');
-  http::Request request = http::Request::Make(
-      words.first, words.second.starts_with('/') ? words.second : "/v1/acl/" + words.second, body);
-  KONSUL_CHECK(http::ParseTarget(request.method, request.target, request.path, request.query).ok());
+  http::Request request = rig::Parsed(http::Request::Make(
+      words.first, words.second.starts_with('/') ? words.second : "/v1/acl/" + words.second, body));
   request.headers.Set("X-Consul-Token", secret);
   const std::string shown = absl::StrCat(line.substr(0, 200), " ", body.substr(0, 300));
   run.Note(shown);
-  const http::Response response = parts_->router.Handle(request);
+  const http::Response response = parts_->rig.router.Handle(request);
   Reply reply{.status = response.status, .body = response.body, .parked = response.parked};
   for (bool more = response.stream != nullptr; more;) {
     const auto step = response.stream->Next(reply.body);

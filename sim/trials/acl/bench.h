@@ -15,6 +15,7 @@
 #include "core/acl/runtime.h"
 #include "core/state/command.h"
 #include "sim/checkers/json_match.h"
+#include "sim/rig/metered_store.h"
 #include "sim/trials/acl/trials.h"
 #include "sim/world.h"
 
@@ -59,21 +60,21 @@ struct Setup {
   size_t piece_bytes = 64 << 10;  // api::LongReads::Options
 };
 
-// How the rest of the cluster behaves, and what the node has asked of it.
-struct Script {
+// How the rest of the cluster behaves, and what the node has asked of it. The Meter sees the
+// node's reads, but not those of the state machine.
+struct Script : rig::Meter {
   bool reachable = true;  // false: requests to the leader time out
   bool writable = true;   // false: commands fail
   bool leads = true;
   bool owns_acls = true;
   Duration latency{};
   std::vector<std::string> old_servers;
-  uint64_t more_rows = 0;                            // are counted in each table
   state::Table damaged = state::Table::kNone;        // its rows cannot be decoded
   std::function<void()> before_command;              // runs once
   std::function<void(Instant, bool)> after_barrier;  // with its start and its success
   std::function<bool()> fetch_replica;               // api::Replication::CatchUp
 
-  uint64_t commands = 0, barriers = 0, scanned_rows = 0;
+  uint64_t commands = 0, barriers = 0;
   std::string last_command;
 };
 
@@ -137,7 +138,7 @@ class Bench {
   std::string secret = kManagement;  // of the requests
 
  private:
-  class Parts;
+  struct Parts;
   Machine& machine_;
   std::unique_ptr<Parts> parts_;
 

@@ -18,7 +18,10 @@ namespace konsul::sim::agent_trials {
 class CatalogAccess : Generator {
  public:
   CatalogAccess(TrialRun& run, const env::Env& env, bool acls)
-      : Generator(run), env_(env), acls_(acls), server_(env, acls) {}
+      : Generator(run),
+        env_(env),
+        acls_(acls),
+        server_(env, acls, agent::CatalogServiceEndpoints()) {}
 
   void Run() {
     server_.node().audit = [this](std::string entry) { audit_ = std::move(entry); };
@@ -175,7 +178,7 @@ class CatalogAccess : Generator {
   http::Response Ask(http::Request request) {
     if (foreign_) return *std::exchange(foreign_, {});
     if (std::exchange(garbled_, false)) request.body.resize(request.body.size() / 2);
-    http::Response response = server_.Handle(endpoints_, request);
+    http::Response response = server_.Handle(request);
     bytes_ = response.body.size();
     return response;
   }
@@ -183,7 +186,6 @@ class CatalogAccess : Generator {
   const env::Env env_;
   const bool acls_;
   Server server_;
-  const api::Endpoints endpoints_ = agent::CatalogServiceEndpoints();
   api::AgentTokens tokens_;
   agent::ServerCatalog own_{server_.node()};
   agent::RemoteCatalog client_{

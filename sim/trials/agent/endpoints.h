@@ -17,11 +17,10 @@ namespace konsul::sim::agent_trials {
 
 class Endpoints : Generator {
  public:
-  Endpoints(TrialRun& run, const env::Env& env) : Generator(run), env_(env), server_(env, true) {}
+  Endpoints(TrialRun& run, const env::Env& env)
+      : Generator(run), env_(env), server_(env, true, Routes(), &agent_) {}
 
   void Run() {
-    for (const api::Endpoint& each : agent::CheckEndpoints()) routes_.push_back(each);
-    server_.node().agent = &agent_;
     catalog_.before = [this](const catalog::Register* add, auto*, const auto& token) {
       if (add != nullptr && add->skip_node) Same("api-token", token.value_or("agent"), writer_);
       return env_.Sleep(10ms);
@@ -49,6 +48,12 @@ class Endpoints : Generator {
     std::string token;  // that syncs the check
   };
 
+  static api::Endpoints Routes() {
+    api::Endpoints all = agent::ServiceEndpoints();
+    for (const api::Endpoint& each : agent::CheckEndpoints()) all.push_back(each);
+    return all;
+  }
+
   http::Response Call(const char* method, const std::string& target, int status,
                       const std::string& body = "") {
     http::Request request = http::Request::Make(method, "/v1/agent/" + target, body);
@@ -56,7 +61,7 @@ class Endpoints : Generator {
     request.headers.Set("Accept", accept_);
     request.parked = parked_;
     run_.Note(method, " ", target, " ", body.substr(0, 200), " as ", token_);
-    http::Response response = server_.Handle(routes_, request);
+    http::Response response = server_.Handle(request);
     run_.Expect(response.status == status, "api-status", "expected ", status, ", got ",
                 response.status, " ", response.body);
     return response;
@@ -191,7 +196,6 @@ class Endpoints : Generator {
   Server server_;
   ScriptedCatalog catalog_;
   agent::Agent agent_{env_, {.node = kNode}, catalog_, {}};
-  api::Endpoints routes_ = agent::ServiceEndpoints();
   std::map<std::string, Instance> instances_;  // of "web"
   std::string token_, accept_;                 // of the next request
   std::shared_ptr<http::Parked> parked_;       // likewise

@@ -82,10 +82,11 @@ void Ask(Server& s, const Rows& rows, Query& q) {
 void AskWithFault(Server& s, const Query& q) {
   const uint64_t fault = s.Below(4);
   const bool cuts = fault == 0, hides = fault == 1;
-  const auto node = s.NewNode(
-      {.most = 1, .waiting_time_max = 1ms, .piece_bytes = cuts ? 2 + s.Below(4000) : 1 << 20});
+  const auto other = s.NewRig(
+      {.most = 1, .waiting_time_max = 1ms, .piece_bytes = cuts ? 2 + s.Below(4000) : 1 << 20},
+      q.target);
   std::optional<api::FrozenTables> rival;
-  if (cuts) rival.emplace(node->long_reads, node->store).BecomeLong().IgnoreError();
+  if (cuts) rival.emplace(other->node.long_reads, other->node.store).BecomeLong().IgnoreError();
   std::pair<Table, std::string> broken;
   uint64_t countdown = 1 + s.Below(1 + s.Below(12));
   s.meter.lens = [&](Table table, absl::string_view key, absl::string_view value) {
@@ -97,14 +98,14 @@ void AskWithFault(Server& s, const Query& q) {
   const auto is_right = [&](const Reply& reply) {
     return reply.body == q.reply.body && reply.index == q.reply.index;
   };
-  const Reply reply = s.Ask("GET", q.target, "", q.rights, node.get());
+  const Reply reply = s.Ask("GET", q.target, "", q.rights, other.get());
   s.meter.lens = nullptr;
   // Only the name index shows that a row is missing.
   s.run.Expect(reply.status != 200 || is_right(reply) || (hides && !q.PerService()), "read-fault",
                q.target, " returns ", reply.body, " with ", cuts ? "no read slot" : "a broken row");
   rival.reset();
   if (hides) return;
-  const Reply again = s.Ask("GET", q.target, "", q.rights, node.get());
+  const Reply again = s.Ask("GET", q.target, "", q.rights, other.get());
   s.run.Expect(is_right(again), "read-fault", q.target, " returns ", again.body, " after a fault");
 }
 

@@ -19,6 +19,9 @@
 #include "core/state/level.h"
 #include "core/state/outcome.h"
 #include "sim/checkers/json_match.h"
+#include "sim/rig/cluster.h"
+#include "sim/rig/metered_store.h"
+#include "sim/rig/rig.h"
 #include "sim/trials/trial.h"
 
 namespace konsul::sim::catalog_trials {
@@ -76,28 +79,7 @@ struct Reply {
   Texts permissions;                         // of its audit entry: "service:read web"
 };
 
-// Row counters and faults of the tables.
-struct Meter {
-  // Sees each row that is found. Returns the value that the reader gets; nothing hides the row.
-  std::function<std::optional<absl::string_view>(Table table, absl::string_view key,
-                                                 absl::string_view value)>
-      lens;
-  size_t read = 0, written = 0;  // rows; look-ups that find none count, too
-  size_t busiest_turn = 0;       // most rows read without a suspension
-  size_t open_reads = 0;         // transactions
-};
-
-// The script of consensus. Each hook is optional; an error fails the call.
-struct Cluster {
-  std::function<absl::Status()> on_barrier, on_members;
-  std::function<void()> on_stats;
-  // A result replaces the execution.
-  std::function<std::optional<absl::StatusOr<std::string>>(const std::string&)> on_execute;
-  server::Membership members;
-  server::ServerStats stats;
-};
-
-class Server {
+class Server : private gossip::Pool {
  public:
   struct Setup {
     uint64_t level = state::kLevelMax;
@@ -107,26 +89,26 @@ class Server {
   // Runs `body` with a new server, and reports a finding if it does not return.
   static void Run(TrialRun& run, const Setup& setup, const std::function<void(Server&)>& body);
 
-  virtual ~Server() = default;
-
-  // `node`: one that shares the tables; null: the server's own.
+  // `other`: from NewRig; null: the server's own.
   Reply Ask(const char* method, const std::string& target, std::string body = {},
-            const Rights& rights = {}, api::Node* node = nullptr);
-  // Another API node on the same tables, with empty caches and no secondary index.
-  virtual std::unique_ptr<api::Node> NewNode(const api::LongReads::Options& options) = 0;
+            const Rights& rights = {}, rig::Rig* other = nullptr);
+  // Another API node on the same tables, with empty caches and no secondary index. It routes only a
+  // GET of `target`, because a trial makes hundreds of them.
+  std::unique_ptr<rig::Rig> NewRig(const api::LongReads::Options& limits,
+                                   absl::string_view target = "");
   // Applies a command without the hooks. With `as_restore`, watchers learn only that all changed.
-  virtual absl::StatusOr<std::string> Apply(const std::string& command, bool as_restore) = 0;
+  absl::StatusOr<std::string> Apply(const std::string& command, bool as_restore);
   // Returns why the command was refused, or "".
   template <typename Command>
   std::string Apply(const Command& command) {
     return RefusalIn(Apply(state::EncodeCommand(command), false));
   }
-  virtual uint64_t applied() const = 0;
-  virtual api::Node& node() = 0;
-  virtual state::WatchIndex& watches() = 0;
-  virtual gossip::Pool& pool() = 0;
+  uint64_t applied() const { return cluster.applied().value; }
+  api::Node& node() { return rig_.node; }
+  state::WatchIndex& watches() { return cluster.watches; }
+  gossip::Pool& pool() { return *this; }
   // Delivers a gossip update about another member.
-  virtual void Announce(gossip::State state, const gossip::Profile& profile) = 0;
+  void Announce(gossip::State state, const gossip::Profile& profile);
   Rows ReadRows();
 
   // Random inputs. Names come from small sets (n0 to n3, s0 to s3) and vary in case.
@@ -145,16 +127,33 @@ class Server {
 
   TrialRun& run;
   const env::Env env;
-  Meter meter;
-  Cluster cluster;
-
- protected:
-  Server(TrialRun& run_in, const env::Env& env_in) : run(run_in), env(env_in) {}
-  // Makes `node` resolve every token to `rights`.
-  virtual void Grant(api::Node& node, const Rights& rights) = 0;
+  rig::Meter meter;
 
  private:
+  rig::MeteredStore store_;
+
+ public:
+  rig::Cluster cluster;
+
+ private:
+  Server(TrialRun& run_in, const env::Env& env_in, const Setup& setup);
   std::string RefusalIn(const absl::StatusOr<std::string>& result);
+
+  const gossip::Gossip& gossip() const override { return gossip_; }
+  absl::Status ForceLeave(absl::string_view name, bool prune) override {
+    return gossip_.ForceLeave(env.clock.Now(), name, prune);
+  }
+  absl::StatusOr<size_t> Join(const std::vector<env::Endpoint>&) override {
+    return rig::Cluster::Unscripted();
+  }
+  absl::Status Leave() override { return rig::Cluster::Unscripted(); }
+  std::vector<gossip::KeyAnswer> ChangeKeys(const gossip::KeyRequest&) override { return {}; }
+
+  gossip::Gossip gossip_;
+  uint64_t incarnation_ = 0;
+  std::shared_ptr<const api::Identity> identity_;  // of every token, since the last request
+  rig::Tokens tokens_{[this](absl::string_view) { return identity_; }};
+  rig::Rig rig_;
 };
 
 void QueryTrial(TrialRun& run);

@@ -4,7 +4,6 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "core/acl/policy/rules.h"
 #include "core/state/keys.h"
 #include "core/state/rows.h"
 #include "sim/trials/catalog/server.h"
@@ -12,11 +11,6 @@
 namespace konsul::sim {
 namespace catalog_trials {
 namespace {
-
-struct Token final : api::Identity {
-  bool IsCurrent() const override { return true; }
-  Instant Watch(fiber::Continuation&) const override { return Instant::Never(); }
-};
 
 template <typename Row>
 const Row* Find(const std::map<std::string, Row>& rows, const std::string& key) {
@@ -110,7 +104,7 @@ Rights::Level Rights::Of(absl::string_view name) const {
 }
 
 Rows Server::ReadRows() {
-  const Meter before = std::exchange(meter, {});
+  const rig::Meter before = std::exchange(meter, {});
   Rows rows;
   {
     const auto txn = node().store.Read();
@@ -144,11 +138,8 @@ Rights Server::DrawRights() {
     absl::StrAppend(&rules, i < 4 ? "node \"" : "service \"", name, "\" { policy = \"",
                     level == Rights::kRead ? "read" : "write", "\" }\n");
   }
-  rights.identity = std::make_shared<Token>();
+  rights.identity = rig::IdentityOf("drawn", rules, !limited);
   rights.identity->fingerprint = rules + ".";
-  const auto parsed = std::make_shared<const policy::Rules>(
-      policy::ParseRules(rules, policy::UnknownKeys::kRefused).value());
-  rights.identity->authorizer = policy::Authorizer({{"drawn", parsed}}, !limited);
   return rights;
 }
 

@@ -334,8 +334,8 @@ void CheckPermissions(Server& s, const Rows& rows) {
       if (const Check* old = rows.FindCheck(name, each.id)) need_owner(old->service_id);
     }
   }
-  const auto node =
-      s.NewNode({.waiting_max = 0, .piece_bytes = cut_short ? 2 + s.Below(900) : 1 << 20});
+  const auto other =
+      s.NewRig({.waiting_max = 0, .piece_bytes = cut_short ? 2 + s.Below(900) : 1 << 20});
   const api::Caller caller{.identity = rights.identity, .audited = true};
   size_t nodes_read = 0;
   s.meter.lens = [&](Table table, absl::string_view key, absl::string_view value) {
@@ -344,9 +344,10 @@ void CheckPermissions(Server& s, const Rows& rows) {
   };
   absl::Status status;
   if (!as_operation) {
-    status = removes ? Authorize(caller, *node, removal) : Authorize(caller, *node, entry);
+    status =
+        removes ? Authorize(caller, other->node, removal) : Authorize(caller, other->node, entry);
   } else {
-    status = AuthorizeOperation(s, caller, *node, removes ? &removal : nullptr, entry);
+    status = AuthorizeOperation(s, caller, other->node, removes ? &removal : nullptr, entry);
   }
   s.meter.lens = nullptr;
   if (cut_short && absl::IsResourceExhausted(status)) return;

@@ -20,6 +20,8 @@
 #include "core/federation/options.h"
 #include "core/federation/records.h"
 #include "core/state/command.h"
+#include "sim/rig/cluster.h"
+#include "sim/rig/rig.h"
 #include "sim/trials/federation/tables.h"
 #include "sim/trials/trial.h"
 
@@ -27,6 +29,7 @@ namespace konsul::federation::trial {
 
 using absl::StrCat;
 using absl::Substitute;
+using sim::rig::Parsed;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 using Text = absl::string_view;
@@ -45,9 +48,6 @@ std::string Uuid(uint64_t number);
 std::string Object(Table table, uint64_t number);
 // The secret of the token with this accessor ID.
 std::string SecretOf(Text accessor);
-
-// As a handler receives it.
-http::Request Parsed(http::Request request);
 
 // A request between datacenters. Hooks must not suspend.
 struct Message {
@@ -139,15 +139,13 @@ class Site {
   std::vector<std::string> log;
 
  private:
-  struct Machine;
   class Server;
   std::string Execute(std::string command, bool leased);
   std::string Commit(Text command);
   std::string Session();
 
   Lab& lab_;
-  const uint64_t cluster_;
-  std::unique_ptr<Machine> machine_;
+  sim::rig::Cluster cluster_;
   std::shared_ptr<Server> server_;  // requests keep a stopped one alive
 };
 

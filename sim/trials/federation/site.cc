@@ -4,11 +4,9 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_replace.h"
 #include "core/acl/commands.h"
-#include "core/acl/policy/rules.h"
 #include "core/api/execute.h"
 #include "core/base/check.h"
 #include "core/catalog/node.h"
-#include "core/features/table_machine.h"
 #include "core/federation/feature.h"
 #include "core/federation/runtime.h"
 #include "core/http/await.h"
@@ -24,11 +22,6 @@ namespace konsul::federation::trial {
 namespace {
 
 constexpr Duration kAdminTimeout = 20s;
-
-struct Rights final : api::Identity {
-  bool IsCurrent() const override { return true; }
-  Instant Watch(fiber::Continuation&) const override { return Instant::Never(); }
-};
 
 std::string Quoted(Text json) { return absl::StrReplaceAll(json, {{"'", "\""}}); }
 
@@ -49,68 +42,36 @@ std::string ContentOf(Table table, Text stored, bool& local) {
   return token.description;
 }
 
+api::Endpoints SiteEndpoints() {
+  api::Endpoints all = StatusEndpoints();
+  absl::c_move(SetupEndpoints(), std::back_inserter(all));
+  return all;
+}
+
 }  // namespace
 
-struct Site::Machine {
-  Machine(fiber::Scheduler& scheduler, Tables& tables)
-      : watches(scheduler), changes(scheduler), machine(*features::TableMachine::Open(tables)) {
-    machine->PublishTo(watches);
-  }
-  state::WatchIndex watches;
-  state::ChangeLog changes;
-  std::unique_ptr<features::TableMachine> machine;
-};
-
-// One start of the server, with all that it would get from Raft, the WAN and access control.
-class Site::Server final : server::Consensus,
-                           server::Operator,
-                           api::Datacenters,
-                           api::AccessControl,
-                           Logger {
+// One start of the server, with all that it would get from the WAN and access control.
+class Site::Server final : api::Datacenters, Logger {
  public:
   Server(Site& site, const env::Env& env)
-      : node({env.clock, env.network, env.disk, env.random, env.secrets, env.scheduler, *this},
-             {*this, *this, site.tables, site.machine_->watches, site.machine_->changes, process},
-             {.admin_timeout = kAdminTimeout,
-              .datacenter = site.name,
-              .long_reads = {.most = 8, .waiting_time_max = 50ms, .piece_bytes = 2048},
-              .acl = {.enabled = site.config.acls, .primary_datacenter = site.config.primary}}),
-        fibers(env.scheduler),
-        site_(site) {
-    if (site.config.acls) node.access = this;
-    if (site.config.wan) node.datacenters = this;
-    if (!site.config.replicates) return;
-    runtime.emplace(node, site.machine_->watches, site.config.limits);
-    fibers.Spawn("replication", [this] { runtime->Run(); });
+      : site_(site),
+        rig({env.clock, env.network, env.disk, env.random, env.secrets, env.scheduler, *this},
+            site.cluster_.Parts(),
+            {.node = {.admin_timeout = kAdminTimeout,
+                      .datacenter = site.name,
+                      .long_reads = {.most = 8, .waiting_time_max = 50ms, .piece_bytes = 2048},
+                      .acl = {.enabled = site.config.acls,
+                              .primary_datacenter = site.config.primary}},
+             .endpoints = SiteEndpoints(),
+             .federation =
+                 site.config.replicates ? std::optional(site.config.limits) : std::nullopt,
+             .access = site.config.acls ? &tokens_ : nullptr,
+             .datacenters = site.config.wan ? this : nullptr}),
+        fibers(env.scheduler) {
+    if (site.config.replicates) fibers.Spawn("replication", [this] { rig.federation->Run(); });
   }
-
-  api::NoProcess process;
-  api::Node node;
-  std::optional<Runtime> runtime;
-  std::vector<std::unique_ptr<api::FrozenTables>> hogs;
-  fiber::Group fibers;
 
  private:
-  static absl::Status NoLeader() { return absl::UnavailableError("No cluster leader"); }
-  absl::StatusOr<std::string> Execute(std::string command, Instant) override {
-    KONSUL_RETURN_IF_ERROR(node.env.Sleep(site_.commit_time));
-    if (!site_.quorum) return NoLeader();
-    if (site_.before_commit) site_.before_commit(command);
-    return site_.Commit(command);
-  }
-  absl::StatusOr<server::ReadPoint> ReadBarrier(server::Consistency, Instant) override {
-    ++site_.barriers;
-    if (!site_.quorum) return NoLeader();
-    return server::ReadPoint{.known_leader = true};
-  }
-  server::ServerStats Stats() const override {
-    return {.cluster = ClusterId(site_.cluster_),
-            .role = site_.leads ? raft::Role::kLeader : raft::Role::kFollower,
-            .term = Term(site_.term)};
-  }
-
-  std::vector<std::string> ServersBelow(uint64_t) const override { return {"old"}; }
-
   std::vector<std::string> Others() const override {
     std::vector<std::string> others(site_.lab_.names.begin(), site_.lab_.names.end());
     std::erase(others, site_.name);
@@ -123,14 +84,7 @@ class Site::Server final : server::Consensus,
                                      Instant) override {
     return site_.lab_.Carry(site_.name, name, request);
   }
-
-  absl::StatusOr<std::shared_ptr<const api::Identity>> Resolve(Text secret, Freshness) override {
-    auto rights = std::make_shared<Rights>();
-    rights->authorizer =
-        policy::Authorizer({{"token", std::make_shared<policy::Rules>(*policy::ParseRules(
-                                          secret, policy::UnknownKeys::kRefused))}});
-    return rights;
-  }
+  gossip::Pool* pool() override { return nullptr; }
 
   bool Enabled(LogLevel) const override { return true; }
   void Write(LogLevel level, Text, Text message, absl::Span<const LogField>) override {
@@ -138,34 +92,37 @@ class Site::Server final : server::Consensus,
     site_.lab_.Note(StrCat(site_.name, " logs ", site_.log.back()));
   }
 
-  // Replication calls none of these.
-  std::string LeaderAddress() const override { return ""; }
-  std::vector<std::string> PeerAddresses() const override { return {}; }
-  absl::StatusOr<server::Membership> Members(bool, Instant) override { return NoLeader(); }
-  absl::Status TransferLeadership(NodeId, Instant) override { return NoLeader(); }
-  absl::Status AddServer(const raft::Member&, Instant) override { return NoLeader(); }
-  absl::Status RemoveServer(NodeId, Instant) override { return NoLeader(); }
-  absl::Status Leave(bool, Instant) override { return NoLeader(); }
-  absl::StatusOr<Index> TakeSnapshot(Instant) override { return NoLeader(); }
-  absl::StatusOr<std::unique_ptr<server::SnapshotFile>> OpenSnapshot(Instant) override {
-    return NoLeader();
-  }
-  absl::StatusOr<std::unique_ptr<server::SnapshotSpool>> SpoolSnapshot() override {
-    return NoLeader();
-  }
-  absl::Status SweepSnapshots() override { return NoLeader(); }
-  absl::Status Join(const std::string&, Instant) override { return NoLeader(); }
-  gossip::Pool* pool() override { return nullptr; }
-
   Site& site_;
+  sim::rig::Tokens tokens_{[](Text secret) { return sim::rig::IdentityOf("token", secret); }};
+
+ public:
+  sim::rig::Rig rig;
+  std::vector<std::unique_ptr<api::FrozenTables>> hogs;
+  fiber::Group fibers;
 };
 
 Site::Site(Lab& lab, std::string name_in, Config config_in)
     : name(std::move(name_in)),
       config(std::move(config_in)),
       lab_(lab),
-      cluster_(lab.run.random().Next()),
-      machine_(std::make_unique<Machine>(lab.env.scheduler, tables)) {
+      cluster_(lab.env.scheduler, tables) {
+  const absl::Status no_leader = absl::UnavailableError("No cluster leader");
+  cluster_.old_servers = {"old"};
+  cluster_.stats.cluster = ClusterId(lab.run.random().Next());
+  cluster_.on_stats = [this] {
+    cluster_.stats.role = leads ? raft::Role::kLeader : raft::Role::kFollower;
+    cluster_.stats.term = Term(term);
+  };
+  cluster_.on_barrier = [this, no_leader] {
+    ++barriers;
+    return quorum ? absl::OkStatus() : no_leader;
+  };
+  cluster_.on_execute = [this, no_leader](Text command) -> absl::StatusOr<std::string> {
+    KONSUL_RETURN_IF_ERROR(lab_.env.Sleep(commit_time));
+    if (!quorum) return no_leader;
+    if (before_commit) before_commit(command);
+    return Commit(command);
+  };
   if (config.upgraded) Apply(state::RaiseLevel{state::kLevelMax});
   Restart();
 }
@@ -184,18 +141,10 @@ void Site::Restart() {
 }
 
 http::Response Site::Serve(const http::Request& request) {
-  static const api::Endpoints kEndpoints = [] {
-    api::Endpoints all = StatusEndpoints();
-    absl::c_move(SetupEndpoints(), std::back_inserter(all));
-    return all;
-  }();
   const std::shared_ptr<Server> server = server_;
-  if (absl::StartsWith(request.path, api::kWanPathPrefix)) return server->runtime->Serve(request);
-  const auto endpoint = absl::c_find_if(kEndpoints, [&](const api::Endpoint& each) {
-    return each.method == request.method && each.path == request.path;
-  });
-  KONSUL_CHECK(endpoint != kEndpoints.end(), request.target);
-  http::Response response = api::AnswerTo(*endpoint, server->node, request, "");
+  if (absl::StartsWith(request.path, api::kWanPathPrefix))
+    return server->rig.federation->Serve(request);
+  http::Response response = server->rig.Handle(request);
   http::GatherBody(lab_.env, response, SIZE_MAX).IgnoreError();
   return response;
 }
@@ -243,12 +192,12 @@ Contact Site::Greet(const Contact& contact, int status) {
 }
 
 std::string Site::OwnerOf(const http::Request& request) {
-  return server_->runtime->OwnerOf(request);
+  return server_->rig.federation->OwnerOf(request);
 }
 
-std::string Site::InitialPrimary() { return server_->runtime->InitialPrimary(); }
+std::string Site::InitialPrimary() { return server_->rig.federation->InitialPrimary(); }
 
-api::Replication& Site::replication() { return *server_->runtime; }
+api::Replication& Site::replication() { return *server_->rig.federation; }
 
 double Site::Metric(Text metric) {
   std::optional<double> sum;
@@ -268,14 +217,14 @@ size_t Site::CountLog(Text part) const {
 }
 
 std::string Site::Commit(Text command) {
-  const auto results = machine_->machine->Apply({{Index(index() + 1), command}});
-  KONSUL_CHECK(results.ok(), results.status().ToString());
+  absl::StatusOr<std::string> result = cluster_.Apply(command);
+  KONSUL_CHECK(result.ok(), result.status().ToString());
   if (after_commit) after_commit(command);
-  return results->front();
+  return *std::move(result);
 }
 
 std::string Site::Execute(std::string command, bool leased) {
-  const state::OutcomeOr outcome = leased ? api::ExecuteBytes(server_->node, std::move(command))
+  const state::OutcomeOr outcome = leased ? api::ExecuteBytes(server_->rig.node, std::move(command))
                                           : record::Decode<state::Outcome>(Commit(command));
   if (!outcome.ok()) return std::string(outcome.status().message());
   if (!outcome->error.empty()) return outcome->error;
@@ -347,7 +296,7 @@ Cursor Site::cursor() const {
   return all.empty() ? Cursor() : *record::Decode<Cursor>(all.begin()->second);
 }
 
-uint64_t Site::index() const { return machine_->machine->applied().value; }
+uint64_t Site::index() const { return cluster_.applied().value; }
 
 void Site::Reconfigure(absl::FunctionRef<void(Settings&)> change) {
   Settings next = settings();
@@ -375,7 +324,7 @@ void Site::Restore(Text snapshot) {
 }
 
 void Site::SetBusy(bool busy) {
-  api::LongReads& reads = server_->node.long_reads;
+  api::LongReads& reads = server_->rig.node.long_reads;
   if (!busy) server_->hogs.clear();
   while (busy && reads.open() < reads.options().most) {
     server_->hogs.push_back(std::make_unique<api::FrozenTables>(reads, tables));

@@ -3,9 +3,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
-#include "core/base/check.h"
 #include "core/base/status.h"
-#include "core/http/uri.h"
 #include "sim/trials/federation/lab.h"
 #include "sim/trials/federation/setup_model.h"
 #include "sim/world.h"
@@ -36,11 +34,6 @@ std::string Uuid(uint64_t number) {
 std::string Object(Table table, uint64_t number) { return static_cast<char>(table) + Uuid(number); }
 
 std::string SecretOf(Text accessor) { return StrCat("b", accessor.substr(1)); }
-
-http::Request Parsed(http::Request request) {
-  KONSUL_CHECK(http::ParseTarget(request.method, request.target, request.path, request.query).ok());
-  return request;
-}
 
 std::optional<Pull> Message::pull() const {
   return Decoded<Pull>(request.path == kPullPath, request.body);
