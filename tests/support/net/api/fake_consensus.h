@@ -3,33 +3,29 @@
 #ifndef KONSUL_TESTS_SUPPORT_NET_API_FAKE_CONSENSUS_H_
 #define KONSUL_TESTS_SUPPORT_NET_API_FAKE_CONSENSUS_H_
 
-#include <memory>
 #include <string>
 #include <vector>
 
 #include "core/base/check.h"
-#include "core/features/table_machine.h"
 #include "core/fiber/scheduler.h"
-#include "core/server/consensus.h"
+#include "sim/rig/cluster.h"
 #include "tests/support/core/state/memory_store.h"
 
 namespace konsul::net_api {
 
-class FakeConsensus : public server::Consensus {
+class FakeConsensus : public sim::rig::Cluster {
  public:
   FakeConsensus(fiber::Scheduler& scheduler, state::MemoryStore& store)
-      : scheduler_(scheduler), store_(store), machine_(*features::TableMachine::Open(store)) {
+      : Cluster(scheduler, store), scheduler_(scheduler), store_(store) {
     // As in a real log, the first entry is the first leader's own.
-    KONSUL_CHECK(machine_->Apply({{Index(1), ""}}).ok());
+    KONSUL_CHECK(Apply("").ok());
   }
 
   absl::StatusOr<std::string> Execute(std::string command, Instant deadline) override {
     last_deadline = deadline;
     if (absl::Status status = GiveWay(); !status.ok()) return status;
     if (!failure.ok()) return failure;
-    const auto results = machine_->Apply({{machine_->applied() + 1, command}});
-    if (!results.ok()) return results.status();
-    return results->front();
+    return Apply(command);
   }
 
   absl::StatusOr<server::ReadPoint> ReadBarrier(server::Consistency consistency,
@@ -46,9 +42,6 @@ class FakeConsensus : public server::Consensus {
   std::string LeaderAddress() const override { return leader; }
   std::vector<std::string> PeerAddresses() const override { return peers; }
 
-  Index applied() const { return machine_->applied(); }
-  features::TableMachine& machine() { return *machine_; }
-
   std::string leader = "127.0.0.1:8300";
   std::vector<std::string> peers = {"127.0.0.1:8300", "127.0.0.2:8300"};
   Duration last_contact{}, age{};
@@ -64,7 +57,6 @@ class FakeConsensus : public server::Consensus {
 
   fiber::Scheduler& scheduler_;
   state::MemoryStore& store_;
-  std::unique_ptr<features::TableMachine> machine_;
 };
 
 }  // namespace konsul::net_api

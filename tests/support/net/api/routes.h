@@ -19,6 +19,7 @@
 #include "core/state/change_log.h"
 #include "gtest/gtest.h"
 #include "net/api/routes.h"
+#include "sim/rig/rig.h"
 #include "tests/support/net/api/fake_consensus.h"
 #include "tests/support/net/api/fake_operator.h"
 #include "tests/support/net/api/fake_process.h"
@@ -47,9 +48,6 @@ inline std::map<std::string, std::vector<std::string>> PathsOf(const Router& rou
 class RoutesTest : public ::testing::Test {
  protected:
   RoutesTest() {
-    node_.agent = &agent_;
-    consensus_.machine().PublishTo(watches_);
-    node_.catalog_index = &catalog_index_;
     node_.http_load = [] {
       return api::HttpLoad{
           .connections = 3, .parked = 2, .agents = 4, .accepted = 5, .requests = 7};
@@ -136,13 +134,16 @@ class RoutesTest : public ::testing::Test {
   http::MemoryNetwork network_{scheduler_};
   http::NoDisk disk_;
   env::SeededSecrets secrets_{env::Random(1)};
-  state::WatchIndex watches_{scheduler_};
-  state::ChangeLog changes_{scheduler_, {}};
-  api::Node node_{
+  state::WatchIndex& watches_ = consensus_.watches;
+  state::ChangeLog& changes_ = consensus_.changes;
+  sim::rig::Rig rig_{
       env::Env{clock_, network_, disk_, env::Random(1), secrets_, scheduler_, NullLogger()},
       {consensus_, cluster_, store_, watches_, changes_, process_},
-      {.long_reads = {.most = 2, .piece_bytes = 64}}};
-  catalog::SecondaryIndex catalog_index_{node_, watches_};
+      {.node = {.long_reads = {.most = 2, .piece_bytes = 64}},
+       .catalog_index = true,
+       .agent = &agent_}};
+  api::Node& node_ = rig_.node;
+  catalog::SecondaryIndex& catalog_index_ = *rig_.catalog_index;
   // Nobody runs it: it has what is registered, and tells nobody.
   wal::MemoryDisk agent_disk_;
   agent::ServerCatalog catalog_{node_};
