@@ -1,13 +1,24 @@
 #include "sim/rig/rig.h"
 
+#include <type_traits>
+#include <utility>
+
 #include "core/acl/policy/rules.h"
 #include "core/base/check.h"
 #include "core/catalog/secondary_index.h"
+#include "core/features/features.h"
 #include "core/federation/runtime.h"
 #include "core/http/uri.h"
 
 namespace konsul::sim::rig {
 namespace {
+
+// Their runtimes change how the requests of other features are served, so each test chooses.
+template <typename Feature>
+constexpr bool kOptional =
+    std::is_same_v<Feature, acl::Feature> || std::is_same_v<Feature, browse::Feature> ||
+    std::is_same_v<Feature, catalog::Feature> || std::is_same_v<Feature, federation::Feature> ||
+    std::is_same_v<Feature, quota::Feature> || std::is_same_v<Feature, segment::Feature>;
 
 struct FixedIdentity final : api::Identity {
   bool IsCurrent() const override { return true; }
@@ -18,31 +29,22 @@ struct FixedIdentity final : api::Identity {
 
 Rig::Rig(const env::Env& env, const api::Node::Parts& parts, Options options)
     : node(env, parts, options.node), router(node, std::move(options.endpoints)) {
-  Wire(options, parts.watches);
-}
-
-Rig::~Rig() = default;
-
-void Rig::Wire(const Options& options, state::WatchIndex& watches) {
   node.agent = options.agent;
   node.access = options.access;
   node.pool = options.pool;
   node.datacenters = options.datacenters;
-  if (options.catalog_index) {
-    catalog_index = std::make_unique<catalog::SecondaryIndex>(node, watches);
-    node.catalog_index = catalog_index.get();
-  }
-  // The ACL and federation runtimes enter themselves in the node.
+  if (options.catalog_index) runtimes.Add<catalog::SecondaryIndex>(parts.watches);
   if (options.acl) {
-    acl = std::make_unique<acl::Runtime>(node, *options.acl,
-                                         !node.options.acl.enabled ? nullptr
-                                         : options.ask_servers
-                                             ? acl::MakeAgentResolver(node, options.ask_servers)
-                                             : acl::MakeServerResolver(node, watches));
+    runtimes.Add<acl::Runtime>(*options.acl, !node.options.acl.enabled ? nullptr
+                                             : options.ask_servers
+                                                 ? acl::MakeAgentResolver(node, options.ask_servers)
+                                                 : acl::MakeServerResolver(node, parts.watches));
   }
   node.replication = options.replication;
-  if (options.federation)
-    federation = std::make_unique<federation::Runtime>(node, watches, *options.federation);
+  if (options.federation) runtimes.Add<federation::Runtime>(parts.watches, *options.federation);
+  features::All::ForEach([&]<typename Feature>(Feature) {
+    if constexpr (!kOptional<Feature>) runtimes.Create(Feature::kRuntime);
+  });
 }
 
 http::Response Rig::Handle(const http::Request& request) const {

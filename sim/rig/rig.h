@@ -1,4 +1,4 @@
-// The single-node rig of trials and unit tests: a real api::Node with the feature runtimes and
+// The single-node rig of trials and unit tests: a real api::Node with feature runtimes, and the
 // endpoints that its options select. See docs/development/trials.md. Fibers of one scheduler only.
 #ifndef KONSUL_SIM_RIG_RIG_H_
 #define KONSUL_SIM_RIG_RIG_H_
@@ -10,12 +10,9 @@
 
 #include "core/acl/runtime.h"
 #include "core/api/node.h"
+#include "core/api/runtimes.h"
 #include "core/federation/options.h"
 #include "net/api/router.h"
-
-namespace konsul::federation {
-class Runtime;
-}
 
 namespace konsul::sim::rig {
 
@@ -24,7 +21,8 @@ struct Options {
   api::Options node = {};
   api::Endpoints endpoints = {};
 
-  // Real runtimes, which the rig owns. It starts none of their fibers.
+  // The runtimes that other features' requests pass through. The rest are always created. The rig
+  // starts none of their fibers.
   bool catalog_index = false;
   std::optional<acl::Runtime::Options> acl = {};
   acl::Ask ask_servers = nullptr;  // not null: `acl` resolves tokens as on a client agent
@@ -40,24 +38,15 @@ struct Options {
 // Outlives its requests and the fibers of its runtimes.
 class Rig {
  public:
-  // `parts` outlive it; Cluster::Parts makes them. No command may be applied after a rig with a
-  // catalog index is destroyed.
+  // `parts` outlive it; Cluster::Parts makes them.
   Rig(const env::Env& env, const api::Node::Parts& parts, Options options);
-  ~Rig();
 
   // Takes a Parsed request, and aborts if it has no endpoint. Suspends as the handler does.
   http::Response Handle(const http::Request& request) const;
 
   api::Node node;
-  // Null unless selected.
-  std::unique_ptr<catalog::SecondaryIndex> catalog_index;
-  std::unique_ptr<acl::Runtime> acl;
-  std::unique_ptr<federation::Runtime> federation;
+  api::Runtimes runtimes{node};  // a test may add those that the options do not cover
   const net_api::Router router;
-
- private:
-  // Constructs the runtimes and sets the feature pointers of `node`.
-  void Wire(const Options& options, state::WatchIndex& watches);
 };
 
 // The request with its path and query, as a handler receives it. Aborts on a malformed target.

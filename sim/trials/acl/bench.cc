@@ -106,7 +106,6 @@ class ScriptedReplication final : public api::Replication {
   absl::Status CheckRestore() const override { return rig::Cluster::Unscripted(); }
   bool IsConfigured() const override { return true; }
   std::optional<int64_t> LagOf(absl::string_view, bool) override { return std::nullopt; }
-  std::vector<Reading> Readings() override { return {}; }
 
   const Script& script_;
 };

@@ -107,7 +107,7 @@ class Bench {
   void Sleep(Duration time) const {
     if (time > 0s) env.Sleep(time).IgnoreError();
   }
-  void StartBackground() { node().acl->Start(fibers); }
+  void StartBackground() { acl::Runtime::Of(node()).Start(fibers); }
   // Runs `fault` outside the host's fibers. Suspends for a microsecond.
   void Inject(const std::function<void(Host&)>& fault) const;
   // The lines at this level or above since the last call.

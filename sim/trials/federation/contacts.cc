@@ -161,7 +161,7 @@ void Lag(Lab& lab) {
   std::vector<Stream> streams = {{"kv:m/", "a"}, {"kv:s/", "a"}, {"kv:s/", "c"}};
   Site& site = lab.Add("b");
   const Instant started = lab.now();
-  lab.Require(!site.replication().LagOf("", true) && site.replication().Readings().empty(),
+  lab.Require(!site.replication().LagOf("", true) && site.Readings().empty(),
               "no lag and no metrics without replication");
   site.leads = false;
   lab.names = {"a", "b", "c"};

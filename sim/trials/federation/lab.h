@@ -97,6 +97,7 @@ class Site {
   std::string OwnerOf(const http::Request& request);
   std::string InitialPrimary();
   api::Replication& replication();
+  std::vector<api::Reading> Readings();
   // The sum of a metric's series; -1 without any.
   double Metric(Text name);
   size_t CountLog(Text part) const;

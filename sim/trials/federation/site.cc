@@ -68,8 +68,9 @@ class Site::Server final : api::Datacenters, Logger {
              .access = site.config.acls ? &tokens_ : nullptr,
              .datacenters = site.config.wan ? this : nullptr}),
         fibers(env.scheduler) {
-    if (site.config.replicates) fibers.Spawn("replication", [this] { rig.federation->Run(); });
+    if (site.config.replicates) fibers.Spawn("replication", [this] { runtime().Run(); });
   }
+  Runtime& runtime() const { return rig.node.Get<Runtime>(); }
 
  private:
   std::vector<std::string> Others() const override {
@@ -142,8 +143,7 @@ void Site::Restart() {
 
 http::Response Site::Serve(const http::Request& request) {
   const std::shared_ptr<Server> server = server_;
-  if (absl::StartsWith(request.path, api::kWanPathPrefix))
-    return server->rig.federation->Serve(request);
+  if (absl::StartsWith(request.path, api::kWanPathPrefix)) return server->runtime().Serve(request);
   http::Response response = server->rig.Handle(request);
   http::GatherBody(lab_.env, response, SIZE_MAX).IgnoreError();
   return response;
@@ -192,18 +192,20 @@ Contact Site::Greet(const Contact& contact, int status) {
 }
 
 std::string Site::OwnerOf(const http::Request& request) {
-  return server_->rig.federation->OwnerOf(request);
+  return server_->runtime().OwnerOf(request);
 }
 
-std::string Site::InitialPrimary() { return server_->rig.federation->InitialPrimary(); }
+std::string Site::InitialPrimary() { return server_->runtime().InitialPrimary(); }
 
-api::Replication& Site::replication() { return *server_->rig.federation; }
+api::Replication& Site::replication() { return server_->runtime(); }
+
+std::vector<api::Reading> Site::Readings() { return server_->runtime().Readings(); }
 
 double Site::Metric(Text metric) {
   std::optional<double> sum;
   std::set<Text> seen;
   Text last;
-  for (const api::Replication::Reading& each : replication().Readings()) {
+  for (const api::Reading& each : Readings()) {
     lab_.Require(seen.insert(each.name).second || each.name == last, "adjacent series of a metric");
     last = each.name;
     if (each.name == StrCat("konsul_", metric)) sum = sum.value_or(0) + each.value;

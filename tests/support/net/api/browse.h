@@ -10,8 +10,10 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "core/acl/feature.h"
 #include "core/acl/resolver.h"
 #include "core/acl/runtime.h"
+#include "core/browse/feature.h"
 #include "core/browse/summaries.h"
 #include "core/http/uri.h"
 #include "core/state/command.h"
@@ -29,6 +31,8 @@ class BrowseTest : public RoutesTest {
 
   BrowseTest() {
     node_.options.acl = {.enabled = true, .default_deny = true, .initial_management = "root"};
+    runtimes_.Create(acl::Feature::kRuntime);
+    runtimes_.Create(browse::Feature::kRuntime);
     const std::string raise = state::EncodeCommand(state::RaiseLevel{state::kLevelSecurity});
     EXPECT_TRUE(consensus_.machine().Apply({{consensus_.applied() + 1, raise}}).ok());
     consensus_.machine().RecordIn(changes_);
@@ -116,8 +120,6 @@ class BrowseTest : public RoutesTest {
     return Ask(ask + "&index=" + IndexOf(ask));
   }
 
-  acl::Runtime runtime_{node_, {}, acl::MakeServerResolver(node_, watches_)};
-  browse::Summaries summaries_{node_, watches_};
   std::string next_;
   int policies_ = 0;
 };

@@ -13,7 +13,6 @@
 #include "core/agent/agent.h"
 #include "core/agent/server_catalog.h"
 #include "core/api/node.h"
-#include "core/catalog/secondary_index.h"
 #include "core/features/endpoints.h"
 #include "core/http/uri.h"
 #include "core/state/change_log.h"
@@ -143,7 +142,7 @@ class RoutesTest : public ::testing::Test {
        .catalog_index = true,
        .agent = &agent_}};
   api::Node& node_ = rig_.node;
-  catalog::SecondaryIndex& catalog_index_ = *rig_.catalog_index;
+  api::Runtimes& runtimes_ = rig_.runtimes;
   // Nobody runs it: it has what is registered, and tells nobody.
   wal::MemoryDisk agent_disk_;
   agent::ServerCatalog catalog_{node_};
