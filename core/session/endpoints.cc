@@ -179,7 +179,8 @@ Answer CreateSession(Call& call) {
   session.lock_delay = std::clamp(session.lock_delay, Duration::zero(), kLockDelayMax);
   if (absl::EqualsIgnoreCase(session.node, asked) &&
       call.caller.Allows(api::Resource::kSession, asked, api::Access::kWrite)) {
-    KONSUL_RETURN_IF_ERROR(AwaitNode(call.node, session));
+    // A namespace sees the checks of a node only once it has a session or service there.
+    KONSUL_RETURN_IF_ERROR(AwaitNode(call.node.root, session));
   }
   session.id = call.node.ids.NewUuid();
   KONSUL_RETURN_IF_ERROR(api::Execute(call, Create{session}).status());

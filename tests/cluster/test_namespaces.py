@@ -1,14 +1,16 @@
 """Namespaces on real servers: the same behaviour as the default one, quotas, deletion and restores."""
 
 import base64
+import http.client
 import json
 import pathlib
 import random
 import re
+import select
 import unittest
 
 from acl_support import AclTest, Client, next_event
-from harness import wait_until
+from harness import DEADLINE, HTTP_PORT, wait_until
 
 UUID = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 
@@ -211,6 +213,17 @@ class Namespaces(AclTest):
         self.assertEqual(len(self.api.get("/v1/query/q/execute?ns=team")["Nodes"]), 1)
         self.register("default", Check={"Name": "alive", "Status": "critical"})
         self.assertEqual(self.api.get("/v1/kv/?keys&ns=team"), ["large"])
+
+    def test_the_first_session_on_an_agent_does_not_wait_for_its_node(self):
+        self.create("team")
+        wait_until("the server to register itself", lambda: self.api.get("/v1/health/node/n1"))
+        connection = http.client.HTTPConnection(self.server.host, HTTP_PORT, timeout=DEADLINE)
+        self.addCleanup(connection.close)
+        connection.request("PUT", "/v1/session/create?ns=team")
+        while not select.select([connection.sock], [], [], 0.01)[0]:
+            self.assertEqual(self.server.api.metrics()["konsul_blocking_queries"], 0)
+        self.assertEqual(connection.getresponse().status, 200)
+        self.assertEqual(self.api.get("/v1/session/list?ns=team")[0]["NodeChecks"], ["serfHealth"])
 
     def test_sessions_expire(self):
         self.server.stop()
