@@ -2,15 +2,19 @@
 
 import base64
 import concurrent.futures
+import http.client
 import json
 import random
+import select
+import signal
 import threading
+import time
 import unittest
 from typing import Any
 
 from acl_support import Client
 from federated import DR, FederationTest
-from harness import Api, wait_until
+from harness import DEADLINE, HTTP_PORT, Api, wait_until
 from secured import configure
 
 APP = "/v1/schema?prefix=app/"
@@ -19,6 +23,9 @@ PORT = {"type": "object", "required": ["port"], "additionalProperties": False,
 GOOD, BAD = '{"port": 80}', '{"port": "80"}'
 REASON = ('Schema violation: key "app/a" does not satisfy version 1 of the schema for prefix "app/": '
           "/port: must be an integer, not a string")
+INTEGERS = {"type": "array", "items": {"type": "integer"}}
+LARGE = json.dumps([0] * 250_000, separators=(",", ":")).encode()
+VALIDATION_SECONDS, VALIDATED_AT_ONCE = 10, 4
 
 
 def operation(verb: str, key: str, value: str = "", **more: object) -> dict[str, Any]:
@@ -129,19 +136,53 @@ class Schemas(FederationTest):
 
     def test_many_large_values_at_once(self) -> None:
         root = self.datacenter("dc1")
-        root.put(APP, {"type": "array", "items": {"type": "integer"}})
-        value = json.dumps([0] * 250_000, separators=(",", ":"))
+        root.put(APP, INTEGERS)
 
-        def check(number: int) -> int:
+        def check(number: int) -> bytes:
+            """On a slow machine, the server refuses those that it cannot validate in time."""
             api = Api(root.node.host)
             self.addCleanup(api.close)
-            return api.request("PUT", f"/v1/schema/check/app/{number}", value, root.headers).status
+            while (reply := api.request("PUT", f"/v1/schema/check/app/{number}", LARGE)).status == 429:
+                time.sleep(int(reply.headers["Retry-After"]))
+            return reply.body
 
         with concurrent.futures.ThreadPoolExecutor(96) as pool:
-            self.assertEqual(set(pool.map(check, range(96))), {200})
+            self.assertEqual(set(pool.map(check, range(96))), {b'{"Valid":true,"Violations":[]}'})
         with open(f"/proc/{root.node.process.pid}/status", encoding="ascii") as status:
             peak_kb = int(next(line for line in status if line.startswith("VmHWM")).split()[1])
         self.assertLess(peak_kb, 400_000)
+
+    def test_large_values_that_time_out_behind_others_get_429(self) -> None:
+        root = self.datacenter("dc1")
+        root.put(APP, INTEGERS)
+        checks = [f"/v1/schema/check/app/{number}" for number in range(96)]
+        writes = [f"/v1/kv/app/{number}" for number in range(4)]
+        connections = {}
+        for path in checks + writes:
+            connections[path] = http.client.HTTPConnection(root.node.host, HTTP_PORT, timeout=DEADLINE)
+            self.addCleanup(connections[path].close)
+            connections[path].request("PUT", path, LARGE[:-1], {"Content-Length": str(len(LARGE))})
+
+        def responded() -> int:
+            return len(select.select([each.sock for each in connections.values()], [], [], 0)[0])
+
+        # The writes queue behind the checks, so that none is in Raft when the server pauses.
+        for paths in (checks, writes):
+            for path in paths:
+                connections[path].send(LARGE[-1:])
+            wanted = responded() + VALIDATED_AT_ONCE + 1
+            wait_until("the server to validate", lambda wanted=wanted: responded() >= wanted)
+        root.node.signal(signal.SIGSTOP)
+        time.sleep(VALIDATION_SECONDS)
+        root.node.signal(signal.SIGCONT)
+        results = {}
+        for path, connection in connections.items():
+            reply = connection.getresponse()
+            results[path] = (reply.status, reply.headers["Retry-After"], reply.read().decode())
+        refusal = (429, "1", "Too many large values are being validated on this server; try again")
+        self.assertEqual({results[path] for path in checks if results[path][0] != 200}, {refusal})
+        self.assertEqual({results[path] for path in writes}, {refusal})
+        self.assertEqual(root.tree("app/"), {})
 
     def test_permissions(self) -> None:
         node = self.secured()

@@ -21,8 +21,9 @@ constexpr uint64_t kWorkMax = 10'000'000;  // for one value and schema
 constexpr size_t kBytesPerWork = 8;        // of rows that take as long to read as one unit
 constexpr size_t kCacheBytesMax = 64 << 20;
 constexpr size_t kFieldBytesMax = 512;
-// A parsed value can take twelve times its size, and is kept while other fibers run.
-constexpr size_t kLargeValueBytes = 16 << 10, kLargeValuesMax = 16;
+// A parsed value can take twelve times its size, and is kept while other fibers run. They share
+// one thread: with many at once, all of them could time out and none finish.
+constexpr size_t kLargeValueBytes = 16 << 10, kLargeValuesMax = 4;
 
 // What the namespaces of a server share.
 struct Runtime final : api::Runtime {
@@ -41,6 +42,7 @@ struct Runtime final : api::Runtime {
 
   bool used = false;        // a node without schemas has none of their metrics
   size_t large_values = 0;  // that are being validated
+  uint64_t large_values_begun = 0;
   fiber::Condition finished;
   std::map<std::string, jsonschema::Schema, std::less<>> compiled;  // by text
   size_t bytes = 0;
@@ -54,6 +56,11 @@ Runtime& UseRuntime(api::Node& node) {
 }
 
 absl::Status TimedOut() { return absl::DeadlineExceededError("Schema validation timed out"); }
+
+absl::Status Overloaded() {
+  return absl::ResourceExhaustedError(
+      "Too many large values are being validated on this server; try again");
+}
 
 bool HasSchemas(api::Node& node) {
   if (node.scope == 0) return node.store.CountRows(Schema::kTable) > 0;
@@ -106,17 +113,23 @@ absl::Status Checker::CheckAgainst(const Current& schema, absl::string_view key,
   const absl::StatusOr<jsonschema::Schema> compiled = Compile(schema.text);
   Runtime& runtime = UseRuntime(node_);
   const bool large = value.size() > kLargeValueBytes;
+  const bool busy = runtime.large_values > 0;
+  const uint64_t begun = runtime.large_values_begun;
   if (large) {
     const auto has_room = [&] { return runtime.large_values < kLargeValuesMax; };
     const absl::Status room = runtime.finished.Await(has_room, deadline_);
-    if (!room.ok()) return absl::IsDeadlineExceeded(room) ? TimedOut() : room;
+    if (!room.ok()) return absl::IsDeadlineExceeded(room) ? Overloaded() : room;
     ++runtime.large_values;
+    ++runtime.large_values_begun;
   }
   absl::StatusOr<std::vector<jsonschema::Violation>> found =
       compiled.ok() ? compiled->ValidateText(value, MakeLimits()) : compiled.status();
   if (large) {
     --runtime.large_values;
     runtime.finished.NotifyAll();
+    // Other values took part of its time, so a later attempt may succeed.
+    const bool shared = busy || runtime.large_values_begun != begun + 1;
+    if (shared && absl::IsDeadlineExceeded(found.status())) return Overloaded();
   }
   // Fails closed, also for a schema that only another version of the program can compile.
   if (absl::IsOutOfRange(found.status()) || absl::IsInvalidArgument(found.status())) {
@@ -169,8 +182,9 @@ absl::StatusOr<state::Outcome> ExecuteChecked(
       Checker checker(node, tables, deadline);
       const absl::Status valid = check(checker);
       KONSUL_RETURN_IF_ERROR(tables.status());
+      if (absl::IsDeadlineExceeded(valid) || absl::IsResourceExhausted(valid)) return valid;
       // The schema may have been relaxed since the last entry that this server has applied.
-      if (!valid.ok() && first && !absl::IsDeadlineExceeded(valid)) continue;
+      if (!valid.ok() && first) continue;
       validated = checker.validated();
       if (validated != 0 && absl::IsInvalidArgument(valid)) ++UseRuntime(node).invalid;
       KONSUL_RETURN_IF_ERROR(valid);
