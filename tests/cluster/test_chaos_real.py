@@ -26,19 +26,22 @@ def kill(restart=(), **body):
     return fault("PodChaos", {"restart": {"after": "300ms", **dict(restart)}}, action="pod-kill", **body)
 
 
-def machine_state():
-    return (pathlib.Path("/proc/self/mountinfo").read_text().count("size="),
+def machine_state(directory):
+    """Mount points and network interfaces, except the mounts of tests that run at the same time."""
+    directory = os.path.realpath(directory)
+    mounts = [line.split()[4] for line in pathlib.Path("/proc/self/mountinfo").read_text().splitlines()]
+    return (sorted(path for path in mounts if "/konsul-test-" not in path or path.startswith(directory)),
             sorted(os.listdir("/sys/class/net")))
 
 
 class Started(ChaosTest):
     def setUp(self):
         super().setUp()
-        self.before = machine_state()
+        self.before = machine_state(self.directory)
 
     def assert_nothing_is_left(self):
         wait_until("all processes to end", lambda: not processes_using(self.directory))
-        self.assertEqual(machine_state(), self.before)
+        self.assertEqual(machine_state(self.directory), self.before)
         self.assertEqual(list(self.results.glob("data/*")), [])
 
     def start_long_run(self, **popen):
