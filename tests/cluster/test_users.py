@@ -39,6 +39,9 @@ class UserTest(test_roles.RoleTest):
         self.role("dev")
         self.assign("dev", AuthMethod="corp", Group="dev")
         self.alice = self.login("alice")
+        # A leader syncs within a second of its election. This sync replaces or follows that one, which
+        # could otherwise take a change to the directory before the test's own sync does.
+        self.root.put("/v1/acl/sync/corp")
 
     def configure(self, name: str = "corp", method: dict | None = None, **config: object) -> None:
         self.root.put("/v1/acl/auth-method", {"Name": name, "Type": "ldap", **(method or {}), "Config": {
@@ -130,11 +133,14 @@ class Users(UserTest):
         def log_index() -> list[str]:
             return [line for line in self.metrics(self.server).splitlines()
                     if line.startswith("konsul_raft_last_index")]
-        wait_until("a sync", last_sync)
+
+        def await_sync() -> None:
+            seen = last_sync()
+            wait_until("another sync", lambda: last_sync() != seen)
+        await_sync()
         before = log_index()
         for _ in range(2):
-            seen = last_sync()
-            wait_until("another sync", lambda seen=seen: last_sync() != seen)
+            await_sync()
         self.assertEqual((len(before), log_index()), (1, before))
 
     def test_a_silent_provider_delays_no_other_and_never_overwrites_a_newer_login(self) -> None:
