@@ -9,7 +9,7 @@ import unittest
 
 from harness import Api, ClusterTest, quietly, wait_until
 
-IDLE_KB_MAX = 20 << 10
+IDLE_PRIVATE_KB_MAX = 8 << 10
 FAST = 0.005  # for a cached answer; it is well below 1 ms where nothing else runs
 
 
@@ -43,17 +43,22 @@ class Reader(threading.Thread):
 
 
 class Forwarding(ClusterTest):
-    def resident_kb(self, server):
-        with open(f"/proc/{server.process.pid}/status", encoding="ascii") as status:
-            return int(next(l for l in status if l.startswith("VmRSS")).split()[1])
+    def private_kb(self, server):
+        """Heap, stacks and modified pages of files, such as relocations; not the shared code.
+
+        Private_Dirty would also count the code of a program that is not yet written back to disk.
+        """
+        with open(f"/proc/{server.process.pid}/smaps_rollup", encoding="ascii") as rollup:
+            sizes = dict(line.split()[:2] for line in rollup)
+        return int(sizes["Anonymous:"]) + int(sizes["Swap:"])
 
     def test_an_agent_has_the_whole_api_and_little_memory(self):
         cluster = self.cluster(3)
         agent = self.agent(cluster)
         wait_until("the agent to serve", agent.api.leader)
-        idle = self.resident_kb(agent)
-        self.assertLess(idle, IDLE_KB_MAX)
-        print(f"an idle agent has {idle} kB", flush=True)
+        idle = self.private_kb(agent)
+        self.assertLess(idle, IDLE_PRIVATE_KB_MAX)
+        print(f"an idle agent has {idle} kB of private memory", flush=True)
 
         self.assertTrue(agent.put("a", b"x" * 400_000))
         self.assertEqual(cluster[1].get("a"), b"x" * 400_000)
