@@ -1,114 +1,144 @@
 """Data directories and archives that released versions stored open whole.
 
-released/COMMIT.tar.xz holds a server's directory (a snapshot, and log entries after it), an
-archive, and the responses of that version. To add a release:
-
-    test_released.py --record COMMIT PATH_OF_ITS_KONSUL
+released/COMMIT.tar.xz holds a server's directory (a snapshot, and log entries after it), an archive, and
+the responses of that version. From e7af7d6 it has rows in every table. record_release.py adds a release.
 """
 
+import datetime
 import json
 import pathlib
-import sys
+import shutil
 import tarfile
 import unittest
+from collections.abc import Set
 
-from harness import ClusterTest, wait_until
+from acl_support import AclTest, Client, resolve
+from harness import Server, wait_until
+from release_data import DECADE_PATHS, DECADE_TABLES, INDEXES, assert_responses, filled_tables, without
+from secured import configure, read
 
 RELEASED = pathlib.Path(__file__).with_name("released")
-REPLICATED = ["/v1/kv/?recurse", "/v1/session/list", "/v1/health/node/db", "/v1/query",
-              "/v1/catalog/service/sql", "/v1/health/service/sql?passing"]
-NOT_IN_ARCHIVES = ["/v1/event/list", "/v1/agent/services"]
-AUTOPILOT = "/v1/operator/autopilot/configuration"
+SERVER_SETTINGS = {"primary_datacenter": "dc1"}
 
 
-def fill(server, part):
-    def put(path, body):
-        return server.api.request("PUT", path, json.dumps(body))
-
-    put("/v1/catalog/register", {
-        "Node": "db", "Address": "10.9.9.9", "Check": {"Name": part, "Status": "passing"},
-        "Service": {"ID": part, "Service": "sql", "Port": 5432, "Tags": ["a", "b"]}})
-    session = put("/v1/session/create", {"Node": "db", "NodeChecks": [part]}).json()["ID"]
-    assert server.put(f"{part}/lock", b"mine", f"?acquire={session}&flags=7")
-    for key, value in (("empty", b""), ("binary", bytes(range(256))), ("a//é", b"x"), ("gone", b"x")):
-        assert server.put(f"{part}/{key}", value)
-    server.api.kv("DELETE", f"{part}/gone")
-    put(f"/v1/event/fire/{part}", "payload")
-    put("/v1/agent/service/register", {"Name": part, "Port": 80, "Check": {"TTL": "1h"}})
-    server.api.request("POST", "/v1/query", json.dumps({"Name": part, "Service": {"Service": "sql"}}))
+def management_client(server: Server) -> Client:
+    return Client(server, read(f"{server.data}/secure/management.token").strip())
 
 
-def record(commit, program):
-    test = ClusterTest()
-    test.setUp()
-    server = test.single(start=False)
-    server.program = program
-    home = pathlib.Path(server.directory)
-
-    def keep(name, paths):
-        responses = {path: server.api.request("GET", path) for path in paths}
-        (home / name).write_text(json.dumps(
-            {path: each.json() for path, each in responses.items() if each.status == 200}))
-
-    try:
-        test.start_single(server)
-        fill(server, "first")
-        (home / "backup.snap").write_bytes(server.api.request("GET", "/v1/snapshot").body)
-        keep("backup.json", REPLICATED)
-        fill(server, "second")
-        stored = server.api.request("PUT", AUTOPILOT, b'{"MinQuorum":3}').status == 200
-        keep("data.json", REPLICATED + NOT_IN_ARCHIVES + ([AUTOPILOT] if stored else []))
-        assert server.stop() == 0
-        with tarfile.open(RELEASED / f"{commit}.tar.xz", "w:xz") as archive:
-            for name in ("data", "data.json", "backup.snap", "backup.json"):
-                archive.add(home / name, name)
-    finally:
-        test.doCleanups()
+def level_of(client: Client) -> float:
+    text = client.request("GET", "/v1/agent/metrics?format=prometheus").body.decode()
+    return float(text.partition("\nkonsul_feature_level ")[2].partition("\n")[0] or 0)
 
 
-class Released(ClusterTest):
-    def assert_holds(self, now, then, where, ignored):
-        """Everything that the release returned is unchanged; objects may have new fields."""
-        if isinstance(then, dict):
-            for key in then.keys() - ignored:
-                self.assert_holds(now[key], then[key], f"{where}.{key}", ignored)
-        elif isinstance(then, list):
-            for pair in zip(now, then, strict=True):
-                self.assert_holds(*pair, where, ignored)
-        else:
-            self.assertEqual(now, then, where)
-
-    def check(self, server, responses, ignored=frozenset()):
-        for path, then in json.loads(responses.read_text()).items():
-            self.assert_holds(server.api.request("GET", path).json(), then, path, ignored)
-
-    def opens(self, commit):
-        server = self.single(start=False)
-        home = pathlib.Path(server.directory)
+class Released(AclTest):
+    def unpack(self, commit: str) -> Server:
+        """A server with the release's data directory, not yet started."""
+        server = self.single("-raft-multiplier=1", start=False)
+        self.home = pathlib.Path(server.directory)
         with tarfile.open(RELEASED / f"{commit}.tar.xz") as archive:
-            archive.extractall(home)
+            archive.extractall(self.home)
+        described = self.home / "release.json"
+        self.release = json.loads(described.read_text()) if described.exists() else {}
+        return server
+
+    def is_a_decade_old(self) -> bool:
+        today = datetime.datetime.now(datetime.UTC).date()
+        return bool(self.release) and (today - datetime.date.fromisoformat(self.release["Date"])).days >= 3649
+
+    def check(self, client: Client, file: str, ignored: Set[str] = frozenset()) -> None:
+        recorded = without(json.loads((self.home / file).read_text()), ignored)
+        if self.is_a_decade_old():
+            recorded = {path: each for path, each in recorded.items() if not path.startswith(DECADE_PATHS)}
+        assert_responses(self, client, recorded)
+
+    def opens(self, commit: str) -> None:
+        server = self.unpack(commit)
         for _ in ("migrated", "reopened"):
             self.start_single(server)
-            self.check(server, home / "data.json")
+            self.check(Client(server), "data.json")
             self.assertEqual(server.stop(), 0)
 
         # The second archive is in the portable form, as this client sends no User-Agent.
-        backup = home / "backup.snap"
-        for other in (self.single(), self.single()):
+        backup = self.home / "backup.snap"
+        for other in (self.single("-raft-multiplier=1") for _ in range(2)):
             other.ctl("snapshot", "restore", str(backup)).check_returncode()
-            self.check(other, home / "backup.json", {"CreateIndex", "ModifyIndex", "LockIndex"})
+            self.check(Client(other), "backup.json", INDEXES)
             wait_until("a feature level", lambda s=other: s.api.metrics()["konsul_feature_level"])
             backup.write_bytes(other.api.request("GET", "/v1/snapshot").body)
 
-    def test_89eab35(self):
+    def assert_enforced(self, root: Client, part: str) -> None:
+        """The stored lock delays and schemas still refuse writes."""
+        for namespace in ("default", part):
+            session = root.get(f"/v1/kv/{part}/lock?ns={namespace}")[0]["Session"]
+            self.assertIs(root.put(f"/v1/kv/{part}/delayed?ns={namespace}&acquire={session}"), False)
+            self.assertEqual(root.status("PUT", f"/v1/kv/{part}/app/web?ns={namespace}", {"port": "x"}), 400)
+
+    def assert_login_is_kept(self, server: Server) -> None:
+        user = Client(server, self.release["UserSecret"])
+        self.assertEqual([user.status("GET", f"/v1/kv/{part}/lock") for part in ("first", "second")],
+                         [403, 200])
+        # Without the stored key, the state would be "not valid".
+        replayed = Client(server).request("POST", "/v1/acl/oidc/callback", self.release["Callback"])
+        self.assertRegex(replayed.body.decode(), "login state has (been used|expired)")
+
+    def assert_client_agent_rejoins(self, root: Client) -> None:
+        home = self.home / "a100"
+        host = root.node.host.rpartition(".")[0] + ".100"
+        agent = self.adopt(Server("a100", host, str(home), [
+            "-node=a100", f"-bind={host}", f"-client={host}", f"-data-dir={home}/data",
+            f"-retry-join={root.node.host}"]))
+        shutil.move(self.home / "client", agent.data)
+        agent.start()
+        wait_until("the agent to sync", lambda: root.get("/v1/catalog/node/a100")["Node"]["Address"] == host)
+        self.check(Client(agent, root.secret), "client.json")
+        ring = next(each for each in root.get("/v1/operator/keyring") if not each["WAN"])
+        self.assertEqual(ring["Keys"], dict.fromkeys(self.release["GossipKeys"], 2))
+        for node in (root.node, agent):
+            self.assertEqual(resolve(node, "pg.service.consul")[0], 1, "needs the stored DNS token")
+
+    def opens_secure(self, commit: str, tables: int) -> None:
+        server = configure(self.unpack(commit), **SERVER_SETTINGS)
+        root = management_client(server)
+        self.assertEqual(len(set(self.release["Tables"])), tables)
+        self.assertEqual(filled_tables(root, "backup.snap"), set(self.release["Tables"]))
+        retained = set(self.release["Tables"]) - (DECADE_TABLES if self.is_a_decade_old() else set())
+        for stage in ("migrated", "reopened"):
+            self.start_single(server)
+            self.check(root, "data.json")
+            self.assertGreaterEqual(level_of(root), self.release["Level"])
+            self.assert_enforced(root, "second")
+            self.assert_login_is_kept(server)
+            self.succeeds(root, "snapshot", "save", "new.snap")
+            self.assertEqual(retained - filled_tables(root, "new.snap"), set())
+            if stage == "migrated":
+                self.assertEqual(server.stop(), 0)
+        if not self.is_a_decade_old():  # then the stored auto_encrypt CA has expired
+            self.assert_client_agent_rejoins(root)
+        self.restores(root.secret)
+
+    def restores(self, secret: str) -> None:
+        backup = self.home / "backup.snap"
+        for _ in ("as saved", "in the portable form"):
+            self.secured(secret=secret)
+            wait_until("the feature level", lambda: level_of(self.root) >= self.release["Level"])
+            self.succeeds(self.root, "snapshot", "restore", str(backup))
+            self.check(self.root, "backup.json", INDEXES)
+            self.assert_enforced(self.root, "first")
+            backup.write_bytes(self.root.request("GET", "/v1/snapshot").body)
+
+    def test_89eab35(self) -> None:
         self.opens("89eab35")
 
-    def test_c126b0a(self):
+    def test_c126b0a(self) -> None:
         self.opens("c126b0a")
+
+    def test_e7af7d6(self) -> None:
+        self.opens_secure("e7af7d6", tables=55)
+
+    def test_every_release_has_a_test(self) -> None:
+        self.assertEqual([file.name for file in RELEASED.iterdir()
+                          if not hasattr(self, f"test_{file.name.removesuffix('.tar.xz')}")], [])
 
 
 if __name__ == "__main__":
-    if sys.argv[1:2] == ["--record"]:
-        record(*sys.argv[2:])
-    else:
-        unittest.main(verbosity=2)
+    unittest.main(verbosity=2)
