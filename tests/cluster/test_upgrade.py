@@ -11,19 +11,57 @@ import pathlib
 import subprocess
 import unittest
 
+from acl_support import ROOT, Client
 from harness import BIN, ClusterTest, wait_until
 from load import Load
+from release_data import INDEXES, Data, assert_responses, responses, without
+from secured import configure
 
 PREVIOUS = os.environ.get("KONSUL_PREVIOUS")
 PRESENT = os.path.join(BIN, "konsul")
+# Requests without a token have all permissions, so the same ones work on versions without ACLs.
+ACL = {"enabled": True, "default_policy": "deny",
+       "tokens": {"initial_management": ROOT, "agent": ROOT, "default": ROOT}}
+
+
+def level_of(server):
+    return int(server.api.metrics().get("konsul_feature_level", 0))
 
 
 @unittest.skipUnless(PREVIOUS, "KONSUL_PREVIOUS names no earlier program")
 class Upgrade(ClusterTest):
+    @classmethod
+    def setUpClass(cls):
+        cls.earlier_level, cls.present_level = map(cls.highest_level, (PREVIOUS, PRESENT))
+
+    @staticmethod
+    def highest_level(program):
+        usage = subprocess.run([program, "agent", "-h"], capture_output=True, text=True)
+        if "-feature-level-max" not in usage.stdout + usage.stderr:
+            return 0
+        probe = ClusterTest()
+        probe.setUp()
+        try:
+            server = probe.single(start=False)
+            server.program = program
+            probe.start_single(server)
+            return wait_until("the feature level", lambda: level_of(server))
+        finally:
+            probe.doCleanups()
+
+    def with_acls(self, servers):
+        if self.earlier_level:
+            for server in servers:
+                configure(server, acl=ACL)
+        return servers
+
     def earlier(self, servers):
         for server in servers:
             server.program = PREVIOUS
-        return servers
+        return self.with_acls(servers)
+
+    def wait_for_level(self, servers, level):
+        wait_until(f"feature level {level}", lambda: all(level_of(server) == level for server in servers))
 
     def replace(self, server):
         self.assertEqual(server.stop(), 0, server.log())
@@ -33,6 +71,13 @@ class Upgrade(ClusterTest):
     def fill(self, cluster):
         """Some of everything that is stored. Returns the session that holds a lock."""
         api = cluster[0].api
+        self.recorded = {}
+        if self.earlier_level:
+            wait_until("the feature level", lambda: all(map(level_of, cluster)))
+            self.data = Data(Client(cluster[0], ROOT))
+            wait_until("the management token", lambda: self.data.client.get("/v1/acl/token/self"))
+            self.data.fill("first")
+            self.recorded = responses(self.data.client, self.data.restored + self.data.kept)
         for i in range(500):
             cluster[i % 3].put(f"old/{i}", str(i).encode() * 50)
         node = {"Node": "db", "Address": "10.9.9.9", "Service": {"Service": "sql", "Port": 5432},
@@ -45,6 +90,7 @@ class Upgrade(ClusterTest):
         return session
 
     def check(self, server, session):
+        assert_responses(self, Client(server, ROOT), self.recorded)
         self.assertEqual(server.api.tree("old/"),
                          {f"old/{i}": str(i).encode() * 50 for i in range(500)})
         checks = server.api.request("GET", "/v1/health/node/db").json()
@@ -75,11 +121,18 @@ class Upgrade(ClusterTest):
             cluster.wait_until_caught_up()
             self.assertNotIn("speaks protocol", server.log(),
                              "these versions cannot be members of one cluster")
-            if server is cluster[0]:
+            if server is cluster[0] and self.earlier_level:
+                # Each version replicates and applies the commands of the other.
+                self.data.client = Client(server, ROOT)
+                self.data.fill("second")
+                self.recorded = responses(Client(cluster[1], ROOT), self.data.restored + self.data.kept)
+                self.check(server, session)
+            elif server is cluster[0]:
                 refused = self.use_level_1(server)
                 self.assertIn(b"these servers first: ", refused.body)
                 self.assertEqual(sorted(refused.body.split(b": ")[-1].split(b", ")), [b"n2", b"n3"])
         wait_until("the feature level", lambda: self.use_level_1(cluster[0]).status == 200)
+        self.wait_for_level(cluster, self.present_level)
         self.check(agent, session)  # still of the earlier version
         self.replace(agent)
         report = load.stop()
@@ -107,21 +160,29 @@ class Upgrade(ClusterTest):
             for server in cluster:
                 self.assertEqual(server.stop(), 0, server.log())
                 server.program = program
-                server.start(["-feature-level-max=0"] if program == PRESENT else [])
+                server.start([f"-feature-level-max={self.earlier_level}"] if program == PRESENT else [])
             cluster.wait_for_leader()
             self.assertEqual(cluster[0].api.request("GET", "/v1/snapshot").status, 200)
             self.assertEqual(list(cluster[0].api.request("GET", "/v1/agent/checks").json()), ["t"] * has_agent)
             for server in cluster:
                 self.check(server, session)
 
-    def test_the_earlier_version_refuses_data_of_a_higher_level(self):
+    def test_the_earlier_version_refuses_data_only_of_a_higher_level(self):
         server = self.single()
+        self.wait_for_level([server], self.present_level)
+        server.put("key", b"value")
         node_file = pathlib.Path(server.directory, "data/node")
         wait_until("the node file's version", lambda: node_file.read_bytes()[8] == 3)
         server.kill()
         server.wait_exit()
+        if self.earlier_level == self.present_level:
+            server.program = PREVIOUS
+            self.start_single(server)
+            self.assertEqual(server.get("key"), b"value")
+            return
         done = subprocess.run([PREVIOUS, "agent", *server.args], capture_output=True, text=True, timeout=30)
-        self.assertIn("written in format version 3", done.stderr)
+        self.assertIn(f"the cluster is at feature level {self.present_level}" if self.earlier_level
+                      else "written in format version 3", done.stderr)
 
     def use_level_1(self, server):
         return server.api.request("PUT", "/v1/coordinate/update", json.dumps(
@@ -132,19 +193,33 @@ class Upgrade(ClusterTest):
             return subprocess.run([PREVIOUS + "ctl", "snapshot", action, f"-http-addr={server.http_address()}",
                                    f"{self.directory}/backup"], capture_output=True, text=True)
 
-        cluster = self.cluster(3)
+        def check_restored(server):
+            self.recorded = saved
+            self.check(server, session)
+
+        cluster = self.cluster(3, start=False)
+        self.with_acls(cluster.servers)
+        cluster.start()
         session = self.fill(cluster)
+        saved = without({path: self.recorded[path] for path in self.data.restored}, INDEXES) \
+            if self.earlier_level else {}
         self.assertEqual(self.use_level_1(cluster[0]).status, 200)
         for i in range(4):
             cluster[0].put(f"large/{i}", os.urandom(400_000))
         self.assertEqual(earlier_ctl("save", cluster[0]).stderr, "")
         cluster[0].api.request("PUT", "/v1/catalog/deregister", b'{"Node":"db"}')
         self.assertEqual(earlier_ctl("restore", cluster[0]).stderr, "")
-        self.check(cluster[0], session)
-        # An earlier server refuses it, and does not restore only a part.
+        check_restored(cluster[0])
         old, = self.earlier([self.single(start=False)])
         self.start_single(old)
-        self.assertIn("with a newer Konsul", earlier_ctl("restore", old).stderr)
+        if self.earlier_level == self.present_level:
+            self.wait_for_level([old], self.earlier_level)
+            self.assertEqual(earlier_ctl("restore", old).stderr, "")
+            check_restored(old)
+        else:
+            # A server of a lower level refuses it, and does not restore only a part.
+            self.assertIn("level" if self.earlier_level else "with a newer Konsul",
+                          earlier_ctl("restore", old).stderr)
 
     def refuse_each_other(self, cluster):
         """The first versions had no agents, and another protocol: that is told, and does no harm."""
