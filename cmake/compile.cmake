@@ -46,8 +46,12 @@ if(KONSUL_PCH)
   if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
     # Most files include most of these. GCC does not name precompiled headers among a file's
     # dependencies, so ccache would miss their changes.
-    list(APPEND headers <core/api/endpoint.h> <core/base/check.h> <core/base/status.h>
-                <core/record/json_reader.h> <core/filter/filter.h> <core/state/rows.h> <net/http/client.h>)
+    list(APPEND headers
+      <absl/algorithm/container.h> <absl/container/flat_hash_map.h> <absl/strings/escaping.h>
+      <absl/strings/str_replace.h> <core/api/endpoint.h> <core/api/execute.h> <core/api/list.h> <core/api/reply.h>
+      <core/api/runtimes.h> <core/base/check.h> <core/base/status.h> <core/catalog/node.h> <core/fiber/mutex.h>
+      <core/filter/filter.h> <flatbuffers/flatbuffers.h> <core/record/json_reader.h>
+      <core/record/json_view.h> <core/record/text.h> <core/state/rows.h> <net/http/client.h>)
     if(NOT KONSUL_SANITIZE AND NOT CMAKE_BUILD_TYPE STREQUAL Debug)
       set(generate_once ON)
     endif()

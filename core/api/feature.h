@@ -75,12 +75,21 @@ struct Feature {
   static constexpr Tenancy kTenancy = Tenancy::kGlobal;  // of its endpoints
 };
 
+// As std::tuple_cat, which would instantiate every tuple and take a second in each file.
+template <typename Tuple, typename... More>
+struct Joined {
+  using Type = Tuple;
+};
+template <typename... First, typename... Second, typename... More>
+struct Joined<std::tuple<First...>, std::tuple<Second...>, More...>
+    : Joined<std::tuple<First..., Second...>, More...> {};
+
 template <typename... Features>
 struct FeatureList {
   template <typename... More>
   using With = FeatureList<Features..., More...>;
-  using Commands = decltype(std::tuple_cat(typename Features::Commands()...));
-  using Records = decltype(std::tuple_cat(typename Features::Records()...));
+  using Commands = typename Joined<typename Features::Commands...>::Type;
+  using Records = typename Joined<typename Features::Records...>::Type;
   static void ForEach(auto visit) { (visit(Features()), ...); }
 };
 

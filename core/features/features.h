@@ -21,19 +21,23 @@ using All = registry::Features<federation::Feature, browse::Feature>::With<
 
 inline constexpr size_t kCommandCount = std::tuple_size_v<All::Commands>;
 
-template <size_t kNumber, size_t kAt = 0>
-auto CommandNumbered() {
-  static_assert(kAt < kCommandCount, "a new command takes the next free number");
-  using Command = std::tuple_element_t<kAt, All::Commands>;
-  if constexpr (Command::kCommand == kNumber) {
-    return Command();
-  } else {
-    return CommandNumbered<kNumber, kAt + 1>();
-  }
+// kCommandCount if no command has the number.
+template <typename... Command>
+constexpr size_t PositionOf(size_t number, const std::tuple<Command...>*) {
+  size_t at = 0;
+  (void)((Command::kCommand == number || (++at, false)) || ...);
+  return at;
 }
 
+template <size_t kNumber>
+struct Numbered {
+  static constexpr size_t kAt = PositionOf(kNumber, static_cast<All::Commands*>(nullptr));
+  static_assert(kAt < kCommandCount, "a new command takes the next free number");
+  using Command = std::tuple_element_t<kAt, All::Commands>;
+};
+
 template <size_t... I>
-std::tuple<decltype(CommandNumbered<I + 1>())...> InOrder(std::index_sequence<I...>);
+std::tuple<typename Numbered<I + 1>::Command...> InOrder(std::index_sequence<I...>);
 
 // Each stands where its number says.
 using Commands = decltype(InOrder(std::make_index_sequence<kCommandCount>()));

@@ -2,7 +2,7 @@
 // are case-sensitive. For request bodies, whose errors must be reported, use json_reader.h.
 //
 // A view owns nothing: it and the references that it returns are valid as long as the document is
-// unchanged. Nothing suspends or fails. Keep this header out of the precompiled ones.
+// unchanged. Nothing suspends or fails.
 #ifndef KONSUL_CORE_RECORD_JSON_VIEW_H_
 #define KONSUL_CORE_RECORD_JSON_VIEW_H_
 

@@ -34,7 +34,7 @@ inline constexpr uint64_t kLevelTenancy = 6;
 inline constexpr uint64_t kLevelMesh = 7;
 // JSON Schemas on KV prefixes.
 inline constexpr uint64_t kLevelSchemas = 8;
-// Half of all files depend on this header, so later features declare their level in their own.
+// All files depend on this header, so later features declare their level in their own.
 
 // The highest that this version supports.
 extern const uint64_t kLevelMax;
