@@ -15,6 +15,9 @@
 namespace konsul::federation {
 namespace {
 
+// Cursor::scan of a complete cursor whose last page ended before the source's head.
+constexpr const char* kCursorBehind = "behind";
+
 constexpr Duration kPullTimeout = 60s, kRetry = 500ms;
 // Pages shrink on a narrow link, so that other requests on it are not held up for long.
 constexpr Duration kSlowPage = 2s;
@@ -61,6 +64,7 @@ class Puller {
     cursor_.history = page->history;
     cursor_.sequence = page->sequence;
     cursor_.index = page->index;
+    if (cursor_.complete) cursor_.scan = page->at_head ? "" : kCursorBehind;
     cursor_.accepted = cursor_.held = cursor_.gives_up_entries = false;
     cursor_.refusal.clear();
     if (cursor_ != before) KONSUL_RETURN_IF_ERROR(Commit(std::move(page->changes)));

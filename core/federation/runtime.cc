@@ -211,7 +211,10 @@ const Runtime::Progress::Sample* Runtime::Reached(const Inflow& inflow) {
   const absl::StatusOr<Cursor> cursor = CursorOf(*node_.store.Read(), inflow);
   if (!cursor.ok() || !cursor->complete) return nullptr;
   Progress& progress = progress_[inflow];
-  for (size_t i = progress.ahead.size(); i-- > 0;) {
+  // The journal keeps only a row's latest change. Before the head, the cursor may have passed the
+  // place of a change whose row has since moved further on, and is not here yet.
+  const bool at_head = cursor->scan.empty();
+  for (size_t i = progress.ahead.size(); at_head && i-- > 0;) {
     const Position& position = progress.ahead[i].position;
     if (position.cluster != cursor->cluster || position.history != cursor->history ||
         position.sequence > cursor->sequence)
