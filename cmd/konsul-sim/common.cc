@@ -97,8 +97,8 @@ absl::Status CheckMutant(const std::string& text) {
   }
   const bool available = mutant == nullptr || mutant->available();
   if (available && (mutation::kCompiledIn || !checks_off)) return absl::OkStatus();
-  return absl::FailedPreconditionError(absl::StrCat(
-      "this build does not have ", text, "; configure one with: cmake --preset dev"));
+  return absl::FailedPreconditionError(
+      absl::StrCat("this build does not have ", text, "; configure one with: cmake --preset dev"));
 }
 
 absl::Status ActivateMutant(const std::string& text) {
