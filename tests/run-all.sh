@@ -122,9 +122,18 @@ phase_seeds() {
   counted trials build/dev/bin/konsul-sim trials --seeds 2
 }
 
+# Planted bugs that take weeks of certificates, or over a hundred seeds: the mutants phase has them.
+slow_mutants='leaf-not-renewed|intermediate-not-renewed|cut-off-server-trusts'
+
+# search_mutants GREP_OPTION: those of the simulator that are slow (-e), or the others (-v).
+search_mutants() {
+  build/dev/bin/konsul-sim mutants | sed -n 's/^\([a-z][a-z-]*\) .*/\1/p' | grep -xE "$1" "$slow_mutants" |
+    xargs -P "$jobs" -n 1 build/dev/bin/konsul-sim mutants --search --seeds 1000 --jobs 1
+}
+
 phase_planted() {
   build dev
-  counted planted-simulator build/dev/bin/konsul-sim mutants --search --seeds 1000
+  counted planted-simulator search_mutants -v
   counted planted tests/planted.sh build/dev
 }
 
@@ -214,10 +223,14 @@ phase_determinism() {
   build gcc konsul-sim konsul konsul-identity konsulctl konsul-chaos
   counted determinism tests/sim/determinism.sh "${KONSUL_DETERMINISM_SEEDS:-8}" build/{release,gcc}/bin/konsul-sim
   counted compilers python3 -B tests/sim/every_scenario.py build/{release,gcc}/bin/konsul-sim
+  must step install-lint .ci/install-tools lint
+  build dev
+  counted linters-alone python3 -B tests/lint/lint.py build/dev --alone
 }
 
 phase_mutants() {
   build dev konsul-sim
+  counted slow-mutants search_mutants -e
   counted mutants tests/sim/mutants.sh build/dev/bin/konsul-sim
   counted nondeterminism tests/sim/nondeterminism.sh build/dev/bin/konsul-sim
   build_release

@@ -51,6 +51,7 @@ class Http2(ClusterTest):
         cluster = self.cluster(1)
         value = bytes(range(256)) * 2048
         for node in (cluster[0], self.agent(cluster)):
+            wait_until("the node to serve", node.api.leader)
             with self.subTest(node.name):
                 self.assertEqual(put(node, "/v1/kv/a", value), ("2 200", b"true"))
                 self.assertEqual(curl(node, "/v1/kv/a?raw"), ("2 200", value))

@@ -1,8 +1,10 @@
 """Lints every file that exempt.txt does not list, and type-checks such Python outside tests/.
 
-    lint.py BUILD
+    lint.py BUILD [--alone]
 
-BUILD is a complete build. clang-tidy runs again on a file only when its inputs have changed.
+clang-tidy takes the files of a batch together, or with --alone one by one, which is slower but also
+finds missing includes and unused aliases. BUILD is a complete build. clang-tidy runs again on a
+file only when its inputs have changed.
 """
 
 import concurrent.futures
@@ -52,10 +54,6 @@ def clang_tidy(build, sources, headers):
     included = {name: re.findall(r'#include "(.*)"', (ROOT / name).read_text())
                 for name in sources + headers}
     (build / "linted").mkdir(exist_ok=True)
-    # Each file is checked alone, which also shows an include that only its batch provides.
-    (build / "linted/compile_commands.json").write_text(json.dumps([
-        {"directory": str(build), "file": str(ROOT / name), "arguments": [*unit.command, str(ROOT / name)]}
-        for name, unit in units.items()]))
     if PLUGIN.exists():
         command.append(f"--load={PLUGIN}")
         yield finds_planted, build, command
@@ -67,13 +65,13 @@ def clang_tidy(build, sources, headers):
         return [ROOT / name] + [path for each in included[name] if each in headers
                                 for path in inputs(each)]
 
-    def lint(name):
-        paths = [*inputs(name), HERE / "clang-tidy.yaml", ROOT / PLUGIN_SOURCE,
-                 units[name].output if name in units else ROOT / name]
-        flags = ["--", "-std=c++20", f"-isystem{PLUGIN.parent}/include"] if name == PLUGIN_SOURCE else []
+    def lint(names, file):
+        paths = [*(path for name in names for path in inputs(name)), HERE / "clang-tidy.yaml",
+                 ROOT / PLUGIN_SOURCE, units[names[0]].output if names[0] in units else file]
+        flags = ["--", "-std=c++20", f"-isystem{PLUGIN.parent}/include"] if names == [PLUGIN_SOURCE] else []
         stamp = build / "linted" / hashlib.sha256(b"".join(p.read_bytes() for p in paths)).hexdigest()
-        if not stamp.exists() and passes(
-                *command, f"-p={build}/linted", f"--header-filter={'|'.join(headers)}", name, *flags):
+        if not stamp.exists() and passes(*command, f"-p={build}/linted", file,
+                                         f"--header-filter={'|'.join(headers + names)}", *flags):
             stamp.touch()
         return stamp.exists()
 
@@ -82,9 +80,21 @@ def clang_tidy(build, sources, headers):
     precompiled = re.findall(r"<(core/.*?)>", (ROOT / "cmake/compile.cmake").read_text())
     for name in precompiled:
         precompiled += set(re.findall(r'#include "(core/.*)"', (ROOT / name).read_text())) - set(precompiled)
+    groups, commands = {}, {ROOT / name: unit.command for name, unit in units.items()}
     for name in included:
         if name not in reached or name in precompiled:
-            yield lint, name
+            batch = units[name].sources if name in units and "--alone" not in sys.argv else [name]
+            names, file = [each for each in batch if each in included], ROOT / name
+            if len(names) > 1:
+                file = build / "linted" / names[0].replace("/", "-")
+                file.write_text("".join(f'#include "{each}"\n' for each in names))
+                commands[file] = units[name].command
+            groups[file] = names
+    (build / "linted/compile_commands.json").write_text(json.dumps([
+        {"directory": str(build), "file": str(file), "arguments": [*words, str(file)]}
+        for file, words in commands.items()]))
+    for file, names in groups.items():
+        yield lint, names, file
 
 
 def go_is_formatted(files):

@@ -36,7 +36,7 @@ class Build:
         return words[:words.index("&&")]
 
     def compile(self, path: str, source: bytes, output: pathlib.Path, *flags: str) -> str:
-        """Compiles `source` in place of the file `path`, with the rest of its batch. Returns the errors, if any."""
+        """Compiles `source` in place of the file `path`, with its batch. Returns the errors, if any."""
         copy = output.with_suffix("") / pathlib.Path(path).name  # objects contain this name
         copy.parent.mkdir(exist_ok=True)
         unit = self.units[path]

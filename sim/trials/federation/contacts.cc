@@ -196,10 +196,11 @@ void Lag(Lab& lab) {
       cursor.cluster = "cluster", cursor.history = "history";
       cursor.complete = cursor.complete || lab.OneIn(3);
       if (lab.OneIn(2)) cursor.sequence = lab.Between(cursor.sequence, each.head);
+      cursor.scan = round % 4 == 3 ? "behind" : "";  // the page ended before the source's head
       lab.Equal("a batch", site.Apply(Replicate{cursor}), "ok");
       ++cursor.version;
       for (const auto& [asked, head] : each.heads) {
-        if (cursor.complete && head <= cursor.sequence) each.reached = asked;
+        if (cursor.complete && cursor.scan.empty() && head <= cursor.sequence) each.reached = asked;
       }
       lags.push_back(each.reached ? ToMillis(lab.now() - *each.reached) : -1);
       sum += ToSeconds(lab.now() - each.reached.value_or(started));
