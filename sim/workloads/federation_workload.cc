@@ -144,11 +144,12 @@ class FederationWorkload final : public Workload {
     KONSUL_RETURN_IF_ERROR(rule(1, kMirrored[1], "mirrored"));
     KONSUL_RETURN_IF_ERROR(rule(0, kShared, "shared"));
     if (!tokens_) return absl::OkStatus();
-    // The second datacenter cannot store the global token, and has to skip it.
+    // The second datacenter cannot store the global token, and has to skip it. Secrets that begin
+    // with zeros are reserved.
     for (const size_t d : {1, 0}) {
-      (void)clients[d].Call(
-          d, "PUT", "/v1/acl/token",
-          absl::Substitute(R"({"SecretID":"$0","Local":$1})", FormatUuid(1, 1), d == 1));
+      (void)clients[d].Call(d, "PUT", "/v1/acl/token",
+                            absl::Substitute(R"({"SecretID":"$0","Local":$1})",
+                                             FormatUuid(uint64_t{1} << 63, 1), d == 1));
     }
     return absl::OkStatus();
   }
