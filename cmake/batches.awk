@@ -35,13 +35,11 @@ function scan_declaration(file, line,    rest, words) {
       sub(/ +$/, "", rest)
       declare(file, rest)
     }
-    for (rest = line; match(rest, /, k[A-Za-z0-9]+ =/); rest = substr(rest, RSTART + RLENGTH))
-      declare(file, substr(rest, RSTART + 2, RLENGTH - 4))
   }
 }
 
 # Records the names that a source file declares locally and uses, or that a header declares.
-function scan(file,    line, local, words, i) {
+function scan(file,    line, local, constants, rest, words, i) {
   scanned[file]
   while ((getline line <file) > 0) {
     size[file]++
@@ -53,6 +51,11 @@ function scan(file,    line, local, words, i) {
     gsub(/^__extension__ | *\/\/.*/, "", line)
     if (line ~ /^(static|const|constexpr|inline|struct|class|enum|using) |^namespace .* =/ ||
         ((local || file ~ /\.h$/) && line ~ /^[A-Za-z]/)) scan_declaration(file, line)
+    # A list of constants may continue on indented lines.
+    if (line ~ /^(static |inline )?constexpr [^(]*=/) constants = 1
+    for (rest = line; constants && match(rest, / k[A-Za-z0-9]+ =/); rest = substr(rest, RSTART + RLENGTH))
+      declare(file, substr(rest, RSTART + 1, RLENGTH - 3))
+    if (line ~ /;$/) constants = 0
     if (file ~ /\.h$/) continue
     gsub(/(\.|->|::)[A-Za-z0-9_]+/, " ", line)
     for (i = split(line, words, /[^A-Za-z0-9_]+/); i > 0; i--) uses[file, words[i]]

@@ -128,7 +128,7 @@ class Batches(unittest.TestCase):
 
     def test_files_with_the_same_local_name_stay_apart(self):
         for local in ["int F(long x) {", "struct F {", "enum class F : char {", "using F = int;",
-                      "constexpr int kA = 1, kF = 2;", "std::map<int, std::function<void(int)>> F() {"]:
+                      "constexpr int kA = 1,\n    kF = 2;", "std::map<int, std::function<void(int)>> F() {"]:
             other = "constexpr int kF = 3;" if "kF" in local else "void F();"
             texts = [f"namespace {{\n{each}\n}}  // namespace\n" for each in (local, other)]
             self.assertEqual(self.groups(*texts), ["a", "b"], local)
