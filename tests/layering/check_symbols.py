@@ -97,9 +97,16 @@ def check_build(build, root, pure):
     return problems, checked
 
 
+def check_programs(build):
+    """The programs that operators run have no way to switch a planted bug on."""
+    return [f"{name} contains mutation::Activate, which only konsul-sim and tests may call"
+            for name in ("konsul", "konsulctl")
+            if b"konsul8mutation8Activate" in subprocess.check_output(["nm", os.path.join(build, "bin", name)])]
+
+
 if __name__ == "__main__":
     if len(sys.argv) < 2:
         sys.exit(__doc__)
     root = sys.argv[2] if len(sys.argv) > 2 else os.path.join(tree.HERE, "..", "..")
     problems, count = check_build(sys.argv[1], root, os.path.join(tree.HERE, "pure.txt"))
-    tree.report("symbols", problems, f"{count} libraries")
+    tree.report("symbols", problems + check_programs(sys.argv[1]), f"{count} libraries")

@@ -31,8 +31,9 @@ def check(name: str) -> bool:
 def main() -> None:
     if len(sys.argv) < 2:
         sys.exit(__doc__)
+    long_first = sorted(SCENARIOS.glob("*.yaml"), key=lambda path: ("suite: long" not in path.read_text(), path))
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        results = list(pool.map(check, sorted(path.stem for path in SCENARIOS.glob("*.yaml"))))
+        results = list(pool.map(check, (path.stem for path in long_first)))
     print(f"{results.count(True)} passed, {results.count(False)} failed")
     sys.exit(not results or not all(results))
 
