@@ -9,7 +9,7 @@
 set -u
 build=${1:-build/asan}
 seconds=${2:-20}
-dir=$(cd "$build/asan" 2>/dev/null && pwd) || { echo "no fuzz targets in $build" >&2; exit 1; }
+dir=$(cd "$build/fuzz" 2>/dev/null && pwd) || { echo "no fuzz targets in $build" >&2; exit 1; }
 
 if [ "${FUZZ_ONE:-}" ]; then
   name=$FUZZ_ONE

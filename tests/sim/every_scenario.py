@@ -31,7 +31,7 @@ def check(name: str) -> bool:
 def main() -> None:
     if len(sys.argv) < 2:
         sys.exit(__doc__)
-    long_first = sorted(SCENARIOS.glob("*.yaml"), key=lambda path: ("suite: long" not in path.read_text(), path))
+    long_first = sorted(SCENARIOS.glob("*.yaml"), key=lambda path: "suite: long" not in path.read_text())
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         results = list(pool.map(check, (path.stem for path in long_first)))
     print(f"{results.count(True)} passed, {results.count(False)} failed")
