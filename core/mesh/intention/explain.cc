@@ -293,8 +293,8 @@ class Explainer {
   }
 
   void CheckTarget(const json::value& target) {
-    const std::string service(JsonView(target)["Service"].TextView()),
-        subset(JsonView(target)["ServiceSubset"].TextView());
+    const std::string service = JsonView(target)["Service"].Text();
+    const std::string subset = JsonView(target)["ServiceSubset"].Text();
     const std::string datacenter = JsonView(target)["Datacenter"].Text();
     const bool local = absl::EqualsIgnoreCase(datacenter, call_.node.options.datacenter);
     // CheckInstances covers the destination as a whole.
