@@ -68,6 +68,11 @@ conclude() {
   echo "$phase $result $good $bad $skipped $built $((SECONDS - $2 - built))" >"$state/$phase.row"
 }
 
+become_background() {
+  trap - INT  # background jobs ignore Ctrl-C unless it is restored
+  renice -n 19 -p $BASHPID >/dev/null
+}
+
 run_phase() {
   local began=$SECONDS commit
   if [ -n "$resume" ] && commit=$(cat "$logs/passed/$phase" 2>/dev/null) && has_code_of "$commit"; then
@@ -83,14 +88,22 @@ run_phase() {
     conclude "$commit" "$began" $?
   elif ("prepare_$phase"); then
     {
-      trap - INT  # background jobs ignore Ctrl-C unless it is restored
-      renice -n 19 -p $BASHPID >/dev/null
+      become_background
       ("phase_$phase"; exit 0)
       conclude "$commit" "$began" $?
     } &
   else
     conclude "" "$began" 1
   fi
+}
+
+# Runs the phase in the background, at the lowest priority. Queued phases run one at a time.
+queue_phase() {
+  {
+    become_background
+    flock 8
+    run_phase
+  } 8>"$state/queue.lock" &
 }
 
 # finish PHASE...: prints the table and exits.

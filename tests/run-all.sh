@@ -13,7 +13,9 @@
 set -u
 cd "$(dirname "$0")/.." || exit 1
 quick="lint ui unit seeds planted corpora smoke"
-full="$quick cluster browser netem timing conformance clients sdk operator upgrades packages search determinism mutants fuzz asan tsan"
+full="$quick timing search determinism mutants cluster browser netem conformance clients sdk operator upgrades packages fuzz asan tsan"
+simulated="search determinism mutants"  # these use the CPU time that the process tests leave idle
+alone="timing fuzz asan tsan"           # these run against the clock, so nothing runs beside them
 PATH=$PWD/build/tools/bin:$PATH:/usr/sbin:/sbin
 jobs=$(nproc)
 # shellcheck source=tests/phases.sh
@@ -24,6 +26,8 @@ build() {
   local preset=$1 began=$SECONDS result
   result=$state/$(tr / - <<<"build-$*")
   shift
+  exec 9>"$state/$preset.lock"  # a background phase may be building the same tree
+  flock 9
   [ ! -e "$state/build-$preset" ] || result=$state/build-$preset
   if [ ! -e "$result" ]; then
     say "building $preset ${*:-everything}"
@@ -35,6 +39,7 @@ build() {
     sync
     echo $((SECONDS - began)) >>"$state/$phase.builds"
   fi
+  exec 9>&-
   [ "$(<"$result")" = 0 ] || { count "build $preset" 0 1; exit 1; }
 }
 
@@ -275,9 +280,8 @@ for phase in $phases; do
 done
 .ci/install-packages $needs || { echo "0 passed, 1 failed, 0 skipped"; exit 1; }
 for phase in $phases; do
-  # Further phases rebuild, or need an idle machine.
-  [[ " $quick " == *" $phase "* ]] || wait
-  run_phase
+  [[ " $alone " != *" $phase "* ]] || wait
+  if [[ " $simulated " == *" $phase "* ]]; then queue_phase; else run_phase; fi
 done
 # shellcheck disable=SC2086  # a list of words
 finish $phases

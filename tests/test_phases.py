@@ -22,7 +22,15 @@ prepare_lint() {{ :; }}
 phase_lint() {{ sleep 0.2; count lint 1 0; }}
 prepare_slow() {{ :; }}
 phase_slow() {{ sh -c 'echo $$ >build/pid; exec sleep 60'; }}
-for phase; do run_phase; done
+phase_queued1() {{
+  must mkdir build/busy
+  must timeout 60 sh -c 'until [ -e build/ran ]; do sleep 0.1; done'
+  must rmdir build/busy
+  count queued 1 0
+}}
+phase_queued2() {{ phase_queued1; }}
+phase_beside() {{ sleep 0.2; touch build/ran; count beside 1 0; }}
+for phase; do if [[ $phase == queued? ]]; then queue_phase; else run_phase; fi; done
 finish "$@"
 """
 
@@ -73,6 +81,10 @@ class Phases(unittest.TestCase):
     def test_nothing_is_recorded_for_a_tree_that_is_or_becomes_dirty(self):
         self.assertEqual(self.results("edits", "good"), ["passed", "passed"])
         self.assertEqual(self.recorded(), {})
+
+    def test_queued_phases_run_one_at_a_time_beside_later_ones(self):
+        self.assertEqual(self.results("queued1", "queued2", "beside"), ["passed"] * 3)
+        self.assertEqual(sorted(self.recorded()), ["beside", "queued1", "queued2"])
 
     def test_an_interrupt_ends_a_background_phase(self):
         run = subprocess.Popen(["env", "--default-signal=INT", "bash", "-c", SCRIPT, "-", "slow"],
