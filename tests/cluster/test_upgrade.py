@@ -68,7 +68,7 @@ class Upgrade(ClusterTest):
         server.program = PRESENT
         server.start()
 
-    def fill(self, cluster):
+    def fill(self, cluster, holder=b'{"Name":"x"}'):
         """Some of everything that is stored. Returns the session that holds a lock."""
         api = cluster[0].api
         self.recorded = {}
@@ -85,7 +85,7 @@ class Upgrade(ClusterTest):
         self.assertEqual(api.request("PUT", "/v1/catalog/register", json.dumps(node)).status, 200)
         # The first versions had no services.
         self.ports = [5432] if api.request("GET", "/v1/health/service/sql").status == 200 else []
-        session = api.request("PUT", "/v1/session/create", b'{"Name":"x"}').json()["ID"]
+        session = api.request("PUT", "/v1/session/create", holder).json()["ID"]
         self.assertTrue(cluster[0].put("lock", b"mine", f"?acquire={session}"))
         return session
 
@@ -200,7 +200,8 @@ class Upgrade(ClusterTest):
         cluster = self.cluster(3, start=False)
         self.with_acls(cluster.servers)
         cluster.start()
-        session = self.fill(cluster)
+        # A server's session would end after a restore into another cluster, which lacks that server.
+        session = self.fill(cluster, b'{"Node":"db","NodeChecks":["disk"]}')
         saved = without({path: self.recorded[path] for path in self.data.restored}, INDEXES) \
             if self.earlier_level else {}
         self.assertEqual(self.use_level_1(cluster[0]).status, 200)
