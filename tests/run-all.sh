@@ -112,8 +112,9 @@ phase_ui() {
 }
 
 # Unit tests that run every scenario or state, or shrink whole runs, and so belong to the search phase.
-exhaustive='^(ScheduleTest\.(ACopyRunsAsTheOriginal|AnExplicitScheduleIsTheSameRun|ExplicitTunablesAreTheSameRun)'
-exhaustive+='|ExplorerTest\.(OldEntries|Snapshots)|RunnerTest\.TheScenariosPassAndTheirFaultsHappen|ShrinkTest\..*'
+of_scenarios='ScheduleTest\.(ACopyRunsAsTheOriginal|AnExplicitScheduleIsTheSameRun|ExplicitTunablesAreTheSameRun)'
+of_scenarios+='|RunnerTest\.TheScenariosPassAndTheirFaultsHappen'
+exhaustive="^($of_scenarios"'|ExplorerTest\.(OldEntries|Snapshots)|ShrinkTest\..*'
 exhaustive+='|Archive\.NoChangedBitOfAFileGoesUnnoticedByItsSum|LinearizabilityProperty\.WindowsAreIllegalAndMinimal)$'
 
 phase_unit() {
@@ -253,11 +254,11 @@ stress() {
   KONSUL_BIN=$PWD/build/$1/bin counted "$1-stress" python3 tests/cluster/test_stress.py
 }
 
-# Property tests take random seeds here.
+# Property tests take random seeds here. Each scenario runs once, and not again in unit tests.
 phase_asan() {
   build asan
   stress asan
-  ctests asan asan -LE .
+  ctests asan asan -LE . -E "^($of_scenarios)\$"
   counted asan-scenarios python3 -B tests/sim/every_scenario.py build/asan/bin/konsul-sim
 }
 

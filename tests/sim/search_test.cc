@@ -166,6 +166,8 @@ TEST(SearchCommand, ASearchThatMustCoverEverythingFailsWhenItDoesNot) {
 }
 
 TEST(SearchTest, TellsOfTheRunThatEndedItsProcess) {
+  // ASan would catch the signal and exit with a code.
+  setenv("ASAN_OPTIONS", "handle_segv=0", 1);
   const Output out =
       Sim("search default --seeds 1000000 & search=$!; sleep 0.5; "
           "kill -SEGV $(pgrep -P $search | head -n 1); wait $search");
