@@ -62,7 +62,8 @@ TEST(ReaderTest, FollowsPointersBackOnly) {
   EXPECT_EQ(at(5), "db.web.");
   EXPECT_EQ(at(10), "db.web.");
   EXPECT_EQ(at(12), "malformed");  // to the middle of a pointer, which is no label
-  Reader itself("\xc0\0"s);
+  const std::string loop = "\xc0\0"s;
+  Reader itself(loop);
   (void)itself.ReadName();
   EXPECT_FALSE(itself.ok());
 }

@@ -130,7 +130,7 @@ class TlsTest : public ::testing::Test {
 
 TEST_F(TlsTest, BytesPassBothWaysAtOnce) {
   std::string text;
-  for (int i = 0; i < 300'000; ++i) text.push_back(static_cast<char>(i * i >> 7));
+  for (size_t i = 0; i < 300'000; ++i) text.push_back(static_cast<char>(i * i >> 7));
   EXPECT_EQ(Ask(file_, {.name = "web.example"}, text), "");
   EXPECT_EQ(heard, text);
   EXPECT_EQ(Ask(file_, {.name = "10.0.0.1", .protocol = "h2"}), "");
@@ -154,9 +154,9 @@ TEST_F(TlsTest, SaysWhatIsWrongWithACertificate) {
 
 TEST_F(TlsTest, WhoSpeaksNoTlsIsTold) {
   EXPECT_THAT(Ask(file_, {.name = std::string(300, 'a')}), HasSubstr("is no name of a server"));
-  listener = world.network.Listen({"10.0.0.1", 80}).value();
-  world.group.Spawn("plain", [this] {
-    const auto stream = listener->Accept(Instant::Never()).value();
+  const auto plain = world.network.Listen({"10.0.0.1", 80}).value();
+  world.group.Spawn("plain", [&] {
+    const auto stream = plain->Accept(Instant::Never()).value();
     EXPECT_TRUE(stream->Write("HTTP/1.1 400 Bad Request\r\n\r\n", Instant::Never()).ok());
     world.env.Sleep(1h).IgnoreError();
   });
