@@ -2,8 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <boost/json/object.hpp>
-#include <boost/json/value.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -33,7 +31,6 @@
 namespace konsul::proxy {
 namespace {
 
-namespace json = boost::json;
 using record::JsonView;
 
 constexpr char kLog[] = "proxy";
