@@ -27,13 +27,14 @@ std::string WithFraction(uint64_t whole, uint64_t part, uint64_t unit) {
 __extension__ using Nanoseconds = unsigned __int128;
 
 // Takes digits from the front. Caps what is larger than any Duration, which is enough to refuse it.
-Nanoseconds TakeDigits(absl::string_view& text, size_t& count, Nanoseconds& unit_of_last) {
+// The digits of a fraction are to be divided by `scale`; those far below a nanosecond are dropped.
+Nanoseconds TakeDigits(absl::string_view& text, size_t& count, Nanoseconds* scale = nullptr) {
   Nanoseconds value = 0;
   for (count = 0; !text.empty() && text[0] >= '0' && text[0] <= '9'; ++count) {
     constexpr Nanoseconds kCap = Nanoseconds{1} << 70;
-    if (value < kCap) {
+    if ((scale != nullptr ? *scale : value) < kCap) {
       value = value * 10 + static_cast<unsigned>(text[0] - '0');
-      unit_of_last *= 10;
+      if (scale != nullptr) *scale *= 10;
     }
     text.remove_prefix(1);
   }
@@ -80,11 +81,10 @@ std::optional<Duration> ParseDuration(absl::string_view text) {
   while (!text.empty()) {
     size_t digits = 0;
     size_t more = 0;
-    Nanoseconds ignored = 1;
-    const Nanoseconds whole = TakeDigits(text, digits, ignored);
+    const Nanoseconds whole = TakeDigits(text, digits);
     Nanoseconds part = 0;
     Nanoseconds scale = 1;
-    if (absl::ConsumePrefix(&text, ".")) part = TakeDigits(text, more, scale);
+    if (absl::ConsumePrefix(&text, ".")) part = TakeDigits(text, more, &scale);
     if (digits + more == 0) return std::nullopt;
     const uint64_t unit = TakeUnit(text);
     if (unit == 0 || whole > kMost / unit) return std::nullopt;

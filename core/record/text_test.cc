@@ -54,6 +54,16 @@ TEST(TextTest, ReadsDurationsAsGoDoes) {
   }
 }
 
+TEST(TextTest, DurationsMayHaveAnyNumberOfDigits) {
+  for (size_t count = 13; count < 300; ++count) {
+    const std::string zeros(count, '0');
+    EXPECT_EQ(ParseDuration("1." + zeros + "999999999999999999999h"), 1h) << count;
+    EXPECT_EQ(ParseDuration(zeros + "1.5" + zeros + "s"), 1500ms) << count;
+    EXPECT_EQ(ParseDuration("." + std::string(count, '9') + "s"), 1s - 1ns) << count;
+    EXPECT_EQ(ParseDuration("1" + zeros + "s"), std::nullopt) << count;
+  }
+}
+
 RC_GTEST_PROP(TextTest, ReadsTheDurationsItWrites, (int64_t ns)) {
   RC_ASSERT(ParseDuration(FormatDuration(Duration(ns))) == Duration(ns));
 }
