@@ -124,12 +124,12 @@ absl::Status Recording::Live(const Script& script) {
 }
 
 absl::Status Recording::Serve(const Script& script) {
-  node::Storage storage(scheduler_);
   const env::Random random = random_.Fork(absl::StrCat("life", ++lives_));
   env::SeededSecrets secrets(random);
   const mutants::Environment environment(
       {clock_, network_, disk_, random, secrets, scheduler_, NullLogger()});
   const env::Env env = environment.env();
+  node::Storage storage(scheduler_);  // its destructor uses the environment
   const node::StorageOptions options{.name = "recorded",
                                      .wal_segment_bytes = 4096,
                                      .tables_path = directory_ + "/recorded",

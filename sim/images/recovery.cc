@@ -82,10 +82,10 @@ Found Recovery::Start(ImageState& state, const std::function<absl::Status(node::
   {
     fiber::Group group(scheduler_);
     group.Spawn("recovery", [&] {
-      node::Storage storage(scheduler_);
       const env::Random random(++count_);
       env::SeededSecrets secrets(random);
       const env::Env env{clock_, network_, disk, random, secrets, scheduler_, NullLogger()};
+      node::Storage storage(scheduler_);
       // Tables do not survive a power loss.
       const node::StorageOptions options{.name = "recorded",
                                          .wal_segment_bytes = 4096,
