@@ -25,9 +25,12 @@ struct Life {
   // Cancelled once the process was killed: its calls reach nobody.
   absl::Status Check() {
     if (alive) return absl::OkStatus();
-    KONSUL_CHECK(++calls_after_death < kMaxCallsAfterDeath, "fiber ",
-                 scheduler.current() != nullptr ? scheduler.current()->name() : "(none)",
-                 " of host ", host.value, " goes on though it was killed");
+    // A check of `false` also fails in runs without checks, which would otherwise hang here.
+    if (++calls_after_death >= kMaxCallsAfterDeath) {
+      KONSUL_CHECK(false, "fiber ",
+                   scheduler.current() != nullptr ? scheduler.current()->name() : "(none)",
+                   " of host ", host.value, " goes on though it was killed");
+    }
     return absl::CancelledError("process killed");
   }
 };

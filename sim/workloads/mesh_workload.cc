@@ -292,6 +292,8 @@ class MeshWorkload final : public Workload {
           Await(env, d, "proxy-convergence", &MeshProxy::Ports, [&] { return Ports(env, d); });
       checked_ += checked ? 1 : 0;
       last = last && checked;
+      // Once the run is ending, no other call in this loop notices that the host was killed.
+      if (ending_ && !checked && !env.Sleep(100ms).ok()) return;
     }
     ++finished_;
   }
