@@ -13,7 +13,7 @@
 set -u
 cd "$(dirname "$0")/.." || exit 1
 quick="lint ui unit seeds planted corpora smoke"
-full="$quick timing search determinism mutants cluster browser netem conformance clients sdk operator upgrades packages fuzz asan tsan"
+full="$quick timing determinism search mutants cluster browser netem conformance clients sdk operator upgrades packages fuzz asan tsan"
 simulated="search determinism mutants"  # these use the CPU time that the process tests leave idle
 alone="timing fuzz asan tsan"           # these run against the clock, so nothing runs beside them
 PATH=$PWD/build/tools/bin:$PATH:/usr/sbin:/sbin
@@ -45,6 +45,13 @@ build() {
 
 # The phases beyond the quick ones test the optimised programs, which are those that ship.
 build_release() { build release konsul konsulctl konsul-chaos konsul-sim konsul-bench history-verdicts; }
+
+# The runtime looks only for the symbolizer of its own LLVM version, which is not installed.
+build_asan() {
+  build asan "$@"
+  ASAN_SYMBOLIZER_PATH=$(command -v llvm-symbolizer || command -v addr2line)
+  export ASAN_SYMBOLIZER_PATH
+}
 
 # ctests NAME PRESET CTEST_ARGUMENT...: $within may name a command to run ctest with.
 ctests() {
@@ -228,7 +235,8 @@ phase_determinism() {
   build_release
   build gcc konsul-sim konsul konsul-identity konsulctl konsul-chaos
   counted determinism tests/sim/determinism.sh "${KONSUL_DETERMINISM_SEEDS:-8}" build/{release,gcc}/bin/konsul-sim
-  counted compilers python3 -B tests/sim/every_scenario.py build/{release,gcc}/bin/konsul-sim
+  build_asan konsul-sim
+  counted compilers python3 -B tests/sim/every_scenario.py build/{release,gcc,asan}/bin/konsul-sim
   must step install-lint .ci/install-tools lint
   build dev
   counted linters-alone python3 -B tests/lint/lint.py build/dev --alone
@@ -254,12 +262,11 @@ stress() {
   KONSUL_BIN=$PWD/build/$1/bin counted "$1-stress" python3 tests/cluster/test_stress.py
 }
 
-# Property tests take random seeds here. Each scenario runs once, and not again in unit tests.
+# Property tests take random seeds here. The determinism phase runs the scenarios with sanitizers.
 phase_asan() {
-  build asan
+  build_asan
   stress asan
   ctests asan asan -LE . -E "^($of_scenarios)\$"
-  counted asan-scenarios python3 -B tests/sim/every_scenario.py build/asan/bin/konsul-sim
 }
 
 phase_tsan() { stress tsan; }

@@ -14,11 +14,17 @@ import time
 SCENARIOS = pathlib.Path(__file__).resolve().parents[2] / "sim/scenarios"
 
 
-def check(name: str) -> bool:
-    hashes, began = [], time.monotonic()
+def is_long(scenario: pathlib.Path) -> bool:
+    return "suite: long" in scenario.read_text()
+
+
+def check(scenario: pathlib.Path) -> bool:
+    name, hashes, began = scenario.stem, [], time.monotonic()
+    # This check adds half to ASan's time, and the short scenarios run the same code with it.
+    options = {"ASAN_OPTIONS": "detect_stack_use_after_return=0"} if is_long(scenario) else {}
     for program in sys.argv[1:]:
         done = subprocess.run([program, "run", name, "--seed", "1", "--json", "--bundle="],
-                              capture_output=True, text=True, check=False)
+                              capture_output=True, text=True, check=False, env=options | os.environ)
         if done.returncode != 0:
             print(f"{name}: {program} failed:\n{done.stdout[:2000]}{done.stderr[:6000]}", flush=True)
             return False
@@ -31,9 +37,9 @@ def check(name: str) -> bool:
 def main() -> None:
     if len(sys.argv) < 2:
         sys.exit(__doc__)
-    long_first = sorted(SCENARIOS.glob("*.yaml"), key=lambda path: "suite: long" not in path.read_text())
+    long_first = sorted(SCENARIOS.glob("*.yaml"), key=is_long, reverse=True)
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        results = list(pool.map(check, (path.stem for path in long_first)))
+        results = list(pool.map(check, long_first))
     print(f"{results.count(True)} passed, {results.count(False)} failed")
     sys.exit(not results or not all(results))
 
