@@ -172,7 +172,7 @@ TEST(CodecTest, AdministrationSurvives) {
   using Kind = server::AdminRequest::Kind;
   const raft::Member member{NodeId(9), "n9", "127.0.0.9:8300"};
   for (const Kind kind : {Kind::kAddServer, Kind::kRemoveServer, Kind::kTransfer, Kind::kMembers,
-                          Kind::kRemoveSpare}) {
+                          Kind::kRemoveSpare, Kind::kDemoteSpare}) {
     const Envelope decoded = RoundTrip({1, 2, server::AdminRequest{kind, member}});
     EXPECT_EQ(std::get<server::AdminRequest>(decoded.body).kind, kind);
     EXPECT_EQ(std::get<server::AdminRequest>(decoded.body).member, member);
@@ -184,7 +184,7 @@ TEST(CodecTest, AdministrationSurvives) {
   EXPECT_TRUE(refused({Kind::kRemoveServer, {}})) << "nobody";
   EXPECT_TRUE(refused({Kind::kRemoveSpare, {}})) << "nobody";
   EXPECT_FALSE(refused({Kind::kTransfer, {}})) << "to whoever is furthest";
-  EXPECT_TRUE(refused({static_cast<Kind>(5), member}));
+  EXPECT_TRUE(refused({static_cast<Kind>(6), member}));
 }
 
 TEST(CodecTest, MembershipsSurvive) {
