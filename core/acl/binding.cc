@@ -25,7 +25,7 @@ filter::Type TypeOf(const boost::json::value& claims) {
   std::vector<filter::Type::Member> members;
   for (const auto& [name, value] : claims.get_object())
     members.emplace_back(std::string(name), TypeOf(value));
-  return filter::Type::Object(std::move(members));
+  return filter::Type::Sparse(std::move(members));
 }
 
 absl::StatusOr<bool> Selects(const std::string& selector, const Claims& claims) {
