@@ -38,12 +38,14 @@ export function Navigation({ open }: Props) {
         {Object.entries(GROUPS).map(([group, sections]) => (
           <div key={group}>
             {group && <div class="nav-group">{group}</div>}
-            {sections.filter(({ id }) => id !== 'search').map(({ id, label, icon: Icon }) => (
-              <a key={id} href={href([id])} aria-current={id === section ? 'page' : undefined}>
-                <Icon size={16} aria-hidden />
-                {label}
-              </a>
-            ))}
+            {sections
+              .filter(({ id }) => id !== 'search')
+              .map(({ id, label, icon: Icon }) => (
+                <a key={id} href={href([id])} aria-current={id === section ? 'page' : undefined}>
+                  <Icon size={16} aria-hidden />
+                  {label}
+                </a>
+              ))}
           </div>
         ))}
       </nav>

@@ -47,7 +47,11 @@ const COLUMNS: Column<Conflict>[] = [
     width: '24%',
     cell: ({ Type, Key, Namespace }) => (
       <>
-        {Type === 'key' ? <a href={kvHref(Key, undefined, Namespace ?? DEFAULT_NS)}>{Key}</a> : `${Type} ${Key}`}
+        {Type === 'key' ? (
+          <a href={kvHref(Key, undefined, Namespace ?? DEFAULT_NS)}>{Key}</a>
+        ) : (
+          `${Type} ${Key}`
+        )}
         {Namespace && <div class="muted small">Namespace {Namespace}</div>}
       </>
     ),

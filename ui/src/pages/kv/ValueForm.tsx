@@ -27,6 +27,7 @@ import {
 import { ReadOnlyNotice } from '../federation/ReadOnlyNotice';
 import { FLAGS_ERROR, type Draft } from './draft';
 import { describeProblem, detectFormat, FORMAT_NAMES, validate, type Problem } from './format';
+import { OwnerNotice } from './OwnerNotice';
 import { SchemaStatus } from './SchemaStatus';
 import type { Content } from './store';
 import { decode, encode, parseFlags, type Encoding } from './value';
@@ -134,6 +135,7 @@ export function ValueForm(props: ValueFormProps) {
   return (
     <Card>
       <ReadOnlyNotice />
+      <OwnerNotice name={name} />
       <div class="row">
         <Segmented
           label="Encoding"
