@@ -189,10 +189,11 @@ TEST(CodecTest, AdministrationSurvives) {
 
 TEST(CodecTest, MembershipsSurvive) {
   server::Membership members{Index(5), true, Index(8), Term(3), {}};
-  members.peers.push_back({{NodeId(1), "n1", "127.0.0.1:8300"}, true, false, true, {}});
+  members.peers.push_back({{NodeId(1), "n1", "127.0.0.1:8300"}, true, false, true, false, {}});
   members.peers.push_back({{NodeId(2), "n2", "127.0.0.2:8300"},
                            false,
                            true,
+                           false,
                            false,
                            server::Peer::Progress{Index(7), 12ms, true}});
   const Envelope decoded = RoundTrip({1, 0, server::AdminReply{members}});
