@@ -60,7 +60,7 @@ struct Config {
   std::string pid_file;
   bool auto_reload_config = false;
   std::vector<std::string> config_paths;  // -config-file and -config-dir
-  std::string ca_file;  // authorities, beside the machine's, for checks by TLS
+  std::string ca_file;                    // authorities, beside the machine's, for checks by TLS
   std::optional<uint32_t> socket_user, socket_group, socket_mode;  // of unix sockets' files
   int32_t http_port = 8500;                                        // -1: HTTP is not served
   uint16_t server_port = 8300;

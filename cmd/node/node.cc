@@ -90,8 +90,8 @@ bool HasLeft(const env::Env& env, server::Server& server, Storage& storage) {
 struct Succession {
   bool again = false;    // it has left its cluster, and a new server is to begin in its place
   bool rebuilt = false;  // it or a predecessor had diverged
-  std::vector<std::string> peers;  // addresses of the servers that it knew
-  std::vector<ListedPeer> listed;  // in raft/peers.json
+  std::vector<std::string> peers;     // addresses of the servers that it knew
+  std::vector<ListedPeer> listed;     // in raft/peers.json
   std::vector<ForcedVoter> recovery;  // not empty: restart with these members (peers_file.h)
 };
 

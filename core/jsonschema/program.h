@@ -44,7 +44,7 @@ inline constexpr unsigned kStringType = 1U << 2;
 // A subschema, a pattern, or the property names that another property requires.
 struct Operand {
   absl::string_view name = {};
-  size_t node = 0;  // 0 accepts every value
+  size_t node = 0;                                           // 0 accepts every value
   std::vector<std::pair<filter::Regex, bool>> pattern = {};  // each with whether it must match
   const Value* required = nullptr;
 };

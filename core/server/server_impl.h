@@ -190,11 +190,11 @@ class ServerImpl final : public Server {
   bool forgetting_non_members_ = false;  // the fiber of ForgetNonMembers runs
   NodeId asked_;                         // the server that is being asked to make this one a member
   ClusterId stored_cluster_;             // in the node file
-  ClusterId found_cluster_;     // that was found at another server, before this one has any
-  std::string search_refusal_;  // the one that was logged last, of RunSearch
-  bool removed_ = false;        // others say that this server was removed
+  ClusterId found_cluster_;      // that was found at another server, before this one has any
+  std::string search_refusal_;   // the one that was logged last, of RunSearch
+  bool removed_ = false;         // others say that this server was removed
   bool stopped_voting_ = false;  // by GiveUpSpareVote
-  bool leaving_ = false;        // at its own wish
+  bool leaving_ = false;         // at its own wish
   // This server is in a configuration that stays uncommitted, so maybe no other server has it.
   bool membership_in_doubt_ = false;
   CommitTimer commit_timer_;
