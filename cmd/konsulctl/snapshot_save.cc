@@ -127,8 +127,7 @@ absl::StatusOr<Outcome> RunSave(Api& api, const flags::Parsed& parsed) {
 }  // namespace
 
 absl::StatusOr<archive::Meta> SaveSnapshot(Api& api, const std::string& path,
-                                           std::vector<http::QueryParameter> query,
-                                           std::string* skipped) {
+                                           std::vector<http::QueryParameter> query) {
   KONSUL_ASSIGN_OR_RETURN(
       http::Response reply,
       api.Begin({.path = "/v1/snapshot", .query = std::move(query), .timeout = kSnapshotTimeout}));
@@ -143,7 +142,6 @@ absl::StatusOr<archive::Meta> SaveSnapshot(Api& api, const std::string& path,
   SnapshotReader reader(std::make_unique<Download>(api, *file), "what the server sent",
                         api.env().scheduler);
   KONSUL_RETURN_IF_ERROR(CheckAll(reader));
-  if (skipped != nullptr) *skipped = reader.skipped();
   KONSUL_RETURN_IF_ERROR(file->Publish());
   return reader.meta();
 }

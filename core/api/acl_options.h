@@ -10,7 +10,7 @@ namespace konsul::api {
 
 struct AclOptions {
   // What happens once a token can no longer be verified within `token_ttl`.
-  enum class DownPolicy { kExtendCache, kDeny, kAllow, kAsyncCache };
+  enum class DownPolicy { kExtendCache, kDeny, kAllow };
 
   bool denies_when_down() const { return enabled && down_policy == DownPolicy::kDeny; }
 

@@ -37,10 +37,9 @@ void Collect(const boost::json::value& value, std::set<std::string>& names) {
   }
 }
 
-// The body of keys, events and schemas is the user's own data.
+// Keys and events take any bytes as their body.
 bool HasJsonBody(const Endpoint& endpoint) {
   return !absl::StartsWith(endpoint.path, "/v1/kv/") &&
-         !absl::StartsWith(endpoint.path, "/v1/schema") &&
          !absl::StartsWith(endpoint.path, "/v1/event/");
 }
 

@@ -65,8 +65,6 @@ enum class Mutation {
   kNameForBoth,
   kReapAtOnce,
   kAbsenceIsRemoval,
-  kFailedVotersKept,
-  kStandbyNotPromoted,
   kNodeChecksUntold,
   kNewcomerForgotten,
   kResultOfReplaced,

@@ -110,16 +110,8 @@ absl::Status ImportConfigEntry(const json::value& record, ImportedRows& rows) {
     if (kept.empty()) return skipped;
     *sources = std::move(kept);
   }
-  const absl::Status added = Add(fields, "", "", rows);
-  if (added.ok()) return skipped;
-  // The other kinds only route traffic, which intentions still restrict.
-  if (absl::IsUnimplemented(added) || kind_name == mesh::kServiceIntentions ||
-      kind_name == "mesh") {
-    return added;
-  }
-  return absl::UnimplementedError(absl::StrCat("ConfigEntry ", kind_name, " ",
-                                               mesh::InQuotes(Place(&fields)["Name"].text()), ": ",
-                                               added.message()));
+  KONSUL_RETURN_IF_ERROR(Add(fields, "", "", rows));
+  return skipped;
 }
 
 absl::Status ImportIntention(const json::value& record, ImportedRows& rows) {

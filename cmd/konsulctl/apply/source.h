@@ -14,9 +14,8 @@ namespace konsul::ctl::apply {
 
 struct Document {
   struct Place {
-    std::string line;        // "FILE:LINE"
-    std::string field;       // "spec.endpoints[0].port"
-    json::value typed = {};  // of a plain scalar that was kept as text, such as 0x50; else null
+    std::string line;   // "FILE:LINE"
+    std::string field;  // "spec.endpoints[0].port"
   };
   json::object root;
   std::map<std::string, Place> places;  // by JSON pointer

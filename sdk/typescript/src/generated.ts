@@ -440,7 +440,6 @@ export interface components {
             ReadReplica?: boolean;
             Status?: string;
             NodeType?: string;
-            RedundancyZone?: string;
         };
         AutopilotHealth: {
             Healthy: boolean;
@@ -456,15 +455,6 @@ export interface components {
             };
             Leader: string;
             Voters: string[];
-            ReadReplicas?: string[];
-            RedundancyZones?: {
-                [key: string]: components["schemas"]["AutopilotZone"];
-            };
-        };
-        AutopilotZone: {
-            Servers: string[];
-            Voters: string[];
-            FailureTolerance: number;
         };
         Member: {
             ID: components["schemas"]["NodeId"];

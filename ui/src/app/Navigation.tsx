@@ -27,9 +27,7 @@ export function Brand() {
 }
 
 export function Navigation({ open }: Props) {
-  // Key search is a view of Key/Value.
-  const route = useRoute();
-  const section = route.section === 'search' ? 'kv' : route.section;
+  const { section } = useRoute();
   const agent = useAgent();
   const theme = useStore(themeChoice);
   return (
@@ -38,14 +36,12 @@ export function Navigation({ open }: Props) {
         {Object.entries(GROUPS).map(([group, sections]) => (
           <div key={group}>
             {group && <div class="nav-group">{group}</div>}
-            {sections
-              .filter(({ id }) => id !== 'search')
-              .map(({ id, label, icon: Icon }) => (
-                <a key={id} href={href([id])} aria-current={id === section ? 'page' : undefined}>
-                  <Icon size={16} aria-hidden />
-                  {label}
-                </a>
-              ))}
+            {sections.map(({ id, label, icon: Icon }) => (
+              <a key={id} href={href([id])} aria-current={id === section ? 'page' : undefined}>
+                <Icon size={16} aria-hidden />
+                {label}
+              </a>
+            ))}
           </div>
         ))}
       </nav>

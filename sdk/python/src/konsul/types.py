@@ -415,7 +415,6 @@ class AutopilotServer(TypedDict):
     ReadReplica: NotRequired[bool]
     Status: NotRequired[str]
     NodeType: NotRequired[str]
-    RedundancyZone: NotRequired[str]
 
 
 class AutopilotHealth(TypedDict):
@@ -424,10 +423,13 @@ class AutopilotHealth(TypedDict):
     Servers: list[AutopilotServer]
 
 
-class AutopilotZone(TypedDict):
-    Servers: list[str]
-    Voters: list[str]
+class AutopilotState(TypedDict):
+    Healthy: bool
     FailureTolerance: int
+    OptimisticFailureTolerance: int
+    Servers: dict[str, AutopilotServer]
+    Leader: str
+    Voters: list[str]
 
 
 class Member(TypedDict):
@@ -1802,17 +1804,6 @@ class Metrics(TypedDict):
     Points: list[Metric]
     Counters: list[Metric]
     Samples: list[Metric]
-
-
-class AutopilotState(TypedDict):
-    Healthy: bool
-    FailureTolerance: int
-    OptimisticFailureTolerance: int
-    Servers: dict[str, AutopilotServer]
-    Leader: str
-    Voters: list[str]
-    ReadReplicas: NotRequired[list[str]]
-    RedundancyZones: NotRequired[dict[str, AutopilotZone]]
 
 
 class ReplicationStatus(TypedDict):

@@ -72,10 +72,10 @@ export function LimitFields({
 export const trafficItems = ({ Limits, Use, Refused }: Traffic) =>
   [
     [
-      'Current requests per second',
+      'Requests per second',
       <Meter used={Math.round(Use.RequestsPerSecond)} limit={Limits.RequestsPerSecond} />,
     ],
-    ['Open watches', <Meter used={Use.Watches} limit={Limits.Watches} />],
+    ['Watches', <Meter used={Use.Watches} limit={Limits.Watches} />],
     ['Refused requests', formatCount(Refused.Rate + Refused.Watches + Refused.Suspended)],
   ] as const;
 

@@ -73,8 +73,6 @@ export interface Conflict {
   Kind: string;
   Type: string;
   Key: string;
-  /** Absent for the default one. */
-  Namespace?: string;
   Value: string | null;
   Deleted: boolean;
   Time: string;

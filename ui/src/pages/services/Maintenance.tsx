@@ -75,7 +75,7 @@ function Dialog(props: Props & { enable: boolean; onClose: () => void }) {
                 Open the agent's UI
               </LinkButton>
             )}
-            <Button onClick={onClose}>Close without changes</Button>
+            <Button onClick={onClose}>Done</Button>
           </div>
         </div>
       </Modal>

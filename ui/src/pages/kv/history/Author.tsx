@@ -31,14 +31,8 @@ function Latest({ name, index }: { name: string; index?: number }) {
   return (
     <span class="muted">
       {index ? 'Changed' : 'Deleted'}
-      {change.Time && (
-        <>
-          {' '}
-          <RelativeTime time={change.Time} />
-        </>
-      )}
-      {authorName(change) &&
-        ` ${authorName(change) === change.Author.Address ? 'from' : 'by'} ${authorName(change)}`}
+      {authorName(change) && ` by ${authorName(change)}`}{' '}
+      {change.Time && <RelativeTime time={change.Time} />}
     </span>
   );
 }

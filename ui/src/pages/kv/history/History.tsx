@@ -95,14 +95,10 @@ function columnsFor(
             <Button
               small
               icon={Undo2}
-              label={
-                scope.key === undefined
-                  ? `Roll back folder to here, index ${Index}`
-                  : `Roll back to index ${Index}`
-              }
+              label={`Roll back to index ${Index}`}
               onClick={() => onRollback({ scope, point: String(Index) })}
             >
-              {scope.key === undefined ? 'Roll back folder to here' : 'Roll back'}
+              Roll back
             </Button>
           )
         )}
