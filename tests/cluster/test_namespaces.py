@@ -108,8 +108,9 @@ class Namespaces(AclTest):
         target = "/v1/health/service/web?ns=team&passing"
         index = self.api.request("GET", target).headers["X-Consul-Index"]
         health = self.api.send(f"{target}&index={index}")
-        key = self.api.send(f"/v1/kv/k?ns=team&index={int(index) + 1}")
-        everywhere = self.api.send(f"/v1/kv/k?ns=*&index={int(index) + 1}")
+        key, everywhere = (
+            self.api.send(f"{each}&index={self.api.request('GET', each).headers['X-Consul-Index']}")
+            for each in ("/v1/kv/k?ns=team", "/v1/kv/k?ns=*"))
         stream = self.api.send("/v1/stream?prefix=k&ns=team").getresponse()
         for each in (health, key, everywhere, stream):
             self.addCleanup(each.close)
