@@ -200,7 +200,8 @@ void Describe(MapIo& map, const Datacenter& dc, Operator& op) {
        {"add", op.add},
        {"snapshot", op.snapshot},
        {"readmit", op.readmit},
-       {"leave", op.leave}},
+       {"leave", op.leave},
+       {"replace", op.replace}},
       "the operator's mix is empty");
   map.Optional("turns", op.turns, [&](std::vector<Operator::Turn>& turns) {
     map.Structs("turns", turns, [](MapIo& item, Operator::Turn& turn) {

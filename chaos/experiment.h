@@ -287,6 +287,7 @@ struct Operator {
   uint32_t snapshot = 0;
   uint32_t readmit = 0;  // a server is removed and tries to come back under its id
   uint32_t leave = 0;    // a server leaves, and is started again
+  uint32_t replace = 0;  // a spare is added; once it votes, the oldest server is destroyed
   uint32_t voters_min = 3;
   // What happens in a turn is drawn by its number. When there is a list, exactly these turns are
   // taken, instead of one after the other at random distances.

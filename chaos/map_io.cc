@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "core/base/status.h"
+#include "core/yaml/load.h"
 
 namespace konsul::chaos {
 namespace {
@@ -30,8 +31,8 @@ void MapIo::Wrong(absl::string_view key, absl::string_view message) {
 void MapIo::Flag(absl::string_view key, bool& value) {
   Parse(key, value, {value ? "true" : "false", Form::kNumber},
         [](absl::string_view text) -> absl::StatusOr<bool> {
-          if (text == "true") return true;
-          if (text == "false") return false;
+          if (yaml::CoreScalar(text) == "true") return true;
+          if (yaml::CoreScalar(text) == "false") return false;
           return Must(text, "true or false");
         });
 }
@@ -86,7 +87,8 @@ uint64_t MapIo::Integer(absl::string_view key, uint64_t value, uint64_t least, u
   Parse(key, value, {absl::StrCat(value), Form::kNumber, unit, std::pair(least, most)},
         [&](absl::string_view text) -> absl::StatusOr<uint64_t> {
           uint64_t number = 0;
-          if (absl::SimpleAtoi(text, &number) && least <= number && number <= most) return number;
+          const std::string digits = yaml::CoreScalar(text).value_or(std::string(text));
+          if (absl::SimpleAtoi(digits, &number) && least <= number && number <= most) return number;
           return Must(text, absl::StrCat("a whole number from ", least, " to ", most));
         });
   return value;

@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "chaos/values.h"
+#include "core/yaml/load.h"
 
 namespace konsul::chaos {
 namespace {
@@ -71,7 +72,7 @@ const YamlNode* MapReader::Get(absl::string_view key) {
 
 bool MapReader::Says(absl::string_view key, absl::string_view text) {
   const YamlNode* node = Get(key);
-  return node != nullptr && node->text == text;
+  return node != nullptr && (node->text == text || yaml::CoreScalar(node->text) == text);
 }
 
 void MapReader::Require(absl::string_view key) {

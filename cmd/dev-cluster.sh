@@ -76,7 +76,7 @@ wait_for_leader
 
 cat <<EOF
 
-Three Konsul servers are running; the leader is ${leader//\"/}. Two agents look after a program each.
+Three Konsul servers are running; the leader is ${leader//\"/}. Two client agents run the services web and db.
 
   n1  http://127.0.0.1:$http_port      a1  http://127.0.0.4:$http_port    web at 127.0.0.4:$program_port
   n2  http://127.0.0.2:$http_port      a2  http://127.0.0.5:$http_port    db at 127.0.0.5:$program_port
@@ -93,7 +93,7 @@ Try, in another terminal:
   curl http://127.0.0.4:$http_port/v1/agent/services    (what the agent a1 looks after)
   curl -X PUT -d 'hello' http://127.0.0.4:$http_port/v1/kv/greeting
   $bin/konsulctl kv get greeting
-  kill -9 \$(cat $data/n1/pid)        (a server dies, and nobody notices)
+  kill -9 \$(cat $data/n1/pid)        (the other two servers keep serving)
 
 Ctrl-C stops everything; the data stays.
 EOF

@@ -205,12 +205,10 @@ bool IsAny(absl::string_view address) { return address == "0.0.0.0" || address =
 absl::Status CheckAgent(const Config& config) {
   if (config.bootstrap_expect > 0) {
     return absl::InvalidArgumentError(
-        "-bootstrap-expect is for servers: say -server too, or leave it away");
+        "-bootstrap-expect is for servers: add -server, or remove it");
   }
   if (config.data_dir.empty()) {
-    return absl::InvalidArgumentError(
-        "an agent needs a directory, to be known again after a restart: -data-dir=DIR (it is made "
-        "when missing); or say -dev to try things out");
+    return absl::InvalidArgumentError("-data-dir=DIR is required, unless -dev is set");
   }
   return absl::OkStatus();
 }
@@ -248,6 +246,11 @@ absl::Status Complete(bool has_bind, Config& config) {
   if (config.bootstrap && config.bootstrap_expect == 0) config.bootstrap_expect = 1;
   bool is_alone = config.advertise_addr.empty() && config.retry_join_clouds.empty();
   for (env::Endpoint& endpoint : config.retry_join) {
+    // The servers may have another ports.server. Their gossip port accepts RPC too.
+    if (endpoint.port == 0 && !config.server && config.serf_lan_port >= 0) {
+      const int32_t gossip = config.serf_lan_port > 0 ? config.serf_lan_port : 8301;
+      config.retry_join_gossip.push_back({endpoint.host, static_cast<uint16_t>(gossip)});
+    }
     if (endpoint.port == 0) endpoint.port = config.server_port;
     const std::string& host = endpoint.host;
     is_alone = is_alone && (absl::StartsWith(host, "127.") || host == "::1" || host == "localhost");

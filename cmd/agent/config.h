@@ -52,12 +52,15 @@ struct Config {
   bool bootstrap = false;                                 // a way to write bootstrap_expect
   uint32_t bootstrap_expect = 0;                          // 0: joins a cluster that exists
   std::vector<env::Endpoint> retry_join;                  // by address or name
+  std::vector<env::Endpoint> retry_join_gossip;  // those without a port, at the gossip port
   std::vector<cloud::Query> retry_join_clouds;
   std::string join_secret_file;  // empty: there is none
   std::string join_secret;       // what it holds
   std::string data_dir;          // empty only with dev: a temporary one
   std::string pid_file;
-  std::string ca_file;  // authorities, beside the machine's, for checks by TLS
+  bool auto_reload_config = false;
+  std::vector<std::string> config_paths;  // -config-file and -config-dir
+  std::string ca_file;                    // authorities, beside the machine's, for checks by TLS
   std::optional<uint32_t> socket_user, socket_group, socket_mode;  // of unix sockets' files
   int32_t http_port = 8500;                                        // -1: HTTP is not served
   uint16_t server_port = 8300;
@@ -71,6 +74,8 @@ struct Config {
   uint64_t max_trailing_logs = 250;
   uint64_t min_quorum = 0;
   Duration server_stabilization_time{};
+  std::string redundancy_zone_tag;
+  bool read_replica = false;
   Duration prometheus_retention_time{};  // not 0: metrics under Consul's names, too
   LogLevel log_level = LogLevel::kInfo;
   bool log_json = false;

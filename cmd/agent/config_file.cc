@@ -104,10 +104,36 @@ json::value PlainScalar(const std::string& text) {
   return same ? value : json::value(text);
 }
 
+// Whether the value of this key is a number, which YAML can also spell 0x1F, +5 or 1e3.
+bool TakesNumber(absl::string_view parent, absl::string_view key) {
+  constexpr absl::string_view kGroups[] = {"ports", "weights", "limits", "performance",
+                                           "autopilot"};
+  constexpr absl::string_view kEndings[] = {"port",
+                                            "expect",
+                                            "size",
+                                            "limit",
+                                            "max",
+                                            "_ms",
+                                            "_mb",
+                                            "bytes",
+                                            "files",
+                                            "logs",
+                                            "threshold",
+                                            "before_passing",
+                                            "before_warning",
+                                            "before_critical"};
+  return absl::c_linear_search(kGroups, parent) ||
+         absl::c_any_of(kEndings, [&](absl::string_view end) { return absl::EndsWith(key, end); });
+}
+
 // `as_text`: plain scalars are strings here, as in `tags: [1]`.
-json::value ToJson(const YAML::Node& node, bool as_text = false) {
-  if (node.IsScalar())
-    return as_text || node.Tag() != "?" ? json::value(node.Scalar()) : PlainScalar(node.Scalar());
+json::value ToJson(const YAML::Node& node, bool as_text = false, absl::string_view parent = "",
+                   absl::string_view own_key = "") {
+  if (node.IsScalar()) {
+    const std::string& text = node.Scalar();
+    if (as_text || node.Tag() != "?") return json::value(text);
+    return PlainScalar(TakesNumber(parent, own_key) ? yaml::CoreScalar(text).value_or(text) : text);
+  }
   if (node.IsSequence()) {
     json::array list;
     for (const YAML::Node& element : node) list.push_back(ToJson(element, as_text));
@@ -119,8 +145,9 @@ json::value ToJson(const YAML::Node& node, bool as_text = false) {
   json::object object;
   for (const auto& member : node) {
     const std::string& key = member.first.Scalar();
+    const std::string lower = absl::AsciiStrToLower(key);
     object[key] =
-        ToJson(member.second, as_text || absl::c_linear_search(kTexts, absl::AsciiStrToLower(key)));
+        ToJson(member.second, as_text || absl::c_linear_search(kTexts, lower), own_key, lower);
   }
   return object;
 }

@@ -423,7 +423,7 @@ TEST_F(ConfigTest, TheJoinSecretIsWhatItsFileHolds) {
 }
 
 TEST_F(ConfigTest, WhatIsMissingIsSaid) {
-  EXPECT_THAT(Error({}), HasSubstr("or say -dev to try things out"));
+  EXPECT_THAT(Error({}), HasSubstr("unless -dev is set"));
   EXPECT_THAT(Error({"-retry-join=127.0.0.1"}), HasSubstr("-data-dir=DIR"));
   EXPECT_THAT(Error({"-retry-join=127.0.0.1", "-data-dir=D", "-bootstrap-expect=3"}),
               HasSubstr("-bootstrap-expect is for servers"));

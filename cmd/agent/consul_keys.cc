@@ -38,8 +38,7 @@ constexpr Keys kKeys[] = {
     {"", "advertise_reconnect_timeout", "", "all failed members go after `reconnect_timeout`"},
     {"auto_config", "*", "*", ""},
     {"autopilot", "disable_upgrade_migration", "*", ""},
-    {"autopilot", "redundancy_zone_tag upgrade_version_tag", "", kEnterprise},
-    {"", "auto_reload_config", "false", "SIGHUP or /v1/agent/reload has the files read again"},
+    {"autopilot", "upgrade_version_tag", "", kEnterprise},
     {"cache", "entry_fetch_max_burst entry_fetch_rate", "", kFixed},
     {"", "tls_prefer_server_cipher_suites", "*", ""},
     {"", "server_name", "", "servers are verified as server.DATACENTER.DOMAIN"},
@@ -127,7 +126,7 @@ constexpr Keys kKeys[] = {
     {"", "snapshot_agent.*", "", kEnterprise},
     {"audit", "rpc_enabled", "*", ""},
     {"reporting", "*", "*", ""},
-    {"", "non_voting_server partition read_replica segments segments.*", "false", kEnterprise},
+    {"", "partition segments segments.*", "false", kEnterprise},
 };
 
 bool Names(const Keys& keys, absl::string_view key) {
@@ -177,8 +176,8 @@ const std::vector<ConsulFlag>& ConsulFlags() {
   static const auto* const all = [] {
     const std::pair<Kind, absl::string_view> lists[] = {
         {Kind::kBool,
-         "auto-reload-config disable-host-node-id disable-keyring-file rejoin:rejoin_after_leave "
-         "non-voting-server:read_replica read-replica syslog:enable_syslog"},
+         "disable-host-node-id disable-keyring-file rejoin:rejoin_after_leave "
+         "syslog:enable_syslog"},
         {Kind::kString,
          "default-query-time "
          "max-query-time protocol raft-protocol retry-interval "

@@ -92,7 +92,7 @@ constexpr Deployment kDeployments[] = {
   "server": true, "ui": true, "autopilot": {"cleanup_dead_servers": true,
   "last_contact_threshold": "200ms", "max_trailing_logs": 250, "server_stabilization_time": "10s",
   "redundancy_zone_tag": "az", "disable_upgrade_migration": false, "upgrade_version_tag": ""}})",
-     "autopilot.redundancy_zone_tag"},
+     ""},
     {"module: Azure", "hcl",
      R"(retry_join = ["provider=azure tag_name=consul tag_value=server subscription_id=1"])", "",
      "machines of \"azure\" cannot be looked up: provider=aws can"},

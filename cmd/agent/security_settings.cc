@@ -320,9 +320,10 @@ api::AclOptions AclOptionsOf(const Config& config) {
   return {.enabled = enabled.empty() ? !SecurityValue(config, "acl_datacenter").empty()
                                      : enabled == "true",
           .default_deny = SecurityValue(config, "acl.default_policy") == "deny",
-          .down_policy = down == "deny"    ? Down::kDeny
-                         : down == "allow" ? Down::kAllow
-                                           : Down::kExtendCache,
+          .down_policy = down == "deny"          ? Down::kDeny
+                         : down == "allow"       ? Down::kAllow
+                         : down == "async-cache" ? Down::kAsyncCache
+                                                 : Down::kExtendCache,
           .token_ttl = ttl.value_or(api::AclOptions().token_ttl),
           .key_list_policy = IsTrue(config, "acl.enable_key_list_policy"),
           .token_persistence = IsTrue(config, "acl.enable_token_persistence"),

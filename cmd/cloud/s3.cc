@@ -14,6 +14,8 @@
 namespace konsul::cloud {
 namespace {
 
+constexpr Duration kRetryPause = 200ms;
+constexpr Duration kRetryPauseMax = 2s;
 constexpr Duration kTimeout = 60s;
 constexpr Duration kTransferTimeout = 3600s;
 constexpr uint64_t kObjectBytesMax = uint64_t{5} << 30;
@@ -46,8 +48,7 @@ absl::Status NotS3() {
 }  // namespace
 
 absl::StatusOr<http::Response> Bucket::Call(absl::string_view permission, http::Request request,
-                                            const http::Client::Upload* upload,
-                                            const Aws::Sink& sink) {
+                                            const OpenUpload& upload, const Aws::Sink& sink) {
   const env::Env& env = aws_.env_;
   std::string url = options_.endpoint;
   for (const char* name : {"AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"}) {
@@ -71,9 +72,16 @@ absl::StatusOr<http::Response> Bucket::Call(absl::string_view permission, http::
   Sign(credentials, {.region = options_.region, .service = "s3", .host = place.host},
        env.clock.WallNow(), request);
   const std::string what = absl::StrCat(permission, " at ", place.ToString());
-  absl::StatusOr<http::Response> response =
-      aws_.Ask(url, std::move(request), env.After(upload || sink ? kTransferTimeout : kTimeout),
-               upload, sink);
+  absl::StatusOr<http::Response> response;
+  // S3 returns these statuses in normal operation, and expects its clients to retry.
+  for (Duration pause = kRetryPause;; pause *= 2) {
+    KONSUL_ASSIGN_OR_RETURN(const auto body, upload ? upload() : http::Client::Upload());
+    response = aws_.Ask(url, request, env.After(upload || sink ? kTransferTimeout : kTimeout),
+                        upload ? &body : nullptr, sink);
+    const bool transient = response.ok() && (response->status == 500 || response->status == 503);
+    if (!transient || pause > kRetryPauseMax) break;
+    KONSUL_RETURN_IF_ERROR(env.Sleep(pause));
+  }
   if (!response.ok()) return Annotate(response.status(), what);
   if (response->status / 100 == 2) return response;
   const auto region = response->headers.Get("x-amz-bucket-region").value_or(options_.region);
@@ -108,9 +116,10 @@ absl::StatusOr<std::vector<Bucket::Object>> Bucket::List(const std::string& pref
   return objects;
 }
 
-absl::Status Bucket::Put(const std::string& key, const http::Client::Upload& upload,
+absl::Status Bucket::Put(const std::string& key, const OpenUpload& upload,
                          const std::string& sha256_hex) {
-  if (upload.size > kObjectBytesMax) {
+  KONSUL_ASSIGN_OR_RETURN(const http::Client::Upload first, upload());
+  if (first.size > kObjectBytesMax) {
     return absl::OutOfRangeError("an upload to S3 is limited to 5 GiB; use a directory");
   }
   http::Request request = ForObject("PUT", key);
@@ -119,7 +128,7 @@ absl::Status Bucket::Put(const std::string& key, const http::Client::Upload& upl
   request.headers.Set("X-Amz-Checksum-Sha256",
                       absl::Base64Escape(absl::HexStringToBytes(sha256_hex)));
   KONSUL_ASSIGN_OR_RETURN(const http::Response response,
-                          Call("s3:PutObject", std::move(request), &upload));
+                          Call("s3:PutObject", std::move(request), upload));
   return response.headers.Has("ETag") ? absl::OkStatus() : NotS3();
 }
 

@@ -35,16 +35,17 @@ class Bucket {
 
   // The objects whose keys start with `prefix` and have no slash after it.
   absl::StatusOr<std::vector<Object>> List(const std::string& prefix);
+  // Returns the body from its start, for each attempt.
+  using OpenUpload = std::function<absl::StatusOr<http::Client::Upload>()>;
   // At most 5 GiB. The object appears only if all of it arrives and matches `sha256_hex`.
-  absl::Status Put(const std::string& key, const http::Client::Upload& upload,
-                   const std::string& sha256_hex);
+  absl::Status Put(const std::string& key, const OpenUpload& upload, const std::string& sha256_hex);
   absl::Status Get(const std::string& key, const Aws::Sink& sink);
   absl::Status Delete(const std::string& key);
 
  private:
   // `request.target` is relative to the bucket.
   absl::StatusOr<http::Response> Call(absl::string_view permission, http::Request request,
-                                      const http::Client::Upload* upload = nullptr,
+                                      const OpenUpload& upload = nullptr,
                                       const Aws::Sink& sink = nullptr);
 
   Aws& aws_;

@@ -9,6 +9,7 @@
 #include "cmd/konsul-chaos/commands.h"
 #include "cmd/konsul-chaos/job.h"
 #include "cmd/konsul-chaos/text.h"
+#include "cmd/konsulctl/chaos.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
 #include "sim/workloads/workload.h"
@@ -46,7 +47,7 @@ absl::StatusOr<int> ListCommand(const flags::Parsed& parsed) {
     rows.push_back({each.name, each.Summary()});
     json.push_back({{"name", each.name}, {"summary", each.Summary()}});
   }
-  Print(parsed.GetBool("json") ? boost::json::serialize(json) + "\n" : ctl::Table(rows));
+  Print(ctl::ChaosWantsJson(parsed) ? boost::json::serialize(json) + "\n" : ctl::Table(rows));
   return 0;
 }
 

@@ -17,6 +17,7 @@
 #include "cmd/konsul-chaos/store.h"
 #include "cmd/konsul-chaos/text.h"
 #include "cmd/konsul-chaos/workers.h"
+#include "cmd/konsulctl/chaos.h"
 #include "core/base/status.h"
 
 namespace konsul::chaos::cli {
@@ -190,9 +191,9 @@ absl::StatusOr<int> RunCommand(const flags::Parsed& parsed) {
   Verdicts verdicts;
   for (const Job& job : jobs) {
     if (verdicts.aborted()) break;
-    if (&job != &jobs[0] && !parsed.GetBool("json")) Print("\n");
+    if (&job != &jobs[0] && !ctl::ChaosWantsJson(parsed)) Print("\n");
     for (const std::string& note : job.notes) Note("note: " + note);
-    KONSUL_RETURN_IF_ERROR(RunJob(job, parsed.GetBool("json"), verdicts).status());
+    KONSUL_RETURN_IF_ERROR(RunJob(job, ctl::ChaosWantsJson(parsed), verdicts).status());
   }
   return verdicts.exit_code();
 }
@@ -224,7 +225,7 @@ absl::StatusOr<int> ScheduleCommand(const flags::Parsed& parsed) {
     }
     job.seed = RandomSeed();
     KONSUL_ASSIGN_OR_RETURN(const std::vector<Stored> results,
-                            RunJob(job, parsed.GetBool("json"), verdicts));
+                            RunJob(job, ctl::ChaosWantsJson(parsed), verdicts));
     const bool pass = std::ranges::all_of(
         results, [](const Stored& each) { return each.summary.verdict == Verdict::kPass; });
     auto& runs = pass ? passed : others;

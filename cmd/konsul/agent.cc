@@ -12,6 +12,7 @@
 #include <string>
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "cmd/agent/advice.h"
 #include "cmd/agent/debug_config.h"
@@ -21,6 +22,7 @@
 #include "cmd/agent/pid_file.h"
 #include "cmd/agent/security_settings.h"
 #include "cmd/agent/tables_seal.h"
+#include "cmd/agent/watched_files.h"
 #include "cmd/cloud/aws.h"
 #include "cmd/flags/read_file.h"
 #include "cmd/konsul/chaos.h"
@@ -61,7 +63,14 @@ raft::Options RaftOptions(const Config& config) {
 
 node::WanOptions WanOptions(const Config& config) {
   // Servers that share a machine may have 8302 as another port, from before there was a WAN.
-  const bool local = config.bind_addr == "127.0.0.1" && config.serf_wan.empty() &&
+  const auto is_sibling = [&](const env::Endpoint& each) {
+    return (each.host == "127.0.0.1" || each.host == "localhost") &&
+           each.port != config.server_port;
+  };
+  const bool shared = config.server_port != Config().server_port ||
+                      std::ranges::any_of(config.retry_join, is_sibling) ||
+                      (config.bootstrap_expect != 1 && config.retry_join.empty());
+  const bool local = shared && config.bind_addr == "127.0.0.1" && config.serf_wan.empty() &&
                      config.retry_join_wan.empty() &&
                      AclOptionsOf(config).primary_datacenter.empty();
   return {.port = config.serf_wan_port,
@@ -97,6 +106,7 @@ node::Options NodeOptions(const Config& config, const env::Env& env) {
   options.advertised_wan = config.advertise_addr_wan;
   options.wan = WanOptions(config);
   options.mesh = config.mesh;
+  options.mesh.ipv6 = absl::StrContains(config.advertise_addr + config.bind_addr, ':');
   options.http = config.HttpAddresses();
   options.dns_addresses = config.DnsAddresses();
   options.dns_port_chosen = config.dns_port != 0;
@@ -108,7 +118,10 @@ node::Options NodeOptions(const Config& config, const env::Env& env) {
   if (!config.segment.empty()) options.meta[catalog::kSegmentMeta] = config.segment;
   options.version = KONSUL_VERSION;
   options.bootstrap_expect = config.bootstrap_expect;
+  options.read_replica = config.read_replica;
   options.retry_join = config.retry_join;
+  options.retry_join.insert(options.retry_join.end(), config.retry_join_gossip.begin(),
+                            config.retry_join_gossip.end());
   options.join_secret = config.join_secret;
   options.gossip_port = config.serf_lan_port;
   options.gossip_key = config.encrypt;
@@ -118,7 +131,8 @@ node::Options NodeOptions(const Config& config, const env::Env& env) {
                        .last_contact_threshold = config.last_contact_threshold,
                        .max_trailing_logs = config.max_trailing_logs,
                        .min_quorum = config.min_quorum,
-                       .server_stabilization_time = config.server_stabilization_time};
+                       .server_stabilization_time = config.server_stabilization_time,
+                       .redundancy_zone_tag = config.redundancy_zone_tag};
   // An answer may take longer where all times are longer.
   const Duration usual = server::AutopilotConfig().last_contact_threshold;
   if (config.last_contact_threshold == usual) {
@@ -206,6 +220,24 @@ void WatchSignals(reactor::RealWorld& world, Logger& logger, const Config& confi
   }
 }
 
+// Requests a reload once changed files have been stable for an interval: a certificate and its key
+// are written one after the other.
+void WatchFiles(reactor::RealWorld& world, const env::Env& env, const Process& process,
+                node::Signal& reload) {
+  const auto version = [&] {
+    const std::vector<std::string> paths = WatchedPaths(process.config());
+    return world.io_pool().Run([&] { return VersionOfFiles(paths); });
+  };
+  std::string loaded = version(), last = loaded;
+  while (env.Sleep(1s).ok()) {
+    const std::string before = std::exchange(last, version());
+    if (last != before || last == loaded) continue;
+    loaded = last;
+    env.logger.Info("agent", "files have changed; reloading (auto_reload_config)");
+    reload.Request();
+  }
+}
+
 // On a fiber.
 absl::Status RunNode(reactor::RealWorld& world, const env::Env& env, Process& process,
                      node::Options options, const Config& config, faults::FaultyEnv* faulty) {
@@ -226,6 +258,9 @@ absl::Status RunNode(reactor::RealWorld& world, const env::Env& env, Process& pr
       if (faulty != nullptr) faulty->HealAll();
     });
   });
+  if (config.auto_reload_config) {
+    signals.Spawn("watch-files", [&] { WatchFiles(world, env, process, reload); });
+  }
   signals.Spawn("watchdog", [&] { manager.KeepAlive(env); });
   return config.server ? node::Run(env, options) : node::RunAgent(env, options);
 }

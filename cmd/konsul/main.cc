@@ -59,12 +59,13 @@ names, e.g. {"node_name": "n2", "ports": {"http": 8501}}, as do environment
 variables: KONSUL_NODE_NAME, KONSUL_PORTS_HTTP (lists are comma-separated).
 Flags override files, which override the environment.
 
-SIGHUP and PUT /v1/agent/reload reread the files and apply services, checks, DNS
-settings (except port and address), log_level, node_meta, ca_file,
-check_output_max_size, discard_check_output, raft_snapshot_threshold,
-raft_trailing_logs, limits.http_max_conns_per_client and, in http_config,
-slow_request_ms, block_endpoints, allow_write_http_from and response_headers.
-Other changes need a restart.
+SIGHUP, PUT /v1/agent/reload and -auto-reload-config reread the files and apply
+services, checks, watches, TLS files and settings, acl.tokens, DNS settings
+(except port and address), log_level, node_meta, ca_file, check_output_max_size,
+discard_check_output, raft_snapshot_threshold, raft_trailing_logs,
+limits.http_max_conns_per_client and, in http_config, slow_request_ms,
+block_endpoints, allow_write_http_from and response_headers. The agent logs each
+changed setting that needs a restart.
 
 Exit codes: 0 stopped by a signal, 1 startup or runtime failure, 2 usage error.
 
@@ -109,6 +110,10 @@ int Agent(const std::vector<std::string>& args) {
     KONSUL_ASSIGN_OR_RETURN(agent::Config config,
                             agent::LoadConfig(*parsed, Environment, MachineName()));
     KONSUL_RETURN_IF_ERROR(agent::PrepareSecure(config, {absl::GetCurrentTimeNanos()}));
+    for (const auto& [flag, values] : parsed->values) {
+      if (flag != "config-file" && flag != "config-dir") continue;
+      config.config_paths.insert(config.config_paths.end(), values.begin(), values.end());
+    }
     return config;
   };
   absl::StatusOr<agent::Config> config = load();

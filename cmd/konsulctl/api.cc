@@ -17,6 +17,7 @@ namespace json = boost::json;
 namespace {
 
 constexpr int kRateRetries = 5;
+constexpr char kNoToken[] = "\nNo token was sent; set -token-file or KONSUL_HTTP_TOKEN_FILE.";
 
 env::Env WithNetwork(const env::Env& env, env::Network* network) {
   if (network == nullptr) return env;
@@ -55,6 +56,10 @@ http::Request Api::RequestOf(Question question) const {
   request.query = std::move(question.query);
   request.body = std::move(question.body);
   if (!options_.datacenter.empty()) request.query.push_back({"dc", options_.datacenter});
+  if (options_.stale && request.method == "GET" && !request.HasQuery("stale") &&
+      !request.HasQuery("consistent")) {
+    request.query.push_back({"stale", ""});
+  }
   // A header, so that a command's own ?ns takes precedence.
   if (!options_.name_space.empty()) request.headers.Add("X-Consul-Namespace", options_.name_space);
   request.headers.Add("User-Agent", "konsulctl");
@@ -73,9 +78,8 @@ absl::Status Api::Explain(const absl::Status& error, const http::Request& reques
   if (options_.tls_network != nullptr && absl::StrContains(text, "certificate")) {
     absl::StrAppend(&text, "\nCheck -ca-file, -tls-server-name, -client-cert and -client-key.");
   } else if (!client_.maybe_sent()) {
-    absl::StrAppend(&text,
-                    "\nIs a server running there? Another one is named with -http-addr "
-                    "or KONSUL_HTTP_ADDR.");
+    absl::StrAppend(
+        &text, "\nIs the agent running? Use -http-addr or KONSUL_HTTP_ADDR for another address.");
   } else if (request.method != "GET") {
     absl::StrAppend(&text, "\nThe request was sent: whether it took effect is unknown.");
   }
@@ -141,10 +145,15 @@ absl::StatusOr<http::Response> Api::Poll(client::Follower& follower, absl::strin
 }
 
 absl::Status UnexpectedReply(const http::Response& reply) {
+  const absl::string_view reason = absl::StripAsciiWhitespace(reply.body);
+  // As in Consul's API, many ordinary refusals are 500s. Scripts match the text of other statuses.
+  if ((reply.status == 400 || reply.status == 500) && !reason.empty()) {
+    return absl::UnknownError(absl::StrCat("Error! ", reason, " (HTTP ", reply.status, ")"));
+  }
   return absl::Status(
       reply.status == 403 ? absl::StatusCode::kPermissionDenied : absl::StatusCode::kUnknown,
-      absl::StrCat("Error! Unexpected response code: ", reply.status, " (",
-                   absl::StripAsciiWhitespace(reply.body), ")"));
+      absl::StrCat("Error! Unexpected response code: ", reply.status, " (", reason, ")",
+                   absl::StrContains(reason, "anonymous token") ? kNoToken : ""));
 }
 
 absl::StatusOr<std::vector<KvPair>> ParsePairs(absl::string_view text) {

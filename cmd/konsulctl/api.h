@@ -37,6 +37,7 @@ class Api {
     std::string basic_auth;   // "USER[:PASSWORD]", for a proxy in front of the agent
     client::TlsSettings tls;  // read by Open
     std::string name_space;   // that of the token when empty
+    bool stale = false;       // reads may be served by any server
     // Set by Open.
     std::string address;                        // as written
     std::shared_ptr<env::Network> tls_network;  // shared by copies; null without TLS

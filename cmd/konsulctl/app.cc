@@ -1,9 +1,12 @@
 #include "cmd/konsulctl/app.h"
 
 #include <algorithm>
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
 #include <cstddef>
 #include <iostream>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -12,6 +15,7 @@
 #include "cmd/flags/nearest.h"
 #include "cmd/konsulctl/chaos.h"
 #include "cmd/konsulctl/commands.h"
+#include "cmd/konsulctl/confirm.h"
 #include "cmd/konsulctl/usage.h"
 #include "core/base/escape.h"
 #include "core/base/status.h"
@@ -22,8 +26,8 @@ namespace {
 bool IsHelp(const std::string& arg) { return arg == "-h" || arg == "-help" || arg == "--help"; }
 
 int UsageError(const Command& command, absl::string_view message) {
-  std::cerr << "konsulctl " << command.words << ": " << message << "\n`konsulctl " << command.words
-            << " -h` tells how.\n";
+  std::cerr << "konsulctl " << command.words << ": " << message << "\nRun `konsulctl "
+            << command.words << " -h` for usage.\n";
   return kExitUsage;
 }
 
@@ -46,6 +50,19 @@ absl::StatusOr<Outcome> AskServer(const Command& command, const flags::Parsed& p
   return outcome;
 }
 
+// For -format=json, wraps the result of a command that has only a message to print.
+void MakeJson(Outcome& outcome) {
+  boost::system::error_code whole, first_line;
+  boost::json::parse(outcome.out, whole);
+  boost::json::parse(std::string(FirstLine(outcome.out)), first_line);
+  if (outcome.is_data || !whole || !first_line || (outcome.out.empty() && !outcome.error.empty()))
+    return;
+  const boost::json::object result = {
+      {"Success", outcome.code.value_or(outcome.error.empty() ? kExitOk : kExitFailure) == kExitOk},
+      {"Message", std::string(absl::StripTrailingAsciiWhitespace(outcome.out))}};
+  outcome.out = boost::json::serialize(result) + "\n";
+}
+
 int RunCommand(const Command& command, const Words& args, const Variables& variables) {
   const absl::StatusOr<flags::Parsed> parsed = ParseFor(command, args);
   if (!parsed.ok()) return UsageError(command, parsed.status().message());
@@ -53,10 +70,14 @@ int RunCommand(const Command& command, const Words& args, const Variables& varia
     std::cout << HelpOf(command);
     return kExitOk;
   }
+  if (!Confirm(command.words, *parsed, ServerAddress(*parsed, variables))) {
+    std::cerr << "Cancelled; nothing was changed.\n";
+    return kExitFailure;
+  }
   OfflineCommand* const* offline_command = std::get_if<OfflineCommand*>(&command.run);
-  const absl::StatusOr<Outcome> outcome = offline_command != nullptr
-                                              ? (*offline_command)(*parsed)
-                                              : AskServer(command, *parsed, variables);
+  absl::StatusOr<Outcome> outcome = offline_command != nullptr
+                                        ? (*offline_command)(*parsed)
+                                        : AskServer(command, *parsed, variables);
   if (absl::IsInvalidArgument(outcome.status()) &&
       !absl::StartsWith(outcome.status().message(), "Error")) {
     return UsageError(command, outcome.status().message());
@@ -66,6 +87,7 @@ int RunCommand(const Command& command, const Words& args, const Variables& varia
     std::cerr << (absl::StartsWith(message, "Error") ? "" : "Error! ") << message << "\n";
     return kExitFailure;
   }
+  if (WantsJson(*parsed) && std::holds_alternative<ServerCommand*>(command.run)) MakeJson(*outcome);
   std::cout << (outcome->is_data ? outcome->out : EscapeControls(outcome->out, "\n\t"))
             << std::flush;
   if (!outcome->error.empty()) std::cerr << EscapeControls(outcome->error, "\n\t") << "\n";
@@ -87,11 +109,15 @@ bool IsIn(absl::Span<const absl::string_view> words, absl::string_view word) {
 
 int UnknownCommand(const Words& group, const std::string& word) {
   if (group.empty() && IsIn(kNotThereYet, word)) {
-    std::cerr << "konsulctl: `" << word << "` is not there yet\n";
+    std::cerr << "konsulctl: `" << word << "` is not supported\n";
     return kExitUsage;
   }
   if (group.empty() && IsIn(kOfKonsul, word)) {
-    std::cerr << "konsulctl: that is a command of the other program: `konsul " << word << "`\n";
+    std::cerr << "konsulctl: run `konsul " << word << "` instead\n";
+    return kExitUsage;
+  }
+  if (group == Words{"services"} && word == "list") {
+    std::cerr << "konsulctl: run `konsulctl catalog services` to list services\n";
     return kExitUsage;
   }
   Words next;
@@ -102,8 +128,8 @@ int UnknownCommand(const Words& group, const std::string& word) {
   }
   const std::string before = absl::StrCat(absl::StrJoin(group, " "), group.empty() ? "" : " ");
   std::cerr << "konsulctl: unknown command \"" << before << word << "\""
-            << flags::DidYouMean(word, next, before) << "\n`konsulctl " << before
-            << "-h` lists those there are.\n";
+            << flags::DidYouMean(word, next, before) << "\nRun `konsulctl " << before
+            << "-h` to list the commands.\n";
   return kExitUsage;
 }
 
@@ -134,6 +160,15 @@ int ExplainUsage(const Words& args) {
 int Main(const std::vector<std::string>& args, const Variables& variables) {
   if (args.size() == 1 && (args[0] == "-version" || args[0] == "--version")) {
     return Main({"version"}, variables);
+  }
+  if (!args.empty() && args[0] == "help") {
+    Words topic(args.begin() + 1, args.end());
+    if (topic == Words{"all"} || topic == Words{"flags"}) {
+      std::cout << (topic[0] == "all" ? AllCommands() : flags::Help(GlobalFlags()));
+      return kExitOk;
+    }
+    topic.emplace_back("-h");
+    return Main(topic, variables);
   }
   // As Consul has it: `event -name=deploy`.
   if (args.size() > 1 && args[0] == "event" && absl::StartsWith(args[1], "-") && !IsHelp(args[1])) {

@@ -375,7 +375,7 @@ TEST_F(AskTest, ServicesAreExplained) {
   EXPECT_EQ(Run({"explain", "service", "web"}).out,
             "web1 on n1 is not returned:\n"
             "  - check \"ping\" is critical since T1\n"
-            "  Checks, and since when they are so\n"
+            "  Checks\n"
             "    passing   serfHealth (node)  -\n"
             "    critical  ping               T1  no\n"
             "  In the last hour\n"
@@ -385,7 +385,7 @@ TEST_F(AskTest, ServicesAreExplained) {
   answer = R"({"Service":"web","HistoryBegins":"T0","Instances":[]})";
   const Outcome none = Run({"explain", "service", "-passing=false", "-tag=a", "-tag=b",
                             "-node-meta=rack:r1", "-filter=x", "web", "web3"});
-  EXPECT_EQ(none.error, "Error! No such instance of web is registered, nor was one since T0");
+  EXPECT_EQ(none.error, "Error! No such instance of web has been registered since T0");
   EXPECT_THAT(requests, ElementsAre("GET /v1/health/explain/web?passing",
                                     "GET /v1/health/explain/web/web3?tag=a&tag=b&"
                                     "node-meta=rack%3Ar1&filter=x"));

@@ -40,6 +40,14 @@ Flags ExperimentFlags() {
        "Allow faults that affect a majority of a datacenter's servers."}};
 }
 
+flags::Flag FormatFlag() {
+  return {"format",
+          Kind::kString,
+          "FORMAT",
+          "pretty (default), or json for -json.",
+          {"pretty", "json"}};
+}
+
 Flags SeedFlag() {
   return {{"seed", Kind::kString, "N", "First seed. Default: the file's seed, or a random one."}};
 }
@@ -63,7 +71,8 @@ Flags RunFlags() {
                 "Agent program for real runs. Default: konsul beside this program, or on PATH."},
                {"mutant", Kind::kString, "NAME",
                 "Enable a planted bug, such as ack-before-sync, in simulated runs."},
-               {"json", Kind::kBool, "", "Print each result as one line of JSON."}} +
+               {"json", Kind::kBool, "", "Print each result as one line of JSON."},
+               FormatFlag()} +
          CredentialFlags();
 }
 
@@ -80,7 +89,7 @@ std::vector<Command> ChaosCommands() {
        "",
        "List the built-in chaos experiments.\n\n"
        "Other chaos commands accept these names, and those of simulator scenarios, as FILE.",
-       {{"json", Kind::kBool, "", "Print a JSON array."}},
+       {{"json", Kind::kBool, "", "Print a JSON array."}, FormatFlag()},
        0,
        0,
        {}},

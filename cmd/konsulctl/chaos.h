@@ -13,6 +13,9 @@ namespace konsul::ctl {
 // They have no `run` and none of the global flags.
 std::vector<Command> ChaosCommands();
 bool IsChaos(const Command& command);
+inline bool ChaosWantsJson(const flags::Parsed& parsed) {
+  return parsed.GetBool("json") || parsed.Get("format") == "json";
+}
 // The list of subcommands, and the exit codes.
 std::string ChaosUsage();
 

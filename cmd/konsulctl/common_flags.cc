@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <cstdlib>
+#include <iostream>
 #include <utility>
 
 #include "absl/algorithm/container.h"
@@ -164,12 +165,16 @@ absl::StatusOr<Api::Options> ApiOptions(const flags::Parsed& parsed, const Varia
     KONSUL_ASSIGN_OR_RETURN(const std::string content, ReadFile(file));
     options.token =
         std::string(absl::StripAsciiWhitespace(absl::StripPrefix(content, "\xEF\xBB\xBF")));
+    if (options.token.empty()) {
+      std::cerr << "Warning: the token file " << file << " is empty, so no token is sent\n";
+    }
     if (!absl::c_all_of(options.token, absl::ascii_isprint) ||
         absl::StrContains(options.token, ".eyJDQSI")) {
       return absl::InvalidArgumentError(
           absl::StrCat(file, " is not an ACL token: it must hold one secret ID, as plain text"));
     }
   }
+  options.stale = parsed.GetBool("stale");
   options.name_space = parsed.Get("namespace", Variable(variables, "NAMESPACE").value_or(""));
   if (!absl::c_all_of(options.name_space, absl::ascii_isgraph)) {
     return absl::InvalidArgumentError("-namespace: a name has only letters, digits and hyphens");

@@ -10,8 +10,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/completion.h"
+#include "cmd/konsulctl/examples.h"
 #include "cmd/konsulctl/usage.h"
 #include "gmock/gmock.h"
 #include "tests/support/cmd/konsulctl/ctl.h"
@@ -78,15 +80,27 @@ TEST(Completion, EveryCommandAndFlagIsInAllThree) {
 TEST(Help, EveryFlagIsExplained) {
   for (const Command& command : Commands()) {
     EXPECT_FALSE(command.help.empty()) << command.words;
+    const std::string help = HelpOf(command) + flags::Help(GlobalFlags());
     for (const flags::Flag& flag : FlagsOf(command)) {
-      EXPECT_THAT(HelpOf(command), HasSubstr(absl::StrCat("  -", flag.name))) << command.words;
+      EXPECT_THAT(help, HasSubstr(absl::StrCat("  -", flag.name))) << command.words;
       EXPECT_FALSE(flag.help.empty()) << command.words << " -" << flag.name;
     }
   }
 }
 
+TEST(Help, EveryCommandHasAnExampleThatParses) {
+  for (const Command& command : Commands()) {
+    const absl::string_view example = ExampleOf(command.words);
+    ASSERT_THAT(HelpOf(command), HasSubstr(absl::StrCat("konsulctl ", example))) << command.words;
+    ASSERT_FALSE(example.empty()) << command.words;
+    const std::vector<std::string> args =
+        absl::StrSplit(example.substr(command.words.size()), ' ', absl::SkipEmpty());
+    EXPECT_EQ(flags::Parse(FlagsOf(command), args).status(), absl::OkStatus()) << example;
+  }
+}
+
 TEST(Usage, NamesEveryCommandUnderATopic) {
-  const std::string overview = Usage({});
+  const std::string overview = AllCommands();
   for (const Command& command : Commands()) {
     EXPECT_THAT(overview, HasSubstr(absl::StrCat("\n  ", command.words, " ")));
   }

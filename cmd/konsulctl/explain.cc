@@ -54,7 +54,7 @@ std::string Explained(const object& instance) {
     history.push_back({Or(Text(change, "Time"), "-"), Or(Text(change, "CheckID"), "the instance"),
                        Text(change, "Status"), FirstLine(Text(change, "Output"))});
   }
-  return absl::StrCat(out, Section("Checks, and since when they are so", std::move(checks)),
+  return absl::StrCat(out, Section("Checks", std::move(checks)),
                       Section("In the last hour", std::move(history)));
 }
 
@@ -78,9 +78,10 @@ absl::StatusOr<Outcome> RunExplain(Api& api, const flags::Parsed& parsed) {
   }
   if (outcome.out.empty()) {
     const std::string begins = Text(answer, "HistoryBegins");
-    outcome.error =
-        absl::StrCat("Error! No such instance of ", service, " is registered",
-                     begins.empty() ? "" : absl::StrCat(", nor was one since ", begins));
+    outcome.error = begins.empty()
+                        ? absl::StrCat("Error! No such instance of ", service, " is registered")
+                        : absl::StrCat("Error! No such instance of ", service,
+                                       " has been registered since ", begins);
   }
   return outcome;
 }

@@ -10,6 +10,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
 #include "absl/time/time.h"
 #include "cmd/konsulctl/api.h"
 #include "cmd/konsulctl/command.h"
@@ -134,8 +135,8 @@ Result Create(Api& api, const Parsed& parsed) {
   for (const json::object& intention : intentions) {
     if (const absl::Status status = Write(api, intention, parsed.GetBool("replace"));
         !status.ok()) {
-      outcome.error =
-          StrCat("Error creating intention \"", Line(intention), "\": ", status.message());
+      outcome.error = StrCat("Error creating intention \"", Line(intention),
+                             "\": ", absl::StripPrefix(status.message(), "Error! "));
       if (absl::StrContains(status.message(), "duplicate intention found")) {
         outcome.error += "\nTo overwrite the existing intention, add -replace.";
       }

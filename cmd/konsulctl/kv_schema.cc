@@ -10,6 +10,7 @@
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/input.h"
 #include "cmd/konsulctl/json.h"
+#include "cmd/konsulctl/schema_bundle.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
 
@@ -55,7 +56,10 @@ std::string ViolationsOf(const boost::json::object& response) {
 absl::StatusOr<Outcome> RunSet(Api& api, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const Query query, QueryOf(parsed));
   KONSUL_ASSIGN_OR_RETURN(const std::string file, ReadValue(parsed.positional[1]));
-  const std::string text(absl::StripPrefix(file, "\xEF\xBB\xBF"));  // a byte order mark
+  std::string text(absl::StripPrefix(file, "\xEF\xBB\xBF"));  // a byte order mark
+  if (parsed.positional[1].starts_with('@')) {
+    KONSUL_ASSIGN_OR_RETURN(text, BundleSchema(parsed.positional[1].substr(1), text));
+  }
   KONSUL_ASSIGN_OR_RETURN(const std::string body,
                           Send(api, {"PUT", "/v1/schema", query, text, /*timeout=*/10min}));
   KONSUL_ASSIGN_OR_RETURN(const boost::json::object schema, ParseObject(body));
@@ -124,7 +128,8 @@ std::vector<Command> KvSchemaCommands() {
   return {{"kv schema set",
            "PREFIX SCHEMA|@FILE|-",
            "Set the JSON Schema that writes under a prefix must satisfy.\n\n"
-           "Adds a version unless the schema is unchanged. Fails if existing values violate it.",
+           "Adds a version unless the schema is unchanged. Fails if existing values violate it.\n"
+           "Files that @FILE names in a relative $ref are bundled into the schema.",
            {cas,
             {"force", Kind::kBool, "", "Set it even if existing values violate it."},
             {"dry-run", Kind::kBool, "", "Check the schema and the values, and change nothing."}},

@@ -52,17 +52,17 @@ std::string FlagList(const std::vector<flags::Flag>& flags) {
 
 std::string Section(const Command& command) {
   return absl::StrCat(".SS \"", Plain(absl::StrReplaceAll(Synopsis(command), {{"\"", "'"}})),
-                      "\"\n", Paragraphs(command.help), FlagList(command.flags));
+                      "\"\n", Paragraphs(Description(command)), FlagList(command.flags));
 }
 
 std::string ManPage() {
   std::string out = ".TH KONSULCTL 1 \"\" \"Konsul " KONSUL_VERSION
                     "\" \"User Commands\"\n"
-                    ".SH NAME\nkonsulctl \\- ask a running Konsul server over its HTTP API\n"
+                    ".SH NAME\nkonsulctl \\- command-line client of the Konsul HTTP API\n"
                     ".SH SYNOPSIS\n.B konsulctl\n.I COMMAND\n[\\fIFLAGS\\fR] [\\fIARGUMENTS\\fR]\n"
                     ".SH DESCRIPTION\n";
   absl::StrAppend(&out, Paragraphs("Flags are written -flag value, -flag=value or --flag=value, "
-                                   "before or behind the arguments; -- ends them. A flag that is "
+                                   "before or after the arguments; -- ends them. A flag that is "
                                    "on or off needs no value."));
   absl::StrAppend(&out, ".SH COMMANDS\n");
   for (const Command& command : Commands()) absl::StrAppend(&out, Section(command));

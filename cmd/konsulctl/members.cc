@@ -72,6 +72,10 @@ absl::StatusOr<Outcome> RunMembers(Api& api, const flags::Parsed& parsed) {
   if (parsed.GetBool("wan")) query.push_back({"wan", "1"});
   std::vector<std::string> filters;
   if (parsed.Has("filter")) filters.push_back(parsed.Get("filter"));
+  if (const std::string segment = parsed.Get("segment", "_all"); segment != "_all") {
+    filters.push_back(segment.empty() ? "segment not in Tags or Tags.segment == \"\""
+                                      : absl::StrCat("Tags.segment == ", JsonString(segment)));
+  }
   if (parsed.Has("status")) {
     KONSUL_ASSIGN_OR_RETURN(filters.emplace_back(), StatusFilter(parsed.Get("status")));
   }
@@ -99,6 +103,12 @@ absl::StatusOr<Outcome> RunMembers(Api& api, const flags::Parsed& parsed) {
     rows.push_back(std::move(row));
   }
   // `if consul members -status=failed; then` is how scripts ask.
+  if (rows.size() == 1 && filters.empty()) {
+    return Outcome{.error =
+                       "No member is visible. With ACLs, this needs a token with node:read; set "
+                       "-token-file or KONSUL_HTTP_TOKEN_FILE.",
+                   .code = kExitNoMembers};
+  }
   if (rows.size() == 1) return Outcome{.code = kExitNoMembers};
   return Outcome::Ok(Table(rows));
 }
@@ -167,8 +177,10 @@ absl::StatusOr<Outcome> ListKeys(Api& api, const flags::Parsed& parsed) {
     if (!each.is_object()) return NotUnderstood();
     const boost::json::object& pool = each.get_object();
     absl::StrAppend(&out, Text(pool, "Datacenter"), Bool(pool, "WAN") ? " (WAN):\n" : " (LAN):\n");
-    AddKeys(pool, "Keys", out);
-    absl::StrAppend(&out, "In use:\n");
+    if (parsed.GetBool("list")) {
+      AddKeys(pool, "Keys", out);
+      absl::StrAppend(&out, "In use:\n");
+    }
     AddKeys(pool, "PrimaryKeys", out);
   }
   return Outcome::Ok(std::move(out));
@@ -177,12 +189,14 @@ absl::StatusOr<Outcome> ListKeys(Api& api, const flags::Parsed& parsed) {
 absl::StatusOr<Outcome> RunKeyring(Api& api, const flags::Parsed& parsed) {
   constexpr std::pair<const char*, const char*> kChanges[] = {
       {"install", "POST"}, {"use", "PUT"}, {"remove", "DELETE"}};
-  int asked = parsed.GetBool("list") ? 1 : 0;
+  const bool lists = parsed.GetBool("list") || parsed.GetBool("list-primary");
+  int asked = lists ? 1 : 0;
   for (const auto& [flag, method] : kChanges) asked += parsed.Has(flag) ? 1 : 0;
   if (asked != 1) {
-    return absl::InvalidArgumentError("say one of -list, -install, -use and -remove");
+    return absl::InvalidArgumentError(
+        "specify one of -list, -list-primary, -install, -use and -remove");
   }
-  if (parsed.GetBool("list")) return ListKeys(api, parsed);
+  if (lists) return ListKeys(api, parsed);
   for (const auto& [flag, method] : kChanges) {
     if (!parsed.Has(flag)) continue;
     const std::string body = absl::StrCat("{\"Key\":", JsonString(parsed.Get(flag)), "}");
@@ -207,12 +221,12 @@ Command MembersCommand() {
       "members",
       "",
       "List the gossip members known to the agent.\n\n"
-      "Includes failed and left members until they are reaped. Exits silently with 2 if no\n"
-      "member matches.",
+      "Includes failed and left members until they are reaped. Exits with 2 if no member matches.",
       {{"detailed", Kind::kBool, "", "Show all member tags."},
        {"status", Kind::kString, "STATUS",
         "Filter by status: alive, leaving, left or failed; separate several with |."},
        {"filter", Kind::kString, "EXPRESSION", "Filter expression, such as 'Tags.role == consul'."},
+       {"segment", Kind::kString, "NAME", "List only the members of this network segment."},
        {"wan", Kind::kBool, "", "List the servers of all datacenters, named NODE.DC."}},
       0,
       0,
@@ -279,6 +293,7 @@ Command KeyringCommand() {
           "To rotate a key: -install the new key, -use it, then -remove the old one. Each step\n"
           "applies to all members and is rejected if any member cannot apply it.",
           {{"list", Kind::kBool, "", "List keys and how many members have each."},
+           {"list-primary", Kind::kBool, "", "List only the primary keys."},
            {"install", Kind::kString, "KEY", "Install a key on all members."},
            {"use", Kind::kString, "KEY", "Make an installed key the primary key."},
            {"remove", Kind::kString, "KEY", "Remove an unused key."},

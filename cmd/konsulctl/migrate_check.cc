@@ -8,12 +8,14 @@
 #include <vector>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/input.h"
 #include "cmd/konsulctl/migrate.h"
 #include "cmd/konsulctl/migrate_acl.h"
+#include "cmd/konsulctl/snapshot_save.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
 
@@ -103,6 +105,20 @@ constexpr Item kItems[] = {
     {"proxy-defaults", "/v1/config/proxy-defaults", "missing", kMesh},
 };
 
+// Reads the cluster's snapshot as a restore would. Returns false if that would fail.
+bool TryImport(Api& other, std::string& report) {
+  std::string skipped;
+  const absl::Status status = SaveSnapshot(other, "/dev/null", {{"stale", ""}}, &skipped).status();
+  if (!skipped.empty()) absl::StrAppend(&report, "A snapshot restore would skip: ", skipped, "\n");
+  if (status.ok()) return true;
+  const bool refused = absl::StrContains(status.message(), "cannot be imported");
+  absl::StrAppend(&report,
+                  refused ? "A snapshot restore would fail: "
+                          : "Note: no snapshot was checked; that needs a management token: ",
+                  status.message(), "\n");
+  return !refused;
+}
+
 absl::StatusOr<Outcome> RunCheck(Api& api, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const std::unique_ptr<Api> other, OtherCluster(api, parsed));
   std::vector<std::vector<std::string>> rows = {{"What", "How many", "Here", ""}};
@@ -142,6 +158,7 @@ absl::StatusOr<Outcome> RunCheck(Api& api, const flags::Parsed& parsed) {
   } else if (!acls_there && acls_here.value_or(false)) {
     outcome.out += "Note: ACLs are enabled here but not in the source; clients may need tokens.\n";
   }
+  all = TryImport(*other, outcome.out) && all;
   if (!all) outcome.error = "Some of it is missing here.";
   if (!told) {
     absl::StrAppend(

@@ -47,7 +47,26 @@ const std::vector<std::pair<flags::Flag, const char*>>& Settings() {
         "TIME",
         "Time a new server must be healthy before it votes.",
         {}},
-       "ServerStabilizationTime"}};
+       "ServerStabilizationTime"},
+      {{"redundancy-zone-tag",
+        Kind::kString,
+        "KEY",
+        "Node metadata key that names a server's zone; one server per zone votes. Empty disables "
+        "zones.",
+        {}},
+       "RedundancyZoneTag"},
+      {{"disable-upgrade-migration",
+        Kind::kBool,
+        "",
+        "No effect: there are no upgrade migrations.",
+        {}},
+       "DisableUpgradeMigration"},
+      {{"upgrade-version-tag",
+        Kind::kString,
+        "KEY",
+        "No effect: there are no upgrade migrations.",
+        {}},
+       "UpgradeVersionTag"}};
   return *all;
 }
 
@@ -76,7 +95,7 @@ absl::StatusOr<Outcome> RunSetConfig(Api& api, const flags::Parsed& parsed) {
     const auto number = flags::ParseNumber(text, 0, UINT64_MAX);
     if (flag.kind == Kind::kBool) {
       configuration[member] = parsed.GetBool(flag.name);
-    } else if (number) {
+    } else if (number && flag.placeholder != "KEY") {
       configuration[member] = *number;
     } else {
       configuration[member] = text;
@@ -86,8 +105,14 @@ absl::StatusOr<Outcome> RunSetConfig(Api& api, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const http::Response reply,
                           api.Call("PUT", kConfiguration, {{"cas", before}},
                                    boost::json::serialize(boost::json::value(configuration))));
-  if (absl::StartsWith(reply.body, "true")) return Outcome::Ok("Configuration updated!\n");
-  return Outcome::Failed("Error! Somebody else has changed it at the same time; try again");
+  if (!absl::StartsWith(reply.body, "true")) {
+    return Outcome::Failed("Error! The configuration was changed concurrently; try again");
+  }
+  const bool migrates = !parsed.Get("upgrade-version-tag").empty();
+  return Outcome{
+      "Configuration updated!\n",
+      migrates ? "Warning: -upgrade-version-tag has no effect; upgrade by rolling restart" : "",
+      kExitOk};
 }
 
 absl::StatusOr<Outcome> RunState(Api& api, const flags::Parsed& parsed) {
@@ -95,8 +120,9 @@ absl::StatusOr<Outcome> RunState(Api& api, const flags::Parsed& parsed) {
                           api.Call("GET", "/v1/operator/autopilot/state"));
   if (WantsJson(parsed)) return Outcome::Ok(absl::StrCat(reply.body, "\n"));
   KONSUL_ASSIGN_OR_RETURN(const boost::json::object state, ParseObject(reply.body));
-  std::vector<std::vector<std::string>> rows = {
-      {"Name", "Address", "Status", "Node Status", "Healthy", "Last Contact", "Last Index"}};
+  std::vector<std::vector<std::string>> rows = {{"Name", "Address", "Status", "Node Status",
+                                                 "Healthy", "Last Contact", "Last Index", "Type",
+                                                 "Zone"}};
   const auto* servers = state.if_contains("Servers");
   if (servers == nullptr || !servers->is_object()) return NotUnderstood();
   for (const auto& [id, value] : servers->get_object()) {
@@ -104,7 +130,8 @@ absl::StatusOr<Outcome> RunState(Api& api, const flags::Parsed& parsed) {
     if (server == nullptr) return NotUnderstood();
     rows.push_back({Text(*server, "Name"), Text(*server, "Address"), Text(*server, "Status"),
                     Text(*server, "NodeStatus"), Bool(*server, "Healthy") ? "true" : "false",
-                    Text(*server, "LastContact"), absl::StrCat(Number(*server, "LastIndex"))});
+                    Text(*server, "LastContact"), absl::StrCat(Number(*server, "LastIndex")),
+                    Text(*server, "NodeType"), Text(*server, "RedundancyZone")});
   }
   return Outcome::Ok(absl::StrCat("Healthy:           ", Bool(state, "Healthy") ? "true" : "false",
                                   "\nFailure Tolerance: ", Number(state, "FailureTolerance"),
@@ -117,7 +144,7 @@ Command AutopilotGetConfig() {
   return {"operator autopilot get-config",
           "",
           "Show the Autopilot configuration.",
-          {},
+          {{"stale", Kind::kBool, "", "Read this server's local state; works without a leader."}},
           0,
           0,
           RunGetConfig};

@@ -74,21 +74,29 @@ absl::StatusOr<Outcome> RunTransferLeader(Api& api, const flags::Parsed& parsed)
   KONSUL_ASSIGN_OR_RETURN(const http::Response reply,
                           api.Call("POST", "/v1/operator/raft/transfer-leader", std::move(query)));
   if (WantsJson(parsed)) return Outcome::Ok(absl::StrCat(reply.body, "\n"));
+  const auto now = api.Call("GET", "/v1/operator/raft/configuration");
+  for (const boost::json::object& server :
+       Objects(ParseObject(now.ok() ? now->body : "").value_or(boost::json::object()), "Servers")) {
+    if (Bool(server, "Leader"))
+      return Outcome{"Success\n", "The leader is now " + Text(server, "Node"), kExitOk};
+  }
   return Outcome::Ok("Success\n");
 }
 
 }  // namespace
 
 Command RaftListPeers() {
-  return {"operator raft list-peers",
-          "",
-          "List Raft peers and their replication progress.\n\n"
-          "The request is forwarded to the leader. -stale works without a leader but omits the\n"
-          "other servers' progress. See `konsulctl cluster peers` for more detail.",
-          {{"stale", Kind::kBool, "", "Read this server's local state; works without a leader."}},
-          0,
-          0,
-          RunListPeers};
+  return {
+      "operator raft list-peers",
+      "",
+      "List Raft peers and their replication progress.\n\n"
+      "The request is forwarded to the leader. -stale works without a leader but omits the\n"
+      "other servers' progress. See `konsulctl cluster peers` for more detail.",
+      {{"stale", Kind::kBool, "", "Read this server's local state; works without a leader."},
+       {"detailed", Kind::kBool, "", "Accepted for Consul's scripts; progress is always shown."}},
+      0,
+      0,
+      RunListPeers};
 }
 
 Command RaftRemovePeer() {

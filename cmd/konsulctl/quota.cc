@@ -248,7 +248,8 @@ std::string IdleText(const object& idle) {
   const std::string since = Text(idle, "ObservedSince");
   if (!Bool(idle, "Observed")) {
     return absl::StrCat("Usage has not been observed for ", Text(idle, "For"), " yet",
-                        since.empty() ? "" : ", only since ", since, "\n");
+                        since.empty() ? "" : ", only since ", since,
+                        ". Use -for to ask about a shorter period.\n");
   }
   Rows rows = {{"Kind", "Name", "Last used"}};
   std::string counts;

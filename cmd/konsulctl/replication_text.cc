@@ -60,8 +60,8 @@ std::string ForcedText(const object& role) {
   if (!Bool(role, "Forced") || Text(role, "Previous").empty()) return "";
   return absl::StrCat("\nThe promotion was forced. Last replicated index of ",
                       Text(role, "Previous"), ": ", Number(role, "ReplicatedIndex"),
-                      "\nOnce it is reachable, `konsulctl dr lost -datacenter=",
-                      Text(role, "Previous"), "` lists its later writes.\n");
+                      "\n`konsulctl dr lost -datacenter=", Text(role, "Previous"),
+                      "` lists its later writes when it is running.\n");
 }
 
 }  // namespace konsul::ctl

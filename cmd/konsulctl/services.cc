@@ -88,8 +88,12 @@ std::string IdOf(const boost::json::object& definition) {
 
 absl::StatusOr<boost::json::object> ServiceOfFlags(const flags::Parsed& parsed) {
   boost::json::object service;
-  for (const auto& [flag, member] : std::vector<std::pair<std::string, std::string>>{
-           {"name", "Name"}, {"id", "ID"}, {"address", "Address"}, {"socket", "SocketPath"}}) {
+  for (const auto& [flag, member] :
+       std::vector<std::pair<std::string, std::string>>{{"name", "Name"},
+                                                        {"id", "ID"},
+                                                        {"address", "Address"},
+                                                        {"socket", "SocketPath"},
+                                                        {"kind", "Kind"}}) {
     if (parsed.Has(flag)) service[member] = parsed.Get(flag);
   }
   if (parsed.Has("port")) {
@@ -111,6 +115,15 @@ absl::StatusOr<boost::json::object> ServiceOfFlags(const flags::Parsed& parsed) 
     }
     service["Meta"] = std::move(meta);
   }
+  for (const std::string& pair : ValuesOf(parsed, "tagged-address")) {
+    const std::pair<std::string, std::string> parts = absl::StrSplit(pair, absl::MaxSplits('=', 1));
+    const absl::StatusOr<env::Endpoint> address = env::Endpoint::Parse(parts.second, 0);
+    if (!address.ok())
+      return absl::InvalidArgumentError("-tagged-address: TAG=ADDR[:PORT] is needed");
+    boost::json::value& all = service["TaggedAddresses"];
+    (all.is_object() ? all.get_object() : all.emplace_object())[parts.first] = {
+        {"Address", address->host}, {"Port", address->port}};
+  }
   return service;
 }
 
@@ -131,7 +144,7 @@ absl::StatusOr<Outcome> RunRegister(Api& api, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(Definitions all, ReadFiles(parsed));
   if (parsed.positional.empty()) {
     if (!parsed.Has("name"))
-      return absl::InvalidArgumentError("which service? -name=NAME, or FILE");
+      return absl::InvalidArgumentError("specify the service with -name=NAME or a FILE");
     KONSUL_ASSIGN_OR_RETURN(all.services.emplace_back(), ServiceOfFlags(parsed));
   } else if (parsed.Has("name")) {
     return absl::InvalidArgumentError("either a FILE or -name, not both");
@@ -156,7 +169,7 @@ absl::StatusOr<Outcome> RunDeregister(Api& api, const flags::Parsed& parsed) {
   if (parsed.Has("id")) ids.push_back({"service", parsed.Get("id"), ""});
   for (const boost::json::object& service : all.services)
     ids.push_back({"service", IdOf(service), TextOf(service, "Namespace")});
-  if (ids.empty()) return absl::InvalidArgumentError("which service? -id=ID, or FILE");
+  if (ids.empty()) return absl::InvalidArgumentError("specify the service with -id=ID or a FILE");
   Outcome outcome;
   for (const auto& [kind, id, name_space] : ids) {
     std::vector<http::QueryParameter> query;
@@ -194,6 +207,9 @@ Command ServicesRegister() {
        {"address", Kind::kString, "ADDR", "Service address. Default: the node's address."},
        {"port", Kind::kString, "PORT", "Service port."},
        {"socket", Kind::kString, "PATH", "Unix socket path, instead of address and port."},
+       {"kind", Kind::kString, "KIND",
+        "Service kind, such as mesh-gateway. Default: a plain service."},
+       {"tagged-address", Kind::kList, "TAG=ADDR[:PORT]", "Additional address; may be repeated."},
        {"tag", Kind::kList, "TAG", "Service tag; may be repeated."},
        {"meta", Kind::kList, "KEY=VALUE", "Service metadata; may be repeated."}},
       0,

@@ -127,7 +127,8 @@ absl::StatusOr<Outcome> RunSave(Api& api, const flags::Parsed& parsed) {
 }  // namespace
 
 absl::StatusOr<archive::Meta> SaveSnapshot(Api& api, const std::string& path,
-                                           std::vector<http::QueryParameter> query) {
+                                           std::vector<http::QueryParameter> query,
+                                           std::string* skipped) {
   KONSUL_ASSIGN_OR_RETURN(
       http::Response reply,
       api.Begin({.path = "/v1/snapshot", .query = std::move(query), .timeout = kSnapshotTimeout}));
@@ -142,6 +143,7 @@ absl::StatusOr<archive::Meta> SaveSnapshot(Api& api, const std::string& path,
   SnapshotReader reader(std::make_unique<Download>(api, *file), "what the server sent",
                         api.env().scheduler);
   KONSUL_RETURN_IF_ERROR(CheckAll(reader));
+  if (skipped != nullptr) *skipped = reader.skipped();
   KONSUL_RETURN_IF_ERROR(file->Publish());
   return reader.meta();
 }

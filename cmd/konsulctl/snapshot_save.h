@@ -11,9 +11,11 @@
 
 namespace konsul::ctl {
 
-// `path` appears only once the whole archive is verified and on disk. Suspends.
+// `path` appears only once the whole archive is verified and on disk. `skipped` receives the
+// records of a Consul snapshot that a restore would skip. Suspends.
 absl::StatusOr<archive::Meta> SaveSnapshot(Api& api, const std::string& path,
-                                           std::vector<http::QueryParameter> query);
+                                           std::vector<http::QueryParameter> query,
+                                           std::string* skipped = nullptr);
 
 }  // namespace konsul::ctl
 

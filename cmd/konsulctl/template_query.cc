@@ -4,13 +4,14 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "core/base/status.h"
 
 namespace konsul::ctl {
 namespace {
 
-// NAME[@DC][~NEAR].
+// NAME[?ns=NAMESPACE][@DC][~NEAR].
 struct Parts {
   absl::string_view name;
   std::vector<http::QueryParameter> parameters = {};
@@ -29,9 +30,14 @@ absl::StatusOr<Parts> PartsOf(absl::string_view text, bool can_be_near = false) 
   Parts parts{text};
   const absl::string_view near = can_be_near ? TakeBehind('~', parts.name) : "";
   const absl::string_view datacenter = TakeBehind('@', parts.name);
-  if (const absl::string_view options = TakeBehind('?', parts.name); !options.empty()) {
-    return absl::InvalidArgumentError(
-        absl::StrCat("\"?", options, "\": there are no namespaces, partitions and peers"));
+  for (const absl::string_view option :
+       absl::StrSplit(TakeBehind('?', parts.name), '&', absl::SkipEmpty())) {
+    if (absl::StartsWith(option, "ns=")) {
+      parts.parameters.push_back({"ns", std::string(option.substr(3))});
+    } else if (option != "partition=default") {
+      return absl::InvalidArgumentError(absl::StrCat(
+          "\"?", option, "\": only ?ns=NAME is supported; there are no partitions and peers"));
+    }
   }
   if (!datacenter.empty()) parts.parameters.push_back({"dc", std::string(datacenter)});
   if (!near.empty()) parts.parameters.push_back({"near", std::string(near)});

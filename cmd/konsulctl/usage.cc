@@ -8,6 +8,8 @@
 #include "cmd/konsulctl/chaos.h"
 #include "cmd/konsulctl/commands.h"
 #include "cmd/konsulctl/common_flags.h"
+#include "cmd/konsulctl/confirm.h"
+#include "cmd/konsulctl/examples.h"
 #include "core/base/status.h"
 
 namespace konsul::ctl {
@@ -24,6 +26,12 @@ absl::string_view FirstLine(absl::string_view text) { return text.substr(0, text
 std::vector<flags::Flag> FlagsOf(const Command& command) {
   std::vector<flags::Flag> all = command.flags;
   if (IsChaos(command)) return all;
+  if (MayConfirm(command.words)) {
+    all.push_back({"yes", flags::Kind::kBool, "", "Do not ask for confirmation on a terminal."});
+  }
+  // Consul's commands all take it. Without a help text it is not listed.
+  if (std::ranges::count(all, "stale", &flags::Flag::name) == 0)
+    all.push_back({"stale", flags::Kind::kBool});
   for (flags::Flag& flag : GlobalFlags()) all.push_back(std::move(flag));
   return all;
 }
@@ -33,9 +41,20 @@ std::string Synopsis(const Command& command) {
                       command.arguments);
 }
 
+std::string Description(const Command& command) {
+  return absl::StrCat(command.help, "\n\nExample:\n\n  konsulctl ", ExampleOf(command.words));
+}
+
 std::string HelpOf(const Command& command) {
-  return absl::StrCat("Usage: ", Synopsis(command), "\n\n", command.help, "\n\nFlags:\n",
-                      flags::Help(FlagsOf(command)));
+  std::vector<flags::Flag> own = FlagsOf(command);
+  std::string common;
+  if (!IsChaos(command)) {
+    own.resize(own.size() - GlobalFlags().size());
+    common = "\nCommon flags, such as -http-addr, -token and -format: `konsulctl help flags`.\n";
+  }
+  const std::string list = flags::Help(own);
+  return absl::StrCat("Usage: ", Synopsis(command), "\n\n", Description(command), "\n",
+                      list.empty() ? "" : "\nFlags:\n", list, common);
 }
 
 namespace {
@@ -55,12 +74,26 @@ constexpr std::pair<const char*, const char*> kTopics[] = {
     {"Chaos experiments", "chaos"},
     {"This program", "version completion man"}};
 
-// A line for each.
 std::string Overview() {
+  std::string out;
+  for (const auto& [heading, words] : kTopics) {
+    absl::StrAppend(&out, heading, "\n  ", words, "\n");
+  }
+  return absl::StrCat(
+      out,
+      "\n`konsulctl help COMMAND` describes a command or group, `konsulctl help all` "
+      "lists\nevery command, and `konsulctl help flags` the flags that they share.\n\n"
+      "Exit codes: ",
+      ExitCodes());
+}
+
+}  // namespace
+
+std::string AllCommands() {
   const std::vector<Command> commands = Commands();
   std::string out;
   for (const auto& [heading, words] : kTopics) {
-    absl::StrAppend(&out, heading, "\n");
+    absl::StrAppend(&out, out.empty() ? "" : "\n", heading, "\n");
     const Words first = absl::StrSplit(words, ' ');
     for (const std::string& word : first) {
       for (const Command& command : commands) {
@@ -71,15 +104,9 @@ std::string Overview() {
                         FirstLine(command.help), "\n");
       }
     }
-    absl::StrAppend(&out, "\n");
   }
-  return absl::StrCat(out,
-                      "Run `konsulctl COMMAND -h` for details.\n\n"
-                      "Exit codes: ",
-                      ExitCodes());
+  return out;
 }
-
-}  // namespace
 
 std::string Usage(const Words& group) {
   if (group == Words{"chaos"}) return ChaosUsage();
@@ -90,8 +117,7 @@ std::string Usage(const Words& group) {
     absl::StrAppend(&out, "  ", command.words, command.arguments.empty() ? "" : " ",
                     command.arguments, "\n      ", FirstLine(command.help), "\n");
   }
-  absl::StrAppend(&out, "\nFor all commands (`konsulctl COMMAND -h` tells the others):\n",
-                  flags::Help(GlobalFlags()), "\nExit codes: ", ExitCodes());
+  absl::StrAppend(&out, "\nRun `konsulctl help COMMAND` for its flags and an example.\n");
   return out;
 }
 

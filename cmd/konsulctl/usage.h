@@ -21,7 +21,11 @@ absl::string_view FirstLine(absl::string_view text);
 std::vector<flags::Flag> FlagsOf(const Command& command);
 // "konsulctl kv get [FLAGS] KEY|PREFIX"
 std::string Synopsis(const Command& command);
+// Its help text and example.
+std::string Description(const Command& command);
 std::string HelpOf(const Command& command);
+// A line for each command.
+std::string AllCommands();
 // The commands whose words begin with `group`.
 std::string Usage(const Words& group);
 

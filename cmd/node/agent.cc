@@ -18,6 +18,7 @@
 #include "core/api/node.h"
 #include "core/base/status.h"
 #include "core/catalog/alive.h"
+#include "core/catalog/near.h"
 #include "core/features/endpoints.h"
 #include "core/features/runtimes.h"
 #include "core/fiber/mutex.h"
@@ -99,6 +100,7 @@ absl::Status RunAgent(const env::Env& env, const Options& options) {
   api_options.server = false;
   api::Node node(env, {no_server, no_server, no_tables, watches, changes, process}, api_options);
   node.pool = pool.get();
+  if (pool != nullptr) node.options.gossip_encrypted = !pool->keyring().keys().empty();
   if (options.stop != nullptr) node.stop = [&] { options.stop->Request(); };
 
   const uint16_t gossip_port = gossip_ports ? gossip_ports->streams->local().port : uint16_t{0};
@@ -152,6 +154,13 @@ absl::Status RunAgent(const env::Env& env, const Options& options) {
     if (!status.ok()) return http::Response::Text(403, status.message());
     // Servers would take it for the agent's own word.
     if (IsInternal(request)) return routes.Handle(request);
+    // For a query that sorts by distance from the caller.
+    if (request.path.ends_with("/execute") && !request.peer.host.empty() &&
+        !request.headers.Has(catalog::kCallerHeader)) {
+      http::Request with_caller = request;
+      with_caller.headers.Set(catalog::kCallerHeader, request.peer.host);
+      return WithToken(node.tokens.fallback, with_caller, ask_servers);
+    }
     return WithToken(node.tokens.fallback, request, ask_servers);
   };
   node.asks = [&] {

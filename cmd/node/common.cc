@@ -24,8 +24,8 @@ absl::StatusOr<std::unique_ptr<env::Listener>> Listen(const env::Env& env,
                                                       absl::string_view flags) {
   absl::StatusOr<std::unique_ptr<env::Listener>> listener = env.network.Listen(address);
   if (listener.ok()) return listener;
-  return Annotate(listener.status(), absl::StrCat("cannot serve ", what, " at ", address.ToString(),
-                                                  " (", flags, ")"));
+  return Annotate(listener.status(), absl::StrCat("cannot listen for ", what, " on ",
+                                                  address.ToString(), " (", flags, ")"));
 }
 
 std::string HttpPlaces(const Options& options) {

@@ -33,7 +33,7 @@ absl::StatusOr<DnsPorts> ListenForDns(const env::Env& env, const Options& option
     if (status.ok()) continue;
     if (options.dns_port_chosen) {
       return Annotate(status,
-                      absl::StrCat("cannot serve DNS at ", at.ToString(), " (", kFlags, ")"));
+                      absl::StrCat("cannot listen for DNS on ", at.ToString(), " (", kFlags, ")"));
     }
     env.logger.Warn("dns", absl::StrCat("there is no DNS on this node: ", status.message(),
                                         "; -dns-port names another port, or -1 for none"));

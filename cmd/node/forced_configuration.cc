@@ -68,7 +68,7 @@ absl::StatusOr<ForcedConfiguration> ForceConfiguration(const raft::Recovered& re
   raft::Configuration target;
   for (const ForcedVoter& voter : voters) {
     KONSUL_ASSIGN_OR_RETURN(raft::Member member, MemberOf(voter, forced.before));
-    target.voters.push_back(std::move(member));
+    (voter.votes ? target.voters : target.learners).push_back(std::move(member));
   }
   if (!target.IsVoter(self)) {
     return absl::InvalidArgumentError(

@@ -18,6 +18,7 @@ namespace konsul::node {
 struct ForcedVoter {
   NodeId id;
   std::string address;
+  bool votes = true;  // false: it stays a member, as a learner
 };
 
 // "65820283d6f56f44" or "65820283d6f56f44@10.0.0.1:8300". InvalidArgument.

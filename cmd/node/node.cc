@@ -14,6 +14,7 @@
 #include "cmd/node/federation.h"
 #include "cmd/node/frontend.h"
 #include "cmd/node/namespaces.h"
+#include "cmd/node/peers_file.h"
 #include "cmd/node/pool.h"
 #include "cmd/node/security.h"
 #include "cmd/node/settings.h"
@@ -23,6 +24,7 @@
 #include "core/agent/server_catalog.h"
 #include "core/api/node.h"
 #include "core/base/status.h"
+#include "core/cluster/autopilot.h"
 #include "core/cluster/membership.h"
 #include "core/features/endpoints.h"
 #include "core/features/features.h"
@@ -88,7 +90,9 @@ bool HasLeft(const env::Env& env, server::Server& server, Storage& storage) {
 struct Succession {
   bool again = false;    // it has left its cluster, and a new server is to begin in its place
   bool rebuilt = false;  // it or a predecessor had diverged
-  std::vector<std::string> peers;  // addresses of the servers that it knew
+  std::vector<std::string> peers;     // addresses of the servers that it knew
+  std::vector<ListedPeer> listed;     // in raft/peers.json
+  std::vector<ForcedVoter> recovery;  // not empty: restart with these members (peers_file.h)
 };
 
 // Suspends until this server's state has diverged and it has left the cluster for that reason.
@@ -127,6 +131,13 @@ absl::Status AwaitEnd(const env::Env& env, const Options& options, api::Runtimes
       if (again) ended.NotifyAll();
     });
   }
+  if (!next.listed.empty()) {
+    watchers.Spawn("peers-file", [&] {
+      next.recovery = AwaitRecovery(env, server, next.listed, options.node_id);
+      if (!next.recovery.empty()) again = true;
+      if (again) ended.NotifyAll();
+    });
+  }
   watchers.Spawn("diverged", [&] {
     if (!LeftToRebuild(node, server, storage, next.rebuilt)) return;
     again = next.rebuilt = true;
@@ -138,7 +149,7 @@ absl::Status AwaitEnd(const env::Env& env, const Options& options, api::Runtimes
   });
   watchers.Spawn("stop", [&] {
     if (options.stop == nullptr || !options.stop->Await().ok()) return;
-    env.logger.Info("server", "stopping in good order");
+    env.logger.Info("server", "shutting down");
     runtimes.Drain(env.After(kRuntimeDrainTimeout));
     server.PrepareToStop();
     if (!options.stop->pauses()) {
@@ -154,6 +165,7 @@ absl::Status AwaitEnd(const env::Env& env, const Options& options, api::Runtimes
       agents_go.Spawn("wan-stop", [&] { federation.Stop(deadline); });
     frontend.Drain(deadline);
     agents_go.Join();
+    server.GiveUpSpareVote(env.After(kLeaveTimeout));
     stopped = true;
     ended.NotifyAll();
   });
@@ -195,8 +207,8 @@ struct ServerPorts {
 
 absl::StatusOr<ServerPorts> ListenAsServer(const env::Env& env, const Options& options) {
   ServerPorts ports;
-  KONSUL_ASSIGN_OR_RETURN(ports.rpc,
-                          Listen(env, options.server_address, "servers", "-bind and -server-port"));
+  KONSUL_ASSIGN_OR_RETURN(
+      ports.rpc, Listen(env, options.server_address, "server RPC", "-bind and -server-port"));
   KONSUL_ASSIGN_OR_RETURN(ports.clients, ClientPorts::Listen(env, options));
   KONSUL_ASSIGN_OR_RETURN(ports.gossip, ListenForGossip(env.network, options));
   KONSUL_ASSIGN_OR_RETURN(ports.wan, ListenForWan(env.network, options));
@@ -213,16 +225,18 @@ server::Options ServerOptionsOf(const Options& options, const ServerPorts& ports
   server_options.datacenter = options.datacenter;
   server_options.address = Advertised(options, ports.rpc->local());
   if (ports.gossip) server_options.gossip_port = ports.gossip->streams->local().port;
-  server_options.bootstrap_expect = storage.identity().left ? 0 : options.bootstrap_expect;
+  server_options.bootstrap_expect =
+      storage.identity().left || options.read_replica ? 0 : options.bootstrap_expect;
   server_options.retry_join = options.retry_join;
   server_options.raft = options.raft;
   server_options.snapshots = options.snapshots;
   // So there is room for the next segment as long as writes are taken, and when it has taken all of
   // that, some is left.
   server_options.disk_reserve_bytes = options.wal_segment_bytes * 3 / 2;
-  server_options.stabilization = [&] {
-    const auto autopilot = server::FindAutopilot(*storage.tables().Read(), options.autopilot);
-    return autopilot.ok() ? autopilot->server_stabilization_time : Duration();
+  server_options.read_replica = options.read_replica;
+  server_options.voting = [&](const raft::Configuration& configuration) {
+    return cluster::VotingRulesOf(*storage.tables().Read(), options.autopilot,
+                                  configuration.Members());
   };
   server_options.level_max = options.level_max;
   server_options.observer = options.observer;
@@ -399,6 +413,11 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
   state::WatchIndex watches(env.scheduler);
   state::ChangeLog changes(env.scheduler, options.changes);
   state::Scopes scopes(env.scheduler);
+  if (!next.recovery.empty()) {
+    KONSUL_RETURN_IF_ERROR(
+        Recover(env, StorageOptionsOf(options), std::exchange(next.recovery, {})));
+  }
+  KONSUL_ASSIGN_OR_RETURN(next.listed, ReadPeersFile(env));
   Storage storage(env.scheduler);
   KONSUL_RETURN_IF_ERROR(storage.Open(env, StorageOptionsOf(options)));
 
@@ -425,6 +444,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
   api::Node node(env, {*server, *server, storage.tables(), watches, changes, process},
                  ApiOptionsOf(options));
   node.pool = pool.get();
+  if (pool != nullptr) node.options.gossip_encrypted = !pool->keyring().keys().empty();
   if (options.stop != nullptr) node.stop = [&] { options.stop->RequestPause(); };
   node.keep_leaving = [&](bool leaving) { return storage.StoreLeaving(leaving); };
   node.keep_left = [&] { return storage.StoreLeft(true); };

@@ -1,6 +1,7 @@
 // A client agent asks a server for a token's rules and keeps them for the token TTL. This covers
 // only its own endpoints: servers authorize whatever it forwards.
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "absl/algorithm/container.h"
@@ -8,6 +9,7 @@
 #include "core/acl/resolver.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
+#include "core/fiber/mutex.h"
 #include "core/record/codec.h"
 
 namespace konsul::acl {
@@ -22,6 +24,18 @@ constexpr Duration kRetry = 5s;         // after no server has answered
 class AgentResolver final : public Resolver {
  public:
   AgentResolver(api::Node& node, Ask ask) : Resolver(node), ask_(std::move(ask)) {}
+
+  void Run() override {
+    if (node_.options.acl.down_policy != DownPolicy::kAsyncCache) return;
+    while (queued_.Await([&] { return !outdated_.empty(); }).ok()) {
+      const std::string secret = *outdated_.begin();
+      const auto* cached = cache_.Find(secret);
+      const std::shared_ptr<Entry> old = cached == nullptr ? nullptr : *cached;
+      const absl::Status status = Find(secret, Freshness::kRefreshed).status();
+      if (old != nullptr && (status.ok() || api::IsDenial(status))) old->until = Instant::Past();
+      outdated_.erase(secret);
+    }
+  }
 
  private:
   struct Entry final : TokenIdentity {
@@ -65,6 +79,13 @@ class AgentResolver final : public Resolver {
     if (cached != nullptr && (*cached)->IsCurrent() && freshness == Freshness::kCached) {
       ++stats.hits;
       return *cached;
+    }
+    if (cached != nullptr && freshness == Freshness::kCached &&
+        options.down_policy == DownPolicy::kAsyncCache && outdated_.size() < kCachedTokensMax) {
+      ++stats.hits;
+      outdated_.emplace(secret);
+      queued_.NotifyAll();
+      return WhileDown(secret);
     }
     ++stats.misses;
     const Instant asked = node_.env.clock.Now();
@@ -128,6 +149,8 @@ class AgentResolver final : public Resolver {
   }
 
   const Ask ask_;
+  std::set<std::string> outdated_;  // with async-cache: secrets that Run has to refresh
+  fiber::Condition queued_{node_.env.scheduler};
   Lru<std::shared_ptr<Entry>> cache_{kCachedTokensMax};
 };
 

@@ -25,7 +25,7 @@ filter::Type TypeOf(const boost::json::value& claims) {
   std::vector<filter::Type::Member> members;
   for (const auto& [name, value] : claims.get_object())
     members.emplace_back(std::string(name), TypeOf(value));
-  return filter::Type::Object(std::move(members));
+  return filter::Type::Sparse(std::move(members));
 }
 
 absl::StatusOr<bool> Selects(const std::string& selector, const Claims& claims) {
@@ -141,13 +141,18 @@ absl::Status BindNamespace(const AuthMethod& method, const Claims& claims, Token
 absl::Status ValidateBinding(const BindingRule& rule, const Claims& sample) {
   if (!rule.name_space.empty() && (rule.bind_type == "node" || rule.bind_name == kNodeTemplate))
     return Invalid("node identities are allowed only in the default namespace");
-  KONSUL_RETURN_IF_ERROR(Selects(rule.selector, sample).status());
+  // As in Consul, a selector may name a claim that is not mapped yet.
+  using filter::Type;
+  const Type any_claims = Type::Object(
+      {{"value", Type::Map(Type::Text())}, {"list", Type::Map(Type::List(Type::Text()))}});
+  if (!sample.contains("value") || !filter::Filter::Make(rule.selector, any_claims).ok())
+    KONSUL_RETURN_IF_ERROR(Selects(rule.selector, sample).status());
   return Granted(rule, sample, "").status();
 }
 
 absl::Status Bind(const state::ReadTxn& txn, const BindingRule& rule, const Claims& claims,
                   const std::string& datacenter, Token& token) {
-  // A selector stops being valid when its claim mapping is removed; it then selects nothing.
+  // A selector that names a claim without a mapping selects nothing.
   if (!Selects(rule.selector, claims).value_or(false)) return absl::OkStatus();
   KONSUL_ASSIGN_OR_RETURN(const Token granted, Granted(rule, claims, datacenter));
   AddNew(granted.services, token.services);

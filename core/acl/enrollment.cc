@@ -5,8 +5,10 @@
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
+#include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
 #include "core/acl/builtin.h"
 #include "core/acl/endpoints.h"
 #include "core/api/execute.h"
@@ -76,6 +78,23 @@ absl::StatusOr<std::string> NodeToken(api::Node& node, const std::string& name) 
   return stored->secret;
 }
 
+absl::Status CheckAgentName(absl::string_view name, absl::string_view domain) {
+  const std::string lower = absl::AsciiStrToLower(absl::StripSuffix(name, "."));
+  absl::string_view rest = lower;
+  const bool may_be_server =
+      absl::ConsumePrefix(&rest, "*.") || absl::ConsumePrefix(&rest, "server.");
+  const bool is_host = !rest.empty() && name.size() <= 253 && absl::c_all_of(rest, [](char c) {
+    return absl::ascii_isalnum(c) || c == '.' || c == '-' || c == '_';
+  });
+  const bool is_server = may_be_server && absl::ConsumeSuffix(&rest, absl::StrCat(".", domain)) &&
+                         !absl::StrContains(rest, '.');
+  if (is_host && !is_server) return absl::OkStatus();
+  return absl::InvalidArgumentError(absl::StrCat(
+      "auto_encrypt.dns_san: \"", absl::CEscape(name.substr(0, 253)), "\" ",
+      is_host ? absl::StrCat("matches server.DATACENTER.", domain) : "is not a host name",
+      "; remove it"));
+}
+
 api::Answer Enroll(api::Call& call) {
   api::Node& node = call.node;
   const Runtime::Options& options = Runtime::Of(node).options;
@@ -90,17 +109,13 @@ api::Answer Enroll(api::Call& call) {
   reader.Read("DNSNames", subject.dns_names);
   reader.Read("IPAddresses", subject.ip_addresses);
   KONSUL_RETURN_IF_ERROR(reader.status());
-  const auto allowed = [](const std::string& each) {
-    return !absl::StartsWithIgnoreCase(each, "server.") && each.size() <= 253 &&
-           absl::c_all_of(each, [](char c) {
-             return absl::ascii_isalnum(c) || c == '.' || c == '-' || c == '_';
-           });
-  };
-  if (name.empty() || subject.dns_names.size() + subject.ip_addresses.size() > kNamesMax ||
-      !absl::c_all_of(subject.dns_names, allowed)) {
+  if (name.empty() || subject.dns_names.size() + subject.ip_addresses.size() > kNamesMax) {
     return absl::InvalidArgumentError(
-        absl::StrCat("auto_encrypt signs at most ", kNamesMax,
-                     " host names and addresses, without wildcards or \"server.\""));
+        absl::StrCat("auto_encrypt needs a node name, and signs at most ", kNamesMax,
+                     " host names and addresses"));
+  }
+  for (const std::string& each : subject.dns_names) {
+    KONSUL_RETURN_IF_ERROR(CheckAgentName(each, options.domain));
   }
   if (call.caller.identity != nullptr && call.caller.identity->accessor == kJoinAccessor) {
     KONSUL_ASSIGN_OR_RETURN(token, NodeToken(node, name));

@@ -37,6 +37,7 @@ template <typename Record>
 absl::Status Present(const state::ReadTxn& txn, bool with_secret, Record& object) {
   if constexpr (kIsToken<Record>) {
     if (!with_secret) object.secret = std::string(kHidden);
+    if (absl::EqualsIgnoreCase(object.spelling, object.id)) object.id = object.spelling;
   }
   if constexpr (std::is_same_v<Record, AuthMethod>) {
     if (!with_secret) HideSecrets(object);

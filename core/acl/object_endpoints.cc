@@ -72,7 +72,7 @@ absl::StatusOr<std::string> ExpectedHash(Call& call) {
 template <typename Record>
 Answer Write(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const boost::json::value body, ReadBody(call));
-  KONSUL_ASSIGN_OR_RETURN(Record object, ReadObject<Record>(body));
+  KONSUL_ASSIGN_OR_RETURN(Record object, ReadObject<Record>(body, record::Others::kRefused));
   object.name_space = StoredNamespace(call.caller.name_space);
   std::string& id = IdOf(object);
   const bool creates = call.rest.empty();
@@ -145,6 +145,7 @@ Answer Read(Call& call) {
     if (call.request.Query("expanded").value_or("false") != "false")
       return ExpandedReply(call, *tables, *object);
   }
+  if (object->name_space.empty()) object->name_space = call.request.name_space;
   return api::RecordReply(call.request, *object);
 }
 
@@ -336,6 +337,7 @@ Answer StoreAndReply(Call& call, Mode mode, Record object, std::vector<Row> with
       before && state::SameRow(object, *before) ? before->modify_index : outcome.index.value;
   object.create_index = before ? before->create_index : outcome.index.value;
   KONSUL_RETURN_IF_ERROR(Present(*call.node.store.Read(), true, object));
+  if (object.name_space.empty()) object.name_space = call.request.name_space;
   return api::RecordReply(call.request, object);
 }
 template Answer StoreAndReply(Call&, Mode, Token, std::vector<Row>);

@@ -15,6 +15,7 @@
 #include "core/api/execute.h"
 #include "core/base/uuid.h"
 #include "core/record/json_reader.h"
+#include "core/state/level.h"
 
 namespace konsul::acl {
 namespace {
@@ -175,7 +176,14 @@ absl::Status Prepare(const api::Call& call, const state::ReadTxn& txn, Token& to
   if (!reader.IsNumber("ExpirationTTL")) reader.Read("ExpirationTTL", ttl_text);
   if (!ttl_text.empty()) reader.Read("ExpirationTTL", ttl);
   reader.Read("Rules", rules);
+  std::string spelling;
+  reader.Read("AccessorID", spelling);
   KONSUL_RETURN_IF_ERROR(reader.status());
+  if (before) {
+    token.spelling = before->spelling;
+  } else if (spelling != token.id && state::LevelOf(txn) >= state::kLevelZones) {
+    token.spelling = spelling;
+  }
   if (token.local &&
       absl::c_any_of(token.services, [](const auto& each) { return !each.datacenters.empty(); })) {
     return Refused("Service identity cannot specify a list of datacenters on a local token");

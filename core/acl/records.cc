@@ -76,12 +76,13 @@ std::optional<absl::Time> ParseTime(const std::string& text) {
 }
 
 template <typename Item>
-absl::Status ReadList(JsonReader& reader, absl::string_view key, std::vector<Item>& items) {
+absl::Status ReadList(JsonReader& reader, absl::string_view key, record::Others others,
+                      std::vector<Item>& items) {
   const boost::json::array* list = reader.List(key);
   if (list == nullptr) return reader.status();
   for (const boost::json::value& each : *list) {
-    KONSUL_RETURN_IF_ERROR(record::Within(
-        key, record::ReadJson(each, record::Others::kAllowed, items.emplace_back())));
+    KONSUL_RETURN_IF_ERROR(
+        record::Within(key, record::ReadJson(each, others, items.emplace_back())));
   }
   return absl::OkStatus();
 }
@@ -159,7 +160,7 @@ absl::Status BindingRule::Validate() const {
 }
 
 template <typename Record>
-absl::StatusOr<Record> ReadObject(const boost::json::value& value) {
+absl::StatusOr<Record> ReadObject(const boost::json::value& value, record::Others others) {
   JsonReader reader(value);
   KONSUL_RETURN_IF_ERROR(reader.status());
   Record object;
@@ -167,26 +168,33 @@ absl::StatusOr<Record> ReadObject(const boost::json::value& value) {
   boost::json::object plain;
   for (const auto& [key, member] : value.get_object()) {
     const std::string name = absl::AsciiStrToLower(std::string(key));
-    if (name != "hash" && name != "maxtokenttl") plain[key] = member;
+    const bool read_elsewhere =
+        name == "hash" || (std::is_same_v<Record, AuthMethod> && name == "maxtokenttl") ||
+        (std::is_same_v<Record, Token> && (name == "expirationttl" || name == "rules")) ||
+        (name == "partition" && (member == "" || member == "default"));
+    // A null restricts nothing, and Consul's token lists have "Legacy": false.
+    if (!read_elsewhere && !member.is_null() && !(name == "legacy" && member == false)) {
+      plain[key] = member;
+    }
   }
-  KONSUL_RETURN_IF_ERROR(record::ReadJson(plain, record::Others::kAllowed, object));
+  KONSUL_RETURN_IF_ERROR(record::ReadJson(plain, others, object));
   if constexpr (std::is_base_of_v<Grantor, Record>) {
-    KONSUL_RETURN_IF_ERROR(ReadList(reader, "Policies", object.policies));
-    KONSUL_RETURN_IF_ERROR(ReadList(reader, "ServiceIdentities", object.services));
-    KONSUL_RETURN_IF_ERROR(ReadList(reader, "NodeIdentities", object.nodes));
-    KONSUL_RETURN_IF_ERROR(ReadList(reader, "TemplatedPolicies", object.templates));
+    KONSUL_RETURN_IF_ERROR(ReadList(reader, "Policies", others, object.policies));
+    KONSUL_RETURN_IF_ERROR(ReadList(reader, "ServiceIdentities", others, object.services));
+    KONSUL_RETURN_IF_ERROR(ReadList(reader, "NodeIdentities", others, object.nodes));
+    KONSUL_RETURN_IF_ERROR(ReadList(reader, "TemplatedPolicies", others, object.templates));
   }
   if constexpr (std::is_same_v<Record, Role>) {
-    KONSUL_RETURN_IF_ERROR(ReadList(reader, "Inherits", object.inherits));
+    KONSUL_RETURN_IF_ERROR(ReadList(reader, "Inherits", others, object.inherits));
     for (Link& link : object.inherits) absl::AsciiStrToLower(&link.id);
   }
   if constexpr (std::is_same_v<Record, Token>) {
     object.user.clear();  // only a login sets it
-    KONSUL_RETURN_IF_ERROR(ReadList(reader, "Roles", object.roles));
+    KONSUL_RETURN_IF_ERROR(ReadList(reader, "Roles", others, object.roles));
     if (absl::StartsWith(object.expires, "0001-01-01T")) object.expires.clear();  // Go's zero time
   }
   if constexpr (std::is_same_v<Record, AuthMethod>) {
-    KONSUL_RETURN_IF_ERROR(ReadList(reader, "NamespaceRules", object.namespace_rules));
+    KONSUL_RETURN_IF_ERROR(ReadList(reader, "NamespaceRules", others, object.namespace_rules));
     std::string text = "set";
     if (!reader.IsNumber("MaxTokenTTL")) reader.Read("MaxTokenTTL", text);
     if (!text.empty()) reader.Read("MaxTokenTTL", ttl);
@@ -206,11 +214,11 @@ void SetHash(Record& object) {
   object.hash = absl::HexStringToBytes(Sha256Of(record::Encode(content)));
 }
 
-template absl::StatusOr<Policy> ReadObject(const boost::json::value&);
-template absl::StatusOr<Role> ReadObject(const boost::json::value&);
-template absl::StatusOr<Token> ReadObject(const boost::json::value&);
-template absl::StatusOr<AuthMethod> ReadObject(const boost::json::value&);
-template absl::StatusOr<BindingRule> ReadObject(const boost::json::value&);
+template absl::StatusOr<Policy> ReadObject(const boost::json::value&, record::Others);
+template absl::StatusOr<Role> ReadObject(const boost::json::value&, record::Others);
+template absl::StatusOr<Token> ReadObject(const boost::json::value&, record::Others);
+template absl::StatusOr<AuthMethod> ReadObject(const boost::json::value&, record::Others);
+template absl::StatusOr<BindingRule> ReadObject(const boost::json::value&, record::Others);
 template void SetHash(Policy&);
 template void SetHash(Role&);
 template void SetHash(Token&);

@@ -12,6 +12,7 @@
 #include "core/base/time.h"
 #include "core/catalog/kept.h"
 #include "core/record/field.h"
+#include "core/record/json.h"
 #include "core/state/level.h"
 #include "core/state/table.h"
 
@@ -166,6 +167,7 @@ struct Token : Grantor {
   std::string expires, created;       // RFC 3339; `expires` is empty for never
   std::string user = {};              // the Subject::name of who logged in. Needs kLevelTenancy
   std::string method_namespace = {};  // "default" if NamespaceRules moved it; otherwise empty
+  std::string spelling = {};  // `id` as its creator wrote it, if that differs. Needs kLevelZones
 
   static constexpr state::Table kTable = state::Table::kAclTokens;
   static constexpr absl::string_view kNoun = "token";
@@ -180,7 +182,8 @@ struct Token : Grantor {
         record::Field("Local", &Token::local, 11), Optional("AuthMethod", &Token::auth_method, 12),
         Optional("ExpirationTime", &Token::expires, 13),
         record::Field("CreateTime", &Token::created, 14), Optional("User", &Token::user, 15),
-        Optional("AuthMethodNamespace", &Token::method_namespace, 19));
+        Optional("AuthMethodNamespace", &Token::method_namespace, 19),
+        record::Hidden(&Token::spelling, 21));
   }
   friend bool operator==(const Token&, const Token&) = default;
 };
@@ -265,7 +268,8 @@ struct Authority : Object {
 
 // Reads a Policy, Role, Token, AuthMethod or BindingRule. InvalidArgument names the member.
 template <typename Record>
-absl::StatusOr<Record> ReadObject(const boost::json::value& value);
+absl::StatusOr<Record> ReadObject(const boost::json::value& value,
+                                  record::Others others = record::Others::kAllowed);
 
 // Sets the `hash` of a Policy, Role or Token.
 template <typename Record>

@@ -10,7 +10,7 @@ namespace konsul::api {
 
 struct AclOptions {
   // What happens once a token can no longer be verified within `token_ttl`.
-  enum class DownPolicy { kExtendCache, kDeny, kAllow };
+  enum class DownPolicy { kExtendCache, kDeny, kAllow, kAsyncCache };
 
   bool denies_when_down() const { return enabled && down_policy == DownPolicy::kDeny; }
 

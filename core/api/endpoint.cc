@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/api/admission.h"
 #include "core/api/all_namespaces.h"
@@ -289,7 +290,10 @@ http::Response AnswerIn(const Endpoint& endpoint, Node& root, const http::Reques
   call.caller.name_space = name_space;
   call.inherits_namespace = name.ok() && !named;
   if (node != nullptr) call.held.push_back(node);
-  if (name_space != kDefaultNamespace) request.name_space = std::string(name_space);
+  // Terraform replaces an ACL object whose Namespace differs from the one that it asked for.
+  if (name_space != kDefaultNamespace || (named && absl::StartsWith(endpoint.path, "/v1/acl/"))) {
+    request.name_space = std::string(name_space);
+  }
   http::Response response = MakeAnswer(endpoint, call, located.status(), ticket);
   const auto& identity = call.caller.identity;
   if (call.inherits_namespace && identity != nullptr && identity->home != name_space) {

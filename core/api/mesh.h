@@ -39,6 +39,7 @@ struct MeshOptions {
   PortRange expose_ports = {21500, 21755};    // ports.expose_{min,max}_port
   std::vector<env::Endpoint> grpc, grpc_tls;  // where xDS is served
   bool grpc_port_chosen = false;              // false: it is the default of -dev, and may be taken
+  bool ipv6 = false;                          // this node has an IPv6 address
   env::Pki* pki = nullptr;                    // null: this node issues and requests no certificates
   env::Tls* tls = nullptr;                    // for the Vault provider, as is `names`; may be null
   env::Names* names = nullptr;

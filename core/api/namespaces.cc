@@ -37,9 +37,10 @@ void Collect(const boost::json::value& value, std::set<std::string>& names) {
   }
 }
 
-// Keys and events take any bytes as their body.
+// The body of keys, events and schemas is the user's own data.
 bool HasJsonBody(const Endpoint& endpoint) {
   return !absl::StartsWith(endpoint.path, "/v1/kv/") &&
+         !absl::StartsWith(endpoint.path, "/v1/schema") &&
          !absl::StartsWith(endpoint.path, "/v1/event/");
 }
 

@@ -65,6 +65,8 @@ enum class Mutation {
   kNameForBoth,
   kReapAtOnce,
   kAbsenceIsRemoval,
+  kFailedVotersKept,
+  kStandbyNotPromoted,
   kNodeChecksUntold,
   kNewcomerForgotten,
   kResultOfReplaced,

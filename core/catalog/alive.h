@@ -24,6 +24,8 @@ inline constexpr absl::string_view kServersMeta = "consul-";
 // The exception: it names the network segment of a node or service, and the agent writes it.
 inline constexpr char kSegmentMeta[] = "consul-network-segment";
 inline constexpr char kSegmentTag[] = "segment";  // the same in gossip
+// Reserved metadata that a mesh gateway may have.
+inline constexpr char kWanFederationMeta[] = "consul-wan-federation";
 
 }  // namespace konsul::catalog
 

@@ -140,6 +140,8 @@ Answer ListNodes(Call& call) {
                           address.empty() && IsSelective(call)
                               ? FreezeAndSelect(call, query, rows)
                               : FreezeAndFind(call, By::kNodeAddress, address, rows.keys, query));
+  // Whether the index has a hidden node at this address must not show in the header.
+  if (!address.empty()) call.caller.filtered |= !ReadsAll(call.caller, api::Resource::kNode);
   return api::ListReply(call, std::move(tables), NearestFirst(call, std::move(rows)));
 }
 

@@ -5,9 +5,11 @@
 #include <string>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "core/base/status.h"
 #include "core/catalog/coordinates.h"
 #include "core/catalog/node.h"
+#include "core/catalog/secondary_index.h"
 #include "core/gossip/pool.h"
 #include "core/state/rows.h"
 
@@ -33,6 +35,29 @@ absl::StatusOr<std::string> NodeOf(Table table, absl::string_view prefix,
   return service ? std::move(service->node) : "";
 }
 
+// Empty if no node has the caller's address.
+std::string NodeOfCaller(const api::Call& call) {
+  const absl::string_view forwarded = call.request.headers.Get(kCallerHeader).value_or("");
+  std::string address(absl::StripAsciiWhitespace(forwarded.substr(0, forwarded.find(','))));
+  if (address.empty()) address = call.request.peer.host;
+  api::Node& root = call.node.root;
+  SecondaryIndex* const index = root.Find<SecondaryIndex>();
+  std::optional<SecondaryIndex::Keys> keys;
+  if (index != nullptr && index->Update().ok()) keys = index->Find(By::kNodeAddress, address);
+  const api::FrozenTables tables(root.long_reads, root.store);
+  std::string name;
+  const auto search = [&](absl::string_view, absl::string_view value) {
+    const absl::StatusOr<Node> node = record::Decode<Node>(value);
+    if (node.ok() && node->address == address) name = node->name;
+    return name.empty();
+  };
+  if (!keys) tables.ScanPrefix(Table::kNodes, "", search);
+  for (const std::string& key : keys.value_or(SecondaryIndex::Keys())) {
+    if (const auto value = tables.Get(Table::kNodes, key); value && !search(key, *value)) break;
+  }
+  return name;
+}
+
 }  // namespace
 
 api::Rows NearestFirst(const api::Call& call, api::Rows rows) {
@@ -42,7 +67,9 @@ api::Rows NearestFirst(const api::Call& call, api::Rows rows) {
 api::Rows NearestFirst(const api::Call& call, absl::string_view near, api::Rows rows) {
   if (near.empty()) return rows;
   const gossip::Pool* pool = call.node.pool;
-  const std::string name = near == "_agent" ? api::AskedNode(call) : std::string(near);
+  const std::string name = near == "_agent"      ? api::AskedNode(call)
+                           : near == kNearCaller ? NodeOfCaller(call)
+                                                 : std::string(near);
   const auto from = CoordinateOf(*call.node.store.Read(), pool, name);
   if (!from && rows.rank == nullptr) return rows;
   rows.rank = [name, from, pool, table = rows.table, prefix = rows.prefix, others = rows.rank](

@@ -8,6 +8,11 @@
 
 namespace konsul::catalog {
 
+// Stands for the node with the caller's address: the first in kCallerHeader, or else the peer's.
+// Finding it may suspend.
+inline constexpr absl::string_view kNearCaller = "_ip";
+inline constexpr absl::string_view kCallerHeader = "X-Forwarded-For";
+
 // `rows` of nodes, checks, or names of services, sorted as the request says. `_agent` is the node
 // whose agent is asked. Nodes of which nothing is known come last; if that is the one that was
 // named, the rows stay as they are.

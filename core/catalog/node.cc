@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
+#include "core/catalog/check_definition.h"
 #include "core/record/codec_impl.h"
 #include "core/record/json_impl.h"
 #include "core/state/keys.h"
@@ -36,8 +37,8 @@ absl::Status Check::Validate() const { return state::ValidateServiceCheck(node, 
 absl::Status Complete(Check& check) {
   if (check.id.empty()) check.id = check.name;
   if (check.status.empty()) check.status = std::string(kCritical);
+  KONSUL_RETURN_IF_ERROR(NormalizeDefinition(check.definition));
   if (check.type.empty() && !check.definition.empty()) check.type = TypeOf(check.definition);
-  check.definition.SpellDurations();
   check.create_index = check.modify_index = 0;
   if (check.output.size() > kOutputMax) check.output.resize(kOutputMax);
   const size_t bytes = record::Encode(check).size();

@@ -122,6 +122,10 @@ std::string WhyNot(const state::ReadTxn& tables, const Register& reg) {
     if (service.meta.contains(kSegmentMeta) && state::LevelOf(tables) < state::kLevelTenancy) {
       return absl::StrCat("Service meta '", kSegmentMeta, "' needs all servers to be upgraded");
     }
+    if (service.meta.contains(kWanFederationMeta) && state::LevelOf(tables) < state::kLevelZones) {
+      return absl::StrCat("Service meta '", kWanFederationMeta,
+                          "' needs all servers to be upgraded");
+    }
     if (state::NodeKey(service.node) != reg.node.Key()) return "a service of another node";
   }
   for (const Check& check : reg.checks) {

@@ -92,7 +92,9 @@ absl::Status Service::Validate() const {
   if (address == "0.0.0.0" || address == "::" || address == "[::]") {
     return absl::InvalidArgumentError("Invalid service address");
   }
-  const absl::Status good = ValidateMeta(meta);
+  record::Texts checked = kind == "mesh-gateway" ? meta : record::Texts();
+  checked.erase(kWanFederationMeta);
+  const absl::Status good = ValidateMeta(kind == "mesh-gateway" ? checked : meta);
   if (good.ok()) return good;
   return absl::InvalidArgumentError(absl::StrCat("Invalid Service Meta for node ", node,
                                                  " and serviceID ", id, ": ", good.message()));

@@ -141,6 +141,8 @@ api::Answer ListServices(api::Call& call) {
     KONSUL_ASSIGN_OR_RETURN(snapshot.tables,
                             FreezeAndFind(call, By::kServiceAddress, address, instances, query));
     KONSUL_ASSIGN_OR_RETURN(candidates, Group(*snapshot.tables, instances.value_or(Keys())));
+    // Whether the index has a hidden instance at this address must not show in the header.
+    call.caller.filtered |= by_rights || !ReadsAll(call.caller, api::Resource::kService);
     if (instances) rows.keys.emplace();
     for (const auto& [name, keys] : candidates) rows.keys->push_back(name);
   } else {

@@ -205,6 +205,12 @@ void WriteXds(const api::MeshOptions& mesh, JsonWriter& json) {
                     json);
 }
 
+// Nomad reads the agent's version from this tag too.
+AgentMember WithApiVersion(AgentMember member) {
+  member.tags["build"] = absl::StrCat(kApiVersion, "+konsul.", member.tags["build"]);
+  return member;
+}
+
 Answer Self(Call& call) {
   const api::Options& options = call.node.options;
   KONSUL_ASSIGN_OR_RETURN(const auto members, AgentMembers(call.node));
@@ -258,7 +264,7 @@ Answer Self(Call& call) {
     json.Key("Coord");
     json.Null();
     json.Key("Member");
-    self == members.end() ? json.Null() : record::WriteJson(*self, json);
+    self == members.end() ? json.Null() : record::WriteJson(WithApiVersion(*self), json);
     json.Key("Stats");
     WriteStats(call.node, stats, servers, json);
     json.Key("Meta");

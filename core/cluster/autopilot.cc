@@ -5,9 +5,25 @@
 
 #include "core/base/mutation.h"
 #include "core/base/status.h"
+#include "core/catalog/reader.h"
 #include "core/cluster/membership.h"
 
 namespace konsul::cluster {
+
+server::VotingRules VotingRulesOf(const state::ReadTxn& txn, const server::AutopilotConfig& first,
+                                  const std::vector<raft::Member>& members) {
+  const server::AutopilotConfig config = server::FindAutopilot(txn, first).value_or(first);
+  server::VotingRules rules{config.server_stabilization_time, config.cleanup_dead_servers,
+                            config.min_quorum, config.redundancy_zone_tag};
+  if (rules.zone_tag.empty()) return rules;
+  for (const raft::Member& member : members) {
+    const auto node = catalog::FindNode(txn, member.name).value_or(std::nullopt);
+    if (!node) continue;
+    const auto zone = node->meta.find(rules.zone_tag);
+    if (zone != node->meta.end() && !zone->second.empty()) rules.zones[member.id] = zone->second;
+  }
+  return rules;
+}
 
 bool Autopilot::IsMissing(const server::Peer& peer) const {
   if (!peer.progress || peer.progress->last_contact <= kInterval) return false;

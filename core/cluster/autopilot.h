@@ -12,12 +12,19 @@
 #include <functional>
 #include <map>
 #include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "core/api/node.h"
 #include "core/server/autopilot.h"
+#include "core/server/voters.h"
 
 namespace konsul::cluster {
+
+// The rules for `members` in this state; `first` holds until the configuration is changed. A
+// server's zone is in its node metadata in the catalog. May suspend, as any read of `txn`.
+server::VotingRules VotingRulesOf(const state::ReadTxn& txn, const server::AutopilotConfig& first,
+                                  const std::vector<raft::Member>& members);
 
 // Owned by the composition root, with one fiber in Run.
 class Autopilot {

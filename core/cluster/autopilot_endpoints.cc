@@ -1,5 +1,6 @@
 // /v1/operator/autopilot: docs/reference/api/operator.md.
 #include <algorithm>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -9,6 +10,7 @@
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
+#include "core/cluster/autopilot.h"
 #include "core/cluster/health.h"
 #include "core/cluster/membership.h"
 #include "core/record/json.h"
@@ -16,6 +18,7 @@
 #include "core/record/text.h"
 #include "core/server/autopilot.h"
 #include "core/server/node_uuid.h"
+#include "core/state/level.h"
 #include "core/state/meta.h"
 
 namespace konsul::cluster {
@@ -80,39 +83,92 @@ Answer GetHealth(Call& call) {
   return response;
 }
 
-absl::string_view Status(const server::Peer& peer) {
-  return peer.leader ? "leader" : peer.voter ? "voter" : peer.leaving ? "non-voter" : "staging";
+void WriteIds(absl::string_view key, const std::vector<std::string>& ids, JsonWriter& json) {
+  json.Key(key);
+  json.BeginArray();
+  for (const std::string& id : ids) json.String(id);
+  json.EndArray();
+}
+
+struct Zone {
+  std::vector<std::string> servers, voters;
+  size_t healthy = 0;
+};
+
+void WriteZones(const std::map<std::string, Zone>& zones, JsonWriter& json) {
+  json.Key("RedundancyZones");
+  json.BeginObject();
+  for (const auto& [name, zone] : zones) {
+    json.Key(name);
+    json.BeginObject();
+    WriteIds("Servers", zone.servers, json);
+    WriteIds("Voters", zone.voters, json);
+    json.Add("FailureTolerance", std::max<size_t>(zone.healthy, 1) - 1);
+    json.EndObject();
+  }
+  json.EndObject();
+}
+
+// `zone` is null for a server without one, and lists the voters before this server.
+void WriteRole(const server::Peer& peer, const Zone* zone, JsonWriter& json) {
+  const bool stays_out = peer.leaving || peer.read_replica || zone != nullptr;
+  absl::string_view type = peer.read_replica ? "read-replica" : "voter";
+  if (zone != nullptr) {
+    type = !peer.voter ? "zone-standby" : zone->voters.empty() ? "zone-voter" : "zone-extra-voter";
+  }
+  json.Add("ReadReplica", peer.read_replica);
+  json.Add("Status", absl::string_view(peer.leader  ? "leader"
+                                       : peer.voter ? "voter"
+                                       : stays_out  ? "non-voter"
+                                                    : "staging"));
+  json.Add("NodeType", type);
 }
 
 Answer GetState(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const ClusterHealth health, Health(call.node));
+  std::vector<raft::Member> members;
+  for (const ServerHealth& server : health.servers) {
+    if (!server.peer.read_replica) members.push_back(server.peer.member);
+  }
+  const server::VotingRules rules =
+      VotingRulesOf(*call.node.store.Read(), call.node.options.autopilot, members);
   return api::JsonReply(call.request, [&](JsonWriter& json) {
     std::string leader;
-    std::vector<std::string> voters;
+    std::vector<std::string> voters, replicas;
+    std::map<std::string, Zone> zones;
+    size_t standbys = 0;
     json.BeginObject();
     json.Add("Healthy", health.healthy);
     json.Add("FailureTolerance", health.failure_tolerance);
-    json.Add("OptimisticFailureTolerance", health.failure_tolerance);
     json.Key("Servers");
     json.BeginObject();
     for (const ServerHealth& server : health.servers) {
-      if (server.peer.leader) leader = ShownId(call.node, server.peer.member);
-      if (server.peer.voter) voters.push_back(ShownId(call.node, server.peer.member));
-      json.Key(ShownId(call.node, server.peer.member));
+      const std::string id = ShownId(call.node, server.peer.member);
+      const auto name = rules.zones.find(server.peer.member.id);
+      Zone* const zone = name == rules.zones.end() ? nullptr : &zones[name->second];
+      if (server.peer.leader) leader = id;
+      if (server.peer.voter) voters.push_back(id);
+      if (server.peer.read_replica) replicas.push_back(id);
+      json.Key(id);
       json.BeginObject();
       WriteBeginning(call.node, server, "NodeStatus", json);
       WriteEnd(server, health.term, json);
-      json.Add("ReadReplica", false);
-      json.Add("Status", Status(server.peer));
-      json.Add("NodeType", "voter");
+      WriteRole(server.peer, zone, json);
+      if (zone != nullptr) {
+        json.Add("RedundancyZone", name->second);
+        zone->servers.push_back(id);
+        if (server.peer.voter) zone->voters.push_back(id);
+        zone->healthy += server.healthy ? 1 : 0;
+        standbys += server.healthy && !server.peer.voter ? 1 : 0;
+      }
       json.EndObject();
     }
     json.EndObject();
+    json.Add("OptimisticFailureTolerance", health.failure_tolerance + standbys);
     json.Add("Leader", leader);
-    json.Key("Voters");
-    json.BeginArray();
-    for (const std::string& voter : voters) json.String(voter);
-    json.EndArray();
+    WriteIds("Voters", voters, json);
+    if (!replicas.empty()) WriteIds("ReadReplicas", replicas, json);
+    if (!zones.empty()) WriteZones(zones, json);
     json.EndObject();
   });
 }
@@ -134,6 +190,9 @@ Answer SetConfiguration(Call& call) {
   server::ConfigureAutopilot wanted;
   KONSUL_RETURN_IF_ERROR(record::ReadJson(value, record::Others::kRefused, wanted.config));
   KONSUL_RETURN_IF_ERROR(wanted.config.Validate());
+  if (!wanted.config.redundancy_zone_tag.empty()) {
+    KONSUL_RETURN_IF_ERROR(api::RequireLevel(call.node, state::kLevelZones));
+  }
   KONSUL_ASSIGN_OR_RETURN(wanted.cas, api::ParseNumber(call.request, "cas"));
   KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, api::ExecuteAsServer(call.node, wanted));
   return api::BoolReply(call.request, outcome.success);

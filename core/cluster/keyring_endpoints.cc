@@ -32,12 +32,15 @@ absl::StatusOr<std::vector<gossip::KeyAnswer>> ChangeKeys(const api::Node& node,
   return absl::FailedPreconditionError(absl::StrJoin(reasons, "; "));
 }
 
+bool IsLocal(const Call& call) {
+  return call.node.datacenters == nullptr ||
+         call.request.Query("local-only").value_or("false") != "false";
+}
+
 // The bodies of the other datacenters' responses to the same request, unless it is local.
 absl::StatusOr<std::vector<std::string>> AskOthers(const Call& call, absl::string_view method) {
   std::vector<std::string> bodies;
-  if (call.node.datacenters == nullptr ||
-      call.request.Query("local-only").value_or("false") != "false")
-    return bodies;
+  if (IsLocal(call)) return bodies;
   http::Request request = http::Request::Make(method, "/v1/operator/keyring?local-only=true",
                                               method == "GET" ? "" : call.request.body);
   if (!call.caller.secret.empty()) request.headers.Set("X-Consul-Token", call.caller.secret);
@@ -60,24 +63,32 @@ void WriteCounts(absl::string_view key, const std::map<std::string, uint64_t>& c
   json.EndObject();
 }
 
-Answer ListKeys(Call& call) {
-  KONSUL_ASSIGN_OR_RETURN(const auto answers, ChangeKeys(call.node, {}));
+void WritePool(const std::vector<gossip::KeyAnswer>& answers, bool wan,
+               const std::string& datacenter, JsonWriter& json) {
   std::map<std::string, uint64_t> keys, in_use;
   for (const gossip::KeyAnswer& answer : answers) {
     for (const std::string& key : answer.keys) ++keys[absl::Base64Escape(key)];
     if (!answer.keys.empty()) ++in_use[absl::Base64Escape(answer.keys.front())];
   }
+  json.BeginObject();
+  json.Add("WAN", wan);
+  json.Add("Datacenter", datacenter);
+  json.Add("Segment", "");
+  WriteCounts("PrimaryKeys", in_use, json);
+  WriteCounts("Keys", keys, json);
+  json.Add("NumNodes", static_cast<uint64_t>(answers.size()));
+  json.EndObject();
+}
+
+Answer ListKeys(Call& call) {
+  KONSUL_ASSIGN_OR_RETURN(const auto answers, ChangeKeys(call.node, {}));
   KONSUL_ASSIGN_OR_RETURN(const auto others, AskOthers(call, "GET"));
+  gossip::Pool* const wan = IsLocal(call) ? nullptr : call.node.datacenters->pool();
+  const auto servers = wan == nullptr ? std::vector<gossip::KeyAnswer>() : wan->ChangeKeys({});
   http::Response response = api::JsonReply(call.request, [&](JsonWriter& json) {
     json.BeginArray();
-    json.BeginObject();
-    json.Add("WAN", false);
-    json.Add("Datacenter", call.node.options.datacenter);
-    json.Add("Segment", "");
-    WriteCounts("PrimaryKeys", in_use, json);
-    WriteCounts("Keys", keys, json);
-    json.Add("NumNodes", static_cast<uint64_t>(answers.size()));
-    json.EndObject();
+    WritePool(answers, false, call.node.options.datacenter, json);
+    if (wan != nullptr) WritePool(servers, true, call.node.options.datacenter, json);
     json.EndArray();
   });
   // Each is a list of one.

@@ -31,14 +31,13 @@ constexpr Duration kAgeLook = 1s;
 // A service without healthy instances stays subscribed if this many were parsed for it.
 constexpr size_t kParsedWorthKeeping = 64;
 
-// The kind, then the name, the datacenter and the namespace on a line each. Empty last lines are
-// left out.
+// The kind, then the name, the datacenter, the namespace and the client on a line each. Empty last
+// lines are left out.
 std::string KeyOf(Kind kind, absl::string_view name, absl::string_view datacenter,
-                  absl::string_view name_space) {
+                  absl::string_view name_space, absl::string_view client) {
   std::string key(1, static_cast<char>(kind));
-  absl::StrAppend(&key, name);
-  if (!datacenter.empty() || !name_space.empty()) absl::StrAppend(&key, "\n", datacenter);
-  if (!name_space.empty()) absl::StrAppend(&key, "\n", name_space);
+  absl::StrAppend(&key, name, "\n", datacenter, "\n", name_space, "\n", client);
+  while (key.back() == '\n') key.pop_back();
   absl::AsciiStrToLower(&key);
   return key;
 }
@@ -81,6 +80,7 @@ http::Request RequestFor(absl::string_view key, const Directory::Options& option
       break;
     case Kind::kQuery:
       request.path = absl::StrCat("/v1/query/", name, "/execute");
+      if (!LineOf(key, 3).empty()) request.headers.Set("X-Forwarded-For", LineOf(key, 3));
       break;
     case Kind::kNode:  // without its services: none is without a name
       request.path = absl::StrCat("/v1/catalog/node-services/", name);
@@ -175,9 +175,10 @@ bool Directory::IsFresh(const Entry& entry) const {
 absl::StatusOr<std::shared_ptr<const Places>> Directory::Find(Kind kind, absl::string_view name,
                                                               Instant deadline,
                                                               absl::string_view datacenter,
-                                                              absl::string_view name_space) {
+                                                              absl::string_view name_space,
+                                                              absl::string_view client) {
   if (absl::StrContains(name, '\n') || absl::StrContains(datacenter, '\n')) return nullptr;
-  const std::string key = KeyOf(kind, name, datacenter, name_space);
+  const std::string key = KeyOf(kind, name, datacenter, name_space, client);
   const auto known = entries_.find(key);
   if (known != entries_.end() && IsFresh(*known->second)) {
     Entry& entry = *known->second;
@@ -291,6 +292,7 @@ absl::StatusOr<std::shared_ptr<Places>> Directory::Read(Kind kind, absl::string_
     places = std::make_shared<Places>(options_.name_bytes_max, env::Random(random_.Next()));
     // The server shuffles or sorts a plain result; a subscription's is shuffled here.
     places->in_order = kind == Kind::kQuery && !subscription::HasKeys(answer);
+    places->by_client = answer.headers.Has("Konsul-Near");
     // A prepared query may have failed over.
     places->datacenter = std::string(answer.headers.Get("Konsul-Datacenter").value_or(datacenter));
   } else if (places == nullptr) {

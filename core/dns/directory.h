@@ -46,10 +46,12 @@ class Directory {
   // Null when there is none. At once when it is known; otherwise suspends, unless `deadline` is
   // Instant::Past(): Aborted then. Other errors say that nobody could tell. `datacenter`: empty for
   // this one. `name_space`: empty for the default one; a missing or forbidden one has no names.
+  // `client`: the address that a prepared query sorts by.
   absl::StatusOr<std::shared_ptr<const Places>> Find(Kind kind, absl::string_view name,
                                                      Instant deadline,
                                                      absl::string_view datacenter = "",
-                                                     absl::string_view name_space = "");
+                                                     absl::string_view name_space = "",
+                                                     absl::string_view client = "");
 
   size_t names() const { return entries_.size(); }
   size_t bytes() const { return bytes_; }

@@ -295,7 +295,13 @@ std::string Writer::Finish(Rcode rcode, Flags flags) {
   }
   out_ += late_;
   if (query_.edns) {
-    AddOpt(*query_.edns, rcode, out_);
+    if (flags.for_subnet && !query_.edns->subnet.empty()) {
+      Edns scoped = *query_.edns;
+      scoped.subnet[3] = scoped.subnet[2];  // the scope is the source's prefix length
+      AddOpt(scoped, rcode, out_);
+    } else {
+      AddOpt(*query_.edns, rcode, out_);
+    }
     ++additional_;
   }
   Set16(out_, 0, query_.id);

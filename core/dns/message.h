@@ -94,6 +94,7 @@ struct Query {
   // What is wrong with it: to be answered with this, and the question if it could be read.
   Rcode error = Rcode::kNoError;
   bool has_question = false;
+  std::string client = {};  // the sender's IP address, set by the server
 };
 // Nothing: not worth an answer, because it is one itself or has no header.
 std::optional<Query> ReadQuery(absl::string_view packet);
@@ -148,6 +149,7 @@ class Writer {
     bool authoritative = false;
     bool truncated = false;
     bool recursion_available = false;
+    bool for_subnet = false;  // valid only for the client subnet of the query
   };
   // Once, at the end.
   std::string Finish(Rcode rcode, Flags flags);

@@ -70,6 +70,7 @@ class Places final : public subscription::View<Place> {
 
   std::vector<Place> all;
   bool in_order = false;             // the best first
+  bool by_client = false;            // that order depends on the client's address
   std::optional<uint32_t> ttl = {};  // seconds, as a prepared query says
   std::string datacenter = {};       // empty: this one
   std::string destination = {};      // of proxies and gateways: the service that was looked up

@@ -66,6 +66,15 @@ std::string ReverseAddress(const Name& name) {
   return data ? AddressText(*data) : "";
 }
 
+// The address of its client subnet (RFC 7871), or else the sender's.
+std::string ClientOf(const Query& query) {
+  constexpr size_t kAddressAt = 4;
+  if (!query.edns || query.edns->subnet.size() <= kAddressAt) return query.client;
+  std::string address = query.edns->subnet.substr(kAddressAt);
+  address.resize(query.edns->subnet[1] == 1 ? 4 : 16);
+  return AddressText(address);
+}
+
 }  // namespace
 
 // What is being answered.
@@ -78,6 +87,7 @@ struct Zone::Question {
   std::string name_space = {};      // likewise; empty: the default one
   std::list<Name> aliases = {};     // to which the name leads, one to the next
   bool in_order = false;            // the best instance comes first, and not just any
+  bool by_client = false;           // which that is depends on the client
   bool found = false;               // there is something of the kind that was asked
   bool fewer = false;               // there are more instances than were named
   bool cut = false;                 // there is more to say
@@ -138,7 +148,8 @@ absl::StatusOr<std::string> Zone::Answer(const Query& query, Transport transport
   return writer.Finish(*end,
                        {.authoritative = *end != Rcode::kRefused,
                         .truncated = udp && truncated && !mutation::On(Mutation::kDnsCutUntold),
-                        .recursion_available = !recursors_.empty()});
+                        .recursion_available = !recursors_.empty(),
+                        .for_subnet = question.by_client});
 }
 
 const Name* Zone::DomainOf(const Name& name) const {
@@ -247,9 +258,14 @@ absl::StatusOr<Rcode> Zone::PreparedQuery(Question& question, const Name& domain
   if (labels.size() == 2 && IsMarked(labels[0]) && Is(labels[1], "_tcp")) {
     name = std::string(labels[0].substr(1));
   }
-  KONSUL_ASSIGN_OR_RETURN(
-      const auto places, directory_.Find(Kind::kQuery, name, question.deadline, question.datacenter,
-                                         question.name_space));
+  KONSUL_ASSIGN_OR_RETURN(auto places, directory_.Find(Kind::kQuery, name, question.deadline,
+                                                       question.datacenter, question.name_space));
+  if (places != nullptr && places->by_client) {
+    question.by_client = true;
+    KONSUL_ASSIGN_OR_RETURN(
+        places, directory_.Find(Kind::kQuery, name, question.deadline, question.datacenter,
+                                question.name_space, ClientOf(question.query)));
+  }
   if (places == nullptr) return Is(name, "_tcp") ? Rcode::kNoError : Rcode::kNxDomain;
   return Instances(question, domain, *places, "");
 }

@@ -10,6 +10,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
+#include "absl/strings/strip.h"
 #include "core/agent/access.h"
 #include "core/agent/agent.h"
 #include "core/agent/requests.h"
@@ -39,7 +40,8 @@ Answer Register(Call& call) {
   } else {
     KONSUL_ASSIGN_OR_RETURN(body, FromXml(request.body));
   }
-  KONSUL_ASSIGN_OR_RETURN(agent::Registration registration, ReadInstance(body, call.rest));
+  KONSUL_ASSIGN_OR_RETURN(agent::Registration registration,
+                          ReadInstance(body, absl::StripSuffix(call.rest, "/")));
   const agent::LocalState& state = agent::AgentOf(call).state();
   registration.service.node = state.node();
   KONSUL_RETURN_IF_ERROR(registration.service.Validate());

@@ -46,8 +46,8 @@ class Puller {
     KONSUL_RETURN_IF_ERROR(page.status());
     KONSUL_ASSIGN_OR_RETURN(const std::string objection, ObjectionTo(*page));
     if (!objection.empty())
-      return Refuse(absl::StrCat(objection, "; run `konsulctl replication accept ", inflow_.stream,
-                                 "` to allow that"),
+      return Refuse(absl::StrCat(objection, "; run `konsulctl replication accept -datacenter=",
+                                 settings_.self, " ", inflow_.stream, "` to allow that"),
                     true);
 
     const Cursor before = cursor_;

@@ -57,6 +57,7 @@ absl::StatusOr<BoundMatch> BoundMatch::Make(const Match& match, const Type& type
   }
   BoundMatch bound(match, type);
   if (!TakesValue(match.op)) return bound;
+  if (end->kind() == Type::Kind::kObject) return bound;  // the value names a member
   const Type& compared = end->kind() == Type::Kind::kList ? end->inner() : *end;
   absl::StatusOr<Value> value = Coerce(match.value, compared);
   if (!value.ok()) {
@@ -103,7 +104,10 @@ bool BoundMatch::Holds(const Type& type, const boost::json::value* item, size_t&
 bool BoundMatch::Compare(const Type& type, const boost::json::value* item, size_t& text_max) const {
   switch (Positive(match_.op)) {
     case Operator::kEmpty:
-      return IsEmpty(item);
+      if (type.kind() != Type::Kind::kObject || IsEmpty(item)) return IsEmpty(item);
+      return item->is_object() && std::ranges::all_of(item->get_object(), [](const auto& member) {
+               return IsEmpty(&member.value());
+             });
     case Operator::kMatches: {
       const absl::string_view text = TextOf(item).substr(0, text_max);
       text_max -= text.size();
@@ -111,6 +115,7 @@ bool BoundMatch::Compare(const Type& type, const boost::json::value* item, size_
     }
     case Operator::kIn:
       if (type.kind() == Type::Kind::kMap) return MemberOf(item, match_.value) != nullptr;
+      if (type.kind() == Type::Kind::kObject) return !IsEmpty(MemberOf(item, match_.value));
       if (type.kind() == Type::Kind::kList) {
         const boost::json::array* array = item == nullptr ? nullptr : item->if_array();
         return array != nullptr &&

@@ -16,6 +16,12 @@ Type Type::Map(Type values) {
   return type;
 }
 
+Type Type::Sparse(std::vector<Member> members) {
+  Type type = Object(std::move(members));
+  type.sparse_ = true;
+  return type;
+}
+
 Type Type::List(Type items) {
   Type type(Kind::kList);
   type.members_.emplace_back("", std::move(items));
@@ -44,7 +50,7 @@ bool Type::Supports(Operator op) const {
     case Kind::kFloat:
       return positive == Operator::kEqual;
     case Kind::kObject:
-      return false;
+      return sparse_ && (positive == Operator::kEmpty || positive == Operator::kIn);
     case Kind::kMap:
       return positive == Operator::kEmpty || positive == Operator::kIn;
     case Kind::kList:

@@ -26,6 +26,8 @@ class Type {
   static Type Float() { return Type(Kind::kFloat); }
   // Named members, all of which are known.
   static Type Object(std::vector<Member> members);
+  // The same, and it supports `in` and `is empty` as a map of its members that are not empty.
+  static Type Sparse(std::vector<Member> members);
   // Any keys.
   static Type Map(Type values);
   static Type List(Type items);
@@ -45,6 +47,7 @@ class Type {
 
   Kind kind_;
   int bits_;
+  bool sparse_ = false;
   std::vector<Member> members_;  // of a map or list, one without a name
 };
 

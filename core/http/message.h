@@ -133,7 +133,7 @@ struct Request {
   // The node whose agent hands on what it was asked; empty: none does. Unused in a client.
   std::string agent;
   bool forwarded = false;  // by a client agent, which may have no name
-  // Set for the handler: the namespace that it runs in, unless that is the default one.
+  // Set for the handler: the namespace that it runs in, or empty if responses omit it.
   mutable std::string name_space = {};
   // What the handler left when it was given this request before; null the first time.
   std::shared_ptr<Parked> parked;

@@ -3,16 +3,18 @@
 #include <cmath>
 #include <map>
 #include <memory>
+#include <tuple>
 #include <utility>
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/strings/ascii.h"
-#include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "core/base/status.h"
+#include "core/jsonschema/pattern.h"
 #include "core/jsonschema/program.h"
+#include "core/jsonschema/uri.h"
 
 namespace konsul::jsonschema {
 namespace {
@@ -26,7 +28,7 @@ constexpr size_t kPatternBytes = 128 << 10;  // the memory limit of a filter::Re
 // clang-format off
 enum class Shape : uint8_t {
   kAny, kBool, kNumber, kDivisor, kCount, kNames, kTypeNames, kConstant, kConstants, kRegex,
-  kSchema, kSchemas, kSchemaMap, kRegexMap, kDependencyMap, kReference, kDialect, kId, kAnchor,
+  kSchema, kSchemas, kSchemaMap, kRegexMap, kDependencyMap, kReference, kAnchor,
 };
 // clang-format on
 
@@ -80,8 +82,8 @@ constexpr Keyword kKeywords[] = {
     {"unevaluatedProperties", kSchema, Op::kUnevaluatedProperties},
     {"$defs", kSchemaMap},
     {"definitions", kSchemaMap},
-    {"$schema", kDialect},
-    {"$id", kId},
+    {"$schema"},  // these two are read by Compiler::Enter
+    {"$id"},
     {"$anchor", kAnchor},
     // Annotations, which assert nothing.
     {"$comment"},
@@ -110,17 +112,22 @@ bool IsInPlace(Op op) {
          op == Op::kDependencies;
 }
 
-std::string PercentDecode(absl::string_view text) {
-  std::string out;
-  for (size_t i = 0; i < text.size(); ++i) {
-    const bool escape = text[i] == '%' && i + 2 < text.size() &&
-                        absl::ascii_isxdigit(static_cast<unsigned char>(text[i + 1])) &&
-                        absl::ascii_isxdigit(static_cast<unsigned char>(text[i + 2]));
-    out += escape ? absl::HexStringToBytes(text.substr(i + 1, 2))[0] : text[i];
-    if (escape) i += 2;
-  }
-  return out;
+// Whether they differ by at most one inserted, changed or swapped character, ignoring case.
+bool IsNear(absl::string_view first, absl::string_view second) {
+  const std::string lower[] = {absl::AsciiStrToLower(first), absl::AsciiStrToLower(second)};
+  absl::string_view a = lower[0], b = lower[1];
+  while (!a.empty() && !b.empty() && a.front() == b.front()) a.remove_prefix(1), b.remove_prefix(1);
+  while (!a.empty() && !b.empty() && a.back() == b.back()) a.remove_suffix(1), b.remove_suffix(1);
+  return (a.size() <= 1 && b.size() <= 1) ||
+         (a.size() == 2 && b.size() == 2 && a[0] == b[1] && a[1] == b[0]);
 }
+
+// A schema with an ID, or the root: the part of the document that "#..." refers into.
+struct Resource {
+  std::string uri;
+  const Value* root = nullptr;
+  int draft = 2020;
+};
 
 class Compiler {
  public:
@@ -128,12 +135,11 @@ class Compiler {
 
   absl::Status Run() {
     program_.nodes.emplace_back();
+    resources_.push_back({"", &program_.document});
     KONSUL_RETURN_IF_ERROR(AddNode(program_.document).status());
-    for (Node& node : program_.nodes) {
-      for (Rule& rule : node.rules) {
-        if (rule.keyword == "$ref") KONSUL_RETURN_IF_ERROR(Resolve(node, rule));
-      }
-    }
+    // Resolving may add nodes.
+    for (size_t node = 0; node < program_.nodes.size(); ++node)
+      KONSUL_RETURN_IF_ERROR(Resolve(node));
     program_.bytes += 3 * Canonical(program_.document).size() + program_.nodes.size() * 512;
     KONSUL_RETURN_IF_ERROR(budget_.Flush());
     return RefuseCycles();
@@ -156,32 +162,124 @@ class Compiler {
     program_.nodes.push_back({.never = schema.is_bool() && !schema.get_bool()});
     nodes_[&schema] = index;
     if (schema.is_bool()) return index;
-    const Value* items = schema.get_object().if_contains("items");
-    const bool tuple = items != nullptr && items->is_array();
+    const size_t outer = resource_;
+    KONSUL_RETURN_IF_ERROR(Enter(schema, index));
+    resource_of_[index] = resource_;
     std::vector<Rule> rules;
     for (const auto& member : schema.get_object()) {
       const absl::string_view name = View(member.key());
-      if (absl::StartsWith(name, "x-")) continue;
       path_.push_back({name});
-      const Keyword* found = std::find_if(std::begin(kKeywords), std::end(kKeywords),
-                                          [&](const Keyword& each) { return each.name == name; });
-      if (found == std::end(kKeywords)) {
-        return Error("unknown or unsupported keyword; prefix your own annotations with \"x-\"");
-      }
-      Keyword keyword = *found;
-      if (tuple && name == "items") keyword = {name, kSchemas, Op::kPrefixItems};
-      if (name == (tuple ? "prefixItems" : "additionalItems")) {
-        return Error("does not fit \"items\"; use \"prefixItems\" and a schema in \"items\"");
-      }
+      KONSUL_ASSIGN_OR_RETURN(const Keyword keyword, KeywordOf(name, schema.get_object()));
       Rule rule{.op = keyword.op, .keyword = name, .argument = &member.value()};
       KONSUL_RETURN_IF_ERROR(Read(keyword.shape, index, rule));
       if (rule.op != Op::kNone) rules.push_back(std::move(rule));
       path_.pop_back();
     }
+    if (resources_[resource_].draft <= 7 && schema.get_object().contains("$ref") &&
+        rules.size() > 1) {
+      // These drafts ignore the keywords beside a reference.
+      program_.extended = true;
+      program_.nodes[index].types = 0;
+      std::erase_if(rules, [](const Rule& rule) { return rule.keyword != "$ref"; });
+    }
     std::stable_sort(rules.begin(), rules.end(),
                      [](const Rule& a, const Rule& b) { return a.op < b.op; });
     program_.nodes[index].rules = std::move(rules);
+    resource_ = outer;
     return index;
+  }
+
+  // Reads "$schema" and the ID, on which the meaning of the other keywords depends.
+  absl::Status Enter(const Value& schema, size_t node) {
+    const boost::json::object& object = schema.get_object();
+    int draft = resources_[resource_].draft;
+    if (const Value* dialect = object.if_contains("$schema")) {
+      path_.push_back({"$schema"});
+      KONSUL_ASSIGN_OR_RETURN(draft, DraftOf(*dialect));
+      path_.pop_back();
+    }
+    const Value* id = object.if_contains("$id");
+    if (id != nullptr && !id->is_string()) return Error("\"$id\" must be a string");
+    if (id == nullptr && draft == 4) id = object.if_contains("id");
+    const bool is_root = node == Program::kRoot;
+    const bool counts =
+        id != nullptr && id->is_string() && (is_root || draft > 7 || !object.contains("$ref"));
+    const absl::string_view text = counts ? View(id->get_string()) : "";
+    program_.extended |= id != nullptr && !counts;
+    if (!budget_.Spend(text.empty() ? 0 : resources_[resource_].uri.size()))
+      return budget_.status();
+    Resource own{ResolveUri(resources_[resource_].uri, text), &schema, draft};
+    if (is_root) {
+      resources_[0] = std::move(own);
+    } else if (own.uri != resources_[resource_].uri) {
+      program_.extended = true;
+      resource_ = resources_.size();
+      resources_.push_back(std::move(own));
+    }
+    resource_by_uri_.emplace(resources_[resource_].uri, resource_);
+    // Generators write IDs such as "#/properties/a", often the same one twice.
+    const std::string anchor = FragmentOf(text);
+    if (!anchor.empty() && !anchors_.emplace(std::pair(resource_, anchor), node).second)
+      program_.extended = true;
+    return absl::OkStatus();
+  }
+
+  absl::StatusOr<int> DraftOf(const Value& dialect) {
+    absl::string_view text = dialect.is_string() ? View(dialect.get_string()) : "";
+    if (!absl::ConsumePrefix(&text, "https://")) absl::ConsumePrefix(&text, "http://");
+    absl::ConsumeSuffix(&text, "#");
+    constexpr std::pair<absl::string_view, int> kDrafts[] = {
+        {"draft/2020-12/schema", 2020}, {"draft/2019-09/schema", 2019}, {"draft-07/schema", 7},
+        {"draft-06/schema", 6},         {"draft-04/schema", 4},         {"schema", 2020}};
+    for (const auto& [name, draft] : kDrafts) {
+      if (text != absl::StrCat("json-schema.org/", name)) continue;
+      program_.extended |= draft == 4 || name == "schema";
+      return draft;
+    }
+    return Error("must be the URI of draft 2020-12, 2019-09, 7, 6 or 4");
+  }
+
+  // How to read a member of `schema`.
+  absl::StatusOr<Keyword> KeywordOf(absl::string_view name, const boost::json::object& schema) {
+    const Keyword* found = std::ranges::find(kKeywords, name, &Keyword::name);
+    if (found == std::end(kKeywords)) return Annotation(name);
+    const Value* items = schema.if_contains("items");
+    const bool tuple = items != nullptr && items->is_array();
+    if (tuple && name == "items") return Keyword{name, kSchemas, Op::kPrefixItems};
+    if (tuple && name == "prefixItems") {
+      return Error("does not fit \"items\"; use \"prefixItems\" and a schema in \"items\"");
+    }
+    if (!tuple && name == "additionalItems") return Extended({name, kSchema});
+    // In draft 4, a boolean makes "minimum" or "maximum" exclusive.
+    for (const auto& [bound, flag, op] :
+         {std::tuple("minimum", "exclusiveMinimum", Op::kExclusiveMinimum),
+          std::tuple("maximum", "exclusiveMaximum", Op::kExclusiveMaximum)}) {
+      const Value* exclusive = schema.if_contains(flag);
+      if (exclusive == nullptr || !exclusive->is_bool() || !schema.contains(bound)) continue;
+      if (name == flag) return Extended({name});
+      if (name == bound && exclusive->get_bool()) return Keyword{name, kNumber, op};
+    }
+    return *found;
+  }
+
+  // Unknown keywords assert nothing, unless their author evidently meant them to.
+  absl::StatusOr<Keyword> Annotation(absl::string_view name) {
+    if (absl::StartsWith(name, "x-")) return Keyword{name};
+    if (name == "$dynamicRef" || name == "$recursiveRef")
+      return Error("is not supported; use $ref");
+    for (const Keyword& each : kKeywords) {
+      if (each.op == Op::kNone || each.name.size() < 4 || name.size() < 4 ||
+          !IsNear(name, each.name))
+        continue;
+      return Error(absl::StrCat("unknown keyword; did you mean \"", each.name,
+                                "\"? If it is an annotation, prefix it with \"x-\""));
+    }
+    return Extended({name});
+  }
+
+  Keyword Extended(Keyword keyword) {
+    program_.extended = true;
+    return keyword;
   }
 
   absl::Status Read(Shape shape, size_t node, Rule& rule) {
@@ -234,24 +332,11 @@ class Compiler {
 
   absl::Status ReadString(Shape shape, size_t node, absl::string_view text, Rule& rule) {
     if (shape == kRegex) return AddRegex(rule.operands.emplace_back(Operand{text}));
-    if (shape == kReference) {
-      rule.operands.push_back({text});
-    } else if (shape == kDialect) {
-      if (!absl::ConsumePrefix(&text, "https://")) absl::ConsumePrefix(&text, "http://");
-      absl::ConsumeSuffix(&text, "#");
-      const bool old =
-          text == "json-schema.org/draft-07/schema" || text == "json-schema.org/draft-06/schema";
-      old_draft_ |= old;
-      return Expect(old || text == "json-schema.org/draft/2020-12/schema" ||
-                        text == "json-schema.org/draft/2019-09/schema",
-                    "the URI of draft 2020-12, 2019-09, 7 or 6");
-    } else if (shape == kAnchor || absl::ConsumePrefix(&text, "#")) {
-      return Expect(anchors_.emplace(text, node).second, "unique in the schema");
-    } else if (node == Program::kRoot) {
-      id_ = absl::StripSuffix(text, "#");
-    } else {
-      return Error("is supported only at the root; use $anchor");
+    if (shape == kAnchor) {
+      return Expect(anchors_.emplace(std::pair(resource_, std::string(text)), node).second,
+                    "unique in the schema");
     }
+    rule.operands.push_back({text});
     return absl::OkStatus();
   }
 
@@ -295,40 +380,65 @@ class Compiler {
   }
 
   absl::Status AddRegex(Operand& operand) {
-    auto known = regexes_.find(operand.name);
-    if (known == regexes_.end()) {
-      if (regexes_.size() == kPatternsMax || operand.name.size() > kPatternLengthMax) {
-        return Error(absl::StrCat("a schema may have ", kPatternsMax, " patterns of ",
-                                  kPatternLengthMax, " bytes"));
+    const auto [known, is_new] = patterns_.try_emplace(operand.name);
+    if (is_new) {
+      std::vector<PatternPart> parts = {{std::string(operand.name)}};
+      // A pattern that is valid in RE2 keeps that meaning.
+      if (operand.name.size() <= kPatternLengthMax && !filter::Regex::Compile(operand.name).ok()) {
+        program_.extended = true;
+        parts = TranslatePattern(operand.name);
       }
-      absl::StatusOr<filter::Regex> regex = filter::Regex::Compile(operand.name);
-      if (!regex.ok()) return Error(absl::StrCat(regex.status().message(), " (RE2 syntax)"));
-      if (!budget_.Spend(256 + regex->size() * 4)) return budget_.status();
-      program_.bytes += kPatternBytes;
-      known = regexes_.emplace(operand.name, *std::move(regex)).first;
+      for (const PatternPart& part : parts) {
+        if (++regexes_ > kPatternsMax || operand.name.size() > kPatternLengthMax) {
+          return Error(absl::StrCat("a schema may have ", kPatternsMax, " patterns of ",
+                                    kPatternLengthMax, " bytes"));
+        }
+        absl::StatusOr<filter::Regex> regex = filter::Regex::Compile(part.expression);
+        if (!regex.ok()) return Error(absl::StrCat(regex.status().message(), " (RE2 syntax)"));
+        if (!budget_.Spend(256 + regex->size() * 4)) return budget_.status();
+        program_.bytes += kPatternBytes;
+        known->second.emplace_back(*std::move(regex), part.matches);
+      }
     }
-    operand.regex = known->second;
+    operand.pattern = known->second;
     return absl::OkStatus();
   }
 
-  absl::Status Resolve(const Node& node, Rule& rule) const {
-    Operand& operand = rule.operands.front();
+  absl::Status Resolve(size_t node) {
+    const std::vector<Rule>& rules = program_.nodes[node].rules;
+    const auto rule = std::ranges::find(rules, absl::string_view("$ref"), &Rule::keyword);
+    if (rule == rules.end()) return absl::OkStatus();
+    const auto position = static_cast<size_t>(rule - rules.begin());
+    const absl::string_view reference = rule->operands.front().name;
     const auto error = [&](absl::string_view what) {
-      return Error(absl::StrCat("$ref ", Quote(operand.name), " ", what));
+      return Error(absl::StrCat("$ref ", Quote(reference), " ", what));
     };
-    if (old_draft_ && node.rules.size() > 1) {
-      return error("has sibling keywords, which drafts 6 and 7 ignore; use allOf or draft 2020-12");
+    const auto resource =
+        resource_by_uri_.find(ResolveUri(resources_[resource_of_[node]].uri, reference));
+    if (resource == resource_by_uri_.end()) {
+      return error(
+          "is not supported: references must stay within the schema; `konsulctl kv schema "
+          "set PREFIX @FILE` bundles the files that it refers to");
     }
-    absl::string_view fragment = absl::StripPrefix(operand.name, id_);
-    if (!absl::ConsumePrefix(&fragment, "#") && !fragment.empty()) {
-      return error("is not supported: references must stay within the schema and begin with #");
-    }
-    const std::string target = PercentDecode(fragment);
+    program_.extended |= !absl::StartsWith(reference, "#");
+    resource_ = resource->second;
+    const std::string fragment = FragmentOf(reference);
     boost::system::error_code ignored;
-    const auto found = nodes_.find(program_.document.find_pointer(target, ignored));
-    const auto anchor = anchors_.find(target);
-    if (found == nodes_.end() && anchor == anchors_.end()) return error("refers to no schema");
-    operand.node = found != nodes_.end() ? found->second : anchor->second;
+    const Value* const target = resources_[resource_].root->find_pointer(fragment, ignored);
+    size_t found = 0;
+    if (const auto known = nodes_.find(target); known != nodes_.end()) {
+      found = known->second;
+    } else if (const auto anchor = anchors_.find({resource_, fragment}); anchor != anchors_.end()) {
+      found = anchor->second;
+    } else if (target != nullptr && (target->is_object() || target->is_bool())) {
+      program_.extended = true;  // below an unknown keyword, as in OpenAPI's "components"
+      const absl::StatusOr<size_t> added = AddNode(*target);
+      if (!added.ok()) return Annotate(added.status(), absl::StrCat("$ref ", Quote(reference)));
+      found = *added;
+    } else {
+      return error("refers to no schema");
+    }
+    program_.nodes[node].rules[position].operands.front().node = found;
     return absl::OkStatus();
   }
 
@@ -359,10 +469,13 @@ class Compiler {
   Budget budget_;
   std::vector<Step> path_;
   absl::flat_hash_map<const Value*, size_t> nodes_;  // only for lookups
-  std::map<absl::string_view, size_t> anchors_;
-  std::map<absl::string_view, filter::Regex> regexes_;
-  absl::string_view id_;
-  bool old_draft_ = false;
+  std::vector<Resource> resources_;
+  size_t resource_ = 0;                   // that is being read
+  std::map<size_t, size_t> resource_of_;  // by node
+  std::map<std::string, size_t> resource_by_uri_;
+  std::map<std::pair<size_t, std::string>, size_t> anchors_;  // by resource and name
+  std::map<absl::string_view, decltype(Operand::pattern)> patterns_;
+  size_t regexes_ = 0;
 };
 
 }  // namespace
@@ -375,5 +488,7 @@ absl::StatusOr<Schema> Schema::Compile(const Value& document, const Limits& limi
 }
 
 size_t Schema::bytes() const { return program_->bytes; }
+
+bool Schema::is_extended() const { return program_->extended; }
 
 }  // namespace konsul::jsonschema

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -43,8 +44,8 @@ inline constexpr unsigned kStringType = 1U << 2;
 // A subschema, a pattern, or the property names that another property requires.
 struct Operand {
   absl::string_view name = {};
-  size_t node = 0;  // 0 accepts every value
-  std::optional<filter::Regex> regex = std::nullopt;
+  size_t node = 0;                                           // 0 accepts every value
+  std::vector<std::pair<filter::Regex, bool>> pattern = {};  // each with whether it must match
   const Value* required = nullptr;
 };
 
@@ -72,6 +73,7 @@ struct Program {
   Value document;
   std::vector<Node> nodes;
   size_t bytes = 0;
+  bool extended = false;
 };
 
 // Counts work against Limits, and keeps the first error.

@@ -1,4 +1,4 @@
-// JSON Schema, draft 2020-12 with the forms of drafts 6, 7 and 2019-09
+// JSON Schema, draft 2020-12 with the forms of drafts 4, 6, 7 and 2019-09
 // (https://json-schema.org/draft/2020-12/json-schema-validation). The supported keywords are listed
 // in docs/reference/api/schemas.md#dialect.
 //
@@ -57,6 +57,8 @@ class Schema {
 
   // An estimate of the memory that it can grow to.
   size_t bytes() const;
+  // Whether servers below feature level 9 may refuse to compile it.
+  bool is_extended() const;
 
  private:
   explicit Schema(std::shared_ptr<const Program> program) : program_(std::move(program)) {}

@@ -127,14 +127,15 @@ class Validator {
   }
 
   bool Matches(const Operand& pattern, absl::string_view text) {
-    if (!pattern.regex) return false;
-    const uint64_t cost = text.size() * pattern.regex->size();
-    if (cost > kMatchCostMax) {
-      budget_.Abort(absl::OutOfRangeError(StrCat("a string of ", text.size(),
-                                                 " bytes is too long for the pattern ",
-                                                 Quote(pattern.name), "; simplify the pattern")));
-    }
-    return budget_.Spend(2 + cost / 32) && pattern.regex->Finds(text);
+    return std::ranges::all_of(pattern.pattern, [&](const auto& part) {
+      const uint64_t cost = text.size() * part.first.size();
+      if (cost > kMatchCostMax) {
+        budget_.Abort(absl::OutOfRangeError(StrCat("a string of ", text.size(),
+                                                   " bytes is too long for the pattern ",
+                                                   Quote(pattern.name), "; simplify the pattern")));
+      }
+      return budget_.Spend(2 + cost / 32) && part.first.Finds(text) == part.second;
+    });
   }
 
   bool CheckCount(const Rule& rule, bool minimum, size_t count, absl::string_view noun) {

@@ -150,8 +150,13 @@ api::Answer Run(api::Call& call, Resolved resolved, uint64_t failovers,
   rows.rank = [random](const api::FrozenTables&, absl::string_view, absl::string_view) mutable {
     return static_cast<double>(random.Next());
   };
-  return api::ListReply(reader, std::move(resolved.tables),
-                        catalog::NearestFirst(call, near, std::move(rows)));
+  rows = catalog::NearestFirst(call, near, std::move(rows));
+  api::Answer answer = api::ListReply(reader, std::move(resolved.tables), std::move(rows));
+  // DNS then repeats the query for each client address.
+  if (answer.ok() && near == catalog::kNearCaller) {
+    answer->headers.Set("Konsul-Near", catalog::kNearCaller);
+  }
+  return answer;
 }
 
 void WriteMeta(const api::ReadMeta& meta, record::JsonWriter& json) {

@@ -183,6 +183,10 @@ std::vector<FollowerStatus> Raft::followers() const {
 
 const Configuration& Raft::configuration() const { return core_->configuration(); }
 
+const Configuration& Raft::ConfigurationAt(Index index) const {
+  return core_->configurations.InForceAt(index);
+}
+
 const Entry* Raft::EntryAt(Index index) const { return core_->log.At(index); }
 
 void Raft::CheckInvariants() const {

@@ -192,6 +192,8 @@ class Raft {
   // told it, of what this log reaches to, or as it knows itself while it leads.
   CommitNews commit_news() const;
   const Configuration& configuration() const;
+  // The one in force at `index`; empty if it is no longer known.
+  const Configuration& ConfigurationAt(Index index) const;
   // Ascending by id; empty when this server does not lead.
   std::vector<FollowerStatus> followers() const;
   // The log as this server holds it, durable or not. nullptr outside of it.

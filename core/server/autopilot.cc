@@ -8,11 +8,16 @@
 namespace konsul::server {
 
 absl::Status AutopilotConfig::Validate() const {
+  constexpr size_t kZoneTagBytesMax = 128;
   if (last_contact_threshold <= Duration::zero()) {
     return absl::InvalidArgumentError("LastContactThreshold must be more than 0s, such as 200ms");
   }
   if (server_stabilization_time < Duration::zero()) {
     return absl::InvalidArgumentError("ServerStabilizationTime must be 0s or more");
+  }
+  if (redundancy_zone_tag.size() > kZoneTagBytesMax) {
+    return absl::InvalidArgumentError(
+        "RedundancyZoneTag must be a node metadata key, which has at most 128 bytes");
   }
   return absl::OkStatus();
 }

@@ -30,6 +30,7 @@ struct AutopilotConfig {
   uint64_t max_trailing_logs = 250;         // nor is one that lacks more entries
   uint64_t min_quorum = 0;                  // so many keep their votes, dead or not
   Duration server_stabilization_time{};     // for which a learner has to be well before it votes
+  std::string redundancy_zone_tag;          // the node metadata key that names a server's zone
   uint64_t create_index = 0, modify_index = 0;  // 0: nobody has changed anything
 
   static constexpr state::Table kTable = state::Table::kMeta;
@@ -48,9 +49,9 @@ struct AutopilotConfig {
         Time("LastContactThreshold", &C::last_contact_threshold, 1),
         Field("MaxTrailingLogs", &C::max_trailing_logs, 2), Field("MinQuorum", &C::min_quorum, 3),
         Time("ServerStabilizationTime", &C::server_stabilization_time, 4),
-        Constant("RedundancyZoneTag", ""), Constant("DisableUpgradeMigration", false),
-        Constant("UpgradeVersionTag", ""), Field("CreateIndex", &C::create_index, 5),
-        Field("ModifyIndex", &C::modify_index, 6));
+        Field("RedundancyZoneTag", &C::redundancy_zone_tag, 7),
+        Constant("DisableUpgradeMigration", false), Constant("UpgradeVersionTag", ""),
+        Field("CreateIndex", &C::create_index, 5), Field("ModifyIndex", &C::modify_index, 6));
   }
   friend bool operator==(const AutopilotConfig&, const AutopilotConfig&) = default;
 };

@@ -102,6 +102,16 @@ void KnownPeers::NoteLevel(NodeId id, uint64_t level) {
   if (it != known_.end()) it->second.level = level;
 }
 
+void KnownPeers::NoteReplica(NodeId id, bool read_replica) {
+  const auto it = known_.find(id);
+  if (it != known_.end()) it->second.read_replica = read_replica;
+}
+
+bool KnownPeers::IsReplica(NodeId id) const {
+  const auto it = known_.find(id);
+  return it != known_.end() && it->second.read_replica;
+}
+
 std::optional<uint64_t> KnownPeers::LevelOf(NodeId id) const {
   const auto it = known_.find(id);
   return it == known_.end() ? std::nullopt : it->second.level;

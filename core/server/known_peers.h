@@ -42,6 +42,9 @@ class KnownPeers {
   // The highest feature level that `id` supported at its last handshake; nothing before the first.
   void NoteLevel(NodeId id, uint64_t level);
   std::optional<uint64_t> LevelOf(NodeId id) const;
+  // Whether `id` was a read replica at its last handshake.
+  void NoteReplica(NodeId id, bool read_replica);
+  bool IsReplica(NodeId id) const;
   // `id` has introduced itself and is at `address`. Unless `dialled`, it is dialled only when it
   // sends a message.
   void AddIntroduced(NodeId id, const env::Endpoint& address, bool dialled, Instant now);
@@ -63,6 +66,7 @@ class KnownPeers {
     env::Endpoint configured;  // by the last configuration; only its changes are news
     uint16_t gossip_port = 0;
     std::optional<uint64_t> level;
+    bool read_replica = false;
     bool dialled = false;
     bool member = false;
     bool removed = false;

@@ -18,6 +18,11 @@ namespace {
 // The pause between two looks at another change that is under way.
 constexpr Duration kBusyPause = 10ms;
 constexpr Duration kPromotionTimeout = 5s;
+// The silence after which a voter's failure alone may change the voters; at least four election
+// timeouts.
+constexpr Duration kFailureTimeout = 1s;
+// How long a learner without a zone waits for its node metadata to reach the catalog.
+constexpr Duration kZoneTimeout = 10s;
 
 void Erase(std::vector<raft::Member>& members, NodeId id) {
   std::erase_if(members, [id](const raft::Member& member) { return member.id == id; });
@@ -33,13 +38,14 @@ void Insert(std::vector<raft::Member>& members, const raft::Member& member) {
 }  // namespace
 
 MembershipDriver::MembershipDriver(const env::Env& env, const raft::Options& options,
-                                   RaftDriver& driver, Applier& applier,
-                                   std::function<Duration()> stabilization)
+                                   RaftDriver& driver, Applier& applier, ReadRules rules,
+                                   IsReplica is_replica)
     : env_(env),
       options_(options),
       driver_(driver),
       applier_(applier),
-      stabilization_(std::move(stabilization)) {}
+      rules_(std::move(rules)),
+      is_replica_(std::move(is_replica)) {}
 
 absl::Status MembershipDriver::Add(const raft::Member& member, Instant deadline) {
   return Apply(
@@ -84,6 +90,23 @@ absl::Status MembershipDriver::Remove(NodeId id, size_t voters_min, Instant dead
       deadline);
 }
 
+absl::Status MembershipDriver::DemoteSpare(NodeId id, uint64_t voters_min, Instant deadline) {
+  const VotingRules rules = rules_({});
+  return Apply(
+      [&](raft::Configuration target) -> absl::StatusOr<raft::Configuration> {
+        if (!rules.cleanup || !target.IsVoter(id)) return target;
+        if (target.voters.size() <= std::max(voters_min, rules.min_quorum)) return target;
+        const raft::Member member = *target.Find(id);
+        Erase(target.voters, id);
+        Insert(target.learners, member);
+        rounds_.erase(id);
+        env_.logger.Info("membership", "demoting a server that is shutting down to non-voter",
+                         {{"server", ToHex(id.value)}, {"name", member.name}});
+        return target;
+      },
+      deadline);
+}
+
 absl::Status MembershipDriver::Prune(const Pruning& pruning, Instant deadline) {
   return Apply(
       [&](raft::Configuration target) -> absl::StatusOr<raft::Configuration> {
@@ -95,7 +118,7 @@ absl::Status MembershipDriver::Prune(const Pruning& pruning, Instant deadline) {
           const raft::Member member = *target.Find(id);
           Erase(target.voters, id);
           if (!mutation::On(Mutation::kAbsenceIsRemoval)) Insert(target.learners, member);
-          env_.logger.Warn("membership", "a server is gone; it votes again when it is back",
+          env_.logger.Warn("membership", "demoting failed server to non-voter",
                            {{"server", ToHex(id.value)}, {"name", member.name}});
         }
         return target;
@@ -197,19 +220,36 @@ absl::Status MembershipDriver::Transfer(NodeId to, Instant deadline) {
 
 // ---- Learners -----------------------------------------------------------------------------------
 
+bool MembershipDriver::MayChangeVoters() const {
+  if (driver_.raft().status().role != raft::Role::kLeader) return false;
+  const raft::Configuration& current = driver_.raft().configuration();
+  return !current.learners.empty() || current.voters.size() > kVotersToTolerateOne ||
+         std::ranges::any_of(current.voters, is_replica_, &raft::Member::id);
+}
+
 absl::Status MembershipDriver::Run() {
   while (true) {
-    const auto has_learners = [this] {
-      return driver_.raft().status().role == raft::Role::kLeader &&
-             !driver_.raft().configuration().learners.empty();
-    };
-    if (!has_learners()) {
+    if (!MayChangeVoters()) {
       rounds_.clear();
-      KONSUL_RETURN_IF_ERROR(driver_.AwaitChange(has_learners));
+      KONSUL_RETURN_IF_ERROR(driver_.AwaitChange(
+          [this] { return driver_.raft().status().role == raft::Role::kLeader; }));
+      // With a timeout, because Raft reports no change when a voter restarts as a read replica.
+      const absl::Status waited =
+          driver_.AwaitChange([this] { return MayChangeVoters(); }, env_.After(kFailureTimeout));
+      if (absl::IsCancelled(waited)) return waited;
+      continue;
     }
-    const absl::Status status = PromoteLearners();
+    const absl::Status status = UpdateVoters();
     if (absl::IsCancelled(status)) return status;
-    KONSUL_RETURN_IF_ERROR(env_.Sleep(options_.heartbeat_interval));
+    // Without learners there are no rounds to time, but one that joins is seen at once.
+    const auto has_learners = [this] { return !driver_.raft().configuration().learners.empty(); };
+    if (has_learners()) {
+      KONSUL_RETURN_IF_ERROR(env_.Sleep(options_.heartbeat_interval));
+    } else if (const absl::Status waited =
+                   driver_.AwaitChange(has_learners, env_.After(options_.election_timeout));
+               absl::IsCancelled(waited)) {
+      return waited;
+    }
   }
 }
 
@@ -231,12 +271,17 @@ bool MembershipDriver::AwaitsMove(const raft::Member& learner) const {
 // Thesis 4.2.1: a learner has caught up when it got, within an election time-out, all that the log
 // had at the beginning of that time. If it became a voter earlier, commits might have to wait for
 // it.
-absl::Status MembershipDriver::PromoteLearners() {
+void MembershipDriver::AdvanceRounds(const VotingRules& rules) {
   const raft::Configuration& current = driver_.raft().configuration();
-  if (current.joint() || current.learners.empty()) return absl::OkStatus();
   const Instant now = env_.clock.Now();
   const Index last = driver_.raft().status().last_index;
-  std::vector<raft::Member> ready;
+  // Silence is measured from the election, so older rounds cannot be compared with it.
+  if (const Term term = driver_.raft().status().term; std::exchange(term_, term) != term) {
+    rounds_.clear();
+  }
+  std::erase_if(rounds_, [&](const auto& round) {
+    return !current.IsLearner(round.first) || AwaitsMove(*current.Find(round.first));
+  });
   for (const raft::FollowerStatus& follower : driver_.raft().followers()) {
     if (!current.IsLearner(follower.id) || AwaitsMove(*current.Find(follower.id))) continue;
     const auto [it, is_new] = rounds_.try_emplace(follower.id, Round{last, now});
@@ -245,12 +290,15 @@ absl::Status MembershipDriver::PromoteLearners() {
       round = {last, now};  // whoever is silent has not kept up
       continue;
     }
+    const bool in_time = now - round.began <= options_.election_timeout;
+    if (!in_time) round.ready_since.reset();
     if (is_new || follower.match < round.target) continue;
-    if (now - round.began <= options_.election_timeout) {
+    if (in_time) {
       if (!round.well_since) round.well_since = now;
-      if (now - *round.well_since >= stabilization_()) {
-        ready.push_back(*current.Find(follower.id));
-      }
+      const bool lacks_zone = !rules.zone_tag.empty() && !rules.zones.contains(follower.id);
+      const Duration wait = std::max(rules.stabilization, lacks_zone ? kZoneTimeout : Duration());
+      if (!round.ready_since) round.ready_since = round.began;
+      if (now - *round.well_since < wait) round.ready_since.reset();
     } else {
       probe::Reached(Probe::kLearnerTooSlow);
       round.well_since.reset();
@@ -258,23 +306,100 @@ absl::Status MembershipDriver::PromoteLearners() {
     round.target = last;
     round.began = now;
   }
-  if (ready.empty()) return absl::OkStatus();
+}
+
+// Leaves out a voter whose address a ready learner has. That voter has lost its data and returned
+// under a new ID; one change replaces it, so that the number of voters stays the same.
+std::vector<Candidate> MembershipDriver::Candidates() const {
+  const raft::Configuration& current = driver_.raft().configuration();
+  const NodeId self = driver_.raft().status().id;
+  std::map<NodeId, Duration> silence;
+  for (const raft::FollowerStatus& follower : driver_.raft().followers()) {
+    silence[follower.id] = env_.clock.Now() - follower.heard;
+  }
+  std::vector<Candidate> candidates;
+  std::set<std::string> taken;
+  for (const auto& [id, round] : rounds_) {
+    if (!round.ready_since || is_replica_(id)) continue;
+    candidates.push_back({.id = id, .silence = silence[id]});
+    taken.insert(current.Find(id)->address);
+  }
+  for (const raft::Member& voter : current.voters) {
+    if (taken.contains(voter.address)) continue;
+    candidates.push_back(
+        {voter.id, true, voter.id == self, is_replica_(voter.id), silence[voter.id]});
+  }
+  return candidates;
+}
+
+// Whether each voter has either timed out or responded since the chosen learners became ready. A
+// voter that was stopped just before its replacement joined must not count as healthy, nor
+// one whose silence merely began with this leader's election.
+bool MembershipDriver::KnowsWhoFailed(const std::vector<Candidate>& candidates,
+                                      const std::set<NodeId>& chosen) const {
+  Duration ready_for = options_.election_timeout;
+  for (const auto& [id, round] : rounds_) {
+    if (chosen.contains(id)) ready_for = std::min(ready_for, env_.clock.Now() - *round.ready_since);
+  }
+  return std::ranges::all_of(candidates, [&](const Candidate& each) {
+    return !each.voter || each.silence < ready_for || each.silence > options_.election_timeout;
+  });
+}
+
+raft::Configuration MembershipDriver::WithVoters(raft::Configuration target,
+                                                 const std::set<NodeId>& chosen,
+                                                 const VotingRules& rules) const {
+  const raft::Configuration before = target;
+  std::set<std::string> taken;
+  for (const raft::Member& member : before.learners) {
+    if (chosen.contains(member.id)) taken.insert(member.address);
+  }
+  target.voters.clear();
+  target.learners.clear();
+  for (const raft::Member& member : before.Members()) {
+    const auto log = [&](absl::string_view text) {
+      env_.logger.Info("membership", text,
+                       {{"server", ToHex(member.id.value)}, {"name", member.name}});
+    };
+    if (chosen.contains(member.id)) {
+      target.voters.push_back(member);
+      if (before.IsVoter(member.id)) continue;
+      log("a server has caught up and becomes a voter");
+      if (!rules.zone_tag.empty() && !rules.zones.contains(member.id)) {
+        log(absl::StrCat("the server is in no redundancy zone; set node_meta.", rules.zone_tag,
+                         ", and with ACLs an agent token"));
+      }
+    } else if (taken.contains(member.address)) {
+      probe::Reached(Probe::kMemberReplaced);
+    } else {
+      target.learners.push_back(member);
+      if (before.IsVoter(member.id)) log("demoting a failed or redundant server to non-voter");
+    }
+  }
+  return target;
+}
+
+absl::Status MembershipDriver::UpdateVoters() {
+  const VotingRules rules = rules_(raft::Configuration(driver_.raft().configuration()));
+  const raft::Configuration current = driver_.raft().configuration();
+  if (current.joint() || driver_.raft().status().role != raft::Role::kLeader) {
+    return absl::OkStatus();
+  }
+  AdvanceRounds(rules);
+  const std::vector<Candidate> candidates = Candidates();
+  const auto is_current = [&](const std::set<NodeId>& voters) {
+    return std::ranges::equal(voters, current.voters, {}, {}, &raft::Member::id);
+  };
+  // A short silence starts no change, but counts in one that happens anyway.
+  const Duration failure = std::max(kFailureTimeout, 4 * options_.election_timeout);
+  const bool any_failed = std::ranges::any_of(
+      candidates, [&](const Candidate& each) { return each.silence > failure; });
+  if (!any_failed && is_current(ChooseVoters(candidates, rules, failure))) return absl::OkStatus();
+  const std::set<NodeId> chosen = ChooseVoters(candidates, rules, options_.election_timeout);
+  if (is_current(chosen) || !KnowsWhoFailed(candidates, chosen)) return absl::OkStatus();
   return Apply(
       [&](raft::Configuration target) -> absl::StatusOr<raft::Configuration> {
-        for (const raft::Member& member : ready) {
-          if (!target.IsLearner(member.id)) continue;
-          Erase(target.learners, member.id);
-          // The voter at this address has lost its data and came back under a new id. One step
-          // replaces it, so that the number of voters stays as it was.
-          const size_t replaced = std::erase_if(target.voters, [&](const raft::Member& voter) {
-            return voter.address == member.address;
-          });
-          if (replaced > 0) probe::Reached(Probe::kMemberReplaced);
-          Insert(target.voters, member);
-          env_.logger.Info("membership", "a server has caught up and becomes a voter",
-                           {{"server", ToHex(member.id.value)}, {"name", member.name}});
-        }
-        return target;
+        return target == current ? WithVoters(target, chosen, rules) : target;
       },
       env_.After(kPromotionTimeout));
 }
@@ -293,15 +418,22 @@ Membership MembershipDriver::Current() const {
   for (const raft::FollowerStatus& follower : raft.followers()) {
     followers.emplace(follower.id, follower);
   }
+  // Operators stop an old server as soon as its replacement is shown as a voter. Until the
+  // promotion is committed, the old voters are still needed.
+  const bool pending = status.leader != NodeId() && status.configuration_index > status.commit;
+  const raft::Configuration& change = pending && !configuration.joint()
+                                          ? raft.ConfigurationAt(status.configuration_index - 1)
+                                          : configuration;
   for (const raft::Member& member : configuration.Members()) {
     const auto in = [&](const std::vector<raft::Member>& list) {
       return std::any_of(list.begin(), list.end(),
                          [&](const raft::Member& each) { return each.id == member.id; });
     };
     Peer peer{.member = member,
-              .voter = in(configuration.voters),
+              .voter = in(configuration.voters) && (!change.joint() || in(change.outgoing)),
               .leaving = in(configuration.outgoing) && !in(configuration.voters),
-              .leader = member.id == status.leader};
+              .leader = member.id == status.leader,
+              .read_replica = is_replica_(member.id)};
     if (const auto found = followers.find(member.id); found != followers.end()) {
       peer.progress = Peer::Progress{found->second.match, env_.clock.Now() - found->second.heard,
                                      found->second.snapshot};

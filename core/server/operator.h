@@ -24,9 +24,10 @@ namespace konsul::server {
 // One member of the configuration in force.
 struct Peer {
   raft::Member member;
-  bool voter = false;    // in the configuration that will hold, if two do (joint consensus)
+  bool voter = false;    // during a change: only if it votes both before and after
   bool leaving = false;  // votes until the joint configuration is left, and not after
   bool leader = false;
+  bool read_replica = false;  // false while this server has not been connected to it
   // What the leader knows; absent elsewhere and for the leader itself.
   struct Progress {
     Index match;

@@ -164,7 +164,7 @@ void RaftDriver::NoteChanges(const LeaderChanged& leader_changed) {
   if (leader_ != NodeId()) ++leader_changes_;
   if (leader_ == status.id) {
     ++leaderships_;
-    env_.logger.Info("raft", "this server leads now", {{"term", status.term.value}});
+    env_.logger.Info("raft", "elected leader", {{"term", status.term.value}});
   } else if (leader_ != NodeId()) {
     env_.logger.Info("raft", "following a leader",
                      {{"leader", ToHex(leader_.value)}, {"term", status.term.value}});

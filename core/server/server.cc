@@ -39,7 +39,10 @@ ServerImpl::ServerImpl(const env::Env& env, Options options, Storage storage)
       snapshot_sender_(env, options_.snapshots, options_.id, storage_.snapshots, driver_,
                        snapshot_taker_, options_.observer),
       snapshot_installer_(env, storage_.snapshots, driver_),
-      membership_(env, options_.raft, driver_, applier_, options_.stabilization),
+      membership_(env, options_.raft, driver_, applier_, options_.voting,
+                  [this](NodeId id) {
+                    return id == options_.id ? options_.read_replica : known_peers_.IsReplica(id);
+                  }),
       stored_cluster_(options_.cluster),
       failed_(env.scheduler) {}
 

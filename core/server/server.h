@@ -35,6 +35,7 @@
 #include "core/server/snapshot_options.h"
 #include "core/server/snapshot_store.h"
 #include "core/server/transport.h"
+#include "core/server/voters.h"
 #include "core/state/state_machine.h"
 
 namespace konsul::server {
@@ -51,8 +52,11 @@ struct Options {
   std::vector<env::Endpoint> retry_join;
   raft::Options raft;
   SnapshotOptions snapshots;
-  // For which a server that has joined has to be well before it votes (autopilot.h).
-  std::function<Duration()> stabilization = [] { return Duration(); };
+  bool read_replica = false;  // never votes
+  // Reads the rules for these members from the state. May suspend.
+  std::function<VotingRules(const raft::Configuration&)> voting = [](const raft::Configuration&) {
+    return VotingRules();
+  };
   // Committed and not applied yet; beyond this, proposals are refused.
   uint64_t apply_lag_max = 65536;
   // Room on the disk below which writes are refused; snapshots of clients sooner.
@@ -90,6 +94,14 @@ class Server : public Consensus, public Operator, public TransportHandler {
   // Before the server is stopped for good or for a restart: hands the leadership over, if it has
   // it, so that nobody has to wait for a time-out. Suspends; at most a second or two.
   virtual void PrepareToStop() = 0;
+  // The last step of a shutdown. Becomes a non-voter if more servers vote than three,
+  // bootstrap_expect and MinQuorum, so that any number of surplus servers can be stopped at once.
+  // Afterwards this server ignores Raft messages. Suspends.
+  virtual void GiveUpSpareVote(Instant deadline) = 0;
+
+  // Exchanges handshakes with the server at `address`. Suspends.
+  virtual absl::StatusOr<Introduction> Handshake(const env::Endpoint& address,
+                                                 Instant deadline) = 0;
 
   // On the leader that has found it; nobody else is asked, as Operator does. Aborted when the
   // membership has changed since. Suspends until it is committed.

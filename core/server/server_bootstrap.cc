@@ -11,6 +11,7 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "core/base/status.h"
 #include "core/env/backoff.h"
 #include "core/server/server_impl.h"
@@ -28,6 +29,9 @@ constexpr int kRoundsPerLogLine = 25;
 // itself before the first.
 constexpr Duration kSearchPauseMin = 1s;
 constexpr Duration kSearchPauseMax = 10s;
+// Without a leader: the time before the first log line about it, and between later ones.
+constexpr Duration kNoLeaderDelay = 3s;
+constexpr Duration kNoLeaderInterval = 30s;
 // How often a new member checks, a kAskPause apart, whether its membership is committed, before it
 // asks for it again.
 constexpr int kCommitChecks = 10;
@@ -77,7 +81,10 @@ absl::Status ServerImpl::RunBootstrap() {
 
 void ServerImpl::LogWhatIsMissing() {
   if (found_cluster_ == ClusterId()) {
-    if (options_.bootstrap_expect > 0) env_.logger.Info("bootstrap", view_.Missing());
+    env_.logger.Info("bootstrap", options_.bootstrap_expect > 0
+                                      ? view_.Missing()
+                                      : "no cluster found; check -retry-join, or set "
+                                        "-bootstrap-expect on the first servers of a new cluster");
   } else if (raft_status().last_index == Index(0)) {
     env_.logger.Info("bootstrap",
                      "waiting for the leader to bring the log; if this server was a member before "
@@ -165,7 +172,7 @@ absl::Status ServerImpl::BootstrapTogether() {
     env_.logger.Info("bootstrap", status.message());
     return absl::OkStatus();
   }
-  env_.logger.Info("bootstrap", "the cluster begins",
+  env_.logger.Info("bootstrap", "cluster bootstrapped",
                    {{"cluster", ToHex(options_.cluster.value)}, {"servers", agreed.voters.size()}});
   return absl::OkStatus();
 }
@@ -174,14 +181,40 @@ absl::Status ServerImpl::BootstrapTogether() {
 // misses a member asks around, as it did before it was one itself.
 absl::Status ServerImpl::RunSearch() {
   env::Backoff backoff(kSearchPauseMin, kSearchPauseMax);
+  Instant report_at = env_.After(kNoLeaderDelay);
   while (true) {
     KONSUL_RETURN_IF_ERROR(env_.Sleep(backoff.Next()));
+    if (raft_status().leader != NodeId() || IsClusterNew()) {
+      report_at = env_.After(kNoLeaderDelay);
+    } else if (env_.clock.Now() >= report_at) {
+      env_.logger.Warn("server", absl::StrCat("no cluster leader: ", WhyNoLeader()));
+      report_at = env_.After(kNoLeaderInterval);
+    }
     if (MissesMembers() && !IsClusterNew()) {
       KONSUL_RETURN_IF_ERROR(AskForMembers());
     } else {
       backoff.Reset();
     }
   }
+}
+
+std::string ServerImpl::WhyNoLeader() const {
+  if (WasRemoved()) return absl::StrCat("this server was removed from the cluster; ", kComeBack);
+  const raft::Configuration& configuration = driver_.raft().configuration();
+  for (const auto* voters : {&configuration.voters, &configuration.outgoing}) {
+    std::vector<std::string> missing;
+    for (const raft::Member& voter : *voters) {
+      if (voter.id == options_.id || transport_->IsConnected(voter.id)) continue;
+      missing.push_back(absl::StrCat(voter.name, " (", voter.address, ")"));
+    }
+    if (missing.empty() || 2 * missing.size() < voters->size()) continue;
+    return absl::StrCat("quorum needs ", voters->size() / 2 + 1, " of ", voters->size(),
+                        " voters, and these are unreachable: ", absl::StrJoin(missing, ", "),
+                        ". Check the network, or start them with their data. If they are lost "
+                        "for good, see `konsul recover -h` or write raft/peers.json");
+  }
+  return "a majority of the voters is connected, but elections fail. Check their logs for full or "
+         "stalled disks, and the network between them; on slow machines raise -raft-multiplier";
 }
 
 bool ServerImpl::MissesMembers() const {

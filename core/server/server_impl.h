@@ -11,6 +11,7 @@
 #ifndef KONSUL_CORE_SERVER_SERVER_IMPL_H_
 #define KONSUL_CORE_SERVER_SERVER_IMPL_H_
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <set>
@@ -49,6 +50,8 @@ class ServerImpl final : public Server {
   absl::Status WaitForFailure() override;
   absl::Status WaitForDivergence() override;
   void PrepareToStop() override;
+  void GiveUpSpareVote(Instant deadline) override;
+  absl::StatusOr<Introduction> Handshake(const env::Endpoint& address, Instant deadline) override;
   raft::Status raft_status() const override { return driver_.raft().status(); }
   std::map<NodeId, env::Endpoint> GossipOfPeers() const override;
 
@@ -128,6 +131,7 @@ class ServerImpl final : public Server {
   absl::Status RunAddressUpdate();
   absl::Status RunSearch();
   bool MissesMembers() const;
+  std::string WhyNoLeader() const;
   absl::Status AskForMembers();
   absl::Status RunClusterUpdate();
 
@@ -140,6 +144,10 @@ class ServerImpl final : public Server {
   // server_digests.cc
   absl::Status RunDigestCheck();
   void CompareDigest(const raft::Member& voter, DigestCheck::Round& round);
+
+  uint64_t IntendedVoters() const {
+    return std::max<uint64_t>(kVotersToTolerateOne, options_.bootstrap_expect);
+  }
 
   // kNever for Past().
   Duration Since(Instant past) const;
@@ -182,10 +190,11 @@ class ServerImpl final : public Server {
   bool forgetting_non_members_ = false;  // the fiber of ForgetNonMembers runs
   NodeId asked_;                         // the server that is being asked to make this one a member
   ClusterId stored_cluster_;             // in the node file
-  ClusterId found_cluster_;     // that was found at another server, before this one has any
-  std::string search_refusal_;  // the one that was logged last, of RunSearch
-  bool removed_ = false;        // others say that this server was removed
-  bool leaving_ = false;        // at its own wish
+  ClusterId found_cluster_;      // that was found at another server, before this one has any
+  std::string search_refusal_;   // the one that was logged last, of RunSearch
+  bool removed_ = false;         // others say that this server was removed
+  bool stopped_voting_ = false;  // by GiveUpSpareVote
+  bool leaving_ = false;         // at its own wish
   // This server is in a configuration that stays uncommitted, so maybe no other server has it.
   bool membership_in_doubt_ = false;
   CommitTimer commit_timer_;

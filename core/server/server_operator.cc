@@ -5,12 +5,12 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
 #include "core/server/server_impl.h"
+#include "core/state/level.h"
 
 namespace konsul::server {
 namespace {
 
 constexpr Duration kRetryPause = 20ms;
-constexpr size_t kVotersToSpareOne = 3;  // that stay
 
 }  // namespace
 
@@ -55,7 +55,11 @@ absl::StatusOr<AdminReply> ServerImpl::OnAdmin(AdminRequest request, Instant dea
       KONSUL_RETURN_IF_ERROR(membership_.Remove(request.member.id, 1, deadline));
       break;
     case AdminRequest::Kind::kRemoveSpare:
-      KONSUL_RETURN_IF_ERROR(membership_.Remove(request.member.id, kVotersToSpareOne, deadline));
+      KONSUL_RETURN_IF_ERROR(membership_.Remove(request.member.id, kVotersToTolerateOne, deadline));
+      break;
+    case AdminRequest::Kind::kDemoteSpare:
+      KONSUL_RETURN_IF_ERROR(
+          membership_.DemoteSpare(request.member.id, IntendedVoters(), deadline));
       break;
     case AdminRequest::Kind::kTransfer:
       KONSUL_RETURN_IF_ERROR(membership_.Transfer(request.member.id, deadline));
@@ -99,6 +103,22 @@ absl::Status ServerImpl::Leave(bool if_spare, Instant deadline) {
                                   .status();
   leaving_ = WasRemoved();
   return leaving_ ? absl::OkStatus() : status;
+}
+
+void ServerImpl::GiveUpSpareVote(Instant deadline) {
+  const raft::Configuration& current = driver_.raft().configuration();
+  if (storage_.state.level() < state::kLevelZones || !current.IsVoter(options_.id) ||
+      current.voters.size() <= IntendedVoters()) {
+    return;
+  }
+  const absl::Status status =
+      Admin({.kind = AdminRequest::Kind::kDemoteSpare, .member = {.id = options_.id}}, deadline)
+          .status();
+  // If it kept responding, the leader would promote it again.
+  stopped_voting_ = true;
+  if (!status.ok()) {
+    env_.logger.Warn("server", absl::StrCat("stopping as a voter: ", status.message()));
+  }
 }
 
 absl::Status ServerImpl::Prune(const Pruning& pruning, Instant deadline) {

@@ -44,7 +44,9 @@ Introduction ServerImpl::Introduce() const {
                       options_.level_max,
                       storage_.state.applied(),
                       storage_.state.digest(),
-                      digests_.IsVerified(env_.clock.Now())};
+                      digests_.IsVerified(env_.clock.Now()),
+                      options_.read_replica,
+                      raft_status().last_term};
 }
 
 std::map<NodeId, env::Endpoint> ServerImpl::GossipOfPeers() const {
@@ -112,6 +114,12 @@ absl::StatusOr<Introduction> ServerImpl::IntroduceAt(const env::Endpoint& addres
   return absl::FailedPreconditionError(peer.status().message());
 }
 
+absl::StatusOr<Introduction> ServerImpl::Handshake(const env::Endpoint& address, Instant deadline) {
+  KONSUL_ASSIGN_OR_RETURN(Introduction peer, IntroduceAt(address, deadline));
+  KONSUL_RETURN_IF_ERROR(OnIntroduction(peer));
+  return peer;
+}
+
 bool ServerImpl::WasRemoved() const {
   const raft::Configuration& configuration = driver_.raft().configuration();
   return removed_ || (configuration.IsRetired(options_.id) && !configuration.IsMember(options_.id));
@@ -149,6 +157,7 @@ void ServerImpl::NotePeer(const Introduction& peer) {
   }
   known_peers_.NoteGossip(peer.id, peer.gossip_port);
   known_peers_.NoteLevel(peer.id, peer.level_max);
+  known_peers_.NoteReplica(peer.id, peer.read_replica);
 }
 
 void ServerImpl::Dial(NodeId id, const env::Endpoint& address) {
@@ -175,7 +184,7 @@ void ServerImpl::ForgetNonMembers() {
 }
 
 void ServerImpl::OnRaftMessage(raft::Message message) {
-  if (!failure_.ok() || IsOutdated(message.from)) return;
+  if (!failure_.ok() || stopped_voting_ || IsOutdated(message.from)) return;
   if (Refuses(driver_.raft().Check(message), message.from)) return;
   const NodeId from = message.from;
   if (const auto address = known_peers_.OnMessage(from, env_.clock.Now())) Dial(from, *address);

@@ -42,6 +42,8 @@ struct Introduction {
   Index applied = {};
   Hash128 digest = {};
   bool verified = false;  // a majority of the voters had the same state when it last compared
+  bool read_replica = false;
+  Term last_term = {};  // of its last log entry; 0 from a version that does not send it
 };
 
 // A command for the leader to replicate, and its result once applied there.
@@ -68,6 +70,7 @@ struct AdminRequest {
     kTransfer = 2,
     kMembers = 3,
     kRemoveSpare = 4,  // as Operator::Leave says
+    kDemoteSpare = 5,  // as Server::GiveUpSpareVote says; needs kLevelZones
   };
   Kind kind = Kind::kMembers;
   raft::Member member;  // kAddServer; of the others only the id counts, 0 for any in kTransfer

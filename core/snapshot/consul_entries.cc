@@ -110,8 +110,16 @@ absl::Status ImportConfigEntry(const json::value& record, ImportedRows& rows) {
     if (kept.empty()) return skipped;
     *sources = std::move(kept);
   }
-  KONSUL_RETURN_IF_ERROR(Add(fields, "", "", rows));
-  return skipped;
+  const absl::Status added = Add(fields, "", "", rows);
+  if (added.ok()) return skipped;
+  // The other kinds only route traffic, which intentions still restrict.
+  if (absl::IsUnimplemented(added) || kind_name == mesh::kServiceIntentions ||
+      kind_name == "mesh") {
+    return added;
+  }
+  return absl::UnimplementedError(absl::StrCat("ConfigEntry ", kind_name, " ",
+                                               mesh::InQuotes(Place(&fields)["Name"].text()), ": ",
+                                               added.message()));
 }
 
 absl::Status ImportIntention(const json::value& record, ImportedRows& rows) {

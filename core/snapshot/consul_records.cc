@@ -34,6 +34,18 @@ absl::Status Add(const Row& row, ImportedRows& rows) {
   KONSUL_RETURN_IF_ERROR(Annotate(
       row.Validate(), absl::StrCat(Row::kNoun, " \"", absl::Utf8SafeCEscape(row.name), "\"")));
   rows.push_back({Row::kTable, row.Key(), record::Encode(row)});
+  if constexpr (requires { row.node; }) {
+    rows.back().needs = {{state::Table::kNodes, state::NodeKey(row.node)}};
+  }
+  if constexpr (std::is_same_v<Row, catalog::Check>) {
+    rows.back().shared = row.service_id.empty();
+    if (!row.service_id.empty()) {
+      rows.back().needs = {{state::Table::kServices, state::ServiceKey(row.node, row.service_id)}};
+    }
+  }
+  if constexpr (std::is_same_v<Row, query::PreparedQuery>) {
+    if (!row.session.empty()) rows.back().needs = {{state::Table::kSessions, row.session}};
+  }
   return absl::OkStatus();
 }
 
@@ -42,7 +54,10 @@ bool DropZeroFields(json::value& value) {
   if (!value.is_object()) return value.is_null() || value == "" || value == 0 || value == false;
   json::object kept;
   for (auto& member : value.get_object()) {
-    if (!DropZeroFields(member.value())) kept[member.key()] = std::move(member.value());
+    // Config is a free map, in which 0 can turn a timeout off.
+    const bool empty = member.key() == "Config" ? record::JsonView(member.value()).IsEmpty()
+                                                : DropZeroFields(member.value());
+    if (!empty) kept[member.key()] = std::move(member.value());
   }
   value = std::move(kept);
   return value.get_object().empty();
@@ -89,14 +104,20 @@ absl::Status ImportKey(const json::value& value, ImportedRows& rows) {
   reader.Read("LockIndex", entry.lock_index);
   reader.Read("CreateIndex", entry.create_index);
   reader.Read("ModifyIndex", entry.modify_index);
-  rows.push_back({state::Table::kKv, entry.key,
-                  record::Encode(kv::EntryView{{},
-                                               entry.value,
-                                               entry.flags,
-                                               entry.create_index,
-                                               entry.modify_index,
-                                               entry.lock_index,
-                                               entry.session})});
+  const auto encode = [&](absl::string_view session) {
+    return record::Encode(kv::EntryView{{},
+                                        entry.value,
+                                        entry.flags,
+                                        entry.create_index,
+                                        entry.modify_index,
+                                        entry.lock_index,
+                                        session});
+  };
+  rows.push_back({state::Table::kKv, entry.key, encode(entry.session)});
+  if (!entry.session.empty()) {
+    rows.back().needs = {{state::Table::kSessions, entry.session}};
+    rows.back().fallback = encode("");
+  }
   return reader.status();
 }
 
@@ -119,6 +140,13 @@ absl::Status ImportSession(const json::value& value, ImportedRows& rows) {
   session.ttl = record::ParseDuration(session.ttl_text).value_or(Duration());
   if (behavior == "delete") session.behavior = session::Behavior::kDelete;
   rows.push_back({state::Table::kSessions, session.id, record::Encode(session)});
+  rows.back().needs = {{state::Table::kNodes, state::NodeKey(session.node)}};
+  for (const auto& checks : std::vector<std::vector<std::string>>{
+           session.checks, session.old_checks, session.service_checks}) {
+    for (const std::string& check : checks) {
+      rows.back().needs.emplace_back(state::Table::kChecks, state::CheckKey(session.node, check));
+    }
+  }
   return reader.status();
 }
 
@@ -144,12 +172,18 @@ absl::Status ImportAcl(const json::value& value, ImportedRows& rows) {
   KONSUL_ASSIGN_OR_RETURN(const std::optional<Object> object, acl::Imported<Object>(fields));
   if (!object) return absl::OkStatus();
   rows.push_back({Object::kTable, object->Key(), record::Encode(*object)});
-  // A cluster with tokens must not be open to another bootstrap.
-  if (std::is_same_v<Object, acl::Token> && object->Key() != api::kAnonymousAccessor) {
-    const acl::Bootstrap done;
-    rows.push_back({done.kTable, done.Key(), record::Encode(done)});
-  }
   return absl::OkStatus();
+}
+
+absl::Status ImportToken(const json::value& value, ImportedRows& rows) {
+  const absl::Status status = ImportAcl<acl::Token>(value, rows);
+  // Requests with a missing token are denied, but the anonymous token would be created anew.
+  if (record::JsonView(value)["AccessorID"].Text() == api::kAnonymousAccessor) return status;
+  // A cluster with tokens must not be open to another bootstrap.
+  const acl::Bootstrap done;
+  rows.push_back({done.kTable, done.Key(), record::Encode(done)});
+  return status.ok() ? status
+                     : absl::UnimplementedError(absl::StrCat("ACLToken: ", status.message()));
 }
 
 absl::Status ImportCaRoot(const json::value& value, ImportedRows& rows) {
@@ -227,16 +261,16 @@ ConsulType ConsulTypeOf(uint8_t type) {
                                      {7, {"PreparedQuery", ImportQuery}},
                                      {9, {"Autopilot"}},
                                      {11, {"ACLBootstrap"}},
-                                     {12, {"Intention", ImportIntention}},
-                                     {13, {"ConnectCA", ImportCaRoot}},
-                                     {14, {"ConnectCAProviderState", ImportCaKey}},
-                                     {15, {"ConnectCAConfig", ImportCaConfig}},
+                                     {12, {"Intention", ImportIntention, true}},
+                                     {13, {"ConnectCA", ImportCaRoot, true}},
+                                     {14, {"ConnectCAProviderState", ImportCaKey, true}},
+                                     {15, {"ConnectCAConfig", ImportCaConfig, true}},
                                      {16, {"Index"}},
-                                     {17, {"ACLToken", ImportAcl<acl::Token>}},
-                                     {19, {"ACLPolicy", ImportAcl<acl::Policy>}},
-                                     {22, {"ConfigEntry", ImportConfigEntry}},
-                                     {23, {"ACLRole", ImportAcl<acl::Role>}},
-                                     {25, {"ACLBindingRule", ImportAcl<acl::BindingRule>}},
+                                     {17, {"ACLToken", ImportToken, true}},
+                                     {19, {"ACLPolicy", ImportAcl<acl::Policy>, true}},
+                                     {22, {"ConfigEntry", ImportConfigEntry, true}},
+                                     {23, {"ACLRole", ImportAcl<acl::Role>, true}},
+                                     {25, {"ACLBindingRule", ImportAcl<acl::BindingRule>, true}},
                                      {27, {"ACLAuthMethod", ImportAcl<acl::AuthMethod>}},
                                      {29, {"ChunkingState"}},
                                      {30, {"FederationState"}},

@@ -5,6 +5,7 @@
 #include <boost/json/value.hpp>
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -17,6 +18,10 @@ namespace konsul::snapshot {
 struct ImportedRow {
   state::Table table;
   std::string key, value;
+  // Rows that it depends on. If one was skipped, it is stored as `fallback`, or else skipped too.
+  std::vector<std::pair<state::Table, std::string>> needs = {};
+  std::string fallback = {};
+  bool shared = false;  // it is in the default namespace, whichever its record names
 };
 using ImportedRows = std::vector<ImportedRow>;
 
@@ -25,6 +30,8 @@ struct ConsulType {
   // Null: records of this type are skipped. An error says why the record cannot be stored.
   // Unimplemented is no failure: it names a part of the record that was skipped.
   absl::Status (*import)(const boost::json::value& record, ImportedRows& rows) = nullptr;
+  // Whether an error fails the import: without the record, Konsul might allow more than Consul did.
+  bool restricts = false;
 };
 
 ConsulType ConsulTypeOf(uint8_t type);

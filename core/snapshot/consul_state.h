@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "absl/status/status.h"
@@ -47,6 +48,11 @@ class ConsulState final : public server::SnapshotFile {
   using Sorted = std::map<std::pair<state::Table, std::string>, std::string>;
 
   absl::Status ReadRecord(const ConsulType& type, absl::string_view& bytes);
+  // Stores the rows of one record in that namespace.
+  absl::Status Store(ImportedRows rows, const std::string& name_space);
+  // Copies the checks of each node into the namespaces that use it.
+  absl::Status AttachNodes();
+  void Put(state::Table table, std::string key, std::string value);
 
   fiber::Scheduler& scheduler_;
   const size_t bytes_max_;
@@ -54,6 +60,7 @@ class ConsulState final : public server::SnapshotFile {
   std::optional<ConsulType> type_ = ConsulType{"header"};  // nothing between records
   uint64_t records_ = 0;
   Sorted rows_;
+  std::set<std::pair<uint64_t, std::string>> attached_;  // scopes and node keys
   size_t bytes_ = 0;
   std::map<std::string, uint64_t> skipped_;
   server::SnapshotMeta meta_;

@@ -1,5 +1,6 @@
 #include "core/snapshot/consul_state.h"
 
+#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <fstream>
 #include <map>
@@ -90,6 +91,41 @@ TEST(ConsulState, BringsAclObjectsWithTheirSecrets) {
   EXPECT_EQ(imported.rows[Table::kAclBootstrap].size(), 1);
 }
 
+// Strings and objects only.
+std::string Pack(const boost::json::value& value) {
+  const auto head = [](char type, size_t size) {
+    return std::string{type, static_cast<char>(size >> 8), static_cast<char>(size)};
+  };
+  if (const auto* text = value.if_string()) return head('\xda', text->size()) + text->c_str();
+  std::string packed = head('\xde', value.as_object().size());
+  for (const auto& [key, member] : value.as_object()) packed += Pack(key) + Pack(member);
+  return packed;
+}
+
+std::string Record(char type, const std::string& json) {
+  return type + Pack(boost::json::parse(json));
+}
+
+TEST(ConsulState, SkipsWhatItCannotStoreAndWhatDependsOnThat) {
+  const std::string id = "00000000-0000-4000-8000-000000000001";
+  Imported imported =
+      Import(Pack(boost::json::object()) + Record(0, R"({"Node":"n","Address":"a"})") +
+             Record(0, R"({"Node":"n","Service":{"Service":"web","Meta":{"consul-x":"1"}}})") +
+             Record(0, R"({"Node":"n","Check":{"Node":"n","CheckID":"c","ServiceID":"web"}})") +
+             Record(3, R"({"Node":"gone","ID":")" + id + "\"}") +
+             Record(2, R"({"Key":"lock","Value":"v","Session":")" + id + "\"}") +
+             Record(2, R"({"Key":")" + std::string(600, 'k') + "\"}") +
+             Record(17, R"({"SecretID":"s","Rules":"x","AccessorID":")" + id + "\"}"));
+  ASSERT_TRUE(imported.status.ok()) << imported.status;
+  EXPECT_THAT(imported.skipped, AllOf(HasSubstr("consul-"), HasSubstr("511 bytes"),
+                                      HasSubstr("depends on"), HasSubstr("legacy token")));
+  EXPECT_EQ(record::Decode<kv::EntryView>(imported.rows[Table::kKv].at(0))->session, "");
+  EXPECT_EQ(imported.rows.size(), 3) << "the node, the key, and that ACLs are bootstrapped";
+  EXPECT_THAT(Import(Saved() + Record(19, R"({"Name":"p","Rules":"{","ID":")" + id + "\"}"))
+                  .status.ToString(),
+              HasSubstr("(ACLPolicy) of Consul's snapshot cannot be imported"));
+}
+
 TEST(ConsulState, IsBounded) {
   const auto error = [](const std::string& more) {
     return Import(Saved() + more).status.ToString();
@@ -97,7 +133,6 @@ TEST(ConsulState, IsBounded) {
   EXPECT_THAT(error("\x02\xdd\xff\xff\xff\xff"), HasSubstr("ends within record"));
   EXPECT_THAT(error("\x02" + std::string(100, '\x91')), HasSubstr("24 levels"));
   EXPECT_THAT(error("\x02\xc1"), HasSubstr("malformed MessagePack"));
-  EXPECT_THAT(error("\x02\x81\xa3Key\xda\x02\x58" + std::string(600, 'k')), HasSubstr("511 bytes"));
   EXPECT_THAT(Import(Saved(), 500).status.ToString(), HasSubstr("500 bytes of memory"));
 }
 

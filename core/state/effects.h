@@ -86,7 +86,12 @@ class Effects {
   // When it was asked for, since the Unix epoch, as the server says that was asked; 0: it did not
   // say. It may be wrong by any amount.
   Duration asked() const { return asked_; }
-  void SetAsked(Duration asked) { asked_ = asked; }
+  void SetAsked(Duration asked) {
+    asked_ = asked;
+    if (outer_ != nullptr) outer_->SetAsked(asked);
+  }
+  // `outer` stores what this object writes, and needs the time for its journal.
+  void ShareAskedWith(Effects& outer) { outer_ = &outer; }
   // The caller that sent the command, for KV history; empty: unknown. Points into the command.
   absl::string_view author() const { return author_; }
   void SetAuthor(absl::string_view author) { author_ = author; }
@@ -115,6 +120,7 @@ class Effects {
   PacedTxn txn_;
   const Index index_;
   Duration asked_;
+  Effects* outer_ = nullptr;
   absl::string_view author_;
   bool scoped_ = false;
   bool wrote_replicated_ = false;

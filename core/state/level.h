@@ -34,6 +34,9 @@ inline constexpr uint64_t kLevelTenancy = 6;
 inline constexpr uint64_t kLevelMesh = 7;
 // JSON Schemas on KV prefixes.
 inline constexpr uint64_t kLevelSchemas = 8;
+// Redundancy zones, demotion at shutdown, metadata of mesh gateways, more schema dialects, the
+// spelling of accessor IDs, and the time of namespaced writes in the replication journal.
+inline constexpr uint64_t kLevelZones = 9;
 // All files depend on this header, so later features declare their level in their own.
 
 // The highest that this version supports.

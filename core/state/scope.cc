@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
 #include "core/base/status.h"
+#include "core/state/level.h"
 #include "core/state/meta.h"
 #include "core/state/table_info.h"
 #include "core/state/tombstones.h"
@@ -191,6 +192,7 @@ absl::StatusOr<std::string> RunInScope(Effects& root, uint64_t scope,
   RollingHash unused;  // `root` digests the stored rows
   Mentions mentions;
   Effects effects = root.In(view, *tombstones, unused, mentions);
+  if (LevelOf(root.read()) >= kLevelZones) effects.ShareAskedWith(root);
   KONSUL_RETURN_IF_ERROR(run(effects));
   KONSUL_RETURN_IF_ERROR(view.Commit());
   for (const auto& [table, key] : mentions) {

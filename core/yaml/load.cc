@@ -3,10 +3,12 @@
 #include <yaml-cpp/eventhandler.h>
 
 #include <algorithm>
+#include <charconv>
 #include <map>
 #include <sstream>
 
 #include "absl/algorithm/container.h"
+#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
@@ -34,8 +36,40 @@ std::string InvisibleCause(absl::string_view text, YAML::Mark& where) {
   return "";
 }
 
+// yaml-cpp decodes \N and \_ to one byte instead of UTF-8.
+std::string RepairEscapes(const std::string& text) {
+  std::string out;
+  int expected = 0;  // continuation bytes
+  for (const char c : text) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (expected == 0 && (byte == 0x85 || byte == 0xA0)) out += '\xC2';
+    expected = byte >= 0xF0   ? 3
+               : byte >= 0xE0 ? 2
+               : byte >= 0xC0 ? 1
+               : byte >= 0x80 ? std::max(expected - 1, 0)
+                              : 0;
+    out += c;
+  }
+  return out;
+}
+
+void ResolveTag(YAML::Node node, bool has_escapes) {
+  absl::string_view tag = node.Tag();
+  if (absl::ConsumePrefix(&tag, "tag:yaml.org,2002:")) {
+    const bool typed =
+        (tag == "int" || tag == "float" || tag == "bool") && CoreScalar(node.Scalar());
+    if (typed || (tag == "map" && node.IsMap()) || (tag == "seq" && node.IsSequence())) {
+      node.SetTag("?");
+    } else if (tag == "str" && node.IsScalar()) {
+      node.SetTag("!");
+    }
+  }
+  if (has_escapes && node.IsScalar() && node.Tag() == "!") node = RepairEscapes(node.Scalar());
+}
+
 // Reports by exceptions, as yaml-cpp does. `path` holds the node's ancestors.
-void Resolve(YAML::Node node, std::vector<YAML::Node>& path, size_t& budget) {
+void Resolve(YAML::Node node, std::vector<YAML::Node>& path, size_t& budget, bool has_escapes) {
+  ResolveTag(node, has_escapes);
   const auto fail = [](const YAML::Node& at, const std::string& why) {
     throw YAML::Exception(at.Mark(), why);
   };
@@ -54,17 +88,17 @@ void Resolve(YAML::Node node, std::vector<YAML::Node>& path, size_t& budget) {
   std::map<std::string, int> lines;
   for (const auto& item : node) {
     if (node.IsSequence()) {
-      Resolve(item, path, budget);
+      Resolve(item, path, budget, has_escapes);
       continue;
     }
     if (!item.first.IsScalar()) fail(item.first, "a key must be a plain name");
-    Resolve(item.first, path, budget);
+    Resolve(item.first, path, budget, has_escapes);
     const auto [first, is_new] = lines.emplace(item.first.Scalar(), item.first.Mark().line + 1);
     if (!is_new) {
       fail(item.first,
            absl::StrCat("\"", first->first, "\" stands here twice, first in line ", first->second));
     }
-    Resolve(item.second, path, budget);
+    Resolve(item.second, path, budget, has_escapes);
   }
   path.pop_back();
   if (!lines.contains("<<")) return;
@@ -162,8 +196,9 @@ absl::StatusOr<std::vector<YAML::Node>> Load(absl::string_view text, YAML::Mark&
     }
     std::vector<YAML::Node> documents, path;
     size_t budget = 2 * text.size() + kExpansionMax;
+    const bool has_escapes = absl::StrContains(text, "\\N") || absl::StrContains(text, "\\_");
     for (const YAML::Node& document : all) {
-      Resolve(document, path, budget);
+      Resolve(document, path, budget, has_escapes);
       if (!document.IsNull()) documents.push_back(document);
     }
     return documents;
@@ -176,6 +211,32 @@ absl::StatusOr<std::vector<YAML::Node>> Load(absl::string_view text, YAML::Mark&
     }
     return absl::InvalidArgumentError(cause);
   }
+}
+
+std::optional<std::string> CoreScalar(absl::string_view text) {
+  if (text == "true" || text == "True" || text == "TRUE") return "true";
+  if (text == "false" || text == "False" || text == "FALSE") return "false";
+  const int base = absl::ConsumePrefix(&text, "0x")   ? 16
+                   : absl::ConsumePrefix(&text, "0o") ? 8
+                                                      : 10;
+  const bool negative = base == 10 && absl::ConsumePrefix(&text, "-");
+  if (base == 10 && !negative) absl::ConsumePrefix(&text, "+");
+  const char* const end = text.data() + text.size();
+  const auto whole = [&](std::from_chars_result read) {
+    return read.ec == std::errc() && read.ptr == end;
+  };
+  if (uint64_t number = 0; whole(std::from_chars(text.data(), end, number, base))) {
+    return absl::StrCat(negative && number != 0 ? "-" : "", number);
+  }
+  double number = 0;
+  if (base != 10 || text.empty() ||
+      (!absl::ascii_isdigit(static_cast<unsigned char>(text[0])) && text[0] != '.') ||
+      !whole(std::from_chars(text.data(), end, number))) {
+    return std::nullopt;
+  }
+  char shortest[32];
+  return std::string(shortest,
+                     std::to_chars(shortest, std::end(shortest), negative ? -number : number).ptr);
 }
 
 }  // namespace konsul::yaml

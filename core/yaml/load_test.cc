@@ -16,6 +16,29 @@ std::string ErrorOf(const std::string& text) {
   return absl::StrCat(where.line + 1, ": ", status.message());
 }
 
+TEST(YamlLoad, ReadsTheCoreSchema) {
+  for (const auto& [text, json] : std::map<std::string, std::string>{{"True", "true"},
+                                                                     {"FALSE", "false"},
+                                                                     {"0x1F", "31"},
+                                                                     {"0o17", "15"},
+                                                                     {"+5", "5"},
+                                                                     {"007", "7"},
+                                                                     {"-0", "0"},
+                                                                     {".5", "0.5"},
+                                                                     {"-1e3", "-1000"},
+                                                                     {"2.", "2"}}) {
+    EXPECT_EQ(CoreScalar(text), json) << text;
+  }
+  for (const char* text :
+       {"", "tRUE", "yes", "0x", "-0x1", "0o8", "1_000", "+-1", ".", "inf", "1e999"}) {
+    EXPECT_EQ(CoreScalar(text), std::nullopt) << text;
+  }
+  YAML::Mark where;
+  const YAML::Node list = Load(R"(["\N\_ \u00e0", !!str 1, !!int "2"])", where).value().at(0);
+  EXPECT_EQ(list[0].Scalar(), "\xC2\x85\xC2\xA0 \xC3\xA0");
+  EXPECT_EQ(list[1].Tag() + list[2].Tag(), "!?");
+}
+
 TEST(YamlLoad, NamesTheCause) {
   for (const auto& [text, cause] :
        std::map<std::string, std::string>{{"a:\n\tb: 1\n", "2: a tab"},

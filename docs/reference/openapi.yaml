@@ -8005,6 +8005,7 @@ components:
         ReadReplica: {type: boolean}
         Status: {type: string}
         NodeType: {type: string}
+        RedundancyZone: {type: string}
     AutopilotHealth:
       type: object
       required: [Healthy, FailureTolerance, Servers]
@@ -8022,6 +8023,15 @@ components:
         Servers: {type: object, additionalProperties: {$ref: '#/components/schemas/AutopilotServer'}}
         Leader: {type: string}
         Voters: {type: array, items: {type: string}}
+        ReadReplicas: {type: array, items: {type: string}}
+        RedundancyZones: {type: object, additionalProperties: {$ref: '#/components/schemas/AutopilotZone'}}
+    AutopilotZone:
+      type: object
+      required: [Servers, Voters, FailureTolerance]
+      properties:
+        Servers: {type: array, items: {type: string}}
+        Voters: {type: array, items: {type: string}}
+        FailureTolerance: {type: integer}
     Member:
       type: object
       required: [ID, Node, Address]

@@ -48,6 +48,7 @@ Server::~Server() {
 std::optional<Server::Question> Server::Read(const env::Datagram& packet) const {
   std::optional<Query> query = ReadQuery(packet.data);
   if (!query) return std::nullopt;
+  query->client = packet.from.host;
   Question question{*std::move(query), packet.from, packet.host, packet.data.size(), false};
   if (question.query.edns && !question.query.edns->cookie.empty()) {
     question.is_known =

@@ -4,6 +4,8 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "core/base/status.h"
 #include "net/gossip/driver.h"
 #include "net/gossip/lines_file.h"
@@ -14,6 +16,17 @@ namespace {
 // Enough for some of them to be there after a long time, too.
 constexpr size_t kServersKept = 16;
 constexpr size_t kPeersKept = 64;
+// Of the file with the last `encrypt` key, which stays in use when the setting is removed.
+constexpr char kConfiguredSuffix[] = ".configured";
+// After a key rotation, Consul has the current keys only here.
+constexpr char kConsulKeyring[] = "serf/local.keyring";
+
+// A JSON array of Base64 strings, the primary key first.
+absl::StatusOr<std::vector<std::string>> ReadConsulKeyring(env::Disk& disk) {
+  KONSUL_ASSIGN_OR_RETURN(const std::vector<std::string> lines, ReadLines(disk, kConsulKeyring));
+  return std::vector<std::string>(
+      absl::StrSplit(absl::StrJoin(lines, ""), absl::ByAnyChar("[]\", \t\r"), absl::SkipEmpty()));
+}
 
 }  // namespace
 
@@ -92,21 +105,37 @@ absl::Status Driver::Leave() {
 
 absl::Status Driver::LoadKeys() {
   if (options_.keys_file.empty()) return absl::OkStatus();
-  KONSUL_ASSIGN_OR_RETURN(const std::vector<std::string> lines,
-                          ReadLines(env_.disk, options_.keys_file));
+  const std::string configured = options_.keys_file + kConfiguredSuffix;
+  std::string file = options_.keys_file;
+  KONSUL_ASSIGN_OR_RETURN(std::vector<std::string> lines, ReadLines(env_.disk, file));
+  if (lines.empty()) {
+    file = kConsulKeyring;
+    KONSUL_ASSIGN_OR_RETURN(lines, ReadConsulKeyring(env_.disk));
+  }
+  if (lines.empty()) {
+    file = configured;
+    KONSUL_ASSIGN_OR_RETURN(lines, ReadLines(env_.disk, file));
+    if (!options_.key.empty()) {
+      const std::vector<std::string> now = {absl::Base64Escape(options_.key)};
+      const absl::Status saved = lines == now ? absl::OkStatus() : WriteLines(env_.disk, file, now);
+      if (!saved.ok()) env_.logger.Warn("gossip", saved.message());
+      return absl::OkStatus();
+    }
+  }
   if (lines.empty()) return absl::OkStatus();
+  const std::string path = absl::StrCat(env_.disk.root(), "/", file);
   std::vector<std::string> keys;
   for (const std::string& line : lines) {
     absl::StatusOr<std::string> key = ParseKey(line);
-    if (!key.ok()) {
-      return Annotate(key.status(), absl::StrCat(env_.disk.root(), "/", options_.keys_file));
-    }
+    if (!key.ok()) return Annotate(key.status(), path);
     keys.push_back(*std::move(key));
   }
   if (!options_.key.empty() && std::find(keys.begin(), keys.end(), options_.key) == keys.end()) {
-    env_.logger.Warn(
-        "gossip", absl::StrCat("the gossip keys are those of ", env_.disk.root(), "/",
-                               options_.keys_file, "; the one that was given is not among them"));
+    env_.logger.Warn("gossip", absl::StrCat("the gossip keys are those of ", path,
+                                            "; the one that was given is not among them"));
+  } else if (file != options_.keys_file) {
+    env_.logger.Info("gossip", absl::StrCat("using the gossip keys of ", path,
+                                            "; delete that file to use only `encrypt`"));
   }
   keyring_.Replace(std::move(keys));
   return absl::OkStatus();

@@ -172,6 +172,8 @@ absl::StatusOr<uint64_t> FreeBytes(const std::string& path) {
   struct statvfs info;
   if (statvfs(path.c_str(), &info) != 0)
     return FileError("look at the file system of", path, errno);
+  // ramfs and some FUSE file systems report no size.
+  if (info.f_blocks == 0) return UINT64_MAX;
   return uint64_t{info.f_bavail} * info.f_frsize;
 }
 

@@ -20,7 +20,8 @@ Offset<wire::Peer> EncodePeer(FlatBufferBuilder& fbb, const server::Peer& peer) 
                                     static_cast<uint64_t>(peer.progress->last_contact.count()),
                                     peer.progress->snapshot);
   }
-  return wire::CreatePeer(fbb, member, peer.voter, peer.leaving, peer.leader, progress);
+  return wire::CreatePeer(fbb, member, peer.voter, peer.leaving, peer.leader, progress,
+                          peer.read_replica);
 }
 
 absl::StatusOr<server::Peer> DecodePeer(const wire::Peer& m) {
@@ -30,6 +31,7 @@ absl::StatusOr<server::Peer> DecodePeer(const wire::Peer& m) {
   peer.voter = m.voter();
   peer.leaving = m.leaving();
   peer.leader = m.leader();
+  peer.read_replica = m.read_replica();
   if (m.progress() != nullptr) {
     const uint64_t contact_ns = m.progress()->last_contact_ns();
     if (contact_ns > std::numeric_limits<int64_t>::max()) return Malformed("a contact long ago");
@@ -49,7 +51,7 @@ Offset<wire::AdminRequest> EncodeAdmin(FlatBufferBuilder& fbb,
 }
 
 absl::StatusOr<server::AdminRequest> DecodeAdmin(const wire::AdminRequest& m) {
-  if (m.kind() > static_cast<uint8_t>(Kind::kRemoveSpare)) {
+  if (m.kind() > static_cast<uint8_t>(Kind::kDemoteSpare)) {
     return Malformed(absl::StrCat("unknown kind of request ", m.kind()));
   }
   server::AdminRequest request;

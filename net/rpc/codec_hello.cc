@@ -34,11 +34,11 @@ Offset<wire::Introduction> EncodeHello(FlatBufferBuilder& fbb, const Hello& hell
   const auto members = fbb.CreateVector(view);
   const auto datacenter = fbb.CreateString(m.datacenter);
   const auto proof = EncodeBytes(fbb, hello.proof);
-  return wire::CreateIntroduction(fbb, kProtocol, m.id.value, m.cluster.value, name, address,
-                                  members, m.bootstrap_expect, static_cast<uint8_t>(hello.purpose),
-                                  m.log_end.value, datacenter, hello.to.value, 0, proof,
-                                  m.gossip_port, kProtocolMax, m.level_max, m.applied.value,
-                                  m.digest.hi, m.digest.lo, m.verified);
+  return wire::CreateIntroduction(
+      fbb, kProtocol, m.id.value, m.cluster.value, name, address, members, m.bootstrap_expect,
+      static_cast<uint8_t>(hello.purpose), m.log_end.value, datacenter, hello.to.value, 0, proof,
+      m.gossip_port, kProtocolMax, m.level_max, m.applied.value, m.digest.hi, m.digest.lo,
+      m.verified, m.read_replica, m.last_term.value);
 }
 
 Offset<wire::Introduction> EncodeChallenge(FlatBufferBuilder& fbb, const Challenge& challenge) {
@@ -88,6 +88,8 @@ absl::StatusOr<Body> DecodeIntroduction(const wire::Introduction& m) {
   hello.introduction.applied = Index(m.applied());
   hello.introduction.digest = {m.digest_hi(), m.digest_lo()};
   hello.introduction.verified = m.verified();
+  hello.introduction.read_replica = m.read_replica();
+  hello.introduction.last_term = Term(m.last_term());
   if (m.view() != nullptr) {
     for (const wire::Member* member : *m.view()) {
       hello.introduction.view.push_back(DecodeMember(*member));

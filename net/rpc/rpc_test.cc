@@ -172,7 +172,7 @@ TEST(CodecTest, AdministrationSurvives) {
   using Kind = server::AdminRequest::Kind;
   const raft::Member member{NodeId(9), "n9", "127.0.0.9:8300"};
   for (const Kind kind : {Kind::kAddServer, Kind::kRemoveServer, Kind::kTransfer, Kind::kMembers,
-                          Kind::kRemoveSpare}) {
+                          Kind::kRemoveSpare, Kind::kDemoteSpare}) {
     const Envelope decoded = RoundTrip({1, 2, server::AdminRequest{kind, member}});
     EXPECT_EQ(std::get<server::AdminRequest>(decoded.body).kind, kind);
     EXPECT_EQ(std::get<server::AdminRequest>(decoded.body).member, member);
@@ -184,15 +184,16 @@ TEST(CodecTest, AdministrationSurvives) {
   EXPECT_TRUE(refused({Kind::kRemoveServer, {}})) << "nobody";
   EXPECT_TRUE(refused({Kind::kRemoveSpare, {}})) << "nobody";
   EXPECT_FALSE(refused({Kind::kTransfer, {}})) << "to whoever is furthest";
-  EXPECT_TRUE(refused({static_cast<Kind>(5), member}));
+  EXPECT_TRUE(refused({static_cast<Kind>(6), member}));
 }
 
 TEST(CodecTest, MembershipsSurvive) {
   server::Membership members{Index(5), true, Index(8), Term(3), {}};
-  members.peers.push_back({{NodeId(1), "n1", "127.0.0.1:8300"}, true, false, true, {}});
+  members.peers.push_back({{NodeId(1), "n1", "127.0.0.1:8300"}, true, false, true, false, {}});
   members.peers.push_back({{NodeId(2), "n2", "127.0.0.2:8300"},
                            false,
                            true,
+                           false,
                            false,
                            server::Peer::Progress{Index(7), 12ms, true}});
   const Envelope decoded = RoundTrip({1, 0, server::AdminReply{members}});

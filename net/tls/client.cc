@@ -14,6 +14,8 @@
 #include "core/base/check.h"
 #include "core/base/status.h"
 #include "net/tls/certificate.h"
+#include "net/tls/context.h"
+#include "net/tls/go_rules.h"
 
 namespace konsul::tls {
 namespace {
@@ -30,6 +32,7 @@ int Verify(int good, X509_STORE_CTX* store) {
   if (good == 1) return 1;
   const auto* session =
       static_cast<SSL*>(X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx()));
+  if (ForgivePurpose(*store, *session)) return 1;
   auto& verdict = *static_cast<Verdict*>(SSL_get_app_data(session));
   const int error = X509_STORE_CTX_get_error(store);
   const X509* const certificate = X509_STORE_CTX_get_current_cert(store);
@@ -72,6 +75,7 @@ Context NewContext() {
   SSL_CTX_set_options(context.get(), SSL_OP_NO_RENEGOTIATION);
   // OpenSSL would otherwise prompt on the terminal for the passphrase of an encrypted key.
   SSL_CTX_set_default_passwd_cb(context.get(), [](char*, int, int, void*) { return 0; });
+  MatchIssuersByKey(*context);
   ERR_clear_error();
   return context;
 }
@@ -80,9 +84,16 @@ absl::Status Unusable(const std::string& path, absl::string_view problem) {
   return absl::InvalidArgumentError(absl::StrCat("\"", path, "\" ", problem, ": ", LastError()));
 }
 
+// For files that OpenSSL refuses and an agent reads. Returns `refusal` if that fails too.
+absl::Status ReadAsAgent(SSL_CTX& context, const PortSettings& files, const absl::Status& refusal) {
+  const absl::StatusOr<Material> material = ReadMaterial(files);
+  return material.ok() && UseMaterial(context, files, *material).ok() ? absl::OkStatus() : refusal;
+}
+
 absl::Status TrustFile(SSL_CTX& context, const std::string& path) {
   if (SSL_CTX_load_verify_file(&context, path.c_str()) == 1) return absl::OkStatus();
-  return Unusable(path, "has no certificates in PEM that can be read");
+  return ReadAsAgent(context, {.ca_file = path},
+                     Unusable(path, "has no certificates in PEM that can be read"));
 }
 
 // Reads every file, as Consul does; OpenSSL's own lookup needs hashed file names.
@@ -120,7 +131,10 @@ absl::StatusOr<Context> MakeContext(const Client::Files& files) {
   if (!files.ca_file.empty()) KONSUL_RETURN_IF_ERROR(TrustFile(*context, files.ca_file));
   if (!files.ca_path.empty()) KONSUL_RETURN_IF_ERROR(TrustDirectory(*context, files.ca_path));
   if (!files.cert_file.empty() || !files.key_file.empty()) {
-    KONSUL_RETURN_IF_ERROR(UseCertificate(*context, files));
+    if (const absl::Status used = UseCertificate(*context, files); !used.ok()) {
+      KONSUL_RETURN_IF_ERROR(
+          ReadAsAgent(*context, {.cert_file = files.cert_file, .key_file = files.key_file}, used));
+    }
   }
   return context;
 }

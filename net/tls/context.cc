@@ -17,6 +17,7 @@
 #include "absl/strings/str_split.h"
 #include "core/base/check.h"
 #include "core/base/status.h"
+#include "net/tls/go_rules.h"
 
 namespace konsul::tls {
 namespace {
@@ -41,6 +42,30 @@ std::vector<Certificate> CertificatesIn(const std::string& pem) {
   return all;
 }
 
+// OpenSSL takes a blank line for the end of a block's headers.
+std::string WithoutBlankLines(absl::string_view pem) {
+  std::string out;
+  for (const absl::string_view line : absl::StrSplit(pem, '\n', absl::SkipWhitespace())) {
+    absl::StrAppend(&out, absl::StripTrailingAsciiWhitespace(line), "\n");
+  }
+  return out;
+}
+
+// As in Go, the encoding is detected: the label of a block may name another.
+EVP_PKEY* PrivateKeyIn(const std::string& pem) {
+  const Text text = TextOf(pem);
+  unsigned char* bytes = nullptr;
+  long size = 0;  // NOLINT(google-runtime-int)
+  EVP_PKEY* key = PEM_read_bio_PrivateKey(TextOf(pem).get(), nullptr, NoPassword, nullptr);
+  if (key == nullptr && PEM_bytes_read_bio(&bytes, &size, nullptr, PEM_STRING_EVP_PKEY, text.get(),
+                                           NoPassword, nullptr) == 1) {
+    const unsigned char* next = bytes;
+    key = d2i_AutoPrivateKey(nullptr, &next, size);
+    OPENSSL_clear_free(bytes, static_cast<size_t>(size));
+  }
+  return key;
+}
+
 absl::StatusOr<std::string> ReadPem(const char* key, const std::string& path,
                                     bool has_certificates) {
   if (path.empty()) return "";
@@ -53,8 +78,7 @@ absl::StatusOr<std::string> ReadPem(const char* key, const std::string& path,
   if (!file.is_open() || file.bad())
     return unusable(absl::StrCat("cannot be read: ", std::strerror(errno)));
   if (!file.eof()) return unusable("is larger than 4 MiB");
-  pem = pem.substr(0, static_cast<size_t>(file.gcount())) + "\n";
-  pem.shrink_to_fit();
+  pem = WithoutBlankLines({pem.data(), static_cast<size_t>(file.gcount())});
   if (!has_certificates) return pem;
   if (absl::StrContains(pem, '\0'))
     return unusable("is binary or UTF-16, at least in part: convert it to PEM");
@@ -72,8 +96,7 @@ absl::StatusOr<std::string> ReadPem(const char* key, const std::string& path,
 absl::Status UseCertificate(SSL_CTX& context, const PortSettings& settings,
                             const Material& material) {
   const std::vector<Certificate> chain = CertificatesIn(material.certificate);
-  const std::unique_ptr<EVP_PKEY, Free<EVP_PKEY_free>> key(
-      PEM_read_bio_PrivateKey(TextOf(material.key).get(), nullptr, NoPassword, nullptr));
+  const std::unique_ptr<EVP_PKEY, Free<EVP_PKEY_free>> key(PrivateKeyIn(material.key));
   ERR_clear_error();
   if (key == nullptr) {
     return absl::InvalidArgumentError(
@@ -122,8 +145,10 @@ absl::StatusOr<Material> ReadMaterial(const PortSettings& settings) {
   if (settings.ca_path.empty()) return material;
   std::error_code error, ignored;
   std::string found;
-  for (std::filesystem::directory_iterator it(settings.ca_path, error), end; !error && it != end;
-       it.increment(error)) {
+  for (std::filesystem::recursive_directory_iterator
+           it(settings.ca_path, std::filesystem::directory_options::skip_permission_denied, error),
+       end;
+       !error && it != end; it.increment(error)) {
     if (!it->is_regular_file(ignored)) continue;
     KONSUL_ASSIGN_OR_RETURN(const std::string pem, ReadPem("ca_path", it->path(), false));
     found += pem;
@@ -152,12 +177,17 @@ absl::StatusOr<Context> MakeContext(const PortSettings& settings, const Material
   SSL_CTX_set_ciphersuites(
       context.get(), "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256");
   KONSUL_RETURN_IF_ERROR(UseCiphers(*context, settings.cipher_suites));
-  for (const Certificate& authority : CertificatesIn(material.authorities)) {
-    KONSUL_CHECK(X509_STORE_add_cert(SSL_CTX_get_cert_store(context.get()), authority.get()) == 1);
-  }
-  if (!material.certificate.empty())
-    KONSUL_RETURN_IF_ERROR(UseCertificate(*context, settings, material));
+  MatchIssuersByKey(*context);
+  KONSUL_RETURN_IF_ERROR(UseMaterial(*context, settings, material));
   return context;
+}
+
+absl::Status UseMaterial(SSL_CTX& context, const PortSettings& settings, const Material& material) {
+  for (const Certificate& authority : CertificatesIn(material.authorities)) {
+    KONSUL_CHECK(X509_STORE_add_cert(SSL_CTX_get_cert_store(&context), authority.get()) == 1);
+  }
+  return material.certificate.empty() ? absl::OkStatus()
+                                      : UseCertificate(context, settings, material);
 }
 
 std::vector<std::string> DnsNamesOf(const X509& certificate) {

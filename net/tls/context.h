@@ -32,6 +32,8 @@ absl::StatusOr<Material> ReadMaterial(const PortSettings& settings);
 // For either side. Verification is left to each session. InvalidArgument says why the certificate,
 // key or cipher suites cannot be used.
 absl::StatusOr<Context> MakeContext(const PortSettings& settings, const Material& material);
+// The part of it that adds the CAs, the certificate and the key.
+absl::Status UseMaterial(SSL_CTX& context, const PortSettings& settings, const Material& material);
 
 std::vector<std::string> DnsNamesOf(const X509& certificate);
 WallTime ExpiryOf(const X509& certificate);

@@ -13,6 +13,7 @@
 #include "core/env/client_names.h"
 #include "net/tls/authority.h"
 #include "net/tls/certificate.h"
+#include "net/tls/go_rules.h"
 
 namespace konsul::tls {
 namespace {
@@ -148,6 +149,7 @@ class Node::Secured final : public env::SecureStream {
     if (good == 1) return 1;
     const auto* session =
         static_cast<SSL*>(X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx()));
+    if (ForgivePurpose(*store, *session)) return 1;
     auto& self = *static_cast<Secured*>(SSL_get_app_data(session));
     const X509* certificate = X509_STORE_CTX_get_current_cert(store);
     const int error = X509_STORE_CTX_get_error(store);

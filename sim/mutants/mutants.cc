@@ -141,6 +141,8 @@ std::vector<Mutant> MakeAll() {
       InCode(M::kNameForBoth, "Konsul", {"gossip-twins"}),
       InCode(M::kReapAtOnce, "Consul #924", {"members"}),
       InCode(M::kAbsenceIsRemoval, "Consul #8118", {"absent"}),
+      InCode(M::kFailedVotersKept, "Konsul", {"replacing"}),
+      InCode(M::kStandbyNotPromoted, "Konsul", {"zones"}),
       InCode(M::kNodeChecksUntold, "Consul #1961, in a stream", {"streams"}),
       InCode(M::kNewcomerForgotten, "Konsul", {"agents"}),
       InCode(M::kResultOfReplaced, "Konsul", {"agents"}),

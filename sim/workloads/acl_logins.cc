@@ -88,7 +88,7 @@ class Logins {
         {R"("BindType":"role","BindName":"${value}")", "unknown variable"},
         {R"("BindType":"role","BindName":"${x.name}")", "unknown variable"},
         {R"("BindType":"role","BindName":"${list.groups}")", "unknown variable"},
-        {R"("BindType":"role","BindName":"a","Selector":"value.x == 1")", "Selector is invalid"}};
+        {R"("BindType":"role","BindName":"a","Selector":"other.x == 1")", "Selector is invalid"}};
     const auto& [members, why] = refused[e_.Below(std::size(refused))];
     e_.Put("/v1/acl/binding-rule", Make(R"({"AuthMethod":"$0",$1})", name_, members), {500, why});
     e_.Put("/v1/acl/auth-method/" + name_, Make(R"({"Type":"kubernetes"})"), {500, "immutable"});

@@ -198,7 +198,7 @@ class Client {
       e_.Write("DELETE", "/v1/acl/token/" + tokens_[id].secret, "", {400, "accessor ID"});
     e_.Write("DELETE", target);
     e_.Get(target, kind == "role" ? Want{404} : kNotFound);
-    e_.Put(target, Make(R"({"Name":"x"})"), {500, "Cannot find"});
+    e_.Put(target, Make(kind == "token" ? "{}" : R"({"Name":"x"})"), {500, "Cannot find"});
     if (kind == "token") {
       e_.As(tokens_[id].secret);
       e_.Get("/v1/kv/" + e_.prefix(), kNotFound);

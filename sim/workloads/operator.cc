@@ -202,6 +202,7 @@ class Operator {
         {spec_.transfer, &Operator::Transfer}, {spec_.remove, &Operator::RemoveOne},
         {spec_.add, &Operator::Add},           {spec_.snapshot, &Operator::Snapshot},
         {spec_.readmit, &Operator::Readmit},   {spec_.leave, &Operator::Leave},
+        {spec_.replace, &Operator::Replace},
     };
     uint64_t total = 0;
     for (const auto& [weight, action] : actions) total += weight;
@@ -273,6 +274,20 @@ class Operator {
     machines_.Restart(machine->name);
   }
 
+  // As an autoscaling group does: the old server is destroyed without being removed. Machines are
+  // used in rotation, so that an address is reused as late as possible.
+  void Replace(const Members& members) {
+    const std::vector<Machine> machines = machines_.Machines();
+    const size_t servers = context_.experiment.datacenters[0].servers;
+    const Machine& old = machines[replaced_ % machines.size()];
+    const Machine& next = machines[(replaced_ + servers) % machines.size()];
+    if (next.state == Machine::State::kSpare) machines_.Deploy(next.name);
+    const MemberReply* member = Find(members, next.id);
+    if (member == nullptr || !member->voter) return;
+    machines_.Retire(old.name);
+    ++replaced_;
+  }
+
   void Add(const Members&) {
     std::vector<Machine> machines = machines_.Machines();
     std::erase_if(machines, [](const Machine& m) { return m.state != Machine::State::kSpare; });
@@ -295,6 +310,7 @@ class Operator {
   const OperatorClient client_;
   env::Random pauses_;  // and what the streams of turns are forked from
   env::Random random_;  // of the turn
+  uint64_t replaced_ = 0;
   uint64_t drawn_turns_ = 0;
   uint64_t finish_turns_ = 0;
   size_t given_ = 0;  // position in spec_.turns

@@ -38,17 +38,26 @@ WorkloadType Roles();
 WorkloadType Quotas();
 WorkloadType Mesh();
 WorkloadType Schemas();
+WorkloadType Zones();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
-  static const auto* const all = new std::vector<WorkloadType>{
-      KeyValue(),     Histories(),        Operators(),    Watches(),       Locks(),
-      Streams(),      Restores(),         StaleReaders(), GreedyClients(), Services(),
-      Agents(),       Members(),          Programs(),     Upgrades(),      Tokens(),
-      Certificates(), Federation(),       Standby(),      CatalogModel(),  AclModel(),
-      AgentModel(),   ReplicationModel(), Events(),       VersionedKeys(), Trees(),
-      Segments(),     Namespaces(),       Roles(),        Quotas(),        Mesh(),
-      Schemas()};
+  static const auto* const all = new std::vector<WorkloadType>{KeyValue(),      Histories(),
+                                                               Operators(),     Watches(),
+                                                               Locks(),         Streams(),
+                                                               Restores(),      StaleReaders(),
+                                                               GreedyClients(), Services(),
+                                                               Agents(),        Members(),
+                                                               Programs(),      Upgrades(),
+                                                               Tokens(),        Certificates(),
+                                                               Federation(),    Standby(),
+                                                               CatalogModel(),  AclModel(),
+                                                               AgentModel(),    ReplicationModel(),
+                                                               Events(),        VersionedKeys(),
+                                                               Trees(),         Segments(),
+                                                               Namespaces(),    Roles(),
+                                                               Quotas(),        Mesh(),
+                                                               Schemas(),       Zones()};
   return *all;
 }
 

@@ -19,7 +19,7 @@ MISSING = {
     "JWT providers": "JWTProvider",
     "cluster peers in config entries": "ConfigEntries_ExportedServices|ConfigEntry_DiscoveryChain",
     "the test_state hook of Consul's CA": "ConnectCAConfig_get_set",
-    "other datacenters": "Peering|MembersOpts|KeyringInstall",
+    "other datacenters": "Peering|MembersOpts",
     "IDs of nodes that others choose": "CatalogNodes$|LeaderTransfer|RemovePeer|AutopilotState",
     "services with several ports": "MultiPort",
     "hashes and names of Consul's own making": "AgentService$|AgentMetrics|ClientTxn$",

@@ -54,6 +54,21 @@ class Gateways(EnvoyTest):
             ssl.create_default_context().wrap_socket(connection, server_hostname="local_agent")
         self.assertEqual(near.stats("local_agent.upstream_cx_total"), before)
 
+    def test_subsets_behind_a_terminating_gateway_and_large_headers(self) -> None:
+        mesh = self.mesh(self.datacenter("dc1", ports=PORTS))
+        mesh.write("proxy-defaults", "global", Config={"protocol": "http", "max_request_headers_kb": 96})
+        for version in "12":
+            mesh.register("till", f"till-{version}", Meta={"version": version})
+            self.app(mesh, f"till-{version}")
+        mesh.write("terminating-gateway", "exit", Services=[{"Name": "till"}])
+        mesh.register("exit", Kind="terminating-gateway", Port=APP_PORT)
+        mesh.write("service-resolver", "till", DefaultSubset="new", RequestTimeout="-1s",
+                   Subsets={"new": {"Filter": "Service.Meta.version == 2"}})
+        mesh.envoy("exit", "-gateway=terminating")
+        web = self.service(mesh, "web", upstreams=("till",))
+        self.reaches("till-2", lambda: web.upstream(one="x" * 35000, two="x" * 35000))
+        self.assertEqual({web.upstream().json()["name"] for _ in range(6)}, {"till-2"})
+
     def test_ingress_and_terminating(self) -> None:
         """Also xDS over TLS. The ingress gateway is the client of the terminating one."""
         authority = Authority(self.directory)

@@ -4,7 +4,7 @@ if(KONSUL_TESTS AND TARGET konsul)
   konsul_script_tests(cluster SMOKE acl acl_matrix agent autopilot basics blocking browse chain cli config_entries configuration datacenters discovery
                       divergence dns forwarding gossip http2 intentions lock mesh_ca namespace_matrix namespaces operations_page proxy quotas released roles saml segments secure sidecars snapshot stream stress
                       oidc tls_checks chaos_schema ui_serving versions websocket
-                      apply_example graphql_basics schemas_basics)
+                      apply_example consul_inputs graphql_basics schemas_basics)
   set_tests_properties(cluster.upgrade PROPERTIES LABELS upgrades)
   # The experiments have objectives for the failover time.
   set_tests_properties(cluster.chaos_experiments PROPERTIES RUN_SERIAL ON TIMEOUT 1200)
@@ -12,5 +12,5 @@ if(KONSUL_TESTS AND TARGET konsul)
   set_tests_properties(cluster.acl cluster.gossip cluster.divergence PROPERTIES COST 40)
   set_tests_properties(cluster.autopilot cluster.basics cluster.cli cluster.configuration cluster.dns cluster.forwarding
                        cluster.lock cluster.operations_page cluster.ui_serving cluster.websocket PROPERTIES COST 20)
-  set_tests_properties(cluster.tls cluster.dr cluster.federation cluster.replication PROPERTIES COST 180)
+  set_tests_properties(cluster.tls cluster.dr cluster.federation cluster.replication cluster.replacement PROPERTIES COST 180)
 endif()

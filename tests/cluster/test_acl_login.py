@@ -163,6 +163,14 @@ class Jwt(LoginTest):
                 "empty": "", "no JWT": "a.b.c"}.items():
             self.assert_refused(bearer, why)
 
+    def test_selectors_ask_whether_a_claim_is_present(self):
+        key = self.key("ec")
+        self.method(JWTValidationPubKeys=[key.public])
+        self.bind("service", "with", '"team" in value')
+        self.bind("service", "without", '"team" not in value')
+        self.assertEqual([self.login(key.sign(org=org))["ServiceIdentities"] for org in ({"team": "a"}, {})],
+                         [[{"ServiceName": "with"}], [{"ServiceName": "without"}]])
+
     def test_bad_methods_are_refused(self):
         key = self.key("ec")
         for config in ({}, {"JWTValidationPubKeys": ["no PEM"]},

@@ -141,6 +141,27 @@ class BadInput(ApplyTest):
         self.assert_refused("No path to datacenter")
 
 
+class Spellings(ApplyTest):
+    def test_moved_resources_are_not_pruned(self):
+        self.write(keys("one", one="1"), keys("two", two="2"))
+        self.apply()
+        one, two = (json.loads(keys(name, **{name: value})[4:]) for name, value in (("one", "1"), ("two", "2")))
+        self.write(json.dumps({"apiVersion": "v1", "kind": "List", "items": [one]}))
+        self.write(json.dumps(two), name="two.json")
+        self.write('{"a": 1}', name="value.json")
+        self.apply()
+        self.assertEqual(self.data(), {"one": b"1", "two": b"2"})
+        self.write(json.dumps({"apiVersion": "template.openshift.io/v1", "kind": "Template", "objects": [one]}))
+        self.assert_refused("contains a Konsul resource")
+
+    def test_core_schema_scalars(self):
+        self.write(typed("KVSchema", "prefix: app/\nschema: {enum: [True, .5, 0x10, !!str 1]}\n"))
+        self.write(typed("KVConfig", 'data: {hex: 0x10, flag: True, space: "\\_"}\n'), name="keys.yaml")
+        self.apply()
+        self.assertEqual(json.loads(self.dc.get("/v1/schemas")[0]["Schema"]), {"enum": [True, 0.5, 16, "1"]})
+        self.assertEqual(self.data(), {"hex": b"0x10", "flag": b"True", "space": "\u00a0".encode()})
+
+
 class Exporting(ApplyTest):
     def test_round_trip(self):
         self.use_example()

@@ -62,7 +62,7 @@ class Started(ChaosTest):
         self.assertGreater(result["failover"]["max_ns"], 100e6)
         self.assertIn("linearizability", result["checked"])
         self.assertIn("log-matching", result["unchecked"])
-        self.assertIn("this server leads now", (self.results / "report.html").read_text())
+        self.assertIn("elected leader", (self.results / "report.html").read_text())
         self.assert_nothing_is_left()
 
     def test_without_root(self):

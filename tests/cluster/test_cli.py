@@ -29,7 +29,7 @@ class Usage(ClusterTest):
             said = self.konsul(word).stderr
             self.assertIn(f'unknown command "{word}"\n', said, "nothing that does harm is advised")
             self.assertEqual(len(said.splitlines()), 2)
-        self.assertEqual(self.konsul("exec").stderr, "konsulctl: `exec` is not there yet\n")
+        self.assertEqual(self.konsul("exec").stderr, "konsulctl: `exec` is not supported\n")
         self.refused(["agent", "-dve"], "unknown flag -dve, did you mean -dev?")
         self.refused(["agent"], "-data-dir=DIR", "or say -dev")
         self.refused(["agent", "-server", "-bootstrap-expect=1"], "-data-dir=DIR")
@@ -45,7 +45,7 @@ class Agent(ClusterTest):
         guide = os.path.join(os.path.dirname(os.path.abspath(__file__)),
                              "../../docs/reference/compatibility.md")
         with open(guide, encoding="utf-8") as file:
-            rows = [line.split("|") for line in file.read().split("\nNot there yet")[1].splitlines()]
+            rows = [line.split("|") for line in file.read().split("\nFor the features below")[1].splitlines()]
         missing = {word.strip(" `") for row in rows if len(row) == 5 for word in row[3].split(",")
                    if "`" in word}
         consuls = """acl agent catalog config connect debug event exec force-leave info intention join
@@ -191,7 +191,7 @@ class Konsulctl(ClusterTest):
         self.assertIn("missing argument", self.ctl("kv", "put", code=2))
         self.assertIn("did you mean -recurse?", self.ctl("kv", "get", "-recurs", "x", code=2))
         self.assertIn("unexpected argument", self.ctl("kv", "get", "a", "b", code=2))
-        self.assertIn("Is a server running there?",
+        self.assertIn("Is the agent running?",
                       self.ctl("kv", "get", f"-http-addr={self.server.host}:1", "x", code=1))
         alias = self.ctl("kv", "get", "x", code=1, KONSUL_HTTP_ADDR="",
                          CONSUL_HTTP_ADDR=f"http://{self.server.host}:8500")

@@ -15,9 +15,7 @@ from harness import ClusterTest, Reply
 
 PYTHON = shutil.which("jsonschema-python")
 # The documented reasons for refusing a valid schema.
-UNSUPPORTED = re.compile(r"references must stay within|supported only at the root|has sibling keywords|"
-                         r"/(\$dynamic\w+|\$vocabulary|array_of_schemas|not_an_applicator): unknown|"
-                         r"\$schema: must be|/additionalItems: does not fit")
+UNSUPPORTED = re.compile(r"references must stay within|/\$dynamicRef: is not supported|\$schema: must be")
 NAMES = ["a", "b", "ab", "", "a/~", "é"]
 SCALARS = [None, True, False, 0, 1, 1.0, -1, 2.5, 3, 6, 2**53 + 1, 2**64 - 1, -2**63, 2.0**53, *NAMES, "😀😀"]
 TYPES = ["object", "array", "string", "number", "integer", "boolean", "null"]
@@ -84,7 +82,8 @@ class Validator(ClusterTest):
         home = pathlib.Path(str(PYTHON)).parents[1] / "json-schema-suite"
         for draft, declared, least in (
                 ("draft2020-12", {}, 1000),
-                ("draft7", {"$schema": "http://json-schema.org/draft-07/schema#"}, 700)):
+                ("draft7", {"$schema": "http://json-schema.org/draft-07/schema#"}, 700),
+                ("draft4", {"$schema": "http://json-schema.org/draft-04/schema#"}, 500)):
             passed, refused, wrong = 0, 0, []
             for file in sorted(home.glob(f"**/tests/{draft}/*.json")):
                 for group in json.loads(file.read_text()):
@@ -101,6 +100,32 @@ class Validator(ClusterTest):
             print(f"{draft}: {passed} cases evaluated, {refused} with a refused schema")
             self.assertFalse(wrong, "\n".join(wrong))
             self.assertGreaterEqual(passed, least)
+
+    def test_ecmascript_patterns(self) -> None:
+        for pattern, good, bad in (
+                (r"^\u00e9\u{1F600}\ud83d\ude00$", "é😀😀", "e"), (r"^(?<n>a)[^]$", "a\n", "a"),
+                (r"^(?!\.)(?=.*\d)[a-z.\d]+$", "a.1", ".a1"), (r"^(?!a|b)", "c", "b"),
+                (r"^\p{Letter}\cJ[\b]$", "é\n\b", "1\n\b")):
+            self.assertEqual(self.set({"pattern": pattern}).status, 200, pattern)
+            self.assertEqual((self.accepts(good), self.accepts(bad)), (True, False), pattern)
+        for pattern in (r"(a)\1", "a(?=b)", "(?<!a)b", "^(?=a)b|c", "^(?=a", ")"):
+            self.assertEqual(self.set({"pattern": pattern}).status, 400, pattern)
+
+    def test_annotations_and_typos(self) -> None:
+        self.assertEqual(self.set({"markdownDescription": 1, "enumDescriptions": [], "id": "a"}).status, 200)
+        for keyword in ("requird", "maxlength", "tpye", "additionalproperties"):
+            self.assertIn(b"did you mean", self.set({keyword: 1}).body)
+
+    def test_files_are_bundled(self) -> None:
+        home = pathlib.Path(self.directory)
+        (home / "parts").mkdir()
+        for name, schema in (("root.json", {"items": {"$ref": "parts/a.json#/definitions/port"}}),
+                             ("parts/a.json", {"definitions": {"port": {"$ref": "../b.json"}}}),
+                             ("b.json", {"maximum": 9, "items": {"$ref": "root.json"}})):
+            (home / name).write_text(json.dumps(schema))
+        done = self._servers[0].ctl("kv", "schema", "set", "k", f"@{home}/root.json")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual([self.accepts(each) for each in ([9], [10], [[[10]]])], [True, False, False])
 
     def test_generated_cases(self) -> None:
         reference = importlib.import_module("jsonschema").Draft202012Validator

@@ -80,6 +80,7 @@ class Federated(FederationTest):
         one.start().wait_for_role("standby")
         self.assertEqual([(each["Namespace"], each["Key"], each["Value"]) for each in one.conflicts()],
                          [("team", "k", "bG9zdA==")])
+        self.assertRegex(one.conflicts()[0]["Time"], r"^20\d\d-")
 
     def test_a_datacenter_below_the_level_gets_nothing_of_a_namespace(self):
         one = self.datacenter("dc1", **acls())

@@ -1,7 +1,6 @@
 #include "cmd/konsulctl/apply/source.h"
 
 #include <algorithm>
-#include <cmath>
 #include <filesystem>
 #include <set>
 
@@ -29,16 +28,18 @@ constexpr char kSchemaText[] =
 #include <resources_schema.inc>
     ;
 
-json::value PlainScalar(const std::string& text, bool keep_spelling) {
-  if (text == "true" || text == "false") return text == "true";
-  if (text.empty() || !(absl::ascii_isdigit(text[0]) || text[0] == '-')) return json::string(text);
-  boost::system::error_code error;
-  json::value number = json::parse(text, error);
-  if (error || !number.is_number()) return json::string(text);
-  if (double* decimal = number.if_double()) {
-    if (!absl::SimpleAtod(text, decimal) || !std::isfinite(*decimal)) return json::string(text);
-  }
-  return !keep_spelling || TextOf(number) == text ? number : json::string(text);
+// Null for a string.
+json::value TypedScalar(const std::string& text) {
+  const std::optional<std::string> canonical = yaml::CoreScalar(text);
+  if (!canonical) return nullptr;
+  json::value value = json::parse(*canonical);
+  if (double* decimal = value.if_double()) (void)absl::SimpleAtod(*canonical, decimal);  // exactly
+  return value;
+}
+
+bool IsNotFinite(absl::string_view text) {
+  if (!absl::ConsumePrefix(&text, "-")) absl::ConsumePrefix(&text, "+");
+  return absl::EqualsIgnoreCase(text, ".inf") || absl::EqualsIgnoreCase(text, ".nan");
 }
 
 class Converter {
@@ -62,7 +63,16 @@ class Converter {
     }
     if (node.IsScalar()) {
       if (tag != "?") return json::string(node.Scalar());
-      return PlainScalar(node.Scalar(), !pointer.starts_with("/spec/schema/"));
+      if (pointer.starts_with("/spec/schema/") && IsNotFinite(node.Scalar())) {
+        refuse("JSON has no such number; quote it if it is a string");
+      }
+      json::value typed = TypedScalar(node.Scalar());
+      if (!typed.is_null() &&
+          (pointer.starts_with("/spec/schema/") || TextOf(typed) == node.Scalar())) {
+        return typed;
+      }
+      document_.places[pointer].typed = std::move(typed);
+      return json::string(node.Scalar());
     }
     if (node.IsSequence()) {
       json::array list;
@@ -97,6 +107,18 @@ bool IsForeign(const json::object& root, const Lines& kinds) {
   return !version.empty() && !kind.empty() && !absl::StrContains(version, "konsul") &&
          flags::Nearest(version, {kApiVersion}, 3).empty() &&
          flags::Nearest(kind, kinds, 2).empty();
+}
+
+// Whether a resource of ours is somewhere inside it, as in a template of another tool.
+bool HoldsResource(const json::value& value) {
+  if (value.is_array()) return absl::c_any_of(value.get_array(), HoldsResource);
+  if (!value.is_object()) return false;
+  const json::object& object = value.get_object();
+  if (Text(object, "apiVersion") == kApiVersion && object.contains("spec") &&
+      object.contains("metadata")) {
+    return Text(object, "kind") != "KonsulCluster";
+  }
+  return absl::c_any_of(object, [](const auto& member) { return HoldsResource(member.value()); });
 }
 
 // Collects the documents of directory trees, in the order of their names.
@@ -134,6 +156,15 @@ class Reader {
     problems_.push_back(absl::StrCat(path.lexically_normal().string(), ": ", why));
   }
 
+  // Other JSON files, such as values and schemas, may lie beside the resources.
+  static bool IsJsonResource(const std::string& name, const fs::path& real,
+                             fs::file_status status) {
+    if (!name.ends_with(".json") || !fs::is_regular_file(status)) return false;
+    boost::system::error_code error;
+    const json::value value = json::parse(flags::ReadFile(real, kFileBytesMax).value_or(""), error);
+    return value.is_object() && value.get_object().contains("apiVersion") && HoldsResource(value);
+  }
+
   void Visit(const fs::path& path, bool named) {
     std::error_code error;
     const fs::path real = fs::canonical(checkout_ / path, error);
@@ -141,7 +172,8 @@ class Reader {
     if (error) return Refuse(path, error.message());
     const std::string name = absl::AsciiStrToLower(path.filename().string());
     const bool is_yaml = name.ends_with(".yaml") || name.ends_with(".yml");
-    if (!fs::is_directory(status) && !named && !is_yaml) return;
+    if (!fs::is_directory(status) && !named && !is_yaml && !IsJsonResource(name, real, status))
+      return;
     if (!checkout_.empty() && !(real.string() + "/").starts_with(checkout_.string() + "/")) {
       return Refuse(path, "leads outside the repository");
     }
@@ -182,7 +214,12 @@ class Reader {
           path, "is empty or only comments, and has no resources; delete the file to remove them");
     }
     for (Document& document : documents) {
-      if (IsForeign(document.root, kinds_)) {
+      if (IsForeign(document.root, kinds_) && HoldsResource(document.root)) {
+        problems_.push_back(
+            absl::StrCat(document.Where(""), ": ", document.Name(),
+                         " is for another tool, but contains a Konsul resource; move "
+                         "that to a document of its own, or into a List"));
+      } else if (IsForeign(document.root, kinds_)) {
         skipped_.push_back(
             absl::StrCat(document.Where(""), ": skipped ", document.Name(), ", of another tool"));
       } else {
@@ -199,6 +236,14 @@ class Reader {
   size_t bytes_ = 0;
   std::vector<Document> documents_;
 };
+
+// Replaces a Kubernetes List, as `kubectl get -o yaml` prints it, by its items.
+void Unlist(const YAML::Node& node, std::vector<YAML::Node>& resources) {
+  const bool is_list = node.IsMap() && node["kind"] && node["kind"].Scalar().ends_with("List") &&
+                       node["items"] && node["items"].IsSequence();
+  if (!is_list) return resources.push_back(node);
+  for (const YAML::Node& item : node["items"]) Unlist(item, resources);
+}
 
 // RFC 7386.
 void MergePatch(json::object& target, const json::object& patch) {
@@ -233,7 +278,7 @@ void Overlay(std::vector<Document>& documents, Document patch, Lines& problems) 
   }
 }
 
-// Turns numbers and booleans back into text where the schema has no use for them.
+// Turns numbers and booleans back into text where the schema has no use for them, and the reverse.
 bool Validate(const jsonschema::Schema& schema, Document& document, Lines& problems) {
   const jsonschema::Limits limits = {.violations = SIZE_MAX, .work = 2'000'000'000};
   json::value root = std::move(document.root);
@@ -245,6 +290,10 @@ bool Validate(const jsonschema::Schema& schema, Document& document, Lines& probl
       if (value != nullptr && (value->is_number() || value->is_bool()) && each.keyword == "type" &&
           absl::StrContains(each.message, "a string")) {
         *value = TextOf(*value);
+      } else if (const auto place = document.places.find(each.pointer);
+                 value != nullptr && each.keyword == "type" && place != document.places.end() &&
+                 !place->second.typed.is_null()) {
+        *value = place->second.typed;
       }
     }
     violations = schema.Validate(root, limits);
@@ -287,7 +336,9 @@ std::vector<Document> ParseDocuments(const std::string& file, absl::string_view 
     return {};
   }
   std::vector<Document> documents;
-  for (const YAML::Node& node : *nodes) {
+  std::vector<YAML::Node> resources;
+  for (const YAML::Node& node : *nodes) Unlist(node, resources);
+  for (const YAML::Node& node : resources) {
     Document document;
     json::value root = Converter(file, document, problems).Convert(node, node, "", "");
     if (root.is_object()) {

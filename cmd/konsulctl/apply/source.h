@@ -14,8 +14,9 @@ namespace konsul::ctl::apply {
 
 struct Document {
   struct Place {
-    std::string line;   // "FILE:LINE"
-    std::string field;  // "spec.endpoints[0].port"
+    std::string line;        // "FILE:LINE"
+    std::string field;       // "spec.endpoints[0].port"
+    json::value typed = {};  // of a plain scalar that was kept as text, such as 0x50; else null
   };
   json::object root;
   std::map<std::string, Place> places;  // by JSON pointer

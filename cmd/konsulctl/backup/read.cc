@@ -166,8 +166,10 @@ absl::StatusOr<Outcome> Drill(Api& api, const flags::Parsed& parsed, const std::
         object{{"Table", type}, {"Rows", before.rows}, {"Backup", a}, {"Restored", b}});
   }
   const object json = {{"Name", JsonText(name)}, {"Equal", all_equal}, {"Tables", tables}};
-  return Outcome{WantsJson(parsed) ? serialize(json) + "\n"
-                                   : absl::StrCat("Drill of ", name, "\n\n", Table(rows)),
+  return Outcome{WantsJson(parsed)
+                     ? serialize(json) + "\n"
+                     : absl::StrCat("Drill of ", name, "\n\n", Table(rows),
+                                    all_equal ? "\nThe backup can be restored.\n" : ""),
                  all_equal ? "" : "Error! The restored data differs from the backup."};
 }
 

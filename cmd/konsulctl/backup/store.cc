@@ -116,12 +116,15 @@ class S3Prefix final : public BackupStore {
       KONSUL_ASSIGN_OR_RETURN(more, source->Read(chunk));
       sum.Add(chunk);
     }
-    KONSUL_ASSIGN_OR_RETURN(source, FileSource::Open(path));
     const auto next = [&](std::string& chunk) -> absl::Status {
       KONSUL_ASSIGN_OR_RETURN(const bool more, source->Read(chunk));
       return more ? absl::OkStatus() : absl::DataLossError(path + " was truncated");
     };
-    return bucket_.Put(prefix_ + name, {*source->size(), next}, sum.TakeHex());
+    const auto open = [&]() -> absl::StatusOr<http::Client::Upload> {
+      KONSUL_ASSIGN_OR_RETURN(source, FileSource::Open(path));
+      return http::Client::Upload{*source->size(), next};
+    };
+    return bucket_.Put(prefix_ + name, open, sum.TakeHex());
   }
 
   absl::StatusOr<std::string> Fetch(const std::string& name) override {

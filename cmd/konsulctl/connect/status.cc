@@ -45,7 +45,8 @@ std::string Streams(const json::object& all) {
       absl::StrAppend(&problems, Cell(stream, "ProxyID"), ": ", EscapeControls(each.c_str()), "\n");
     }
   }
-  if (rows.size() == 1) return "No proxy is connected to this agent.\n";
+  if (rows.size() == 1)
+    return "No Envoy proxy is connected to this agent. Built-in proxies are not listed.\n";
   return absl::StrCat(Table(rows), problems.empty() ? "" : "\n", problems);
 }
 

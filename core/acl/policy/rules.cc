@@ -173,7 +173,10 @@ class Reader {
       return absl::OkStatus();
     }
     policy_ = intentions_ = std::nullopt;
-    KONSUL_RETURN_IF_ERROR(ForEachMember(body, &Reader::ReadSetting));
+    // Consul reads `key { policy = "read" }` as a rule for the name "policy".
+    const bool unnamed = body.is_string() && unknown_ == UnknownKeys::kIgnored;
+    KONSUL_RETURN_IF_ERROR(unnamed ? ReadSetting(name, body)
+                                   : ForEachMember(body, &Reader::ReadSetting));
     if (!policy_) return Error("the rule needs policy = \"read\", \"write\" or \"deny\"");
     if (place_ == Place::kNamespace && resource_ == Resource::kNode && policy_ == Access::kWrite) {
       KONSUL_RETURN_IF_ERROR(RefuseGlobal("node write"));
@@ -200,7 +203,8 @@ class Reader {
     if (value == "" || value == json::array()) return std::nullopt;
     if (value.is_string()) {
       const std::string text(value.get_string());
-      const std::optional<Access> access = FindName<Access>(kAccessNames, text);
+      const std::optional<Access> access =
+          FindName<Access>(kAccessNames, absl::AsciiStrToLower(text));
       if (access && (access != Access::kList || resource_ == Resource::kKey)) return access;
       path_.push_back(text);
     }

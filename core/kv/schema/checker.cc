@@ -8,6 +8,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "core/api/execute.h"
 #include "core/api/runtimes.h"
 #include "core/base/status.h"
 #include "core/fiber/mutex.h"
@@ -100,7 +101,9 @@ absl::StatusOr<jsonschema::Schema> Checker::Compile(absl::string_view text) {
 }
 
 absl::Status Checker::CheckSchema(absl::string_view text) {
-  const absl::Status status = Compile(text).status();
+  const absl::StatusOr<jsonschema::Schema> schema = Compile(text);
+  if (schema.ok() && schema->is_extended()) return api::RequireLevel(node_, state::kLevelZones);
+  const absl::Status& status = schema.status();
   if (!absl::IsInvalidArgument(status)) return status;
   return absl::InvalidArgumentError(absl::StrCat("Invalid schema: ", status.message()));
 }

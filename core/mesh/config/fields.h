@@ -24,6 +24,7 @@ struct Field {
     kNumber,       // 0 to 2^32 - 1
     kWeight,       // 0 to 100, in steps of 0.01
     kDuration,     // shown as "5s"
+    kTimeout,      // likewise; a negative one turns the timeout off
     kNanoseconds,  // a duration that is shown as a number
     kObject,       // has `members`
     kOpaque,       // an object with any members

@@ -68,6 +68,11 @@ Status CheckMeta(const Place& meta) {
   return OkStatus();
 }
 
+// Nomad and Terraform send empty blocks.
+bool ChangesHeaders(const Place& owner) {
+  return owner["RequestHeaders"].size() + owner["ResponseHeaders"].size() > 0;
+}
+
 Status CheckHeaderChanges(const Place& owner) {
   for (const char* direction : {"RequestHeaders", "ResponseHeaders"}) {
     for (const char* verb : {"Add", "Set"}) {
@@ -314,8 +319,8 @@ Status CheckListener(const Place& listener, const Place& gateway_tls) {
     KONSUL_RETURN_IF_ERROR(CheckOnce(names, service["Name"]));
     const bool wildcard = service["Name"].text() == "*";
     KONSUL_REFUSE_IF(
-        tcp && (wildcard || service.Count({"Hosts", "RequestHeaders", "ResponseHeaders"}) > 0),
-        service, "has a wildcard, hosts or headers, which needs the Protocol http, http2 or grpc");
+        tcp && (wildcard || service["Hosts"] || ChangesHeaders(service)), service,
+        "has a wildcard, hosts or headers, which needs the Protocol http, http2 or grpc");
     KONSUL_REFUSE_IF(wildcard && service["Hosts"], service, "cannot have a wildcard and Hosts");
     KONSUL_REFUSE_IF(service["TLS"]["SDS"]["CertResource"] && !service["Hosts"], service,
                      "needs Hosts for a certificate of its own");

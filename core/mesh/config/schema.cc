@@ -138,13 +138,13 @@ Result Opaque(const json::value& value, const std::string& path, int depth) {
 }
 
 Result Number(const Field& field, const std::string& text, const std::string& path) {
-  if (field.type == kDuration || field.type == kNanoseconds) {
+  if (field.type == kDuration || field.type == kTimeout || field.type == kNanoseconds) {
     int64_t count = 0;
     const std::optional<Duration> duration = text.empty() || absl::SimpleAtoi(text, &count)
                                                  ? Duration(count)
                                                  : record::ParseDuration(text);
     if (!duration) return Undecodable(path, " must be a duration such as \"5s\"");
-    if (duration->count() < 0) return Invalid(path, " must be >= 0");
+    if (duration->count() < 0 && field.type != kTimeout) return Invalid(path, " must be >= 0");
     if (field.type == kNanoseconds) return json::value(int64_t{duration->count()});
     return json::value(duration->count() == 0 ? "" : record::FormatDuration(*duration));
   }

@@ -119,7 +119,8 @@ absl::StatusOr<json::object> ResolveConfig(Entries& entries, const central::Subj
         {"BalanceInboundConnections", "balance_inbound_connections"},
         {"MaxInboundConnections", "max_inbound_connections"},
         {"LocalConnectTimeoutMs", "local_connect_timeout_ms"},
-        {"LocalRequestTimeoutMs", "local_request_timeout_ms"}},
+        {"LocalRequestTimeoutMs", "local_request_timeout_ms"},
+        {"MaxRequestHeadersKB", "max_request_headers_kb"}},
        config);
   json::object resolved = {{"ProxyConfig", std::move(config)}};
   for (const char* name : {"MeshGateway", "Expose", "TransparentProxy"}) {

@@ -28,11 +28,9 @@ JsonView GatewayOption(const Context& context, const std::string& name) {
 std::map<env::Endpoint, std::string> BindAddresses(const Context& context) {
   std::map<env::Endpoint, std::string> addresses;
   const auto add = [&](const std::string& name, JsonView from) {
-    // A host name, such as that of a load balancer, cannot be bound.
-    const std::string host = from.Option("Address").Text("0.0.0.0");
-    addresses.try_emplace(
-        {IsHostName(host) ? "0.0.0.0" : host, static_cast<uint16_t>(from.Option("Port").Count())},
-        name);
+    addresses.try_emplace({Bindable(context, from.Option("Address").Text()),
+                           static_cast<uint16_t>(from.Option("Port").Count())},
+                          name);
   };
   if (!GatewayOption(context, "no_default_bind").Bool()) add("default", context.service);
   if (GatewayOption(context, "bind_tagged_addresses").Bool()) {

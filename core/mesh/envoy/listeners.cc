@@ -99,6 +99,11 @@ Message SecureChain(const Context& context, const std::string& protocol, JsonVie
 
 }  // namespace
 
+std::string Bindable(const Context& context, const std::string& host) {
+  if (!host.empty() && !IsHostName(host)) return host;
+  return context.snapshot.ipv6 ? "::" : "0.0.0.0";
+}
+
 Message Listener(const Context& context, const std::string& name, Message address, bool inbound) {
   const JsonView socket(address.json.if_contains("socket_address"));
   const std::string where =
@@ -106,6 +111,7 @@ Message Listener(const Context& context, const std::string& name, Message addres
              : JsonView(address.json.if_contains("pipe"))["path"].Text();
   // The address is part of the name, so that a listener that moves is a new one.
   Message listener("name", absl::StrCat(name, ":", where));
+  if (socket["address"].Text() == "::") address.Set("socket_address.ipv4_compat", true);
   listener.Set("address", std::move(address))
       .Set("traffic_direction", inbound ? "INBOUND" : "OUTBOUND");
   AddAccessLog(context, listener, true);
@@ -140,6 +146,9 @@ Message HttpManager(const Context& context, const std::string& stats, const std:
                                          "filters.http.grpc_http1_bridge.v3.Config"));
     }
     manager.Add("upgrade_configs", Message("upgrade_type", "websocket"));
+    if (const int64_t limit = context.config.Option("max_request_headers_kb").Count(); limit > 0) {
+      manager.Set("max_request_headers_kb", std::min<int64_t>(limit, 8192));  // Envoy's maximum
+    }
     if (IsHttp2(protocol)) manager.Set("http2_protocol_options.allow_connect", true);
     // Applications decide what is traced, unless the user configures sampling.
     Message tracing = ParseMessage(context.config.Option("envoy_listener_tracing_json").Text())

@@ -71,7 +71,8 @@ Message& Message::SetCount(absl::string_view path, JsonView from) {
 }
 
 Message& Message::SetTime(absl::string_view path, JsonView from) {
-  return from.Time() == 0s ? *this : Set(path, from.Time());
+  // Consul writes "no timeout" as a negative duration, and Envoy as 0.
+  return from.Time() == 0s ? *this : Set(path, std::max(from.Time(), Duration()));
 }
 
 Message Any(absl::string_view type, Message message) {

@@ -109,6 +109,8 @@ void SetHashPolicies(JsonView load_balancer, Message& action);
 
 // listeners.cc
 
+// `host`, or all addresses in place of none or of a host name, such as that of a load balancer.
+std::string Bindable(const Context& context, const std::string& host);
 Message Listener(const Context& context, const std::string& name, Message address, bool inbound);
 Message TcpProxy(const Context& context, const std::string& stats, const std::string& cluster,
                  JsonView load_balancer = {});

@@ -28,9 +28,8 @@ void SetBalance(JsonView option, Message& listener) {
 }
 
 std::string BindAddress(const Context& context) {
-  const std::string host =
-      context.config.Option("bind_address").Text(context.service["Address"].Text("0.0.0.0"));
-  return IsHostName(host) ? "0.0.0.0" : host;
+  return Bindable(context,
+                  context.config.Option("bind_address").Text(context.service["Address"].Text()));
 }
 
 bool Has(JsonView config, const char* key) { return !config.Option(key).Text().empty(); }

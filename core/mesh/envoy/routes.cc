@@ -105,7 +105,7 @@ Message Route(Context& context, const proxycfg::Upstream& upstream, JsonView def
     action.Add("weighted_clusters.clusters", std::move(cluster));
     // A route has one timeout for all its splits.
     const JsonView own = nodes[resolver]["Resolver"]["RequestTimeout"];
-    if (own.Time() > timeout.Time()) timeout = own;
+    if (own.Time() < 0s || (timeout.Time() >= 0s && own.Time() > timeout.Time())) timeout = own;
   }
   if (action.json.empty()) action.Set("cluster", ClusterName(context, upstream, next));
   if (destination["RequestTimeout"].Time() != 0s) timeout = destination["RequestTimeout"];

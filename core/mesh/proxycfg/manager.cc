@@ -185,10 +185,10 @@ struct Manager::State {
 };
 
 Manager::Manager(const env::Env& env, http::Handler ask, Options options)
-    : state_(
-          new State{{std::move(options.datacenter), std::move(options.domain),
-                     Watches(env, std::move(ask), options.in_process), fiber::Group(env.scheduler)},
-                    options.proxies_max}) {}
+    : state_(new State{{std::move(options.datacenter), std::move(options.domain),
+                        Watches(env, std::move(ask), options.in_process),
+                        fiber::Group(env.scheduler), options.ipv6},
+                       options.proxies_max}) {}
 
 Manager::~Manager() { Close(); }
 

@@ -69,6 +69,7 @@ class Manager {
     // blocks, and is cancelled when its response is no longer needed.
     bool in_process = true;
     size_t proxies_max = 16384;
+    bool ipv6 = false;  // Snapshot::ipv6
   };
   struct Stats {
     size_t proxies = 0;

@@ -86,6 +86,7 @@ void Proxy::Rebuild() {
   feeds_ = std::move(draft.feeds);
   routes_ = std::move(draft.routes);
   draft.snapshot.datacenter = registry_.datacenter;
+  draft.snapshot.ipv6 = registry_.ipv6;
   SetSnapshot(std::move(draft.snapshot));
 }
 
@@ -303,6 +304,10 @@ Proxy::Feed Proxy::FeedOf(std::string key, absl::string_view path, const json::o
   const bool remote = !datacenter.empty() && datacenter != registry_.datacenter;
   if (remote) query.push_back({"dc", datacenter});
   if (std::string filter = JsonView(subset, "Filter").Text(); !filter.empty()) {
+    // A terminating gateway selects the subset itself, among the instances behind it.
+    if (absl::StartsWith(path, "/v1/health/connect/")) {
+      filter = absl::StrCat("(", filter, ") or Service.Kind == \"terminating-gateway\"");
+    }
     query.push_back({"filter", std::move(filter)});
   }
   const Format format =

@@ -27,6 +27,7 @@ struct Registry {
   const std::string domain;
   Watches watches;
   fiber::Group fibers;
+  const bool ipv6 = false;
   std::map<uint64_t, Proxy*> proxies = {};  // that have not ended, by number
   uint64_t last_number = 0;
   std::deque<uint64_t> outdated = {};

@@ -65,6 +65,7 @@ struct Snapshot {
   // and the resolvers and defaults of the services behind a mesh or terminating gateway.
   // A terminating gateway also has its list of /v1/catalog/gateway-services, as "gateway-services".
   std::map<std::string, Json> entries;
+  bool ipv6 = false;  // the node has an IPv6 address
 };
 
 }  // namespace konsul::proxycfg

@@ -58,7 +58,10 @@ absl::string_view Stream::State() const {
 Proxies::Proxies(api::Node& node, const http::Handler& ask, const std::string& domain)
     : node_(node),
       random_(node.env.random.Fork("xds")),
-      manager_(node.env, ask, {.datacenter = node.options.datacenter, .domain = domain}),
+      manager_(node.env, ask,
+               {.datacenter = node.options.datacenter,
+                .domain = domain,
+                .ipv6 = node.Get<api::Mesh>().options.ipv6}),
       reporter_(node, ask),
       fibers_(node.env.scheduler) {
   fibers_.LimitResumed(kWorkingMax);

@@ -540,20 +540,21 @@ type AutopilotServer struct {
 	Healthy bool   `json:"Healthy"`
 
 	// ID Node ID as a UUID. Requests also accept the 16-digit short form.
-	ID          NodeUuid `json:"ID"`
-	LastContact string   `json:"LastContact"`
-	LastIndex   uint64   `json:"LastIndex"`
-	LastTerm    uint64   `json:"LastTerm"`
-	Leader      bool     `json:"Leader,omitzero"`
-	Name        string   `json:"Name"`
-	NodeStatus  string   `json:"NodeStatus,omitzero"`
-	NodeType    string   `json:"NodeType,omitzero"`
-	ReadReplica bool     `json:"ReadReplica,omitzero"`
-	SerfStatus  string   `json:"SerfStatus,omitzero"`
-	StableSince string   `json:"StableSince,omitzero"`
-	Status      string   `json:"Status,omitzero"`
-	Version     string   `json:"Version,omitzero"`
-	Voter       bool     `json:"Voter,omitzero"`
+	ID             NodeUuid `json:"ID"`
+	LastContact    string   `json:"LastContact"`
+	LastIndex      uint64   `json:"LastIndex"`
+	LastTerm       uint64   `json:"LastTerm"`
+	Leader         bool     `json:"Leader,omitzero"`
+	Name           string   `json:"Name"`
+	NodeStatus     string   `json:"NodeStatus,omitzero"`
+	NodeType       string   `json:"NodeType,omitzero"`
+	ReadReplica    bool     `json:"ReadReplica,omitzero"`
+	RedundancyZone string   `json:"RedundancyZone,omitzero"`
+	SerfStatus     string   `json:"SerfStatus,omitzero"`
+	StableSince    string   `json:"StableSince,omitzero"`
+	Status         string   `json:"Status,omitzero"`
+	Version        string   `json:"Version,omitzero"`
+	Voter          bool     `json:"Voter,omitzero"`
 }
 
 // AutopilotState defines model for AutopilotState.
@@ -562,8 +563,17 @@ type AutopilotState struct {
 	Healthy                    bool                       `json:"Healthy"`
 	Leader                     string                     `json:"Leader"`
 	OptimisticFailureTolerance int                        `json:"OptimisticFailureTolerance"`
+	ReadReplicas               []string                   `json:"ReadReplicas,omitzero"`
+	RedundancyZones            map[string]AutopilotZone   `json:"RedundancyZones,omitzero"`
 	Servers                    map[string]AutopilotServer `json:"Servers"`
 	Voters                     []string                   `json:"Voters"`
+}
+
+// AutopilotZone defines model for AutopilotZone.
+type AutopilotZone struct {
+	FailureTolerance int      `json:"FailureTolerance"`
+	Servers          []string `json:"Servers"`
+	Voters           []string `json:"Voters"`
 }
 
 // BrowseGraph defines model for BrowseGraph.

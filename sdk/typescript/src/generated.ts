@@ -440,6 +440,7 @@ export interface components {
             ReadReplica?: boolean;
             Status?: string;
             NodeType?: string;
+            RedundancyZone?: string;
         };
         AutopilotHealth: {
             Healthy: boolean;
@@ -455,6 +456,15 @@ export interface components {
             };
             Leader: string;
             Voters: string[];
+            ReadReplicas?: string[];
+            RedundancyZones?: {
+                [key: string]: components["schemas"]["AutopilotZone"];
+            };
+        };
+        AutopilotZone: {
+            Servers: string[];
+            Voters: string[];
+            FailureTolerance: number;
         };
         Member: {
             ID: components["schemas"]["NodeId"];

@@ -105,8 +105,10 @@ function connectionOptions(tls: TLSOptions, env: Environment): ConnectionOptions
   const key = pem('key', tls.key ?? env.file('CLIENT_KEY'));
   if (!cert !== !key) throw new TypeError('a client certificate and its key must be set together');
   const name = tls.serverName ?? env.get('TLS_SERVER_NAME');
+  // As for konsulctl, an intermediate in the CA file is a trust anchor. Needs Node.js 20.18.
+  const context = { ca, cert, key, allowPartialTrustChain: true };
   return {
-    secureContext: createSecureContext({ ca, cert, key }),
+    secureContext: createSecureContext(context),
     rejectUnauthorized: tls.verify ?? env.flag('HTTP_SSL_VERIFY') ?? true,
     ...(name && !isIP(name) && { servername: name }),
     ...(name && { checkServerIdentity: (_, peer) => checkServerIdentity(name, peer) }),

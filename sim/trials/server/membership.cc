@@ -151,7 +151,7 @@ void Changing(Episode& e) {
   Rig rig(e, true);
   const Duration trip = e.Pick({0ms, 0ms, 4ms});
   for (Peer& peer : rig.peers) peer.round_trip = trip;
-  rig.options.stabilization = [] { return 1h; };
+  rig.options.voting = [](const raft::Configuration&) { return server::VotingRules{1h}; };
   Roster roster;
   for (uint64_t n = 1, voters = e.Pick({1u, 3u, 3u, 4u, 5u}); n <= voters; ++n) {
     roster.members[n] = MemberOf(n);
@@ -251,7 +251,7 @@ void Changing(Episode& e) {
 void Promoting(Episode& e) {
   Rig rig(e, true);
   const Duration stable = kHeartbeat * e.Pick({0, 4, 16, 16});
-  rig.options.stabilization = [&] { return stable; };
+  rig.options.voting = [&](const raft::Configuration&) { return server::VotingRules{stable}; };
   rig.Start({MembersOf(1, 3)});
   server::Server& server = *rig.server;
   rig.Elect();

@@ -246,7 +246,7 @@ void Sending(Episode& e) {
             .chunk_bytes = e.Pick({20u, 80u}),
             .send_bytes_per_second = 1000};
   const bool learner = e.OneIn(2);
-  rig.options.stabilization = [] { return 1h; };
+  rig.options.voting = [](const raft::Configuration&) { return server::VotingRules{1h}; };
   rig.Start({.voters = learner ? MembersOf(1, 2) : MembersOf(1, 3),
              .learners = MembersOf(3, learner ? 3 : 0)});
   Snapshots& store = rig.snapshots;

@@ -27,7 +27,9 @@ export function Brand() {
 }
 
 export function Navigation({ open }: Props) {
-  const { section } = useRoute();
+  // Key search is a view of Key/Value.
+  const route = useRoute();
+  const section = route.section === 'search' ? 'kv' : route.section;
   const agent = useAgent();
   const theme = useStore(themeChoice);
   return (
@@ -36,12 +38,14 @@ export function Navigation({ open }: Props) {
         {Object.entries(GROUPS).map(([group, sections]) => (
           <div key={group}>
             {group && <div class="nav-group">{group}</div>}
-            {sections.map(({ id, label, icon: Icon }) => (
-              <a key={id} href={href([id])} aria-current={id === section ? 'page' : undefined}>
-                <Icon size={16} aria-hidden />
-                {label}
-              </a>
-            ))}
+            {sections
+              .filter(({ id }) => id !== 'search')
+              .map(({ id, label, icon: Icon }) => (
+                <a key={id} href={href([id])} aria-current={id === section ? 'page' : undefined}>
+                  <Icon size={16} aria-hidden />
+                  {label}
+                </a>
+              ))}
           </div>
         ))}
       </nav>

@@ -19,7 +19,9 @@ export function formatDuration(seconds: number): string {
   if (seconds < 1) return `${round(seconds * 1e3)} ms`;
   if (seconds < 60) return `${round(seconds)} s`;
   if (seconds < 3600) return `${round(seconds / 60)} min`;
-  return seconds < 86_400 ? `${round(seconds / 3600)} h` : `${round(seconds / 86_400)} d`;
+  if (seconds < 86_400) return `${round(seconds / 3600)} h`;
+  const days = seconds / 86_400;
+  return days < 730 ? `${round(days)} d` : `${round(days / 365.25)} years`;
 }
 
 /** "5 min ago" or "in 2 h". Both arguments are in milliseconds since the epoch. */

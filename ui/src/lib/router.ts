@@ -99,11 +99,11 @@ export function href(
 }
 
 /** The URL of a key, or of a folder if `key` is empty or ends in a slash. */
-export function kvHref(key: string, query?: Query): string {
+export function kvHref(key: string, query?: Query, ns = currentNs()): string {
   const parts = key.split('/');
   return parts.at(-1) === ''
-    ? href(['kv', ...parts.slice(0, -1)], query, { trailingSlash: true })
-    : href(['kv', ...parts, 'edit'], query);
+    ? href(['kv', ...parts.slice(0, -1)], query, { ns, trailingSlash: true })
+    : href(['kv', ...parts, 'edit'], query, { ns });
 }
 
 const guards = new Set<string>();

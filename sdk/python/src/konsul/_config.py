@@ -108,6 +108,8 @@ def basic_auth() -> dict[str, str]:
 
 def ssl_context(tls: TLS) -> ssl.SSLContext:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    # As for konsulctl, an intermediate in the CA file is a trust anchor.
+    context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
     ca_file, ca_path = tls.ca_file, tls.ca_path
     if not ca_file and not ca_path:
         ca_file, ca_path = variable("CACERT"), variable("CAPATH")

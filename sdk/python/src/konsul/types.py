@@ -415,6 +415,7 @@ class AutopilotServer(TypedDict):
     ReadReplica: NotRequired[bool]
     Status: NotRequired[str]
     NodeType: NotRequired[str]
+    RedundancyZone: NotRequired[str]
 
 
 class AutopilotHealth(TypedDict):
@@ -423,13 +424,10 @@ class AutopilotHealth(TypedDict):
     Servers: list[AutopilotServer]
 
 
-class AutopilotState(TypedDict):
-    Healthy: bool
-    FailureTolerance: int
-    OptimisticFailureTolerance: int
-    Servers: dict[str, AutopilotServer]
-    Leader: str
+class AutopilotZone(TypedDict):
+    Servers: list[str]
     Voters: list[str]
+    FailureTolerance: int
 
 
 class Member(TypedDict):
@@ -1804,6 +1802,17 @@ class Metrics(TypedDict):
     Points: list[Metric]
     Counters: list[Metric]
     Samples: list[Metric]
+
+
+class AutopilotState(TypedDict):
+    Healthy: bool
+    FailureTolerance: int
+    OptimisticFailureTolerance: int
+    Servers: dict[str, AutopilotServer]
+    Leader: str
+    Voters: list[str]
+    ReadReplicas: NotRequired[list[str]]
+    RedundancyZones: NotRequired[dict[str, AutopilotZone]]
 
 
 class ReplicationStatus(TypedDict):

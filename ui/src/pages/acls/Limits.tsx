@@ -72,10 +72,10 @@ export function LimitFields({
 export const trafficItems = ({ Limits, Use, Refused }: Traffic) =>
   [
     [
-      'Requests per second',
+      'Current requests per second',
       <Meter used={Math.round(Use.RequestsPerSecond)} limit={Limits.RequestsPerSecond} />,
     ],
-    ['Watches', <Meter used={Use.Watches} limit={Limits.Watches} />],
+    ['Open watches', <Meter used={Use.Watches} limit={Limits.Watches} />],
     ['Refused requests', formatCount(Refused.Rate + Refused.Watches + Refused.Suspended)],
   ] as const;
 

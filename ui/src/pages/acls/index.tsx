@@ -32,6 +32,11 @@ function Disabled() {
         <Empty icon={ShieldOff} tone="warning" title="ACLs are disabled">
           Anyone who can reach this agent can read and change everything.
         </Empty>
+        <p>
+          These steps deny every client until it has a token. To avoid that outage, follow “Securing
+          a running cluster” in the ACL chapter of the manual, which starts with{' '}
+          <code>default_policy = "allow"</code>.
+        </p>
         <ol class="acl-steps">
           <li>
             Add this to the configuration of every agent, and restart them.

@@ -118,7 +118,7 @@ export default function ApiExplorer() {
     <>
       <PageHeader
         title="API explorer"
-        description={`Read about ${plural(OPERATIONS.length, 'HTTP operation')} and send them to this agent.`}
+        description={`Documents ${plural(OPERATIONS.length, 'HTTP operation')}, which you can send to this agent.`}
         actions={
           <Button icon={Download} onClick={save}>
             Download OpenAPI

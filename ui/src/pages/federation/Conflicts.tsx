@@ -12,6 +12,7 @@ import {
   type Column,
 } from '../../components';
 import {
+  DEFAULT_NS,
   downloadCsv,
   formatBytes,
   fromBase64,
@@ -44,7 +45,16 @@ const COLUMNS: Column<Conflict>[] = [
   {
     header: 'Key',
     width: '24%',
-    cell: ({ Type, Key }) => (Type === 'key' ? <a href={kvHref(Key)}>{Key}</a> : `${Type} ${Key}`),
+    cell: ({ Type, Key, Namespace }) => (
+      <>
+        {Type === 'key' ? (
+          <a href={kvHref(Key, undefined, Namespace ?? DEFAULT_NS)}>{Key}</a>
+        ) : (
+          `${Type} ${Key}`
+        )}
+        {Namespace && <div class="muted small">Namespace {Namespace}</div>}
+      </>
+    ),
   },
   {
     header: 'Kind',
@@ -61,11 +71,11 @@ const COLUMNS: Column<Conflict>[] = [
 ];
 
 const csvRows = (conflicts: Conflict[]) => [
-  ['ID', 'Kind', 'Type', 'Key', 'Time', 'Winner', 'Deleted', 'Value', 'Encoding'],
-  ...conflicts.map(({ ID, Kind, Type, Key, Time, Winner, Deleted, Value }) => {
+  ['ID', 'Kind', 'Type', 'Key', 'Time', 'Winner', 'Deleted', 'Value', 'Encoding', 'Namespace'],
+  ...conflicts.map(({ ID, Kind, Type, Key, Time, Winner, Deleted, Value, Namespace }) => {
     const text = printableText(fromBase64(Value ?? ''));
     const value = text === undefined ? [Value, 'base64'] : [text, 'text'];
-    return [ID, Kind, Type, Key, Time, Winner, String(Deleted), ...value];
+    return [ID, Kind, Type, Key, Time, Winner, String(Deleted), ...value, Namespace ?? DEFAULT_NS];
   }),
 ];
 

@@ -204,7 +204,7 @@ it('loads conflicts again only when their count changes', async () => {
   ]);
   await user.click(screen.getByText('Export page'));
   expect(await files[0]!.blob.text()).toContain(
-    "false,'=1,text\r\n2,conflict,key,k2,,dc2,false,/wAB,base64",
+    "false,'=1,text,default\r\n2,conflict,key,k2,,dc2,false,/wAB,base64",
   );
 });
 

@@ -73,6 +73,8 @@ export interface Conflict {
   Kind: string;
   Type: string;
   Key: string;
+  /** Absent for the default one. */
+  Namespace?: string;
   Value: string | null;
   Deleted: boolean;
   Time: string;

@@ -252,3 +252,15 @@ test('a shared key is deleted without CAS after a confirmation', async () => {
   await screen.findByText(/^Deleted /);
   expect([confirm.mock.calls.length, store.entries.size]).toEqual([1, 0]);
 });
+
+test('shows the owner of a key and the verdict of its schema', async () => {
+  fakeStore({ 'app/a': '{}' });
+  mockApi({
+    '/v1/search/kv': ({ query }) => ({ Items: query.get('q') === '"Name":"app/a"' ? [{}] : [] }),
+    '/v1/schemas': [{ Prefix: 'app/' }],
+    'PUT /v1/schema/check/*': { Valid: false, Violations: [{ Field: '/port', Reason: 'missing' }] },
+  });
+  await open('app/a');
+  await screen.findByText('This key is managed by konsulctl apply.');
+  await screen.findByText('/port: missing');
+});

@@ -24,8 +24,11 @@ import {
   useAction,
   useDebounced,
 } from '../../lib';
+import { ReadOnlyNotice } from '../federation/ReadOnlyNotice';
 import { FLAGS_ERROR, type Draft } from './draft';
 import { describeProblem, detectFormat, FORMAT_NAMES, validate, type Problem } from './format';
+import { OwnerNotice } from './OwnerNotice';
+import { SchemaStatus } from './SchemaStatus';
 import type { Content } from './store';
 import { decode, encode, parseFlags, type Encoding } from './value';
 
@@ -131,6 +134,8 @@ export function ValueForm(props: ValueFormProps) {
   const denied = failure?.error instanceof ApiError && failure.error.forbidden;
   return (
     <Card>
+      <ReadOnlyNotice />
+      <OwnerNotice name={name} />
       <div class="row">
         <Segmented
           label="Encoding"
@@ -184,6 +189,7 @@ export function ValueForm(props: ValueFormProps) {
           {problems?.length === 0 && format !== 'text' && value.text.trim() !== '' && (
             <StatusBadge status="passing">Valid {FORMAT_NAMES[format]}</StatusBadge>
           )}
+          {!(bytes instanceof Error) && <SchemaStatus name={name} bytes={bytes} />}
         </span>
         {value.bom && <Tag>BOM</Tag>}
         {value.crlf && <Tag>CRLF</Tag>}

@@ -83,7 +83,7 @@ export function formatValue(value: number | null | undefined, unit: Unit, short 
   if (unit === 'seconds') return formatDuration(value);
   if (unit === 'bytes') return formatBytes(value);
   if (unit === 'amount' && value > 0 && value < 0.001)
-    return short ? value.toExponential(1) : '< 0.001';
+    return short ? value.toLocaleString('en-US', { maximumSignificantDigits: 2 }) : '< 0.001';
   const maximumFractionDigits =
     value < 1 ? (short && unit === 'amount' ? 4 : 3) : unit === 'amount' ? 2 : value < 100 ? 1 : 0;
   const text =

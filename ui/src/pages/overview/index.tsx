@@ -1,6 +1,7 @@
 import { Boxes, Layers, Server, type LucideIcon } from 'lucide-preact';
 import { PageHeader, Stat } from '../../components';
-import { href, plural, useDc, useLive } from '../../lib';
+import { href, plural, useAgent, useDc, useLive, useToken } from '../../lib';
+import { ReadOnlyNotice } from '../federation/ReadOnlyNotice';
 import { Counts } from '../services/parts';
 import { LeaderStat, Servers, ToleranceStat, useAutopilot, usePeers } from './Cluster';
 import { failing, FailingNodes, FailingServices, type Totals } from './Failing';
@@ -21,8 +22,13 @@ function headline(summary: Summary | undefined, dc: string): string {
 export default function Overview() {
   const summary = useLive<Summary>('/v1/browse/summary');
   const cluster = { leader: useLeader(), peers: usePeers(), autopilot: useAutopilot() };
+  const acls = useAgent().ACLsEnabled;
+  const anonymous = useToken() === '' && acls;
   const count = (label: keyof Summary, icon: LucideIcon, section?: string) => {
     const totals = summary.data?.[label];
+    if (anonymous && totals?.Total === 0) {
+      return <Stat label={label} icon={icon} value="–" detail="Hidden until you log in" />;
+    }
     return (
       <Stat
         label={label}
@@ -36,6 +42,7 @@ export default function Overview() {
   return (
     <>
       <PageHeader title="Overview" description={headline(summary.data, useDc())} />
+      <ReadOnlyNotice />
       <FailingServices totals={summary.data?.Services} />
       <FailingNodes totals={summary.data?.Nodes} />
       <div class="stats">

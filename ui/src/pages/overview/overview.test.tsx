@@ -31,6 +31,7 @@ const HEALTHY = {
     instance({ Node: { Node: 's1', Address: '10.0.0.1' } }, { Port: 8300 }),
   ]),
   '/v1/status/leader': reply(200, '"10.0.0.1:8300"'),
+  '/v1/operator/dr': {},
   '/v1/cluster/peers': {
     Peers: [peer(2, { Lag: 1200, LastContact: '1m30s' }), peer(1, { Leader: true })],
   },

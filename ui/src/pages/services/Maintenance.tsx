@@ -75,7 +75,7 @@ function Dialog(props: Props & { enable: boolean; onClose: () => void }) {
                 Open the agent's UI
               </LinkButton>
             )}
-            <Button onClick={onClose}>Done</Button>
+            <Button onClick={onClose}>Close without changes</Button>
           </div>
         </div>
       </Modal>

@@ -31,8 +31,14 @@ function Latest({ name, index }: { name: string; index?: number }) {
   return (
     <span class="muted">
       {index ? 'Changed' : 'Deleted'}
-      {authorName(change) && ` by ${authorName(change)}`}{' '}
-      {change.Time && <RelativeTime time={change.Time} />}
+      {change.Time && (
+        <>
+          {' '}
+          <RelativeTime time={change.Time} />
+        </>
+      )}
+      {authorName(change) &&
+        ` ${authorName(change) === change.Author.Address ? 'from' : 'by'} ${authorName(change)}`}
     </span>
   );
 }

@@ -94,7 +94,7 @@ test('a refused rollback is previewed again', async () => {
         : { Index, Created: 0, Updated: 2, Deleted: Index - 9 },
   });
   const { click } = open('app/?tab=history');
-  await click('Roll back to index 5');
+  await click('Roll back folder to here, index 5');
   await screen.findByText(/0 restored, 2 reverted, 0 deleted/);
   Index = 10;
   await click('Roll back 2 keys');
@@ -110,7 +110,7 @@ test('a shared prefix is rolled back without CAS only after a confirmation', asy
   });
   vi.spyOn(window, 'confirm').mockReturnValueOnce(false).mockReturnValue(true);
   const { click } = open('app/?tab=history');
-  await click('Roll back to index 5');
+  await click('Roll back folder to here, index 5');
   await click('Roll back 2 keys');
   await screen.findByText(/Nothing was changed/);
   await click('Roll back 2 keys');

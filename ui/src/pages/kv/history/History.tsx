@@ -95,10 +95,14 @@ function columnsFor(
             <Button
               small
               icon={Undo2}
-              label={`Roll back to index ${Index}`}
+              label={
+                scope.key === undefined
+                  ? `Roll back folder to here, index ${Index}`
+                  : `Roll back to index ${Index}`
+              }
               onClick={() => onRollback({ scope, point: String(Index) })}
             >
-              Roll back
+              {scope.key === undefined ? 'Roll back folder to here' : 'Roll back'}
             </Button>
           )
         )}

@@ -1,0 +1,218 @@
+#include "cmd/konsulctl/examples.h"
+
+#include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
+
+namespace konsul::ctl {
+namespace {
+
+// A test parses each line with its command's flags. Words in capitals stand for IDs and secrets.
+constexpr absl::string_view kExamples = R"(
+kv get app/port
+kv put app/port 8080
+kv delete -recurse app/
+kv list app/
+kv search postgres app/
+kv export app/
+kv import @app.json
+kv history app/port
+kv diff -from=1h app/port
+kv rollback -at=1h -recurse -dry-run app/
+kv history-rule list
+kv history-rule set -max-versions=20 app/
+kv history-rule delete -yes app/
+kv schema set app/ @schema.json
+kv schema get app/
+kv schema list
+kv schema delete app/
+kv schema check app/db @db.json
+txn @operations.json
+watch -type=key -key=app/port ./reload.sh
+template -once -template=nginx.tmpl:nginx.conf
+lock jobs/backup ./backup.sh
+session create -name=worker -ttl=30s
+session renew ID
+session destroy ID
+session info ID
+session node n1
+session list
+event fire -name=deploy v42
+event list -name=deploy
+catalog datacenters
+catalog nodes -service=web
+catalog services -tags
+services register -name=web -port=8080
+services deregister -id=web
+maint -enable -service=web -reason=upgrade
+explain service web
+dependencies -of=web
+connect ca get-config
+connect ca set-config -config-file=ca.json
+connect proxy -sidecar-for=web
+connect envoy -sidecar-for=web
+connect grpc bootstrap -service-id=web -cert-dir=certs
+connect grpc certs -service-id=web -cert-dir=certs
+connect status
+config write web-defaults.hcl
+config read -kind=service-defaults -name=web
+config list -kind=service-defaults
+config delete -kind=service-defaults -name=web
+intention create -allow web db
+intention delete web db
+intention get web db
+intention list
+intention match -destination db
+intention check web db
+intention explain -method=GET -path=/orders web api
+apply -f=config/
+diff -f=config/
+export -f=config/
+members -status=failed
+join 10.0.0.2
+leave
+force-leave -prune n3
+reload
+monitor -log-level=debug
+debug -duration=1m
+keyring -list
+keygen
+rtt n1 n2
+status
+info
+cluster status
+cluster peers
+cluster join 10.0.0.2
+cluster leave n4
+cluster snapshot
+operator raft list-peers -stale
+operator raft transfer-leader
+operator raft remove-peer -address=10.0.0.3:8300
+operator autopilot state
+operator autopilot get-config
+operator autopilot set-config -redundancy-zone-tag=zone
+snapshot save backup.snap
+snapshot restore -dry-run backup.snap
+snapshot inspect backup.snap
+snapshot diff monday.snap tuesday.snap
+backup run -interval=1h -retain=48 /var/backups/konsul
+backup list /var/backups/konsul
+backup get /var/backups/konsul latest.snap
+backup drill /var/backups/konsul
+migrate check -from=10.0.0.2:8500
+migrate copy -from=10.0.0.2:8500 -follow
+migrate services /var/lib/consul
+replication status
+replication verify
+replication accept dr
+replication promote
+replication conflicts
+replication kv list
+replication kv add -mode=mirrored -datacenters=dc1,dc2 global/
+replication kv remove global/
+dr setup -standby=dc2
+dr status
+dr promote -datacenter=dc2
+dr demote
+dr verify
+dr lost
+dr remove
+namespace onboard -admin-token payments
+namespace create -quota-keys=10000 payments
+namespace read payments
+namespace update -quota-rate=500 payments
+namespace write payments.hcl
+namespace delete payments
+namespace list
+namespace suspend payments
+namespace resume payments
+namespace usage payments
+quota show
+quota list
+quota set -rate=100 ACCESSOR
+quota clear ACCESSOR
+quota suspend ACCESSOR
+quota resume ACCESSOR
+usage report -csv
+usage settings -currency=EUR -million-writes=2
+usage budgets
+usage set-budget payments 100
+usage idle -for=168h
+segment list
+segment read dmz
+segment write -cidr=10.1.0.0/16 dmz
+segment delete dmz
+segment check dmz backend
+segment nftables -segment=dmz
+acl bootstrap
+acl set-agent-token agent @agent.token
+acl token create -description=web -policy-name=web
+acl token read -self
+acl token update -accessor-id=ID -append-policy-name=dns
+acl token delete -accessor-id=ID
+acl token list
+acl token clone -accessor-id=ID
+acl policy create -name=web -rules=@web.hcl
+acl policy read -name=web
+acl policy update -name=web -rules=@web.hcl
+acl policy delete -name=web
+acl policy list
+acl role create -name=deployer -policy-name=web
+acl role read -name=deployer
+acl role update -id=ID -policy-name=dns
+acl role delete -name=deployer
+acl role list
+acl auth-method create -name=jobs -type=jwt -config=@jobs.json
+acl auth-method read -name=jobs
+acl auth-method update -name=jobs -max-token-ttl=1h
+acl auth-method delete -name=jobs
+acl auth-method list
+acl binding-rule create -method=jobs -bind-type=role -bind-name=deployer
+acl binding-rule read -id=ID
+acl binding-rule update -id=ID -bind-name=reader
+acl binding-rule delete -id=ID
+acl binding-rule list -method=jobs
+acl assignment create -role-name=deployer -accessor-id=ID -expires-ttl=2h
+acl assignment read -id=ID
+acl assignment extend -id=ID -expires-ttl=4h
+acl assignment delete -id=ID
+acl assignment list -expires-within=24h
+acl user read -id=ID
+acl user delete -id=ID
+acl user list -method=sso
+acl group list -method=sso
+acl sync now -method=sso
+acl sync status -method=sso
+acl effective -role=deployer
+acl templated-policy list
+acl templated-policy read -name=builtin/service
+acl templated-policy preview -name=builtin/service -var=name:web
+acl explain key write app/port
+acl suggest -accessor-id=ID audit.json
+login -method=jobs -bearer-token-file=job.jwt -token-sink-file=job.token
+logout -token-file=job.token
+tls ca create
+tls cert create -server -dc=dc1
+audit verify audit.json
+chaos list
+chaos validate experiment.yaml
+chaos plan -seed=7 leader-kill
+chaos run leader-kill
+chaos schedule -cron=@hourly leader-kill
+chaos report DIR
+chaos recover DIR
+version
+completion bash
+man
+)";
+
+}  // namespace
+
+absl::string_view ExampleOf(absl::string_view words) {
+  for (const absl::string_view line : absl::StrSplit(kExamples, '\n')) {
+    absl::string_view rest = line;
+    if (absl::ConsumePrefix(&rest, words) && (rest.empty() || rest[0] == ' ')) return line;
+  }
+  return "";
+}
+
+}  // namespace konsul::ctl

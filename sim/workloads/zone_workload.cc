@@ -1,0 +1,121 @@
+// Spreads the servers over redundancy zones, and starts the first spare as a read replica. After
+// healing, it cuts off each zone in turn. `zone-voters`: the votes move to healthy servers, are
+// spread over all reachable zones, and never go to the replica.
+#include <algorithm>
+#include <memory>
+#include <set>
+#include <string>
+
+#include "absl/strings/str_cat.h"
+#include "cmd/node/node.h"
+#include "core/record/json_view.h"
+#include "net/http/client.h"
+#include "sim/workloads/episode.h"
+#include "sim/workloads/workload.h"
+
+namespace konsul::workloads {
+namespace {
+
+constexpr char kInvariant[] = "zone-voters";
+constexpr Duration kBound = 15s;
+
+class ZoneWorkload final : public Workload {
+ public:
+  ZoneWorkload(Context& context, uint64_t zones) : context_(context), zones_(zones) {}
+
+  // Called for the servers in order, then for the spares.
+  void Configure(node::Options& options) override {
+    options.autopilot.redundancy_zone_tag = "zone";
+    options.read_replica = configured_ == servers_.size();
+    options.meta["zone"] = absl::StrCat(configured_++ % zones_);
+  }
+
+  void BeginFaults() override {
+    if (configured_ <= servers_.size()) return;
+    context_.provisioner->Deploy(context_.provisioner->Machines()[servers_.size()].name);
+  }
+
+  void Settle() override {
+    if (context_.may_be_ruined()) return;
+    context_.Checks(kInvariant);
+    for (uint64_t lost = 0; lost < zones_; ++lost) {
+      Await(zones_);
+      if (zones_ < server::kVotersToTolerateOne || context_.failed()) return;
+      CutOff(lost);
+      Await(lost);
+      context_.world().network().HealAll();
+    }
+    Await(zones_);
+  }
+
+ private:
+  void CutOff(uint64_t zone) {
+    sim::World& world = context_.world();
+    for (const sim::HostId id : world.host_ids()) {
+      for (size_t i = zone; i < servers_.size(); i += zones_) {
+        if (world.host(id).name() != servers_[i].name) continue;
+        for (const sim::HostId other : world.host_ids()) {
+          if (other != id) world.network().CutBoth(id, other);
+        }
+      }
+    }
+  }
+
+  // Empty if the voters are right. `lost` is a zone, or zones_ for none.
+  std::string Problem(const env::Env& env, uint64_t lost) const {
+    const auto response =
+        http::Client(env, servers_[(lost + 1) % zones_].http)
+            .Do(context_.Request("GET", "/v1/operator/autopilot/state"), env.After(1s));
+    if (!response.ok()) return response.status().ToString();
+    const Json state = ParseJson(response->body);
+    std::set<std::string> zones;
+    size_t reachable = 0, voters = 0, healthy = 0;
+    for (size_t i = 0; i < servers_.size(); ++i) reachable += i % zones_ == lost ? 0 : 1;
+    for (const auto& [id, server] : record::JsonView(state)["Servers"].Members()) {
+      if (server["Status"].Text() != "voter" && server["Status"].Text() != "leader") continue;
+      if (server["ReadReplica"].IsTrue()) return "the read replica votes";
+      ++voters;
+      if (server["RedundancyZone"].Text() == absl::StrCat(lost)) continue;
+      ++healthy;
+      zones.insert(server["RedundancyZone"].Text());
+    }
+    const size_t wanted = std::min(servers_.size(), std::max(zones_, server::kVotersToTolerateOne));
+    const bool right = voters <= wanted && healthy == std::min(wanted, reachable) &&
+                       zones.size() == zones_ - (lost < zones_ ? 1 : 0);
+    return right ? "" : absl::StrCat("wrong voters: ", response->body);
+  }
+
+  void Await(uint64_t lost) {
+    if (context_.failed()) return;
+    context_.WhenAllIsWell("the voters of the zones", 2 * kBound, [&](const env::Env& env) {
+      const Instant end = env.After(kBound);
+      for (std::string problem; !(problem = Problem(env, lost)).empty();) {
+        if (env.clock.Now() < end && env.Sleep(200ms).ok()) continue;
+        context_.findings.Report(
+            kInvariant,
+            lost < zones_ ? absl::StrCat("without zone ", lost, ": ", problem) : problem);
+        break;
+      }
+      return absl::OkStatus();
+    });
+  }
+
+  Context& context_;
+  const std::vector<Site::Node>& servers_ = context_.sites[0].servers;
+  const uint64_t zones_;
+  size_t configured_ = 0;
+};
+
+}  // namespace
+
+WorkloadType Zones() {
+  return {.settings = {{"redundancyZones"}},
+          .invariants = {{kInvariant, true}},
+          .make = [](Context& context) -> std::unique_ptr<Workload> {
+            const uint64_t zones = std::min<uint64_t>(context.experiment.Get("redundancyZones"),
+                                                      context.sites[0].servers.size());
+            return zones == 0 ? nullptr : std::make_unique<ZoneWorkload>(context, zones);
+          }};
+}
+
+}  // namespace konsul::workloads

@@ -1,0 +1,181 @@
+"""Runs the commands of the guides and runbooks as printed, in a network namespace of their own.
+
+A command that fails is repeated for a while, as a person does who waits for a server. `# exit code N` after
+a command says that it has to end with that. A page that does not set something up for good runs twice.
+"""
+
+import dataclasses
+import os
+import pathlib
+import re
+import shlex
+import subprocess
+import tempfile
+import unittest
+
+import clients  # noqa: F401  (it extends the path)
+from harness import BIN
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+PROGRAM = re.compile(r"(konsul|konsulctl|konsul-sim|curl|dig|jq|export|unset|kill|sleep|make|ninja|cat|echo) ")
+PRELUDE = """
+set -o pipefail
+ip link set lo up
+try() {
+  local end=$((SECONDS + 60))
+  until eval "$2" >out 2>&1; [ $? = "$1" ]; do
+    [ $SECONDS -lt $end ] || { echo "FAILED: $2"; cat out; exit 1; }
+    sleep 0.3
+  done
+  cat out
+}
+curl() { command curl --fail-with-body "$@"; }
+dig() { command dig "$@" | grep .; }
+"""
+DEV = "konsul agent -dev 2>agent.log & try 0 'konsulctl kv put up 1'"
+RUN = f"{ROOT}/cmd/dev-cluster.sh {BIN} >cluster.log & try 0 'grep Ctrl-C cluster.log'"
+SERVER = ("server() { konsul agent -server -bootstrap-expect=1 -raft-multiplier=5 -datacenter=dc$1 -node=s$1 "
+          "-bind=127.0.0.$1 -client=127.0.0.$1 -data-dir=s$1 -pid-file=s$1.pid -retry-join-wan=127.0.0.1 "
+          '"${@:2}" 2>>s$1.log & }\n')
+
+
+def commands(text):
+    """Of `sh` blocks, of indented blocks, and after `$ ` in other blocks."""
+    found, fence = [], None
+    for line in text.replace("\\\n", " ").splitlines():
+        bare = line.strip()
+        if bare.startswith("```"):
+            fence = bare[3:] if fence is None else None
+        elif fence == "sh" and found and found[-1].partition(" # ")[0].count("'") % 2:
+            found[-1] += "\n" + line
+        elif fence == "sh" or (fence is None and line.startswith("    ") and PROGRAM.match(bare)):
+            found.append(bare)
+        elif fence is not None and bare.startswith("$ "):
+            found.append(bare[2:])
+    return found
+
+
+def script_of(command):
+    if re.search(r"&$|^export |^unset |^\w+\(\)", command):
+        return command
+    code = re.search(r"# exit code (\d+)", command)
+    return f"try {code[1] if code else 0} {shlex.quote(command)}"
+
+
+@dataclasses.dataclass
+class Page:
+    given: str = ""  # what the page assumes
+    steps: dict = dataclasses.field(default_factory=dict)  # {part of a command: script in its place}
+    omitted: str = "$^"  # commands with placeholders, or for other machines
+    files: dict = dataclasses.field(default_factory=dict)  # {name: the block that the reader saves}
+    runs: int = 2
+
+
+def in_background(command):
+    return command + " & sleep 1; kill -0 $!"
+
+
+SECURE = "\n".join(map(script_of, commands(
+    (ROOT / "docs/guides/secure-cluster.md").read_text().partition("## Give an application")[0])))
+AS_PRINTED = {"SECRET_ID": "export CONSUL_HTTP_TOKEN=$(grep -ioP 'secret\\S*:?\\s+\\K[0-9a-f-]{36}' out)"}
+PAGES = {
+    "guides/quick-start": Page(RUN, omitted="^ninja|--seeds", steps={
+        "curl -N": "command curl -sN -m 1 'http://127.0.0.1:8500/v1/stream?prefix=config/' >out; grep data: out",
+        "kill $(cat run/web": "try 0 'kill $(cat run/web/pid)'",
+        "explain service": "konsulctl explain service web; [ $? -le 1 ]"}),
+    "guides/kv-history": Page(DEV),
+    "guides/schemas": Page(DEV),
+    "guides/graphql": Page(RUN),
+    "guides/services": Page(DEV + "; konsulctl namespace create team"),
+    "guides/dns": Page(DEV, omitted=r" \.\.\. "),
+    "guides/segments": Page(DEV + "; konsulctl catalog nodes", omitted=r"\.\.\.|sudo", steps={
+        "segment check": "try 1 'konsulctl segment check db web'"}),
+    "guides/leader-election": Page(DEV, omitted="index=42", steps={
+        "?acquire=": "curl -X PUT -d 'worker 1' \"127.0.0.1:8500/v1/kv/service/demo/leader?acquire=$(grep -oP "
+                     "'[0-9a-f-]{36}' out)\""}),
+    "guides/templates": Page(DEV + "; konsulctl kv put web/motto fine; echo '{{ key \"web/motto\" }}' "
+                             ">backends.tmpl", omitted="/etc/"),
+    "guides/secure-cluster": Page(),
+    "guides/teams": Page(SECURE, AS_PRINTED),
+    "guides/gitops": Page(DEV, files={"platform/web.yaml": "# platform/web",
+                                      "platform/overlays/prod/web.yaml": "# platform/overlays"},
+                          omitted="git.example|owners/status", runs=1,
+                          steps={"export -f": "mkdir new; cd new; konsulctl kv put a 1; @"}),
+    "guides/mesh": Page("python3 -m http.server -b 127.0.0.1 8080 2>app.log &", omitted="^make|envoy|canary",
+                        files={"services.hcl": "services {"}, runs=1, steps={
+                            "agent -dev": "konsul agent -dev -config-file services.hcl 2>agent.log &"
+                                          " try 0 'konsulctl catalog services | grep web-sidecar'",
+                            "-for api": in_background("konsulctl connect proxy -sidecar-for api"),
+                            "-for web": in_background("konsulctl connect proxy -sidecar-for web")}),
+    "guides/federation": Page(omitted="replication (promote|accept)", runs=1, steps={
+        "members -wan": "try 0 'konsulctl members -wan | grep s2.dc2'"}),
+    "guides/chaos": Page(files={"pause.yaml": "apiVersion: konsul.io", "network-delay.yaml": "apiVersion: chaos"},
+                         omitted="^make|chaos (run (?!lite)|schedule)|-listen", runs=1),
+    "operations/tls": Page(runs=1),
+    "operations/acls": Page(
+        "konsul agent -server -bootstrap-expect=1 -data-dir=data -hcl='acl { enabled = true }' 2>agent.log &",
+        files={"discovery.hcl": 'namespace_prefix "" {'}, omitted="web.token|6b6f6e73", runs=1, steps={
+            "acl bootstrap": "if [ -e data/acl-bootstrap-reset -o -z \"$root\" ]; then @; "
+                             "root=$(grep -oP 'SecretID:\\s+\\K.*' out); export CONSUL_HTTP_TOKEN=$root; "
+                             "else try 1 'konsulctl acl bootstrap'; fi",
+            "echo 563": "grep -oP 'reset index: \\K\\d+' out >data/acl-bootstrap-reset",
+            "-name=discovery -rules": "export CONSUL_HTTP_TOKEN=$root; @", **AS_PRINTED}),
+    "operations/disaster-recovery": Page(
+        SERVER + "server 1; server 2", omitted="-witness|dr remove|-force -datacenter=dc1|accept", runs=1, steps={
+            # Switch back, then lose a team's write with the primary.
+            "promote -force -datacenter=dc2": """
+                try 0 'konsulctl dr promote -datacenter=dc1'
+                try 0 'konsulctl namespace create team'; try 0 'konsulctl kv put db default'
+                try 0 'konsulctl kv get -datacenter=dc2 db'
+                kill -9 $(cat s2.pid); try 0 'konsulctl kv put -namespace=team db team'
+                kill -9 $(cat s1.pid); sleep 1; server 2; export KONSUL_HTTP_ADDR=127.0.0.2:8500
+                @; server 1""",
+            "lost.json": "try 0 'konsulctl dr lost -datacenter=dc1 | grep team'; @",
+            "-clear": "@; [ $(konsulctl kv get db)$(konsulctl kv get -namespace=team db) = defaultteam ]",
+            "-standby=dc1": "", "lost -datacenter=dc2": "@"}),
+}
+# Pages whose commands need other programs or machines, and the tests that have them.
+ELSEWHERE = {
+    "operations/cluster": "cluster/test_operations_page.py",
+    "operations/backup": "cluster/test_operations_page.py",
+    "operations/upgrade": "cluster/test_operations_page.py",
+    "operations/install": "packages/test_packages.py",
+    "guides/agents": "cluster/test_agents.py",
+    "guides/from-consul": "conformance/test_move.py",
+    "guides/kubernetes": "operator",
+    "guides/single-sign-on": "clients/test_keycloak.py",
+}
+
+
+class Guides(unittest.TestCase):
+    def test_no_page_is_left_out(self):
+        pages = {f"{path.parent.name}/{path.stem}" for folder in ("guides", "operations")
+                 for path in (ROOT / "docs" / folder).glob("*.md") if commands(path.read_text())}
+        self.assertEqual(pages, {*PAGES, *ELSEWHERE})
+        self.assertTrue(all((ROOT / "tests" / test).exists() for test in ELSEWHERE.values()))
+
+    def follow(self, name, page):
+        text, lines = (ROOT / "docs" / f"{name}.md").read_text(), []
+        for command in commands(text):
+            step = next((step for part, step in page.steps.items() if part in command), "@")
+            if step and not re.search(page.omitted, command):
+                lines.append("{ " + re.sub(r"@(?=;|$)", lambda _, c=command: script_of(c), step)
+                             + f"\n}} || {{ echo FAILED: {shlex.quote(command)}; exit 1; }}")
+        self.assertTrue(lines)
+        home = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        for file, start in page.files.items():
+            (home / file).parent.mkdir(parents=True, exist_ok=True)
+            (home / file).write_text(re.search(rf"^```.*\n({re.escape(start)}(?s:.*?))^```", text, re.M)[1])
+        done = subprocess.run(
+            ["unshare", "-rnpf", "--kill-child", "--mount-proc", "bash", "-c",
+             "\n".join([PRELUDE, page.given, *lines * page.runs])],
+            cwd=home, env={**os.environ, "PATH": f"{BIN}:{os.environ['PATH']}"}, stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=400, check=False)
+        self.assertEqual(done.returncode, 0, done.stdout[-2500:])
+
+
+for _name, _page in PAGES.items():
+    setattr(Guides, "test_" + re.sub(r"\W", "_", _name), lambda self, n=_name, p=_page: self.follow(n, p))
+
+if __name__ == "__main__":
+    unittest.main()
