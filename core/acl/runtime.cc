@@ -20,11 +20,11 @@ Runtime::Runtime(api::Node& node, Options options_in, std::unique_ptr<Resolver> 
 }
 
 void Runtime::Start(fiber::Group& fibers) {
-  if (!node_.options.server) return;
-  if (options.signs_agents) fibers.Spawn("agent-ca", [this] { FollowAuthority(node_); });
+  const bool server = node_.options.server;
+  if (server && options.signs_agents) fibers.Spawn("agent-ca", [this] { FollowAuthority(node_); });
   if (resolver == nullptr) return;
   fibers.Spawn("acl-resolver", [this] { resolver->Run(); });
-  fibers.Spawn("acl-maintenance", [this] { Maintain(node_); });
+  if (server) fibers.Spawn("acl-maintenance", [this] { Maintain(node_); });
 }
 
 absl::Status Runtime::Reload(const api::RuntimeSettings& settings) {
