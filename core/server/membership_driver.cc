@@ -117,6 +117,7 @@ absl::Status MembershipDriver::Prune(const Pruning& pruning, Instant deadline) {
         for (const NodeId id : pruning.muted) {
           const raft::Member member = *target.Find(id);
           Erase(target.voters, id);
+          rounds_.erase(id);
           if (!mutation::On(Mutation::kAbsenceIsRemoval)) Insert(target.learners, member);
           env_.logger.Warn("membership", "demoting failed server to non-voter",
                            {{"server", ToHex(id.value)}, {"name", member.name}});
