@@ -8,6 +8,9 @@
 
 namespace konsul::cluster {
 
+// Shorter than the silence after which a leader demotes a voter (core/server/membership_driver.cc).
+constexpr Duration kLastResponses = 500ms;
+
 // The others stay down meanwhile: a cluster that needs all of its servers to find a leader again is
 // not one that survives the loss of some. Where there are agents, they live, and reach everybody
 // but the core: no agent may stay with them.
@@ -19,10 +22,12 @@ bool Run::HealCore() {
   // A server that alone knows of a later configuration might be needed to finish it.
   const raft::Configuration& members = oracles_[0].servers.configurations.committed();
   const Index known = oracles_[0].servers.configurations.committed_index();
-  for (const auto& server : cluster_.servers(0)) {
-    if (server->observer().configuration_index() > known) return false;
-  }
-  if (members.empty() || members.joint()) return false;
+  const auto changing = [&] {
+    return std::ranges::any_of(cluster_.servers(0), [&](const auto& server) {
+      return server->observer().configuration_index() > known;
+    });
+  };
+  if (changing() || members.empty() || members.joint()) return false;
   env::Random random = world_.Fork("core");
   std::vector<NodeId> core;
   for (const raft::Member& voter : members.voters) {
@@ -51,10 +56,14 @@ bool Run::HealCore() {
       world_.network().CutBoth(server->host().id(), cluster_.HostOf(other).id());
     }
   }
-  ++probes_["healed-a-core"];
   context_.Phase("a majority is healed");
-  const bool works = AwaitWorking(absl::StrCat("after ", ToSeconds(experiment_.liveness.within),
-                                               " s with a healed majority only "));
+  // The last responses of the others can still start a change that needs them.
+  world_.RunFor(kLastResponses);
+  const bool judged = !changing();
+  if (judged) ++probes_["healed-a-core"];
+  const bool works =
+      judged && AwaitWorking(absl::StrCat("after ", ToSeconds(experiment_.liveness.within),
+                                          " s with a healed majority only "));
   apart_.clear();
   if (experiment_.datacenters[0].agents > 0) world_.network().HealAll();
   for (const auto& server : cluster_.servers(0)) server->Start();
