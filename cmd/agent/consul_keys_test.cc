@@ -135,13 +135,13 @@ TEST(ConsulKeys, EachIsUsedOrSaidToHaveNoEffect) {
   }
 }
 
-// The rows behind "Not there yet", second column.
+// The rows behind "For the features below", second column.
 std::vector<std::string> KeysOfTheGuide() {
   std::ifstream guide(KONSUL_SOURCE_DIR "/docs/reference/compatibility.md");
   std::vector<std::string> patterns;
   bool is_behind = false;
   for (std::string line; std::getline(guide, line);) {
-    is_behind = is_behind || absl::StartsWith(line, "Not there yet");
+    is_behind = is_behind || absl::StartsWith(line, "For the features below");
     const std::vector<std::string> cells = absl::StrSplit(line, '|');
     if (!is_behind || cells.size() != 5) continue;
     const std::vector<std::string> parts = absl::StrSplit(cells[2], '`');

@@ -29,9 +29,10 @@ std::vector<flags::Flag> FlagsOf(const Command& command) {
   if (MayConfirm(command.words)) {
     all.push_back({"yes", flags::Kind::kBool, "", "Do not ask for confirmation on a terminal."});
   }
-  // Consul's commands all take it. Without a help text it is not listed.
-  if (std::ranges::count(all, "stale", &flags::Flag::name) == 0)
-    all.push_back({"stale", flags::Kind::kBool});
+  // Consul's commands all take it.
+  if (std::ranges::count(all, "stale", &flags::Flag::name) == 0) {
+    all.push_back({"stale", flags::Kind::kBool, "", "Allow any server to respond to reads."});
+  }
   for (flags::Flag& flag : GlobalFlags()) all.push_back(std::move(flag));
   return all;
 }

@@ -17,7 +17,8 @@ import clients  # noqa: F401  (it extends the path)
 from harness import BIN
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-PROGRAM = re.compile(r"(konsul|konsulctl|konsul-sim|curl|dig|jq|export|unset|kill|sleep|make|ninja|cat|echo) ")
+PROGRAM = re.compile(
+    r"(konsul|konsulctl|konsul-sim|curl|dig|jq|export|unset|kill|sleep|make|ninja|cat|echo) ")
 PRELUDE = """
 set -o pipefail
 ip link set lo up
@@ -80,7 +81,8 @@ SECURE = "\n".join(map(script_of, commands(
 AS_PRINTED = {"SECRET_ID": "export CONSUL_HTTP_TOKEN=$(grep -ioP 'secret\\S*:?\\s+\\K[0-9a-f-]{36}' out)"}
 PAGES = {
     "guides/quick-start": Page(RUN, omitted="^ninja|--seeds", steps={
-        "curl -N": "command curl -sN -m 1 'http://127.0.0.1:8500/v1/stream?prefix=config/' >out; grep data: out",
+        "curl -N": "command curl -sN -m 1 'http://127.0.0.1:8500/v1/stream?prefix=config/' >out; "
+                   "grep data: out",
         "kill $(cat run/web": "try 0 'kill $(cat run/web/pid)'",
         "explain service": "konsulctl explain service web; [ $? -le 1 ]"}),
     "guides/kv-history": Page(DEV),
@@ -91,8 +93,8 @@ PAGES = {
     "guides/segments": Page(DEV + "; konsulctl catalog nodes", omitted=r"\.\.\.|sudo", steps={
         "segment check": "try 1 'konsulctl segment check db web'"}),
     "guides/leader-election": Page(DEV, omitted="index=42", steps={
-        "?acquire=": "curl -X PUT -d 'worker 1' \"127.0.0.1:8500/v1/kv/service/demo/leader?acquire=$(grep -oP "
-                     "'[0-9a-f-]{36}' out)\""}),
+        "?acquire=": "curl -X PUT -d 'worker 1' \"127.0.0.1:8500/v1/kv/service/demo/leader?acquire="
+                     "$(grep -oP '[0-9a-f-]{36}' out)\""}),
     "guides/templates": Page(DEV + "; konsulctl kv put web/motto fine; echo '{{ key \"web/motto\" }}' "
                              ">backends.tmpl", omitted="/etc/"),
     "guides/secure-cluster": Page(),
@@ -109,7 +111,8 @@ PAGES = {
                             "-for web": in_background("konsulctl connect proxy -sidecar-for web")}),
     "guides/federation": Page(omitted="replication (promote|accept)", runs=1, steps={
         "members -wan": "try 0 'konsulctl members -wan | grep s2.dc2'"}),
-    "guides/chaos": Page(files={"pause.yaml": "apiVersion: konsul.io", "network-delay.yaml": "apiVersion: chaos"},
+    "guides/chaos": Page(files={"pause.yaml": "apiVersion: konsul.io",
+                                "network-delay.yaml": "apiVersion: chaos"},
                          omitted="^make|chaos (run (?!lite)|schedule)|-listen", runs=1),
     "operations/tls": Page(runs=1),
     "operations/acls": Page(
@@ -121,7 +124,8 @@ PAGES = {
             "echo 563": "grep -oP 'reset index: \\K\\d+' out >data/acl-bootstrap-reset",
             "-name=discovery -rules": "export CONSUL_HTTP_TOKEN=$root; @", **AS_PRINTED}),
     "operations/disaster-recovery": Page(
-        SERVER + "server 1; server 2", omitted="-witness|dr remove|-force -datacenter=dc1|accept", runs=1, steps={
+        SERVER + "server 1; server 2", omitted="-witness|dr remove|-force -datacenter=dc1|accept",
+        runs=1, steps={
             # Switch back, then lose a team's write with the primary.
             "promote -force -datacenter=dc2": """
                 try 0 'konsulctl dr promote -datacenter=dc1'

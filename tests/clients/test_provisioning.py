@@ -105,12 +105,14 @@ class Provisioning(AclTest):
         self.root.put("/v1/kv/motto", "fine")
         with log.open("w") as out:
             nomad = subprocess.Popen(
-                ["nomad", "agent", "-dev", "-config", self.file("nomad.hcl", NOMAD.replace("HOST", self.node.host))],
+                ["nomad", "agent", "-dev", "-config",
+                 self.file("nomad.hcl", NOMAD.replace("HOST", self.node.host))],
                 env=self.env, stdout=out, stderr=out)
         self.addCleanup(nomad.wait)
         self.addCleanup(nomad.terminate)
         wait_until("Nomad to register", lambda: "node registration complete" in log.read_text())
-        self.tool("nomad", "setup", "consul", "-y", f"-jwks-url={self.env['NOMAD_ADDR']}/.well-known/jwks.json")
+        self.tool("nomad", "setup", "consul", "-y",
+                  f"-jwks-url={self.env['NOMAD_ADDR']}/.well-known/jwks.json")
         self.tool("nomad", "job", "run", "-detach", self.file("job.hcl", JOB.replace("HOME", self.directory)))
         wait_until("the task", lambda: motto.exists() and motto.read_text() == "fine")
         wait_until("the service", lambda: self.root.get("/v1/catalog/service/shop"))
@@ -122,7 +124,8 @@ class Provisioning(AclTest):
     def test_terraform(self):
         plugins = pathlib.Path(shutil.which("tofu")).resolve().parents[1] / "plugins"
         self.file("main.tf.json", json.dumps({
-            "terraform": {"required_providers": {"consul": {"source": "registry.terraform.io/hashicorp/consul"}}},
+            "terraform": {"required_providers": {
+                "consul": {"source": "registry.terraform.io/hashicorp/consul"}}},
             "resource": {kind: {"it": fields} for kind, fields in RESOURCES.items()}}))
         self.tool("tofu", "init", "-no-color", f"-plugin-dir={plugins}")
         self.tool("tofu", "apply", "-no-color", "-auto-approve")
@@ -133,7 +136,8 @@ class Provisioning(AclTest):
     @unittest.skipUnless(shutil.which("ansible-python"), "ansible-python is not on PATH")
     def test_ansible(self):
         def play(tasks, code=0):
-            playbook = self.file("play.yaml", json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": [
+            play = {"hosts": "localhost", "gather_facts": False}
+            playbook = self.file("play.yaml", json.dumps([{**play, "tasks": [
                 {f"community.general.{name}": {"host": self.node.host, "token": ROOT, **fields}}
                 for name, fields in tasks.items()]}]))
             return self.tool("ansible-python", "-m", "ansible", "playbook", playbook, code=code)

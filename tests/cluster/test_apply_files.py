@@ -145,13 +145,15 @@ class Spellings(ApplyTest):
     def test_moved_resources_are_not_pruned(self):
         self.write(keys("one", one="1"), keys("two", two="2"))
         self.apply()
-        one, two = (json.loads(keys(name, **{name: value})[4:]) for name, value in (("one", "1"), ("two", "2")))
+        one, two = (json.loads(keys(name, **{name: value})[4:])
+                    for name, value in (("one", "1"), ("two", "2")))
         self.write(json.dumps({"apiVersion": "v1", "kind": "List", "items": [one]}))
         self.write(json.dumps(two), name="two.json")
         self.write('{"a": 1}', name="value.json")
         self.apply()
         self.assertEqual(self.data(), {"one": b"1", "two": b"2"})
-        self.write(json.dumps({"apiVersion": "template.openshift.io/v1", "kind": "Template", "objects": [one]}))
+        self.write(json.dumps({"apiVersion": "template.openshift.io/v1", "kind": "Template",
+                               "objects": [one]}))
         self.assert_refused("contains a Konsul resource")
 
     def test_core_schema_scalars(self):

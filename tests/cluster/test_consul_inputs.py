@@ -39,7 +39,9 @@ def pack(value):
 def consul_snapshot(*records):
     state = b"\x81\xa9LastIndex\x09" + b"".join(bytes([kind]) + pack(record) for kind, record in records)
     files = {"meta.json": json.dumps({"Version": 1, "ID": "2-9-1", "Index": 9, "Term": 2,
-                                      "Size": len(state)}).encode(), "state.bin": state}
+                                      "Size": len(state), "Configuration": {"Servers": []},
+                                      "ConfigurationIndex": 1}).encode(),
+             "state.bin": state}
     files["SHA256SUMS"] = "".join(f"{sha256(v).hexdigest()}  {k}\n" for k, v in files.items()).encode()
     out = io.BytesIO()
     with tarfile.open(fileobj=out, mode="w:gz", format=tarfile.USTAR_FORMAT) as archive:
@@ -71,7 +73,8 @@ class Acls(AclTest):
         self.assertEqual(self.root.status("GET", f"/v1/acl/token/{accessor}"), 403)
 
         self.root.put("/v1/catalog/register", {"Node": "hidden", "Address": "192.0.2.7"})
-        replies = [user.request("GET", f"/v1/catalog/nodes?filter=Address+==+%22192.0.2.{n}%22") for n in "78"]
+        replies = [user.request("GET", f"/v1/catalog/nodes?filter=Address+==+%22192.0.2.{n}%22")
+                   for n in "78"]
         self.assertEqual(*(each.headers["X-Consul-Results-Filtered-By-ACLs"] for each in replies))
 
     def test_async_cache_answers_without_servers(self):
@@ -100,13 +103,15 @@ class Requests(AclTest):
                 "Node": "n", "Address": "a", "Check": {"CheckID": "c", "Definition": members}})
         self.assertEqual([define(Interval="10"), define(TCP=1), define(Header={"a": "b"}),
                           define(TLSSkipVerify="true"), define(tcp="a:1", interval=10**9)], [400] * 4 + [200])
-        self.assertEqual(self.user.get("/v1/health/node/n")[0]["Definition"], {"TCP": "a:1", "Interval": "1s"})
+        self.assertEqual(self.user.get("/v1/health/node/n")[0]["Definition"],
+                         {"TCP": "a:1", "Interval": "1s"})
 
     def test_mesh_spellings(self):
         for entry in (
                 {"Kind": "service-defaults", "Name": "feed", "Protocol": "http"},
                 {"Kind": "service-resolver", "Name": "feed", "RequestTimeout": "-1s"},
-                {"Kind": "service-router", "Name": "feed", "Routes": [{"Destination": {"IdleTimeout": "-1s"}}]},
+                {"Kind": "service-router", "Name": "feed",
+                 "Routes": [{"Destination": {"IdleTimeout": "-1s"}}]},
                 {"Kind": "ingress-gateway", "Name": "edge", "Listeners": [{"Port": 1, "Services": [
                     {"Name": "db", "Hosts": None, "RequestHeaders": {}, "ResponseHeaders": {}}]}]}):
             self.assertIs(self.user.put("/v1/config", entry), True)
@@ -162,10 +167,12 @@ class Requests(AclTest):
                         "intention delete a b", "reload"):
             json.loads(self.succeeds(self.user, *command.split(), "-format=json"))
         self.assertIn("is empty", self.user.ctl("kv", "get", "-token-file=/dev/null", "a").stderr)
-        self.assertRegex(self.user.ctl("kv", "get", "-datacenter=x", "a").stderr, r"^Error! No path.*HTTP 500")
+        self.assertRegex(self.user.ctl("kv", "get", "-datacenter=x", "a").stderr,
+                         r"^Error! No path.*HTTP 500")
 
     def test_only_typed_commands_are_confirmed(self):
-        command = [f"{BIN}/konsulctl", "kv", "delete", "-recurse", f"-http-addr={self.node.http_address()}", "a"]
+        command = [f"{BIN}/konsulctl", "kv", "delete", "-recurse",
+                   f"-http-addr={self.node.http_address()}", "a"]
         for words, answer, kept in ((command, b"\n", True), (command, b"y\n", False),
                                     ([*command, "-yes"], b"", False),
                                     (["sh", "-c", '"$@"; true', "script", *command], b"", False)):
@@ -204,7 +211,8 @@ class Files(SecuredTest):
         (nested / "all.pem").write_text("".join(map(read, (
             twin.file, twin.intermediate.cert, authority.file))).replace("\n", "\n\n"))
         key = authority.home / "mislabelled.key"
-        key.write_text(run("openssl", "rsa", "-traditional", "-in", pair.key).replace("RSA PRIVATE", "PRIVATE"))
+        traditional = run("openssl", "rsa", "-traditional", "-in", pair.key)
+        key.write_text(traditional.replace("RSA PRIVATE", "PRIVATE"))
         self.both_ends({"ca_path": str(nested.parent), "cert_file": pair.cert, "key_file": str(key)})
 
     def test_auto_encrypt_names(self):
@@ -214,7 +222,8 @@ class Files(SecuredTest):
         def agent(*names):
             return {"ca_file": authority.file, "verify_outgoing": True,
                     "auto_encrypt": {"tls": True, "dns_san": names}}
-        self.joins(files, agent("*.apps.example.test", "server.example.test"), auto_encrypt={"allow_tls": True})
+        self.joins(files, agent("*.apps.example.test", "server.example.test"),
+                   auto_encrypt={"allow_tls": True})
         cluster = self.tls_cluster(authority, 1, auto_encrypt={"allow_tls": True})
         for name in ("*.dc1.consul", "Server.dc2.consul."):
             refused = configure(self.agent(cluster, start=False), **agent(name)).start()

@@ -20,7 +20,8 @@ RULES = (
     'key a { policy = "%s", }', 'key "a" { policy = <<E\n%s\nE\n}',
     '/* c */ key "a" { policy = "%s" } // d',
     'key "\\u0061" {\r\n policy = "%s"\r\n}', 'key "a" { Policy = "%s" }', 'KEY "a" { policy = "%s" }',
-    'key "a" { policy = "read" }\nkey "a" { policy = "%s" }', 'key_prefix "" { policy = "%s" }\noperator = ""',
+    'key "a" { policy = "read" }\nkey "a" { policy = "%s" }',
+    'key_prefix "" { policy = "%s" }\noperator = ""',
     '{"key": {"a": {"policy": "%s"}}}', '{"key": [{"a": [{"policy": "%s"}]}]}',
     '{"key": {"a": {"policy": "%s"}}, "node": {}}', '{"key": {"a": {"policy": "%s"}}, "operator": null}',
 )
