@@ -372,7 +372,7 @@ raft::Configuration MembershipDriver::WithVoters(raft::Configuration target,
       }
     } else if (taken.contains(member.address)) {
       probe::Reached(Probe::kMemberReplaced);
-    } else {
+    } else if (!before.IsVoter(member.id) || !mutation::On(Mutation::kAbsenceIsRemoval)) {
       target.learners.push_back(member);
       if (before.IsVoter(member.id)) log("demoting a failed or redundant server to non-voter");
     }
