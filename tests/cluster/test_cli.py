@@ -31,7 +31,7 @@ class Usage(ClusterTest):
             self.assertEqual(len(said.splitlines()), 2)
         self.assertEqual(self.konsul("exec").stderr, "konsulctl: `exec` is not supported\n")
         self.refused(["agent", "-dve"], "unknown flag -dve, did you mean -dev?")
-        self.refused(["agent"], "-data-dir=DIR", "or say -dev")
+        self.refused(["agent"], "-data-dir=DIR", "unless -dev is set")
         self.refused(["agent", "-server", "-bootstrap-expect=1"], "-data-dir=DIR")
         self.refused(["agent", "-dev", "-http-port=http"], "-http-port", "is not a port, or -1 for none")
         path = os.path.join(self.directory, "c.json")
@@ -54,7 +54,7 @@ class Agent(ClusterTest):
         self.assertLessEqual(missing, set(consuls))
         for word in consuls:
             answer = self.konsul(word, "-h")
-            self.assertEqual("is not there yet" in answer.stderr, word in missing, word)
+            self.assertEqual("is not supported" in answer.stderr, word in missing, word)
             self.assertEqual(answer.returncode, 2 if word in missing else 0, answer.stderr)
 
     def test_config_file_and_environment_make_a_server(self):

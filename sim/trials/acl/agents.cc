@@ -153,8 +153,9 @@ void CheckSigning(Bench& bench, ScriptedTls& tls) {
                                                 {std::string(253, 'h'), true},
                                                 {"h", true},
                                                 {std::string(254, 'h'), false},
-                                                {"Server.dc1", false},
-                                                {"*.dc1", false}});
+                                                {"*.dc1", true},
+                                                {"Server.dc1.consul.", false},
+                                                {"*.dc2.consul", false}});
     const size_t addresses = Any(run, {1, 1, 63, 64});
     bench.secret = AnyText(run, {join, join, own});
     const bool joins = acls && bench.secret == join, is_a = absl::EqualsIgnoreCase(name, "a");
@@ -162,7 +163,8 @@ void CheckSigning(Bench& bench, ScriptedTls& tls) {
     if (acls && !joins && !is_a) want = {403};
     if (joins && name.size() > 1)
       want = {500, name == "a b" ? "invalid name" : "a server has this"};
-    if (name.empty() || !valid || addresses == 64) want = {400, "at most 64"};
+    if (!valid) want = {400, "auto_encrypt.dns_san"};
+    if (name.empty() || addresses == 64) want = {400, "at most 64"};
     if (tls.authorities == 0 && want.status == 200 && !joins && OneIn(run, 2)) {
       authority = "peer";
       bench.script.before_command = [&] { bench.Store(acl::Authority{{}, "peer", "peer-key"}); };

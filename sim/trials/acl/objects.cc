@@ -157,7 +157,7 @@ void CheckLimits(Bench& bench) {
       {"PUT token",
        R"({"NodeIdentities":[{"NodeName":"a*b","Datacenter":"a"}]})",
        {500, "invalid name"}},
-      {"PUT token", R"({"AccessorID":"AAAAAAAA-0000-0000-0000-000000000000"})", {200, "aaaaaaaa-"}},
+      {"PUT token", R"({"AccessorID":"AAAAAAAA-0000-0000-0000-000000000000"})", {200, "AAAAAAAA-"}},
       {"PUT token/aaaaaaaa-0000-0000-0000-000000000000/clone", R"({"Description":1})", {400}},
       {"PUT token/none/clone", "", {403, "not found"}},
       {"PUT token", R"({"Policies":[{"ID":"a","Name":"b"}]})", {500, R"(with ID "a")"}},
