@@ -236,7 +236,9 @@ absl::Status Driver::Converse(Link& link) {
     return is_meant ? link.Send(Ack{ping->seq}) : absl::OkStatus();
   }
   if (const auto* request = std::get_if<KeyRequest>(&message)) {
-    return options_.keyring == nullptr ? link.Send(ChangeOwnKeys(*request)) : absl::OkStatus();
+    // A shared keyring is changed only through the pool that owns it.
+    const bool allowed = options_.keyring == nullptr || request->kind == KeyRequest::Kind::kList;
+    return allowed ? link.Send(ChangeOwnKeys(*request)) : absl::OkStatus();
   }
   const size_t most = options_.protocol.members_max;
   KONSUL_ASSIGN_OR_RETURN(const std::vector<uint64_t> theirs,

@@ -182,7 +182,8 @@ class Pool(WanTest):
         self.assertEqual(list(keys("?local-only=true")), [("dc1", False)])
         for step in (f"-install={NEW_KEY}", f"-use={NEW_KEY}", f"-remove={OLD_KEY}"):
             self.succeeds(one, "keyring", step)
-        self.assertEqual(keys(), {("dc1", False): {NEW_KEY: 1}, ("dc2", False): {NEW_KEY: 2}})
+        self.assertEqual(keys(), {("dc1", False): {NEW_KEY: 1}, ("dc1", True): {NEW_KEY: 2},
+                                  ("dc2", False): {NEW_KEY: 2}})
         self.assertTrue(agent.reaches(one))
         outdated = self.datacenter("dc3", encrypt=OLD_KEY)
         self.assert_fails(self.join(outdated, one.node.host), 500)
