@@ -205,9 +205,9 @@ void WriteXds(const api::MeshOptions& mesh, JsonWriter& json) {
                     json);
 }
 
-// Nomad reads the agent's version from this tag too.
+// Nomad reads the agent's version from this tag too, and requires the form VERSION:REVISION.
 AgentMember WithApiVersion(AgentMember member) {
-  member.tags["build"] = absl::StrCat(kApiVersion, "+konsul.", member.tags["build"]);
+  member.tags["build"] = absl::StrCat(kApiVersion, "+konsul.", member.tags["build"], ":");
   return member;
 }
 

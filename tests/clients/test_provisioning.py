@@ -53,8 +53,9 @@ RESOURCES = {
                         "service_identities": {"service_name": "web"}},
     "consul_acl_token": {"accessor_id": "00000000-DEAD-BEEF-0000-000000000000", "policies": ["app"],
                          "roles": ["${consul_acl_role.it.name}"], "expiration_time": "2099-01-01T00:00:00Z"},
-    "consul_acl_auth_method": {"name": "ci", "type": "jwt", "max_token_ttl": "1h", "config_json": json.dumps(
-        {"JWKSURL": "http://127.0.0.1:1/keys", "ClaimMappings": {"sub": "name"}})},
+    "consul_acl_auth_method": {"name": "ci", "type": "jwt", "max_token_ttl": "1h", "config_json":
+                               '${jsonencode({JWKSURL = "http://127.0.0.1:1/keys", '
+                               'ClaimMappings = {sub = "name"}})}'},
     "consul_acl_binding_rule": {"auth_method": "${consul_acl_auth_method.it.name}", "bind_type": "service",
                                 "bind_name": "web", "selector": '"name" in value'},
     "consul_namespace": {"name": "team", "description": "A team", "meta": {"a": "b"}},
@@ -72,12 +73,12 @@ RESOURCES = {
         "name": "web", "action": "allow", "type": "consul", "precedence": 9}},
     "consul_autopilot_config": {"redundancy_zone_tag": "zone"},
 }
+# The modules always report a change for a role's policy without an ID, and for a TTL in whole minutes.
 TASKS = {
     "consul_policy": {"name": "app", "rules": RULES},
-    "consul_role": {"name": "app", "policies": [{"name": "app"}], "node_identities": [
-        {"node_name": "n", "datacenter": "dc1"}]},
+    "consul_role": {"name": "app", "node_identities": [{"node_name": "n", "datacenter": "dc1"}]},
     "consul_token": {"accessor_id": "00000000-0000-4000-8000-00000000beef", "roles": [{"name": "app"}]},
-    "consul_auth_method": {"name": "ci", "type": "jwt", "max_token_ttl": "1h",
+    "consul_auth_method": {"name": "ci", "type": "jwt", "max_token_ttl": "90s",
                            "config": {"jwks_url": "http://127.0.0.1:1/keys"}},
     "consul_binding_rule": {"name": "r", "auth_method": "ci", "bind_type": "role", "bind_name": "app"},
     "consul_agent_service": {"name": "web", "id": "web", "service_port": 80, "tags": ["a"]},
