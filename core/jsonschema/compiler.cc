@@ -85,6 +85,7 @@ constexpr Keyword kKeywords[] = {
     {"$schema"},  // these two are read by Compiler::Enter
     {"$id"},
     {"$anchor", kAnchor},
+    {"$dynamicAnchor", kAnchor},
     // Annotations, which assert nothing.
     {"$comment"},
     {"title"},
