@@ -44,7 +44,9 @@ async function selectTeam() {
 export function acceptToken(secret: string, token: Token, remember: boolean) {
   setToken(secret, remember, token.Namespace);
   toast.success('Logged in.');
-  if (token.User && !token.Namespace) selectTeam().catch(() => {}); // The picker remains.
+  if (token.User && (token.Namespace ?? DEFAULT_NS) === DEFAULT_NS) {
+    selectTeam().catch(() => {}); // The picker remains.
+  }
 }
 
 export function LoginDialog({ onClose }: { onClose: () => void }) {
