@@ -104,8 +104,9 @@ class Builder {
     // Puts that nobody saw explain failed comparisons and nothing else.
     if (!is_delete && !failed_comparisons_) return;
     if (op.outcome == Outcome::kOk) return AddStep(i, op.returned, true);
-    out_.events.push_back(
-        {op.invoked, is_delete ? KeyEvent::kHiddenDelete : KeyEvent::kHiddenPut, 0});
+    const bool creates = op.kind == OpKind::kCas && !op.expected.has_value();
+    const KeyEvent::Kind put = creates ? KeyEvent::kHiddenCreate : KeyEvent::kHiddenPut;
+    out_.events.push_back({op.invoked, is_delete ? KeyEvent::kHiddenDelete : put, 0});
   }
 
   void AddStep(size_t i, Duration returned, bool optional) {

@@ -40,7 +40,7 @@ struct Step {
 
 struct KeyEvent {
   // In the order in which they count at one moment: what begins then overlaps with what ends then.
-  enum Kind { kInvoke, kHiddenPut, kHiddenDelete, kReturn };
+  enum Kind { kInvoke, kHiddenPut, kHiddenCreate, kHiddenDelete, kReturn };
   Duration at{};
   Kind kind = kInvoke;
   size_t step = 0;

@@ -87,6 +87,15 @@ TEST(Linearizability, AnUnknownComparisonThatWasSeenProvesWhatItSaw) {
       Linearizes({Put("a", 0, -1), Cas("a", "b", 1, -1), Read("b", 5, 6), Read("a", 7, 8)}));
 }
 
+TEST(Linearizability, AnUnknownCreationNeedsAMissingKey) {
+  Operation create = Cas("", "a", 0, -1);
+  create.expected.reset();
+  Operation refused = CasFailed("", "x", 3, 4);
+  refused.expected.reset();
+  EXPECT_TRUE(Linearizes({create, refused}));
+  EXPECT_FALSE(Linearizes({create, Put("b", 1, 2), CasFailed("b", "c", 3, 4)}));
+}
+
 TEST(Linearizability, AValueOutOfNowhereIsFound) {
   EXPECT_FALSE(Linearizes({Put("a", 0, 1), Read("x", 2, 3)}));
   EXPECT_FALSE(Linearizes({Put("a", 0, 1), CasFailed("z", "x", 2, 3), Read("x", 4, 5)}));

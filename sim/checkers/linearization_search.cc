@@ -12,6 +12,9 @@ LinearizationSearch::End LinearizationSearch::Run(size_t until) {
       case KeyEvent::kHiddenPut:
         hidden_put_ = true;
         break;
+      case KeyEvent::kHiddenCreate:
+        hidden_create_ = true;
+        break;
       case KeyEvent::kHiddenDelete:
         ++hidden_deletes_;
         break;
@@ -129,7 +132,7 @@ void LinearizationSearch::ExtendByHidden(const Past& past, const Step& step, siz
   if (past.hidden_deletes < hidden_deletes_ && step.Fits(kMissing)) {
     Extend({kMissing, past.done, past.hidden_deletes + 1, kMissing}, target);
   }
-  if (hidden_put_ && step.Fits(kHidden)) {
+  if ((hidden_put_ || (hidden_create_ && past.state == kMissing)) && step.Fits(kHidden)) {
     Extend({kHidden, past.done, past.hidden_deletes, kHidden}, target);
   }
 }

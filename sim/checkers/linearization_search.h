@@ -68,6 +68,7 @@ class LinearizationSearch {
   std::vector<const Step*> open_;  // by slot
   size_t used_ = 0;                // slots below this were used
   bool hidden_put_ = false;        // there was one so far
+  bool hidden_create_ = false;     // the same, of a compare-and-set that needs a missing key
   uint32_t hidden_deletes_ = 0;    // how many so far
   size_t at_ = 0;                  // position of the event
   PastSet now_;
