@@ -24,11 +24,11 @@ set -o pipefail
 ip link set lo up
 try() {
   local end=$((SECONDS + 60))
-  until eval "$2" >out 2>&1; [ $? = "$1" ]; do
-    [ $SECONDS -lt $end ] || { echo "FAILED: $2"; cat out; exit 1; }
+  until eval "$2" >last 2>&1; [ $? = "$1" ]; do
+    [ $SECONDS -lt $end ] || { echo "FAILED: $2"; cat last; exit 1; }
     sleep 0.3
   done
-  cat out
+  cat last
 }
 curl() { command curl --fail-with-body "$@"; }
 dig() { command dig "$@" | grep .; }
@@ -78,11 +78,11 @@ def in_background(command):
 
 SECURE = "\n".join(map(script_of, commands(
     (ROOT / "docs/guides/secure-cluster.md").read_text().partition("## Give an application")[0])))
-AS_PRINTED = {"SECRET_ID": "export CONSUL_HTTP_TOKEN=$(grep -ioP 'secret\\S*:?\\s+\\K[0-9a-f-]{36}' out)"}
+AS_PRINTED = {"SECRET_ID": "export CONSUL_HTTP_TOKEN=$(grep -ioP 'secret\\S*:?\\s+\\K[0-9a-f-]{36}' last)"}
 PAGES = {
     "guides/quick-start": Page(RUN, omitted="^ninja|--seeds", steps={
-        "curl -N": "command curl -sN -m 1 'http://127.0.0.1:8500/v1/stream?prefix=config/' >out; "
-                   "grep data: out",
+        "curl -N": "command curl -sN -m 1 'http://127.0.0.1:8500/v1/stream?prefix=config/' >last; "
+                   "grep data: last",
         "kill $(cat run/web": "try 0 'kill $(cat run/web/pid)'",
         "explain service": "konsulctl explain service web; [ $? -le 1 ]"}),
     "guides/kv-history": Page(DEV),
@@ -94,7 +94,7 @@ PAGES = {
         "segment check": "try 1 'konsulctl segment check db web'"}),
     "guides/leader-election": Page(DEV, omitted="index=42", steps={
         "?acquire=": "curl -X PUT -d 'worker 1' \"127.0.0.1:8500/v1/kv/service/demo/leader?acquire="
-                     "$(grep -oP '[0-9a-f-]{36}' out)\""}),
+                     "$(grep -oP '[0-9a-f-]{36}' last)\""}),
     "guides/templates": Page(DEV + "; konsulctl kv put web/motto fine; echo '{{ key \"web/motto\" }}' "
                              ">backends.tmpl", omitted="/etc/"),
     "guides/secure-cluster": Page(),
@@ -119,9 +119,9 @@ PAGES = {
         "konsul agent -server -bootstrap-expect=1 -data-dir=data -hcl='acl { enabled = true }' 2>agent.log &",
         files={"discovery.hcl": 'namespace_prefix "" {'}, omitted="web.token|6b6f6e73", runs=1, steps={
             "acl bootstrap": "if [ -e data/acl-bootstrap-reset -o -z \"$root\" ]; then @; "
-                             "root=$(grep -oP 'SecretID:\\s+\\K.*' out); export CONSUL_HTTP_TOKEN=$root; "
+                             "root=$(grep -oP 'SecretID:\\s+\\K.*' last); export CONSUL_HTTP_TOKEN=$root; "
                              "else try 1 'konsulctl acl bootstrap'; fi",
-            "echo 563": "grep -oP 'reset index: \\K\\d+' out >data/acl-bootstrap-reset",
+            "echo 563": "grep -oP 'reset index: \\K\\d+' last >data/acl-bootstrap-reset",
             "-name=discovery -rules": "export CONSUL_HTTP_TOKEN=$root; @", **AS_PRINTED}),
     "operations/disaster-recovery": Page(
         SERVER + "server 1; server 2", omitted="-witness|dr remove|-force -datacenter=dc1|accept",

@@ -38,6 +38,7 @@ TLSCertificateKeyFile {home}/server.key
 allow bind_anon_dn
 sizelimit size.soft={limit} size.hard={limit} size.pr={limit} size.prtotal=unlimited
 database mdb
+maxsize 1073741824
 dbnosync
 suffix "{base}"
 rootdn "cn=admin,{base}"

@@ -243,7 +243,7 @@ class Jwt(LoginTest):
                 self.assert_refused(key.sign(sub=name, **claims), name, (403, 500))
         self.root.call("DELETE", f"/v1/acl/policy/{policy['ID']}")
         self.assert_refused(key.sign(org={"team": "blue"}))
-        for rule in ({"Selector": "value.unmapped == a"}, {"BindName": "${value.unmapped}"}):
+        for rule in ({"Selector": "other.team == a"}, {"BindName": "${value.unmapped}"}):
             self.assertGreaterEqual(self.root.status("PUT", "/v1/acl/binding-rule", {
                 "AuthMethod": "m", "BindType": "service", "BindName": "a", **rule}), 400, rule)
 

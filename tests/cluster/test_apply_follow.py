@@ -269,7 +269,7 @@ class Following(HealthTest):
         self.wait_for_status("synced", self.commit(keys(a="3"), flags=["--amend"]))  # history is rewritten
         self.assertEqual(self.data(), {"a": b"3"})
         self.dc.kill()
-        process.wait_for("Is a server running")
+        process.wait_for("Is the agent running")
         self.dc.start()
         self.wait_for_status("synced", self.commit(keys(a="4")))
         process.popen.terminate()

@@ -427,7 +427,7 @@ class AutoEncrypt(TlsTest):
         cluster = self.tls_cluster(self.ca, 1, auto_encrypt={"allow_tls": True})
         for name in (SERVER_NAME, SERVER_NAME.upper(), "*.dc1.consul"):
             agent = self.auto_agent(cluster, ports=HTTPS, auto_encrypt={"tls": True, "dns_san": [name]})
-            self.wait_for_log(agent, ("cannot get a certificate", "without wildcards"))
+            self.wait_for_log(agent, ("cannot get a certificate", "matches server.DATACENTER.consul"))
             self.assert_refused(agent, unverified())
 
     def test_settings_of_the_other_role_stop_the_start(self):

@@ -236,7 +236,7 @@ void Joining(Episode& e) {
               "join of no cluster, or a foreign one");
     if (e.OneIn(3)) {
       e.Wait(5s);
-      e.Equal(e.Logged("info: "), rig.options.bootstrap_expect > 0, "log lines without a cluster");
+      e.Equal(e.Logged("info: "), 1, "log lines without a cluster");
     }
     joining.emplace(e, [&] { return join(MemberOf(contact).address); });
   }
