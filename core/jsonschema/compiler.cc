@@ -334,8 +334,10 @@ class Compiler {
   absl::Status ReadString(Shape shape, size_t node, absl::string_view text, Rule& rule) {
     if (shape == kRegex) return AddRegex(rule.operands.emplace_back(Operand{text}));
     if (shape == kAnchor) {
-      return Expect(anchors_.emplace(std::pair(resource_, std::string(text)), node).second,
-                    "unique in the schema");
+      // One object may have the same name in "$anchor" and "$dynamicAnchor".
+      const auto [at, added] = anchors_.emplace(std::pair(resource_, std::string(text)), node);
+      program_.extended |= !added || rule.keyword == "$dynamicAnchor";
+      return Expect(at->second == node, "unique in the schema");
     }
     rule.operands.push_back({text});
     return absl::OkStatus();
