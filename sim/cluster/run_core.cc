@@ -7,9 +7,24 @@
 #include "sim/cluster/run.h"
 
 namespace konsul::cluster {
+namespace {
 
 // Shorter than the silence after which a leader demotes a voter (core/server/membership_driver.cc).
 constexpr Duration kLastResponses = 500ms;
+
+bool IsQuorum(const std::vector<NodeId>& servers, const raft::Configuration& configuration) {
+  const auto is_majority = [&](const std::vector<raft::Member>& voters) {
+    return 2 * std::ranges::count_if(voters,
+                                     [&](const raft::Member& voter) {
+                                       return std::ranges::count(servers, voter.id) > 0;
+                                     }) >
+           std::ssize(voters);
+  };
+  return is_majority(configuration.voters) &&
+         (!configuration.joint() || is_majority(configuration.outgoing));
+}
+
+}  // namespace
 
 // The others stay down meanwhile: a cluster that needs all of its servers to find a leader again is
 // not one that survives the loss of some. Where there are agents, they live, and reach everybody
@@ -22,12 +37,10 @@ bool Run::HealCore() {
   // A server that alone knows of a later configuration might be needed to finish it.
   const raft::Configuration& members = oracles_[0].servers.configurations.committed();
   const Index known = oracles_[0].servers.configurations.committed_index();
-  const auto changing = [&] {
-    return std::ranges::any_of(cluster_.servers(0), [&](const auto& server) {
-      return server->observer().configuration_index() > known;
-    });
-  };
-  if (changing() || members.empty() || members.joint()) return false;
+  for (const auto& server : cluster_.servers(0)) {
+    if (server->observer().configuration_index() > known) return false;
+  }
+  if (members.empty() || members.joint()) return false;
   env::Random random = world_.Fork("core");
   std::vector<NodeId> core;
   for (const raft::Member& voter : members.voters) {
@@ -59,7 +72,10 @@ bool Run::HealCore() {
   context_.Phase("a majority is healed");
   // The last responses of the others can still start a change that needs them.
   world_.RunFor(kLastResponses);
-  const bool judged = !changing();
+  const bool judged = std::ranges::all_of(core, [&](NodeId id) {
+    return std::ranges::all_of(oracles_[0].servers.configurations.InForce(id, known),
+                               [&](const auto* each) { return IsQuorum(core, *each); });
+  });
   if (judged) ++probes_["healed-a-core"];
   const bool works =
       judged && AwaitWorking(absl::StrCat("after ", ToSeconds(experiment_.liveness.within),
