@@ -235,5 +235,26 @@ TEST_F(DriverTest, KeysAreReplacedWithoutAMessageLost) {
   });
 }
 
+// As the WAN pool does with the keys of the LAN pool.
+TEST_F(DriverTest, APoolListsASharedKeyringButDoesNotChangeIt) {
+  const std::string key(gossip::kKeyBytes, 'a');
+  AddPool(2, key);
+  gossip::Keyring shared({key}, world_.Fork("shared"));
+  nodes_[1].host->Kill();
+  world_.RunFor(1s);
+  nodes_[1].options.keyring = &shared;
+  Start(nodes_[1]);
+  world_.RunFor(5s);
+  Do(nodes_[0], [&](Driver& driver) {
+    EXPECT_THAT(driver.ChangeKeys({}).at(1).keys, ElementsAre(key));
+    const KeyRequest install{KeyRequest::Kind::kInstall, std::string(gossip::kKeyBytes, 'b')};
+    for (const auto& answer : driver.ChangeKeys(install)) {
+      EXPECT_EQ(answer.status.ok(), answer.member == "n1") << answer.member;
+    }
+  });
+  EXPECT_THAT(shared.keys(), ElementsAre(key));
+  nodes_[1].host->Kill();
+}
+
 }  // namespace
 }  // namespace konsul::sim
