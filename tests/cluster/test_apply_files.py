@@ -156,6 +156,27 @@ class Spellings(ApplyTest):
                                "objects": [one]}))
         self.assert_refused("contains a Konsul resource")
 
+    def test_a_damaged_json_file_prunes_nothing(self):
+        two = keys("two", two="2")[4:].strip()
+        self.write(keys("one", one="1"))
+        self.write('{"kind": "Namespace", /* settings of an editor */}', name="other.json")
+        for readable in (two, "\ufeff" + two, two[:-1] + ",}"):
+            self.write(readable, name="two.json")
+            self.assertNotIn("skipped", self.apply())
+            self.assertEqual(self.data(), {"one": b"1", "two": b"2"})
+        for damaged in ("", two[:-1], two + two, f"[{two}]", f'{{"kind": "List", "items": [{two}]}}',
+                        *(two.replace(word, word[:-1]) for word in ("apiVersion", "v1alpha1", "spec"))):
+            self.write(damaged, name="two.json")
+            self.assert_refused("two.json: skipped", "nothing can be pruned")
+        (self.source / "two.json").write_text(two, encoding="utf-16")
+        self.assert_refused("UTF-8")
+        self.write(keys("one", one="changed"), keys("two", two="2"))
+        self.assertIn("two.json: skipped", self.apply())
+        (self.source / "two.json").unlink()
+        self.write(keys("one", one="changed"))
+        self.apply()
+        self.assertEqual(self.data(), {"one": b"changed"})
+
     def test_core_schema_scalars(self):
         self.write(typed("KVSchema", "prefix: app/\nschema: {enum: [True, .5, 0x10, !!str 1]}\n"))
         self.write(typed("KVConfig", 'data: {hex: 0x10, flag: True, space: "\\_"}\n'), name="keys.yaml")

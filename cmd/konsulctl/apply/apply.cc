@@ -108,7 +108,7 @@ class Session {
       KONSUL_RETURN_IF_ERROR(Fetch());
       return Prepare();
     });
-    for (const std::string& line : skipped_) Log(line);
+    for (const std::string& line : skipped_.notes) Log(line);
     if (!status.ok()) return Failure(status);
     for (const std::string& line : plan_.warnings)
       Log("Warning: apply would refuse this plan: " + line);
@@ -177,7 +177,7 @@ class Session {
 
   absl::Status Prepare() {
     Lines problems;
-    skipped_.clear();
+    skipped_ = {};
     const std::vector<Document> documents = LoadDocuments(source_, problems, skipped_);
     // Mistakes in the files are reported even if no agent responds.
     const absl::Status connected = Connect();
@@ -187,7 +187,8 @@ class Session {
     KONSUL_RETURN_IF_ERROR(Refusal(problems));
     KONSUL_RETURN_IF_ERROR(connected);
     KONSUL_ASSIGN_OR_RETURN(plan_, MakePlan(*cluster_, owner_, desired_));
-    return absl::OkStatus();
+    const auto prunes = [](const Change& change) { return change.record.empty(); };
+    return absl::c_any_of(plan_.changes, prunes) ? Refusal(skipped_.suspect) : absl::OkStatus();
   }
 
   absl::Status Write(bool staged, bool& rolled_back) {
@@ -226,7 +227,7 @@ class Session {
     const bool is_new = !commit_.empty() && commit_ != Text(status_, "Commit");
     if (is_new) status_["Commit"] = commit_;
     status_["Drift"] = json::array();
-    for (const std::string& line : is_new ? skipped_ : Lines()) Log(line);
+    for (const std::string& line : is_new ? skipped_.notes : Lines()) Log(line);
     KONSUL_RETURN_IF_ERROR(prepared);
     const std::vector<Change>& changes = plan_.changes;
     const bool drifted = commit_ == Text(status_, "AppliedCommit") && !changes.empty();
@@ -287,7 +288,7 @@ class Session {
   // Of the current round.
   std::string commit_;
   std::optional<Cluster> cluster_;
-  Lines skipped_;
+  Skipped skipped_;
   Desired desired_;
   Plan plan_;
   // Without the time: as it is, as last printed, and as the cluster has it.

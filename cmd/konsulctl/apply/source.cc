@@ -124,7 +124,7 @@ bool HoldsResource(const json::value& value) {
 // Collects the documents of directory trees, in the order of their names.
 class Reader {
  public:
-  Reader(const Source& source, Lines kinds, Lines& problems, Lines& skipped)
+  Reader(const Source& source, Lines kinds, Lines& problems, Skipped& skipped)
       : checkout_(source.checkout),
         overlays_(fs::path(source.path) / "overlays"),
         kinds_(std::move(kinds)),
@@ -157,12 +157,37 @@ class Reader {
   }
 
   // Other JSON files, such as values and schemas, may lie beside the resources.
-  static bool IsJsonResource(const std::string& name, const fs::path& real,
-                             fs::file_status status) {
-    if (!name.ends_with(".json") || !fs::is_regular_file(status)) return false;
+  bool IsJsonResource(const fs::path& path, const fs::path& real) {
+    const std::string file = flags::ReadFile(real, kFileBytesMax).value_or("");
+    const absl::string_view text = absl::StripPrefix(file, "\xEF\xBB\xBF");
     boost::system::error_code error;
-    const json::value value = json::parse(flags::ReadFile(real, kFileBytesMax).value_or(""), error);
-    return value.is_object() && value.get_object().contains("apiVersion") && HoldsResource(value);
+    const json::value value = json::parse(
+        {text.data(), text.size()}, error, {},
+        {.max_depth = 2 * yaml::kDepthMax, .allow_comments = true, .allow_trailing_commas = true});
+    if (value.is_object() && value.get_object().contains("apiVersion") && HoldsResource(value)) {
+      return true;
+    }
+    if (error || ResemblesResource(value)) {
+      skipped_.suspect.push_back(absl::StrCat(
+          path.lexically_normal().string(), ": skipped, because it ",
+          error ? "cannot be read as JSON in UTF-8" : "only resembles a resource or a List",
+          "; nothing can be pruned until it is corrected or removed"));
+      skipped_.notes.push_back(skipped_.suspect.back());
+    }
+    return false;
+  }
+
+  // Whether a resource with a typing mistake may be somewhere inside it.
+  bool ResemblesResource(const json::value& value) const {
+    const auto resembles = [this](const json::value& each) { return ResemblesResource(each); };
+    if (value.is_array()) return absl::c_any_of(value.get_array(), resembles);
+    if (!value.is_object()) return false;
+    const json::object& object = value.get_object();
+    if (Text(object, "apiVersion") == kApiVersion ||
+        (object.contains("spec") && absl::c_linear_search(kinds_, Text(object, "kind")))) {
+      return !IsForeign(object, kinds_);
+    }
+    return absl::c_any_of(object, [&](const auto& member) { return resembles(member.value()); });
   }
 
   void Visit(const fs::path& path, bool named) {
@@ -172,8 +197,11 @@ class Reader {
     if (error) return Refuse(path, error.message());
     const std::string name = absl::AsciiStrToLower(path.filename().string());
     const bool is_yaml = name.ends_with(".yaml") || name.ends_with(".yml");
-    if (!fs::is_directory(status) && !named && !is_yaml && !IsJsonResource(name, real, status))
+    const bool is_json = name.ends_with(".json") && fs::is_regular_file(status);
+    if (!fs::is_directory(status) && !named && !is_yaml &&
+        !(is_json && IsJsonResource(path, real))) {
       return;
+    }
     if (!checkout_.empty() && !(real.string() + "/").starts_with(checkout_.string() + "/")) {
       return Refuse(path, "leads outside the repository");
     }
@@ -220,7 +248,7 @@ class Reader {
                          " is for another tool, but contains a Konsul resource; move "
                          "that to a document of its own, or into a List"));
       } else if (IsForeign(document.root, kinds_)) {
-        skipped_.push_back(
+        skipped_.notes.push_back(
             absl::StrCat(document.Where(""), ": skipped ", document.Name(), ", of another tool"));
       } else {
         documents_.push_back(std::move(document));
@@ -231,7 +259,7 @@ class Reader {
   const fs::path checkout_, overlays_;
   const Lines kinds_;
   Lines& problems_;
-  Lines& skipped_;
+  Skipped& skipped_;
   std::set<fs::path> seen_;
   size_t bytes_ = 0;
   std::vector<Document> documents_;
@@ -352,7 +380,7 @@ std::vector<Document> ParseDocuments(const std::string& file, absl::string_view 
   return documents;
 }
 
-std::vector<Document> LoadDocuments(const Source& source, Lines& problems, Lines& skipped) {
+std::vector<Document> LoadDocuments(const Source& source, Lines& problems, Skipped& skipped) {
   const json::value published = json::parse(kSchemaText);
   const absl::StatusOr<jsonschema::Schema> schema = jsonschema::Schema::Compile(published);
   if (!schema.ok()) {

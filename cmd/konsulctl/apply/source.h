@@ -41,9 +41,13 @@ struct Source {
   std::string checkout;
 };
 
+struct Skipped {
+  Lines notes;    // one for each document of another tool, and for each suspect file
+  Lines suspect;  // JSON files that may be damaged resources, whose objects must not be pruned
+};
+
 // The resources of `source` with its overlay merged, if they satisfy the published schema.
-// `skipped` gets a line for each document that is for another tool.
-std::vector<Document> LoadDocuments(const Source& source, Lines& problems, Lines& skipped);
+std::vector<Document> LoadDocuments(const Source& source, Lines& problems, Skipped& skipped);
 
 // The objects of valid documents, checked by the rules that a server applies to each. They are in
 // `home` unless their resource says otherwise.
