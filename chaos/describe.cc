@@ -138,7 +138,7 @@ void DescribeSafety(MapIo& map, BlastRadius& safety) {
     if (quorum_loss && !radius.Has("perDatacenter")) safety.minority_only = false;
     if (!safety.minority_only && !quorum_loss) {
       radius.Problem("perDatacenter",
-                     "perDatacenter: all takes the quorum away; say so with "
+                     "perDatacenter: all loses quorum; confirm that with "
                      "allowQuorumLoss: true");
     }
     if (radius.Has("maxConcurrent") || safety.max_concurrent > 0) {

@@ -266,7 +266,7 @@ Injection Director::Resolve(const Fault& fault, const Inventory& inventory,
   }
   if (out.targets.empty() && out.why.empty()) {
     out.kind = Injection::Kind::kSkipped;
-    out.why = "nobody matches now";
+    out.why = "no target matches now";
   }
   return out;
 }

@@ -150,7 +150,7 @@ TEST(Director, NobodyMatchingIsOnRecord) {
   leaderless[1].labels["raft"] = "follower";
   Director director(e, env::Random(1));
   EXPECT_EQ(director.Advance(2s, leaderless)[0].kind, Injection::Kind::kSkipped);
-  EXPECT_EQ(director.record()[0].why, "nobody matches now");
+  EXPECT_EQ(director.record()[0].why, "no target matches now");
 }
 
 constexpr const char* kKillEverySecond = R"(

@@ -82,7 +82,7 @@ std::string Advice(const absl::Status& error, const Config& config) {
     case absl::StatusCode::kDataLoss:
       return "nothing was changed. Keep a copy of the directory, check the disk; if the other "
              "servers "
-             "of the cluster are well, they still hold everything acknowledged";
+             "of the cluster are healthy, they still have every acknowledged write";
     default:
       return "";
   }

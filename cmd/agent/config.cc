@@ -218,9 +218,9 @@ absl::Status Check(const Config& config) {
   for (const auto& [flag, address] : {std::pair("-advertise", config.advertise_addr),
                                       {"-advertise-wan", config.advertise_addr_wan}}) {
     if (!IsAny(address)) continue;
-    return absl::InvalidArgumentError(
-        absl::StrCat(flag, ": nobody can call ", address,
-                     "; say which address of this machine others are to use"));
+    return absl::InvalidArgumentError(absl::StrCat(flag, ": other nodes cannot connect to ",
+                                                   address,
+                                                   "; set a specific address of this machine"));
   }
   if (!config.server) return CheckAgent(config);
   if (config.data_dir.empty() && !config.dev) {

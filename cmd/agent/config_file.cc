@@ -240,10 +240,10 @@ absl::StatusOr<FileItems> ReadConfigFile(const std::string& path,
   if (!text.ok())
     return absl::InvalidArgumentError(absl::StrCat("config file ", text.status().message()));
   if (!format) {
-    return absl::InvalidArgumentError(absl::StrCat(
-        "config file ", path,
-        ": the name must end in .hcl, .json, .yaml or .yml, which tells its format; or "
-        "say -config-format"));
+    return absl::InvalidArgumentError(
+        absl::StrCat("config file ", path,
+                     ": the name must end in .hcl, .json, .yaml or .yml; otherwise "
+                     "set -config-format"));
   }
   absl::StatusOr<FileItems> items = ParseConfigText(*format, *text);
   if (!items.ok()) return Annotate(items.status(), absl::StrCat("config file ", path));

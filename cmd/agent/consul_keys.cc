@@ -52,7 +52,7 @@ constexpr Keys kKeys[] = {
     {"dns_config", "use_cache cache_max_age", "*", ""},
     {"", "default_query_time max_query_time", "", "blocking queries wait for 5 and 10 minutes"},
     {"", "disable_anonymous_signature disable_update_check", "*", ""},
-    {"", "disable_remote_exec", "true", "nobody can run programs from afar"},
+    {"", "disable_remote_exec", "true", "there is no remote execution"},
     {"", "disable_coordinates", "false", "coordinates are always kept"},
     {"", "disable_host_node_id", "true", "a node makes an ID of its own, and keeps it"},
     {"", "disable_http_unprintable_char_filter", "false", "such requests are refused"},

@@ -215,7 +215,7 @@ void WatchSignals(reactor::RealWorld& world, Logger& logger, const Config& confi
   do signal = world.NextSignal();
   while (signal.ok() && (*signal == SIGHUP || world.clock().Now() < told + kSameWish));
   if (signal.ok()) {
-    logger.Warn("agent", "second signal, ending at once");
+    logger.Warn("agent", "second signal; exiting immediately");
     _exit(kExitFailure);
   }
 }

@@ -224,7 +224,7 @@ int Main(const std::vector<std::string>& args) {
     return agent::kExitUsage;
   }
   std::cerr << "konsul: unknown command \"" << command << "\"" << flags::DidYouMean(command, own)
-            << "\n`konsul -h` lists those there are"
+            << "\nRun `konsul -h` to list the commands"
             << (is_own ? "" : "; konsulctl, which has more, is not beside this program") << ".\n";
   return agent::kExitUsage;
 }

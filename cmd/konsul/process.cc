@@ -66,7 +66,7 @@ absl::Status Process::Reload() {
   if (const absl::Status ready = wanted.ok() ? prepare(*wanted) : wanted.status(); !ready.ok())
     wanted = ready;
   if (!wanted.ok()) {
-    log_.Error("agent", "the configuration cannot be reloaded, all stays as it was",
+    log_.Error("agent", "the configuration cannot be reloaded; nothing was changed",
                {{"error", wanted.status().message()}});
     return wanted.status();
   }
@@ -83,7 +83,7 @@ absl::Status Process::Reload() {
     log_.Info("agent", "a setting has changed", {{"setting", change}});
   }
   for (const std::string& change : changes.at_restart) {
-    log_.Warn("agent", "a setting counts only after a restart", {{"setting", change}});
+    log_.Warn("agent", "a setting takes effect only after a restart", {{"setting", change}});
   }
   return absl::OkStatus();
 }

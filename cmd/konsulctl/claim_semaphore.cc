@@ -81,7 +81,7 @@ class Semaphore final : public Claim {
     if (Number(state, "Limit") != limit_) {
       return absl::FailedPreconditionError(
           absl::StrCat("Error! The semaphore has ", Number(state, "Limit"), " places, not ", limit_,
-                       "; all contenders must say the same -n"));
+                       "; all contenders must use the same -n"));
     }
     modify_index_ = pair.modify_index;
     const boost::json::value* holders = state.if_contains("Holders");

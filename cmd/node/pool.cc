@@ -125,8 +125,7 @@ void JoinServers(const env::Env& env, const std::function<ServersFound()>& serve
   while (env.Sleep(pause).ok()) {
     const ServersFound found = servers();
     if (TellCluster(found.cluster, pool)) {
-      env.logger.Warn("gossip",
-                      "the servers are of another cluster now, and this agent goes with them",
+      env.logger.Warn("gossip", "the servers now belong to another cluster; joining it",
                       {{"cluster", ToHex(found.cluster.value)}});
       on_move();
     }

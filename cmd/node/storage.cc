@@ -119,7 +119,7 @@ absl::Status Storage::OpenLog(const env::Env& env, const StorageOptions& options
   KONSUL_ASSIGN_OR_RETURN(
       opened_log_, wal::Wal::Open(env.disk, wal_options, identity_.id, env.logger, background_));
   if (opened_log_.torn_bytes > 0) {
-    env.logger.Info("wal", "cut an append that a crash had interrupted; nobody was told of it",
+    env.logger.Info("wal", "truncated an unacknowledged append that a crash had interrupted",
                     {{"bytes", opened_log_.torn_bytes}});
   }
   log_ = std::make_unique<MarkedLog>(*this, *opened_log_.wal);
@@ -200,7 +200,7 @@ absl::Status Storage::MatchLog(const env::Env& env) {
     fits = base.term == last.term;
   }
   if (fits) return absl::OkStatus();
-  env.logger.Info("server", "the log goes on behind the snapshot, which it does not reach",
+  env.logger.Info("server", "log does not match snapshot; resetting log",
                   {{"log_end", LogEnd().index.value}, {"snapshot", last.index.value}});
   KONSUL_RETURN_IF_ERROR(log_->Reset(last));
   opened_log_.entries.clear();

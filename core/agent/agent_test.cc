@@ -610,7 +610,7 @@ TEST_F(AgentTest, DamageCostsOneRegistration) {
   Start();
   EXPECT_EQ(agent_->state().FindService("a"), nullptr);
   EXPECT_NE(agent_->state().FindService("b"), nullptr);
-  EXPECT_THAT(logger_.lines, ::testing::Contains(HasSubstr("register it anew")));
+  EXPECT_THAT(logger_.lines, ::testing::Contains(HasSubstr("register it again")));
   Register(R"({"Name":"c"})");
   EXPECT_EQ(disk_->Files().at("agent/1"), bytes);
 }

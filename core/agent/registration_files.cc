@@ -79,7 +79,7 @@ absl::StatusOr<std::vector<Registration>> RegistrationFiles::Load() {
         bytes.ok() ? record::Decode<Registration>(BodyOf(*bytes)) : bytes.status();
     if (!read.ok()) {
       logger_.Error("agent",
-                    "a service or check that was registered here is lost: register it anew",
+                    "a service or check that was registered here is lost: register it again",
                     {{"file", absl::StrCat(disk_.root(), "/", PathOf(number))},
                      {"error", read.status().message()}});
       continue;

@@ -348,7 +348,7 @@ void Syncer::KeepTelling() {
         if (retry >= 4 * kRetryMin && (retry == kRetryMax || IsMissingNamespace(status)))
           Report(status);
       } else if (retry == kRetryMax) {
-        env_.logger.Warn("agent", "the catalog cannot be told of this agent's services",
+        env_.logger.Warn("agent", "cannot sync this agent's services to the catalog",
                          {{"error", status.message()}});
       }
       const uint64_t noted = state_.change_count();

@@ -180,7 +180,7 @@ void AddMembers(const server::Membership& members, Collector& out) {
 }
 
 void AddHealth(const ClusterHealth& health, Collector& out) {
-  out.Gauge("konsul_cluster_healthy", "1 when all servers are well; on the leader.",
+  out.Gauge("konsul_cluster_healthy", "1 when all servers are healthy; on the leader.",
             health.healthy ? 1 : 0);
   out.Gauge("konsul_cluster_failure_tolerance",
             "How many servers may fail without an outage; on the leader.",

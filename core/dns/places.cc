@@ -132,7 +132,7 @@ absl::StatusOr<std::optional<Place>> ReadElement(Kind kind, absl::string_view el
 absl::Status ReadRest(Kind kind, absl::string_view body, Places& places, bool wan) {
   KONSUL_ASSIGN_OR_RETURN(const boost::json::value value, record::ParseJson(body));
   if (kind == Kind::kServicesAt) {
-    if (!value.is_object()) return absl::InvalidArgumentError("the services are no object");
+    if (!value.is_object()) return absl::InvalidArgumentError("services must be a JSON object");
     for (const auto& member : value.get_object()) {
       places.all.emplace_back().service = std::string(member.key());
     }

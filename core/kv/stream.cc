@@ -31,14 +31,14 @@ absl::StatusOr<std::unique_ptr<Stream>> Stream::Open(api::Node& node, StreamRequ
     if (ahead && whole_cluster && stream->told_ > shared.changes.end()) {
       return absl::FailedPreconditionError(
           absl::StrCat("Index ", stream->told_.value, " is ahead of this cluster, which is at ",
-                       shared.changes.end().value, ". Start anew, without an index."));
+                       shared.changes.end().value, ". Subscribe again without an index."));
     }
   }
   if (stream->reader_ != nullptr && stream->reader_->TooLate()) {
     return absl::FailedPreconditionError(
         absl::StrCat("The changes after index ", stream->told_.value,
                      " are no longer known: this server can resume from index ",
-                     shared.changes.floor().value, ". Start anew, without an index."));
+                     shared.changes.floor().value, ". Subscribe again without an index."));
   }
   return stream;
 }

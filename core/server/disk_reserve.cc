@@ -27,7 +27,7 @@ void DiskReserve::Look() {
                       "the disk is nearly full: writes are refused until it has more room",
                       {{"data_dir", env_.disk.root()}, {"free_mib", Mebibytes(free_)}});
   } else {
-    env_.logger.Info("server", "the disk has room again, writes are taken",
+    env_.logger.Info("server", "the disk has free space again; accepting writes",
                      {{"free_mib", Mebibytes(free_)}});
   }
 }
@@ -40,7 +40,7 @@ absl::Status DiskReserve::CheckWrite(uint64_t bytes, absl::FunctionRef<bool()> a
   }
   return absl::ResourceExhaustedError(
       absl::StrCat("No space left on the server's disk: writes are refused until more than ",
-                   Mebibytes(bytes_), " MiB are free; reads go on"));
+                   Mebibytes(bytes_), " MiB are free; reads still work"));
 }
 
 absl::Status DiskReserve::CheckFile(uint64_t bytes) {
@@ -62,7 +62,7 @@ absl::Status AwaitRoom(fiber::Scheduler& scheduler, const env::Clock& clock, Log
       return status;
     }
     if (!waited) {
-      logger.Error("server", "there is no room, trying again until there is",
+      logger.Error("server", "the disk is full; retrying",
                    {{"for", what}, {"error", status.message()}});
     }
     waited = true;

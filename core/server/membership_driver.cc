@@ -83,7 +83,7 @@ absl::Status MembershipDriver::Remove(NodeId id, size_t voters_min, Instant dead
         }
         if (target.voters.size() < voters_min) {
           return absl::FailedPreconditionError(
-              absl::StrCat("fewer than ", voters_min, " servers would go on voting"));
+              absl::StrCat("fewer than ", voters_min, " voters would remain"));
         }
         return target;
       },
@@ -215,8 +215,7 @@ absl::Status MembershipDriver::Transfer(NodeId to, Instant deadline) {
   const Instant timeout = std::min(deadline, env_.After(2 * options_.election_timeout));
   const absl::Status status = driver_.AwaitLeaderOtherThan(self, timeout);
   if (!absl::IsDeadlineExceeded(status)) return status;
-  return absl::AbortedError(
-      "the leadership could not be handed over in time; this server goes on leading");
+  return absl::AbortedError("the leadership transfer timed out; this server remains the leader");
 }
 
 // ---- Learners -----------------------------------------------------------------------------------

@@ -96,7 +96,7 @@ void ServerImpl::PrepareToStop() {
   if (raft_status().role != raft::Role::kLeader) return;
   const absl::Status status = membership_.Transfer(NodeId(0), env_.After(kHandOverTimeout));
   if (status.ok()) {
-    env_.logger.Info("server", "the leadership is handed over");
+    env_.logger.Info("server", "leadership transferred");
   } else if (!absl::IsNotFound(status)) {
     env_.logger.Warn("server", status.message());
   }

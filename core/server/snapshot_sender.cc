@@ -38,7 +38,7 @@ void SnapshotSender::Send(NodeId to, Transport& transport, fiber::Group& group) 
     const absl::Status status = SendAll(to, transport);
     if (status.ok()) {
       ++sent_;
-      env_.logger.Info("snapshot", "a follower has it", {{"server", ToHex(to.value)}});
+      env_.logger.Info("snapshot", "sent to a follower", {{"server", ToHex(to.value)}});
     } else if (!absl::IsCancelled(status)) {
       env_.logger.Warn("snapshot", "sending failed, will be tried again",
                        {{"server", ToHex(to.value)}, {"error", status.ToString()}});

@@ -66,7 +66,7 @@ absl::Status SnapshotTaker::Run() {
     const absl::Status status = Take(Instant::Never()).status();
     if (absl::IsCancelled(status)) return status;
     if (!status.ok()) {
-      env_.logger.Error("snapshot", "could not be written; the log goes on growing",
+      env_.logger.Error("snapshot", "could not be written; the log keeps growing",
                         {{"error", status.ToString()}});
       KONSUL_RETURN_IF_ERROR(env_.Sleep(kAfterFailure));
     }

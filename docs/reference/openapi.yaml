@@ -2466,7 +2466,7 @@ paths:
                     # TYPE konsul_raft_peer_last_contact_seconds gauge
                     konsul_raft_peer_last_contact_seconds{peer="0000000000000002",node="n2"} 0.0015
                     konsul_raft_peer_last_contact_seconds{peer="0000000000000003",node="n3"} 0.0015
-                    # HELP konsul_cluster_healthy 1 when all servers are well; on the leader.
+                    # HELP konsul_cluster_healthy 1 when all servers are healthy; on the leader.
                     # TYPE konsul_cluster_healthy gauge
                     konsul_cluster_healthy 1
                     # HELP konsul_cluster_failure_tolerance How many servers may fail without an outage; on the leader.

@@ -261,7 +261,7 @@ TEST_F(StreamTest, SaysThatTheWholeClusterIsBehind) {
   const Client& client = Listen("/v1/stream?index=3");
   EXPECT_EQ(client.status, 410);
   EXPECT_EQ(client.text,
-            "Index 3 is ahead of this cluster, which is at 2. Start anew, without an index.");
+            "Index 3 is ahead of this cluster, which is at 2. Subscribe again without an index.");
   EXPECT_EQ(Listen("/v1/stream?index=2").status, 200);
   // Who is not ahead of this server needs nobody's word; of who is, nobody can say it.
   consensus_.failure = absl::UnavailableError("No cluster leader");
@@ -277,7 +277,7 @@ TEST_F(StreamTest, SaysWhenItIsTooLate) {
   EXPECT_EQ(client.status, 410);
   EXPECT_EQ(client.text,
             "The changes after index 2 are no longer known: this server can resume from index 3. "
-            "Start anew, without an index.");
+            "Subscribe again without an index.");
   EXPECT_EQ(Listen("/v1/stream?index=3").status, 200);
 }
 

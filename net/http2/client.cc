@@ -84,8 +84,8 @@ void Client::OnBody(const std::shared_ptr<Exchange>& exchange) {
   untaken_ += answer.received.size() - answer.untaken;
   answer.untaken = answer.received.size();
   if (untaken_ > kUntakenMax && answer.untaken > kUntakenSmall) {
-    answer.refusal = absl::ResourceExhaustedError(
-        "answers that nobody takes fill the memory for this connection");
+    answer.refusal =
+        absl::ResourceExhaustedError("unread responses exceed the memory limit of this connection");
     session_.Reset(answer, NGHTTP2_CANCEL);
   }
 }

@@ -30,7 +30,7 @@ std::string TimeOf(const ASN1_TIME* time) {
 // "DNS:a.example, IP Address:10.0.0.1"
 std::string NamesOf(const X509& certificate) {
   const int place = X509_get_ext_by_NID(&certificate, NID_subject_alt_name, -1);
-  if (place < 0) return "nobody by name";
+  if (place < 0) return "no names";
   return Printed([&](BIO* out) {
     X509V3_EXT_print(out, X509_get_ext(&certificate, place), X509V3_EXT_DUMP_UNKNOWN, 0);
   });

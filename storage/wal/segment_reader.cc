@@ -109,7 +109,7 @@ absl::Status SegmentReader::ApplyHead(Replay& replay, const Record& record) cons
   if (*head != Head{replay.hard_state, replay.end()}) {
     return Nonsense(
         record,
-        absl::StrCat("the segment goes on behind entry ", head->end.index.value, " of term ",
+        absl::StrCat("the segment continues after entry ", head->end.index.value, " of term ",
                      head->end.term.value, " in term ", head->hard_state.term.value,
                      ", but the log before it ends with entry ", replay.end().index.value,
                      " of term ", replay.end().term.value, " in term ",

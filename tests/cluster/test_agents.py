@@ -82,7 +82,7 @@ class Agents(ClusterTest):
         wait_until("the services to be known again",
                    lambda: len(self.instances(server, "web")) == 2)
         for agent in agents:
-            self.assertEqual(agent.log().count("the servers are of another cluster now"), 1)
+            self.assertEqual(agent.log().count("the servers now belong to another cluster"), 1)
 
     def test_a_namesake_takes_nothing_away(self):
         cluster = self.cluster(1)

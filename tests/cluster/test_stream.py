@@ -169,7 +169,7 @@ class Streams(ClusterTest):
         self.start_single(server)
         refused = Stream(server, last_event_id=first)
         self.assertEqual(refused.status, 410)
-        self.assertIn(b"Start anew, without an index.", refused.reply.read())
+        self.assertIn(b"Subscribe again without an index.", refused.reply.read())
         again = Stream(server, "?prefix=a")
         events = iter(again)
         kind, last, data = next(events)

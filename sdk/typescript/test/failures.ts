@@ -139,7 +139,7 @@ export const failures: Scenarios = {
 
     const respond = (body: string, status = 500) =>
       t.fault({ action: 'respond', match: 'PUT', count: 1, status, body });
-    await respond('server n1: answers that nobody takes fill the memory for this connection', 429);
+    await respond('server n1: unread responses exceed the memory limit of this connection', 429);
     await rejects(kv.put(t.name, 'x'), OutcomeUnknown);
     await respond('The DR primary lost its lease during the write, which may or may not survive');
     await rejects(kv.put(t.name, 'x'), OutcomeUnknown);

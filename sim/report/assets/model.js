@@ -22,7 +22,7 @@ const KINDS = [
   {name: "heartbeat", chip: "heartbeat", color: "heartbeat"},
   {name: "append reply", chip: "reply", color: "reply"},
   {name: "append rejected", chip: "rejected", color: "reject"},
-  {name: "time-out now", chip: "hand-over", color: "timeoutnow"},
+  {name: "time-out now", chip: "transfer", color: "timeoutnow"},
 ];
 // What goes first when there is no room for all.
 const isRoutine = kind => kind === 5 || kind === 6;

@@ -171,9 +171,9 @@ function legend() {
   add("var(--candidate)", "candidate, pre-candidate");
   add("var(--down)", "no process");
   add("var(--accent)", "curve: commit index; dashed: end of the log", true);
-  add("var(--warn)", "applied, where that is less", true);
+  add("var(--warn)", "applied index, if lower", true);
   for (const [color, name] of [["prevote", "pre-vote"], ["vote", "vote"], ["append", "append"], ["heartbeat", "heartbeat"], ["reply", "append reply"],
-    ["reject", "append rejected"], ["timeoutnow", "hand-over"], ["lost", "lost message, ends with a cross"],
+    ["reject", "append rejected"], ["timeoutnow", "leadership transfer"], ["lost", "lost message, ends with a cross"],
     ["call", "forwarded write, read index (there and back)"]]) add(`var(--${color})`, name, true);
   add("var(--snapshot)", "snapshot on its way; the filling says how much is there");
   for (const g of FAULT_GROUPS) {
@@ -211,7 +211,7 @@ function showPanel() {
         out.onclick = () => jumpTo(rowOf.finding(f.number));
         return out;
       })]
-      : [element("h2", "", swatch("ok"), "Nothing was found"), element("p", "soft", `${checks.length} oracles looked ${checks.reduce((a, c) => a + c.total, 0).toLocaleString("en")} times.`)];
+      : [element("h2", "", swatch("ok"), "No violations"), element("p", "soft", `${checks.length} oracles ran ${checks.reduce((a, c) => a + c.total, 0).toLocaleString("en")} checks.`)];
     content = [...head, ...list("leaders", overviewRows(), 60), ...list("snapshots sent", transfers.map(t => rowOf.transfer(t.number)), 60),
       ...list("faults", spans.map(f => rowOf.fault(f.number)), 600),
       ...list("operator", operatorActs.map(f => rowOf.fault(f.number)), 60), ...help(),

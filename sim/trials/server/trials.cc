@@ -272,7 +272,7 @@ void ReservingSpace(Episode& e) {
     e.Equal(e.disk_queries, queries, "queries of the free space");
   }
   e.Equal(e.Logged("error: the disk is nearly full"), warnings, "warnings");
-  e.Equal(e.Logged("info: the disk has room again"), recoveries, "recoveries logged");
+  e.Equal(e.Logged("info: the disk has free space again"), recoveries, "recoveries logged");
 
   Gate attempt;
   const int failures = static_cast<int>(e.Draw(0, 3));
@@ -281,7 +281,7 @@ void ReservingSpace(Episode& e) {
     return server::AwaitRoom(e.env.scheduler, e.env.clock, e.env.logger, "the log",
                              [&] { return attempt.Pass(e); });
   }).Expect(Code::kOk, failures * 1s, "retries on a full disk");
-  e.Equal(e.Logged("error: there is no room"), failures > 0, "errors logged on a full disk");
+  e.Equal(e.Logged("error: the disk is full"), failures > 0, "errors logged on a full disk");
   e.Equal(e.Logged("info: there is room again"), failures > 0, "recoveries from a full disk");
 }
 

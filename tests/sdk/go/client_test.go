@@ -204,7 +204,7 @@ func noUnsafeRetry(s *scenario) {
 
 	s.respond("PUT", 1, 500, "The DR primary lost its lease during the write, which may or may not survive", nil)
 	s.is(writes["put"](s.ctx, s.prefix), konsul.ErrOutcomeUnknown)
-	s.respond("PUT", 1, 429, "server n1: answers that nobody takes fill the memory for this connection", nil)
+	s.respond("PUT", 1, 429, "server n1: unread responses exceed the memory limit of this connection", nil)
 	s.is(writes["put"](s.ctx, s.prefix), konsul.ErrOutcomeUnknown)
 	s.respond("PUT", 1, 500, "The DR primary has no lease: it reaches neither", nil)
 	s.status(writes["put"](s.ctx, s.prefix), 500)

@@ -276,7 +276,7 @@ class Connections(Case):
                 await self.client(PROXIES).kv.put(self.key, "")
 
     async def test_response_dropped_by_a_forwarding_agent(self):
-        body = "server n1: answers that nobody takes fill the memory for this connection"
+        body = "server n1: unread responses exceed the memory limit of this connection"
         await control("fault", action="respond", count=2, status=429, body=body)
         with self.assertRaises(OutcomeUnknown):
             await self.client(PROXIES).kv.put(self.key, "")
