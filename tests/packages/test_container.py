@@ -53,6 +53,9 @@ def test(directory):
         run("mmdebstrap", "--variant=minbase", "bookworm", base, stderr=subprocess.DEVNULL)
     container = buildah("from", "scratch")
     buildah("add", container, base, "/")
+    # The locale is part of ccache's keys.
+    for name in sorted({"LANG", "LC_ALL", "LC_CTYPE", "LC_MESSAGES"} & os.environ.keys()):
+        buildah("config", "--env", f"{name}={os.environ[name]}", container)
     buildah("commit", "--rm", container, "docker.io/library/debian:12-slim")
 
     buildah("tag", "docker.io/library/debian:12-slim", "docker.io/library/debian:12")
