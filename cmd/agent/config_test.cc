@@ -112,7 +112,7 @@ TEST_F(ConfigTest, ADirectoryIsReadInOrderOfNamesAndOtherSuffixesAreLeftAlone) {
 
 TEST_F(ConfigTest, AFormatThatIsGivenCountsForAllFiles) {
   const std::string file = File("source", R"({"node_name": "n1"})");
-  EXPECT_THAT(Error({"-dev", "-config-file", file}), HasSubstr("or set -config-format"));
+  EXPECT_THAT(Error({"-dev", "-config-file", file}), HasSubstr("otherwise set -config-format"));
   for (const std::string& given : {"-config-file=" + file, "-config-dir=" + directory_.string()}) {
     const auto config = Load({"-dev", "-config-format=json", given});
     ASSERT_TRUE(config.ok()) << config.status();
