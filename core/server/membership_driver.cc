@@ -138,7 +138,7 @@ absl::Status MembershipDriver::Apply(Change change, Instant deadline) {
     const raft::Configuration current = driver_.raft().configuration();
     KONSUL_ASSIGN_OR_RETURN(const raft::Configuration target, change(current));
     if (target == current) return absl::OkStatus();
-    KONSUL_RETURN_IF_ERROR(AwaitQuorumOf(target));
+    KONSUL_RETURN_IF_ERROR(AwaitQuorumOf(target, deadline));
     if (driver_.raft().configuration() != current) continue;
     const auto proposed = driver_.ProposeConfiguration(target);
     if (proposed.ok()) {
@@ -157,7 +157,7 @@ absl::Status MembershipDriver::Apply(Change change, Instant deadline) {
 // A change that the voters to come could not commit would never end, and nothing else could be
 // committed meanwhile: better to refuse it while the old voters can still do something else. Only
 // what is heard from now on counts, since a server may have died a moment ago.
-absl::Status MembershipDriver::AwaitQuorumOf(const raft::Configuration& target) {
+absl::Status MembershipDriver::AwaitQuorumOf(const raft::Configuration& target, Instant deadline) {
   const Instant asked = env_.clock.Now();
   const Instant timeout = asked + 2 * options_.election_timeout;
   const Index current = driver_.raft().status().configuration_index;
@@ -176,6 +176,11 @@ absl::Status MembershipDriver::AwaitQuorumOf(const raft::Configuration& target) 
           absl::StrCat("the ", target.voters.size(),
                        " voters that would remain have no majority: ", absl::StrJoin(silent, ", "),
                        " cannot be reached; bring them back, or remove them first"));
+    }
+    if (env_.After(kBusyPause) > deadline) {
+      return absl::UnavailableError(
+          absl::StrCat("nothing was changed: ", absl::StrJoin(silent, ", "),
+                       " did not respond in time; try again"));
     }
     KONSUL_RETURN_IF_ERROR(env_.Sleep(kBusyPause));
   }

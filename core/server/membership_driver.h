@@ -51,7 +51,7 @@ class MembershipDriver {
   // nothing to do.
   using Change = absl::FunctionRef<absl::StatusOr<raft::Configuration>(raft::Configuration)>;
   absl::Status Apply(Change change, Instant deadline);
-  absl::Status AwaitQuorumOf(const raft::Configuration& target);
+  absl::Status AwaitQuorumOf(const raft::Configuration& target, Instant deadline);
   std::vector<std::string> SilentSince(Instant begin, const raft::Configuration& target) const;
   // Suspends until the configuration in force is committed here and not joint.
   absl::Status AwaitFinal(Instant deadline);
