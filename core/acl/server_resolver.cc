@@ -23,11 +23,10 @@ class ServerResolver final : public Resolver {
 
   void Run() override {
     const Duration interval = std::min<Duration>(1s, node_.options.acl.token_ttl / 4);
-    for (bool was_down = true;;) {
+    while (true) {
       failing_ = !Confirm(node_.env.After(kRefreshTimeout)).ok();
-      const bool down = Refuses();
-      if (down && !was_down) went_down_.WakeAll();
-      was_down = down;
+      // Every time: a request may have confirmed the tables since the last attempt.
+      if (Refuses()) went_down_.WakeAll();
       if (!node_.env.Sleep(failing_ ? interval / 4 : interval).ok()) return;
     }
   }

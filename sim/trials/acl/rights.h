@@ -67,7 +67,7 @@ inline Setup DrawSetup(TrialRun& run, DownPolicy policy) {
   Setup setup;
   setup.acl.default_deny = !OneIn(run, 3);
   setup.acl.down_policy = policy;
-  setup.acl.token_ttl = Any(run, {3s, 8s});
+  setup.acl.token_ttl = Any(run, {1s, 2s, 3s, 8s});
   return setup;
 }
 
