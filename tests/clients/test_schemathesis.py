@@ -46,6 +46,7 @@ class Schemathesis(Secured, ClientTest):
         self.assertEqual(code, 0, output)
         self.assertGreaterEqual(int(re.search(r"Tested: (\d+)", output)[1]), operations_min, output)
         print(re.search(r"\d+ generated.*", output)[0])
+        self.admin.close()  # on a busy machine, the run outlasts the server's idle timeout
         self.assertEqual(self.admin.request("GET", "/v1/status/leader").json(), self.server.rpc_address())
 
     def populate(self):
