@@ -22,6 +22,8 @@ void DescribeSim(MapIo& map, Experiment& e) {
   map.Keep("runs");
   map.Number("runs", e.runs, 1, 1'000'000'000);
   map.Flag("swarm", e.swarm);
+  map.Number("draw", e.draw, 0, 100);
+  if (e.draw > 0 && e.execution.worlds != Worlds::kSim) map.Problem("draw", "draw needs mode: sim");
   map.Optional("leases", e.leases, [&](bool& leases) { map.Flag("leases", leases); });
   // A truth value, or sites with percentages.
   const bool sites = map.reads() ? map.Has("buggify") && !map.Says("buggify", "true") &&
@@ -314,6 +316,9 @@ void DescribeSpec(MapIo& spec, const Vocabulary& words, Experiment& e) {
   DescribeFaults(spec, e);
   DescribeInvariants(spec, words, workloads, e);
   spec.Inner("liveness", [&](MapIo& liveness) { DescribeLiveness(liveness, e); });
+  if (spec.reads() && spec.sound() && words.conflict != nullptr && e.draw == 0) {
+    if (const std::string why = words.conflict(e); !why.empty()) spec.Problem("workload", why);
+  }
 }
 
 }  // namespace

@@ -93,8 +93,7 @@ void Describe(MapIo& body, MapIo& fault, PodChaos& pod) {
   body.Require("action");
   body.Choice("action", action, {"pod-kill", "pod-failure", "container-kill"});
   Describe(body, pod.targets);
-  uint32_t grace_period = 0;
-  body.Number("gracePeriod", grace_period, 0, 0);
+  body.Number("gracePeriod", pod.grace_period, 0, 600);
   // A node is one container, whatever its name.
   if (action == Action::kContainerKill) body.Ignore("containerNames");
   if (action == Action::kFailure && body.Has("duration")) {
@@ -121,6 +120,9 @@ void Describe(MapIo& body, MapIo& fault, PodChaos& pod) {
     restart.Optional("version", pod.version,
                      [&](uint32_t& version) { restart.Number("version", version, 0, 1000); });
   });
+  if (pod.grace_period > 0 && (pod.lose_unsynced || pod.wipe || pod.move)) {
+    body.Problem("gracePeriod", "gracePeriod does not go with loseUnsynced, wipe or move");
+  }
   fault.Flag("rolling", pod.rolling);
   if (pod.rolling && !pod.restart_after.has_value()) {
     fault.Problem("", "rolling needs restart: {after: ...}");

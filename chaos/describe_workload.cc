@@ -80,6 +80,7 @@ Workload Usual(const Workload& like) {
   Workload out;
   out.name = like.name;
   out.type = like.type;
+  out.own_type = like.own_type;
   out.keys = kv ? 100 : 8;
   out.cas = kv ? 0 : 2;
   out.remove = kv ? 1 : 0;
@@ -87,6 +88,21 @@ Workload Usual(const Workload& like) {
 }
 
 namespace {
+
+void DescribeSettings(MapIo& map, const Vocabulary& words, Workload& w) {
+  for (const Setting& setting : words.settings) {
+    if (map.Has(setting.name)) w.settings[setting.name] = {setting, 0};
+  }
+  for (auto& [key, value] : w.settings) {
+    if (value.setting.kind == Setting::Kind::kCount) {
+      map.Number(key, value.number, 0, value.setting.most);
+    } else {
+      bool flag = value.number != 0;
+      map.Flag(key, flag);
+      value.number = flag ? 1 : 0;
+    }
+  }
+}
 
 void DescribeItem(MapIo& map, const Datacenter& dc, const Vocabulary& words, Workload& w) {
   map.Keep("keys");
@@ -108,18 +124,7 @@ void DescribeItem(MapIo& map, const Datacenter& dc, const Vocabulary& words, Wor
   if (w.txn > 0 && w.value_size.high > kTxnValueMax) {
     map.Problem("valueSize", "valueSize is at most 256KiB when the mix has txn");
   }
-  for (const Setting& setting : words.settings) {
-    if (map.Has(setting.name)) w.settings[setting.name] = {setting, 0};
-  }
-  for (auto& [key, value] : w.settings) {
-    if (value.setting.kind == Setting::Kind::kCount) {
-      map.Number(key, value.number, 0, value.setting.most);
-    } else {
-      bool flag = value.number != 0;
-      map.Flag(key, flag);
-      value.number = flag ? 1 : 0;
-    }
-  }
+  DescribeSettings(map, words, w);
   map.Optional("steps", w.steps, [&](std::vector<Step>& steps) {
     map.Structs("steps", steps, [&](MapIo& item, Step& step) { Describe(item, dc, w.keys, step); });
     CheckOrder(map, "steps", steps);
@@ -155,24 +160,55 @@ void DescribeWatchOf(MapIo& map, std::vector<Workload>& earlier, Workload& w) {
   }
 }
 
+// From kLock to kStream they are shorthands for a register item with a setting, and are written as
+// that.
+enum class Type { kRegister, kKv, kFederation, kLock, kWatch, kStream, kOwn };
+
+// Reading it sets the other members of `w` to the defaults of the type.
+Type DescribeType(MapIo& map, const Vocabulary& words, Workload& w) {
+  constexpr auto kFirstOwn = static_cast<size_t>(Type::kOwn);
+  std::vector<std::string> names = {"register", "kv", "federation", "lock", "watch", "stream"};
+  auto number = static_cast<size_t>(w.type);
+  if (w.type == Workload::Type::kOwn) {
+    number = kFirstOwn;
+    names.push_back(w.own_type);
+  }
+  for (const OwnType& own : words.types) names.push_back(own.name);
+  map.Require("type");
+  map.Choice("type", number, names);
+  const auto type = static_cast<Type>(std::min(number, kFirstOwn));
+  if (!map.reads()) return type;
+  if (type < Type::kLock) w.type = static_cast<Workload::Type>(type);
+  w = Usual(w);
+  if (type == Type::kOwn) {
+    const OwnType& own = words.types[number - kFirstOwn];
+    w.type = Workload::Type::kOwn;
+    w.own_type = own.name;
+    if (!map.Has(own.setting.name)) w.settings[own.setting.name] = {own.setting, own.usual};
+  }
+  return type;
+}
+
 }  // namespace
 
 std::set<std::string> DescribeWorkloads(MapIo& spec, const Vocabulary& words, Experiment& e) {
-  // The last two are shorthands for a register item with a setting, and are written as that.
-  enum class Type { kRegister, kKv, kFederation, kLock, kWatch };
   std::set<std::string> names;
   std::vector<Workload> read;
   spec.Structs("workload", e.workloads, [&](MapIo& map, Workload& w) {
     map.Require("name");
     map.Word("name", w.name);
     names.insert(w.name);
-    auto type = static_cast<Type>(w.type);
-    map.Require("type");
-    map.Choice("type", type, {"register", "kv", "federation", "lock", "watch"});
-    if (type < Type::kLock) w.type = static_cast<Workload::Type>(type);
-    if (map.reads()) w = Usual(w);
+    const Type type = DescribeType(map, words, w);
     if (type == Type::kWatch && map.Has("of")) return DescribeWatchOf(map, read, w);
-    DescribeItem(map, e.datacenters[0], words, w);
+    if (type == Type::kOwn) {
+      for (const char* key : {"watchers", "streamers"}) {
+        map.Refuse(key, "needs an item with keys, such as one of type kv");
+      }
+      DescribeSettings(map, words, w);
+    } else {
+      DescribeItem(map, e.datacenters[0], words, w);
+    }
+    if (type == Type::kStream) DescribeShorthand(map, "streamers", "streamers", w);
     if (type == Type::kWatch) DescribeShorthand(map, "watchers", "watchers", w);
     if (type == Type::kLock) DescribeShorthand(map, "sessions", "lockers", w);
     map.Time("ttl", w.ttl, 1s, 60s);

@@ -104,6 +104,8 @@ struct PodChaos {
   bool move = false;
   // Which version of the program comes back; absent: the one that ran.
   std::optional<uint32_t> version;
+  // Seconds from the request to shut down until the kill. 0: no request.
+  uint32_t grace_period = 0;
 };
 
 // Konsul's own.
@@ -243,11 +245,13 @@ struct Step {
 
 struct Workload {
   // kFederation runs on the client machines of every datacenter, the others in the first.
-  enum class Type { kRegister, kKv, kFederation };
+  // kOwn has nothing but its settings.
+  enum class Type { kRegister, kKv, kFederation, kOwn };
   // kMixed: half and half.
   enum class Reads { kMixed, kDefault, kConsistent };
   std::string name;
   Type type = Type::kRegister;
+  std::string own_type;  // of kOwn: OwnType::name
   uint32_t keys = 8;
   Duration interval = 10ms;  // mean time between two operations of all clients together
   SizeRange value_size{8, 8};
@@ -270,6 +274,7 @@ struct Workload {
   // Exactly these until the heal, by time, instead of what the seed would draw.
   std::optional<std::vector<Step>> steps;
 
+  bool has_kv_clients() const { return type == Type::kRegister || type == Type::kKv; }
   // 0 when it is not said.
   uint64_t Get(const std::string& setting) const {
     const auto it = settings.find(setting);
@@ -331,6 +336,9 @@ struct Experiment {
   Duration duration = 30s;
   uint64_t runs = 1;
   bool swarm = false;
+  // Each seed runs a part of the experiment, with up to this many workloads besides the first
+  // (sim/workloads/draw.h). 0: the whole.
+  uint32_t draw = 0;
   // What servers do about lease reads; by the seed when absent and `swarm`.
   std::optional<bool> leases;
   // Whether buggify sites (core/base/buggify.h) fire; by the seed when absent and `swarm`.

@@ -151,7 +151,7 @@ absl::StatusOr<Loaded> LoadExperiment(absl::string_view text, absl::string_view 
   CheckBudget(e, imported, problems, out.notes);
   CheckProtect(e, out.notes);
   for (const Workload& item : e.workloads) {
-    if (item.type == Workload::Type::kFederation || e.datacenters[0].clients > 0) continue;
+    if (!item.has_kv_clients() || e.datacenters[0].clients > 0) continue;
     out.notes.push_back(
         absl::StrCat("workload \"", item.name,
                      "\" reads and writes no keys: the first datacenter has no clients"));

@@ -70,6 +70,7 @@ const char* Model(const FaultBody& body) {
     return kModels[static_cast<size_t>(network->action)];
   }
   if (const auto* pod = std::get_if<PodChaos>(&body)) {
+    if (pod->grace_period > 0) return "asks the simulated process to shut down, then stops it";
     if (pod->wipe) return "stops the simulated process and empties its disk";
     return pod->lose_unsynced ? "stops the simulated process and drops unsynced writes"
                               : "stops the simulated process";

@@ -20,9 +20,21 @@ struct Setting {
   uint64_t most = 1000;
 };
 
+// A `type` of item that has no key-value clients, and whose `setting` defaults to `usual`.
+struct OwnType {
+  std::string name;
+  Setting setting;
+  uint64_t usual = 1;
+};
+
+struct Experiment;
+
 struct Vocabulary {
   std::vector<Setting> settings;
   std::vector<std::string> invariants;  // empty: any name will do
+  std::vector<OwnType> types = {};
+  // Why the workloads of a valid experiment cannot run together; empty if they can. May be null.
+  std::string (*conflict)(const Experiment&) = nullptr;
 };
 
 }  // namespace konsul::chaos

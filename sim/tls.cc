@@ -78,7 +78,8 @@ class Tls::Secured final : public env::SecureStream {
         return absl::UnavailableError("the peer does not speak TLS");
     }
     const std::string text = line.substr(1, line.size() - 2);
-    const bool verifies = side_ == Side::kDials || tls_.policy_.verify_incoming;
+    const bool verifies =
+        side_ == Side::kDials || (side_ == Side::kRpc && tls_.policy_.verify_incoming);
     if (text.empty() && (side_ == Side::kRpc || !verifies)) return absl::OkStatus();
     const Certificate certificate(text);
     for (const absl::string_view issuer : absl::StrSplit(certificate.issuer, '>')) {

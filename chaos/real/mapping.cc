@@ -36,6 +36,7 @@ Mapping Map(const NetworkChaos& network, bool attached) {
 }
 
 Mapping Map(const PodChaos& pod, bool attached) {
+  if (pod.grace_period > 0) return Cannot("gracePeriod");
   if (pod.move) return Cannot("restart.move");
   if (pod.version.has_value()) return Cannot("restart.version");
   if (pod.wipe)

@@ -19,6 +19,10 @@ RunResult RunSimulated(const Experiment& experiment, uint64_t seed, const std::s
                    .log_level = repeat.empty() ? LogLevel::kWarn : LogLevel::kInfo,
                    .recorder = repeat.empty() ? nullptr : &recorder,
                    .keep_history = true});
+  report::Heading heading{experiment.name, seed, "", report.hash.ToHex(), repeat, report.events,
+                          report.tunables, ""};
+  cluster::AddFacts(report, heading);
+  for (const auto& [name, why] : report.unchecked) out.unchecked.push_back(name);
   out.findings = std::move(report.findings);
   out.checked = std::move(report.checked);
   out.schedule = std::move(report.schedule);
@@ -28,11 +32,8 @@ RunResult RunSimulated(const Experiment& experiment, uint64_t seed, const std::s
   out.history = std::move(report.history);
   out.clients = std::move(report.clients);
   Conclude(out, /*require_effects=*/false);
-  if (!repeat.empty()) {
-    out.page = report::Page({experiment.name, seed, VerdictWord(out.verdict), report.hash.ToHex(),
-                             repeat, report.events, report.tunables, ""},
-                            recorder.recording());
-  }
+  heading.verdict = VerdictWord(out.verdict);
+  if (!repeat.empty()) out.page = report::Page(heading, recorder.recording());
   return out;
 }
 

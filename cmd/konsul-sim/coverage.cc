@@ -1,5 +1,6 @@
 #include "cmd/konsul-sim/coverage.h"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -10,6 +11,7 @@
 #include "absl/strings/str_split.h"
 #include "chaos/injection.h"
 #include "core/base/probe.h"
+#include "sim/cluster/endpoints.h"
 #include "sim/cluster/fault_matrix.h"
 
 namespace konsul::simulator {
@@ -82,6 +84,29 @@ std::string JsonList(const std::vector<std::string>& texts) {
                       "]");
 }
 
+// A line for each feature that ran.
+std::string PairsText(const Counts& pairs) {
+  std::vector<std::string> features;
+  for (const auto& [name, runs] : pairs) {
+    if (name.find('+') == std::string::npos) features.push_back(name);
+  }
+  std::string out = features.empty() ? "" : "\nruns of features, and what each ran together with\n";
+  for (const std::string& a : features) {
+    std::vector<std::string> with, without;
+    for (const std::string& b : features) {
+      if (a == b) continue;
+      (pairs.contains(std::min(a, b) + "+" + std::max(a, b)) ? with : without).push_back(b);
+    }
+    const bool most = without.size() < with.size();
+    absl::StrAppendFormat(&out, "%12d  %-18s %s%s\n", pairs.at(a), a,
+                          !most             ? ""
+                          : without.empty() ? "all"
+                                            : "all but ",
+                          absl::StrJoin(most ? without : with, " "));
+  }
+  return out;
+}
+
 }  // namespace
 
 void Coverage::Add(const Coverage& other) {
@@ -89,6 +114,9 @@ void Coverage::Add(const Coverage& other) {
   AddUp(other.rare_paths, rare_paths);
   AddUp(other.buggify, buggify);
   AddUp(other.matrix, matrix);
+  AddUp(other.pairs, pairs);
+  AddUp(other.endpoints, endpoints);
+  AddUp(other.unchecked, unchecked);
 }
 
 std::vector<std::string> Coverage::NeverTaken() const {
@@ -99,6 +127,9 @@ std::vector<std::string> Coverage::NeverTaken() const {
   }
   for (const auto& [site, count] : buggify) {
     if (count == 0) never.push_back(absl::StrCat("buggify/", site));
+  }
+  for (const std::string& name : cluster::RequiredEndpoints()) {
+    if (!endpoints.contains(name)) never.push_back(absl::StrCat("endpoint/", name));
   }
   return never;
 }
@@ -158,7 +189,7 @@ std::string Coverage::Table() const {
   }
   absl::StrAppend(&out, "\nbuggify sites fired\n");
   for (const auto& [site, count] : buggify) absl::StrAppendFormat(&out, "%12d  %s\n", count, site);
-  return out;
+  return out + PairsText(pairs);
 }
 
 std::string Coverage::Json() const {
@@ -166,22 +197,27 @@ std::string Coverage::Json() const {
       "\"happened\":", JsonObject(happened), ",\"rare_paths\":", JsonObject(rare_paths),
       ",\"rare_paths_never\":", JsonList(NeverTaken()), ",\"buggify\":", JsonObject(buggify),
       ",\"matrix\":", JsonObject(matrix), ",\"matrix_empty\":", JsonList(EmptyCells()),
-      ",\"kinds_missing\":", JsonList(KindsMissing()));
+      ",\"kinds_missing\":", JsonList(KindsMissing()), ",\"pairs\":", JsonObject(pairs),
+      ",\"endpoints\":", JsonObject(endpoints), ",\"unchecked\":", JsonObject(unchecked));
 }
 
 std::string Coverage::Encode() const {
   return absl::StrCat(ToText(happened), ";", ToText(rare_paths), ";", ToText(buggify), ";",
-                      ToText(matrix));
+                      ToText(matrix), ";", ToText(pairs), ";", ToText(endpoints), ";",
+                      ToText(unchecked));
 }
 
 Coverage Coverage::Decode(const std::string& text) {
   const std::vector<absl::string_view> parts = absl::StrSplit(text, ';');
   Coverage out;
-  if (parts.size() != 4) return out;
+  if (parts.size() != 7) return out;
   out.happened = FromText(parts[0]);
   out.rare_paths = FromText(parts[1]);
   out.buggify = FromText(parts[2]);
   out.matrix = FromText(parts[3]);
+  out.pairs = FromText(parts[4]);
+  out.endpoints = FromText(parts[5]);
+  out.unchecked = FromText(parts[6]);
   return out;
 }
 

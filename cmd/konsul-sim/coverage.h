@@ -16,10 +16,13 @@ struct Coverage {
   std::map<std::string, uint64_t> rare_paths;
   std::map<std::string, uint64_t> buggify;  // sites, also those that never fired
   std::map<std::string, uint64_t> matrix;   // "kind/role/phase"
+  // Runs by "a+b" of two features, by "a" of one; responses by endpoint; runs by what was off.
+  std::map<std::string, uint64_t> pairs = {}, endpoints = {}, unchecked = {};
 
   void Add(const Coverage& other);
 
-  // Rare paths that were never taken, and buggify sites that never fired ("buggify/NAME").
+  // Rare paths that were never taken, buggify sites that never fired ("buggify/NAME"), and
+  // endpoints without an exemption that no server was asked for ("endpoint/NAME").
   std::vector<std::string> NeverTaken() const;
   // Cells that could be filled and are not, of the kinds that were injected at all.
   std::vector<std::string> EmptyCells() const;

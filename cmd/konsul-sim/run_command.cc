@@ -38,6 +38,10 @@ void PrintText(const Report& report, const std::string& repeat, double wall, boo
   for (const checkers::Finding& finding : report.findings) {
     std::printf("finding   %s: %s\n", finding.oracle.c_str(), finding.text.c_str());
   }
+  if (report.part) std::printf("drawn     %s\n", absl::StrJoin(report.features, " ").c_str());
+  for (const auto& [name, why] : report.unchecked) {
+    std::printf("unchecked %s: %s\n", name.c_str(), why.c_str());
+  }
   std::printf("hash      %s\n", report.hash.ToHex().c_str());
   std::printf("simulated %.3f s\n", ToSeconds(report.simulated));
   std::printf("wall      %.3f s (%.0f times as fast)\n", wall,
@@ -82,6 +86,10 @@ void PrintJson(const Report& report, const std::string& repeat, double wall) {
         absl::StrAppend(out, "{\"oracle\":", JsonString(finding.oracle),
                         ",\"text\":", JsonString(finding.text), "}");
       });
+  const auto unchecked =
+      absl::StrJoin(report.unchecked, ",", [](std::string* out, const auto& one) {
+        absl::StrAppend(out, JsonString(one.first), ":", JsonString(one.second));
+      });
   const auto schedule =
       absl::StrJoin(report.schedule, ",", [](std::string* out, const chaos::Injection& injection) {
         out->append(chaos::ToJson(injection));
@@ -91,7 +99,7 @@ void PrintJson(const Report& report, const std::string& repeat, double wall) {
       "6f,"
       "\"events\":%llu,\"operations\":{\"ok\":%llu,\"refused\":%llu,\"unknown\":%llu,"
       "\"not_sent\":%llu},\"committed\":%llu,\"probes\":{%s},\"buggify\":{%s},\"findings\":[%s],"
-      "\"schedule\":[%s],"
+      "\"unchecked\":{%s},\"schedule\":[%s],"
       "\"repeat\":%s}\n",
       static_cast<unsigned long long>(report.seed), cluster::VerdictName(report.verdict),
       report.hash.ToHex().c_str(), static_cast<long long>(report.simulated.count()), wall,
@@ -101,7 +109,7 @@ void PrintJson(const Report& report, const std::string& repeat, double wall) {
       static_cast<unsigned long long>(report.operations.unknown),
       static_cast<unsigned long long>(report.operations.not_sent),
       static_cast<unsigned long long>(report.committed), probes.c_str(), buggify.c_str(),
-      findings.c_str(), schedule.c_str(), JsonString(repeat).c_str());
+      findings.c_str(), unchecked.c_str(), schedule.c_str(), JsonString(repeat).c_str());
 }
 
 // The seed asked for, the file's own, or a fresh one.
@@ -121,10 +129,11 @@ absl::StatusOr<uint64_t> SeedOf(const flags::Parsed& parsed, const chaos::Experi
 
 absl::Status WritePicture(const std::string& path, const Report& report, const Scenario& scenario,
                           const std::string& repeat, const report::Recording& recording) {
-  const report::Heading heading{
+  report::Heading heading{
       scenario.argument,   report.seed,      cluster::VerdictName(report.verdict),
       report.hash.ToHex(), repeat,           report.events,
       report.tunables,     Buggified(report)};
+  cluster::AddFacts(report, heading);
   std::ofstream file(path, std::ios::binary);
   file << report::Page(heading, recording);
   file.close();

@@ -56,11 +56,15 @@ class ResultPrinter {
     }
     std::printf("happened  %s\n",
                 absl::StrJoin(result_.coverage.happened, " ", absl::PairFormatter("=")).c_str());
+    if (const auto& off = result_.coverage.unchecked; !off.empty()) {
+      std::printf("unchecked %s (in so many runs; `run` gives the reasons)\n",
+                  absl::StrJoin(off, " ", absl::PairFormatter("=")).c_str());
+    }
     if (coverage) std::printf("\n%s", result_.coverage.Table().c_str());
     const std::vector<std::string> never = result_.coverage.NeverTaken();
     const bool told = coverage || plan_.scenarios.size() > 1;
     if (told && !never.empty()) {
-      std::printf("never     %s (rare paths that no run took)\n",
+      std::printf("never     %s (rare paths and endpoints that no run reached)\n",
                   absl::StrJoin(never, " ").c_str());
     }
     std::printf("verdict   %s\n", result_.interrupted ? "none: interrupted" : "pass");

@@ -30,6 +30,12 @@ std::string CoverageOf(const cluster::Report& report) {
   coverage.happened["operations-ok"] = report.operations.ok;
   coverage.happened["operations-unknown"] = report.operations.unknown;
   coverage.happened["entries-committed"] = report.committed;
+  for (auto a = report.features.begin(); a != report.features.end(); ++a) {
+    coverage.pairs[*a] = 1;
+    for (auto b = a + 1; b != report.features.end(); ++b) coverage.pairs[*a + "+" + *b] = 1;
+  }
+  coverage.endpoints = report.endpoints;
+  for (const auto& [name, why] : report.unchecked) coverage.unchecked[name] = 1;
   return coverage.Encode();
 }
 

@@ -200,6 +200,7 @@ bool Shrink::FewerTunables() {
 bool Shrink::SmallerCluster() {
   stage_ = "cluster";
   bool any = false;
+  while (Take(FewerWorkloads(best_), kSeedsOfMany)) any = true;
   while (Take(SmallerClusters(best_), kSeedsOfMany)) any = true;
   return any;
 }
@@ -247,6 +248,9 @@ const Experiment& Shrink::Run() {
   stage_ = "heal";
   // Healing a core stops servers, which is as good as a fault, and not one that is listed.
   Take({[](Experiment& e) { return std::exchange(e.liveness.core_first, false); }});
+  stage_ = "workloads";
+  while (Take(FewerWorkloads(best_), kSeedsOfMany)) {
+  }
   Shorter();
   Quieter();
   ThinnerLoad();

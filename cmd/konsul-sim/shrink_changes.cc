@@ -101,12 +101,14 @@ bool Resize(Experiment& e, uint32_t servers, uint32_t spares, uint32_t clients) 
 bool OnlyBusyClients(Experiment& e) {
   std::set<uint32_t> busy;
   for (const chaos::Workload& w : e.workloads) {
+    if (w.type == chaos::Workload::Type::kOwn) continue;
     if (!w.steps.has_value()) return false;
     for (const Step& step : *w.steps) busy.insert(step.client);
   }
   if (busy.size() == e.datacenters[0].clients) return false;
   const std::vector<uint32_t> numbers(busy.begin(), busy.end());
   for (chaos::Workload& w : e.workloads) {
+    if (!w.steps.has_value()) continue;
     for (Step& step : *w.steps) {
       const auto it = std::find(numbers.begin(), numbers.end(), step.client);
       step.client = static_cast<uint32_t>(it - numbers.begin()) + 1;
@@ -210,6 +212,31 @@ std::vector<ExperimentChange> FewerPins(const Experiment& experiment) {
     chaos::YamlNode fewer = all;
     fewer.entries.erase(fewer.entries.begin() + static_cast<ptrdiff_t>(i));
     pin_only(fewer);
+  }
+  return out;
+}
+
+std::vector<ExperimentChange> FewerWorkloads(const Experiment& experiment) {
+  std::vector<ExperimentChange> out;
+  for (size_t w = 0; w < experiment.workloads.size(); ++w) {
+    const chaos::Workload& item = experiment.workloads[w];
+    if (!item.has_kv_clients()) {
+      out.push_back([w](Experiment& e) {
+        e.workloads.erase(e.workloads.begin() + static_cast<ptrdiff_t>(w));
+        return true;
+      });
+    }
+    for (const auto& [name, value] : item.settings) {
+      if (value.number == 0) continue;
+      // An item of a type of its own would have the default again without the setting.
+      out.push_back([w, key = name](Experiment& e) {
+        chaos::Workload& own = e.workloads[w];
+        if (key == "lockers") own.ttl = own.hold = 0s;
+        own.settings[key].number = 0;
+        if (own.type != chaos::Workload::Type::kOwn) own.settings.erase(key);
+        return true;
+      });
+    }
   }
   return out;
 }

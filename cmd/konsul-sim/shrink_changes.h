@@ -21,6 +21,8 @@ std::vector<ExperimentChange> QuieterWorlds(const chaos::Experiment& experiment)
 std::vector<ExperimentChange> ShorterRuns(const chaos::Experiment& experiment);
 // Without one of the pinned tunables; at first without all of them.
 std::vector<ExperimentChange> FewerPins(const chaos::Experiment& experiment);
+// Without one setting, or one item that has no key-value clients.
+std::vector<ExperimentChange> FewerWorkloads(const chaos::Experiment& experiment);
 // Fewer datacenters, servers, clients, workloads; no operator; what is not drawn.
 std::vector<ExperimentChange> SmallerClusters(const chaos::Experiment& experiment);
 // Two faults of one kind become one, on all that they hit and for as long as both lasted.

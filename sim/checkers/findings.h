@@ -3,7 +3,7 @@
 #ifndef KONSUL_SIM_CHECKERS_FINDINGS_H_
 #define KONSUL_SIM_CHECKERS_FINDINGS_H_
 
-#include <set>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -29,8 +29,12 @@ struct Finding {
 // One per run, owned by the runner, outlives the checkers. Simulator thread only.
 class Findings {
  public:
-  // Reports of this oracle are dropped from now on: the experiment does not ask for it.
-  void Ignore(std::string oracle) { ignored_.insert(std::move(oracle)); }
+  // Reports of this oracle are dropped from now on.
+  void Ignore(std::string oracle, std::string why = "") {
+    ignored_.emplace(std::move(oracle), std::move(why));
+  }
+  // With the reasons.
+  const std::map<std::string, std::string>& ignored() const { return ignored_; }
   bool Ignores(const std::string& oracle) const { return ignored_.contains(oracle); }
 
   void Report(std::string oracle, std::string text) {
@@ -41,7 +45,7 @@ class Findings {
   const std::vector<Finding>& list() const { return list_; }
 
  private:
-  std::set<std::string> ignored_;
+  std::map<std::string, std::string> ignored_;
   std::vector<Finding> list_;
 };
 

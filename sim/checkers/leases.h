@@ -38,6 +38,11 @@ class Leases {
   // Before the request leaves.
   void OnGivenUp(const std::string& id) { leases_.at(id).given_up = true; }
 
+  // A restore may end any session, or take its locks.
+  void OnRestore() {
+    for (auto& [id, lease] : leases_) lease.given_up = true;
+  }
+
   // Of a session that was created.
   const Lease& at(const std::string& id) const { return leases_.at(id); }
   size_t size() const { return leases_.size(); }

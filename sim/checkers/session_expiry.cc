@@ -57,7 +57,9 @@ void SessionExpiry::OnCommit(Duration now, absl::Span<const raft::Entry> entries
     if (entry.kind != raft::EntryKind::kCommand) continue;
     session::Create create;
     session::Renew renew;
-    if (state::DecodeCommand(*entry.payload, create)) {
+    if (state::IsLongCommand(*entry.payload)) {  // a restore, which renews all
+      for (auto& [id, session] : sessions_) session.renewed[entry.index.value] = {now, leaderless_};
+    } else if (state::DecodeCommand(*entry.payload, create)) {
       Session& session = sessions_[create.session.id];
       session.ttl = create.session.ttl;
       session.renewed[entry.index.value] = {now, leaderless_};

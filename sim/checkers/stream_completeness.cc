@@ -49,6 +49,14 @@ void StreamCompleteness::OnServerBegins(const std::string& server, uint64_t inde
   begins = std::max(begins, index);
 }
 
+uint64_t StreamCompleteness::Begins(const std::string& node) const {
+  uint64_t latest = restored_;
+  for (const auto& [server, index] : begins_) {
+    if (server == node || through_agents_) latest = std::max(latest, index);
+  }
+  return latest;
+}
+
 bool StreamCompleteness::Concerns(const Streamer& streamer, const std::string& key) {
   return std::any_of(streamer.prefixes.begin(), streamer.prefixes.end(),
                      [&](const std::string& prefix) { return absl::StartsWith(key, prefix); });
@@ -168,7 +176,7 @@ size_t StreamCompleteness::ChangesSince(uint64_t index) const {
 
 void StreamCompleteness::OnBeginsAnew(size_t streamer, const std::string& server) {
   Streamer& s = streamers_[streamer];
-  const uint64_t begins = std::max(begins_[server], restored_);
+  const uint64_t begins = Begins(server);
   const size_t since = ChangesSince(s.position + 1);
   if (s.position != 0 && s.position >= begins && since <= kept_) {
     Report(streamer, server,
@@ -182,7 +190,7 @@ void StreamCompleteness::OnTooLate(size_t streamer, const std::string& server, u
   Streamer& s = streamers_[streamer];
   // That the server cannot have pushed out yet, if it has the rest.
   const size_t since = ChangesSince(oldest);
-  const uint64_t begins = std::max(begins_[server], restored_);
+  const uint64_t begins = Begins(server);
   if (oldest <= s.position) {
     Report(streamer, server, absl::StrCat("that this is too late for ", oldest));
   } else if (oldest > begins && since <= kept_ && !LosesRange(s, oldest)) {

@@ -72,7 +72,12 @@ class StreamCompleteness {
   // Somebody who has not been told of a change, and of which; empty: there is nobody.
   std::string WhoIsBehind() const;
 
+  // Any server may then be the one that responds.
+  void SetThroughAgents() { through_agents_ = true; }
+
  private:
+  // The index behind which the history begins that this node serves, at the latest.
+  uint64_t Begins(const std::string& node) const;
   struct Streamer {
     std::vector<std::string> prefixes;
     bool coalesce = false;
@@ -95,6 +100,7 @@ class StreamCompleteness {
   std::multimap<uint64_t, std::string> ranges_;
   std::map<std::string, uint64_t> begins_;
   std::vector<Streamer> streamers_;
+  bool through_agents_ = false;
 };
 
 }  // namespace konsul::checkers

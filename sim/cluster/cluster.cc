@@ -7,6 +7,7 @@
 #include "cmd/node/agent.h"
 #include "cmd/node/signal.h"
 #include "core/base/check.h"
+#include "sim/programs.h"
 #include "sim/workloads/runners.h"
 
 namespace konsul::cluster {
@@ -60,6 +61,8 @@ void Cluster::AddAgent(size_t datacenter, uint32_t number) {
   options.server_address = {ip, 0};
   options.gossip_port = 0;
   options.mesh.pki = &agents_.back().pki;
+  options.process = &TheMachine();
+  options.programs_of_clients = true;
   context_.sites[datacenter].entrances.push_back(options.http.front());
   context_.sites[datacenter].agents.push_back({name, options.http.front()});
   if (datacenter == 0) context_.agents.push_back({.name = name, .http = options.http.front()});
@@ -107,7 +110,10 @@ void Cluster::Start(Agent& agent) {
     // Without one, an agent takes a spurious wake-up for the request to stop.
     node::Stop stop(env.scheduler);
     agent.options.stop = &stop;
+    sim::Programs programs(env.clock, env.scheduler);
+    agent.options.programs = &programs;
     const absl::Status end = node::RunAgent(env, agent.options);
+    agent.options.stop = nullptr;
     KONSUL_CHECK(end.ok() || absl::IsCancelled(end), "an agent ended by itself: ", end.ToString());
   });
 }
@@ -209,6 +215,16 @@ void Cluster::StartOther(const std::string& name) {
   for (const Client& client : clients_) {
     if (client.host->name() == name) Start(client);
   }
+}
+
+bool Cluster::Terminate(const std::string& name) {
+  if (ServerHost* server = ServerOf(name)) return server->Terminate();
+  for (Agent& agent : agents_) {
+    if (agent.host->name() != name || agent.options.stop == nullptr) continue;
+    agent.options.stop->Request();
+    return true;
+  }
+  return false;
 }
 
 sim::Host& Cluster::HostOf(const std::string& name) {

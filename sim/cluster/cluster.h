@@ -51,6 +51,9 @@ class Cluster {
 
   // A machine without a server goes on after its death: an agent, or a client.
   void StartOther(const std::string& name);
+  // As SIGTERM does by default: a server stays a member, and an agent leaves. False for a machine
+  // without a node that would notice.
+  bool Terminate(const std::string& name);
 
   // Everything that has a server, an agent or a client on it, with live labels, in this order.
   chaos::Inventory Inventory() const;

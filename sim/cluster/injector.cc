@@ -62,7 +62,15 @@ void Injector::Begin(const chaos::Injection& injection) {
     case Kind::kKill:
     case Kind::kPowerLoss:
     case Kind::kWipe:
-      for (const std::string& name : injection.targets) Stop(name, injection.kind);
+      for (const std::string& name : injection.targets) {
+        const std::chrono::seconds grace(BodyOf<chaos::PodChaos>(injection).grace_period);
+        if (grace == 0s || stopping_.contains(name) || !cluster_.Terminate(name)) {
+          Stop(name, injection.kind);
+        } else {
+          stopping_[name] = false;
+          AwaitExit(name, cluster_.HostOf(name).starts(), world_.now() + grace);
+        }
+      }
       return;
     case Kind::kPause:
       for (const std::string& name : injection.targets) {
@@ -118,8 +126,22 @@ void Injector::Stop(const std::string& name, chaos::Injection::Kind how) {
   }
 }
 
+void Injector::AwaitExit(const std::string& name, uint64_t start, sim::Time kill) {
+  const sim::Host& host = cluster_.HostOf(name);
+  if (host.running() && host.starts() == start) {
+    if (world_.now() < kill) {
+      world_.After(20ms, [=, this] { AwaitExit(name, start, kill); });
+      return;
+    }
+    Stop(name, chaos::Injection::Kind::kKill);
+  }
+  if (stopping_.extract(name).mapped()) Start(name);
+}
+
 void Injector::Start(const std::string& name) {
-  if (ServerHost* server = cluster_.ServerOf(name)) {
+  if (const auto it = stopping_.find(name); it != stopping_.end()) {
+    it->second = true;
+  } else if (ServerHost* server = cluster_.ServerOf(name)) {
     server->Start();
   } else {
     cluster_.StartOther(name);

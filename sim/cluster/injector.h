@@ -54,7 +54,11 @@ class Injector {
   // How often each kind took effect.
   const std::map<std::string, uint64_t>& counts() const { return counts_; }
 
+  // Nodes that are shutting down, and whether each is to start again afterwards.
+  const std::map<std::string, bool>& stopping() const { return stopping_; }
+
  private:
+  void AwaitExit(const std::string& name, uint64_t start, sim::Time kill);
   void Begin(const chaos::Injection& injection);
   void End(const chaos::Injection& injection);
   void Stop(const std::string& name, chaos::Injection::Kind how);
@@ -82,6 +86,7 @@ class Injector {
   std::map<uint64_t, std::vector<std::pair<std::string, uint64_t>>> armed_;  // disk faults, by id
   std::map<std::string, uint64_t> sizes_;  // of disks that are filled now, by host
   std::map<std::string, uint64_t> counts_;
+  std::map<std::string, bool> stopping_;
 };
 
 }  // namespace konsul::cluster

@@ -13,6 +13,8 @@ namespace {
 constexpr Duration kBootLimit = 60s;
 constexpr Duration kSupervisorDelay = 500ms;
 constexpr Duration kStopLimit = 30s;
+// A server goes on with a restore whose client is gone.
+constexpr Duration kRestoreEnds = 20s;
 // How long a cluster that may be ruined is watched after the heal.
 constexpr Duration kRuinedRunTime = 10s;
 // Between two looks at whether the cluster works again.
@@ -58,9 +60,13 @@ Run::Run(const chaos::Experiment& experiment, const RunOptions& options)
   context_.provisioner = &provisioner_;
   context_.auditor = &context_.AddHost("auditor");
   workloads_ = workloads::MakeWorkloads(context_);
+  for (const checkers::ServerOracle* oracle : oracles_[0].servers.all()) {
+    for (const checkers::Invariant& each : oracle->invariants())
+      context_.in_use.push_back(each.name);
+  }
   steady_state_.emplace(context_);
-  // Whether it works again depends on what was damaged.
-  if (context_.may_be_ruined()) findings_.Ignore("liveness");
+  if (context_.may_be_ruined())
+    findings_.Ignore("liveness", "with damage: anywhere, the cluster may never work again");
   for (const auto& workload : workloads_) cluster_.Configure(*workload);
   if (options.recorder != nullptr) BeginRecord();
   world_.SetTraceSink(TraceSink(options));
@@ -120,6 +126,7 @@ void Run::Boot() {
   cluster_.StartServers();
   cluster_.StartClients();
   for (const auto& workload : workloads_) workload->Begin();
+  context_.begun = true;
   if (tunables_.faults_from_the_start) return;
   const auto elected = [](const Oracles& dc) {
     return dc.servers.elections.terms_with_leader() > 0;
@@ -245,6 +252,13 @@ void Run::HandleExits() {
       server->Break();
       continue;
     }
+    if (exit->ok() && server->asked_to_stop()) {
+      ++probes_["stopped-gracefully"];
+      // By itself, after it has left its cluster.
+      if (!injector_.stopping().contains(server->name()))
+        world_.After(kSupervisorDelay, [&server] { server->Start(); });
+      continue;
+    }
     if (exit->ok() || !server->excused()) {
       Fail("server-exit", absl::StrCat(server->name(), " ended by itself: ",
                                        exit->ok() ? "without an error" : exit->ToString()));
@@ -304,6 +318,12 @@ void Run::Heal() {
     injector_.Apply(injection);
   }
   injector_.HealEverything();
+  if (!injector_.stopping().empty())
+    world_.RunUntilTrue([this] { return failed() || injector_.stopping().empty(); }, kStopLimit);
+  if (!failed() && !injector_.stopping().empty()) {
+    Fail("liveness", absl::StrCat("after ", ToSeconds(kStopLimit), " s without faults ",
+                                  injector_.stopping().begin()->first, " has not shut down"));
+  }
   for (const auto& workload : workloads_) workload->FaultsChanged({});
   if (experiment_.liveness.core_first && !experiment_.blast_radius.damage_anywhere) HealCore();
   if (failed()) return;
@@ -321,6 +341,7 @@ void Run::Heal() {
   context_.stop = true;
   context_.Phase("clients stop");
   world_.RunUntilTrue([this] { return failed() || cluster_.AllClientsEnded(); }, kStopLimit);
+  if (!context_.restorer.empty()) world_.RunUntilTrue([this] { return failed(); }, kRestoreEnds);
   AwaitWorking("long after the last write ");
 }
 

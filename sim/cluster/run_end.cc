@@ -81,6 +81,8 @@ checkers::ResourceLimits LimitsOf(const chaos::Experiment& experiment, const Tun
   for (const char* each : {"peer", "rpc-in", "rpc-in-writer", "rpc-out-ping", "rpc-out-writer"}) {
     limits.fibers[each] = peers;
   }
+  limits.fibers["stop"] = 1;
+  limits.fibers["http-server"] += experiment.Get("https");
   for (const char* one : {"ca-leaves", "ca-request", "ca-roots"}) limits.fibers[one] = 1;
   for (const char* one : {"grpc-server", "grpc-pings", "xds-reports"}) limits.fibers[one] = 1;
   // One of each for every namespace with services on the node.
@@ -90,10 +92,15 @@ checkers::ResourceLimits LimitsOf(const chaos::Experiment& experiment, const Tun
   limits.connections = servers * peers + dc.agents;
   // Agents go on looking after programs that are gone.
   limits.connections += experiment.Get("programs");
+  // The watches of a proxy that is gone linger for minutes, on the agent's previous connection.
+  if (experiment.Get("meshProxies") > 0) {
+    limits.connections += dc.agents;
+    limits.fibers["rpc-in"] += dc.agents;
+  }
   const bool secure = experiment.Get("rotations") != 0;
   if (secure || workloads::FederationItem(experiment) != nullptr)
     AllowFederation(experiment, servers, limits);
-  if (secure) AllowSecure(experiment, servers, limits);
+  if (secure || experiment.Get("wanGateways") > 0) AllowSecure(experiment, servers, limits);
   limits.log_entries =
       tunables.snapshots.entries_max + tunables.snapshots.trailing_entries + kEntriesMeanwhile;
   uint64_t value_max = 0;

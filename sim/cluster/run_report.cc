@@ -5,7 +5,11 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "sim/cluster/run.h"
+#include "sim/report/recording.h"
+#include "sim/workloads/composition.h"
 
 namespace konsul::cluster {
 namespace {
@@ -13,6 +17,21 @@ namespace {
 constexpr size_t kLogTail = 40;
 
 }  // namespace
+
+void AddFacts(const Report& report, report::Heading& heading) {
+  const auto time = [](const std::vector<Duration>& samples, int percent) {
+    return absl::StrFormat("%.1f ms", 1e3 * ToSeconds(checkers::Percentile(samples, percent)));
+  };
+  const checkers::Measurements& measured = report.measurements;
+  if (!measured.leader_gaps.empty()) heading.failover = time(measured.leader_gaps, 100);
+  std::vector<std::string> parts;
+  if (!measured.read_latencies.empty())
+    parts.push_back("read " + time(measured.read_latencies, 99));
+  if (!measured.write_latencies.empty())
+    parts.push_back("write " + time(measured.write_latencies, 99));
+  heading.latency = absl::StrJoin(parts, ", ");
+  heading.unchecked = absl::StrJoin(report.unchecked, "\n", absl::PairFormatter(": "));
+}
 
 Report Run::MakeReport() {
   Report report;
@@ -62,11 +81,12 @@ Report Run::MakeReport() {
   if (options_.keep_history) {
     report.history = context_.history;
     report.clients = context_.clients();
-    for (const checkers::ServerOracle* oracle : oracles_[0].servers.all()) {
-      for (const checkers::Invariant& each : oracle->invariants())
-        context_.in_use.push_back(each.name);
-    }
     report.checked = workloads::CheckedInvariants(context_);
+  }
+  report.unchecked = workloads::Unchecked(context_);
+  report.features = workloads::FeaturesOf(experiment_);
+  for (const auto& server : cluster_.servers()) {
+    for (const auto& [name, count] : server->meter().Responses()) report.endpoints[name] += count;
   }
   report.drawn = tunables_;
   report.tunables = tunables_.ToString();

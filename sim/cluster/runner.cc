@@ -8,6 +8,7 @@
 #include "core/fiber/context.h"
 #include "core/fiber/stack_pool.h"
 #include "sim/cluster/run.h"
+#include "sim/workloads/composition.h"
 
 namespace konsul::cluster {
 
@@ -81,6 +82,12 @@ absl::StatusOr<chaos::Experiment> ParseExperiment(absl::string_view text, absl::
 }
 
 Report RunExperiment(const chaos::Experiment& experiment, const RunOptions& options) {
+  if (experiment.draw > 0) {
+    chaos::Experiment part = workloads::Draw(experiment, env::Random(options.seed).Fork("draw"));
+    Report report = RunExperiment(part, options);
+    report.part = std::move(part);
+    return report;
+  }
   auto run = std::make_unique<RunOnOwnStack>(experiment, options);
   if (run->Go()) return run->TakeReport();
   return run.release()->ReportOfFailedCheck();

@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,7 +31,8 @@
 
 namespace konsul::report {
 class Recorder;
-}
+struct Heading;
+}  // namespace konsul::report
 
 namespace konsul::cluster {
 
@@ -81,6 +83,11 @@ struct Report : workloads::Summary {
   checkers::History history;
   std::vector<std::string> clients;
   std::vector<std::string> checked;
+  // Invariants and workloads that were switched off, with the reasons.
+  std::map<std::string, std::string> unchecked;
+  std::vector<std::string> features;          // sim/workloads/composition.h
+  std::map<std::string, uint64_t> endpoints;  // responses of servers, by endpoint
+  std::optional<chaos::Experiment> part;      // that the seed drew, with sim.draw
   Tunables drawn;
   std::string tunables;  // the same, for people
   // When it failed or was stopped: what each server knew at the end, and the last lines of their
@@ -88,6 +95,9 @@ struct Report : workloads::Summary {
   std::vector<std::string> states;
   std::vector<std::string> log_tail;
 };
+
+// Fills in what the first screen of the run's picture says of its measurements and its oracles.
+void AddFacts(const Report& report, report::Heading& heading);
 
 // An experiment file, with the words of the workloads and oracles that there are. Errors as those
 // of chaos::ParseExperiment.

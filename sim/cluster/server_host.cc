@@ -30,17 +30,15 @@ class Machine final : public api::AgentProcess {
     info.disk = {.path = "/", .fstype = "simulated", .total = 64ULL << 30, .free = 64ULL << 30};
     return info;
   }
-  absl::Status Reload() override {
-    return absl::FailedPreconditionError("a simulated server has no configuration files");
-  }
+  absl::Status Reload() override { return absl::OkStatus(); }
 };
+
+}  // namespace
 
 api::AgentProcess& TheMachine() {
   static Machine machine;
   return machine;
 }
-
-}  // namespace
 
 ServerHost::ServerHost(sim::World& world, std::string name, std::string ip,
                        const Tunables& tunables, size_t number, std::string tables_path,
@@ -95,7 +93,7 @@ void ServerHost::Start() {
   if (host_.running() || !deployed_ || broken_) return;
   options_.boot_id = ToHex(host_.boot_id());
   observer_.Mute(false);
-  serving_ = false;
+  serving_ = asked_to_stop_ = false;
   excused_ = disk_faults_ > 0;
   exit_.reset();
   options_.level_max = std::clamp<uint64_t>(version_, options_.level_max, state::kLevelMax);
@@ -104,7 +102,11 @@ void ServerHost::Start() {
     sim::Programs programs(env.clock, env.scheduler);
     options_.programs = &programs;
     options_.programs_of_clients = true;
+    node::Stop stop(env.scheduler);
+    options_.stop = &stop;
     const absl::Status status = node::Run(environment.env(), options_);
+    options_.stop = nullptr;
+    asked_to_stop_ = stop.pauses();
     // Without room for a log a server cannot begin, and says so.
     if (!serving_ && absl::IsResourceExhausted(status)) excused_ = true;
     serving_ = false;
@@ -123,6 +125,13 @@ void ServerHost::Stop(bool power_loss) {
     host_.Kill();
   }
   serving_ = false;
+}
+
+bool ServerHost::Terminate() {
+  if (!serving() || options_.stop == nullptr) return false;
+  serving_ = false;
+  options_.stop->RequestPause();
+  return true;
 }
 
 void ServerHost::DiskFaults(int change) {

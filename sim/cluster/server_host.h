@@ -26,6 +26,9 @@
 
 namespace konsul::cluster {
 
+// The machine of every simulated node. It has no configuration files.
+api::AgentProcess& TheMachine();
+
 class ServerHost {
  public:
   ServerHost(sim::World& world, std::string name, std::string ip, const Tunables& tunables,
@@ -42,6 +45,10 @@ class ServerHost {
   // not run.
   void Start();
   void Stop(bool power_loss);
+  // Asks it to shut down and stay a member, as SIGTERM does. False if it does not serve.
+  bool Terminate();
+  // That, or it has left its cluster. Until its next start.
+  bool asked_to_stop() const { return asked_to_stop_; }
   // From its next start on, the server supports at least this feature level.
   void SetVersion(uint32_t version) { version_ = version; }
   uint32_t version() const { return version_; }
@@ -103,6 +110,7 @@ class ServerHost {
   uint64_t lives_ = 0;  // how often it was deployed
   bool deployed_ = false;
   bool serving_ = false;
+  bool asked_to_stop_ = false;
   bool broken_ = false;
   bool damaged_ = false;
   int disk_faults_ = 0;

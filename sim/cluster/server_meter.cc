@@ -52,6 +52,13 @@ void ServerMeter::AfterStep() {
       {node_->replies.used(), options_.reply_bytes_max + load.connections * kAnswerBytes});
 }
 
+std::map<std::string, uint64_t> ServerMeter::Responses() const {
+  std::map<std::string, uint64_t> all = responses_;
+  if (node_ == nullptr) return all;
+  for (const auto& [name, answers] : node_->answers) all[std::string(name)] += answers.times.count;
+  return all;
+}
+
 uint64_t ServerMeter::held_for_clients() const {
   return node_ == nullptr ? 0 : node_->http_load().request_bytes + node_->replies.used();
 }

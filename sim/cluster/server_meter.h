@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <utility>
@@ -23,14 +24,19 @@ class ServerMeter final : public node::Meter {
 
   std::unique_ptr<state::TableStore> Around(state::TableStore& tables,
                                             const fiber::Scheduler& scheduler) override;
-  void Serves(const api::Node* node) override { node_ = node; }
+  void Serves(const api::Node* node) override {
+    responses_ = Responses();
+    node_ = node;
+  }
 
   // Its fibers ran, and all of them wait.
   void AfterStep();
   // Bytes that it holds for requests and answers.
   uint64_t held_for_clients() const;
   // The process is about to be killed: what its dying fibers do costs nobody anything.
-  void Forget() { node_ = nullptr, turn_ = {}; }
+  void Forget() { Serves(nullptr), turn_ = {}; }
+  // Of all its processes, by endpoint.
+  std::map<std::string, uint64_t> Responses() const;
 
  private:
   void OnRow(const fiber::Scheduler& scheduler, size_t value_bytes);
@@ -40,7 +46,8 @@ class ServerMeter final : public node::Meter {
   const std::string server_;
   const node::Options& options_;
   checkers::Costs& oracle_;
-  const api::Node* node_ = nullptr;  // null while it does not serve
+  const api::Node* node_ = nullptr;            // null while it does not serve
+  std::map<std::string, uint64_t> responses_;  // of earlier processes
   checkers::Turn turn_;
   uint64_t switch_ = 0;  // of the scheduler, that began the turn
 };

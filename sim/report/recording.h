@@ -174,6 +174,9 @@ struct Heading {
   uint64_t events = 0;  // of the run's trace
   std::string tunables;
   std::string buggify;  // what the simulator chose to do oddly, "short-append 12, ..."
+  // For the first screen; empty if there is nothing to say. `unchecked` has a line for each
+  // invariant or workload that was switched off: "NAME: reason".
+  std::string failover = "", latency = "", unchecked = "";
 };
 
 }  // namespace konsul::report

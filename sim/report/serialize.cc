@@ -66,11 +66,13 @@ std::string Numbers(const auto& numbers) {
 
 std::string Head(const Heading& h) {
   // Numbers that JavaScript would round go as text.
-  return absl::StrCat("{\"scenario\":", ScriptString(h.scenario), ",\"seed\":\"", h.seed,
-                      "\",\"verdict\":", ScriptString(h.verdict),
-                      ",\"hash\":", ScriptString(h.hash), ",\"repeat\":", ScriptString(h.repeat),
-                      ",\"events\":", h.events, ",\"tunables\":", ScriptString(h.tunables),
-                      ",\"buggify\":", ScriptString(h.buggify), "}");
+  return absl::StrCat(
+      "{\"scenario\":", ScriptString(h.scenario), ",\"seed\":\"", h.seed,
+      "\",\"verdict\":", ScriptString(h.verdict), ",\"hash\":", ScriptString(h.hash),
+      ",\"repeat\":", ScriptString(h.repeat), ",\"events\":", h.events,
+      ",\"failover\":", ScriptString(h.failover), ",\"latency\":", ScriptString(h.latency),
+      ",\"unchecked\":", ScriptString(h.unchecked), ",\"tunables\":", ScriptString(h.tunables),
+      ",\"buggify\":", ScriptString(h.buggify), "}");
 }
 
 std::string Server(const ServerTrack& server) {

@@ -139,6 +139,12 @@ class Logins {
     Json update = rule;
     if (e_.OneIn(2)) update.as_object().erase("AuthMethod");
     e_.Expect(e_.Put("/v1/acl/binding-rule/" + id, update).json, rule);
+    if (!e_.calm()) return;
+    e_.Expect(e_.Get("/v1/acl/binding-rule/" + id).json, rule);
+    const std::string copy =
+        "/v1/acl/binding-rule/" + TextAt(e_.Put("/v1/acl/binding-rule", rule).json, "/ID");
+    e_.Write("DELETE", copy);
+    e_.Get(copy, {404});
   }
 
   // The links of the new token; null if there are none.

@@ -329,8 +329,9 @@ class Client {
     policies.insert(policies.end(), synthetic, Make("{}"));
     e_.Expect(shown,
               Make(R"({"ExpandedRoles":$0,"ExpandedPolicies":$1,"AgentACLDefaultPolicy":"deny",)"
-                   R"("AgentACLDownPolicy":"extend-cache"})",
-                   ToText(roles), ToText(policies)));
+                   R"("AgentACLDownPolicy":"$2"})",
+                   ToText(roles), ToText(policies),
+                   e_.context().experiment.Get("tokenUsers") > 0 ? "deny" : "extend-cache"));
   }
 
   void ListTokens() {

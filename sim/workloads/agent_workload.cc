@@ -24,7 +24,7 @@
 namespace konsul::workloads {
 namespace {
 
-constexpr std::array kIds = {"cat", "dog", "owl"};
+constexpr std::array kIds = {"ant", "bee", "owl"};
 constexpr std::array kNamespaces = {"default", "programs"};
 constexpr char kNamespace[] = R"({"Name":"programs"})";
 constexpr std::array kWays = {"pass", "warn", "fail"};
@@ -54,8 +54,8 @@ std::string Shown(const Seen& seen) {
   return out;
 }
 
-// Of what is written as an object or a list of objects: `id` with `value`, but for what servers
-// have of their own.
+// Of what is written as an object or a list of objects: `id` with `value`, for the services
+// of this workload.
 absl::StatusOr<std::map<std::string, std::string>> Rows(const boost::json::value& value,
                                                         const char* id, const char* what) {
   std::map<std::string, std::string> rows;
@@ -64,7 +64,11 @@ absl::StatusOr<std::map<std::string, std::string>> Rows(const boost::json::value
     const auto* text = row.as_object().if_contains(what);
     if (name == nullptr || text == nullptr) return false;
     const std::string key = name->as_string().c_str();
-    if (key != "consul" && key != "serfHealth") rows[key] = boost::json::serialize(*text);
+    const auto is_own = [&](const char* own) {
+      return key == own || key == absl::StrCat("service:", own);
+    };
+    if (std::ranges::any_of(kIds, is_own) || is_own("twice"))
+      rows[key] = boost::json::serialize(*text);
     return true;
   };
   bool good = value.is_object() || value.is_array();
@@ -130,6 +134,7 @@ class AgentWorkload final : public Workload {
     uint64_t changes = 0;
     // What the agent has acknowledged last; nothing: nobody knows.
     std::optional<std::string> port;
+    Duration sent{};
   };
   using Known = std::map<std::string, Service>;
 
@@ -153,6 +158,7 @@ class AgentWorkload final : public Workload {
     const bool alone = known.open++ == 0;
     const uint64_t change = ++known.changes;
     known.port.reset();
+    known.sent = context_.Now();
     const std::string port = absl::StrCat(random.Between(1, 65535));
     const int status = what == 5
                            ? put(absl::StrCat("/v1/agent/service/deregister/", id))
@@ -204,7 +210,7 @@ class AgentWorkload final : public Workload {
         const auto there = Ask(env, client, absl::StrCat("/v1/catalog/node/", *name, query),
                                absl::StrCat("/v1/health/node/", *name, query));
         if (own.ok() && there.ok()) {
-          KONSUL_RETURN_IF_ERROR(CheckKnown(*name, known_[server][name_space], own->services));
+          KONSUL_RETURN_IF_ERROR(CheckKnown(*name, server, name_space, own->services));
           if (*own == *there && AllCritical(*own)) return absl::OkStatus();
           difference = absl::StrCat(*name, " has in ", name_space, Shown(*own), " and the catalog",
                                     Shown(*there));
@@ -244,11 +250,12 @@ class AgentWorkload final : public Workload {
                                             " because the one that it replaced was looked at"));
   }
 
-  absl::Status CheckKnown(const std::string& name, const Known& known,
+  absl::Status CheckKnown(const std::string& name, size_t server, const std::string& name_space,
                           const std::map<std::string, std::string>& services) {
-    for (const auto& [id, service] : known) {
+    for (const auto& [id, service] : known_[server][name_space]) {
       const std::optional<std::string>& port = service.port;
-      if (!port) continue;
+      // A restore may have removed the namespace.
+      if (!port || (name_space != "default" && context_.restores.Since(service.sent))) continue;
       ++judged_;
       const auto it = services.find(id);
       const std::string found = it == services.end() ? "" : it->second;
@@ -269,7 +276,10 @@ class AgentWorkload final : public Workload {
 }  // namespace
 
 WorkloadType Agents() {
-  return {.settings = {{"agentPrograms"}},
+  return {.name = "agent-service",
+          .usual = 3,
+          .needs = kPrimary | kSameServers,
+          .settings = {{"agentPrograms"}},
           .invariants = {},
           .make = [](Context& context) -> std::unique_ptr<Workload> {
             const uint64_t programs = context.experiment.Get("agentPrograms");

@@ -52,7 +52,8 @@ void CheckAutopilot(Episode& e) {
   const std::string target = "/v1/operator/autopilot/configuration";
   for (int i = 0; i < 3; ++i) {
     const Json before = e.Get(target).json,
-               wanted = Make(R"({"MaxTrailingLogs":$0})", 300 + e.Below(1000));
+               wanted = Make(R"({"MaxTrailingLogs":$0,"RedundancyZoneTag":"$1"})",
+                             300 + e.Below(1000), TextAt(before, "/RedundancyZoneTag"));
     const bool current = e.OneIn(2);
     e.Put(absl::StrCat(target, "?cas=", current ? ToText(At(before, "/ModifyIndex")) : "1"), wanted,
           {200, current ? "true" : "false"});

@@ -30,6 +30,8 @@ class Client : private Draws {
                                   level == Rights::kRead ? "read" : "write");
       }
     }
+    // Otherwise a segment would restrict it, too.
+    if (e_.context().experiment.Get("segmentReaders") > 0) rules += R"( operator = "write")";
     limited_.secret = e_.NewToken(rules);
   }
 

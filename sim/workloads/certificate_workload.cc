@@ -2,9 +2,11 @@
 // an operator who is sometimes late; agents renew theirs by auto_encrypt. In the end every agent
 // must be able to connect again. With `autoConfig`, agents join by a JWT, and invalid ones must be
 // refused.
+#include <algorithm>
 #include <boost/json.hpp>
 #include <functional>
 #include <list>
+#include <map>
 #include <memory>
 
 #include "absl/strings/escaping.h"
@@ -49,23 +51,30 @@ class CertificateWorkload final : public Workload {
   explicit CertificateWorkload(Context& context)
       : context_(context), host_(context.AddHost("certifier")) {}
 
-  void Configure(node::Options& options) override {
+  void ConfigureEverywhere(node::Options& options, bool server) override {
+    server ? Secure(options) : Enroll(options);
+  }
+
+  void Secure(node::Options& options) {
     options.node_tls = &servers_.emplace_back(
         ClockOf(options), kAuthority,
         env::NodeTls::RpcPolicy{
             .verify_incoming = true, .verify_outgoing = true, .verify_server_hostname = true});
     options.signs_agents = !auto_config_;
     if (auto_config_) UseAutoConfig(options, true);
-    addresses_.push_back(options.server_address);
+    names_[&servers_.back()] = absl::StrCat("server.", options.datacenter, ".consul");
+    if (options.datacenter == context_.experiment.datacenters[0].name)
+      addresses_.push_back(options.server_address);
     options.certificate_lifetime = kLifetime;
     Renew(servers_.back());
   }
 
-  void ConfigureAgent(node::Options& options) override {
+  void Enroll(node::Options& options) {
     options.node_tls = &agents_.emplace_back(
         ClockOf(options), kAuthority,
         env::NodeTls::RpcPolicy{.verify_outgoing = true, .verify_server_hostname = true});
     options.enrollment.emplace();
+    names_[&agents_.back()] = absl::StrCat("server.", options.datacenter, ".consul");
     if (auto_config_) UseAutoConfig(options, false);
   }
 
@@ -117,14 +126,14 @@ class CertificateWorkload final : public Workload {
   const env::Clock& ClockOf(const node::Options& options) const {
     for (const sim::HostId id : context_.world().host_ids()) {
       sim::Host& host = context_.world().host(id);
-      if (host.name() == options.name) return host.clock();
+      if (host.ip() == options.http.front().host) return host.clock();
     }
     KONSUL_CHECK(false, "no host is named ", options.name);
   }
 
   void Renew(sim::Tls& server) {
     const WallTime expiry{sim::SimClock::kWallEpochNs + (context_.Now() + kLifetime).count()};
-    server.UseCertificate({sim::Tls::Issue(kAuthority, {"server.dc1.consul"}, expiry)})
+    server.UseCertificate({sim::Tls::Issue(kAuthority, {names_.at(&server)}, expiry)})
         .IgnoreError();
     ++rotated_;
   }
@@ -135,7 +144,9 @@ class CertificateWorkload final : public Workload {
     KONSUL_ASSIGN_OR_RETURN(auto dialled, env.network.Dial(listener->local(), env.After(1s)));
     KONSUL_ASSIGN_OR_RETURN(auto accepted, listener->Accept(env.After(1s)));
     const auto client = agent.Connect(std::move(dialled), true, "");
-    const auto server = servers_.front().Accept(env::NodeTls::Port::kRpc, std::move(accepted));
+    const auto is_local = [&](const sim::Tls& each) { return names_[&each] == names_[&agent]; };
+    const auto server = std::ranges::find_if(servers_, is_local)
+                            ->Accept(env::NodeTls::Port::kRpc, std::move(accepted));
     fiber::Group dials(env.scheduler);
     dials.Spawn("dial", [&] { client->Handshake(env.After(1s)).IgnoreError(); });
     KONSUL_RETURN_IF_ERROR(server->Handshake(env.After(1s)));
@@ -172,6 +183,7 @@ class CertificateWorkload final : public Workload {
   std::vector<env::Endpoint> addresses_;
   sim::Host& host_;
   std::list<sim::Tls> servers_, agents_;
+  std::map<const sim::Tls*, std::string> names_;  // of each node's servers; never iterated
   bool is_late_ = false;
   uint64_t rotated_ = 0;
 };
@@ -184,14 +196,20 @@ void UseAutoConfig(node::Options& options, bool server) {
 }
 
 WorkloadType Certificates() {
-  return {.settings = {{"certificates", chaos::Setting::Kind::kFlag},
+  return {.name = "certificate",
+          .usual = 1,
+          .needs = kTrueClocks | kSameServers,
+          .level = state::kLevelZones,
+          .settings = {{"certificates", chaos::Setting::Kind::kFlag},
                        {"autoConfig", chaos::Setting::Kind::kFlag}},
           .invariants = {{"certificate-renewal", true}, {"intro-token", true}},
           .make = [](Context& context) -> std::unique_ptr<Workload> {
             if (context.experiment.Get("certificates") + context.experiment.Get("autoConfig") == 0)
               return nullptr;
-            if (context.experiment.Get("rotations") != 0) return nullptr;  // includes both
-            return std::make_unique<CertificateWorkload>(context);
+            if (context.experiment.Get("rotations") == 0)
+              return std::make_unique<CertificateWorkload>(context);
+            context.skipped["certificate"] = "rotations issues the certificates";
+            return nullptr;
           }};
 }
 

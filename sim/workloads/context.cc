@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
 #include "core/fiber/scheduler.h"
@@ -17,6 +18,12 @@ std::string AddressIn(size_t datacenter, size_t b, size_t c, size_t d) {
 size_t DatacenterOf(const sim::ClientHost& host) {
   const std::string& ip = host.ip();
   return ip[4] == '.' ? 0 : static_cast<size_t>(ip[3] - '0');
+}
+
+bool IsRefusal(int status, absl::string_view body) {
+  return status == 429 || status == 408 ||
+         (status == 403 && absl::StrContains(body, "cannot be verified")) ||
+         (status == 409 && absl::StrContains(body, "feature level"));
 }
 
 sim::World& Context::world() const {

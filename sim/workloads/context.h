@@ -9,16 +9,21 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "absl/strings/string_view.h"
 #include "chaos/experiment.h"
 #include "core/env/env.h"
 #include "core/http/message.h"
 #include "sim/checkers/findings.h"
 #include "sim/checkers/history.h"
+#include "sim/checkers/restores.h"
 #include "sim/checkers/server_oracle.h"
 #include "sim/workloads/provisioner.h"
 #include "sim/workloads/stage.h"
@@ -30,9 +35,18 @@ class Recorder;
 
 namespace konsul::workloads {
 
+struct Files;
+
 // The IP address 10.B.C.D of the first datacenter is 10.(B+10).C.D in the second, and so on.
 std::string AddressIn(size_t datacenter, size_t b, size_t c, size_t d);
 size_t DatacenterOf(const sim::ClientHost& host);
+
+// The node has certainly not carried out the request, for a reason that passes: load, a token that
+// it cannot verify without a leader, or an upgrade that is not complete.
+bool IsRefusal(int status, absl::string_view body);
+inline bool IsRefusal(const absl::StatusOr<http::Response>& response) {
+  return response.ok() && IsRefusal(response->status, response->body);
+}
 
 // What a workload that spans datacenters needs to know of each.
 struct Site {
@@ -83,10 +97,19 @@ struct Context {
   std::vector<Site> sites;  // by datacenter
   // Operations on replicated data. The report shows them; they need not be linearizable.
   checkers::History replicated;
-  std::vector<std::string> in_use;  // the invariants of the workloads that run
-  uint64_t values_written = 0;      // makes each value of the run unique
-  Duration last_acked_write{-1};    // negative before the first
-  bool stop = false;                // clients end after the operation under way
+  checkers::Restores restores{[this] { return Now(); }};
+  // Of the workloads that restore snapshots, the name of the only one that does so during faults.
+  std::string restorer;
+  // To be called before a restore, with the interval in which the snapshot was saved.
+  std::function<void(Duration from, Duration to)> before_restore = [](Duration, Duration) {};
+  bool begun = false;  // all workloads have set up what they need, so snapshots may be saved
+  bool acls = false;
+  std::shared_ptr<Files> files;                // of all models (episode.h)
+  std::map<std::string, std::string> skipped;  // workloads that do not run, with the reasons
+  std::vector<std::string> in_use;             // the invariants of the workloads that run
+  uint64_t values_written = 0;                 // makes each value of the run unique
+  Duration last_acked_write{-1};               // negative before the first
+  bool stop = false;                           // clients end after the operation under way
 
   // Programs of the client machines in the topology (c1, c2...), which are hit by faults as well.
   // Each runs on a fiber of its own on every such machine, again after each restart of the machine.

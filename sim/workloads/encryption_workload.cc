@@ -52,7 +52,9 @@ class EncryptionWorkload final : public Workload {
 }  // namespace
 
 WorkloadType Encryption() {
-  return {.settings = {{"encryptionKeys"}},
+  return {.name = "encryption",
+          .usual = 2,
+          .settings = {{"encryptionKeys"}},
           .make = [](Context& context) -> std::unique_ptr<Workload> {
             const uint64_t count = context.experiment.Get("encryptionKeys");
             if (count == 0) return nullptr;

@@ -12,7 +12,6 @@
 #include "core/agent/definition.h"
 #include "core/base/status.h"
 #include "core/base/uuid.h"
-#include "sim/workloads/token_admin.h"
 
 namespace konsul::workloads {
 namespace {
@@ -27,10 +26,17 @@ constexpr Duration kCalmLimit = 1h;
 
 // Refusals and failures of the cluster share status codes, so only the text tells them apart.
 bool IsTransient(const http::Response& response) {
-  constexpr absl::string_view kWords[] = {
-      "leader",        "deadline",  "connect",      "cannot be verified",
-      "feature level", "no server", "no time left", "outcome is unknown",
-      "timed out",     "cancelled"};
+  constexpr absl::string_view kWords[] = {"leader",
+                                          "deadline",
+                                          "connect",
+                                          "cannot be verified",
+                                          "feature level",
+                                          "no server",
+                                          "no time left",
+                                          "outcome is unknown",
+                                          "timed out",
+                                          "cancelled",
+                                          "until it has joined"};
   if (response.status == 429 && response.headers.Has("Retry-After")) return true;
   if (response.status < 500 && response.status != 403 && response.status != 409) return false;
   return absl::c_any_of(
@@ -74,7 +80,6 @@ class ModelWorkload final : public Workload {
         host_(context.AddHost(model.oracle)),
         helper_(context.AddHost(absl::StrCat(model.oracle, "-helper"))) {}
 
-  // The clients of other workloads have no token.
   void ConfigureEverywhere(node::Options& options, bool /*server*/) override {
     options.process = &processes_.emplace_back(options.name, files_.definitions[options.name]);
     options.policy_files = [this] {
@@ -82,9 +87,6 @@ class ModelWorkload final : public Workload {
       for (const auto& [name, rules] : files_.policies) files.push_back({name, rules});
       return files;
     };
-    options.acl.enabled = options.acl.default_deny = true;
-    if (options.acl.initial_management.empty())
-      options.acl.initial_management = options.tokens.fallback = kManagementSecret;
   }
 
   void Begin() override {
@@ -130,7 +132,7 @@ class ModelWorkload final : public Workload {
   const Model& model_;
   sim::Host& host_;
   sim::Host& helper_;
-  Files files_;
+  Files& files_ = *(context_.files ? context_.files : context_.files = std::make_shared<Files>());
   std::deque<Process> processes_;
   uint64_t episodes_ = 0, judged_ = 0;
 };
@@ -191,6 +193,7 @@ bool Episode::Attempt(const char* method, const std::string& target, const std::
   request_ = absl::StrCat(method, " ", target, " ", body.substr(0, 700), " through ",
                           client_->server().host, secret_.empty() ? "" : " with a token");
   http::Request request = http::Request::Make(method, target, body);
+  if (target == "/graphql") request.headers.Set("Content-Type", "application/json");
   if (!secret_.empty()) request.headers.Set("X-Consul-Token", secret_);
   absl::StatusOr<http::Response> response =
       client_->Do(request, env_.After(calm_ ? kCalmTimeout : kTimeout));
@@ -288,6 +291,7 @@ void Episode::End(absl::string_view why) {
 }
 
 void Episode::Report(absl::string_view text) {
+  if (context_.restores.Since(began_)) End("a restore");
   if (!alive()) return;
   context_.findings.Report(
       oracle_, absl::StrCat(request_, ": ", text,

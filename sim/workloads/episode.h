@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "absl/strings/substitute.h"
+#include "core/state/level.h"
 #include "net/http/client.h"
 #include "sim/checkers/json_match.h"
 #include "sim/workloads/workload.h"
@@ -132,6 +133,7 @@ class Episode {
   const uint64_t number_;
   const std::string prefix_;
   const bool calm_;
+  const Duration began_ = context_.Now();
   env::Random random_;
   std::vector<env::Endpoint> nodes_;
   std::unique_ptr<http::Client> client_;
@@ -156,7 +158,11 @@ std::unique_ptr<Workload> MakeModelWorkload(Context& context, const Model& model
 
 template <const Model& kModel>
 WorkloadType ModelType() {
-  return {.settings = {{kModel.setting, chaos::Setting::Kind::kFlag}},
+  return {.name = kModel.oracle,
+          .usual = 1,
+          .needs = kPrimary | kAcls | kSameServers | kTrueClocks,
+          .level = state::kLevelMax,
+          .settings = {{kModel.setting, chaos::Setting::Kind::kFlag}},
           .invariants = {{kModel.oracle, true}},
           .make = [](Context& context) { return MakeModelWorkload(context, kModel); }};
 }

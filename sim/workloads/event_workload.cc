@@ -176,14 +176,15 @@ class EventWorkload final : public Workload {
 
   bool IsDue(Duration began) const { return context_.Now() - began >= kRetention - kSlack; }
 
-  // A subscriber may be refused only if an event after its index can have expired.
+  // A subscriber may be refused only if an event after its index can have expired, or a restore
+  // has ended all streams.
   void TooLate(Position& position) {
     ++too_late_;
     Duration oldest = unacknowledged_.empty() ? context_.Now() : *unacknowledged_.begin();
     for (auto it = fired_.upper_bound(position.index); it != fired_.end(); ++it) {
       oldest = std::min(oldest, it->second);
     }
-    if (!IsDue(oldest)) {
+    if (!IsDue(oldest) && !context_.restores.Between(position.index)) {
       Report(absl::StrCat("a subscriber cannot resume from index ", position.index));
     }
     position = {};
@@ -257,7 +258,10 @@ class EventWorkload final : public Workload {
 }  // namespace
 
 WorkloadType Events() {
-  return {.settings = {{"eventClients"}},
+  return {.name = "event",
+          .usual = 2,
+          .needs = kTrueClocks,
+          .settings = {{"eventClients"}},
           .invariants = {{kInvariant, true}},
           .make = [](Context& context) -> std::unique_ptr<Workload> {
             const uint64_t clients = context.experiment.Get("eventClients");

@@ -59,15 +59,19 @@ const chaos::Workload* FederationItem(const chaos::Experiment& experiment) {
 }
 
 void ConfigureFederation(const Context& context, node::Options& options, bool server) {
-  if (context.experiment.Get("globalTokens") > 0) {
-    options.acl.enabled = options.acl.default_deny = true;
-    options.acl.initial_management = options.tokens.fallback = kManagementSecret;
+  if (context.acls || context.experiment.Get("meshProxies") > 0)
     options.acl.primary_datacenter = context.experiment.datacenters[0].name;
-  }
   if (!server) return;
   options.wan.port = kWanPort;
   for (const Site::Node& each : context.sites[0].servers) {
     options.wan.retry_join.push_back({each.http.host, kWanPort});
+  }
+  if (context.experiment.Get("wanGateways") > 0 && !context.skipped.contains("wan-gateway")) {
+    // No router is simulated: each server's own port is its gateway.
+    options.wan.gateway = options.server_address;
+    options.acl.primary_datacenter = context.experiment.datacenters[0].name;
+    for (const env::Endpoint& each : std::exchange(options.wan.retry_join, {}))
+      options.wan.primary_gateways.push_back({each.host, options.server_address.port});
   }
   env::Random random = context.stage.Fork("replication");
   auto& replication = options.wan.replication;

@@ -21,8 +21,8 @@ namespace konsul::workloads {
 // The experiment's first item of type `federation`; null if it has none, or only one datacenter.
 const chaos::Workload* FederationItem(const chaos::Experiment& experiment);
 
-// Joins servers to the WAN pool, with replication limits drawn from the seed. With `globalTokens`
-// it enables ACLs, whose primary is the first datacenter.
+// Joins servers to the WAN pool, with replication limits drawn from the seed. The first
+// datacenter is the primary for ACLs and the mesh.
 void ConfigureFederation(const Context& context, node::Options& options, bool server);
 
 // Keys of tokens: the prefix, then the accessor ID. The value is the token's description.

@@ -70,9 +70,12 @@ class FederationWorkload final : public Workload {
         if (i == 0) Contend(env, d, lane);
       });
     }
-    if (item.Get("primaryRestores") == 0) return;
-    context.findings.Ignore("linearizability");
-    context.findings.Ignore("no-lost-acked-writes");
+    context.before_restore = [this](Duration from, Duration to) {
+      restored_ = true;
+      for (const char* prefix : {kMirrored[0], kTokenPrefix}) {
+        keys_.OnRestore(prefix, from, to, context_.Now());
+      }
+    };
   }
 
   void ConfigureEverywhere(node::Options& options, bool server) override {
@@ -306,18 +309,18 @@ class FederationWorkload final : public Workload {
   void SaveAndRestore(const env::Env& env) {
     FederationClient client(env, context_, 0, admin_lane_);
     const Duration pause = context_.experiment.duration / 4;
-    if (item_.Get("primaryRestores") == 0 || client.random().Chance(1, 2)) return;
+    if (context_.restorer != "primary-restores" || client.random().Chance(1, 2)) return;
     client.set_timeout(10s);
     while (client.Pause(pause)) {
       const Duration from = context_.Now();
       const absl::StatusOr<std::string> archive = client.Call(0, "GET", "/v1/snapshot");
       const Duration to = context_.Now();
       if (!archive.ok() || !client.Pause(pause) || healed_at_ > 0s) continue;
-      restored_ = true;
-      for (const char* prefix : {kMirrored[0], kTokenPrefix}) {
-        keys_.OnRestore(prefix, from, to, context_.Now());
-      }
-      probes_["restores"] += client.Call(0, "PUT", "/v1/snapshot", *archive).ok();
+      context_.before_restore(from, to);
+      auto* unseen = context_.stage.simulation() == nullptr ? &context_.restores.Add() : nullptr;
+      if (!client.Call(0, "PUT", "/v1/snapshot", *archive).ok()) continue;
+      ++probes_["restores"];
+      if (unseen != nullptr) unseen->applied = context_.Now();
     }
   }
 
@@ -379,17 +382,42 @@ class FederationWorkload final : public Workload {
 
 }  // namespace
 
+WorkloadType GlobalTokens() {
+  return {.name = "global-tokens",
+          .needs = kAcls | kDatacenters,
+          .settings = {{"globalTokens", chaos::Setting::Kind::kFlag}}};
+}
+
+WorkloadType WanGateways() {
+  return {.name = "wan-gateway",
+          .needs = kDatacenters | kTls,
+          .settings = {{"wanGateways", chaos::Setting::Kind::kFlag}}};
+}
+
+WorkloadType PrimaryRestores() {
+  return {.name = "primary-restores",
+          .needs = kDatacenters,
+          .disturbs = kNoRestores,
+          .settings = {{"primaryRestores", chaos::Setting::Kind::kFlag}}};
+}
+
 WorkloadType Federation() {
-  using Kind = chaos::Setting::Kind;
-  return {.settings = {{"globalTokens", Kind::kFlag},
-                       {"primaryRestores", Kind::kFlag},
-                       {"localLatencyMillis"}},
+  return {.name = "federation",
+          .needs = kDatacenters | kSameServers,
+          .level = state::kLevelFederation,
+          .settings = {{"localLatencyMillis"}},
           .invariants = {{checkers::kConvergence, true},
                          {checkers::kMirroredWrites, true},
                          {checkers::kSharedWrites, true},
                          {checkers::kNoResurrection, true},
                          {checkers::kReplicationProgress, true},
                          {checkers::kLocalLatency, true}},
+          .is_asked =
+              [](const chaos::Experiment& experiment) {
+                return experiment.Get("standby") == 0 &&
+                       std::ranges::count(experiment.workloads, chaos::Workload::Type::kFederation,
+                                          &chaos::Workload::type) > 0;
+              },
           .make = [](Context& context) -> std::unique_ptr<Workload> {
             const chaos::Workload* item = FederationItem(context.experiment);
             if (item == nullptr || item->Get("standby") > 0) return nullptr;

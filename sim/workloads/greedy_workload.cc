@@ -170,7 +170,9 @@ class GreedyWorkload final : public Workload {
 
   void BeginFaults() override {
     const chaos::Experiment& experiment = context_.experiment;
-    if (!experiment.faults.empty() || experiment.has_operator() || experiment.swarm) return;
+    if (!experiment.faults.empty() || experiment.has_operator() || experiment.swarm)
+      return context_.findings.Ignore("fairness",
+                                      "it needs a run without faults, swarm and operator");
     context_.Checks("fairness");
     Context::StartClients(neighbours_, "neighbour", kNeighbours,
                           [this](const env::Env& env, size_t number) { AskLittle(env, number); });
@@ -215,7 +217,9 @@ class GreedyWorkload final : public Workload {
 }  // namespace
 
 WorkloadType GreedyClients() {
-  return {.settings = {{"greedy"}},
+  return {.name = "greedy",
+          .usual = 2,
+          .settings = {{"greedy"}},
           .invariants = {{"fairness"}},
           .make = [](Context& context) -> std::unique_ptr<Workload> {
             const uint64_t clients = context.experiment.Get("greedy");

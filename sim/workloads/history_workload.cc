@@ -72,13 +72,18 @@ class HistoriesWorkload final : public Workload {
   }
 
   void Judge() override {
+    const std::vector<checkers::History> periods = context_.restores.Split(context_.history);
+    // On a real cluster, a restore of unknown outcome may follow the final reads.
+    if (context_.restores.Since(context_.Now()))
+      context_.findings.Ignore(kAckedWrites, "the outcome of the last restore is unknown");
     if (!context_.failed() && !context_.findings.Ignores(kAckedWrites)) {
       context_.Checks(kAckedWrites);
-      CheckAckedWrites(context_.history, final_reads_, context_.findings);
+      CheckAckedWrites(periods.back(), final_reads_, context_.findings);
     }
-    if (!context_.failed() && !context_.findings.Ignores(kLinearizability)) {
-      context_.Checks(kLinearizability);
-      undecided_ = CheckLinearizability(context_.history, context_.findings);
+    if (context_.failed() || context_.findings.Ignores(kLinearizability)) return;
+    context_.Checks(kLinearizability);
+    for (const checkers::History& period : periods) {
+      if (!context_.failed()) undecided_ += CheckLinearizability(period, context_.findings);
     }
   }
 

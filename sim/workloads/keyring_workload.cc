@@ -103,13 +103,19 @@ class KeyringWorkload final : public Workload {
 }  // namespace
 
 WorkloadType GossipKeys() {
-  return {.settings = {{"gossipKeys", chaos::Setting::Kind::kFlag}},
+  return {.name = "gossip-key",
+          .usual = 1,
+          .needs = kSameServers,
+          .disturbs = kOpenGossip,
+          .level = state::kLevelZones,
+          .settings = {{"gossipKeys", chaos::Setting::Kind::kFlag}},
           .invariants = {{kKeyringOracle, true}},
           .make = [](Context& context) -> std::unique_ptr<Workload> {
             if (context.experiment.Get("gossipKeys") == 0) return nullptr;
-            if (context.experiment.Get("rotations") != 0)
-              return nullptr;  // replaces the keys itself
-            return std::make_unique<KeyringWorkload>(context);
+            if (context.experiment.Get("rotations") == 0)
+              return std::make_unique<KeyringWorkload>(context);
+            context.skipped["gossip-key"] = "rotations replaces the gossip keys";
+            return nullptr;
           }};
 }
 

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "absl/strings/escaping.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "boost/json/serialize.hpp"
 #include "net/http/client.h"
@@ -238,7 +237,7 @@ class Client {
         env_.After(shared_.healed_at.has_value() ? kTimeoutAfterHeal : context_.timeout));
     // Too much to do, or the request did not arrive whole in time, by the server's clock: either
     // way it was not done.
-    const bool refused = reply.ok() && (reply->status == 429 || reply->status == 408);
+    const bool refused = IsRefusal(reply);
     if (reply.ok() && reply->status < 500 && !refused) return *reply;
     // After cancellation the process is dying: nobody notes anything any more.
     if (absl::IsCancelled(reply.status())) return std::nullopt;
@@ -265,8 +264,6 @@ class Client {
 
   bool Unexpected(const http::Response& reply) {
     context_.history.Return(id_, Outcome::kUnknown, context_.Now());
-    // With down_policy deny, a node without a leader refuses every token.
-    if (reply.status == 403 && absl::StrContains(reply.body, "acl.down_policy")) return false;
     context_.findings.Report(
         "unexpected-reply",
         absl::StrCat("[", Describe(context_.history.operations()[id_]),

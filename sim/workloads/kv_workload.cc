@@ -23,7 +23,7 @@ class KeyValueWorkload final : public Workload {
       }
     }
     for (size_t i = 0; i < items.size(); ++i) {
-      if (items[i].type == chaos::Workload::Type::kFederation) continue;
+      if (!items[i].has_kv_clients()) continue;
       context.client_programs.emplace_back([this, i](const env::Env& env, size_t machine) {
         RunKvClient(env, Client(machine, i), shared_);
       });
@@ -41,7 +41,7 @@ class KeyValueWorkload final : public Workload {
 
   void AddTo(checkers::LivenessView& view) const override {
     for (const KvClient& client : clients_) {
-      if (client.workload->type == chaos::Workload::Type::kFederation) continue;
+      if (!client.workload->has_kv_clients()) continue;
       const std::string machine = absl::StrCat("c", 1 + client.number / Items());
       view.clients.push_back({absl::StrCat(machine, "/", client.number),
                               client.last_acked_write > shared_.healed_at.value_or(0s)});

@@ -4,6 +4,7 @@
 #include <memory>
 #include <string>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "cmd/node/node.h"
 #include "core/base/status.h"
@@ -96,8 +97,14 @@ class LockWorkload final : public Workload, private checkers::ServerOracle {
   void Decided(const Output& output) override {
     const Duration now = clients_.context.Now();
     if (output.status.role == raft::Role::kLeader) clients_.expiry.OnLeader(now, doubt_);
+    if (clients_.context.restores.Since(now)) clients_.leases.OnRestore();
     clients_.expiry.OnCommit(now, output.ready.committed);
     clients_.expiry.OnAppend(now, output.ready.entries);
+  }
+
+  // Those of other workloads have names.
+  static bool HasOwn(const std::string& sessions) {
+    return absl::StrContains(sessions, R"("Name":"")");
   }
 
   // With a session of its own beside those that were left behind.
@@ -124,7 +131,7 @@ class LockWorkload final : public Workload, private checkers::ServerOracle {
     const Instant end = env.After(gone_within);
     while (true) {
       const auto left = ask("GET", "/v1/session/list?consistent", "");
-      if (left.ok() && left->status == 200 && left->body == "[]") return absl::OkStatus();
+      if (left.ok() && left->status == 200 && !HasOwn(left->body)) return absl::OkStatus();
       if (env.clock.Now() >= end) {
         clients_.context.findings.Report(
             "session-expiry",
@@ -148,6 +155,8 @@ class LockWorkload final : public Workload, private checkers::ServerOracle {
 
 WorkloadType Locks() {
   return {
+      .name = "lock",
+      .needs = kPrimary,
       .settings = {{"lockers"}, {"retakers"}},
       .invariants = {{"lock-exclusion", true}, {"session-expiry", true}, {"txn-atomicity", true}},
       .make = [](Context& context) -> std::unique_ptr<Workload> {

@@ -75,9 +75,11 @@ class Locker {
     absl::StatusOr<http::Response> reply =
         server_->Do(http::Request::Make(method, target, body), env_.After(shared_.context.timeout));
     const bool told =
-        reply.ok() && reply->status != 429 && reply->status != 408 &&
+        reply.ok() && !IsRefusal(reply) &&
         (reply->status < 500 || (!mistake.empty() && absl::StrContains(reply->body, mistake)));
-    if (told) {
+    // The session may be gone, or hold another lock.
+    if (shared_.context.restores.Since(created_)) gone_ = true;
+    if (told && !gone_) {
       backoff_.Reset();
       return Answer{{sent, Now()}, *std::move(reply)};
     }
@@ -106,6 +108,8 @@ class Locker {
                                           "ms\",\"LockDelay\":\"", ToMillis(lease.lock_delay),
                                           "ms\",\"Behavior\":\"", deletes ? "delete" : "release",
                                           "\"", lease.ttl_only ? ",\"NodeChecks\":[]" : "", "}");
+    created_ = Now();
+    gone_ = held_ = false;
     const auto answer = Ask("PUT", "/v1/session/create", body, "heck");
     if (!answer || answer->refused()) return false;  // its server is thought to be dead
     const auto id = ParseSessionId(answer->reply.body);
@@ -118,7 +122,6 @@ class Locker {
     ttl_ = lease.ttl;
     shared_.leases.OnCreated(session_, std::move(lease));
     ++shared_.sessions;
-    gone_ = held_ = false;
     token_.reset();
     PlanRenewal();
     return true;
@@ -249,6 +252,7 @@ class Locker {
   std::string session_;
   std::string lock_;
   Duration ttl_{};
+  Duration created_{};  // when the request was sent
   Duration renew_at_{};
   bool late_ = false;
   bool gone_ = false;

@@ -42,6 +42,7 @@ struct Agent {
   std::string name;
   uint64_t disks = 1;       // each makes it another node
   bool registered = false;  // its service, as this node
+  Duration sent{};          // that registration
   bool left = false;        // and did not come back
 };
 
@@ -75,7 +76,7 @@ class MemberWorkload final : public Workload {
   MemberWorkload(Context& context, uint64_t agents)
       : context_(context), random_(context.stage.Fork("members")) {
     for (uint64_t i = 1; i <= agents; ++i) {
-      const std::string name = absl::StrCat("a", i);
+      const std::string name = absl::StrCat("m", i);
       agents_.push_back({&context.AddHost(name), name});
     }
     witness_ = &context.AddHost("witness");
@@ -120,6 +121,8 @@ class MemberWorkload final : public Workload {
   }
 
  private:
+  env::Endpoint AnyServer() { return servers_[random_.Below(servers_.size())].http; }
+
   // What an agent's process is.
   void Run(const env::Env& env, Agent& agent) {
     gossip::Profile self;
@@ -138,7 +141,7 @@ class MemberWorkload final : public Workload {
     fiber::Group serving(env.scheduler);
     serving.Spawn("gossip", [&] { driver.Run(*ports); });
     while (driver.gossip().members_up() < 2 || !agent.registered) {
-      const env::Endpoint server = context_.servers[random_.Below(context_.servers.size())];
+      const env::Endpoint server = AnyServer();
       if (driver.gossip().members_up() < 2) {
         (void)driver.Join({{server.host, kGossipPort}});
       } else {
@@ -166,7 +169,7 @@ class MemberWorkload final : public Workload {
   bool AwaitRemoval(const env::Env& env, Agent& agent) {
     const Instant end = env.After(kRemoval);
     while (agent.left && env.clock.Now() < end) {
-      const env::Endpoint server = context_.servers[random_.Below(context_.servers.size())];
+      const env::Endpoint server = AnyServer();
       const auto nodes = GetList(env, server, "/v1/catalog/nodes?consistent");
       agent.left = !nodes.ok() ||
                    std::any_of(nodes->begin(), nodes->end(), [&](const boost::json::value& row) {
@@ -193,10 +196,12 @@ class MemberWorkload final : public Workload {
           return TextOf(row, "ID") == IdOf(agent);
         });
     if (!is_there) return;
+    const Duration sent = context_.Now();
     const auto reply = client.Do(http::Request::Make("PUT", "/v1/catalog/register",
                                                      absl::Substitute(kRegistration, agent.name)),
                                  env.After(kTimeout));
     agent.registered = reply.ok() && reply->status == 200;
+    if (agent.registered) agent.sent = sent;
   }
 
   void Start(Agent& agent) {
@@ -242,7 +247,7 @@ class MemberWorkload final : public Workload {
   void Watch(const env::Env& env) {
     const std::string& name = agents_.front().name;
     while (env.Sleep(kBetweenLooks).ok()) {
-      const env::Endpoint server = context_.servers[random_.Below(context_.servers.size())];
+      const env::Endpoint server = AnyServer();
       const auto checks = GetList(env, server, absl::StrCat("/v1/health/node/", name));
       if (!checks.ok()) continue;
       for (const boost::json::value& check : *checks) {
@@ -255,7 +260,7 @@ class MemberWorkload final : public Workload {
 
   // What is not as it should be.
   absl::Status Look(const env::Env& env) {
-    for (const env::Endpoint& server : context_.servers) {
+    for (const auto& [name, server] : servers_) {
       KONSUL_ASSIGN_OR_RETURN(const auto members, GetList(env, server, "/v1/agent/members"));
       std::map<std::string, std::string> alive;  // name -> id
       size_t servers = 0;
@@ -270,44 +275,49 @@ class MemberWorkload final : public Workload {
         return absl::InternalError(
             absl::StrCat(server.host, " does not know that ", agent.name, " is there"));
       }
-      if (servers != context_.servers.size()) {
+      if (servers < servers_.size()) {
         return absl::InternalError(
-            absl::StrCat(server.host, " knows ", servers, " servers of ", context_.servers.size()));
+            absl::StrCat(server.host, " knows ", servers, " servers of ", servers_.size()));
       }
     }
-    for (const Agent& agent : agents_) KONSUL_RETURN_IF_ERROR(LookAt(env, agent));
+    for (Agent& agent : agents_) {
+      if (context_.restores.Since(agent.sent)) Register(env, AnyServer(), agent);
+      KONSUL_RETURN_IF_ERROR(LookAt(env, agent));
+    }
     return CountVotes(env);
   }
 
   // Whoever has lost its vote while it was away has it back.
   absl::Status CountVotes(const env::Env& env) {
     KONSUL_ASSIGN_OR_RETURN(const boost::json::value configuration,
-                            Get(env, context_.servers.front(), "/v1/operator/raft/configuration"));
+                            Get(env, servers_.front().http, "/v1/operator/raft/configuration"));
     size_t voters = 0;
     for (const boost::json::value& server : configuration.at("Servers").as_array()) {
       if (TextOf(server, "Voter") == "true") ++voters;
     }
-    if (voters == context_.servers.size()) return absl::OkStatus();
-    return absl::InternalError(
-        absl::StrCat(voters, " of ", context_.servers.size(), " servers vote"));
+    // With zones, that workload judges the voters.
+    if (voters == servers_.size() || context_.experiment.Get("redundancyZones") > 0)
+      return absl::OkStatus();
+    return absl::InternalError(absl::StrCat(voters, " of ", servers_.size(), " servers vote"));
   }
 
   absl::Status LookAt(const env::Env& env, const Agent& agent) {
     KONSUL_ASSIGN_OR_RETURN(
         const auto instances,
-        GetList(env, context_.servers.front(), "/v1/health/service/web?consistent&passing"));
+        GetList(env, servers_.front().http, "/v1/health/service/web?consistent&passing"));
     for (const boost::json::value& instance : instances) {
       if (TextOf(instance.at("Node"), "ID") == IdOf(agent)) return absl::OkStatus();
     }
     KONSUL_ASSIGN_OR_RETURN(
         const auto checks,
-        GetList(env, context_.servers.front(), absl::StrCat("/v1/health/node/", agent.name)));
+        GetList(env, servers_.front().http, absl::StrCat("/v1/health/node/", agent.name)));
     return absl::InternalError(
         absl::StrCat("the service of ", agent.name,
                      " cannot be used; checks of the node: ", boost::json::serialize(checks)));
   }
 
   Context& context_;
+  const std::vector<Site::Node>& servers_ = context_.sites[0].servers;
   env::Random random_;
   std::vector<Agent> agents_;
   sim::Host* witness_ = nullptr;
@@ -318,7 +328,10 @@ class MemberWorkload final : public Workload {
 }  // namespace
 
 WorkloadType Members() {
-  return {.settings = {{"members"}},
+  return {.name = "gossip-member",
+          .usual = 3,
+          .needs = kPrimary | kOpenGossip | kSameServers,
+          .settings = {{"members"}},
           .invariants = {{"false-failure", true}},
           .make = [](Context& context) -> std::unique_ptr<Workload> {
             const uint64_t members = context.experiment.Get("members");

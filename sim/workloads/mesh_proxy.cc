@@ -165,6 +165,7 @@ std::set<uint64_t> MeshProxy::Guests() const {
 std::set<uint64_t> MeshProxy::Ports() const {
   std::set<uint64_t> ports;
   for (const auto& [name, assignment] : Held(kEndpoints)) {
+    if (!Held(kClusters).contains(name)) continue;  // another trust domain had it
     for (const JsonView locality : JsonView(assignment.json, "endpoints").List()) {
       for (const boost::json::value& each : locality["lb_endpoints"].Array()) {
         if (JsonView(each)["health_status"].Text() == "UNHEALTHY") continue;

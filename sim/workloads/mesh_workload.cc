@@ -23,6 +23,7 @@
 #include "cmd/node/node.h"
 #include "core/record/json_reader.h"
 #include "core/record/json_view.h"
+#include "sim/checkers/json_match.h"
 #include "sim/pki.h"
 #include "sim/workloads/mesh_proxy.h"
 #include "sim/workloads/token_admin.h"
@@ -31,6 +32,7 @@
 namespace konsul::workloads {
 namespace {
 
+using checkers::TextAt;
 using Numbers = std::set<uint64_t>;
 
 constexpr Duration kTick = 1s;
@@ -56,8 +58,11 @@ class MeshWorkload final : public Workload {
  public:
   explicit MeshWorkload(Context& context)
       : context_(context),
-        speed_(std::max<int64_t>(1, static_cast<int64_t>(context.experiment.Get("calendarSpeed")))),
-        token_(context.experiment.Get("globalTokens") > 0 ? kManagementSecret : ""),
+        speed_(context.skipped.contains("calendar")
+                   ? 1
+                   : std::max<int64_t>(
+                         1, static_cast<int64_t>(context.experiment.Get("calendarSpeed")))),
+        token_(context.acls ? kManagementSecret : ""),
         random_(context.world().Fork("mesh")),
         sites_(context.sites.size()) {
     for (size_t d = 0; d < sites_.size(); ++d) {
@@ -101,7 +106,9 @@ class MeshWorkload final : public Workload {
   // Each administrator makes one more round of changes, and waits for the proxies.
   void Settle() override {
     ending_ = true;
-    const auto done = [&] { return context_.failed() || finished_ == sites_.size(); };
+    const auto done = [&] {
+      return context_.failed() || (finished_ == sites_.size() && !reissues_);
+    };
     if (!context_.world().RunUntilTrue(done, 10min)) {
       context_.findings.Report("liveness", "changes of the mesh fail after all is healed");
     }
@@ -155,6 +162,10 @@ class MeshWorkload final : public Workload {
         }
       }
     }
+    // A restore may bring back another root, whose leaves the proxies first have to get.
+    const bool restored = context_.restores.Since(context_.Now() - kTick);
+    if (restored) calm_since_ = context_.Now();
+    reissues_ = restored || (reissues_ && Calm() < kRecovery);
     if (Calm() >= kRenewalTime) last_chance_ = {Calendar().ns - kRenewalTime.count() * speed_};
     CheckCertificates();
     world.After(kTick, [this] { Tick(); });
@@ -191,7 +202,7 @@ class MeshWorkload final : public Workload {
       for (const auto& [roots, peer] : bundles) {
         bundles_.insert(roots);
         const absl::Status trusted = pki_.Verify(leaf, roots, Calendar());
-        if (trusted.ok()) continue;
+        if (trusted.ok() || reissues_) continue;
         return Report("root-trust", *peer,
                       absl::StrCat("rejects the leaf of ", holder->id, " on ", holder->node.host,
                                    ": ", trusted.message()));
@@ -213,7 +224,8 @@ class MeshWorkload final : public Workload {
   std::optional<Numbers> Guests(const env::Env& env) {
     const auto entries = Ask(env, 0, "GET", "/v1/config/service-intentions?consistent");
     if (!entries) return std::nullopt;
-    if (entries->as_array().empty()) return Numbers();
+    // Those of other workloads come later in the list.
+    if (TextAt(*entries, "/0/Name") != "app") return Numbers();
     const std::string name = record::JsonView(entries->at_pointer("/0/Sources/0/Name")).Text();
     return Numbers{std::stoull(name.substr(name.find_first_of("0123456789")))};
   }
@@ -276,8 +288,9 @@ class MeshWorkload final : public Workload {
     const uint64_t pause_ms = std::max<uint64_t>(2000, context_.experiment.duration / 100ms);
     for (bool last = false; !last;) {
       const Duration pause = std::chrono::milliseconds(random_.Below(pause_ms));
-      for (const Instant end = env.After(pause); !ending_ && env.clock.Now() < end;) {
-        if (!env.Sleep(std::min(kTick, pause)).ok()) return;
+      for (const Instant end = env.After(pause);
+           !ending_ && (context_.stop || env.clock.Now() < end);) {
+        if (!env.Sleep(context_.stop ? kTick : std::min(kTick, pause)).ok()) return;
       }
       last = ending_;
       if (random_.Chance(rotations * rotations, 50)) {
@@ -295,6 +308,11 @@ class MeshWorkload final : public Workload {
       // Once the run is ending, no other call in this loop notices that the host was killed.
       if (ending_ && !checked && !env.Sleep(100ms).ok()) return;
     }
+    for (const MeshProxy& proxy : sites_[d].proxies) {
+      const auto dump = AskWithToken(
+          env, proxy.node, token_, http::Request::Make("GET", "/v1/agent/connect/xds/" + proxy.id));
+      if (dump && dump->status == 404) Report("proxy-convergence", proxy, "is unknown to its node");
+    }
     ++finished_;
   }
 
@@ -306,7 +324,7 @@ class MeshWorkload final : public Workload {
   sim::Pki pki_;
   Duration skipped_{}, calm_since_{};
   WallTime last_chance_;  // the start of the latest kRenewalTime without faults
-  bool faulty_ = false, ending_ = false, over_ = false;
+  bool faulty_ = false, ending_ = false, over_ = false, reissues_ = false;
   int key_bits_ = 256;
   uint64_t changes_ = 0, checked_ = 0, finished_ = 0;
   std::set<std::string> leaves_, issuers_, bundles_;  // that were seen
@@ -314,9 +332,20 @@ class MeshWorkload final : public Workload {
 
 }  // namespace
 
+WorkloadType Calendar() {
+  return {.name = "calendar",
+          .disturbs = kTrueClocks,
+          .settings = {{"calendarSpeed", chaos::Setting::Kind::kCount, kCalendarSpeedMax}},
+          .is_asked = [](const chaos::Experiment& experiment) {
+            return experiment.Get("meshProxies") > 0 && experiment.Get("calendarSpeed") > 1;
+          }};
+}
+
 WorkloadType Mesh() {
-  return {.settings = {{"meshProxies"},
-                       {"calendarSpeed", chaos::Setting::Kind::kCount, kCalendarSpeedMax}},
+  return {.name = "mesh",
+          .usual = 2,
+          .needs = kPrimary | kSameServers,
+          .settings = {{"meshProxies"}},
           .invariants = {{"leaf-renewal", true},
                          {"root-trust", true},
                          {"deny-delay", true},

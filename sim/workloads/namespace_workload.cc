@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "absl/strings/escaping.h"
@@ -23,10 +24,7 @@ constexpr char kKeys[] = "/v1/kv/team/";
 class NamespaceWorkload final : public Workload {
  public:
   NamespaceWorkload(Context& context, size_t clients)
-      : context_(context), host_(context.AddHost("namespace-client")), clients_(clients) {
-    // A restore brings deleted namespaces back on purpose.
-    if (context.experiment.Get("restores") != 0) context.findings.Ignore("namespace-lifetime");
-  }
+      : context_(context), host_(context.AddHost("namespace-client")), clients_(clients) {}
 
   void Begin() override {
     for (const char* each : {"namespace-isolation", "namespace-quota", "namespace-lifetime"}) {
@@ -145,11 +143,14 @@ class NamespaceWorkload final : public Workload {
       ++admin_server_;
       return false;
     };
-    if (!has_full_) {
+    if (!has_full_ || context_.restores.Since(*has_full_)) {
+      const Duration sent = context_.Now();
+      gone_ = 0;
       const std::string full = absl::Substitute(
           R"({"Name":"full","Quota":{"Keys":$0,"Instances":$1}})", kKeysMax, kInstancesMax);
-      const int status = Send(env, admin_server_++, "PUT", "/v1/namespace", full).status;
-      has_full_ = status == 200 || status == 409;
+      const auto response = Send(env, admin_server_++, "PUT", "/v1/namespace", full);
+      if (response.status == 200 || (response.status == 409 && !IsRefusal(response)))
+        has_full_ = sent;
       return;
     }
     const std::string value = absl::StrCat(churning_, ":", ++generation_);
@@ -174,6 +175,7 @@ class NamespaceWorkload final : public Workload {
   void ReadChurning(const env::Env& env, size_t server, bool stale) {
     const std::string name = churning_;
     const uint64_t gone = gone_, complete = complete_;
+    const std::optional<Duration> since = has_full_;
     http::Response response;
     const JsonList values = ListKeys(env, server, name, stale, response);
     const auto report = [&](absl::string_view what) {
@@ -182,7 +184,7 @@ class NamespaceWorkload final : public Workload {
           absl::StrCat(name, " ", what, ": ", response.status, " ", response.body));
     };
     if (!values.empty() && values != JsonList(kMarkers, values.front())) report("is half deleted");
-    if (stale) return;
+    if (stale || !since || context_.restores.Since(*since)) return;
     if (!values.empty() && values.front() == Json(absl::StrCat(name, ":", gone))) {
       report("is back after its deletion");
     }
@@ -196,7 +198,7 @@ class NamespaceWorkload final : public Workload {
     if (spaces.status != 200) return absl::UnavailableError(spaces.body);
     for (const Json& each : ItemsOf(spaces)) {
       const std::string name = TextAt(each, "/Name");
-      if (name == "default") continue;
+      if (name != "full" && !name.starts_with("churning")) continue;
       http::Response keys;
       const size_t count = ListKeys(env, server, name, false, keys).size();
       const http::Response usage = Send(env, server, "GET", "/v1/namespace/" + name + "/usage");
@@ -216,7 +218,7 @@ class NamespaceWorkload final : public Workload {
   sim::Host& host_;
   const size_t clients_;
   size_t admin_server_ = 0;
-  bool has_full_ = false;
+  std::optional<Duration> has_full_;  // when its creation was last requested
   std::string churning_ = "churning";
   // Generations of that namespace: the newest, the one that certainly has its keys now, if any, and
   // the last whose deletion was acknowledged.
@@ -228,6 +230,9 @@ class NamespaceWorkload final : public Workload {
 
 WorkloadType Namespaces() {
   return {
+      .name = "namespace",
+      .usual = 2,
+      .needs = kPrimary,
       .settings = {{"namespaceClients"}},
       .invariants = {{"namespace-isolation"}, {"namespace-quota"}, {"namespace-lifetime", true}},
       .make = [](Context& context) -> std::unique_ptr<Workload> {

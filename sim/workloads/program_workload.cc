@@ -254,7 +254,10 @@ class ProgramWorkload final : public Workload {
 }  // namespace
 
 WorkloadType Programs() {
-  return {.settings = {{"programs"}, {"dns", chaos::Setting::Kind::kFlag}},
+  return {.name = "program",
+          .usual = 3,
+          .needs = kAgents,
+          .settings = {{"programs"}, {"dns", chaos::Setting::Kind::kFlag}},
           .invariants = {{"no-ghost", true},
                          {"no-orphan", true},
                          {"true-health", true},

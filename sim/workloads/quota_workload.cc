@@ -17,6 +17,7 @@
 #include "core/base/status.h"
 #include "core/record/json_reader.h"
 #include "net/http/client.h"
+#include "sim/workloads/token_admin.h"
 #include "sim/workloads/workload.h"
 
 namespace konsul::workloads {
@@ -76,6 +77,7 @@ class QuotaWorkload final : public Workload {
 
  private:
   struct Space {
+    Duration created{};
     bool suspended = false;          // acknowledged
     uint64_t reads = 0, writes = 0;  // sent, and not refused
   };
@@ -91,8 +93,9 @@ class QuotaWorkload final : public Workload {
     const auto put = [&](const std::string& target, const std::string& body) {
       while (!context_.stop && env.Sleep(std::chrono::milliseconds(random.Between(1, 600))).ok()) {
         const auto response = Call(env, random, "PUT", target, body);
-        if (response.ok() &&
-            (response->status == 200 || absl::StrContains(response->body, "already exists"))) {
+        // 404: a restore has removed the namespace.
+        if (response.ok() && (response->status == 200 || response->status == 404 ||
+                              absl::StrContains(response->body, "already exists"))) {
           return true;
         }
       }
@@ -104,6 +107,7 @@ class QuotaWorkload final : public Workload {
       const std::string name = absl::StrCat("metered-", round_);
       if (!put("/v1/namespace", absl::StrCat(R"({"Name":")", name, "\"}"))) return;
       current_ = name;
+      spaces_[name].created = context_.Now();
       if (!put("/v1/namespace/" + name, R"({"Suspended":true})")) return;
       spaces_[name].suspended = true;
     }
@@ -115,12 +119,16 @@ class QuotaWorkload final : public Workload {
     const bool suspended = space.suspended, writes = random.Chance(1, 2);
     uint64_t& sent = writes ? space.writes : space.reads;
     ++sent;
-    const auto response = Call(env, random, writes ? "PUT" : "GET", "/v1/kv/k?ns=" + name);
-    if (!response.ok()) return;
+    // An operator could still read.
+    const auto response =
+        AskAsUser(env, context_, context_.servers[random.Below(context_.servers.size())],
+                  context_.Request(writes ? "PUT" : "GET", "/v1/kv/k?ns=" + name));
+    if (!response) return;
     if (response->status == 403) {
       --sent;
-      ++refused_;
-    } else if (suspended && (response->status == 200 || response->status == 404)) {
+      refused_ += absl::StrContains(response->body, "suspended") ? 1 : 0;
+    } else if (suspended && !context_.restores.Since(space.created) &&
+               (response->status == 200 || response->status == 404)) {
       context_.findings.Report(kSuspension, absl::StrCat("a ", writes ? "write" : "read", " in ",
                                                          name, " succeeded after its suspension"));
     }
@@ -155,7 +163,10 @@ class QuotaWorkload final : public Workload {
 }  // namespace
 
 WorkloadType Quotas() {
-  return {.settings = {{"meteredClients"}},
+  return {.name = "metering",
+          .usual = 2,
+          .needs = kPrimary,
+          .settings = {{"meteredClients"}},
           .invariants = {{kSuspension, true}, {kMetering, true}},
           .make = [](Context& context) -> std::unique_ptr<Workload> {
             const uint64_t clients = context.experiment.Get("meteredClients");

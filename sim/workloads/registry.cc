@@ -1,8 +1,10 @@
 // The list of workloads: a new one is declared and listed here.
+#include <algorithm>
 #include <set>
 
 #include "absl/strings/str_cat.h"
 #include "sim/checkers/server_oracles.h"
+#include "sim/workloads/composition.h"
 #include "sim/workloads/workload.h"
 
 namespace konsul::workloads {
@@ -43,27 +45,42 @@ WorkloadType Rotations();
 WorkloadType SecretModel();
 WorkloadType Encryption();
 WorkloadType GossipKeys();
+WorkloadType Calendar();
+WorkloadType GlobalTokens();
+WorkloadType PrimaryRestores();
+WorkloadType Reloads();
+WorkloadType AuditLog();
+WorkloadType Https();
+WorkloadType WanGateways();
+WorkloadType ViewModel();
+WorkloadType ObjectModel();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
-  static const auto* const all = new std::vector<WorkloadType>{KeyValue(),      Histories(),
-                                                               Operators(),     Watches(),
-                                                               Locks(),         Streams(),
-                                                               Restores(),      StaleReaders(),
-                                                               GreedyClients(), Services(),
-                                                               Agents(),        Members(),
-                                                               Programs(),      Upgrades(),
-                                                               Tokens(),        Certificates(),
-                                                               Federation(),    Standby(),
-                                                               CatalogModel(),  AclModel(),
-                                                               AgentModel(),    ReplicationModel(),
-                                                               Events(),        VersionedKeys(),
-                                                               Trees(),         Segments(),
-                                                               Namespaces(),    Roles(),
-                                                               Quotas(),        Mesh(),
-                                                               Schemas(),       Zones(),
-                                                               SecretModel(),   Encryption(),
-                                                               GossipKeys(),    Rotations()};
+  static const auto* const all =
+      new std::vector<WorkloadType>{KeyValue(),        Histories(),
+                                    Operators(),       Watches(),
+                                    Locks(),           Streams(),
+                                    Restores(),        StaleReaders(),
+                                    GreedyClients(),   Services(),
+                                    Agents(),          Members(),
+                                    Programs(),        Upgrades(),
+                                    Tokens(),          Certificates(),
+                                    Federation(),      Standby(),
+                                    CatalogModel(),    AclModel(),
+                                    AgentModel(),      ReplicationModel(),
+                                    Events(),          VersionedKeys(),
+                                    Trees(),           Segments(),
+                                    Namespaces(),      Roles(),
+                                    Quotas(),          Mesh(),
+                                    Schemas(),         Zones(),
+                                    SecretModel(),     Encryption(),
+                                    GossipKeys(),      Rotations(),
+                                    Calendar(),        GlobalTokens(),
+                                    PrimaryRestores(), Reloads(),
+                                    AuditLog(),        Https(),
+                                    ViewModel(),       ObjectModel(),
+                                    WanGateways()};
   return *all;
 }
 
@@ -88,26 +105,39 @@ const chaos::Vocabulary& Vocabulary() {
     auto* out = new chaos::Vocabulary;
     for (const WorkloadType& type : WorkloadTypes()) {
       out->settings.insert(out->settings.end(), type.settings.begin(), type.settings.end());
+      if (type.usual > 0) out->types.push_back({type.name, type.settings.front(), type.usual});
     }
     for (const checkers::Invariant& each : Invariants()) out->invariants.push_back(each.name);
+    out->conflict = &Conflict;
     return out;
   }();
   return *all;
 }
 
 std::vector<std::unique_ptr<Workload>> MakeWorkloads(Context& context) {
-  std::vector<std::unique_ptr<Workload>> out;
+  std::vector<std::unique_ptr<Workload>> out = Compose(context);
   for (size_t i = 0; i < WorkloadTypes().size(); ++i) {
+    const WorkloadType& type = WorkloadTypes()[i];
     context.BeginWorkload(i);
-    std::unique_ptr<Workload> workload = WorkloadTypes()[i].make(context);
+    std::unique_ptr<Workload> workload = type.make == nullptr ? nullptr : type.make(context);
     if (workload == nullptr) continue;
-    for (const std::string& name : WorkloadTypes()[i].breaks) context.findings.Ignore(name);
-    for (const auto& each : WorkloadTypes()[i].invariants) context.in_use.push_back(each.name);
+    for (const auto& each : type.invariants) context.in_use.push_back(each.name);
     out.push_back(std::move(workload));
   }
   for (const checkers::Invariant& each : Invariants()) {
-    const bool excused = each.excused_by_damage && context.may_be_ruined();
-    if (excused || !context.experiment.Checks(each.name)) context.findings.Ignore(each.name);
+    if (!context.experiment.Checks(each.name)) {
+      context.findings.Ignore(each.name, "it is not in the experiment's invariants");
+    } else if (each.excused_by_damage && context.may_be_ruined()) {
+      context.findings.Ignore(each.name, "with damage: anywhere, data can be lost");
+    }
+  }
+  return out;
+}
+
+std::map<std::string, std::string> Unchecked(const Context& context) {
+  std::map<std::string, std::string> out = context.skipped;
+  for (const auto& [name, why] : context.findings.ignored()) {
+    if (name == "liveness" || std::ranges::count(context.in_use, name) > 0) out[name] = why;
   }
   return out;
 }

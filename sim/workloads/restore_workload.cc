@@ -2,8 +2,8 @@
 // server after the other, while faults happen and until all clients stop. What it is told is judged
 // as it comes (sim/checkers/restore_safety.h).
 //
-// A restore replaces everything, so nobody else's writes can be judged in such a run. Now and then
-// it sends a damaged archive, which must be refused, or asks only what a restore would change.
+// Now and then it sends a damaged archive, which must be refused, or asks only what a restore would
+// change. In half of the runs, restores are rare enough for other oracles to judge between them.
 #include <algorithm>
 #include <memory>
 #include <optional>
@@ -41,6 +41,7 @@ constexpr uint64_t kStay = 5;
 constexpr Duration kTimeout = 5s;  // of one request
 constexpr Duration kPauseAfterError = 20ms;
 constexpr uint64_t kPauseMaxMs = 100;
+constexpr uint64_t kRare = 20;
 constexpr size_t kKeys = 6;
 constexpr size_t kArchivesKept = 3;
 constexpr size_t kUploadPiece = 300;
@@ -64,12 +65,16 @@ class Restorer {
   struct Archive {
     std::string bytes;
     Generations holds;
+    Duration from, to;  // when it was saved
   };
   // Nothing: no answer to rely on.
   struct Answer {
     int status = 0;
     std::string body;
     uint64_t index = 0;
+
+    bool refused() const { return IsRefusal(status, body); }
+    bool invalid() const { return status >= 400 && status < 500 && !refused(); }
   };
 
   void Step() {
@@ -87,7 +92,7 @@ class Restorer {
         break;
       case 2:
       case 3:
-        good = archives_.empty() ? Write() : Restore();
+        good = archives_.empty() || (rare_ && !random_.Chance(1, kRare)) ? Write() : Restore();
         break;
       default:
         good = Read();
@@ -129,7 +134,7 @@ class Restorer {
 
   // What changes something: its outcome for the oracle.
   bool Note(const std::optional<Answer>& answer, Generations made) {
-    const bool never = !server_->maybe_sent() || (answer && answer->status == 429);
+    const bool never = !server_->maybe_sent() || (answer && answer->refused());
     if (answer && answer->status == 200) {
       shared_.oracle.OnDone(std::move(made));
       return true;
@@ -147,20 +152,21 @@ class Restorer {
                       R"(","Value":")", value, R"("}})");
     }
     const auto answer = Ask("PUT", "/v1/txn", absl::StrCat(ops, "]"));
-    if (answer && answer->status >= 400 && answer->status < 500 && answer->status != 429 &&
-        answer->status != 408) {
+    if (answer && answer->invalid()) {
       Unexpected(*answer, "a transaction");
     }
     return Note(answer, {generation});
   }
 
   bool Save() {
+    if (!shared_.context.begun) return true;
+    const Duration from = shared_.context.Now();
     // A step whose outcome is unknown may happen meanwhile.
     const auto answer = Ask("GET", "/v1/snapshot", "");
     if (!answer || answer->status != 200) return false;
     ++shared_.saved;
     if (archives_.size() == kArchivesKept) archives_.erase(archives_.begin());
-    archives_.push_back({answer->body, shared_.oracle.Saved()});
+    archives_.push_back({answer->body, shared_.oracle.Saved(), from, shared_.context.Now()});
     return true;
   }
 
@@ -171,9 +177,9 @@ class Restorer {
       const auto answer = Ask("PUT", "/v1/snapshot?dry-run", archive.bytes);
       return answer && answer->status == 200;
     }
+    shared_.context.before_restore(archive.from, archive.to);
     const auto answer = Ask("PUT", "/v1/snapshot", archive.bytes);
-    if (answer && answer->status >= 400 && answer->status < 500 && answer->status != 429 &&
-        answer->status != 408) {
+    if (answer && answer->invalid()) {
       Unexpected(*answer, "an intact archive");
     }
     const bool done = Note(answer, archive.holds);
@@ -219,6 +225,7 @@ class Restorer {
   env::Random random_;
   std::unique_ptr<http::Client> server_;
   std::vector<Archive> archives_;
+  const bool rare_ = random_.Fork("rare").Chance(1, 2);
 };
 
 class RestoreWorkload final : public Workload {
@@ -255,10 +262,12 @@ class RestoreWorkload final : public Workload {
 }  // namespace
 
 WorkloadType Restores() {
-  return {.settings = {{"restores", chaos::Setting::Kind::kFlag}},
+  return {.name = "restore",
+          .usual = 1,
+          .needs = kPrimary,
+          .disturbs = kNoRestores,
+          .settings = {{"restores", chaos::Setting::Kind::kFlag}},
           .invariants = {{"restore-safety", true}},
-          // A restore takes back what others have written.
-          .breaks = {"linearizability", "no-lost-acked-writes"},
           .make = [](Context& context) -> std::unique_ptr<Workload> {
             if (context.experiment.Get("restores") == 0) return nullptr;
             return std::make_unique<RestoreWorkload>(context);

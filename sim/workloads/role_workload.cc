@@ -57,9 +57,10 @@ class Client {
 
   // `number` is unique. Gives up when the outcome of a write is unknown.
   void Round(uint64_t number) {
-    accessor_ = FormatUuid(number, 1);
-    secret_ = FormatUuid(number, 2);
-    const std::string role = FormatUuid(number, 3);
+    began_ = context_.Now();
+    accessor_ = FormatUuid(number, 0x21);
+    secret_ = FormatUuid(number, 0x22);
+    const std::string role = FormatUuid(number, 0x23);
     constexpr char kService[] = R"("ServiceIdentities":[{"ServiceName":"$0"}])";
     if (!Pause() ||
         !Admin("PUT", "/v1/acl/import/role",
@@ -75,7 +76,7 @@ class Client {
     if (!Assign("/v1/acl/assignment",
                 absl::Substitute(R"("Role":{"ID":"$0"},"AccessorID":"$1",)", role, accessor_)))
       return;
-    while (Pause() && context_.Now() < latest_ + 2s) {
+    while (Pause() && context_.Now() < latest_ + 2s && !context_.restores.Since(began_)) {
       const uint64_t choice = random_.Below(200);
       if (choice < 2 && !deleting_ && !gone_ && context_.Now() < earliest_) {
         if (!Assign(absl::StrCat("/v1/acl/assignment/", id_, "/extend"), "")) return;
@@ -138,7 +139,7 @@ class Client {
                                       service))
                : Ask(secret_, "PUT", "/v1/agent/service/register",
                      absl::Substitute(R"({"Name":"$0"})", service));
-    if (!response || absl::StrContains(response->body, "cannot be verified") ||
+    if (!response || IsRefusal(*response) || context_.restores.Since(began_) ||
         (response->status != 200 && response->status != 403))
       return;
     const bool allowed =
@@ -174,6 +175,7 @@ class Client {
     ++counts_.graphs;
     Graph graph;
     for (const boost::json::value& each : roles->as_array()) {
+      if (!each.at("Name").as_string().starts_with("graph-")) continue;
       const boost::json::value* links = each.as_object().if_contains("Inherits");
       if (links == nullptr) continue;
       for (const boost::json::value& link : links->as_array())
@@ -194,6 +196,7 @@ class Client {
   env::Endpoint node_;  // of the last request
   std::string accessor_, secret_, id_;
   uint64_t index_ = 0;              // of the assignment
+  Duration began_{};                // the round
   Duration earliest_{}, latest_{};  // between which it expires
   bool deleting_ = false, gone_ = false;
 };
@@ -203,13 +206,9 @@ class RoleWorkload final : public Workload {
   RoleWorkload(Context& context, uint64_t users)
       : context_(context), host_(context.AddHost("role-users")), users_(users) {}
 
-  // The clients of other workloads have no token. Agents would cache a token for the whole run.
+  // Agents would cache a token for the whole run, unless another workload depends on the TTL.
   void Configure(node::Options& options) override {
-    options.acl = {.enabled = true,
-                   .default_deny = true,
-                   .token_ttl = 5min,
-                   .initial_management = kManagementSecret};
-    options.tokens.fallback = kManagementSecret;
+    if (options.acl.token_ttl == api::AclOptions().token_ttl) options.acl.token_ttl = 5min;
     nodes_.push_back(options.http.front());
   }
   void ConfigureAgent(node::Options& options) override { Configure(options); }
@@ -246,7 +245,10 @@ class RoleWorkload final : public Workload {
 }  // namespace
 
 WorkloadType Roles() {
-  return {.settings = {{"roleUsers"}},
+  return {.name = "role",
+          .usual = 3,
+          .needs = kPrimary | kAcls | kTrueClocks,
+          .settings = {{"roleUsers"}},
           .invariants = {{"assignment-expiry", true}, {"role-inheritance", true}},
           .make = [](Context& context) -> std::unique_ptr<Workload> {
             const uint64_t users = context.experiment.Get("roleUsers");

@@ -368,7 +368,12 @@ class RotationWorkload final : public Workload {
 }  // namespace
 
 WorkloadType Rotations() {
-  return {.settings = {{"rotations", chaos::Setting::Kind::kFlag}},
+  return {.name = "rotation",
+          .usual = 1,
+          .needs = kSameServers,
+          .disturbs = kOpenGossip,
+          .level = state::kLevelZones,
+          .settings = {{"rotations", chaos::Setting::Kind::kFlag}},
           .invariants = {{kRetiredOracle, true}, {kLockoutOracle, true}},
           .make = [](Context& context) -> std::unique_ptr<Workload> {
             if (context.experiment.Get("rotations") == 0) return nullptr;

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -35,21 +36,19 @@ uint64_t NumberAt(const Json& json, const std::string& pointer) {
 // What is known of one namespace.
 struct Space {
   std::string name;
-  bool prepared = false;
-  std::map<uint64_t, uint64_t> versions = {};              // by the index at which they took effect
+  std::optional<Duration> prepared = {};       // when the request for its history rule was sent
+  std::map<uint64_t, uint64_t> versions = {};  // by the index at which they took effect
   std::set<std::pair<uint64_t, std::string>> stored = {};  // values with their ModifyIndex
   std::set<std::string> refused = {};
 
   uint64_t latest() const { return versions.empty() ? 0 : versions.rbegin()->second; }
+  uint64_t index() const { return versions.empty() ? 0 : versions.rbegin()->first; }
 };
 
 class SchemaWorkload final : public Workload {
  public:
   SchemaWorkload(Context& context, size_t clients)
-      : context_(context), host_(context.AddHost("schema-client")), clients_(clients) {
-    // A restore gives old values and versions new indexes.
-    if (context.experiment.Get("restores") != 0) context.findings.Ignore(kInvariant);
-  }
+      : context_(context), host_(context.AddHost("schema-client")), clients_(clients) {}
 
   void Begin() override {
     Context::StartClients(
@@ -94,9 +93,15 @@ class SchemaWorkload final : public Workload {
       for (const auto& [index, value] : space.stored) {
         const auto next = space.versions.upper_bound(index);
         const uint64_t version = next == space.versions.begin() ? 0 : std::prev(next)->second;
+        // A restore changes the version, and may hide one that came before it.
+        const bool restored =
+            version != 0 &&
+            context_.restores.Between(std::prev(next)->first - 1,
+                                      next == space.versions.end() ? UINT64_MAX : next->first);
         if (space.refused.contains(value)) {
           Report(space, absl::StrCat(value, " was refused, and is stored"));
-        } else if (version != 0 && version != NumberAt(ParseJson(value), "/generation")) {
+        } else if (version != 0 && !restored &&
+                   version != NumberAt(ParseJson(value), "/generation")) {
           Report(space, absl::StrCat(value, " was stored at index ", index, ", under version ",
                                      version, " of the schema"));
         }
@@ -127,7 +132,15 @@ class SchemaWorkload final : public Workload {
         .value_or(http::Response{.status = 0});
   }
 
-  static void NoteVersion(const http::Response& response, Space& space) {
+  // 400: the namespace is missing.
+  static bool IsMissing(const http::Response& response) {
+    return response.status == 404 || response.status == 400;
+  }
+
+  void NoteVersion(const http::Response& response, Space& space) const {
+    // A restore has removed the schema.
+    if (response.status == 404 && space.latest() != 0 && context_.restores.Between(space.index()))
+      space.versions[context_.restores.all().back().index] = 0;
     if (response.status != 200) return;
     const Json schema = ParseJson(response.body);
     space.versions[NumberAt(schema, "/ModifyIndex")] = NumberAt(schema, "/Version");
@@ -136,13 +149,13 @@ class SchemaWorkload final : public Workload {
   bool ReadVersion(const env::Env& env, http::Client& client, Space& space) const {
     const auto response = Send(env, client, space, "GET", "/v1/schema?prefix=typed/&consistent");
     NoteVersion(response, space);
-    return response.status == 200 || response.status == 404;
+    return response.status == 200 || IsMissing(response);
   }
 
   bool ReadValues(const env::Env& env, http::Client& client, Space& space) const {
     const auto response = Send(env, client, space, "GET", "/v1/kv/typed/?recurse");
     const Json entries = ParseJson(response.body);
-    if (!entries.is_array()) return response.status == 404;
+    if (!entries.is_array()) return IsMissing(response);
     for (const Json& entry : entries.get_array()) {
       std::string value;
       absl::Base64Unescape(TextAt(entry, "/Value"), &value);
@@ -153,10 +166,11 @@ class SchemaWorkload final : public Workload {
 
   // Check-and-set keeps a late request from adding a version that is never seen.
   void Change(const env::Env& env, http::Client& client, Space& space) const {
-    if (!space.prepared) {
+    if (!space.prepared || context_.restores.Since(*space.prepared)) {
+      const Duration sent = context_.Now();
       Send(env, client, spaces_[0], "PUT", "/v1/namespace", R"({"Name":"typed"})");
-      space.prepared =
-          Send(env, client, space, "PUT", "/v1/history/rules?prefix=typed/").status == 200;
+      if (Send(env, client, space, "PUT", "/v1/history/rules?prefix=typed/").status == 200)
+        space.prepared = sent;
       return;
     }
     const auto response =
@@ -169,7 +183,7 @@ class SchemaWorkload final : public Workload {
 
   void Write(const env::Env& env, http::Client& client, Space& space, env::Random& random) {
     if (!space.prepared) return;
-    const uint64_t acknowledged = space.latest();
+    const uint64_t acknowledged = space.latest(), index = space.index();
     const uint64_t generation =
         std::max<uint64_t>(acknowledged + random.Below(4) / 3, 1) - (random.Chance(1, 4) ? 1 : 0);
     const std::string key = absl::StrCat("typed/", random.Below(kKeys));
@@ -198,7 +212,7 @@ class SchemaWorkload final : public Workload {
     const std::string rest = response.body.substr(at + kBefore.size());
     uint64_t version = 0;
     if (!absl::SimpleAtoi(rest.substr(0, rest.find(' ')), &version) || version == generation ||
-        version < acknowledged) {
+        (version < acknowledged && !context_.restores.Between(index))) {
       Report(space, absl::StrCat(value, " was refused after version ", acknowledged,
                                  " was acknowledged: ", response.body));
     }
@@ -215,7 +229,10 @@ class SchemaWorkload final : public Workload {
 }  // namespace
 
 WorkloadType Schemas() {
-  return {.settings = {{"schemaClients"}},
+  return {.name = "schema",
+          .usual = 2,
+          .needs = kPrimary,
+          .settings = {{"schemaClients"}},
           .invariants = {{kInvariant, true}},
           .make = [](Context& context) -> std::unique_ptr<Workload> {
             const uint64_t clients = context.experiment.Get("schemaClients");

@@ -14,6 +14,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "net/http/client.h"
+#include "sim/workloads/token_admin.h"
 #include "sim/workloads/workload.h"
 
 namespace konsul::workloads {
@@ -59,6 +60,11 @@ class SegmentWorkload final : public Workload {
       const auto reply = client.Do(http::Request::Make("PUT", target, body), env.After(kTimeout));
       return reply.ok() && reply->status == 200;
     };
+    if (context_.restores.Since(began_)) {
+      began_ = context_.Now();
+      registered_ = 0;
+      acknowledged_.clear();
+    }
     if (registered_ < kSegments) {
       const std::string zone = TagOf(registered_);
       if (put("/v1/catalog/register",
@@ -87,8 +93,10 @@ class SegmentWorkload final : public Workload {
     if (acknowledged_.empty()) return;
     const size_t first = acknowledged_.size() - 1;
     const char* target = kReads[random.Below(std::size(kReads))];
-    const auto reply = client.Do(http::Request::Make("GET", target), env.After(kTimeout));
-    if (!reply.ok() || reply->status != 200) return;
+    const Duration began = began_;
+    // An operator would see all segments.
+    const auto reply = AskAsUser(env, context_, client.server(), context_.Request("GET", target));
+    if (!reply || reply->status != 200 || context_.restores.Since(began)) return;
     ++reads_;
     uint64_t shown = 0;
     for (size_t i = 0; i < kSegments; ++i) {
@@ -107,6 +115,7 @@ class SegmentWorkload final : public Workload {
   Context& context_;
   sim::Host& host_;
   const size_t readers_;
+  Duration began_{};  // the registrations, which a restore may take back
   size_t registered_ = 0;
   // Policies, with a bit for each segment that may be discovered.
   std::vector<uint64_t> acknowledged_;
@@ -117,7 +126,9 @@ class SegmentWorkload final : public Workload {
 }  // namespace
 
 WorkloadType Segments() {
-  return {.settings = {{"segmentReaders"}},
+  return {.name = "segment",
+          .usual = 2,
+          .settings = {{"segmentReaders"}},
           .invariants = {{kInvariant, true}},
           .make = [](Context& context) -> std::unique_ptr<Workload> {
             const uint64_t readers = context.experiment.Get("segmentReaders");

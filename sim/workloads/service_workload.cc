@@ -273,7 +273,9 @@ class ServiceWorkload final : public Workload {
 }  // namespace
 
 WorkloadType Services() {
-  return {.settings = {{"serviceWatchers"}},
+  return {.name = "service-watch",
+          .usual = 6,
+          .settings = {{"serviceWatchers"}},
           .invariants = {},
           .make = [](Context& context) -> std::unique_ptr<Workload> {
             const uint64_t watchers = context.experiment.Get("serviceWatchers");

@@ -88,7 +88,9 @@ class StaleWorkload final : public Workload, checkers::ServerOracle {
 }  // namespace
 
 WorkloadType StaleReaders() {
-  return {.settings = {{"staleReaders"}},
+  return {.name = "stale-read",
+          .usual = 3,
+          .settings = {{"staleReaders"}},
           .invariants = {{"stale-reads", true}},
           .make = [](Context& context) -> std::unique_ptr<Workload> {
             const uint64_t readers = context.experiment.Get("staleReaders");

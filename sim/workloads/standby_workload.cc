@@ -242,7 +242,11 @@ class StandbyWorkload final : public Workload {
 }  // namespace
 
 WorkloadType Standby() {
-  return {.settings = {{"standby", chaos::Setting::Kind::kFlag}},
+  return {.name = "standby",
+          .needs = kDatacenters | kSameServers,
+          .disturbs = kPrimary,
+          .level = state::kLevelFederation,
+          .settings = {{"standby", chaos::Setting::Kind::kFlag}},
           .invariants = {{checkers::kFencing, true}, {checkers::kLostWrites, true}},
           .make = [](Context& context) -> std::unique_ptr<Workload> {
             const chaos::Workload* item = FederationItem(context.experiment);

@@ -79,6 +79,7 @@ class StreamWorkload final : public Workload, private checkers::ServerOracle {
         {"services:cat/"}, {"services:"}, {"services:cat/", "services:dog/"}};
     for (uint64_t i = 0; i < service_streamers_; ++i) oracle_.Add(services[i % 3], true);
     oracle_.SetKept(history_.changes.changes_max);
+    if (!context.agents.empty()) oracle_.SetThroughAgents();
     streamers_.patience = 3 * history_.streams.progress_interval + 2s;
     streamers_.websocket = context.experiment.Get("streamOverWebSocket") != 0;
     context.server_oracles.push_back(this);
@@ -220,7 +221,9 @@ class StreamWorkload final : public Workload, private checkers::ServerOracle {
 }  // namespace
 
 WorkloadType Streams() {
-  return {.settings = {{"streamers"},
+  return {.name = "stream",
+          .needs = kPrimary,
+          .settings = {{"streamers"},
                        {"serviceStreamers"},
                        {"streamOverWebSocket", chaos::Setting::Kind::kFlag}},
           .invariants = {{"stream-completeness", true}},

@@ -53,9 +53,8 @@ class Streamer {
     if (position != 0) request.headers.Set("Last-Event-ID", absl::StrCat(position));
     const auto reply = client.Begin(request, env_.After(shared_.patience));
     if (!reply.ok()) return;
-    if (reply->status == 410) return Refused(client);
     if (reply->status >= 500 || reply->status == 429 || reply->status == 408) return;
-    if (reply->status != 200) return Unexpected(absl::StrCat("status ", reply->status));
+    if (reply->status != 200) return Refused(client, reply->status);
     if (position != 0) ++shared_.resumed;
     buffer_.clear();
     event_ = Event();
@@ -88,8 +87,7 @@ class Streamer {
     while (!random_.Chance(1, kStay)) {
       const absl::StatusOr<Subscriber::Message> message = subscriber.Next();
       if (!message.ok() || message->status >= 500 || message->status == 429) return;
-      if (message->status == 410) return Refused(message->text);
-      if (message->event == "error") return Unexpected(message->text);
+      if (message->event == "error") return Refused(int(message->status), message->text);
       const std::string id = message->index == 0 ? "" : absl::StrCat(message->index);
       if (!Dispatch({message->event, message->text, id})) return;
     }
@@ -112,21 +110,22 @@ class Streamer {
     return target;
   }
 
-  void Refused(http::Client& client) {
+  void Refused(http::Client& client, int status) {
     std::string text;
     while (true) {
       const auto more = client.ReadBody(text, env_.After(shared_.patience));
       if (!more.ok()) return;
-      if (!*more) return Refused(text);
+      if (!*more) return Refused(status, text);
     }
   }
 
-  void Refused(const std::string& text) {
+  void Refused(int status, const std::string& text) {
+    if (IsRefusal(status, text)) return;
     const size_t at = text.find("can resume from index ");
     uint64_t oldest = 0;
     const std::string rest = at == std::string::npos ? "" : text.substr(at + 22);
-    if (!absl::SimpleAtoi(rest.substr(0, rest.find('.')), &oldest)) {
-      return Unexpected(absl::StrCat("410: ", text));
+    if (status != 410 || !absl::SimpleAtoi(rest.substr(0, rest.find('.')), &oldest)) {
+      return Unexpected(absl::StrCat(status, ": ", text));
     }
     ++shared_.too_late;
     oracle_.OnTooLate(number_, server_, oldest);
@@ -157,6 +156,8 @@ class Streamer {
   };
 
   bool Dispatch(const Event& event) {
+    // The stream ends, and can be resumed.
+    if (event.name == "access-changed") return false;
     absl::StatusOr<StreamData> data = ParseStreamData(event.data);
     if (!data.ok()) {
       Unexpected(absl::StrCat(data.status().message(), ": ", event.data.substr(0, 200)));

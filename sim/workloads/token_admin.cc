@@ -12,7 +12,8 @@ namespace {
 using Stage = Subject::Stage;
 
 constexpr Duration kTimeout = 4s;
-constexpr size_t kActive = 4;  // the newest subjects, which still change
+constexpr uint64_t kIds = uint64_t{1} << 32;  // above the reserved ones
+constexpr size_t kActive = 4;                 // the newest subjects, which still change
 constexpr Duration kTokenLifetime = 3s;
 constexpr Duration kClockErrorMax = 8s;  // between two wall clocks of the scenario
 constexpr char kPolicy[] =
@@ -31,7 +32,7 @@ class Admin {
       node_ = servers[random_.Below(context_.experiment.datacenters[0].servers)].http;
       if (!IsOk(Ask("GET", "/v1/acl/token/self?consistent"))) continue;
       std::deque<Subject>& all = state_.subjects;
-      if (random_.Chance(1, 25)) {
+      if (random_.Chance(1, 25) && context_.restorer == "token" && context_.begun) {
         archive_.empty() ? Save() : Restore();
       } else if (all.empty() || random_.Chance(1, 4)) {
         Create(all.emplace_back());
@@ -72,10 +73,11 @@ class Admin {
   void Create(Subject& subject) {
     const uint64_t number = state_.subjects.size();
     subject = {.name = absl::StrCat("s", number),
-               .accessor = FormatUuid(number, 1),
-               .secret = FormatUuid(number, 2),
-               .policy = FormatUuid(number, 3),
-               .role = FormatUuid(number, 4),
+               .accessor = FormatUuid(kIds + number, 0x11),
+               .secret = FormatUuid(kIds + number, 0x12),
+               .policy = FormatUuid(kIds + number, 0x13),
+               .role = FormatUuid(kIds + number, 0x14),
+               .created = context_.Now(),
                .changes = 1};
     const bool expires = random_.Chance(1, 6);
     const bool done =
@@ -108,15 +110,18 @@ class Admin {
   }
 
   void Save() {
+    saved_from_ = context_.Now();
     const std::optional<http::Response> response = Ask("GET", "/v1/snapshot");
     if (!IsOk(response)) return;
     archive_ = response->body;
+    saved_to_ = context_.Now();
     saved_.clear();
     for (const Subject& subject : state_.subjects) saved_.push_back(subject.stage);
   }
 
   void Restore() {
     for (Subject& subject : state_.subjects) ++subject.changes;
+    context_.before_restore(saved_from_, saved_to_);
     const bool done = IsOk(Ask("PUT", "/v1/snapshot", std::exchange(archive_, {})));
     for (size_t i = 0; i < state_.subjects.size(); ++i) {
       Subject& subject = state_.subjects[i];
@@ -137,6 +142,7 @@ class Admin {
   env::Random random_;
   env::Endpoint node_;
   std::string archive_;
+  Duration saved_from_{}, saved_to_{};
   std::vector<Stage> saved_;
 };
 
@@ -148,6 +154,28 @@ std::optional<http::Response> AskWithToken(const env::Env& env, const env::Endpo
   absl::StatusOr<http::Response> response =
       http::Client(env, node).Do(request, env.After(kTimeout));
   return response.ok() ? std::optional(*std::move(response)) : std::nullopt;
+}
+
+std::optional<http::Response> AskAsUser(const env::Env& env, const Context& context,
+                                        const env::Endpoint& node, http::Request request) {
+  const std::string id = FormatUuid(kIds, 0x31), secret = FormatUuid(kIds, 0x32);
+  auto response = AskWithToken(env, node, context.acls ? secret : "", std::move(request));
+  if (!response || !absl::StrContains(response->body, "ACL not found")) return response;
+  const auto import = [&](const char* target, const char* body) {
+    const auto done =
+        AskWithToken(env, node, kManagementSecret,
+                     http::Request::Make("PUT", target, absl::Substitute(body, id, secret)));
+    return done && done->status == 200;
+  };
+  const bool has_policy =
+      import("/v1/acl/import/policy",
+             R"({"ID":"$0","Name":"user","Rules":"node_prefix \"\" { policy = \"read\" } )"
+             R"(namespace_prefix \"\" { key_prefix \"\" { policy = \"write\" } )"
+             R"(service_prefix \"\" { policy = \"read\" } }"})");
+  if (has_policy)
+    import("/v1/acl/import/token",
+           R"({"AccessorID":"$0","SecretID":"$1","Policies":[{"ID":"$0"}]})");
+  return response;
 }
 
 void Administer(const env::Env& env, Context& context, TokenState& state) {

@@ -24,6 +24,7 @@ struct Subject {
 
   std::string name, accessor, secret, policy, role;
   Stage stage = Stage::kMissing;
+  Duration created{};               // when the first request for it was sent
   Duration since{};                 // when the stage was acknowledged
   std::optional<Duration> expired;  // by every clock, from then on
   uint64_t changes = 0;             // odd while one is under way
@@ -39,6 +40,11 @@ struct TokenState {
 // One request on a connection of its own. Suspends. Nothing without a response.
 std::optional<http::Response> AskWithToken(const env::Env& env, const env::Endpoint& node,
                                            const std::string& secret, http::Request request);
+
+// The same as a client that may use keys and read the catalog in every namespace, and is no
+// operator. Creates its token if that is missing.
+std::optional<http::Response> AskAsUser(const env::Env& env, const Context& context,
+                                        const env::Endpoint& node, http::Request request);
 
 // Until the clients stop.
 void Administer(const env::Env& env, Context& context, TokenState& state);

@@ -41,14 +41,9 @@ class TokenWorkload final : public Workload {
   TokenWorkload(Context& context, uint64_t users)
       : context_(context), host_(context.AddHost("token-users")), users_(users) {}
 
-  // The clients of other workloads have no token.
   void Configure(node::Options& options) override {
-    options.acl = {.enabled = true,
-                   .default_deny = true,
-                   .down_policy = api::AclOptions::DownPolicy::kDeny,
-                   .token_ttl = kTokenTtl,
-                   .initial_management = kManagementSecret};
-    options.tokens.fallback = kManagementSecret;
+    options.acl.down_policy = api::AclOptions::DownPolicy::kDeny;
+    options.acl.token_ttl = kTokenTtl;
     nodes_.push_back(options.http.front());
   }
   void ConfigureAgent(node::Options& options) override { Configure(options); }
@@ -84,6 +79,12 @@ class TokenWorkload final : public Workload {
   }
 
  private:
+  // The administrator accounts only for its own restores.
+  bool IsUnknown(const Subject& subject) const {
+    return subject.unknown ||
+           (context_.restorer != "token" && context_.restores.Since(subject.created));
+  }
+
   void Use(const env::Env& env, const Subject& subject, const env::Endpoint& node,
            const Path& path) {
     const uint64_t changes = subject.changes;
@@ -94,7 +95,7 @@ class TokenWorkload final : public Workload {
     if (!response) return;
     const std::string what = absl::StrCat(path.method, " ", target, " on ", node.host);
     CheckContent(subject, response->body, what);
-    if (subject.unknown || subject.changes != changes || subject.changes % 2 == 1) return;
+    if (IsUnknown(subject) || subject.changes != changes || subject.changes % 2 == 1) return;
     const bool allowed = response->status == 200 || response->status == 404;
     const bool expired = subject.expired && begun >= *subject.expired;
     if (expired || (subject.stage != Stage::kGranted && begun >= subject.since + path.bound)) {
@@ -135,7 +136,7 @@ class TokenWorkload final : public Workload {
 
   // Rights and data are in one log, so no path may show what was written after the revocation.
   void CheckContent(const Subject& subject, const std::string& body, const std::string& what) {
-    if (subject.unknown || !absl::StrContains(body, absl::Base64Escape(kForbiddenValue))) return;
+    if (IsUnknown(subject) || !absl::StrContains(body, absl::Base64Escape(kForbiddenValue))) return;
     context_.findings.Report(
         "acl-revocation",
         absl::StrCat(what, " showed ", subject.name, " a value written after its revocation"));
@@ -152,10 +153,12 @@ class TokenWorkload final : public Workload {
 }  // namespace
 
 WorkloadType Tokens() {
-  return {.settings = {{"tokenUsers"}},
+  return {.name = "token",
+          .usual = 3,
+          .needs = kPrimary | kAcls | kTrueClocks,
+          .disturbs = kNoRestores,
+          .settings = {{"tokenUsers"}},
           .invariants = {{"acl-revocation", true}, {"acl-availability", true}},
-          // A restore takes back what others have written.
-          .breaks = {"linearizability", "no-lost-acked-writes"},
           .make = [](Context& context) -> std::unique_ptr<Workload> {
             const uint64_t users = context.experiment.Get("tokenUsers");
             if (users == 0) return nullptr;

@@ -175,7 +175,7 @@ class TreeClient {
                                                   .server = client.server().host}));
     }
     absl::StatusOr<http::Response> response = client.Do(request, env_.After(timeout_));
-    const bool refused = response.ok() && (response->status == 429 || response->status == 408);
+    const bool refused = IsRefusal(response);
     if (response.ok() && response->status < 500 && !refused) return response;
     if (absl::IsCancelled(response.status())) return response;
     End(reads || refused || !client.maybe_sent() ? Outcome::kNever : Outcome::kUnknown);
@@ -268,7 +268,11 @@ class TreeWorkload final : public Workload {
 }  // namespace
 
 WorkloadType Trees() {
-  return {.settings = {{"treeClients"}}, .make = [](Context& context) -> std::unique_ptr<Workload> {
+  return {.name = "tree",
+          .usual = 2,
+          .needs = kPrimary,
+          .settings = {{"treeClients"}},
+          .make = [](Context& context) -> std::unique_ptr<Workload> {
             const uint64_t clients = context.experiment.Get("treeClients");
             if (clients == 0) return nullptr;
             return std::make_unique<TreeWorkload>(context, clients);

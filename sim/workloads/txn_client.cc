@@ -87,7 +87,7 @@ class TxnClient {
     id_ = shared_.context.history.Invoke(std::move(op));
     absl::StatusOr<http::Response> reply =
         server_->Do(http::Request::Make(method, target, body), env_.After(shared_.context.timeout));
-    const bool refused = reply.ok() && (reply->status == 429 || reply->status == 408);
+    const bool refused = IsRefusal(reply);
     if (reply.ok() && reply->status < 500 && !refused) return *std::move(reply);
     if (absl::IsCancelled(reply.status())) return std::nullopt;
     const bool never = reads || refused || !server_->maybe_sent();

@@ -1,6 +1,7 @@
 // Servers begin at feature level 0, and faults with `restart.version` upgrade them. Clients store
 // coordinates, which need level 1: none is accepted before every server supports it, and all are
-// afterwards.
+// afterwards. Beside other workloads, they begin at a level that the seed draws, and an operator
+// completes the upgrade after the faults.
 #include "absl/algorithm/container.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
@@ -8,6 +9,7 @@
 #include "cmd/node/node.h"
 #include "core/base/status.h"
 #include "net/http/client.h"
+#include "sim/workloads/composition.h"
 #include "sim/workloads/workload.h"
 
 namespace konsul::workloads {
@@ -16,10 +18,18 @@ namespace {
 class UpgradeWorkload final : public Workload {
  public:
   UpgradeWorkload(Context& context, size_t clients)
-      : context_(context), host_(context.AddHost("upgrade-client")), clients_(clients) {}
+      : context_(context), host_(context.AddHost("upgrade-client")), clients_(clients) {
+    const std::vector<const WorkloadType*> types = TypesOf(context.experiment);
+    alone_ = types.size() == 1;
+    if (alone_) return;
+    uint64_t least = context.acls ? state::kLevelSecurity : 0;
+    for (const WorkloadType* type : types) least = std::max(least, type->level);
+    first_level_ =
+        context.stage.Fork("level").Between(least, std::max(least, state::kLevelMax - 1));
+  }
 
   void Configure(node::Options& options) override {
-    options.level_max = 0;
+    options.level_max = first_level_;
     levels_.push_back(&options.level_max);
   }
 
@@ -29,6 +39,16 @@ class UpgradeWorkload final : public Workload {
     Context::StartClients(host_, "upgrade-client", clients_, [this](const env::Env& env, size_t) {
       while (!context_.stop && env.Sleep(200ms).ok()) MoveNewNode(env).IgnoreError();
     });
+  }
+
+  void Healed(bool all) override {
+    if (!all || alone_) return;
+    const std::vector<Machine> machines = context_.provisioner->Machines();
+    for (size_t i = 0; i < machines.size(); ++i) {
+      if (std::exchange(*levels_[i], state::kLevelMax) == state::kLevelMax) continue;
+      context_.provisioner->Restart(machines[i].name);
+      context_.world().RunFor(5s);
+    }
   }
 
   void Settle() override {
@@ -67,6 +87,7 @@ class UpgradeWorkload final : public Workload {
   // Each attempt has its own node, so a write that timed out cannot disturb a later one.
   absl::Status MoveNewNode(const env::Env& env) {
     const std::string node = absl::StrCat("placed-", requests_);
+    const Duration began = context_.Now();
     KONSUL_RETURN_IF_ERROR(Send(env, "PUT", "/v1/catalog/register",
                                 absl::StrFormat(R"({"Node":"%s","Address":"10.9.0.1"})", node))
                                .status());
@@ -80,7 +101,8 @@ class UpgradeWorkload final : public Workload {
       }
       KONSUL_ASSIGN_OR_RETURN(const std::string read,
                               Send(env, "GET", "/v1/coordinate/node/" + node + "?consistent"));
-      if (!absl::StrContains(read, absl::StrCat(R"("Vec":[)", place))) {
+      if (!absl::StrContains(read, absl::StrCat(R"("Vec":[)", place)) &&
+          !context_.restores.Since(began)) {
         context_.findings.Report("coordinates", absl::StrCat("stored ", update, ", read ", read));
       }
     }
@@ -90,7 +112,9 @@ class UpgradeWorkload final : public Workload {
   Context& context_;
   sim::Host& host_;
   const size_t clients_;
-  std::vector<const uint64_t*> levels_;  // that the servers support, by machine
+  bool alone_ = true;
+  uint64_t first_level_ = 0;
+  std::vector<uint64_t*> levels_;  // that the servers support, by machine
   uint64_t requests_ = 0;
   uint64_t stored_ = 0;
 };
@@ -98,7 +122,10 @@ class UpgradeWorkload final : public Workload {
 }  // namespace
 
 WorkloadType Upgrades() {
-  return {.settings = {{"upgradeClients"}},
+  return {.name = "upgrade",
+          .usual = 1,
+          .needs = kPrimary,
+          .settings = {{"upgradeClients"}},
           .invariants = {{"feature-level", true}, {"coordinates", true}},
           .make = [](Context& context) -> std::unique_ptr<Workload> {
             const uint64_t clients = context.experiment.Get("upgradeClients");

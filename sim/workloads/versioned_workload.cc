@@ -110,8 +110,7 @@ class HistoryClient {
     KONSUL_ASSIGN_OR_RETURN(
         http::Response response,
         server_->Do(context.Request(method, target, std::move(body)), env_.After(context.timeout)));
-    if (response.status >= 500 || response.status == 429)
-      return absl::UnavailableError(response.body);
+    if (response.status >= 500 || IsRefusal(response)) return absl::UnavailableError(response.body);
     return response;
   }
   absl::Status Unexpected(const http::Response& response) {
@@ -167,9 +166,7 @@ class HistoryClient {
     if (response.status == 404) KONSUL_RETURN_IF_ERROR(Enable());
     if (response.status == 410) ++oracle_.gone;
     const bool lags = response.status == 400 && target.ends_with("&stale");
-    const bool lacks_level =
-        response.status == 409 && absl::StrContains(response.body, "feature level");
-    if (response.status == 404 || response.status == 410 || lags || lacks_level) {
+    if (response.status == 404 || response.status == 410 || lags) {
       refusal_ = response;
       return std::nullopt;
     }
@@ -245,7 +242,10 @@ class VersionedWorkload final : public Workload {
 }  // namespace
 
 WorkloadType VersionedKeys() {
-  return {.settings = {{"historyClients"}},
+  return {.name = "history",
+          .usual = 2,
+          .needs = kPrimary,
+          .settings = {{"historyClients"}},
           .invariants = {{kInvariant, true}},
           .make = [](Context& context) -> std::unique_ptr<Workload> {
             const uint64_t clients = context.experiment.Get("historyClients");

@@ -27,8 +27,6 @@ using checkers::Outcome;
 // Longer than anything here: who is woken by it has slept through a change.
 constexpr Duration kLongWait = 590s;
 constexpr Duration kAllRounds = 600s;
-// A server goes on with a restore whose client is gone.
-constexpr Duration kRestoreEnds = 15s;
 constexpr int kRounds = 6;
 constexpr uint64_t kChangesInARow = 4;
 // Of more keys, only a sample changes in each round, so that the rounds end in time.
@@ -111,15 +109,17 @@ class WatchedChanges {
 
   // All that there is, as it is now.
   absl::Status Save(http::Client& server) {
+    const Duration from = context_.Now();
     const auto reply =
         server.Do(http::Request::Make("GET", "/v1/snapshot"), env_.After(kChangeTimeout));
     KONSUL_RETURN_IF_ERROR(Answered("saving", server, reply));
-    saved_ = Saved{reply->body, values_};
+    saved_ = Saved{reply->body, values_, from, context_.Now()};
     return absl::OkStatus();
   }
 
   // Restores the saved state. Watchers have to learn of that as of any other change.
   absl::Status Restore(http::Client& server) {
+    context_.before_restore(saved_->from, saved_->to);
     const auto reply = server.Do(http::Request::Make("PUT", "/v1/snapshot", saved_->archive),
                                  env_.After(kChangeTimeout));
     KONSUL_RETURN_IF_ERROR(Answered("restoring", server, reply));
@@ -165,6 +165,7 @@ class WatchedChanges {
   struct Saved {
     std::string archive;
     WatchedValues values;
+    Duration from, to;
   };
   std::optional<Saved> saved_;
   uint64_t restored_ = 0;
@@ -205,7 +206,6 @@ class WatchWorkload final : public Workload {
     context_.Phase("changes are watched");
     context_.Checks("watch-completeness");
     watchers_.longest_wait = kLongWait;
-    if (plan_.restores) context_.world().RunFor(kRestoreEnds);
     Begin();
     context_.WhenAllIsWell("the watched changes", kAllRounds, [this](const env::Env& env) {
       WatchedChanges changes(env, context_, plan_, oracle_);
@@ -234,7 +234,9 @@ class WatchWorkload final : public Workload {
 }  // namespace
 
 WorkloadType Watches() {
-  return {.settings = {{"watchers"}},
+  return {.name = "watch",
+          .needs = kPrimary,
+          .settings = {{"watchers"}},
           .invariants = {{"watch-completeness", true}},
           .make = [](Context& context) -> std::unique_ptr<Workload> {
             if (context.experiment.Get("watchers") == 0) return nullptr;

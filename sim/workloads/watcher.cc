@@ -69,7 +69,7 @@ class Watcher {
     const absl::StatusOr<http::Response> reply =
         server_->Do(http::Request::Make("GET", target), env_.After(wait + wait / 16 + kTimeout));
     if (absl::IsCancelled(reply.status())) return false;
-    if (!reply.ok() || reply->status >= 500 || reply->status == 429 || reply->status == 408) {
+    if (!reply.ok() || reply->status >= 500 || IsRefusal(reply)) {
       End(Outcome::kNever, std::nullopt);
       return false;
     }

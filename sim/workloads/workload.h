@@ -6,6 +6,8 @@
 #ifndef KONSUL_SIM_WORKLOADS_WORKLOAD_H_
 #define KONSUL_SIM_WORKLOADS_WORKLOAD_H_
 
+#include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -63,16 +65,43 @@ class Workload {
   virtual void Summarize(Summary& /*out*/) const {}
 };
 
+// What a workload can need, or disturb for the others.
+enum Condition : uint32_t {
+  // Provided for all workloads if one needs them: default-deny ACLs, with the management token as
+  // every node's default token.
+  kAcls = 1 << 0,
+  // A workload is skipped if the experiment lacks one of these that it needs.
+  kAgents = 1 << 1,
+  kDatacenters = 1 << 2,
+  kTls = 1 << 3,  // the servers have certificates
+  // A workload that disturbs this is skipped if another one needs it. sim.draw also leaves out
+  // clock faults then.
+  kTrueClocks = 1 << 4,  // wall clocks are close to the world's time
+  // An experiment is refused if one workload needs one of these and another disturbs it.
+  kOpenGossip = 1 << 5,  // members need no credentials
+  kPrimary = 1 << 6,     // the first datacenter accepts writes of replicated data
+  // No workload may need this: oracles ask Context::restores.
+  kNoRestores = 1 << 7,
+  // The operator adds and removes none. Only sim.draw respects this.
+  kSameServers = 1 << 8,
+};
+
 // What there is to know of a workload before a run.
 struct WorkloadType {
+  // For reports, and its `type` in experiment files. Empty for those that are part of every run.
+  std::string name;
+  // The value of the first setting in an item of that type. 0: there is no such type.
+  uint64_t usual = 0;
+  uint32_t needs = 0, disturbs = 0;  // Conditions
+  uint64_t level = 0;                // the lowest feature level at which it can begin
   // Its words in the items of an experiment's `workload`.
   std::vector<chaos::Setting> settings;
   // What its oracles report.
   std::vector<checkers::Invariant> invariants;
-  // Invariants of other workloads that cannot hold while this one runs.
-  std::vector<std::string> breaks;
-  // Null when the experiment does not ask for it.
-  std::unique_ptr<Workload> (*make)(Context& context);
+  // Null: one of its settings is not zero.
+  bool (*is_asked)(const chaos::Experiment& experiment) = nullptr;
+  // Returns null when the experiment does not ask for it. Null if it only modifies another one.
+  std::unique_ptr<Workload> (*make)(Context& context) = nullptr;
 };
 
 // Every one there is.
@@ -83,12 +112,14 @@ const std::vector<checkers::Invariant>& Invariants();
 // The words that this adds to experiment files.
 const chaos::Vocabulary& Vocabulary();
 
-// Those that the experiment asks for. Findings that make no sense with them, or that the experiment
-// does not ask for, are ignored from now on.
+// Those that the experiment asks for. Findings that it does not ask for are ignored from now on.
 std::vector<std::unique_ptr<Workload>> MakeWorkloads(Context& context);
 
 // The names under which this run may report a violation, sorted.
 std::vector<std::string> CheckedInvariants(const Context& context);
+
+// The invariants and workloads of this run that are switched off, each with the reason.
+std::map<std::string, std::string> Unchecked(const Context& context);
 
 // Measures the fault phase, which began at `faults_began`, and checks the `slo` invariants.
 checkers::Measurements JudgeObjectives(Context& context,

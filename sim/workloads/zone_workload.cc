@@ -38,6 +38,8 @@ class ZoneWorkload final : public Workload {
   void Settle() override {
     if (context_.may_be_ruined()) return;
     context_.Checks(kInvariant);
+    // That model deregisters servers, whose zones return with their next full anti-entropy run.
+    if (context_.experiment.Get("catalogModel") > 0) context_.world().RunFor(2min);
     for (uint64_t lost = 0; lost < zones_; ++lost) {
       Await(zones_);
       if (zones_ < server::kVotersToTolerateOne || context_.failed()) return;
@@ -109,7 +111,11 @@ class ZoneWorkload final : public Workload {
 }  // namespace
 
 WorkloadType Zones() {
-  return {.settings = {{"redundancyZones"}},
+  return {.name = "zone",
+          .usual = 3,
+          .needs = kSameServers,
+          .level = state::kLevelZones,
+          .settings = {{"redundancyZones"}},
           .invariants = {{kInvariant, true}},
           .make = [](Context& context) -> std::unique_ptr<Workload> {
             const uint64_t zones = std::min<uint64_t>(context.experiment.Get("redundancyZones"),

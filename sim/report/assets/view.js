@@ -74,6 +74,10 @@ function start() {
     if (!real && name !== "simulated" && name !== "events") pair.className = "minor";
     $("facts").append(pair);
   }
+  for (const [name, value, title] of [["failover", h.failover, "The longest time without an acknowledged write after a fault"],
+    ["p99", h.latency, "Of successful requests during the faults"], ["not checked", h.unchecked.replace(/:.*/g, "").replaceAll("\n", ", "), h.unchecked]]) {
+    if (value) $("facts").append(Object.assign(element("div", "", element("dt", "", name), element("dd", "", value)), {title}));
+  }
   $("repeat").textContent = $("repeat").title = h.repeat;
   $("copy").onclick = async () => {
     try { await navigator.clipboard.writeText(h.repeat); } catch {
