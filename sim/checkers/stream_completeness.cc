@@ -178,7 +178,7 @@ void StreamCompleteness::OnBeginsAnew(size_t streamer, const std::string& server
   Streamer& s = streamers_[streamer];
   const uint64_t begins = Begins(server);
   const size_t since = ChangesSince(s.position + 1);
-  if (s.position != 0 && s.position >= begins && since <= kept_) {
+  if (s.position != 0 && s.position >= begins && since <= kept_ && !restricted_) {
     Report(streamer, server,
            absl::StrCat("the state again, though it begins with ", begins, " and only ", since,
                         " changes came since"));

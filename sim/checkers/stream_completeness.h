@@ -72,6 +72,8 @@ class StreamCompleteness {
   // Somebody who has not been told of a change, and of which; empty: there is nobody.
   std::string WhoIsBehind() const;
 
+  // The service streams of a network segment always begin with the state.
+  void SetRestricted() { restricted_ = true; }
   // Any server may then be the one that responds.
   void SetThroughAgents() { through_agents_ = true; }
 
@@ -100,7 +102,7 @@ class StreamCompleteness {
   std::multimap<uint64_t, std::string> ranges_;
   std::map<std::string, uint64_t> begins_;
   std::vector<Streamer> streamers_;
-  bool through_agents_ = false;
+  bool through_agents_ = false, restricted_ = false;
 };
 
 }  // namespace konsul::checkers

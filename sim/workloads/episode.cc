@@ -203,7 +203,7 @@ bool Episode::Attempt(const char* method, const std::string& target, const std::
   if (!response.ok() || unverified || (!wanted && IsTransient(*response))) {
     failure_ = absl::StrCat(
         request_, " fails: ", response.ok() ? response->body : response.status().message());
-    maybe_sent_ = client_->maybe_sent();
+    maybe_sent_ = client_->maybe_sent() && !IsRefusal(response);
     client_.reset();
     return false;
   }

@@ -6,6 +6,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "cmd/node/node.h"
 #include "core/base/status.h"
 #include "net/http/client.h"
@@ -102,9 +103,9 @@ class LockWorkload final : public Workload, private checkers::ServerOracle {
     clients_.expiry.OnAppend(now, output.ready.entries);
   }
 
-  // Those of other workloads have names.
+  // Those of other workloads have no TTL.
   static bool HasOwn(const std::string& sessions) {
-    return absl::StrContains(sessions, R"("Name":"")");
+    return absl::StrContains(absl::StrReplaceAll(sessions, {{R"("TTL":"")", ""}}), R"("TTL":)");
   }
 
   // With a session of its own beside those that were left behind.

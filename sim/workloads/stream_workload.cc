@@ -77,7 +77,11 @@ class StreamWorkload final : public Workload, private checkers::ServerOracle {
     }
     const std::vector<std::string> services[] = {
         {"services:cat/"}, {"services:"}, {"services:cat/", "services:dog/"}};
-    for (uint64_t i = 0; i < service_streamers_; ++i) oracle_.Add(services[i % 3], true);
+    // Without an operator's token, a stream of all services would depend on the segment's policy.
+    const bool restricted = context.experiment.Get("segmentReaders") > 0 && !context.acls;
+    if (restricted) oracle_.SetRestricted();
+    for (uint64_t i = 0; i < service_streamers_; ++i)
+      oracle_.Add(services[restricted && i % 3 == 1 ? 2 : i % 3], true);
     oracle_.SetKept(history_.changes.changes_max);
     if (!context.agents.empty()) oracle_.SetThroughAgents();
     streamers_.patience = 3 * history_.streams.progress_interval + 2s;

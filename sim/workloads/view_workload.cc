@@ -42,8 +42,12 @@ class ViewClient {
   // The `data` of a GraphQL response. One with errors is a failure of the cluster.
   Json Graphql(const std::string& query, bool writes = false) {
     const std::string body = ToText(boost::json::object{{"query", query}});
-    const Json response =
-        (writes ? e_.Write("POST", "/graphql", body) : e_.Query("POST", "/graphql", body)).json;
+    Json response;
+    for (int tries = 0; tries < 20; ++tries, e_.Sleep(250ms)) {
+      response =
+          (writes ? e_.Write("POST", "/graphql", body) : e_.Query("POST", "/graphql", body)).json;
+      if (TextAt(response, "/errors/0/extensions/code") != "TOO_MANY_REQUESTS") break;
+    }
     if (!At(response, "/errors").is_null()) e_.End(ToText(response));
     return At(response, "/data");
   }
