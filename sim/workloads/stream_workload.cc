@@ -191,6 +191,13 @@ class StreamWorkload final : public Workload, private checkers::ServerOracle {
     const uint64_t what = random.Below(12);
     if (what == 0) return http::Request::Make("DELETE", "/v1/kv/" + changed_ + "?recurse");
     if (what <= 3) return http::Request::Make("DELETE", key);
+    if (what == 4) {  // changes nothing unless the key exists
+      return http::Request::Make(
+          "PUT", "/v1/txn",
+          absl::Substitute(
+              R"([{"KV":{"Verb":"set","Key":"$0"}},{"KV":{"Verb":"delete","Key":"$0"}}])",
+              key.substr(sizeof("/v1/kv"))));
+    }
     return http::Request::Make("PUT", key, absl::StrCat("s", ++context_.values_written));
   }
 
