@@ -64,6 +64,7 @@ http::Request Api::RequestOf(Question question) const {
   if (!options_.name_space.empty()) request.headers.Add("X-Consul-Namespace", options_.name_space);
   request.headers.Add("User-Agent", "konsulctl");
   if (!options_.token.empty()) request.headers.Add("X-Consul-Token", options_.token);
+  if (options_.idempotency_key) request.headers.Add("Idempotency-Key", *options_.idempotency_key);
   if (const std::string& auth = options_.basic_auth; !auth.empty()) {
     request.headers.Add(
         "Authorization",
@@ -91,9 +92,11 @@ absl::StatusOr<http::Response> Api::Send(Question question) {
   const http::Request request = RequestOf(std::move(question));
   absl::StatusOr<http::Response> reply = client_.Do(request, env_.After(timeout));
   // A request over a rate limit has had no effect, so it can be repeated.
-  for (int retries = 0; retries < kRateRetries && reply.ok() && reply->status == 429 &&
-                        absl::StrContains(reply->body, " RequestsPerSecond ");
-       ++retries) {
+  const auto repeats = [&] {
+    if (!reply.ok() || reply->status >= 500) return options_.idempotency_key.has_value();
+    return reply->status == 429 && absl::StrContains(reply->body, " RequestsPerSecond ");
+  };
+  for (int retries = 0; retries < kRateRetries && repeats(); ++retries) {
     KONSUL_RETURN_IF_ERROR(env_.Sleep(1s));
     reply = client_.Do(request, env_.After(timeout));
   }

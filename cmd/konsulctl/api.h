@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -38,6 +39,7 @@ class Api {
     client::TlsSettings tls;  // read by Open
     std::string name_space;   // that of the token when empty
     bool stale = false;       // reads may be served by any server
+    std::optional<std::string> idempotency_key = {};
     // Set by Open.
     std::string address;                        // as written
     std::shared_ptr<env::Network> tls_network;  // shared by copies; null without TLS

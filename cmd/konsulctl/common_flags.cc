@@ -90,6 +90,12 @@ std::vector<flags::Flag> GlobalFlags() {
   return all;
 }
 
+flags::Flag IdempotencyKey() {
+  return {"idempotency-key", Kind::kString, "KEY",
+          "Apply the write at most once: retry it if its outcome is unknown, and give a repeated "
+          "command with this key the first result."};
+}
+
 std::vector<flags::Flag> WithReadFlags(std::vector<flags::Flag> own) {
   own.push_back(
       {"stale", Kind::kBool, "", "Allow any server to respond, possibly with stale data."});
@@ -156,6 +162,7 @@ std::string ServerAddress(const flags::Parsed& parsed, const Variables& variable
 
 absl::StatusOr<Api::Options> ApiOptions(const flags::Parsed& parsed, const Variables& variables) {
   Api::Options options{.token = parsed.Get("token"), .datacenter = parsed.Get("datacenter")};
+  if (parsed.Has("idempotency-key")) options.idempotency_key = parsed.Get("idempotency-key");
   std::string file = parsed.Get("token-file");
   if (options.token.empty() && file.empty()) {
     options.token = Variable(variables, "HTTP_TOKEN").value_or("");

@@ -17,6 +17,8 @@ namespace konsul::ctl {
 std::vector<flags::Flag> GlobalFlags();
 // `own` with -stale and -consistent behind, for commands that read.
 std::vector<flags::Flag> WithReadFlags(std::vector<flags::Flag> own);
+// For commands that send one write.
+flags::Flag IdempotencyKey();
 // -shell of the commands that run one.
 flags::Flag ShellFlag();
 

@@ -64,6 +64,7 @@ Command EventFire() {
           "Notifies all event watchers (`konsulctl watch -type=event`). Only recent events are\n"
           "retained, so slow watchers can miss some.",
           {{"name", Kind::kString, "NAME", "Event name. Required."},
+           IdempotencyKey(),
            {"node", Kind::kString, "REGEX", "Target nodes with a matching name."},
            {"service", Kind::kString, "REGEX", "Target nodes with a matching service."},
            {"tag", Kind::kString, "REGEX", "With -service: also require a matching tag."}},

@@ -81,6 +81,7 @@ Command SessionCreate() {
           "critical. Its locks are then released or their keys deleted, and cannot be reacquired\n"
           "during the lock delay.",
           {{"name", Kind::kString, "NAME", "Human-readable session name."},
+           IdempotencyKey(),
            {"node", Kind::kString, "NODE", "Node of the session. Default: the queried agent."},
            {"ttl", Kind::kString, "DURATION", "Session TTL, 10s to 24h. Default: no expiry."},
            {"behavior",

@@ -51,7 +51,7 @@ Command TxnCommand() {
       "Prints the response. On rollback, fails and reports the operation that caused it. Verbs:\n"
       "set cas lock unlock get get-or-empty get-tree check-index check-session check-not-exists\n"
       "delete delete-tree delete-cas.",
-      WithReadFlags({}),
+      WithReadFlags({IdempotencyKey()}),
       0,
       1,
       RunTxn};

@@ -7,6 +7,7 @@
 #include "core/base/status.h"
 #include "core/features/features.h"
 #include "core/features/runtimes.h"
+#include "core/idempotency/receipts.h"
 #include "core/state/command.h"
 #include "core/state/scope.h"
 #include "core/tenancy/namespaces/scoped.h"
@@ -22,7 +23,14 @@ class ScopedConsensus final : public server::Consensus {
       : root_(root), name_(space.name), id_(space.id) {}
 
   absl::StatusOr<std::string> Execute(std::string command, Instant deadline) override {
-    command = state::EncodeCommand(namespaces::Scoped{name_, id_, command});
+    // Receipts belong to no namespace, so their envelope is the outer one.
+    idempotency::Once once;
+    const bool keyed = state::CommandKind(command) == idempotency::Once::kCommand &&
+                       state::DecodeCommand(command, once);
+    std::string scoped =
+        state::EncodeCommand(namespaces::Scoped{name_, id_, keyed ? once.command : command});
+    once.command = scoped;
+    command = keyed ? state::EncodeCommand(once) : std::move(scoped);
     const auto execute = [&](std::string each) {
       return root_.consensus.Execute(std::move(each), deadline);
     };

@@ -1,6 +1,7 @@
 #include <string>
 #include <utility>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "core/api/endpoint.h"
 #include "core/api/execute.h"
@@ -10,6 +11,7 @@
 #include "core/event/event.h"
 #include "core/event/recipients.h"
 #include "core/filter/regex.h"
+#include "core/idempotency/execute.h"
 #include "core/record/json.h"
 #include "core/state/level.h"
 
@@ -31,7 +33,7 @@ Answer Fire(Call& call) {
   const auto parameter = [&](const char* name) {
     return std::string(call.request.Query(name).value_or(""));
   };
-  const uint64_t random = call.node.ids.NewRandom();
+  uint64_t random = call.node.ids.NewRandom();
   Event event{.id = absl::StrCat(absl::Hex(random)),
               .name = std::string(call.rest),
               .payload = call.request.body,
@@ -60,7 +62,9 @@ Answer Fire(Call& call) {
     }
     KONSUL_RETURN_IF_ERROR(tables->status());
   }
-  KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, api::ExecuteAsServer(call.node, event));
+  KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome,
+                          idempotency::ExecuteAuthorized(call, event, &event.id));
+  if (!absl::SimpleHexAtoi(event.id, &random)) return absl::DataLossError("a receipt is damaged");
   event.id = EventId(random, outcome.index);
   return api::RecordReply(call.request, event);
 }

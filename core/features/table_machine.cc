@@ -19,6 +19,7 @@
 #include "core/features/schema_fence.h"
 #include "core/federation/fence.h"
 #include "core/federation/journal.h"
+#include "core/idempotency/receipts.h"
 #include "core/kv/history/recorder.h"
 #include "core/snapshot/restoration.h"
 #include "core/state/command.h"
@@ -93,6 +94,14 @@ state::OutcomeOr Apply(Effects& effects, const namespaces::Scoped& scoped) {
   return namespaces::Apply(
       effects, scoped, DeclaredBy(scoped.command).in_namespace,
       [](Effects& inside, absl::string_view bytes) { return Dispatch(inside, bytes, true); });
+}
+
+state::OutcomeOr Apply(Effects& effects, const idempotency::Once& once) {
+  // Only the commands of clients run in a namespace.
+  if (DeclaredBy(once.command).in_namespace == state::InNamespace::kRefused &&
+      state::CommandKind(once.command) != namespaces::Scoped::kCommand)
+    return Outcome::Refused("unknown command");
+  return idempotency::Apply(effects, once, [&] { return Dispatch(effects, once.command, false); });
 }
 
 template <typename Command>
@@ -404,7 +413,14 @@ bool TableMachine::AddsNothing(absl::string_view command) const {
       namespaces::Scoped scoped;
       return state::DecodeCommand(command, scoped) &&
              state::CommandKind(scoped.command) != namespaces::Scoped::kCommand &&
+             state::CommandKind(scoped.command) != idempotency::Once::kCommand &&
              AddsNothing(scoped.command);
+    }
+    case idempotency::Once::kCommand: {  // its receipt is small
+      idempotency::Once once;
+      return state::DecodeCommand(command, once) &&
+             state::CommandKind(once.command) != idempotency::Once::kCommand &&
+             AddsNothing(once.command);
     }
     case kv::Op::kCommand: {
       kv::Op op;

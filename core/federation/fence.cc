@@ -10,6 +10,7 @@
 #include "core/features/registry/registry.h"
 #include "core/federation/journal.h"
 #include "core/federation/streams.h"
+#include "core/idempotency/receipts.h"
 #include "core/state/command.h"
 #include "core/state/scope.h"
 #include "core/state/table_info.h"
@@ -71,15 +72,20 @@ std::string RefusalOf(const Settings& settings, const Rule& rule, const WrittenR
 
 absl::StatusOr<WrittenRows> WritesOf(const state::ReadTxn& txn, absl::string_view command) {
   WrittenRows writes;
+  if (idempotency::Once once; state::CommandKind(command) == idempotency::Once::kCommand &&
+                              state::DecodeCommand(command, once)) {
+    command = once.command;
+  }
   const uint8_t kind = state::CommandKind(command);
   if (const WriteLister list = kWriteListers[kind]) {
     for (WrittenRow& row : list(command)) {
       KONSUL_ASSIGN_OR_RETURN(const bool fenced, IsFenced(txn, row));
       if (fenced) writes.push_back(std::move(row));
     }
-  } else if (namespaces::Scoped scoped; kind == namespaces::Scoped::kCommand &&
-                                        state::DecodeCommand(command, scoped) &&
-                                        state::CommandKind(scoped.command) != kind) {
+  } else if (namespaces::Scoped scoped;
+             kind == namespaces::Scoped::kCommand && state::DecodeCommand(command, scoped) &&
+             state::CommandKind(scoped.command) != kind &&
+             state::CommandKind(scoped.command) != idempotency::Once::kCommand) {
     KONSUL_ASSIGN_OR_RETURN(writes, WritesOf(state::ScopedTables(txn, scoped.id), scoped.command));
     for (WrittenRow& write : writes) {
       write.key = state::ScopedKey{scoped.id, std::exchange(write.table, Table::kScoped), write.key}

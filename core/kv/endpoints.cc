@@ -12,6 +12,7 @@
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
+#include "core/idempotency/execute.h"
 #include "core/kv/access.h"
 #include "core/kv/feature.h"
 #include "core/kv/origin.h"
@@ -156,7 +157,7 @@ Answer Change(const Call& call, Command command) {
   };
   const auto execute = [&](uint64_t validated) {
     command.validated = validated;
-    return api::ExecuteAsServer(call.node, command);
+    return idempotency::ExecuteAuthorized(call, command);
   };
   KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome,
                           schema::ExecuteChecked(call.node, check, execute));
@@ -208,7 +209,7 @@ Answer DeleteSome(Call& call) {
   if (!recurse) KONSUL_RETURN_IF_ERROR(ValidateKey(call.rest));
   const Origin origin = OriginOfWrite(call);
   const Delete command = {call.rest, recurse, cas, origin.time, origin.author};
-  KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, api::Execute(call, command));
+  KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, idempotency::Execute(call, command));
   return api::BoolReply(call.request, outcome.success);
 }
 

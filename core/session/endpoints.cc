@@ -15,6 +15,7 @@
 #include "core/base/status.h"
 #include "core/catalog/reader.h"
 #include "core/fiber/continuation.h"
+#include "core/idempotency/execute.h"
 #include "core/record/json_reader.h"
 #include "core/record/text.h"
 #include "core/session/access.h"
@@ -183,7 +184,7 @@ Answer CreateSession(Call& call) {
     KONSUL_RETURN_IF_ERROR(AwaitNode(call.node.root, session));
   }
   session.id = call.node.ids.NewUuid();
-  KONSUL_RETURN_IF_ERROR(api::Execute(call, Create{session}).status());
+  KONSUL_RETURN_IF_ERROR(idempotency::Execute(call, Create{session}, &session.id).status());
   return api::JsonReply(call.request, [&](record::JsonWriter& json) {
     json.BeginObject();
     json.Add("ID", session.id);

@@ -367,6 +367,7 @@ inline constexpr TableInfo kTables[] = {
      .level = kLevelSchemas,
      .stream = Stream::kDr},
     {.table = Table{55}, .type = "Credentials", .level = kLevelZones, .stream = Stream::kLocal},
+    {.table = Table{56}, .type = "Receipt", .level = kLevelZones, .stream = Stream::kLocal},
 };
 inline constexpr int kTableCount = std::size(kTables);
 

@@ -15,6 +15,7 @@
 #include "core/api/segments.h"
 #include "core/base/status.h"
 #include "core/http/reply_memory.h"
+#include "core/idempotency/execute.h"
 #include "core/kv/origin.h"
 #include "core/kv/schema/checker.h"
 #include "core/record/json.h"
@@ -124,7 +125,7 @@ absl::StatusOr<Outcome> ReadInSegment(Call& call, const Txn& txn) {
 }
 
 // Operations whose values violate a schema fail it before it enters the log.
-absl::StatusOr<Outcome> ExecuteIfValid(api::Node& node, Txn& txn) {
+absl::StatusOr<Outcome> ExecuteIfValid(const Call& call, Txn& txn) {
   std::vector<state::TxnError> errors;
   const auto check = [&](schema::Checker& checker) {
     errors.clear();
@@ -141,9 +142,9 @@ absl::StatusOr<Outcome> ExecuteIfValid(api::Node& node, Txn& txn) {
   const auto execute = [&](uint64_t validated) {
     errors.clear();
     txn.validated = validated;
-    return api::ExecuteAsServer(node, txn);
+    return idempotency::ExecuteAuthorized(call, txn);
   };
-  absl::StatusOr<Outcome> outcome = schema::ExecuteChecked(node, check, execute);
+  absl::StatusOr<Outcome> outcome = schema::ExecuteChecked(call.node, check, execute);
   if (errors.empty() || !absl::IsInvalidArgument(outcome.status())) return outcome;
   return Outcome{.success = false, .txn_errors = std::move(errors)};
 }
@@ -170,7 +171,7 @@ absl::StatusOr<Outcome> RunTxn(Call& call, Txn& txn) {
     // Once it is done its client must be told, so there has to be room.
     const http::ReplyMemory::Part results(call.node.replies, bytes);
     txn.author = kv::OriginOf(call).author;
-    return ExecuteIfValid(call.node, txn);
+    return ExecuteIfValid(call, txn);
   }
   KONSUL_ASSIGN_OR_RETURN(Outcome outcome,
                           discovers ? ReadInSegment(call, txn) : ReadTxn(call, txn));

@@ -81,7 +81,7 @@ checkers::ResourceLimits LimitsOf(const chaos::Experiment& experiment, const Tun
   for (const char* each : {"peer", "rpc-in", "rpc-in-writer", "rpc-out-ping", "rpc-out-writer"}) {
     limits.fibers[each] = peers;
   }
-  limits.fibers["stop"] = 1;
+  limits.fibers["stop"] = limits.fibers["receipts"] = 1;
   limits.fibers["http-server"] += experiment.Get("https");
   for (const char* one : {"ca-leaves", "ca-request", "ca-roots"}) limits.fibers[one] = 1;
   for (const char* one : {"grpc-server", "grpc-pings", "xds-reports"}) limits.fibers[one] = 1;

@@ -35,6 +35,7 @@ spec:
     - {name: metering, type: metering}
     - {name: mesh, type: mesh}
     - {name: schemas, type: schema, schemaClients: 1}
+    - {name: retried, type: idempotent}
     - {name: catalog, type: catalog-model}
     - {name: rights, type: acl-model}
     - {name: agent, type: agent-model}

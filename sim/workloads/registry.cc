@@ -51,6 +51,7 @@ WorkloadType PrimaryRestores();
 WorkloadType Reloads();
 WorkloadType AuditLog();
 WorkloadType Https();
+WorkloadType IdempotentWrites();
 WorkloadType WanGateways();
 WorkloadType ViewModel();
 WorkloadType ObjectModel();
@@ -80,7 +81,7 @@ const std::vector<WorkloadType>& WorkloadTypes() {
                                     PrimaryRestores(), Reloads(),
                                     AuditLog(),        Https(),
                                     ViewModel(),       ObjectModel(),
-                                    WanGateways()};
+                                    WanGateways(),     IdempotentWrites()};
   return *all;
 }
 
