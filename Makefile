@@ -93,8 +93,8 @@ asan:
 
 mutation:
 	@$(PACKAGES) --test
-	@cmake --preset unbatched -DKONSUL_UI=$(UI) >/dev/null
-	@cmake/build.sh build/unbatched
+	@cmake --preset dev -DKONSUL_TESTS=ON -DKONSUL_UI=$(UI) >/dev/null
+	@cmake/build.sh build/dev
 	@.ci/install-tools mutation
 	@exec build/tools/bin/mutation-python -u tests/mutation/mutation.py $(ARGS)
 

@@ -16,7 +16,7 @@ COMMAND_FOLDER = re.compile("^cmd/[^/]+")  # its subfolders belong to its librar
 
 
 class Build:
-    """A complete release build, which is only read."""
+    """A complete build, which is only read."""
 
     def __init__(self, folder: pathlib.Path, root: pathlib.Path) -> None:
         self.folder = folder
@@ -35,12 +35,17 @@ class Build:
         words = shlex.split(self.ninja("commands", "-s", program)[-1])[2:]  # after ": &&"
         return words[:words.index("&&")]
 
-    def compile(self, path: str, source: bytes, output: pathlib.Path, *flags: str) -> str:
-        """Compiles `source` in place of the file `path`, with its batch. Returns the errors, if any."""
+    def libraries(self, program: str) -> set[str]:
+        """The folders whose code a program links. Each folder is a library."""
+        return {os.path.dirname(word) for word in self.link_command(program) if word.endswith(".a")}
+
+    def compile(self, changed: dict[str, bytes], output: pathlib.Path, *flags: str) -> str:
+        """Compiles one batch with other contents for some of its files. Returns the errors, if any."""
+        path = min(changed)
         copy = output.with_suffix("") / pathlib.Path(path).name  # objects contain this name
         copy.parent.mkdir(exist_ok=True)
         unit = self.units[path]
-        copy.write_bytes(b"".join(f'#line 1 "{path}"\n'.encode() + source if each == path
+        copy.write_bytes(b"".join(f'#line 1 "{each}"\n'.encode() + changed[each] if each in changed
                                   else f'#include "{each}"\n'.encode() for each in unit.sources))
         command = [*unit.command, "-w", *flags, "-o", str(output), "-c", str(copy)]
         done = subprocess.run(command, cwd=self.folder, capture_output=True, text=True, check=False)
@@ -52,8 +57,8 @@ class Build:
         if not output.exists():
             output.parent.mkdir(parents=True, exist_ok=True)
             words = list(self.link_command(program))
-            # Each folder is a library. The linker takes each symbol from the first one that has it.
-            folders = {os.path.dirname(word) for word in words if word.endswith(".a")}
+            # The linker takes each symbol from the first library that has it.
+            folders = self.libraries(program)
             used = [each for path, each in objects.items()
                     if folders & {os.path.dirname(path), *COMMAND_FOLDER.findall(path)}]
             library = output.with_suffix(".a")

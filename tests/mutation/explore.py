@@ -1,11 +1,12 @@
 """Lists the mutations of some files that the simulator misses, to guide work on its oracles.
 
-One simulator contains all mutations of an area, and KONSUL_MUTANT selects one. This needs no compiler
+One simulator contains all mutations, and KONSUL_MUTANT selects one. This needs no compiler
 per mutant. It is not the measurement; see docs/development/mutation.md.
 """
 
 import argparse
 import collections
+import os
 import pathlib
 import re
 import signal
@@ -19,28 +20,28 @@ from sites import Site
 from survey import Survey
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-HELD_OUT_PER_AREA = 14  # a sample of 100 takes 12, and redraws those that do not compile
+HELD_OUT = 120  # a sample of 100 redraws those that do not compile
 
 
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("paths", nargs="+", metavar="PATH", help="start of the paths of files in one area")
-    parser.add_argument("--steps", default="", metavar="REGEX", help="only steps that match: 'trials raft'")
+    parser.add_argument("paths", nargs="+", metavar="PATH", help="start of the paths of files")
+    parser.add_argument("--steps", default="^run", metavar="REGEX", help="only steps that match: 'run mesh'")
     parser.add_argument("--seeds", type=int, default=4, help="seeds of each scenario to choose from")
     parser.add_argument("--most", type=int, default=4, help="steps per mutant")
     parser.add_argument("--for", dest="seconds", type=float, default=60, help="stop trying after this time")
     parser.add_argument("--hold-out", type=int, nargs="*", default=[], metavar="SEED",
                         help="ignore the mutants of these samples, to measure with them later")
     parser.add_argument("--forget", action="store_true", help="try mutants again that were killed before")
-    parser.add_argument("--build", type=pathlib.Path, default=ROOT / "build/unbatched")
-    parser.add_argument("--out", type=pathlib.Path, default=ROOT / "out/mutation/explore")
+    parser.add_argument("--build", type=pathlib.Path, default=ROOT / "build/dev")
+    parser.add_argument("--out", type=pathlib.Path, default=ROOT / "out/mutation/survey")
     return parser.parse_args()
 
 
 def killer(survey: Survey, site: Site, most: int) -> str:
     """The scenario or trial that kills this mutant, and its oracle; empty if none does."""
-    number = str(survey.population.index(site))
-    for baseline in survey.reaching(site, "simulator")[:most]:
+    number = str(survey.numbers[site.id])
+    for baseline in [each for stage in steps.SIMULATED for each in survey.reaching(site, stage)[:most]]:
         outcome = steps.run(baseline.step, survey.folder / "programs" / steps.SIMULATOR, ROOT, 60,
                             {"KONSUL_MUTANT": number}, cpu_seconds=1 + round(2 * baseline.seconds))
         if outcome.how:
@@ -62,18 +63,15 @@ def main() -> None:
     options = parse_arguments()
     for each in (signal.SIGINT, signal.SIGTERM):
         signal.signal(each, steps.interrupt)
-    areas = [area for area, folder in sites.AREAS.items()
-             if any(path.startswith(folder) for path in options.paths)]
-    if len(areas) != 1:
-        raise SystemExit(f"explore: give paths in exactly one of {', '.join(sites.AREAS.values())}")
-    population = sites.population(ROOT, areas)
-    hidden = {site.id for seed in options.hold_out
-              for site in sites.shuffled(population, seed, areas[0])[:HELD_OUT_PER_AREA]}
-    chosen = [site for site in sites.shuffled(population, 0, areas[0])
-              if site.path.startswith(tuple(options.paths)) and site.id not in hidden]
-
     build = Build(options.build.resolve(), ROOT)
-    survey = Survey(build, population, options.out.resolve(), jobs=1)
+    population = sites.population(ROOT, build.libraries(steps.SIMULATOR))
+    hidden = {site.id for seed in options.hold_out for site in sites.shuffled(population, seed)[:HELD_OUT]}
+    chosen = [site for site in sites.shuffled(population, 0)
+              if site.path.startswith(tuple(options.paths)) and site.id not in hidden]
+    if not chosen:
+        raise SystemExit(f"explore: the simulator links no file that starts with {' or '.join(options.paths)}")
+
+    survey = Survey(build, population, options.out.resolve(), len(os.sched_getaffinity(0)))
     survey.take([step for step in steps.simulator_steps(build, options.seeds)
                  if re.search(options.steps, step.name)], 1)
     ledger = survey.folder / "killed.txt"
@@ -83,7 +81,7 @@ def main() -> None:
         for site in chosen:
             killed.pop(site.id, None)
 
-    reached = survey.reached("simulator")
+    reached = survey.reached("cluster") | survey.reached("trials")
     remaining = [site for site in chosen if site.id not in killed]
     unreached = [site for site in remaining if site.id not in reached]
     survivors = []

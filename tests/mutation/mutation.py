@@ -4,6 +4,7 @@ See docs/development/mutation.md. An interrupted run continues where it stopped.
 """
 
 import argparse
+import collections
 import concurrent.futures
 import dataclasses
 import json
@@ -24,7 +25,7 @@ from survey import Survey
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 # The most steps that one mutant runs.
-STEPS_MAX = {"simulator": 64, "unit": 24, "process": 5}
+STEPS_MAX = {"cluster": 32, "trials": 32, "unit": 24, "process": 5}
 
 
 class Sample:
@@ -63,7 +64,7 @@ class Sample:
         compiled = self.folder / site.id / "mutant.o"
         shutil.rmtree(compiled.parent, ignore_errors=True)
         compiled.parent.mkdir()
-        if self.build.compile(site.path, site.apply((ROOT / site.path).read_bytes()), compiled):
+        if self.build.compile({site.path: site.apply((ROOT / site.path).read_bytes())}, compiled):
             result.verdict = "invalid"
         elif self.build.is_unchanged(site.path, compiled):
             result.verdict = "same-code"
@@ -111,15 +112,14 @@ def resolved(result: Result) -> concurrent.futures.Future[Result]:
 
 
 def write_reach(survey: Survey, path: pathlib.Path) -> None:
-    """Lists the mutations of the whole population that change nothing in any simulation."""
-    reached = survey.reached("simulator")
+    """Lists the mutations of the whole population that change nothing in any cluster scenario."""
+    reached = survey.reached("cluster")
     missed = [site for site in survey.population if site.id not in reached]
     path.write_text("".join(f"{each.place} {each.id} {each.kind} {each.original}\n"
                             for each in map(Result.of, missed)))
-    for area in sites.AREAS:
-        total = sum(site.area == area for site in survey.population)
-        share = 1 - sum(site.area == area for site in missed) / total
-        print(f"{area:10} {total:5} mutations, {share:.0%} change a simulation")
+    misses = collections.Counter(site.area for site in missed)
+    for area, total in sorted(collections.Counter(site.area for site in survey.population).items()):
+        print(f"{area:18} {total:5} mutations, {1 - misses[area] / total:.0%} change a cluster scenario")
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -128,10 +128,10 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--count", type=int, default=100, help="mutants; 0 only surveys")
     parser.add_argument("--only", nargs="+", metavar="ID", help="these mutants instead of a sample")
     parser.add_argument("--stages", nargs="+", choices=steps.STAGES, default=list(steps.STAGES))
-    parser.add_argument("--sim-seeds", type=int, default=16, help="seeds of each scenario to choose from")
+    parser.add_argument("--sim-seeds", type=int, default=4, help="seeds of each scenario to choose from")
     parser.add_argument("--jobs", type=int, default=len(os.sched_getaffinity(0)))
     parser.add_argument("--process-jobs", type=int, default=4, help="process tests at once; they mostly wait")
-    parser.add_argument("--build", type=pathlib.Path, default=ROOT / "build/unbatched")
+    parser.add_argument("--build", type=pathlib.Path, default=ROOT / "build/dev")
     parser.add_argument("--out", type=pathlib.Path, default=ROOT / "out/mutation")
     return parser.parse_args()
 
@@ -142,9 +142,9 @@ def main() -> None:
         signal.signal(each, steps.interrupt)
     out = options.out.resolve()
     if not (options.build / steps.SIMULATOR).exists():
-        sys.exit(f"mutation: {options.build} is not a complete build; run make build")
+        sys.exit(f"mutation: {options.build} is not a complete build; run make test")
     build = Build(options.build.resolve(), ROOT)
-    population = sites.population(ROOT)
+    population = sites.population(ROOT, build.libraries(steps.SIMULATOR))
     by_id = {site.id: site for site in population}
     if unknown := set(options.only or []) - set(by_id):
         sys.exit(f"mutation: no such mutant: {' '.join(sorted(unknown))}")
@@ -154,13 +154,12 @@ def main() -> None:
         listed += steps.unit_steps(build)
     survey = Survey(build, population, out / "survey", options.jobs)
     survey.take([step for step in listed if step.stage in stages], options.process_jobs)
-    if "simulator" in stages:
+    if "cluster" in stages:
         write_reach(survey, out / "unreached.txt")
     if options.only:
         queues = [[by_id[name]] for name in options.only]
     else:
-        areas = [sites.shuffled(population, options.seed, area) for area in sites.AREAS]
-        queues = [areas[i % len(areas)] for i in range(options.count)]
+        queues = [sites.shuffled(population, options.seed)] * options.count
     # Results are kept for as long as the programs and the settings stay the same.
     version = sites.digest(f"{survey.version} {stages} {options.sim_seeds} {STEPS_MAX}")[:12]
     sample = Sample(survey, out / "results" / version, stages)

@@ -11,6 +11,9 @@
 #include <cstdint>
 #include <cstdlib>
 
+// An unoptimised build would spend most of its time in calls to these functions.
+#define KONSUL_REACH_INLINE [[gnu::always_inline]] constexpr
+
 namespace reach {
 
 inline uint32_t* Map() {
@@ -32,19 +35,19 @@ inline int Selected() {
 
 inline const int kSelected = Selected();
 
-constexpr bool On(int site) { return !__builtin_is_constant_evaluated() && site == kSelected; }
+KONSUL_REACH_INLINE bool On(int site) { return !__builtin_is_constant_evaluated() && site == kSelected; }
 
-constexpr void Hit(int site) {
+KONSUL_REACH_INLINE void Hit(int site) {
   if (!__builtin_is_constant_evaluated() && kCounters != nullptr) ++kCounters[site];
 }
 
-constexpr bool Negated(int site, bool value) {
+KONSUL_REACH_INLINE bool Negated(int site, bool value) {
   Hit(site);
   return value != On(site);
 }
 
 // A dropped condition matters only when it has the other value.
-constexpr bool If(int site, bool matters, bool value) {
+KONSUL_REACH_INLINE bool If(int site, bool matters, bool value) {
   if (value == matters) Hit(site);
   return value;
 }

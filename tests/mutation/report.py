@@ -4,8 +4,8 @@ import collections
 import dataclasses
 import pathlib
 
-from sites import AREAS, Site
-from steps import STAGES
+from sites import Site
+from steps import SIMULATED, STAGES
 
 EQUIVALENT = pathlib.Path(__file__).resolve().parent / "equivalent.txt"
 
@@ -52,24 +52,22 @@ def markdown(results: list[Result], seed: int) -> str:
     equivalent = [each for each in valid if each not in killed and each.id in reasons]
     survivors = [each for each in valid if each not in killed and each not in equivalent]
     total = max(1, len(killed) + len(survivors))
-    simulated = sum(each.verdict == "simulator" for each in killed)
-    by_trial = sum(each.step.startswith("trials ") for each in killed)
+    simulated = sum(each.verdict == "cluster" for each in killed)
     hows = collections.Counter(each.how for each in killed)
     lines = [f"# Mutation sample {seed}", "",
              f"Of {len(valid)} mutants, {len(equivalent)} are equivalent. Of the others, {len(killed)} "
              f"({len(killed) / total:.0%}) were killed, "
-             f"{simulated} ({simulated / total:.0%}) by the simulator.",
-             f"For {by_trial} of these, the first step to fail was a component trial.",
+             f"{simulated} ({simulated / total:.0%}) by cluster scenarios.",
              f"Kills by kind: {', '.join(f'{n} {how}' for how, n in hows.most_common())}. "
              f"Mutations that did not compile and were redrawn: {len(results) - len(valid)}.", "",
-             "| Area | Mutants | Simulator | Unit tests | Process tests | Survived | Equivalent |",
-             "|---|---|---|---|---|---|---|"]
-    for area in [*AREAS, "all"]:
+             "| Area | Mutants | Scenarios | Trials | Unit tests | Process tests | Survived | Equivalent |",
+             "|---|---|---|---|---|---|---|---|"]
+    for area in [*sorted({each.area for each in valid}), "all"]:
         columns = [valid, *([each for each in killed if each.verdict == stage] for stage in STAGES),
                    survivors, equivalent]
         counts = [sum(area in (each.area, "all") for each in column) for column in columns]
         lines.append(f"| {area} | {' | '.join(map(str, counts))} |")
-    lines += ["", "## Survivors", "", "| ID | Place | Mutation | Steps run: simulator, unit, process |",
+    lines += ["", "## Survivors", "", f"| ID | Place | Mutation | Steps run: {', '.join(STAGES)} |",
               "|---|---|---|---|"]
     lines += [f"{change(each)} {', '.join(str(each.tried.get(stage, 0)) for stage in STAGES)} |"
               for each in survivors]
@@ -79,7 +77,7 @@ def markdown(results: list[Result], seed: int) -> str:
     lines += ["", "## Killed", "", "| ID | Place | Mutation | Stage | Step | Result |",
               "|---|---|---|---|---|---|"]
     for each in killed:
-        by_oracle = each.verdict == "simulator" and each.how == "finding"
+        by_oracle = each.verdict in SIMULATED and each.how == "finding"
         oracle = each.detail.split(":")[0] if by_oracle else each.how
         lines.append(f"{change(each)} {each.verdict} | `{each.step}` | {cell(oracle, 40)} |")
     return "\n".join(lines) + "\n"

@@ -14,9 +14,7 @@ import tree_sitter
 import tree_sitter_cpp
 from tree_sitter import Node
 
-AREAS = {"raft": "core/raft", "server": "core/server", "state": "core/state", "gossip": "core/gossip",
-         "agent": "core/agent", "catalog": "core/catalog", "acl": "core/acl",
-         "federation": "core/federation", "storage": "storage"}
+TREES = ("core/", "net/", "storage/")
 # Only assertions, and only a metrics histogram.
 EXCLUDED_FILES = {"core/raft/invariants.cc", "core/server/timing.cc"}
 # Statements that log, count or assert.
@@ -46,7 +44,7 @@ class Site:
 
     @property
     def area(self) -> str:
-        return next(area for area, folder in AREAS.items() if self.path.startswith(folder + "/"))
+        return "/".join(self.path.split("/")[:2])
 
     def apply(self, source: bytes) -> bytes:
         return source[:self.start] + self.replacement.encode() + source[self.end:]
@@ -180,16 +178,17 @@ def digest(words: str) -> str:
     return hashlib.sha256(words.encode()).hexdigest()
 
 
-def population(root: pathlib.Path, areas: Iterable[str] = tuple(AREAS)) -> list[Site]:
-    paths = [str(path.relative_to(root)) for area in areas
-             for path in sorted((root / AREAS[area]).rglob("*.cc"))]
+def population(root: pathlib.Path, folders: Iterable[str]) -> list[Site]:
+    """The mutations of those of these libraries that belong to the product's nodes."""
+    paths = [str(path.relative_to(root)) for folder in sorted(folders) if folder.startswith(TREES)
+             for path in sorted((root / folder).glob("*.cc"))]
     return [site for path in paths if not path.endswith("_test.cc") and path not in EXCLUDED_FILES
             for site in sites_of(path, (root / path).read_bytes())]
 
 
-def shuffled(sites: list[Site], seed: int, area: str) -> list[Site]:
-    """The order in which a sample takes the sites of an area."""
-    return sorted((each for each in sites if each.area == area), key=lambda s: digest(f"{seed} {s.id}"))
+def shuffled(sites: list[Site], seed: int) -> list[Site]:
+    """The order in which a sample takes the sites."""
+    return sorted(sites, key=lambda each: digest(f"{seed} {each.id}"))
 
 
 def with_counters(source: bytes, numbered: list[tuple[int, Site]]) -> bytes:

@@ -1,4 +1,4 @@
-"""The tests that may kill a mutant, in three stages: simulator, unit tests, process tests."""
+"""The tests that may kill a mutant, in stages: cluster scenarios, trials, unit and process tests."""
 
 import contextlib
 import dataclasses
@@ -15,7 +15,8 @@ import time
 
 from build import Build
 
-STAGES = ("simulator", "unit", "process")
+STAGES = ("cluster", "trials", "unit", "process")
+SIMULATED = STAGES[:2]
 SIMULATOR = "bin/konsul-sim"
 GOSSIP_TRIALS = ("gossip-calm", "gossip-lossy", "gossip-faults", "gossip-twins", "gossip-steps")
 CRASH_WORKLOADS = ("appends", "truncation", "votes", "compaction", "concurrent", "installation", "restart")
@@ -24,6 +25,7 @@ UNIT_FOLDERS = ("core/", "storage/", "net/", "cmd/", "sim/gossip/")
 # These need mounts, other programs or an idle machine, or are load tests.
 SLOW_SCRIPTS = {"addresses", "bench", "cloud", "descriptors", "disk_full", "disk_stall", "greedy_writes",
                 "machine", "overload", "run_federation", "siege", "stress", "upgrade"}
+EVERYTHING_SHARE = 40  # of seeds, compared with another scenario; each draws only a few workloads
 MEMORY_BYTES = 4 << 30
 running: dict[int, str] = {}  # scratch folders by process group
 ending = threading.RLock()
@@ -47,14 +49,16 @@ class Outcome:
 
 def simulator_steps(build: Build, seeds: int) -> list[Step]:
     def step(group: str, *arguments: str) -> Step:
-        return Step("simulator", group, " ".join(arguments), SIMULATOR, arguments)
+        stage = "cluster" if arguments[0] == "run" else "trials"
+        return Step(stage, group, " ".join(arguments), SIMULATOR, arguments)
 
     scenarios = [path.stem for path in sorted((build.root / "sim/scenarios").glob("*.yaml"))
                  if "suite: search" in path.read_text()]
     listed = subprocess.check_output([build.folder / SIMULATOR, "trials", "--list"], text=True)
     trials = [line.split()[0] for line in listed.splitlines()]
     numbers = [str(seed) for seed in range(1, seeds + 1)]
-    return [*(step(name, "run", name, "--seed", seed) for seed in numbers for name in scenarios),
+    return [*(step(name, "run", name, "--seed", str(seed)) for name in scenarios
+              for seed in range(1, 1 + seeds * (EVERYTHING_SHARE if name == "everything" else 1))),
             *(step(name, "gossip", name, "--start", seed, "--seeds", "1")
               for seed in numbers for name in GOSSIP_TRIALS),
             *(step(name, "trials", name, "--start", seed, "--seeds", "1")

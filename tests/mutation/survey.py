@@ -12,6 +12,7 @@ import json
 import pathlib
 import shutil
 import tempfile
+import zlib
 
 import sites
 import steps
@@ -26,9 +27,8 @@ TIMEOUT = 240
 @dataclasses.dataclass(frozen=True)
 class Baseline:
     step: Step
-    passed: bool
     seconds: float
-    counts: dict[str, int]  # by the ID of the site
+    counts: "array.array[int]"  # by the number of the site
 
 
 class Survey:
@@ -42,37 +42,50 @@ class Survey:
         self.uncounted: set[str] = set()  # files that do not compile with counters
         (folder / "objects").mkdir(parents=True, exist_ok=True)
         (folder / "steps").mkdir(exist_ok=True)
+        # Sites keep their numbers, so that an edit recompiles only its own batch.
+        kept = folder / "numbers.json"
+        self.numbers: dict[str, int] = json.loads(kept.read_text()) if kept.exists() else {}
+        for site in population:
+            self.numbers.setdefault(site.id, len(self.numbers))
+        kept.write_text(json.dumps(self.numbers))
 
-    def compile(self, path: str) -> pathlib.Path | None:
-        numbered = [each for each in enumerate(self.population) if each[1].path == path]
-        source = sites.with_counters((self.build.root / path).read_bytes(), numbered)
-        name = hashlib.sha256(source + HEADER.read_bytes() + self.build.original(path).read_bytes())
+    def compile(self, batch: dict[str, list[tuple[int, Site]]]) -> pathlib.Path | None:
+        changed = {path: sites.with_counters((self.build.root / path).read_bytes(), numbered)
+                   for path, numbered in batch.items()}
+        name = hashlib.sha256(b"".join([*changed.values(), HEADER.read_bytes(),
+                                        self.build.original(min(batch)).read_bytes()]))
         output = self.folder / "objects" / f"{name.hexdigest()[:20]}.o"
-        errors = "" if output.exists() else self.build.compile(path, source, output, "-include", str(HEADER))
-        if errors:
-            print(f"{path} does not compile with counters; every step counts as reaching it\n{errors[:600]}")
-            self.uncounted.add(path)
-        return None if errors else output
+        errors = "" if output.exists() else self.build.compile(changed, output, "-include", str(HEADER))
+        if not errors:
+            return output
+        faulty = {path for path in batch if f"{path}:" in errors} or set(batch)
+        print(f"No counters in {', '.join(sorted(faulty))}; every step counts as reaching it\n{errors[:600]}")
+        self.uncounted |= faulty
+        rest = {path: each for path, each in batch.items() if path not in faulty}
+        return self.compile(rest) if rest else None
 
-    def measure(self, step: Step, program: pathlib.Path, version: str) -> Baseline:
+    def measure(self, step: Step, program: pathlib.Path, version: str) -> Baseline | None:
         kept = self.folder / "steps" / sites.digest(f"{step.name} {version}")[:20]
         if not kept.exists():
             with tempfile.NamedTemporaryFile() as counters:
-                counters.truncate(4 * len(self.population))
+                counters.truncate(4 * len(self.numbers))
                 outcome = steps.run(step, program, self.build.root, TIMEOUT, {"KONSUL_REACH": counters.name})
-                values = array.array("I", counters.read())
-            if outcome.how:
-                print(f"fails without a mutant: {step.name}: {outcome.detail}")
-                return Baseline(step, False, outcome.seconds, {})
-            counts = {site.id: n for site, n in zip(self.population, values, strict=True) if n}
-            kept.write_text(json.dumps([True, outcome.seconds, counts]))
-        return Baseline(step, *json.loads(kept.read_text()))
+                if outcome.how:
+                    print(f"fails without a mutant: {step.name}: {outcome.detail}")
+                    return None
+                kept.write_bytes(f"{outcome.seconds}\n".encode() + zlib.compress(counters.read(), 1))
+        seconds, counts = kept.read_bytes().split(b"\n", 1)
+        padded = zlib.decompress(counts).ljust(4 * len(self.numbers), b"\0")
+        return Baseline(step, float(seconds), array.array("I", padded))
 
     def take(self, all_steps: list[Step], waiting_jobs: int) -> None:
+        batches: dict[pathlib.Path, dict[str, list[tuple[int, Site]]]] = {}
+        for site in self.population:
+            batch = batches.setdefault(self.build.original(site.path), {})
+            batch.setdefault(site.path, []).append((self.numbers[site.id], site))
         with concurrent.futures.ThreadPoolExecutor(self.jobs) as pool:
-            paths = sorted({site.path for site in self.population})
-            compiled = zip(paths, pool.map(self.compile, paths), strict=True)
-            objects = {path: each for path, each in compiled if each}
+            compiled = zip(batches.values(), pool.map(self.compile, batches.values()), strict=True)
+            objects = {min(batch): each for batch, each in compiled if each}
         shutil.rmtree(self.folder / "programs", ignore_errors=True)
         for stage, group in itertools.groupby(all_steps, lambda step: step.stage):
             listed = list(group)
@@ -88,21 +101,23 @@ class Survey:
             self.version = sites.digest(f"{self.version} {sorted(versions.items())}")
             jobs = waiting_jobs if stage == "process" else self.jobs
             with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
-                self.baselines += pool.map(self.measure, listed, [programs[s.program] for s in listed],
-                                           [versions[s.program] for s in listed])
+                measured = pool.map(self.measure, listed, [programs[s.program] for s in listed],
+                                    [versions[s.program] for s in listed])
+                self.baselines += filter(None, measured)
 
     def reaching(self, site: Site, stage: str) -> list[Baseline]:
         """The passing steps that the mutation affects: the most affected of each group first."""
-        def weight(each: Baseline) -> float:
-            count = each.counts.get(site.id, 0)
-            # Simulations are ranked without wall time, which would make their choice vary.
-            return count if stage == "simulator" else count**0.25 / (1 + each.seconds)
+        number = self.numbers[site.id]
 
-        found = [each for each in self.baselines if each.step.stage == stage and each.passed
-                 and (site.id in each.counts or site.path in self.uncounted)]
+        def weight(each: Baseline) -> float:
+            count = each.counts[number]
+            # Simulations are ranked without wall time, which would make their choice vary.
+            return count if stage in steps.SIMULATED else count**0.25 / (1 + each.seconds)
+
+        found = [each for each in self.baselines if each.step.stage == stage
+                 and (each.counts[number] or site.path in self.uncounted)]
         groups: dict[str, list[Baseline]] = {}
-        # A cluster passes a hot site far more often than the trial that is written to check it.
-        for each in sorted(found, key=lambda b: (b.step.arguments[0] == "trials", weight(b)), reverse=True):
+        for each in sorted(found, key=weight, reverse=True):
             groups.setdefault(each.step.group, []).append(each)
         # The Nth most affected group gets a share of 1/N.
         ranked = [((place + 1) * (turn + 1), place, each) for place, group in enumerate(groups.values())
@@ -110,7 +125,9 @@ class Survey:
         return [each for *_, each in sorted(ranked, key=lambda item: item[:2])]
 
     def reached(self, stage: str) -> set[str]:
-        return {name for each in self.baselines if each.step.stage == stage for name in each.counts}
+        """The IDs of the sites that any step of this stage affects."""
+        counts = [each.counts for each in self.baselines if each.step.stage == stage]
+        return {site.id for site in self.population if any(each[self.numbers[site.id]] for each in counts)}
 
 
 def file_digest(path: pathlib.Path) -> str:

@@ -70,7 +70,7 @@ def main() -> None:
             source = source.replace(text, replacement)
         with tempfile.TemporaryDirectory() as folder:
             compiled = pathlib.Path(folder, "mutant.o")
-            if errors := build.compile(path, source.encode(), compiled):
+            if errors := build.compile({path: source.encode()}, compiled):
                 sys.exit(f"{name}: {errors}")
             result = search(build.link("bin/konsul-sim", {path: compiled}, compiled.parent), scenario,
                             "--seeds", options.seeds, "--jobs", options.jobs)

@@ -42,13 +42,13 @@ class Sites(unittest.TestCase):
         self.assertEqual(ids(source), ids(b"// more\n" + source))
         self.assertEqual(len(set(ids(source))), 2)
 
-    def test_samples_depend_on_the_seed_and_cover_every_area(self) -> None:
-        population = sites.population(HERE.parents[1])
+    def test_samples_depend_only_on_the_seed_and_the_node_libraries(self) -> None:
+        population = sites.population(HERE.parents[1], ["core/raft", "core/kv", "storage/wal", "sim/cluster"])
+        self.assertEqual({site.area for site in population}, {"core/raft", "core/kv", "storage/wal"})
         self.assertEqual(len({site.id for site in population}), len(population))
-        for area in sites.AREAS:
-            first = sites.shuffled(population, 1, area)[:10]
-            self.assertEqual(first, sites.shuffled(population[::-1], 1, area)[:10])
-            self.assertNotEqual(first, sites.shuffled(population, 2, area)[:10])
+        first = sites.shuffled(population, 1)[:10]
+        self.assertEqual(first, sites.shuffled(population[::-1], 1)[:10])
+        self.assertNotEqual(first, sites.shuffled(population, 2)[:10])
 
     def test_counters_count_only_differences_and_switches_apply_them(self) -> None:
         source = b"int main() { int n = 0; for (int i = 0; i < 5; ++i) if (i > 0 && i != 3) ++n; return n; }"
