@@ -29,8 +29,7 @@ namespace konsul::gossip {
 // Between two attempts to tell the same thing to the same member.
 inline constexpr Duration kTellPause = 5s;
 // Incarnations begin at the time in milliseconds. This is the year 2109, later than a clock with 32
-// bits of seconds can show. What is beyond that no member has told of itself, and nobody could
-// refute the last one there is. It does not depend on this node's clock, which may be wrong.
+// bits of seconds can show. Core::IsPlausible allows that much above this node's clock.
 inline constexpr uint64_t kIncarnationMax = uint64_t{1} << 42;
 
 struct Suspicion {
@@ -173,12 +172,18 @@ struct Gossip::Core {
   // Nobody else may have a name that differs by the case of its letters only: the catalog, and DNS,
   // take both for one.
   bool IsOwnName(absl::string_view name) const { return absl::EqualsIgnoreCase(name, self->name); }
+  // The limit rises with time. Nobody could refute a forged suspicion at a fixed one.
+  bool IsPlausible(const News& news) const {
+    const auto age_ms = static_cast<uint64_t>((now - started) / 1ms);
+    return news.incarnation <= kIncarnationMax + std::min(self->since_ms, kIncarnationMax) + age_ms;
+  }
   size_t others_up() const { return up - (is_member() ? 1 : 0); }
 
   const Options options;
   env::Random random;
   Position position;
   Instant now;  // of the latest input
+  const Instant started = now;
   std::shared_ptr<const Profile> self;
   const uint32_t holder;
   uint64_t incarnation;

@@ -83,7 +83,7 @@ bool Gossip::Core::IsUnknownPast(const News& news) const {
 void Gossip::Core::LearnOfThePast(const News& news) {
   const bool has_failed = news.state == State::kFailed;
   const Duration reaped = has_failed ? options.reap_failed : options.reap_left;
-  if (news.age >= reaped || news.incarnation > kIncarnationMax) return;
+  if (news.age >= reaped || !IsPlausible(news)) return;
   Entry* entry = Find(news.name);
   if (entry == nullptr) entry = Insert(news.name, news.profile);
   if (entry == nullptr) return;

@@ -19,7 +19,7 @@ News NewsOf(const Member& member, State state, const std::string& from) {
 }
 
 void Gossip::Core::Learn(const News& news) {
-  if (news.incarnation > kIncarnationMax) return;
+  if (!IsPlausible(news)) return;
   if (own != nullptr && IsOwnName(news.name)) {
     LearnAboutSelf(news);
   } else if (news.state == State::kAlive) {

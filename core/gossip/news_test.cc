@@ -49,6 +49,19 @@ TEST_F(NewsTest, NobodyIsSilencedByAnIncarnationThatCannotBe) {
   EXPECT_FALSE(gossip_->Find("m9").has_value());
 }
 
+TEST_F(NewsTest, ASuspicionAtTheHighestAcceptedIncarnationCanBeRefuted) {
+  StartWith(3);
+  uint64_t highest = 0;
+  for (uint64_t bit = uint64_t{1} << 55; bit != 0; bit >>= 1) {
+    Hear(Suspect(1, highest | bit, "m2"));
+    if (gossip_->Find("m1")->incarnation == (highest | bit)) highest |= bit;
+  }
+  ASSERT_EQ(StateOf("m1"), State::kSuspect);
+  Pass(1ms);
+  Hear(Alive(1, highest + 1));
+  EXPECT_EQ(StateOf("m1"), State::kAlive);
+}
+
 // Its own incarnation is that of 1970, those of the others are 56 years ahead.
 TEST_F(NewsTest, AWrongClockAtTheStartHidesNobody) {
   constexpr uint64_t kIn2026 = 1'780'000'000'000;

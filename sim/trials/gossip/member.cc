@@ -150,10 +150,10 @@ class Episode {
     member.incarnation = std::max<uint64_t>(row != nullptr ? row->incarnation : 5, 1) - 1 +
                          Pick<uint64_t>(random_, {0, 1, 1, 1, 2, 2, 3});
     if (random_.Chance(1, 60))
-      member.incarnation = kIncarnationBound + (random_.Chance(1, 3) ? 0 : 1);
+      member.incarnation = table_.BoundAt(next_input_) + (random_.Chance(1, 3) ? 0 : 1);
     using enum State;
     const State state = Pick(random_, {kAlive, kAlive, kAlive, kSuspect, kSuspect, kFailed, kLeft});
-    if (calm_ && row == nullptr) member.incarnation = kIncarnationBound + 1;
+    if (calm_ && row == nullptr) member.incarnation = 3 * kIncarnationBound;
     const std::string from = state == kAlive ? "" : absl::StrCat("Node", random_.Below(5));
     News news = NewsAbout(member, state, from);
     if (full_state) news.profile = member.profile;

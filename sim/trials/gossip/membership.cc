@@ -49,6 +49,7 @@ void Membership::Apply(Step& step) {
   }
   switch (input.kind) {
     case Input::kStart:
+      started_ = step.now;
       Enter(step, *Admit(self_), State::kAlive, kJoined);
       return Announce(step, 0);
     case Input::kTick:
@@ -90,7 +91,7 @@ void Membership::Apply(Step& step) {
 }
 
 void Membership::Hear(Step& step, const News& news) {
-  if (news.incarnation > kIncarnationBound) return;
+  if (news.incarnation > BoundAt(step.now)) return;
   step.interleaved |= step.has_claimed();
   if (named_ && IsOwnName(news.name)) return Defend(step, news);
   if (news.state == State::kAlive) {
@@ -196,7 +197,7 @@ void Membership::Merge(Step& step, News news) {
   } else if (!IsUp(news.state) && (!row || (!IsSelf(*row) && !IsUp(row->state) &&
                                             row->incarnation < news.incarnation))) {
     const Duration kept = news.state == State::kLeft ? options_.reap_left : options_.reap_failed;
-    if (news.age >= kept || news.incarnation > kIncarnationBound) return;
+    if (news.age >= kept || news.incarnation > BoundAt(step.now)) return;
     if (row == nullptr && (row = Admit(news.profile)) == nullptr) return;
     row->profile = news.profile;
     row->incarnation = news.incarnation;

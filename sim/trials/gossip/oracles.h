@@ -66,6 +66,11 @@ class Membership {
   uint64_t admissions() const { return admissions_; }
   Duration pruned_age() const { return options_.reap_left - options_.reap_left / 1000; }
   Instant ReapTime(const Row& row) const;
+  // The highest incarnation that it accepts.
+  uint64_t BoundAt(Instant now) const {
+    return kIncarnationBound + std::min(self_->since_ms, kIncarnationBound) +
+           static_cast<uint64_t>((now - started_) / 1ms);
+  }
 
  private:
   struct Rival {
@@ -92,6 +97,7 @@ class Membership {
   const gossip::Options& options_;
   ProfilePtr self_;
   uint64_t incarnation_;
+  Instant started_;
   std::map<std::string, Row> rows_;  // by lower-case name
   std::vector<Event> events_;        // of this step
   uint64_t changes_ = 0, admissions_ = 0;
