@@ -53,6 +53,8 @@ class Runtime final : public api::Replication, public api::Runtime {
   // The datacenter that has to take this request because it changes global ACL objects; empty: this
   // one. Never suspends.
   std::string OwnerOf(const http::Request& request) const;
+  // Whether writes at the ACL primary reach this datacenter only after an operator accepts them.
+  bool IsHeld() const;
   // The ACL primary if it was never moved, for WAN gossip to keep two of them apart; else empty.
   std::string InitialPrimary() const;
 

@@ -67,6 +67,11 @@ std::string Runtime::OwnerOf(const http::Request& request) const {
   return global && primary != node_.options.datacenter ? primary : "";
 }
 
+bool Runtime::IsHeld() const {
+  const Inflow inflow{std::string(kAclStream), settings().acl.primary};
+  return CursorOf(*node_.store.Read(), inflow).value_or(Cursor()).held;
+}
+
 bool Runtime::HasLease(const Role& dr) const {
   if (dr.witness.empty() || mutation::On(Mutation::kLeaseIgnored)) return true;
   return absl::c_any_of(std::array{&dr.standby, &dr.witness}, [&](const std::string* name) {

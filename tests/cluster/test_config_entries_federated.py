@@ -104,6 +104,13 @@ class Federated(FederationTest):
         two.kill()
         configure(two.node, primary_datacenter="dc1", retry_join_wan=[one.node.host])
         two.start().wait_for_stream("acl", "held")
+        intention = "/v1/connect/intentions/exact?source=web&destination=db"
+        for path, body in ((intention, {"Action": "deny"}), ("/v1/config", entry("service-defaults", "x")),
+                           ("/v1/namespace", {"Name": "team"})):
+            self.assert_fails(two.request("PUT", path, body), 409, "the acl stream is held")
+        self.assertEqual(one.status("GET", intention), 404)
+        two.put(intention + "&dc=dc1", {"Action": "deny"})
+        self.assertEqual(one.get(intention)["Action"], "deny")
         # A change of the key makes the CA contact the primary now.
         change = {"Provider": "consul", "Config": {"PrivateKeyType": "ec", "PrivateKeyBits": 384}}
         self.assert_fails(two.request("PUT", "/v1/connect/ca/configuration", change), 500, "not replicated")
