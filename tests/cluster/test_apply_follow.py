@@ -140,12 +140,35 @@ class Rollouts(HealthTest):
         self.assertEqual(output.count("Not restored"), 1, output)
         self.assertIn('Not restored: key "n/x" in dc1/default: ', output)
 
-    def test_a_resumed_rollout_that_fails(self):
-        self.write(rollout("1h"), keys(version="2"))
+    def kill_a_rollout(self, **more):
+        self.write(rollout("1h"), keys(version="2", **more))
         process = self.spawn("apply", "-f", self.source)
         process.wait_for("Watching services")
         process.kill()
+
+    def test_the_next_apply_rolls_back_a_killed_rollout(self):
+        before = self.data()
+        self.kill_a_rollout(large="x" * 400_000)
+        self.assertEqual(self.versions(), [b"2", b"1", b"1"])
+        self.set_health(STAGES[0], "critical")
+        self.assertIn("The rollout was rolled back", self.apply(code=1))
+        self.assertEqual((self.versions(), self.data()), ([b"1"] * 3, before))
+        self.assertEqual(self.dc.status("GET", "/v1/kv/large?ns=canary"), 404)
+        self.assertEqual(self.dc.status("GET", f"/v1/kv/{OWNERS}undo/?keys"), 404)
+
+    def test_a_resumed_rollout_that_fails_undoes_both_runs(self):
+        self.kill_a_rollout()
+        self.write(rollout("1h"), keys(version="3"))
         process = self.spawn("apply", "-f", self.source)
+        process.wait_for("Watching services")
+        self.set_health(STAGES[0], "critical")
+        self.assertEqual((process.wait(), self.versions()), (1, [b"1"] * 3))
+        self.assertIn("The rollout was rolled back", process.output())
+
+    def test_old_values_of_another_token_are_not_used(self):
+        self.kill_a_rollout()
+        other = self.dc.put("/v1/acl/token", {"Policies": [{"Name": "global-management"}]})["SecretID"]
+        process = self.spawn("apply", "-f", self.source, f"-token={other}")
         process.wait_for("Watching services")
         self.set_health(STAGES[0], "critical")
         self.assertEqual((process.wait(), self.versions()), (1, [b"2", b"1", b"1"]))

@@ -176,6 +176,14 @@ absl::Status Cluster::Commit(const Scope& scope, json::object operation) {
   return Commit(scope, operations);
 }
 
+absl::StatusOr<std::string> Cluster::Secret() {
+  if (!api_->options().token.empty()) return api_->options().token;
+  const absl::StatusOr<json::value> self = Call(home_, {.path = "/v1/acl/token/self"});
+  if (absl::IsUnimplemented(self.status()) || absl::IsPermissionDenied(self.status())) return "";
+  KONSUL_RETURN_IF_ERROR(self.status());
+  return self->is_object() ? Text(self->get_object(), "SecretID") : "";
+}
+
 absl::StatusOr<std::vector<KvPair>> Cluster::Tree(const Scope& scope, const std::string& prefix) {
   KONSUL_ASSIGN_OR_RETURN(const json::value list,
                           Call(scope, {.path = "/v1/kv/" + prefix, .query = {{"recurse", ""}}}));

@@ -37,6 +37,9 @@ class Cluster {
   absl::Status Commit(const Scope& scope, const json::array& operations);
   absl::Status Commit(const Scope& scope, json::object operation);
 
+  // The secret of the token that requests use, which may be the agent's. Empty without ACLs.
+  absl::StatusOr<std::string> Secret();
+
   // The keys below a prefix, except the bookkeeping keys.
   absl::StatusOr<std::vector<KvPair>> Tree(const Scope& scope, const std::string& prefix);
   // A key's value; its `raw` has the ModifyIndex.

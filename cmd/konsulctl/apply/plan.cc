@@ -102,7 +102,11 @@ class Planner {
     const bool exists = !absl::IsNotFound(keys.status());
     if (exists) {
       KONSUL_RETURN_IF_ERROR(keys.status());
-      for (const json::object& key : *keys) AddIfOwned(scope, key, known);
+      for (const json::object& key : *keys) {
+        AddIfOwned(scope, key, known);
+        plan_.has_undo |= scope == cluster_.home() &&
+                          Text(key, "Key").starts_with(Journal::FolderOf(owner_.name));
+      }
     } else if (!known.empty() &&
                !IsWantedAnywhere({{"", kDefault}, Type::kNamespace, scope.name_space})) {
       problems_.push_back(absl::StrCat(desired_.objects.at(*known.begin()).where,
@@ -301,16 +305,13 @@ absl::Status Apply(Cluster& cluster, client::Host& host, const Owner& owner, con
   std::set<Scope> scopes = plan.listed;
   scopes.insert(plan.wanted.begin(), plan.wanted.end());
   if (records) KONSUL_RETURN_IF_ERROR(SaveInventory(cluster, owner, scopes, inventory));
-  const std::string marker = absl::StrCat(kOwners, "rollouts/", owner.name);
+  if (rollout == nullptr) KONSUL_RETURN_IF_ERROR(Execute(cluster, host, plan.changes));
+  KONSUL_ASSIGN_OR_RETURN(Journal journal, Journal::Read(cluster, owner.name));
   if (rollout != nullptr) {
-    KONSUL_RETURN_IF_ERROR(RollOut(cluster, host, *rollout, plan.changes, marker, rolled_back));
-  } else {
-    KONSUL_RETURN_IF_ERROR(Execute(cluster, host, plan.changes));
+    KONSUL_RETURN_IF_ERROR(RollOut(cluster, host, *rollout, plan.changes, journal, rolled_back));
+  } else if (journal.unfinished() || plan.has_undo) {
     // The cluster matches the files now, so nothing is left of an unfinished rollout.
-    KONSUL_ASSIGN_OR_RETURN(const Live unfinished, cluster.ReadKey(cluster.home(), marker));
-    if (unfinished.value) {
-      KONSUL_RETURN_IF_ERROR(cluster.Commit(cluster.home(), KeyOperation("delete", marker)));
-    }
+    KONSUL_RETURN_IF_ERROR(journal.Clear());
   }
   return records ? SaveInventory(cluster, owner, plan.wanted, inventory) : absl::OkStatus();
 }

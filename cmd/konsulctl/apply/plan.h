@@ -9,6 +9,7 @@
 #include "absl/status/statusor.h"
 #include "cmd/client/host.h"
 #include "cmd/konsulctl/apply/cluster.h"
+#include "cmd/konsulctl/apply/journal.h"
 #include "cmd/konsulctl/apply/model.h"
 
 namespace konsul::ctl::apply {
@@ -28,6 +29,7 @@ struct Plan {
   Live inventory;
   std::set<Scope> listed, wanted;
   Lines warnings;
+  bool has_undo = false;  // also if the run that stored it was killed before it began
 };
 
 // Writes nothing. FailedPrecondition lists every conflict, and every value that a KV schema would
@@ -40,10 +42,9 @@ absl::StatusOr<Plan> MakePlan(Cluster& cluster, const Owner& owner, const Desire
 absl::Status Apply(Cluster& cluster, client::Host& host, const Owner& owner, const Plan& plan,
                    const Rollout* rollout, bool& rolled_back);
 
-// The part of Apply that runs the stages. `marker` is a key that exists while they run.
+// The part of Apply that runs the stages.
 absl::Status RollOut(Cluster& cluster, client::Host& host, const Rollout& rollout,
-                     const std::vector<Change>& changes, const std::string& marker,
-                     bool& rolled_back);
+                     const std::vector<Change>& changes, Journal& journal, bool& rolled_back);
 
 }  // namespace konsul::ctl::apply
 

@@ -5,6 +5,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "cmd/konsulctl/apply/journal.h"
 #include "cmd/konsulctl/apply/plan.h"
 #include "cmd/konsulctl/json.h"
 #include "core/base/escape.h"
@@ -84,23 +85,19 @@ class Run {
 
   absl::Status Finish() { return Execute(cluster_, host_, final_); }
 
-  // Undoes the steps that were begun, the latest first. Returns what it could not restore.
-  Lines RollBack() {
+  Groups Planned() const { return GroupsOf(steps_.size()); }
+
+  // Undoes the steps that were begun, the latest first, and then `groups`. Returns what it could
+  // not restore.
+  Lines RollBack(Groups groups) {
+    absl::c_move(GroupsOf(begun_), std::back_inserter(groups));
     Lines left;
-    for (size_t step = begun_; step-- > 0;) {
-      std::map<Scope, Changes> by_scope;
-      // Each scope on its own, so that an unreachable datacenter does not hold up the others. The
-      // first step has dependencies between scopes.
-      for (const Change& change : steps_[step]) {
-        by_scope[step == 0 ? Scope() : change.id.scope].push_back(change);
+    for (auto group = groups.rbegin(); group != groups.rend(); ++group) {
+      Lines skipped;
+      for (int attempt = 1; !Restore(*group, attempt == kRestoreAttempts, skipped); ++attempt) {
+        cluster_.env().Sleep(1s).IgnoreError();
       }
-      for (const auto& [scope, changes] : by_scope) {
-        Lines skipped;
-        for (int attempt = 1; !Restore(changes, attempt == kRestoreAttempts, skipped); ++attempt) {
-          cluster_.env().Sleep(1s).IgnoreError();
-        }
-        left.insert(left.end(), skipped.begin(), skipped.end());
-      }
+      left.insert(left.end(), skipped.begin(), skipped.end());
     }
     return left;
   }
@@ -108,6 +105,19 @@ class Run {
   void Log(const std::string& line) { host_.PrintError(EscapeControls(line)); }
 
  private:
+  // Each scope on its own, so that an unreachable datacenter does not hold up the others. The first
+  // step has dependencies between scopes.
+  Groups GroupsOf(size_t steps) const {
+    std::map<std::pair<size_t, Scope>, Changes> by_scope;
+    for (size_t step = 0; step < steps; ++step) {
+      for (const Change& change : steps_[step])
+        by_scope[{step, step == 0 ? Scope() : change.id.scope}].push_back(change);
+    }
+    Groups groups;
+    for (auto& [place, changes] : by_scope) groups.push_back(std::move(changes));
+    return groups;
+  }
+
   // 0 for what stages may depend on, then the stages, then the rest.
   size_t StepOf(const Change& change) const {
     const Id& id = change.id;
@@ -233,33 +243,40 @@ class Run {
 }  // namespace
 
 absl::Status RollOut(Cluster& cluster, client::Host& host, const Rollout& rollout,
-                     const std::vector<Change>& changes, const std::string& marker,
-                     bool& rolled_back) {
-  const Scope& home = cluster.home();
-  KONSUL_ASSIGN_OR_RETURN(const Live earlier, cluster.ReadKey(home, marker));
-  const bool resumed = earlier.value.has_value();
+                     const std::vector<Change>& changes, Journal& journal, bool& rolled_back) {
+  const bool resumed = journal.unfinished();
   if (changes.empty() && !resumed) return absl::OkStatus();
   Run run(cluster, host, rollout, changes);
   if (resumed) run.Log("An earlier rollout did not finish; all stages are watched again");
-  KONSUL_RETURN_IF_ERROR(run.CheckStart());
-  KONSUL_RETURN_IF_ERROR(cluster.Commit(home, KeyOperation("set", marker, 0, "{}")));
-  const absl::Status status = run.Forward(resumed);
+  absl::Status status = run.CheckStart();
+  if (status.ok()) {
+    KONSUL_ASSIGN_OR_RETURN(const std::string unsaved, journal.Begin(run.Planned()));
+    if (!unsaved.empty()) {
+      run.Log("Warning: only this process can roll back, because the old values were not stored: " +
+              unsaved);
+    }
+    status = run.Forward(resumed);
+  } else if (!absl::IsFailedPrecondition(status) || journal.earlier().empty()) {
+    return status;
+  }
   if (status.ok()) {
     KONSUL_RETURN_IF_ERROR(run.Finish());
-    return cluster.Commit(home, KeyOperation("delete", marker));
+    return journal.Clear();
   }
   run.Log(absl::StrCat("Rolling back: ", status.message()));
   rolled_back = !absl::IsCancelled(status);
-  Lines left = run.RollBack();
-  if (resumed) {
-    left.emplace_back("the changes of the earlier rollout; apply the old files with -skip-rollout");
+  Lines left = run.RollBack(journal.earlier());
+  if (!journal.complete()) {
+    left.emplace_back(
+        "the changes of the earlier rollout, which had another token or stored no old values; "
+        "apply the old files with -skip-rollout");
   }
   if (!left.empty()) {
     return {status.code(),
             absl::StrCat("The rollback is incomplete after: ", status.message(),
                          "\nNot restored: ", absl::StrJoin(left, "\nNot restored: "))};
   }
-  cluster.Commit(home, KeyOperation("delete", marker)).IgnoreError();
+  journal.Clear().IgnoreError();
   return Annotate(status, "The rollout was rolled back");
 }
 
