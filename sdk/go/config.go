@@ -40,6 +40,9 @@ type Config struct {
 	// RetryFor is the time after which a request starts no further attempt, once it has tried
 	// every address. The default is 30 s.
 	RetryFor time.Duration
+	// ExactlyOnce retries KV writes, transactions, new sessions and events with an Idempotency-Key.
+	// Consul and older servers ignore the key, and could apply a write twice.
+	ExactlyOnce bool
 	// IgnoreEnvironment disables all environment variables.
 	IgnoreEnvironment bool
 }

@@ -69,6 +69,9 @@ func (c *Client) Do(ctx context.Context, r Request) (*Response, error) {
 }
 
 func (c *Client) do(ctx context.Context, mode retryMode, r Request) (response *Response, err error) {
+	if c.config.ExactlyOnce && mode == unsafeWrite && takesKey(r) {
+		return c.exactlyOnce(ctx, r)
+	}
 	err = c.retry(ctx, mode, func(ctx context.Context, agent int) (err error) {
 		response, err = c.attempt(ctx, agent, r)
 		return err
@@ -127,9 +130,11 @@ func (c *Client) send(ctx context.Context, agent int, r Request, token string) (
 	ctx, cancel := context.WithTimeout(ctx, r.Timeout)
 	defer cancel()
 	// The transport gets a second connection for a write only if it wrote nothing to the first.
+	// It also resends a write that has an idempotency key.
 	var connected atomic.Bool
+	keyed := r.Header.Get(keyHeader) != ""
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
-		GetConn: func(string) { connected.Store(false) },
+		GetConn: func(string) { connected.Store(keyed && connected.Load()) },
 		GotConn: func(httptrace.GotConnInfo) { connected.Store(true) },
 	})
 	request, err := c.newRequest(ctx, agent, r, token)
@@ -144,7 +149,8 @@ func (c *Client) send(ctx context.Context, agent int, r Request, token string) (
 		raw.Body.Close()
 	}
 	if err != nil {
-		return nil, &failure{cause: fmt.Errorf("%s: %w", where, err), maybeApplied: connected.Load()}
+		return nil, &failure{cause: fmt.Errorf("%s: %w", where, err), maybeApplied: connected.Load(),
+			token: response.token}
 	}
 	if len(response.Body) > maxResponseBytes {
 		return nil, fmt.Errorf("konsul: %s: the response exceeds 1 GiB", where)

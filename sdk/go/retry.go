@@ -32,6 +32,7 @@ type failure struct {
 	cause        error
 	maybeApplied bool
 	retryAfter   time.Duration
+	token        func() string // of the attempt; nil if it failed before the request
 }
 
 func (f *failure) Error() string { return f.cause.Error() }
@@ -59,6 +60,7 @@ func classify(where string, r *Response) error {
 		cause:        fmt.Errorf("%s: status %d: %s", where, r.Status, message),
 		maybeApplied: !safe,
 		retryAfter:   min(time.Duration(seconds)*time.Second, maxBackoff),
+		token:        r.token,
 	}
 }
 

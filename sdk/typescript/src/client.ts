@@ -27,6 +27,11 @@ export interface ClientOptions {
   timeout?: number;
   /** No retry starts after this many milliseconds, but every agent is tried once. Default: 30,000. */
   retryFor?: number;
+  /**
+   * Retries KV writes, transactions, new sessions and events with an `Idempotency-Key`. Consul and
+   * older servers ignore the key, and could apply a write twice.
+   */
+  exactlyOnce?: boolean;
 }
 
 /** A client of a Konsul cluster. It fails over between agents, and retries only where it is safe. */

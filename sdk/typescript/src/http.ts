@@ -23,6 +23,9 @@ const REJECTED =
 // In TLS 1.3, the agent rejects a client certificate after the client has finished its handshake.
 const HANDSHAKE_ALERT = /^ERR_SSL_.*ALERT_(.*CERTIFICATE|UNKNOWN_CA)/;
 const MAX_PAUSE = 2000;
+const KEYED = /^(PUT|DELETE) \/v1\/kv\/|^PUT \/v1\/(txn$|session\/create$|event\/fire\/)/;
+// Servers keep the result of a write for at least twice as long.
+const KEYED_RETRY_FOR = 60_000;
 
 /** The options of a request that only the SDK sets. */
 export interface Call extends RequestOptions {
@@ -70,7 +73,10 @@ export class Http {
 
   async send(method: string, path: string, call: Call = {}): Promise<APIResponse> {
     const read = method === 'GET' || method === 'HEAD';
-    let request = this.#prepare(method, path, call);
+    // Locks resolve unknown outcomes themselves.
+    const needsKey = KEYED.test(`${method} ${path}`) && !call.idempotent && !call.query?.['acquire'];
+    const key = this.#options.exactlyOnce && needsKey ? newKey() : '';
+    let request = this.#prepare(method, path, call, key);
     const scope = new Scope([call.signal, call.cleanup ? this.#closed.signal : this.closing]);
     const repeatable = read || !!call.idempotent;
     const deadline = now() + (call.retryFor ?? this.retryFor);
@@ -80,10 +86,13 @@ export class Http {
     let hopeless = call.retryFor === undefined;
     let ambiguous = false;
     let mayLogIn = call.token === undefined;
+    let fixedToken = call.token;
+    let keyExpires = 0;
     try {
       for (;;) {
         scope.signal.throwIfAborted();
-        const token = call.token ?? (await this.#login?.token(scope.signal)) ?? this.#token;
+        const token = fixedToken ?? (await this.#login?.token(scope.signal)) ?? this.#token;
+        if (key && !ambiguous) keyExpires = now() + KEYED_RETRY_FOR;
         let sent = false;
         let failure: unknown;
         try {
@@ -110,6 +119,10 @@ export class Http {
         } else if (failure instanceof KonsulError && read) throw failure;
         else if (HANDSHAKE_ALERT.test((failure as { code?: string })?.code ?? '')) sent = false;
         ambiguous ||= sent && !read;
+        if (key && ambiguous) {
+          fixedToken = token; // The key belongs to it.
+          mayLogIn = false;
+        }
         scope.signal.throwIfAborted();
 
         const next = (agent + 1) % this.addresses.length;
@@ -118,7 +131,7 @@ export class Http {
         const pause = this.backoff(++failures, failure);
         hopeless &&= isUntrusted(failure);
         const late = failures >= this.addresses.length && (hopeless || now() + pause >= deadline);
-        if (call.once || late || (ambiguous && !repeatable)) {
+        if (call.once || late || (ambiguous && !repeatable && now() >= keyExpires)) {
           throw ambiguous ? failure : new Unavailable(failure);
         }
         await sleep(pause, scope.signal);
@@ -154,7 +167,7 @@ export class Http {
   }
 
   /** Validates and encodes a request. Returns a function that makes one attempt. */
-  #prepare(method: string, path: string, call: Call) {
+  #prepare(method: string, path: string, call: Call, key = '') {
     if (!/^(GET|HEAD|PUT|POST|PATCH|DELETE)$/.test(method)) {
       throw new TypeError(`unsupported method ${method}`);
     }
@@ -187,6 +200,7 @@ export class Http {
     ): Promise<APIResponse> => {
       const headers: Record<string, string> = {};
       if (token) headers['X-Consul-Token'] = token;
+      if (key) headers['Idempotency-Key'] = key;
       if (basicAuth) headers['Authorization'] = `Basic ${toBase64(basicAuth)}`;
       if (call.json !== undefined) headers['Content-Type'] = 'application/json';
       const scope = new Scope([signal], timeout);
@@ -204,6 +218,11 @@ export class Http {
       }
     };
   }
+}
+
+// Pages that are not served over HTTPS have no crypto.randomUUID.
+function newKey(): string {
+  return crypto.getRandomValues(new Uint32Array(4)).join('-');
 }
 
 function checked(response: APIResponse, token: string, accept: number[] = []): APIResponse {

@@ -116,6 +116,14 @@ export const failures: Scenarios = {
     equal([...new Set((await t.requests('GET /v1/kv/')).map((each) => each.agent))], [1, 2, 0]);
   },
 
+  async 'exactly-once'(t) {
+    const { kv } = t.proxied({ exactlyOnce: true });
+    await t.fault({ action: 'drop', match: 'PUT', count: 2 });
+    equal(await kv.cas(t.name, 'first', 0n), true);
+    equal((await t.requests('PUT')).length, 3);
+    equal(await kv.cas(t.name, 'second', 0n), false);
+  },
+
   async 'no-unsafe-retry'(t) {
     const { kv } = t.proxied({ timeout: 2000 });
     for (const action of ['drop', 'respond', 'hang'] as const) {

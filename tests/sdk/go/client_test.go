@@ -171,6 +171,14 @@ func safeRetries(s *scenario) {
 	s.equal(string(must(c.KV.Txn(s.ctx, konsul.KVOp{Verb: "get", Key: key}))[0].Value), "once")
 }
 
+func exactlyOnce(s *scenario) {
+	c := s.proxied(konsul.Config{ExactlyOnce: true})
+	s.control("fault", object{"action": "drop", "match": "PUT", "count": 2})
+	s.equal(must(c.KV.CAS(s.ctx, entry(s.prefix, "first"))), true)
+	s.equal(len(s.requests("PUT")), 3)
+	s.equal(must(c.KV.CAS(s.ctx, entry(s.prefix, "second"))), false)
+}
+
 func noUnsafeRetry(s *scenario) {
 	c := s.proxied(konsul.Config{})
 	writes := map[string]func(context.Context, string) error{

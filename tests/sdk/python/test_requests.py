@@ -246,6 +246,13 @@ class Connections(Case):
         self.assertEqual((await self.client(PROXIES, timeout=1).kv.get(self.key)).value, b"x")
         self.assertGreaterEqual(len(await requests("GET")), 3)
 
+    async def test_exactly_once(self):
+        kv = self.client(PROXIES, exactly_once=True).kv
+        await control("fault", action="drop", match="PUT", count=2)
+        self.assertTrue(await kv.cas(self.key, "first", 0))
+        self.assertEqual(len(await requests("PUT")), 3)
+        self.assertFalse(await kv.cas(self.key, "second", 0))
+
     async def test_no_unsafe_retry(self):
         kv = self.client(PROXIES).kv
         for number, fault in enumerate([{"action": "drop"}, {"action": "respond", "body": "timed out"}]):

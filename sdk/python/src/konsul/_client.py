@@ -21,7 +21,8 @@ class AsyncClient:
 
     def __init__(self, addresses: str | Sequence[str] | None = None, *, token: str | None = None,
                  login: Login | None = None, namespace: str | None = None, datacenter: str | None = None,
-                 tls: TLS | None = None, timeout: float = 15, retry_for: float = 30) -> None:
+                 tls: TLS | None = None, timeout: float = 15, retry_for: float = 30,
+                 exactly_once: bool = False) -> None:
         """Creates a client without connecting. Variables have the prefix `KONSUL_` or `CONSUL_`.
 
         - `addresses`: agents, as a list or separated by commas. Default: `HTTP_ADDR`, or 127.0.0.1:8500.
@@ -32,6 +33,8 @@ class AsyncClient:
         - `tls`: certificates for `https://` addresses. With it, addresses without a scheme use HTTPS.
         - `timeout`: the limit for one attempt.
         - `retry_for`: no attempt starts after this time, but each agent is tried at least once.
+        - `exactly_once`: retries KV writes, transactions, new sessions and events with an `Idempotency-Key`.
+          Consul and older servers ignore the key, and could apply a write twice.
         """
         if token and login:
             raise ValueError("set either token or login")
@@ -40,7 +43,7 @@ class AsyncClient:
         namespace = variable("NAMESPACE") if namespace is None else namespace
         self._core = Core(agent_urls(addresses, tls is not None), "" if login else static_token(token), login,
                           {"ns": namespace or None, "dc": datacenter or None}, tls or TLS(), timeout,
-                          retry_for)
+                          retry_for, exactly_once)
 
     @property
     def kv(self) -> AsyncKV:

@@ -5,7 +5,8 @@ import contextlib
 import logging
 import random
 import ssl
-from dataclasses import replace
+import uuid
+from dataclasses import dataclass, replace
 from time import monotonic
 from typing import Any
 
@@ -20,6 +21,16 @@ from ._tasks import race
 log = logging.getLogger("konsul")
 
 CONCURRENT_REQUESTS = 32
+KEYED_RETRY_FOR = 60  # Servers keep the result of a write for at least twice as long.
+
+
+@dataclass
+class Keyed:
+    """An exactly-once write, and the last attempt whose outcome was not yet unknown."""
+
+    key: str
+    token: str = ""
+    sent: float = 0
 
 
 def untrusted(error: BaseException | None) -> bool:
@@ -51,7 +62,7 @@ class Backoff:
 
 class Core:
     def __init__(self, urls: list[httpx.URL], token: str, login: Login | None, params: Params, tls: TLS,
-                 timeout: float, retry_for: float) -> None:
+                 timeout: float, retry_for: float, exactly_once: bool) -> None:
         self.urls = urls
         self.current = 0
         self.timeout = timeout
@@ -60,6 +71,7 @@ class Core:
         self.closed = asyncio.Event()  # ends all requests
         self.jobs: set[asyncio.Task[None]] = set()  # `close` waits for these
         self._token = token
+        self._exactly_once = exactly_once
         self._login = LoginToken(self, login) if login else None
         self._params = params
         self._headers = {"User-Agent": "konsul-python", **basic_auth()}
@@ -87,9 +99,11 @@ class Core:
             may_help = set(agents)  # Waiting does not help with an untrusted certificate.
             deadline = monotonic() + self.retry_for
             tried = 0
+            keyed = Keyed(str(uuid.uuid4())) if self._exactly_once and request.takes_key else None
+            request = replace(request, key=keyed.key) if keyed else request
             while True:
                 try:
-                    return await self.attempt(request, agents[0])
+                    return await self.attempt(request, agents[0], None if unknown else keyed)
                 except TRANSIENT as error:
                     if isinstance(error, OutcomeUnknown):
                         unknown = error
@@ -99,7 +113,11 @@ class Core:
                         may_help.discard(agents[0])
                         if not may_help or (tried >= len(agents) and monotonic() >= deadline):
                             pause = None
-                    if pause is None or (unknown and not request.idempotent) or self.closed.is_set():
+                    repeatable = request.idempotent
+                    if unknown and keyed:
+                        request = replace(request, token=keyed.token)  # The key belongs to the token.
+                        repeatable = monotonic() < keyed.sent + KEYED_RETRY_FOR
+                    if pause is None or (unknown and not repeatable) or self.closed.is_set():
                         raise unknown or error  # noqa: B904 - both already have their cause
                     log.debug("retrying %s %s: %s", request.method, request.path, error)
                 except Exception as error:
@@ -110,7 +128,7 @@ class Core:
                 with contextlib.suppress(Closed):  # The next attempt reports it.
                     await race(asyncio.sleep(pause), until=[self.closed])
 
-    async def attempt(self, request: Request, agent: int) -> Response:
+    async def attempt(self, request: Request, agent: int, keyed: Keyed | None = None) -> Response:
         """Sends to one agent. Repeats the request only with a new login token."""
         login = self._login if request.token is None else None
         repeated = False
@@ -118,6 +136,8 @@ class Core:
             if self.closed.is_set():
                 raise Closed("the client is closed")
             token = await self.token() if request.token is None else request.token
+            if keyed:
+                keyed.token, keyed.sent = token, monotonic()
             renew_at = login.renew_at if login else 0
             try:
                 return check(request, await self._exchange(request, agent, token), self.urls[agent], token)
@@ -153,7 +173,8 @@ class Core:
 
         message = httpx.Request(
             request.method, self.urls[agent], content=request.body,
-            headers={**self._headers, **({"X-Consul-Token": token} if token else {})},
+            headers={**self._headers, **({"X-Consul-Token": token} if token else {}),
+                     **({"Idempotency-Key": request.key} if request.key else {})},
             extensions={"target": request.target(self._params), "sni_hostname": self._server_name,
                         "timeout": {"connect": min(timeout, 3)}, "trace": trace})
         try:

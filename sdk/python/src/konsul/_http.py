@@ -21,6 +21,7 @@ NOT_APPLIED = re.compile(
 REJECTED = re.compile(
     r"(?i)500 (invalid|missing|must |no path to datacenter|keys below|datacenter \S+ has a read-only"
     r"|the dr primary (is |has no lease))")
+KEYED = re.compile(r"(PUT|DELETE) /v1/kv/|PUT /v1/(txn$|session/create$|event/fire/)")
 
 
 def escape(name: str) -> str:
@@ -50,6 +51,13 @@ class Request:
     idempotent: bool = False
     timeout: float | None = None
     token: str | None = field(default=None, repr=False)  # replaces the client's
+    key: str = ""  # the Idempotency-Key
+
+    @property
+    def takes_key(self) -> bool:
+        """Whether it needs an Idempotency-Key to be retried. Locks resolve unknown outcomes themselves."""
+        return bool(KEYED.match(f"{self.method} {self.path}")) and not (
+            self.idempotent or "acquire" in self.params)
 
     @property
     def is_read(self) -> bool:

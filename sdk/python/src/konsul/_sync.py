@@ -323,6 +323,7 @@ class Client(Wrapper):
         tls: TLS | None = None,
         timeout: float = 15,
         retry_for: float = 30,
+        exactly_once: bool = False,
     ) -> None:
         """Creates a client without connecting. Variables have the prefix `KONSUL_` or `CONSUL_`.
 
@@ -334,6 +335,8 @@ class Client(Wrapper):
         - `tls`: certificates for `https://` addresses. With it, addresses without a scheme use HTTPS.
         - `timeout`: the limit for one attempt.
         - `retry_for`: no attempt starts after this time, but each agent is tried at least once.
+        - `exactly_once`: retries KV writes, transactions, new sessions and events with an `Idempotency-Key`.
+          Consul and older servers ignore the key, and could apply a write twice.
         """
         super().__init__(
             LoopThread(),
@@ -346,6 +349,7 @@ class Client(Wrapper):
                 tls=tls,
                 timeout=timeout,
                 retry_for=retry_for,
+                exactly_once=exactly_once,
             ),
         )
 
