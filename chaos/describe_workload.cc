@@ -4,6 +4,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
 #include "chaos/describe.h"
 
 namespace konsul::chaos {
@@ -104,7 +105,32 @@ void DescribeSettings(MapIo& map, const Vocabulary& words, Workload& w) {
   }
 }
 
-void DescribeItem(MapIo& map, const Datacenter& dc, const Vocabulary& words, Workload& w) {
+void DescribeOperation(MapIo& map, const Experiment& e, Step& step) {
+  for (const char* key : {"at", "client", "do", "key", "datacenter"}) map.Require(key);
+  map.Time("at", step.at, 0s);
+  map.Word("client", step.machine);
+  if (std::ranges::none_of(e.StaticLabels(), [&](const Labels& each) {
+        return each.at("node") == step.machine && each.at("component") == "client";
+      }))
+    map.Problem("client", absl::StrCat("the topology has no client \"", step.machine, "\""));
+  map.Word("datacenter", step.server);
+  if (std::ranges::count(e.datacenters, step.server, &Datacenter::name) == 0)
+    map.Problem("datacenter", absl::StrCat("the topology has no datacenter \"", step.server, "\""));
+  map.Choice("do", step.kind, {"read", "write", "cas", "delete"});
+  if (step.kind == Step::Kind::kCas) map.Problem("do", "replicated keys allow no check-and-set");
+  map.Word("key", step.path);
+  absl::string_view rest = step.path;
+  const bool token = absl::ConsumePrefix(&rest, "token/");
+  const bool known = token || absl::ConsumePrefix(&rest, "m/0/") ||
+                     absl::ConsumePrefix(&rest, "m/1/") || absl::ConsumePrefix(&rest, "s/");
+  if (!token) absl::ConsumePrefix(&rest, "contended");
+  uint32_t number = 0;
+  const bool lists = step.kind == Step::Kind::kRead && step.path.ends_with('/');
+  if (!known || (lists ? !rest.empty() : !absl::SimpleAtoi(rest, &number)))
+    map.Problem("key", "key is m/0/, m/1/, s/ or token/ and a number; a read can omit the number");
+}
+
+void DescribeItem(MapIo& map, const Experiment& e, const Vocabulary& words, Workload& w) {
   map.Keep("keys");
   map.Number("keys", w.keys, 1, 1'000'000);
   map.Keep("rate");
@@ -125,9 +151,18 @@ void DescribeItem(MapIo& map, const Datacenter& dc, const Vocabulary& words, Wor
     map.Problem("valueSize", "valueSize is at most 256KiB when the mix has txn");
   }
   DescribeSettings(map, words, w);
-  map.Optional("steps", w.steps, [&](std::vector<Step>& steps) {
-    map.Structs("steps", steps, [&](MapIo& item, Step& step) { Describe(item, dc, w.keys, step); });
+  const bool federated = w.type == Workload::Type::kFederation;
+  std::optional<std::vector<Step>> unused;  // older expanded files have empty `steps` there
+  map.Optional("steps", federated ? unused : w.steps, [&](std::vector<Step>& steps) {
+    map.Structs("steps", steps,
+                [&](MapIo& item, Step& step) { Describe(item, e.datacenters[0], w.keys, step); });
     CheckOrder(map, "steps", steps);
+  });
+  if (!federated || w.Get("standby") > 0) return;
+  map.Optional("operations", w.steps, [&](std::vector<Step>& steps) {
+    map.Structs("operations", steps,
+                [&](MapIo& item, Step& step) { DescribeOperation(item, e, step); });
+    CheckOrder(map, "operations", steps);
   });
 }
 
@@ -206,7 +241,7 @@ std::set<std::string> DescribeWorkloads(MapIo& spec, const Vocabulary& words, Ex
       }
       DescribeSettings(map, words, w);
     } else {
-      DescribeItem(map, e.datacenters[0], words, w);
+      DescribeItem(map, e, words, w);
     }
     if (type == Type::kStream) DescribeShorthand(map, "streamers", "streamers", w);
     if (type == Type::kWatch) DescribeShorthand(map, "watchers", "watchers", w);

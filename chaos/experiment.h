@@ -240,6 +240,8 @@ struct Step {
   bool dials = false;  // over a connection of its own
   bool consistent = false;
   uint64_t value_size = 0;  // of what is written, at least
+  // Of a federation item, instead of `client` and `key`; `server` is then a datacenter.
+  std::string machine = {}, path = {};
   friend bool operator==(const Step&, const Step&) = default;
 };
 

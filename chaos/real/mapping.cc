@@ -92,7 +92,7 @@ Mapping MapWorkload(const Workload& workload, bool attached) {
   static const auto* const kPortable =
       new std::set<std::string>{"watchers",        "serviceWatchers",    "lockers", "globalTokens",
                                 "primaryRestores", "localLatencyMillis", "standby"};
-  if (workload.steps.has_value()) return Cannot("steps");
+  if (workload.steps.has_value()) return Cannot(workload.has_kv_clients() ? "steps" : "operations");
   if (attached && workload.type == Workload::Type::kFederation)
     return CannotAttached("changing the replication rules");
   for (const auto& [name, value] : workload.settings) {

@@ -10,7 +10,9 @@ chaos::Experiment ExplicitExperiment(const chaos::Experiment& experiment,
       chaos::Expand(report.part.value_or(experiment), report.seed, report.schedule);
   if (!operations) return out;
   for (size_t w = 0; w < out.workloads.size(); ++w) {
-    if (out.workloads[w].type != chaos::Workload::Type::kOwn)
+    // A standby's clients follow the failover, so they cannot be scripted.
+    const chaos::Workload& item = out.workloads[w];
+    if (item.has_kv_clients() || (item.type != chaos::Workload::Type::kOwn && !item.Get("standby")))
       out.workloads[w].steps = report.steps[w];
   }
   if (out.op.interval > Duration::zero()) out.op.turns = report.turns;

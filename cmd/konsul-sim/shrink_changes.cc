@@ -50,6 +50,13 @@ void FitFaultsToTopology(Experiment& e) {
   std::set<std::string> nodes;
   for (const chaos::Labels& labels : e.StaticLabels()) nodes.insert(labels.at("node"));
   std::erase_if(e.faults, [&](Fault& fault) { return !Survives(fault, nodes); });
+  for (chaos::Workload& w : e.workloads) {
+    if (w.has_kv_clients() || !w.steps.has_value()) continue;
+    std::erase_if(*w.steps, [&](const Step& step) {
+      return !nodes.contains(step.machine) ||
+             std::ranges::count(e.datacenters, step.server, &chaos::Datacenter::name) == 0;
+    });
+  }
 }
 
 // Without one of the datacenters after the first, or with fewer machines in it.
@@ -87,7 +94,7 @@ bool Resize(Experiment& e, uint32_t servers, uint32_t spares, uint32_t clients) 
   e.op.voters_min = std::min(e.op.voters_min, servers);
   FitFaultsToTopology(e);
   for (chaos::Workload& w : e.workloads) {
-    if (!w.steps.has_value()) continue;
+    if (!w.has_kv_clients() || !w.steps.has_value()) continue;
     for (Step& step : *w.steps) {
       const uint32_t server = NumberOf(step.server);
       if (server > servers + spares) step.server = absl::StrCat("n", 1 + (server - 1) % servers);
@@ -103,12 +110,14 @@ bool OnlyBusyClients(Experiment& e) {
   for (const chaos::Workload& w : e.workloads) {
     if (w.type == chaos::Workload::Type::kOwn) continue;
     if (!w.steps.has_value()) return false;
-    for (const Step& step : *w.steps) busy.insert(step.client);
+    for (const Step& step : *w.steps) {
+      if (w.has_kv_clients()) busy.insert(step.client);
+    }
   }
   if (busy.size() == e.datacenters[0].clients) return false;
   const std::vector<uint32_t> numbers(busy.begin(), busy.end());
   for (chaos::Workload& w : e.workloads) {
-    if (!w.steps.has_value()) continue;
+    if (!w.has_kv_clients() || !w.steps.has_value()) continue;
     for (Step& step : *w.steps) {
       const auto it = std::find(numbers.begin(), numbers.end(), step.client);
       step.client = static_cast<uint32_t>(it - numbers.begin()) + 1;

@@ -86,7 +86,8 @@ Federation::Federation(api::Node& node, const Options& options, gossip::Driver* 
                         .retry_interval = options.wan.retry_interval,
                         .reconnect_timeout = options.wan.reconnect_timeout,
                         .cluster = [&node] { return node.cluster.Stats().cluster; },
-                        .primary = [this] { return runtime_.InitialPrimary(); }};
+                        .primary = [this] { return runtime_.InitialPrimary(); },
+                        .observer = options.observer};
   wan.rpc.dial = std::max<Duration>(wan.rpc.dial, 2s);
   wan.rpc.introduction *= 2;
 
@@ -171,6 +172,12 @@ http::Response Federation::Handle(const http::Request& request, const http::Hand
       absl::StartsWith(request.path, api::kWanPathPrefix))
     return http::Response::Text(500, api::kNoPath);
   if (!named.empty()) return Forward(datacenter, request);
+  if (runtime_.IsHeld()) {
+    return http::Response::Text(
+        409, absl::StrCat("This write would not take effect here, because the acl stream is held. ",
+                          "Accept it with `konsulctl replication accept acl`, or write to the ",
+                          "primary datacenter with ?dc=", datacenter));
+  }
   absl::StatusOr<http::Response> response = http::Await(
       node_.env, [&](const http::Request& each) { return Forward(datacenter, each); }, request);
   if (!response.ok()) return {};

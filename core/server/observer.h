@@ -14,7 +14,7 @@ namespace konsul::server {
 
 // A request to another server that travels outside of the messages of consensus.
 struct PeerCall {
-  enum class Kind : uint8_t { kSnapshotPiece, kWrite, kReadIndex };
+  enum class Kind : uint8_t { kSnapshotPiece, kWrite, kReadIndex, kWanForward, kWanInternal };
   Kind kind = Kind::kWrite;
   NodeId from;
   NodeId to;

@@ -316,7 +316,20 @@ absl::StatusOr<http::Response> Wan::Ask(const std::string& datacenter, const htt
   if (link->link.current() == nullptr &&
       !link->link.linked().Wait(std::min(deadline, env_.After(kPatience))).ok())
     return link->link.Unreachable();
-  return link->link.Ask(request, body_max, deadline);
+  const uint64_t call = BeginCall(*link, server::PeerCall::Kind::kWanInternal);
+  absl::StatusOr<http::Response> response = link->link.Ask(request, body_max, deadline);
+  EndCall(call, response.status());
+  return response;
+}
+
+uint64_t Wan::BeginCall(Link& link, server::PeerCall::Kind kind) {
+  const auto connection = options_.observer == nullptr ? nullptr : link.link.current();
+  if (connection == nullptr) return 0;
+  return options_.observer->OnCall({kind, options_.self.id, connection->tunnel.server.id});
+}
+
+void Wan::EndCall(uint64_t call, const absl::Status& status) {
+  if (call != 0) options_.observer->OnAnswer(call, status, 0);
 }
 
 http::Response Wan::Forward(const std::string& datacenter, const http::Request& request) {
@@ -325,13 +338,15 @@ http::Response Wan::Forward(const std::string& datacenter, const http::Request& 
     return found->second->forwarder.Handle(request);
   const absl::StatusOr<Link*> link = LinkTo(datacenter);
   if (!link.ok()) return api::ErrorReply(link.status());
-  if (request.body.empty() && request.upload == nullptr) return (*link)->forwarder.Handle(request);
-  if ((*link)->writes == kWritesMax)
+  const size_t writes = request.body.empty() && request.upload == nullptr ? 0 : 1;
+  if ((*link)->writes + writes > kWritesMax)
     return api::ErrorReply(absl::ResourceExhaustedError(
         absl::StrCat("Too many requests wait for datacenter ", datacenter)));
-  ++(*link)->writes;
+  (*link)->writes += writes;
+  const uint64_t call = BeginCall(**link, server::PeerCall::Kind::kWanForward);
   http::Response response = (*link)->forwarder.Handle(request);
-  --(*link)->writes;
+  EndCall(call, response.status < 500 ? absl::OkStatus() : absl::UnavailableError(response.body));
+  (*link)->writes -= writes;
   return response;
 }
 

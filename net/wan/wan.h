@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "core/api/federation.h"
+#include "core/server/observer.h"
 #include "net/forward/forwarder.h"
 #include "net/gossip/driver.h"
 #include "net/wan/gateway.h"
@@ -42,6 +43,7 @@ class Wan final : public api::Datacenters {
     // `by_gateway`.
     bool keyless = false;
     bool direct = false;  // as in Dialer
+    server::Observer* observer = nullptr;
   };
 
   // `lan` outlives it. `ports` are absent with a gateway.
@@ -78,6 +80,9 @@ class Wan final : public api::Datacenters {
   std::vector<env::Endpoint> ServersOf(const std::string& datacenter) const;
   // Made on first use. Errors as of Ask.
   absl::StatusOr<Link*> LinkTo(const std::string& datacenter);
+  // Tell the observer, if there is one, about a request on the link's current connection.
+  uint64_t BeginCall(Link& link, server::PeerCall::Kind kind);
+  void EndCall(uint64_t call, const absl::Status& status);
 
   const env::Env env_;
   const Options options_;

@@ -125,9 +125,12 @@ uint64_t NodeObserver::OnCall(const server::PeerCall& call) {
   if (call.kind == Kind::kSnapshotPiece) {
     return oracles_.recorder->OnPiece(call.from, call.to, call.snapshot, call.bytes, call.first);
   }
-  return oracles_.recorder->OnCall(call.kind == Kind::kWrite ? report::CallRecord::Kind::kWrite
-                                                             : report::CallRecord::Kind::kReadIndex,
-                                   call.from, call.to);
+  using Shown = report::CallRecord::Kind;
+  const Shown kind = call.kind == Kind::kWrite        ? Shown::kWrite
+                     : call.kind == Kind::kReadIndex  ? Shown::kReadIndex
+                     : call.kind == Kind::kWanForward ? Shown::kWanForward
+                                                      : Shown::kWanInternal;
+  return oracles_.recorder->OnCall(kind, call.from, call.to);
 }
 
 void NodeObserver::OnAnswer(uint64_t call, const absl::Status& status, uint64_t have) {

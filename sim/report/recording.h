@@ -78,7 +78,7 @@ struct MessageRecord {
 
 // What one server asked another outside of the messages of consensus.
 struct CallRecord {
-  enum class Kind : uint8_t { kWrite, kReadIndex };
+  enum class Kind : uint8_t { kWrite, kReadIndex, kWanForward, kWanInternal };
   Kind kind = Kind::kWrite;
   uint32_t from = 0;
   uint32_t to = 0;

@@ -41,6 +41,7 @@ spec:
     - {name: agent, type: agent-model}
     - {name: views, type: view-model}
     - {name: objects, type: object-model}
+    - {name: gitops, type: apply-model}
     - {name: secrets, type: secret-model}
     # Alternatives: a seed takes at most one of them.
     - {name: federation, type: federation, keys: 3, rate: 10/s}

@@ -88,6 +88,7 @@ FederationClient::FederationClient(const env::Env& env, Context& context, size_t
       home_(home),
       lane_(lane),
       random_(env.random.Fork(absl::StrCat("federation ", lane, " ", home))),
+      requests_(random_.Fork("requests")),
       timeout_(context.timeout + kWanAllowance) {}
 
 bool FederationClient::Pause(Duration mean) {
@@ -98,7 +99,7 @@ bool FederationClient::Pause(Duration mean) {
 http::Client& FederationClient::Connection() {
   const std::vector<env::Endpoint>& entrances = context_.sites[home_].entrances;
   if (http_ == nullptr) {
-    http_ = std::make_unique<http::Client>(env_, entrances[random_.Below(entrances.size())]);
+    http_ = std::make_unique<http::Client>(env_, entrances[requests_.Below(entrances.size())]);
   }
   return *http_;
 }
@@ -123,7 +124,7 @@ absl::StatusOr<http::Response> FederationClient::Send(size_t datacenter, const c
   if (!response.ok() && !http_->maybe_sent()) {
     response = absl::FailedPreconditionError(response.status().message());
   }
-  if (!response.ok() || response->status >= 500 || random_.Chance(1, kStay)) http_.reset();
+  if (!response.ok() || response->status >= 500 || requests_.Chance(1, kStay)) http_.reset();
   return response;
 }
 
@@ -164,7 +165,7 @@ Operation FederationClient::Write(checkers::ReplicatedKeys& keys, size_t datacen
   if (!remove) {
     const chaos::SizeRange& sizes = FederationItem(context_.experiment)->value_size;
     body = absl::StrCat("v", ++context_.values_written);
-    if (!token) body.resize(std::max(body.size(), random_.Between(sizes.low, sizes.high)), '.');
+    if (!token) body.resize(std::max(body.size(), requests_.Between(sizes.low, sizes.high)), '.');
     begun.value = body;
   }
   if (!remove && token) {
@@ -255,7 +256,7 @@ absl::Status FederationClient::AddListed(size_t datacenter, checkers::ListedWrit
 absl::StatusOr<FederationClient::DrStatus> FederationClient::Dr(size_t datacenter) {
   // A server reports what it has applied, so it has to catch up first.
   const std::vector<Site::Node>& servers = context_.sites[datacenter].servers;
-  http::Client server(env_, servers[random_.Below(servers.size())].http);
+  http::Client server(env_, servers[requests_.Below(servers.size())].http);
   http::Response response;
   for (const char* target : {"/v1/operator/replication/kv?consistent", "/v1/operator/dr"}) {
     KONSUL_ASSIGN_OR_RETURN(response,

@@ -90,6 +90,7 @@ class FederationClient {
   const size_t home_;
   const uint32_t lane_;
   env::Random random_;
+  env::Random requests_;  // its own, so that scripted operations take the routes of the drawn ones
   Duration timeout_;
   std::unique_ptr<http::Client> http_;
 };

@@ -12,7 +12,9 @@
 #include <set>
 
 #include "absl/strings/match.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
 #include "absl/strings/substitute.h"
 #include "chaos/injection.h"
 #include "cmd/node/node.h"
@@ -23,12 +25,15 @@
 namespace konsul::workloads {
 namespace {
 
+using chaos::Step;
+using enum chaos::Step::Kind;
 using checkers::Operation;
 using checkers::Outcome;
 using Clients = std::vector<FederationClient>;
 
 constexpr const char* kMirrored[] = {"m/0/", "m/1/"};  // by writer
 constexpr const char* kShared = "s/";
+constexpr const char* kContended = "s/contended";
 constexpr Duration kProgressBound = 20s;
 // After a local fault, until requests are fast again.
 constexpr Duration kLocalRecovery = 10s;
@@ -59,8 +64,9 @@ class FederationWorkload final : public Workload {
       context.sites[d].client_programs.emplace_back(
           [this, d, lanes](const env::Env& env, size_t i) {
             FederationClient client(env, context_, d, lanes[i]);
+            if (item_.steps.has_value()) return FollowScript(env, client, d, i, false);
             while (client.Pause(item_.interval * clients_)) {
-              if (ready_) Operate(client, d);
+              if (ready_) Do(client, d, i, Draw(client.random(), d));
             }
           });
       if (lanes.empty()) continue;
@@ -117,6 +123,7 @@ class FederationWorkload final : public Workload {
 
   void Summarize(Summary& out) const override {
     for (const auto& [name, number] : probes_) out.probes["federation-" + name] = number;
+    out.steps.at(static_cast<size_t>(&item_ - context_.experiment.workloads.data())) = done_;
   }
 
  private:
@@ -164,21 +171,59 @@ class FederationWorkload final : public Workload {
                                                     : retired + random.Below(item_.keys));
   }
 
-  void Operate(FederationClient& client, size_t home) {
-    env::Random& random = client.random();
+  Step Draw(env::Random& random, size_t home) {
     ++operations_;
     size_t at = random.Chance(1, 5) ? random.Below(count()) : home;
     const uint64_t draw = random.Below(item_.read + item_.write + item_.remove);
     const bool reads = draw < item_.read;
-    const bool removes = draw >= item_.read + item_.write;
+    bool removes = draw >= item_.read + item_.write;
+    std::string key;
     if (tokens_ && random.Chance(1, 6)) {
-      return reads ? ReadAll(client, at, kTokenPrefix) : WriteToken(client, at, removes);
+      removes = removes && token_count_ > 0;
+      key = kTokenPrefix;
+      if (!reads)
+        absl::StrAppend(&key, removes ? 1 + random.Below(token_count_) : token_count_ + 1);
+    } else {
+      const size_t writer = random.Below(3);  // 2: any
+      key = writer < 2 ? kMirrored[writer] : kShared;
+      if (!reads || !random.Chance(1, 8)) key = DrawKey(key, random);
+      if (!reads && writer < 2 && !random.Chance(1, 20)) at = writer;
     }
-    const size_t writer = random.Below(3);  // 2: any
-    const std::string prefix = writer < 2 ? kMirrored[writer] : kShared;
-    if (reads && random.Chance(1, 8)) return ReadAll(client, at, prefix);
-    const std::string key = DrawKey(prefix, random);
-    if (!reads && writer < 2 && !random.Chance(1, 20)) at = writer;
+    return {.kind = reads ? kRead : removes ? kDelete : kWrite, .server = name(at), .path = key};
+  }
+
+  // A machine's contender has a connection of its own.
+  void FollowScript(const env::Env& env, FederationClient& client, size_t home, size_t machine,
+                    bool contender) {
+    for (const Step& step : *item_.steps) {
+      if (step.machine != MachineName(home, machine) || step.at < context_.Now() ||
+          (step.path.starts_with(kContended) && machine == 0) != contender)
+        continue;
+      if (!env.Sleep(step.at - context_.Now()).ok() || context_.stop) return;
+      if (ready_) Do(client, home, machine, step);
+    }
+  }
+
+  std::string MachineName(size_t home, size_t machine) const {
+    return context_.experiment.NodeName(home, 'c', static_cast<uint32_t>(machine + 1));
+  }
+
+  void Do(FederationClient& client, size_t home, size_t machine, Step step) {
+    step.at = context_.Now();
+    step.machine = MachineName(home, machine);
+    done_.push_back(step);
+    size_t at = 0;
+    while (name(at) != step.server) ++at;
+    const std::string& key = step.path;
+    const bool reads = step.kind == kRead, removes = step.kind == kDelete;
+    if (absl::string_view rest = key; absl::ConsumePrefix(&rest, kTokenPrefix)) {
+      uint64_t number = 0;
+      if (!tokens_) return;
+      if (reads || !absl::SimpleAtoi(rest, &number)) return ReadAll(client, at, kTokenPrefix);
+      return WriteToken(client, at, number, removes);
+    }
+    if (key.ends_with('/')) return ReadAll(client, at, key);
+    const size_t writer = key.starts_with(kShared) ? 2 : key.starts_with(kMirrored[1]) ? 1 : 0;
     const Duration began = context_.Now();
     std::optional<Duration> lag;
     if (reads) {
@@ -194,9 +239,8 @@ class FederationWorkload final : public Workload {
     if (at == home) CheckLatency(home, key, began);
   }
 
-  void WriteToken(FederationClient& client, size_t at, bool removes) {
-    if (removes && token_count_ == 0) return;
-    const uint64_t number = removes ? 1 + client.random().Below(token_count_) : ++token_count_;
+  void WriteToken(FederationClient& client, size_t at, uint64_t number, bool removes) {
+    token_count_ = std::max(token_count_, number);
     const Operation op = client.Write(keys_, at, 0, kTokenPrefix + FormatUuid(number, 2), removes);
     probes_["token-writes"] += op.outcome == Outcome::kOk;
   }
@@ -296,12 +340,13 @@ class FederationWorkload final : public Workload {
   // At the same moments, some of the datacenters put or delete a new shared key.
   void Contend(const env::Env& env, size_t home, uint32_t lane) {
     FederationClient client(env, context_, home, lane);
+    if (item_.steps.has_value()) return FollowScript(env, client, home, 0, true);
     const Duration period = item_.interval * kOperationsPerContention;
     while (env.Sleep(period - context_.Now() % period).ok() && !context_.stop) {
-      const std::string key =
-          absl::StrCat(kShared, "contended", (context_.Now() + period / 2) / period);
+      const std::string key = absl::StrCat(kContended, (context_.Now() + period / 2) / period);
       if (!ready_ || client.random().Below(count()) >= 2) continue;
-      client.Write(keys_, home, home, key, client.random().Chance(1, 4));
+      const Step::Kind kind = client.random().Chance(1, 4) ? kDelete : kWrite;
+      Do(client, home, 0, {.kind = kind, .server = name(home), .path = key});
       if (!env.Sleep(period / 2).ok()) return;
     }
   }
@@ -335,7 +380,7 @@ class FederationWorkload final : public Workload {
     }
     std::vector<std::string> prefixes = {kMirrored[0], kMirrored[1], kShared};
     if (tokens_) prefixes.push_back(kTokenPrefix);
-    if (tokens_) WriteToken(clients[0], 0, false);
+    if (tokens_) WriteToken(clients[0], 0, token_count_ + 1, false);
     for (const std::string& prefix : prefixes) {
       KONSUL_RETURN_IF_ERROR(clients[0].Retry(deadline, [&] { return Compare(clients, prefix); }));
     }
@@ -376,6 +421,7 @@ class FederationWorkload final : public Workload {
   Duration healed_at_{};
   uint64_t operations_ = 0;
   uint64_t token_count_ = 0;
+  std::vector<Step> done_;
   std::map<std::pair<size_t, size_t>, Health> health_;  // by datacenters, ascending
   std::map<std::string, uint64_t> probes_;
 };

@@ -309,11 +309,14 @@ class Client {
     e_.Await(
         bound,
         [&] {
-          const Reply node = e_.Get(absl::StrCat("/v1/catalog/node/", node_, "?filter=ID!=consul"));
-          return Make(
-              R"({"Services":$0,"Checks":$1})", ToText(At(node.json, "/Services")),
-              ToText(e_.Get(absl::StrCat("/v1/health/node/", node_, "?filter=CheckID!=serfHealth"))
-                         .json));
+          // Other workloads can use the same node.
+          const std::string own = e_.prefix().substr(0, 3);
+          const Reply node =
+              e_.Get(absl::StrCat("/v1/catalog/node/", node_, "?filter=", own, "+in+ID"));
+          return Make(R"({"Services":$0,"Checks":$1})", ToText(At(node.json, "/Services")),
+                      ToText(e_.Get(absl::StrCat("/v1/health/node/", node_, "?filter=", own,
+                                                 "+in+CheckID+or+_node_+in+CheckID"))
+                                 .json));
         },
         Make(R"({"Services":$0,"Checks":$1})", ToText(Exactly(services)), ToText(checks)));
   }

@@ -55,6 +55,7 @@ WorkloadType IdempotentWrites();
 WorkloadType WanGateways();
 WorkloadType ViewModel();
 WorkloadType ObjectModel();
+WorkloadType ApplyModel();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
@@ -81,7 +82,8 @@ const std::vector<WorkloadType>& WorkloadTypes() {
                                     PrimaryRestores(), Reloads(),
                                     AuditLog(),        Https(),
                                     ViewModel(),       ObjectModel(),
-                                    WanGateways(),     IdempotentWrites()};
+                                    WanGateways(),     IdempotentWrites(),
+                                    ApplyModel()};
   return *all;
 }
 

@@ -2,6 +2,7 @@
 
 import dataclasses
 import json
+import os
 import pathlib
 import re
 import shlex
@@ -25,5 +26,5 @@ def units_of(build: pathlib.Path, root: pathlib.Path) -> dict[str, Unit]:
         else:
             sources = [str(file.relative_to(root))]
         at = words.index("-o")
-        units |= dict.fromkeys(sources, Unit(words[:at], sources, build / words[at + 1]))
+        units |= dict.fromkeys(sources, Unit(words[:at], sources, build / os.path.normpath(words[at + 1])))
     return units

@@ -56,11 +56,14 @@ class Build:
         output = into / program
         if not output.exists():
             output.parent.mkdir(parents=True, exist_ok=True)
-            words = list(self.link_command(program))
-            # The linker takes each symbol from the first library that has it.
+            # Optimised objects are linked directly. Of the others, the linker takes each symbol from
+            # the first library that has it.
+            replaced = {self.original(path): str(each) for path, each in objects.items()}
+            words = [replaced.pop(self.folder / os.path.normpath(word), word)
+                     for word in self.link_command(program)]
             folders = self.libraries(program)
-            used = [each for path, each in objects.items()
-                    if folders & {os.path.dirname(path), *COMMAND_FOLDER.findall(path)}]
+            used = [each for path, each in objects.items() if self.original(path) in replaced
+                    and folders & {os.path.dirname(path), *COMMAND_FOLDER.findall(path)}]
             library = output.with_suffix(".a")
             subprocess.run(["ar", "rcs", library, *used], check=True)
             at = words.index("-o")

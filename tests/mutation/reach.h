@@ -35,7 +35,9 @@ inline int Selected() {
 
 inline const int kSelected = Selected();
 
-KONSUL_REACH_INLINE bool On(int site) { return !__builtin_is_constant_evaluated() && site == kSelected; }
+KONSUL_REACH_INLINE bool On(int site) {
+  return !__builtin_is_constant_evaluated() && site == kSelected;
+}
 
 KONSUL_REACH_INLINE void Hit(int site) {
   if (!__builtin_is_constant_evaluated() && kCounters != nullptr) ++kCounters[site];

@@ -15,6 +15,8 @@ import tree_sitter_cpp
 from tree_sitter import Node
 
 TREES = ("core/", "net/", "storage/")
+# The simulator links these as dependencies of `konsulctl apply`, which does not call them.
+EXCLUDED_FOLDERS = {"core/template", "net/proxy", "net/reactor", "net/tls"}
 # Only assertions, and only a metrics histogram.
 EXCLUDED_FILES = {"core/raft/invariants.cc", "core/server/timing.cc"}
 # Statements that log, count or assert.
@@ -180,8 +182,8 @@ def digest(words: str) -> str:
 
 def population(root: pathlib.Path, folders: Iterable[str]) -> list[Site]:
     """The mutations of those of these libraries that belong to the product's nodes."""
-    paths = [str(path.relative_to(root)) for folder in sorted(folders) if folder.startswith(TREES)
-             for path in sorted((root / folder).glob("*.cc"))]
+    paths = [str(path.relative_to(root)) for folder in sorted(set(folders) - EXCLUDED_FOLDERS)
+             if folder.startswith(TREES) for path in sorted((root / folder).glob("*.cc"))]
     return [site for path in paths if not path.endswith("_test.cc") and path not in EXCLUDED_FILES
             for site in sites_of(path, (root / path).read_bytes())]
 

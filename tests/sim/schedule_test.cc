@@ -97,7 +97,7 @@ TEST_F(ScheduleTest, AnExplicitScheduleIsTheSameRun) {
 
 // Of a run that ends with a finding before the heal, operations are all there is to know.
 TEST_F(ScheduleTest, ExplicitOperationsAreTheSameOperations) {
-  for (const char* name : {"default", "membership"}) {
+  for (const char* name : {"default", "membership", "federation"}) {
     const chaos::Experiment original = Parse(scenarios::Find(name)->text);
     const Report first = Run(original, 1);
     const Report again =
@@ -110,6 +110,7 @@ TEST_F(ScheduleTest, ExplicitOperationsAreTheSameOperations) {
         EXPECT_EQ(again.steps[w][i].at, first.steps[w][i].at);
         EXPECT_EQ(again.steps[w][i].key, first.steps[w][i].key);
         EXPECT_EQ(again.steps[w][i].server, first.steps[w][i].server);
+        EXPECT_EQ(again.steps[w][i].path, first.steps[w][i].path);
       }
     }
     EXPECT_GT(steps, 100u);

@@ -12,6 +12,7 @@
 #include "core/base/probe.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "sim/cluster/endpoints.h"
 #include "tests/sim/sim_command.h"
 
 namespace konsul::simulator {
@@ -110,7 +111,11 @@ TEST(SearchPlan, TheSharesAreTheWhole) {
 TEST(CoverageTest, SaysWhatNeverHappened) {
   Coverage coverage;
   for (const probe::Named& each : probe::Names()) coverage.rare_paths[std::string(each.name)] = 1;
+  for (const std::string& name : cluster::RequiredEndpoints()) coverage.endpoints[name] = 1;
   EXPECT_THAT(coverage.NeverTaken(), IsEmpty());
+  coverage.endpoints.erase("kvPut");
+  EXPECT_THAT(coverage.NeverTaken(), ElementsAre("endpoint/kvPut"));
+  coverage.endpoints["kvPut"] = 1;
   coverage.rare_paths["split-vote"] = 0;
   coverage.rare_paths.erase("pre-vote-conceded");
   EXPECT_THAT(coverage.NeverTaken(), ElementsAre("split-vote", "pre-vote-conceded"));

@@ -66,7 +66,7 @@ const named = s => s.replace(/\b[0-9a-f]{16}\b|\b\d+\.\d+\.\d+\.\d+\b/g, id => n
 const text = i => raw.strings[i];
 
 // Requests between servers outside of the messages of consensus: to the one asked and back.
-const CALLS = ["forwarded write", "read index"];
+const CALLS = ["forwarded write", "read index", "request to another datacenter", "replication between datacenters"];
 const calls = {count: raw.calls.kind.length, kind: raw.calls.kind, from: raw.calls.from, to: raw.calls.to,
   begin: sums(raw.calls.begin), took: raw.calls.took, outcome: i => text(raw.calls.outcome[i]),
   longest: raw.calls.took.reduce((a, b) => Math.max(a, b), 0)};

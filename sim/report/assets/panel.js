@@ -174,7 +174,7 @@ function legend() {
   add("var(--warn)", "applied index, if lower", true);
   for (const [color, name] of [["prevote", "pre-vote"], ["vote", "vote"], ["append", "append"], ["heartbeat", "heartbeat"], ["reply", "append reply"],
     ["reject", "append rejected"], ["timeoutnow", "leadership transfer"], ["lost", "lost message, ends with a cross"],
-    ["call", "forwarded write, read index (there and back)"]]) add(`var(--${color})`, name, true);
+    ["call", "forwarded write, read index, request between datacenters (there and back)"]]) add(`var(--${color})`, name, true);
   add("var(--snapshot)", "snapshot on its way; the filling says how much is there");
   for (const g of FAULT_GROUPS) {
     const count = faults.filter(f => g.kinds.includes(f.kind)).length;
