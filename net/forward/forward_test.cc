@@ -433,6 +433,16 @@ TEST_F(ForwardTest, ARequestThatEndsServersDoesNotEndAllOfThem) {
   EXPECT_EQ(asked.size(), 4u);
 }
 
+TEST_F(ForwardTest, AnAgentThatShutsDownDoesNotRepeatAWrite) {
+  StartAgent();
+  const Client& writes = Ask("DELETE", "/hold");
+  world.group.Spawn("stop", [&] { http->Stop(world.env.After(5s)).IgnoreError(); });
+  world.RunFor(100ms);
+  Open();
+  EXPECT_EQ(asked.size(), 1u);
+  EXPECT_THAT(writes.answer, HasSubstr(" DELETE 0"));
+}
+
 TEST_F(ForwardTest, EventsPassAtOnce) {
   StartAgent();
   event = "one";

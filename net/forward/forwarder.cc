@@ -146,7 +146,9 @@ http::Response Forwarder::Handle(const http::Request& request) {
     state->began = env_.clock.Now();
     state->give_up = env_.After(options_.patience);
   }
-  if (state->answer_now && !std::exchange(state->hurries, true)) state->call.reset();
+  // A write stays where it is: a second copy could be applied too.
+  if (state->answer_now && !std::exchange(state->hurries, true) && OnlyReads(request))
+    state->call.reset();
   const bool may_park = request.body.empty() && request.upload == nullptr && !state->answer_now;
   while (true) {
     if (std::optional<http::Response> answer = Advance(request, *state)) return *std::move(answer);
