@@ -7,6 +7,7 @@
 #include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
 #include "core/acl/resolver.h"
+#include "core/base/check.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/fiber/mutex.h"
@@ -127,6 +128,7 @@ class AgentResolver final : public Resolver {
       std::shared_ptr<Entry> entry = *cached;
       if (entry->expired()) return TokenNotFound();
       if (const Instant now = node_.env.clock.Now(); now >= entry->changes) {
+        KONSUL_CHECK(entry->grants != nullptr, "rights change without a temporary assignment");
         Grants rest = *entry->grants;
         std::erase_if(rest.sources, [&](const Grants::Source& source) {
           return source.expires != 0 &&

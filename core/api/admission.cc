@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/api/caller.h"
 #include "core/api/parameters.h"
+#include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/base/status.h"
 
@@ -102,7 +103,9 @@ uint64_t Window::PerSecond(Instant now) {
 
 WatchSlot::~WatchSlot() {
   for (Limiter* each : {limiters_.token.get(), limiters_.payer.get()}) {
-    if (each != nullptr) --each->watches;
+    if (each == nullptr) continue;
+    KONSUL_CHECK(taken_ && each->watches > 0);
+    --each->watches;
   }
 }
 
@@ -197,6 +200,8 @@ absl::Status Admission::Charge(const Endpoint& endpoint, const Call& call, Ticke
   }
   if (token != nullptr) token->available -= 1;
   if (space != nullptr) space->available -= 1;
+  KONSUL_CHECK(token == nullptr || token->available >= 0);
+  KONSUL_CHECK(space == nullptr || space->available >= 0);
   ticket.paid = space != nullptr;
   return absl::OkStatus();
 }

@@ -18,6 +18,7 @@
 #include "absl/strings/string_view.h"
 #include "core/api/endpoint.h"
 #include "core/api/segments.h"
+#include "core/base/check.h"
 #include "core/base/ids.h"
 #include "core/base/status.h"
 #include "core/catalog/node.h"
@@ -154,6 +155,7 @@ std::shared_ptr<ScanCache::Entry> ScanCache::Find(const api::Call& call, const S
         std::make_shared<Entry>(call.node.env.scheduler, std::move(name), scan.kind));
     by_name_.emplace(recent_.front()->name, recent_.begin());
   }
+  KONSUL_CHECK(by_name_.size() == recent_.size() && !recent_.front()->evicted);
   return recent_.front();
 }
 
@@ -185,6 +187,7 @@ absl::StatusOr<ScanCache::Snapshot> ScanCache::Refresh(api::Call& call, api::Que
   std::optional<FrozenTables> all;
   if (api::IsRestricted(call.caller)) all.emplace(call.node.long_reads, *call.caller.segment->all);
   const uint64_t last = end(), epoch = epoch_;
+  KONSUL_CHECK(entry.position <= last && entry.epoch <= epoch, "an entry is ahead of the log");
   const auto update = [&]() -> absl::StatusOr<std::shared_ptr<const ScanResult>> {
     // The tables may have advanced while this request waited.
     state::WatchSet unwatched(false);
@@ -247,6 +250,7 @@ absl::StatusOr<bool> ScanCache::CatchUp(const FrozenTables& tables, const Frozen
 
 absl::Status ScanCache::Evict(const FrozenTables& tables, Entry& used) {
   if (used.evicted) return absl::OkStatus();
+  KONSUL_CHECK(bytes_ >= used.bytes);
   bytes_ -= used.bytes;
   used.bytes = sizeof(Entry) + used.name.size() + used.state.bytes();
   bytes_ += used.bytes;
@@ -254,6 +258,7 @@ absl::Status ScanCache::Evict(const FrozenTables& tables, Entry& used) {
     const std::shared_ptr<Entry> oldest = std::move(recent_.back());
     by_name_.erase(oldest->name);
     recent_.pop_back();
+    KONSUL_CHECK(!oldest->evicted && bytes_ >= oldest->bytes);
     bytes_ -= oldest->bytes;
     oldest->evicted = true;
     // Freeing a large state at once would hold up other fibers.

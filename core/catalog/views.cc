@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/api/segments.h"
+#include "core/base/check.h"
 #include "core/base/status.h"
 #include "core/catalog/access.h"
 #include "core/catalog/instances.h"
@@ -97,11 +98,14 @@ void Selection::Set(const std::string& key, State state) {
     positions_.erase(found);
     keys_.pop_back();
   }
+  KONSUL_CHECK(keys_.size() == positions_.size());
+  KONSUL_CHECK(positions_.contains(key) == (state == State::kMatches));
   const size_t each = kKeyBytes + 2 * key.size();
   bytes_ = bytes_ + (keys_.size() + hidden_.size()) * each - before * each;
 }
 
 void Selection::Reach(Index index) {
+  KONSUL_CHECK(index >= index_, "a selection goes back");
   index_ = index;
   journal_.Mark(ToString(index));
   journal_.Trim(std::clamp(keys_.size(), kShortJournal, subscription::kChangesMax));
@@ -244,6 +248,7 @@ absl::StatusOr<std::shared_ptr<const Selection>> Views::Select(const api::Caller
     KONSUL_RETURN_IF_ERROR(state.status());
     selection->Reach(version.index);
   }
+  KONSUL_CHECK(selection->index_ == version.index);
   Keep(*entry, version.scope, selection);
   return selection;
 }
@@ -275,9 +280,11 @@ void Views::Resize(Entry& entry) {
 }
 
 void Views::Evict(Entry& entry) {
+  KONSUL_CHECK(entry.place.has_value() && bytes_ >= entry.bytes);
   bytes_ -= entry.bytes;
   used_.erase(*std::exchange(entry.place, std::nullopt));
   services_.erase(services_.find(entry.name));
+  KONSUL_CHECK(used_.size() == services_.size() && (!used_.empty() || bytes_ == 0));
 }
 
 }  // namespace konsul::catalog

@@ -9,6 +9,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "core/base/check.h"
 #include "core/base/status.h"
 #include "core/client/protocol.h"
 #include "core/http/await.h"
@@ -223,6 +224,7 @@ void Directory::Run(Lookup& lookup) {
   } else {
     lookup.found = LookUp(lookup.key);
   }
+  KONSUL_CHECK(lookups_.at(lookup.key).get() == &lookup, "two lookups of one name");
   lookups_.erase(lookup.key);
   lookup.ended.NotifyAll();
 }
@@ -334,14 +336,17 @@ void Directory::Keep(const std::string& key, std::unique_ptr<Entry> entry) {
   entry->place = queue_.insert(queue_.end(), entry.get());
   bytes_ += entry->bytes;
   entries_[key] = std::move(entry);
+  KONSUL_CHECK(entries_.size() == queue_.size());
 }
 
 void Directory::Forget(const std::string& key) {
   const auto found = entries_.find(key);
   if (found == entries_.end()) return;
+  KONSUL_CHECK(bytes_ >= found->second->bytes);
   bytes_ -= found->second->bytes;
   queue_.erase(found->second->place);
   entries_.erase(found);
+  KONSUL_CHECK(entries_.size() == queue_.size() && (!queue_.empty() || bytes_ == 0));
 }
 
 }  // namespace konsul::dns

@@ -5,6 +5,7 @@
 #include "core/acl/records.h"
 #include "core/api/execute.h"
 #include "core/api/federation.h"
+#include "core/base/check.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/federation/commands.h"
@@ -103,6 +104,8 @@ class Puller {
               .scans = scan_.has_value(),
               .fetches = fetches_,
               .after = scan_.value_or("")};
+    KONSUL_CHECK(cursor_.complete || pull.scans, "an incomplete replica only follows the journal");
+    KONSUL_CHECK(page_bytes_ <= options_.page_bytes);
     SetLevel(pull, level);
     return pull;
   }
@@ -205,6 +208,8 @@ class Puller {
     if (ends && from_start_) cursor_.verification = settings_.verifications;
     if (ends && from_start_) SetLevel(cursor_, scan_level_);
     if (ends) cursor_.verified = record::FormatRfc3339(node_.env.clock.WallNow());
+    KONSUL_CHECK(!cursor_.held || mutation::On(Mutation::kEmptyListWipesReplica),
+                 "a held stream applies rows");
     if (ends || !changes.empty()) KONSUL_RETURN_IF_ERROR(Commit(std::move(changes), repairs));
     scan_ = ends ? std::nullopt : std::optional(page.until);
     if (ends) verify_at_ = node_.env.After(options_.verify_interval);

@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
+#include "core/base/check.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/client/protocol.h"
@@ -133,6 +134,7 @@ Cache::Cache(const env::Env& env, Ask ask, http::Handler next, const Options& op
 Cache::~Cache() {
   fibers_.Cancel();
   fibers_.Join();
+  KONSUL_CHECK(entries_.empty(), "an entry outlives the fiber that refreshes it");
 }
 
 http::Response Cache::Handle(const http::Request& request) {
@@ -190,6 +192,7 @@ bool Cache::Waits(const Visit& visit) const {
 
 http::Response Cache::Answer(const http::Request& request, const Visit& visit) {
   Entry& entry = *visit.entry;
+  KONSUL_CHECK(entry.answer.has_value());
   http::Response answer = *entry.answer;
   if (entry.service != nullptr && subscription::IsRequested(request)) {
     entry.service->WriteChanges(*request.Query(subscription::kParameter), answer);
@@ -240,6 +243,7 @@ std::shared_ptr<Cache::Entry> Cache::EntryFor(const http::Request& request) {
     Resize(*entry);
   }
   entry->used = env_.clock.Now();
+  KONSUL_CHECK(!entry->forgotten && used_.size() == entries_.size());
   used_.splice(used_.end(), used_, entry->place);
   return entry;
 }
@@ -249,6 +253,7 @@ Duration Cache::AgeOf(const Entry& entry) const {
 }
 
 void Cache::KeepFresh(Entry& entry) {
+  KONSUL_CHECK(entry.fiber == nullptr, "two fibers refresh one entry");
   entry.fiber = env_.scheduler.current();
   env::Backoff backoff(options_.pause_min, options_.pause_max);
   while (!entry.forgotten && env_.clock.Now() < entry.used + options_.idle) {
@@ -365,6 +370,7 @@ bool Cache::Store(Entry& entry, http::Response answer) {
 
 void Cache::Resize(Entry& entry) {
   if (entry.forgotten) return;
+  KONSUL_CHECK(bytes_ >= entry.bytes);
   bytes_ -= entry.bytes;
   entry.bytes = 3 * entry.key.size();  // twice as text, once in pieces
   if (entry.answer) entry.bytes += entry.answer->body.size() + entry.answer->headers.text_size();
@@ -382,6 +388,7 @@ void Cache::Forget(Entry& entry) {
   entry.changed.WakeAll();
   if (entry.fiber != nullptr) fibers_.Cancel(entry.fiber);
   entries_.erase(entry.key);
+  KONSUL_CHECK(used_.size() == entries_.size() && (!used_.empty() || bytes_ == 0));
 }
 
 }  // namespace konsul::forward

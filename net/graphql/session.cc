@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/api/caller.h"
+#include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/base/status.h"
 #include "core/client/follower.h"
@@ -212,6 +213,7 @@ void Session::Start(const std::string& id, const json::value& payload) {
   active->mutates = prepared.plan.type == graphql::OperationType::kMutation;
   active->plan_bytes = bytes;
   plan_bytes_ += bytes;
+  KONSUL_CHECK(initialized_ && !active_.contains(id));
   active_[id] = active;
   fibers_.Spawn("graphql-operation", [this, id, active, plan = std::move(prepared.plan)] {
     if (active->ended) return;
@@ -228,10 +230,12 @@ void Session::Stop(const std::string& id) {
   const auto entry = active_.extract(id);
   if (entry.empty()) return;
   Active& active = *entry.mapped();
+  KONSUL_CHECK(!active.ended && plan_bytes_ >= active.plan_bytes);
   active.ended = true;
   active.slot = {};
   active.plan_slot = {};
   plan_bytes_ -= active.plan_bytes;
+  KONSUL_CHECK(!active_.empty() || plan_bytes_ == 0);
   if (active.fiber != nullptr) fibers_.Cancel(active.fiber);
   if (draining_) Drain();
 }

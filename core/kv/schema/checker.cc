@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/api/execute.h"
 #include "core/api/runtimes.h"
+#include "core/base/check.h"
 #include "core/base/status.h"
 #include "core/fiber/mutex.h"
 #include "core/jsonschema/schema.h"
@@ -128,6 +129,7 @@ absl::Status Checker::CheckAgainst(const Current& schema, absl::string_view key,
   absl::StatusOr<std::vector<jsonschema::Violation>> found =
       compiled.ok() ? compiled->ValidateText(value, MakeLimits()) : compiled.status();
   if (large) {
+    KONSUL_CHECK(runtime.large_values > 0 && runtime.large_values <= kLargeValuesMax);
     --runtime.large_values;
     runtime.finished.NotifyAll();
     // Other values took part of its time, so a later attempt may succeed.

@@ -19,6 +19,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
 #include "core/api/mesh.h"
+#include "core/base/check.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/base/time.h"
@@ -236,6 +237,7 @@ void Leaves::Maintain() {
       const auto first =
           std::min_element(due.begin(), due.end(),
                            [&](const Entry* a, const Entry* b) { return rank(a) < rank(b); });
+      KONSUL_CHECK(!(*first)->busy, "two renewals of one leaf");
       (*first)->busy = true;
       shares_.at((*first)->owner).turn = ++turns_;
       fibers_.Spawn("ca-renewal", [this, entry = *first] { Renew(*entry); });
@@ -250,6 +252,7 @@ void Leaves::Renew(Entry& entry) {
     const absl::Status installed = Install(entry, response.body);
     if (!installed.ok()) response = http::Response::Text(500, installed.message());
   }
+  KONSUL_CHECK(entry.busy && signing_ > 0 && signing_ <= kSigningMax);
   --signing_;
   entry.busy = false;
   if (env_.scheduler.cancelled()) return;
@@ -347,6 +350,8 @@ absl::Status Leaves::Install(Entry& entry, const std::string& signed_leaf) {
   entry.rotates = root == active_root_ ? Instant::Never() : env_.After(Between(10s, 30s));
   last_index_ = std::max(last_index_ + 1,
                          static_cast<uint64_t>(std::max<int64_t>(received_wall.ns / 1'000'000, 0)));
+  KONSUL_CHECK(entry.index < last_index_, "watchers would miss the new leaf");
+  KONSUL_CHECK(!entry.key.empty() && entry.renews <= entry.expires);
   entry.index = last_index_;
   json::object& shown = entry.value.emplace_object();
   for (const char* name : {"SerialNumber", "CertPEM", "PrivateKeyPEM", "Service", "ServiceURI",

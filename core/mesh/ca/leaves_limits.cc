@@ -9,14 +9,17 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "core/api/mesh.h"
+#include "core/base/check.h"
 #include "core/base/time.h"
 #include "core/mesh/ca/leaves.h"
 
 namespace konsul::ca {
 
 void Leaves::Evict(const Entry& entry) {
+  KONSUL_CHECK(!entry.busy && entry.changed.empty(), "a leaf is evicted while it is used");
   if (--shares_.at(entry.owner).leaves == 0) shares_.erase(entry.owner);
   entries_.erase(entries_.find(entry.subject));
+  KONSUL_CHECK(shares_.empty() == entries_.empty());
 }
 
 absl::StatusOr<http::Shares::Slot> Leaves::MakeRoom(const std::string& service,

@@ -17,6 +17,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
+#include "core/base/check.h"
 #include "core/env/env.h"
 #include "core/fiber/scheduler.h"
 #include "core/http/message.h"
@@ -40,6 +41,7 @@ void PublishOutdated(Registry& registry) {
     if (found != registry.proxies.end()) found->second->Publish();
     if (done % kPublishBatch == 0 && !registry.fibers.scheduler().Yield().ok()) break;
   }
+  KONSUL_CHECK(registry.publishing);
   registry.publishing = false;
 }
 
@@ -70,6 +72,7 @@ void Proxy::OnChange(bool endpoints) {
 }
 
 void Proxy::Publish() {
+  KONSUL_CHECK(status_.ok(), "a proxy is configured after its end");
   queued_ = false;
   if (std::exchange(rebuild_, false) || snapshot_ == nullptr) {
     Rebuild();

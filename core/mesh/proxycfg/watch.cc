@@ -13,6 +13,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
+#include "core/base/check.h"
 #include "core/base/time.h"
 #include "core/env/env.h"
 #include "core/fiber/continuation.h"
@@ -96,6 +97,7 @@ std::string Watch::Problem() const {
 }
 
 void Watch::Join(uint64_t number, User& user) {
+  KONSUL_CHECK(!stopped_, "a proxy joins a watch that has ended");
   users_.emplace(number, &user);
   lingers_until_ = Instant::Never();
 }
@@ -129,6 +131,7 @@ void Watch::Interrupt() {
 
 void Watch::Stop() {
   if (std::exchange(stopped_, true)) return;
+  KONSUL_CHECK(users_.empty() && confirming_.empty(), "a watch ends while it is used");
   Interrupt();
   owner_.all_.erase(key_);
 }
@@ -159,6 +162,7 @@ void Watch::Step() {
   if (request_.parked == nullptr) Prepare();
   const Instant timeout = follower_.sent() + follower_.wait() + kResponseTimeout;
 
+  KONSUL_CHECK(fiber_ == nullptr, "two requests of one watch");
   fiber_ = env.scheduler.current();
   http::Response response = owner_.ask_(request_);
   fiber_ = nullptr;
@@ -197,6 +201,7 @@ Duration Watch::Take(http::Response response) {
   const std::shared_ptr<const Content> before = std::exchange(content_, *std::move(parsed));
   error_ = absl::OkStatus();
   failures_ = 0;
+  KONSUL_CHECK(confirmed_ <= asked_ && asked_ <= owner_.clock_);
   confirmed_ = asked_;
   if (before == nullptr || before->default_allow != content_->default_allow ||
       (before->json != content_->json && format_ != Format::kInstances &&

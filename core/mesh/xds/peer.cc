@@ -12,6 +12,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
+#include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/base/mutation.h"
 #include "core/base/time.h"
@@ -70,6 +71,8 @@ absl::Status Peer::Handle(const Request& request, Instant now) {
 void Peer::Answer(Type type, const Request& request) {
   using State = Entry::State;
   Subscription& subscription = subscriptions_[type];
+  KONSUL_CHECK(subscription.answered_nonce <= subscription.sent_nonce &&
+               subscription.sent_nonce <= nonce_);
   const uint64_t nonce = request.nonce;
   if (nonce <= subscription.answered_nonce || nonce > subscription.sent_nonce) return;
   subscription.answered_nonce = nonce;
@@ -288,6 +291,7 @@ Response Peer::Stage(Type type, const std::vector<Change>& changes, Instant now)
     }
     if (version != kRemoved) response.version = Mix64(response.version + version);
   }
+  KONSUL_CHECK(subscription.requested && response.nonce > subscription.sent_nonce);
   subscription.sent_nonce = response.nonce;
   subscription.sent_version = response.version;
   subscription.sent_at = now;

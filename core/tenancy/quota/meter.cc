@@ -12,6 +12,7 @@
 #include "core/api/long_reads.h"
 #include "core/api/namespaces.h"
 #include "core/api/runtimes.h"
+#include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/base/status.h"
 #include "core/state/command.h"
@@ -216,6 +217,7 @@ absl::StatusOr<std::vector<UsageRow>> Meter::Sample() const {
 
 absl::Status Meter::Collect(bool samples) {
   const uint64_t now = Now(node_.env);
+  KONSUL_CHECK(sending_ && pending_.empty(), "usage is collected before the last flush is stored");
   collected_ = node_.env.clock.Now();
   size_t rows = 0;
   const auto flush = [&]() -> Flush& {
@@ -271,6 +273,9 @@ absl::Status Meter::Send(bool samples, Instant deadline) {
                                                 std::min(deadline, node_.WriteDeadline()));
       status.Update(done.status());
       if (!done.ok()) return false;
+      KONSUL_CHECK(pending_.front().run == run_ &&
+                       pending_.front().sequence + pending_.size() == sequence_ + 1,
+                   "flushes are out of order");
       pending_.pop_front();
     }
     return true;
