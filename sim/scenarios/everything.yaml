@@ -42,6 +42,8 @@ spec:
     - {name: views, type: view-model}
     - {name: objects, type: object-model}
     - {name: gitops, type: apply-model}
+    - {name: routing, type: routing-model}
+    - {name: names, type: dns-model}
     - {name: secrets, type: secret-model}
     # Alternatives: a seed takes at most one of them.
     - {name: federation, type: federation, keys: 3, rate: 10/s}

@@ -36,7 +36,8 @@ bool IsTransient(const http::Response& response) {
                                           "outcome is unknown",
                                           "timed out",
                                           "cancelled",
-                                          "until it has joined"};
+                                          "until it has joined",
+                                          "try again later"};
   if (response.status == 429 && response.headers.Has("Retry-After")) return true;
   if (response.status < 500 && response.status != 403 && response.status != 409) return false;
   return absl::c_any_of(
@@ -81,6 +82,7 @@ class ModelWorkload final : public Workload {
         helper_(context.AddHost(absl::StrCat(model.oracle, "-helper"))) {}
 
   void ConfigureEverywhere(node::Options& options, bool /*server*/) override {
+    if (model_.configure != nullptr) model_.configure(options);
     options.process = &processes_.emplace_back(options.name, files_.definitions[options.name]);
     options.policy_files = [this] {
       std::vector<acl::PolicyFile> files;

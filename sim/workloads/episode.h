@@ -150,7 +150,8 @@ struct Model {
   void (*run)(Episode& episode, const std::string& helper);
   // Stands in for the programs and providers that nodes contact. May be null.
   void (*serve)(const env::Env& env, const std::string& address) = nullptr;
-  bool needs_calm = false;  // no episodes run while faults do
+  bool needs_calm = false;                              // no episodes run while faults do
+  void (*configure)(node::Options& options) = nullptr;  // of every node
 };
 
 // Runs episodes of the model, in a cluster with default-deny ACLs.

@@ -315,7 +315,7 @@ class Client {
               e_.Get(absl::StrCat("/v1/catalog/node/", node_, "?filter=", own, "+in+ID"));
           return Make(R"({"Services":$0,"Checks":$1})", ToText(At(node.json, "/Services")),
                       ToText(e_.Get(absl::StrCat("/v1/health/node/", node_, "?filter=", own,
-                                                 "+in+CheckID+or+_node_+in+CheckID"))
+                                                 "+in+CheckID+or+node_+in+CheckID"))
                                  .json));
         },
         Make(R"({"Services":$0,"Checks":$1})", ToText(Exactly(services)), ToText(checks)));

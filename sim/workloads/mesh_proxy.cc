@@ -24,10 +24,6 @@ namespace {
 
 using record::JsonView;
 
-constexpr char kClusters[] = "type.googleapis.com/envoy.config.cluster.v3.Cluster";
-constexpr char kEndpoints[] = "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment";
-constexpr char kListeners[] = "type.googleapis.com/envoy.config.listener.v3.Listener";
-constexpr char kSecrets[] = "type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.Secret";
 constexpr char kRegistration[] =
     R"({"Kind":"connect-proxy","ID":"$0","Name":"app-proxy","Port":21000,"Proxy":{)"
     R"("DestinationServiceName":"app","LocalServicePort":80,)"
@@ -45,10 +41,13 @@ boost::json::array Without(const std::set<std::string>& all, const std::set<std:
 }  // namespace
 
 MeshProxy::MeshProxy(size_t number, env::Endpoint node_in, std::string token)
-    : id(absl::StrCat("app-proxy-", number)),
-      node(std::move(node_in)),
-      delta_(number % 2 == 0),
-      token_(std::move(token)) {}
+    : MeshProxy(absl::StrCat("app-proxy-", number), number % 2 == 0, std::move(node_in),
+                std::move(token)) {
+  registers_ = true;
+}
+
+MeshProxy::MeshProxy(std::string id_in, bool delta, env::Endpoint node_in, std::string token)
+    : id(std::move(id_in)), node(std::move(node_in)), delta_(delta), token_(std::move(token)) {}
 
 void MeshProxy::Run(const env::Env& env) {
   env::Random random = env.random.Fork(id);
@@ -60,9 +59,11 @@ void MeshProxy::Run(const env::Env& env) {
 
 absl::Status MeshProxy::Follow(const env::Env& env, env::Random& random) {
   // A wiped agent has lost the registration.
-  AskWithToken(env, node, token_,
-               http::Request::Make("PUT", "/v1/agent/service/register",
-                                   absl::Substitute(kRegistration, id)));
+  if (registers_) {
+    AskWithToken(env, node, token_,
+                 http::Request::Make("PUT", "/v1/agent/service/register",
+                                     absl::Substitute(kRegistration, id)));
+  }
   KONSUL_ASSIGN_OR_RETURN(auto stream, env.network.Dial({node.host, kXdsPort}, env.After(2s)));
   using Protocol = grpc::AdsClient::Protocol;
   grpc::AdsClient ads(env, std::move(stream),
@@ -71,15 +72,24 @@ absl::Status MeshProxy::Follow(const env::Env& env, env::Random& random) {
   subscriptions_.clear();
   KONSUL_RETURN_IF_ERROR(Subscribe(ads, kClusters, {}));
   KONSUL_RETURN_IF_ERROR(Subscribe(ads, kListeners, {}));
-  KONSUL_RETURN_IF_ERROR(Subscribe(ads, kSecrets, {"leaf:app", "roots"}));
+  if (registers_) KONSUL_RETURN_IF_ERROR(Subscribe(ads, kSecrets, {"leaf:app", "roots"}));
   // Reconnecting would hide a lost update, so most streams last until they fail.
   const bool impatient = random.Chance(1, 10);
   while (true) {
     std::set<std::string> clusters;
     for (const auto& [name, cluster] : Held(kClusters)) {
-      if (cluster.json.contains("eds_cluster_config")) clusters.insert(name);
+      if (JsonView(cluster.json)["eds_cluster_config"]) clusters.insert(name);
     }
     if (!clusters.empty()) KONSUL_RETURN_IF_ERROR(Subscribe(ads, kEndpoints, clusters));
+    std::set<std::string> routes;
+    for (const auto& [name, listener] : Held(kListeners)) {
+      for (const JsonView chain : JsonView(listener.json)["filter_chains"].List()) {
+        for (const JsonView filter : chain["filters"].List())
+          routes.insert(filter["typed_config"]["rds"]["route_config_name"].Text());
+      }
+    }
+    routes.erase("");
+    if (!routes.empty()) KONSUL_RETURN_IF_ERROR(Subscribe(ads, kRoutes, routes));
     KONSUL_ASSIGN_OR_RETURN(const boost::json::value response,
                             ads.Receive(impatient ? env.After(kSilenceMax) : Instant::Never()));
     connected = true;
@@ -137,6 +147,11 @@ const MeshProxy::Resources& MeshProxy::Held(const std::string& type) const {
   return found == held_.end() ? *none : found->second;
 }
 
+JsonView MeshProxy::Find(const std::string& type, const std::string& name) const {
+  const auto found = Held(type).find(name);
+  return found == Held(type).end() ? JsonView() : JsonView(found->second.json);
+}
+
 std::string MeshProxy::Leaf() const {
   return Secret("leaf:app", "tls_certificate", "certificate_chain");
 }
@@ -146,7 +161,7 @@ std::string MeshProxy::Roots() const { return Secret("roots", "validation_contex
 std::string MeshProxy::Secret(const std::string& name, const char* kind, const char* part) const {
   const auto found = Held(kSecrets).find(name);
   if (found == Held(kSecrets).end()) return "";
-  return JsonView(found->second.json, kind)[part]["inline_string"].Text();
+  return JsonView(found->second.json)[kind][part]["inline_string"].Text();
 }
 
 std::set<uint64_t> MeshProxy::Guests() const {
@@ -166,7 +181,7 @@ std::set<uint64_t> MeshProxy::Ports() const {
   std::set<uint64_t> ports;
   for (const auto& [name, assignment] : Held(kEndpoints)) {
     if (!Held(kClusters).contains(name)) continue;  // another trust domain had it
-    for (const JsonView locality : JsonView(assignment.json, "endpoints").List()) {
+    for (const JsonView locality : JsonView(assignment.json)["endpoints"].List()) {
       for (const boost::json::value& each : locality["lb_endpoints"].Array()) {
         if (JsonView(each)["health_status"].Text() == "UNHEALTHY") continue;
         ports.insert(

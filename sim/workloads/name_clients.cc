@@ -20,7 +20,6 @@ namespace {
 using dns::Transport;
 using dns::Type;
 
-constexpr uint16_t kPort = 8600;
 constexpr uint16_t kOthersPort = 53;
 constexpr char kPrograms[] = "program.service.consul";
 constexpr uint16_t kRecursionDesired = 0x0100, kTruncated = 0x0200;  // flags of the header
@@ -131,10 +130,8 @@ absl::StatusOr<Reply> Ask(const env::Env& env, const Machine& machine, absl::str
                          .has_question = true};
   std::string question = dns::QuestionToOthers(query);
   dns::Set16(question, 0, env.secrets.Next() & 0xffff);
-  const env::Endpoint server{machine.http.host, kPort};
-  KONSUL_ASSIGN_OR_RETURN(const std::string message, transport == Transport::kUdp
-                                                         ? ByUdp(env, server, question)
-                                                         : ByTcp(env, server, question));
+  KONSUL_ASSIGN_OR_RETURN(const std::string message,
+                          AskDns(env, machine.http.host, question, transport == Transport::kTcp));
   return Read(message, question);
 }
 
@@ -148,6 +145,11 @@ std::string OtherAddress(uint32_t address) {
 
 }  // namespace
 
+absl::StatusOr<std::string> AskDns(const env::Env& env, const std::string& host,
+                                   const std::string& question, bool tcp) {
+  return (tcp ? &ByTcp : &ByUdp)(env, {host, kDnsPort}, question);
+}
+
 NameClients::NameClients(Context& context, std::function<std::vector<Machine>()> machines)
     : context_(context),
       machines_(std::move(machines)),
@@ -158,7 +160,7 @@ NameClients::NameClients(Context& context, std::function<std::vector<Machine>()>
 }
 
 void NameClients::Configure(node::Options& options) const {
-  options.dns_addresses = {{options.http.front().host, kPort}};
+  options.dns_addresses = {{options.http.front().host, kDnsPort}};
   options.dns.enable_truncate = true;
   options.dns.recursors.servers = {{others_.ip(), kOthersPort}};
 }

@@ -25,6 +25,11 @@ struct Options;
 
 namespace konsul::workloads {
 
+inline constexpr uint16_t kDnsPort = 8600;
+// Suspends. The response of a node to this message.
+absl::StatusOr<std::string> AskDns(const env::Env& env, const std::string& host,
+                                   const std::string& question, bool tcp);
+
 // Owned by the workload that runs the programs, and made in its constructor. Not from fibers, where
 // nothing else is said.
 class NameClients {

@@ -56,6 +56,8 @@ WorkloadType WanGateways();
 WorkloadType ViewModel();
 WorkloadType ObjectModel();
 WorkloadType ApplyModel();
+WorkloadType RoutingModel();
+WorkloadType DnsModel();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
@@ -83,7 +85,8 @@ const std::vector<WorkloadType>& WorkloadTypes() {
                                     AuditLog(),        Https(),
                                     ViewModel(),       ObjectModel(),
                                     WanGateways(),     IdempotentWrites(),
-                                    ApplyModel()};
+                                    ApplyModel(),      RoutingModel(),
+                                    DnsModel()};
   return *all;
 }
 

@@ -8,6 +8,8 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
+#include "net/websocket/client.h"
 #include "sim/workloads/episode.h"
 
 namespace konsul::workloads {
@@ -29,7 +31,8 @@ class ViewClient {
       ChangeIntention();
       CompareIntentions();
     }
-    if (e_.calm()) FollowHealth();
+    UseGraphqlLanguage();
+    if (e_.calm()) FollowHealth(), Subscribe();
     CompareLock();
     CompareGateway();
     UseIntentionIds();
@@ -40,8 +43,9 @@ class ViewClient {
 
  private:
   // The `data` of a GraphQL response. One with errors is a failure of the cluster.
-  Json Graphql(const std::string& query, bool writes = false) {
-    const std::string body = ToText(boost::json::object{{"query", query}});
+  Json Graphql(const std::string& query, bool writes = false, const Json& variables = nullptr) {
+    const std::string body =
+        ToText(boost::json::object{{"query", query}, {"variables", variables}});
     Json response;
     for (int tries = 0; tries < 20; ++tries, e_.Sleep(250ms)) {
       response =
@@ -117,6 +121,70 @@ class ViewClient {
       e_.Require(e_.env().clock.Now() < end + kViewBound, "the health stream omits the new check");
       if (!more.value_or(false)) e_.End("the health stream has ended");
     }
+  }
+
+  // A subscription reports each new value of a key, until it is completed.
+  void Subscribe() {
+    const std::string key = e_.Name("followed", 0);
+    const auto deadline = [&] { return e_.env().After(kViewBound); };
+    websocket::Client socket;
+    const std::string handshake = absl::StrReplaceAll(
+        websocket::kHandshake,
+        {{"/v1/ws", "/graphql"},
+         {"\r\n\r\n", "\r\nSec-WebSocket-Protocol: graphql-transport-ws\r\n\r\n"}});
+    const env::Endpoint& entrance = e_.context().sites[0].entrances[0];
+    if (!socket.Connect(e_.env(), entrance, deadline(), handshake).ok())
+      return e_.End("no WebSocket");
+    const auto exchange = [&](const std::string& text, const Json& expected) {
+      if (!text.empty()) socket.Send(text, deadline()).IgnoreError();
+      absl::StatusOr<websocket::Message> message = websocket::Message{websocket::Opcode::kPing};
+      while (message.ok() && message->opcode == websocket::Opcode::kPing)
+        message = socket.Receive(deadline());
+      const Json seen = message.ok() ? ParseJson(message->payload) : nullptr;
+      if (!message.ok() || TextAt(seen, "/type") == "error") e_.End("the subscription has ended");
+      e_.Expect(seen, expected);
+    };
+    const auto next = [](const std::string& value) {
+      return Make(R"({"id":"1","type":"next","payload":{"data":{"key":$0}}})", value);
+    };
+    const std::string subscribe = absl::Substitute(
+        R"({"id":"1","type":"subscribe","payload":{"query":"subscription{key(key:\"$0\"){text}}"}})",
+        key);
+    exchange(R"({"type":"connection_init"})", Make(R"({"type":"connection_ack"})"));
+    exchange(subscribe, next("null"));
+    for (const char* value : {"1", "2"}) {
+      e_.Write("PUT", "/v1/kv/" + key, value);
+      exchange("", next(absl::Substitute(R"({"text":"$0"})", value)));
+    }
+    socket.Send(R"({"id":"1","type":"complete"})", deadline()).IgnoreError();
+    exchange(R"({"type":"ping"})", Make(R"({"type":"pong"})"));
+    e_.Write("DELETE", "/v1/kv/" + key);
+    e_.Sleep(2s);
+    exchange(R"({"type":"ping"})", Make(R"({"type":"pong"})"));
+  }
+
+  // Variables, input objects, fragments, aliases and directives give the same as the plain API.
+  void UseGraphqlLanguage() {
+    const std::string key = e_.Name("typed", 0);
+    const bool fails = e_.OneIn(3), shown = e_.OneIn(2);
+    const Json written = Graphql(
+        R"(mutation Write($key: String!, $last: KvOperation!) {
+             txn(operations: [{verb: SET, key: $key, text: "a\u00e9\n", flags: 7}, $last]) {
+               committed errors { __typename } } })",
+        true,
+        Make(R"({"key":"$0","last":{"verb":"$1","key":"$0"}})", key,
+             fails ? "CHECK_NOT_EXISTS" : "GET"));
+    e_.Expect(written, Make(R"({"txn":{"committed":$0,"errors":[$1]}})", !fails,
+                            fails ? R"({"__typename":"TxnError"})" : ""));
+    if (fails) return void(e_.Get("/v1/kv/" + key, {404}));
+    e_.Require(e_.Get("/v1/kv/" + key + "?raw").body == "aé\n", "GraphQL wrote another value");
+    const Json read = Graphql(
+        R"(query Read($key: String!, $shown: Boolean = false) { # both are the same entry
+             one: key(key: $key) { ...Parts } all: keys(prefix: $key, first: 1) { ...Parts } }
+           fragment Parts on KvEntry { key @skip(if: $shown) ... @include(if: $shown) { text } })",
+        false, Make(R"({"key":"$0"$1})", key, shown ? R"(,"shown":true)" : ""));
+    const Json parts = Exactly(shown ? Make(R"({"text":"aé\n"})") : Make(R"({"key":"$0"})", key));
+    e_.Expect(read, Make(R"({"one":$0,"all":[$0]})", ToText(parts)));
   }
 
   Json Items(const std::string& route) { return At(e_.Get("/v1/browse/" + route).json, "/Items"); }

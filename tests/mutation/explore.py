@@ -6,6 +6,7 @@ per mutant. It is not the measurement; see docs/development/mutation.md.
 
 import argparse
 import collections
+import concurrent.futures
 import os
 import pathlib
 import re
@@ -86,12 +87,16 @@ def main() -> None:
     unreached = [site for site in remaining if site.id not in reached]
     survivors = []
     end = time.monotonic() + options.seconds
-    for site in remaining:
+
+    def attempt(site: Site) -> None:
         if site.id in reached and time.monotonic() < end:
             if group := killer(survey, site, options.most):
                 killed[site.id] = group
             else:
                 survivors.append(site)
+
+    with concurrent.futures.ThreadPoolExecutor(survey.jobs) as pool:
+        list(pool.map(attempt, remaining))
     ledger.write_text("".join(f"{name} {group}\n" for name, group in killed.items()))
 
     show("Unreached", unreached)
