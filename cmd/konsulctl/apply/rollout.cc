@@ -42,18 +42,18 @@ class Run {
     }
   }
 
-  // Refuses to start unless the services of all stages are healthy, or about to be created.
-  absl::Status CheckStart() {
+  // The faults of the services of all stages, except those that are about to be created.
+  absl::StatusOr<Lines> FaultsAtStart() {
     Lines problems;
     for (const Rollout::Stage& stage : rollout_.stages) {
       for (const std::string& service : rollout_.services) {
         bool absent = false;
         KONSUL_ASSIGN_OR_RETURN(const std::string fault, FaultOf(stage.scope, service, absent));
         if (fault.empty() || (absent && Creates(stage.scope, service))) continue;
-        problems.push_back(fault + " before the rollout; -skip-rollout applies the change anyway");
+        problems.push_back(fault);
       }
     }
-    return Refusal(problems);
+    return problems;
   }
 
   // After an interrupted run, stages without changes are watched too.
@@ -248,16 +248,21 @@ absl::Status RollOut(Cluster& cluster, client::Host& host, const Rollout& rollou
   if (changes.empty() && !resumed) return absl::OkStatus();
   Run run(cluster, host, rollout, changes);
   if (resumed) run.Log("An earlier rollout did not finish; all stages are watched again");
-  absl::Status status = run.CheckStart();
-  if (status.ok()) {
+  KONSUL_ASSIGN_OR_RETURN(Lines faults, run.FaultsAtStart());
+  absl::Status status;
+  if (faults.empty()) {
     KONSUL_ASSIGN_OR_RETURN(const std::string unsaved, journal.Begin(run.Planned()));
     if (!unsaved.empty()) {
       run.Log("Warning: only this process can roll back, because the old values were not stored: " +
               unsaved);
     }
     status = run.Forward(resumed);
-  } else if (!absl::IsFailedPrecondition(status) || journal.earlier().empty()) {
-    return status;
+  } else if (!journal.earlier().empty()) {
+    status = absl::FailedPreconditionError(faults.front());
+  } else {
+    for (std::string& each : faults)
+      each += " before the rollout; -skip-rollout applies the change anyway";
+    return Refusal(faults);
   }
   if (status.ok()) {
     KONSUL_RETURN_IF_ERROR(run.Finish());

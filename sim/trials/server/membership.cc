@@ -197,7 +197,7 @@ void Changing(Episode& e) {
       }
       const uint64_t alive = *std::next(roster.voters.begin());
       const AdminRequest removal{AdminKind::kRemoveServer, MemberOf(alive)};
-      if (Roster(roster).Apply(removal, silent) == Code::kFailedPrecondition) {
+      if (Roster(roster).Apply(removal, silent) == Code::kUnknown) {
         Call(e, [&] {
           return server.OnAdmin(removal, e.env.After(60ms)).status();
         }).Expect(Code::kUnavailable, 40ms, 60ms, "wait for a majority with a short deadline");
