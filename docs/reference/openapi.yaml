@@ -141,6 +141,7 @@ paths:
       summary: 'Write a key, optionally with check-and-set or a lock.'
       x-permission: key:write
       parameters:
+        - $ref: '#/components/parameters/idempotency_key'
         - $ref: '#/components/parameters/ns'
         - {name: flags, in: query, description: Application-defined number., schema: {$ref: '#/components/schemas/Unsigned'}, example: '18446744073709551615'}
         - {name: cas, in: query, description: Expected ModifyIndex; 0 requires that the key does not exist., schema: {$ref: '#/components/schemas/Unsigned'}, example: '0'}
@@ -206,6 +207,7 @@ paths:
       summary: 'Delete a key, or all keys with a prefix.'
       x-permission: key:write
       parameters:
+        - $ref: '#/components/parameters/idempotency_key'
         - $ref: '#/components/parameters/ns'
         - {name: recurse, in: query, description: Treat the key as a prefix., allowEmptyValue: true, schema: {type: string}, example: ''}
         - {name: cas, in: query, description: Expected ModifyIndex; must not be 0., schema: {$ref: '#/components/schemas/Unsigned'}, example: '7'}
@@ -695,6 +697,7 @@ paths:
       summary: Run an atomic transaction of up to 128 operations.
       x-permission: per-operation
       parameters:
+        - $ref: '#/components/parameters/idempotency_key'
         - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
@@ -1023,6 +1026,7 @@ paths:
       summary: Create a session.
       x-permission: session:write
       parameters:
+        - $ref: '#/components/parameters/idempotency_key'
         - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
@@ -1270,6 +1274,7 @@ paths:
       summary: Fire a user event.
       x-permission: event:write
       parameters:
+        - $ref: '#/components/parameters/idempotency_key'
         - $ref: '#/components/parameters/ns'
         - {name: node, in: query, description: Filter passed on to event consumers., schema: {type: string}, example: '^web'}
         - {name: service, in: query, description: Filter passed on to event consumers., schema: {type: string}, example: web}
@@ -7657,6 +7662,7 @@ components:
   parameters:
     dc: {name: dc, in: query, description: The datacenter that serves the request; ignored under /v1/agent. An unknown one returns 500 `No path to datacenter`., schema: {type: string}, example: dc1}
     ns: {name: ns, in: query, description: 'The namespace (docs/reference/api/namespaces.md). Defaults to that of the token.', schema: {type: string}, example: default}
+    idempotency_key: {name: Idempotency-Key, in: header, description: 'Makes a retry return the first result (docs/reference/api/idempotency.md).', schema: {type: string, pattern: '^[!-~]{1,128}$'}}
     pretty: {name: pretty, in: query, description: Indent the JSON by 4 spaces., allowEmptyValue: true, schema: {type: string}, example: ''}
     filter: {name: filter, in: query, description: Filter expression (docs/reference/api/filtering.md)., schema: {type: string}, example: ''}
     node_meta: {name: node-meta, in: query, description: 'Filter by node metadata KEY:VALUE. If repeated, all must match.', schema: {type: string}, example: 'rack:r7'}

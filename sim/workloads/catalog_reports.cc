@@ -201,7 +201,7 @@ void CheckUsage(Episode& episode) {
   const Reply usage = episode.Get("/v1/operator/usage");
   const Json nodes = episode.Get("/v1/catalog/nodes").json;
   const Json names = episode.Get("/v1/catalog/services").json;
-  size_t instances = 0, proxies = 0, native = 0, servers = 0;
+  size_t instances = 0, proxies = 0, native = 0, billable = 0;
   for (size_t n = 0; nodes.is_array() && n < nodes.get_array().size(); ++n) {
     const Json node = episode.Get("/v1/catalog/node-services/" + TextAt(nodes.at(n), "/Node")).json;
     if (!At(node, "/Services").is_array()) continue;
@@ -209,7 +209,7 @@ void CheckUsage(Episode& episode) {
       ++instances;
       proxies += At(each, "/Kind") == "connect-proxy";
       native += At(each, "/Connect/Native") == true;
-      servers += At(each, "/Service") == "consul";
+      billable += TextAt(each, "/Kind").empty() && At(each, "/Service") != "consul";
     }
   }
   if (episode.Get("/v1/operator/usage").index != usage.index || !episode.alive()) return;
@@ -220,7 +220,7 @@ void CheckUsage(Episode& episode) {
                       R"("ServiceInstances":$3,"BillableServiceInstances":$4,)"
                       R"("ConnectServiceInstances":{"connect-proxy":$5,"connect-native":$6}}}})",
                       usage.index, nodes.get_array().size(), names.get_object().size(), instances,
-                      instances - proxies - servers, proxies, native));
+                      billable, proxies, native));
 }
 
 void CheckLimits(Episode& episode) {

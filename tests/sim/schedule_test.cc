@@ -11,6 +11,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "sim/cluster/runner.h"
+#include "sim/report/recorder.h"
 #include "sim/scenarios/scenarios.h"
 
 namespace konsul::simulator {
@@ -24,11 +25,12 @@ class ScheduleTest : public ::testing::Test {
   ScheduleTest() : scratch_(absl::StrCat(::testing::TempDir(), "/schedule-", ::getpid())) {}
   ~ScheduleTest() override { std::filesystem::remove_all(scratch_); }
 
-  Report Run(const chaos::Experiment& experiment, uint64_t seed) {
+  Report Run(const chaos::Experiment& experiment, uint64_t seed, report::Recorder* recorder = nullptr) {
     std::filesystem::remove_all(scratch_);
     std::filesystem::create_directories(scratch_);
     cluster::RunOptions options;
     options.seed = seed;
+    options.recorder = recorder;
     options.scratch = scratch_;
     return RunExperiment(experiment, options);
   }
@@ -120,6 +122,24 @@ TEST_F(ScheduleTest, ExplicitOperationsAreTheSameOperations) {
       EXPECT_EQ(again.turns[i].number, first.turns[i].number);
     }
   }
+}
+
+TEST_F(ScheduleTest, RequestsBetweenDatacentersAreRecordedAndChangeNothing) {
+  const chaos::Experiment federation = Parse(scenarios::Find("federation")->text);
+  report::Recorder recorder;
+  EXPECT_EQ(Run(federation, 1, &recorder).hash, Run(federation, 1).hash);
+  using Kind = report::CallRecord::Kind;
+  const report::Recording& recording = recorder.recording();
+  const auto datacenter = [&](uint32_t server) {
+    const std::string& name = recording.servers[server].name;
+    return name.substr(0, name.find('n'));
+  };
+  std::map<Kind, size_t> crossing;
+  for (const report::CallRecord& call : recording.calls)
+    crossing[call.kind] += datacenter(call.from) != datacenter(call.to);
+  EXPECT_GT(crossing[Kind::kWanForward], 0u);
+  EXPECT_GT(crossing[Kind::kWanInternal], 0u);
+  EXPECT_EQ(crossing[Kind::kWrite], 0u);
 }
 
 TEST_F(ScheduleTest, WrongSchedulesAreRefusedWithTheirPlace) {
