@@ -37,7 +37,7 @@ constexpr Kind kKinds[] = {
      "spec: {Kind: service-defaults, Meta: {version: v$0}}",
      "/v1/config/service-defaults/gitops", "v$0"},
     {"kind: ServiceEntry\nmetadata: {name: gitops}\n"
-     "spec: {port: 80, tags: [v$0], endpoints: [{address: 192.0.2.7}]}",
+     "spec: {port: 80, tags: [v$0], endpoints: [{address: 192.0.2.7, node: gitops}]}",
      "/v1/catalog/service/gitops", "v$0"}};
 constexpr char kRollout[] =
     "kind: Rollout\nmetadata: {name: r}\n"
@@ -125,9 +125,12 @@ bool Matches(Episode& e, const Versions& versions) {
   return true;
 }
 
+// Its node also holds the ServiceEntry. To remove an empty one, apply would read every namespace,
+// which other workloads meter.
 void SetHealth(Episode& e, const char* status) {
   e.Put("/v1/catalog/register",
-        Make(R"({"Node":"gitops","Address":"192.0.2.8","Service":{"Service":"gitops-watched"},
+        Make(R"({"Node":"gitops","Address":"192.0.2.8","NodeMeta":{"external-node":"true"},
+                 "Service":{"Service":"gitops-watched"},
                  "Check":{"Name":"up","ServiceID":"gitops-watched","Status":"$0"}})",
              status));
 }

@@ -42,10 +42,11 @@ void CheckEntries(Episode& e, const Json& peers) {
   }
   // Entries that are right are left alone.
   e.Sleep(2s);
-  const uint64_t index = e.Get("/v1/health/state/passing").index;
+  const std::string checks =
+      "/v1/health/state/passing?filter=CheckID==serfHealth+and+Node+matches+%22%5En%22";
+  const Json before = e.Get(checks).json;
   e.Sleep(2s);
-  e.Require(e.Get("/v1/health/state/passing").index == index,
-            "the checks of healthy nodes keep changing");
+  e.Require(e.Get(checks).json == before, "the checks of healthy servers keep changing");
 }
 
 void CheckAutopilot(Episode& e) {

@@ -123,7 +123,9 @@ class FederationWorkload final : public Workload {
 
   void Summarize(Summary& out) const override {
     for (const auto& [name, number] : probes_) out.probes["federation-" + name] = number;
-    out.steps.at(static_cast<size_t>(&item_ - context_.experiment.workloads.data())) = done_;
+    auto& steps = out.steps.at(static_cast<size_t>(&item_ - context_.experiment.workloads.data()));
+    steps = done_;
+    std::ranges::stable_sort(steps, {}, [](const Step& s) { return std::tie(s.at, s.machine); });
   }
 
  private:

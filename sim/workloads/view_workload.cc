@@ -147,9 +147,10 @@ class ViewClient {
     const auto next = [](const std::string& value) {
       return Make(R"({"id":"1","type":"next","payload":{"data":{"key":$0}}})", value);
     };
-    const std::string subscribe = absl::Substitute(
-        R"({"id":"1","type":"subscribe","payload":{"query":"subscription{key(key:\"$0\"){text}}"}})",
-        key);
+    const std::string subscribe =
+        absl::Substitute(R"({"id":"1","type":"subscribe",)"
+                         R"("payload":{"query":"subscription{key(key:\"$0\"){text}}"}})",
+                         key);
     exchange(R"({"type":"connection_init"})", Make(R"({"type":"connection_ack"})"));
     exchange(subscribe, next("null"));
     for (const char* value : {"1", "2"}) {

@@ -70,7 +70,7 @@ def main() -> None:
     chosen = [site for site in sites.shuffled(population, 0)
               if site.path.startswith(tuple(options.paths)) and site.id not in hidden]
     if not chosen:
-        raise SystemExit(f"explore: the simulator links no file that starts with {' or '.join(options.paths)}")
+        raise SystemExit(f"explore: no simulated file starts with {' or '.join(options.paths)}")
 
     survey = Survey(build, population, options.out.resolve(), len(os.sched_getaffinity(0)))
     survey.take([step for step in steps.simulator_steps(build, options.seeds)

@@ -25,7 +25,8 @@ class ScheduleTest : public ::testing::Test {
   ScheduleTest() : scratch_(absl::StrCat(::testing::TempDir(), "/schedule-", ::getpid())) {}
   ~ScheduleTest() override { std::filesystem::remove_all(scratch_); }
 
-  Report Run(const chaos::Experiment& experiment, uint64_t seed, report::Recorder* recorder = nullptr) {
+  Report Run(const chaos::Experiment& experiment, uint64_t seed,
+             report::Recorder* recorder = nullptr) {
     std::filesystem::remove_all(scratch_);
     std::filesystem::create_directories(scratch_);
     cluster::RunOptions options;

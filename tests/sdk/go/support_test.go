@@ -25,7 +25,7 @@ var scenarios = map[string]func(*scenario){
 	"kv": kv, "key-names": keyNames, "uint64": uint64s, "namespaces": namespaces, "catalog": catalog,
 	"configuration": configuration, "tls": verifyTLS, "errors": typedErrors, "login": login,
 	"failover-writes": failoverWrites, "safe-retries": safeRetries, "no-unsafe-retry": noUnsafeRetry,
-	"exactly-once": exactlyOnce,
+	"exactly-once":   exactlyOnce,
 	"watch-failover": watchFailover, "watch-cursor": watchCursor, "watch-limits": watchLimits,
 	"lock-exclusion": lockExclusion, "lock-unknown-outcome": lockUnknownOutcome, "lock-loss": lockLoss,
 	"election": election, "registration": registration,
