@@ -28,6 +28,10 @@ api::Answer Open(api::Call& call) {
   if (wanted.identity != nullptr && wanted.after < wanted.identity->changed) wanted.after.reset();
   // Or by other segments. A restricted stream also has to know which instances its client has.
   wanted.restricted = api::IsRestricted(call.caller);
+  // The new state must not be older than the client's.
+  if (wanted.restricted && wanted.after > call.node.streams.changes.end() &&
+      wanted.consistency == server::Consistency::kStale)
+    wanted.consistency = server::Consistency::kDefault;
   const auto& view = call.caller.segment;
   if (wanted.restricted || (view != nullptr && wanted.after < view->changed)) wanted.after.reset();
   KONSUL_ASSIGN_OR_RETURN(std::unique_ptr<ServiceStream> stream,
