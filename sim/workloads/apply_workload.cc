@@ -62,15 +62,18 @@ class SilentHost final : public client::Host {
   const env::Env& env_;
 };
 
-Versions Draw(Episode& e) {
+enum Flags { kPlain = 0, kStaged = 1, kAdopts = 2 };
+
+Versions Draw(Episode& e, bool all = false) {
   Versions versions;
   for (const Kind& kind : kKinds) {
-    if (!e.OneIn(4)) versions[&kind] = e.Below(3);
+    if (all || !e.OneIn(4)) versions[&kind] = e.Below(3);
   }
   return versions;
 }
 
-absl::Status ApplyFiles(Episode& e, const Versions& versions, bool staged) {
+absl::Status ApplyFiles(Episode& e, const Versions& versions, Flags flags) {
+  const bool staged = flags == kStaged;
   const std::string start = "\n---\napiVersion: konsul.io/v1alpha1\n";
   std::string text = staged ? start + kRollout : "";
   for (const auto& [kind, version] : versions)
@@ -82,7 +85,7 @@ absl::Status ApplyFiles(Episode& e, const Versions& versions, bool staged) {
   const apply::Desired desired =
       apply::ObjectsOf(apply::ParseDocuments("files", text, problems), cluster.home(), problems);
   KONSUL_CHECK(problems.empty(), problems.front());
-  const apply::Owner owner = {.name = "sim", .named = true};
+  const apply::Owner owner = {.name = "sim", .named = true, .adopts = flags == kAdopts};
   KONSUL_ASSIGN_OR_RETURN(const apply::Plan plan, apply::MakePlan(cluster, owner, desired));
   SilentHost host(e.env());
   bool rolled_back = false;
@@ -91,11 +94,11 @@ absl::Status ApplyFiles(Episode& e, const Versions& versions, bool staged) {
 }
 
 // A cancelled fiber sends no further request, like a killed process.
-absl::Status ApplyFor(Episode& e, Duration time, const Versions& versions, bool staged) {
+absl::Status ApplyFor(Episode& e, Duration time, const Versions& versions, Flags flags) {
   absl::Status status;
   bool done = false;
   fiber::Group process(e.env().scheduler);
-  process.Spawn("apply", [&] { status = ApplyFiles(e, versions, staged), done = true; });
+  process.Spawn("apply", [&] { status = ApplyFiles(e, versions, flags), done = true; });
   for (const Instant end = e.env().After(time); !done && e.alive() && e.env().clock.Now() < end;)
     e.Sleep(5ms);
   process.Cancel();
@@ -103,11 +106,11 @@ absl::Status ApplyFor(Episode& e, Duration time, const Versions& versions, bool 
   return status;
 }
 
-void Converge(Episode& e, const Versions& versions) {
-  absl::Status status = ApplyFor(e, kNever, versions, false);
+void Converge(Episode& e, const Versions& versions, Flags flags = kPlain) {
+  absl::Status status = ApplyFor(e, kNever, versions, flags);
   for (int tries = 1; !status.ok() && tries < kTries; ++tries) {
     e.Sleep(2s);
-    status = ApplyFor(e, kNever, versions, false);
+    status = ApplyFor(e, kNever, versions, flags);
   }
   e.Require(status.ok(), absl::StrCat("apply keeps failing: ", status.message()));
 }
@@ -137,18 +140,24 @@ void SetHealth(Episode& e, const char* status) {
 
 void UseApply(Episode& e, const std::string&) {
   SetHealth(e, "passing");
-  ApplyFor(e, 5ms * e.Below(e.OneIn(2) ? 40 : 400), Draw(e), e.OneIn(2)).IgnoreError();
+  // A delayed creation can overtake the removal of its record, and then needs -adopt
+  // (docs/reference/resources.md#writes). So half of the seeds remove nothing during faults.
+  const bool removes = e.context().stage.Fork("apply").Chance(1, 2);
+  const Duration life = 5ms * e.Below(e.OneIn(2) ? 40 : 400);
+  const Flags flags = removes && e.OneIn(2) ? kStaged : kPlain;
+  ApplyFor(e, life, Draw(e, !removes), flags).IgnoreError();
   if (!e.calm()) return;
   e.Sleep(1s);
+  if (removes) Converge(e, Draw(e, true), kAdopts);
   const Versions before = Draw(e), after = Draw(e);
   Converge(e, before);
   e.Require(Matches(e, before), "the cluster differs from the files that were applied");
 
   // Killed before the bake time is over.
-  const bool finished = ApplyFor(e, 5ms * e.Below(180), after, true).ok();
+  const bool finished = ApplyFor(e, 5ms * e.Below(180), after, kStaged).ok();
   e.Sleep(1s);
   SetHealth(e, "critical");
-  const absl::Status resumed = ApplyFor(e, kNever, after, true);
+  const absl::Status resumed = ApplyFor(e, kNever, after, kStaged);
   if (!resumed.ok() && !absl::IsFailedPrecondition(resumed)) return e.End(resumed.message());
   e.Require(Matches(e, finished ? after : before),
             absl::StrCat("a killed rollout is not undone: ", resumed.message()));

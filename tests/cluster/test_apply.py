@@ -304,6 +304,20 @@ class Ownership(ApplyTest):
                     self.apply(f"-owner=o{number}", self.proxy(hook), code=1)
                     self.assertEqual([self.state()], edited)
 
+    def test_a_write_that_arrives_after_its_timeout_keeps_its_owner(self):
+        self.write(entry("service-defaults", "web"))
+        late = []
+
+        def delay(method, path, body):
+            if method == "PUT" and path.startswith("/v1/config"):
+                late.append((path, body))
+                return 504
+            return None
+
+        self.apply(self.proxy(delay), code=1)
+        self.dc.put(*late[0])
+        self.assertEqual(self.assert_writes_nothing(), "No changes.\n")
+
     def test_a_crash_at_any_write_is_repaired(self):
         self.write(keys(), name="../none.yaml")
         nothing = ("-owner=platform", "-f", str(self.source / "../none.yaml"))

@@ -31,6 +31,12 @@ absl::Status ErrorOf(const Scope& scope, const http::Response& reply) {
   if (reply.status == 401 && absl::StrContains(reply.body, "ACL support disabled")) {
     code = absl::StatusCode::kUnimplemented;
   }
+  // As in Consul, only the text tells a failure of the cluster from a refusal.
+  for (const char* word :
+       {"leader", "deadline", "timed out", "outcome is unknown", "connection", "may or may not"}) {
+    if (reply.status > 500 || (reply.status == 500 && absl::StrContains(reply.body, word)))
+      code = absl::StatusCode::kUnavailable;
+  }
   if (reply.status == 403) code = absl::StatusCode::kPermissionDenied;
   return {code, absl::StrCat(absl::StripAsciiWhitespace(reply.body), " (status ", reply.status,
                              " in ", Describe(scope), ")")};
@@ -116,7 +122,8 @@ absl::StatusOr<http::Response> Cluster::Send(const Scope& scope, Api::Question r
   for (int retries = 0;; ++retries) {
     absl::StatusOr<http::Response> reply = api_->Send(request);
     if (!reply.ok()) {
-      return absl::Status(reply.status().code(),
+      return absl::Status(absl::IsCancelled(reply.status()) ? absl::StatusCode::kCancelled
+                                                            : absl::StatusCode::kUnavailable,
                           absl::StripPrefix(reply.status().message(), "Error! "));
     }
     // A namespace that was just created takes a moment to reach other datacenters.

@@ -27,6 +27,7 @@ class Cluster {
 
   // The JSON of a response with status 200; null for 404 to a GET. NotFound if the namespace does
   // not exist, Unimplemented if ACLs are disabled, PermissionDenied also for a filtered result.
+  // Unavailable if a write may still take effect.
   absl::StatusOr<json::value> Call(const Scope& scope, Api::Question request);
   // The objects of a list; none for 404, or if ACLs are disabled.
   absl::StatusOr<std::vector<json::object>> List(const Scope& scope, const std::string& path,

@@ -108,7 +108,7 @@ class Writer {
     }
     const absl::Status written = fresh.Writes() ? Write(fresh) : absl::OkStatus();
     if (!written.ok()) {
-      if (fresh.live.record.empty()) Unclaim(fresh).IgnoreError();
+      if (fresh.live.record.empty()) Unclaim(fresh, absl::IsUnavailable(written)).IgnoreError();
       return written;
     }
     if (id.type == Type::kService && !fresh.value) KONSUL_RETURN_IF_ERROR(RemoveEmptyNode(id));
@@ -116,10 +116,13 @@ class Writer {
                                 : absl::OkStatus();
   }
 
-  // After a failed write, so that an object that someone else created is not pruned later.
-  absl::Status Unclaim(const Change& change) {
+  // After a failed write, so that an object that someone else created is not pruned later. If
+  // the write `may_arrive` yet, its object must not be left without an owner.
+  absl::Status Unclaim(const Change& change, bool may_arrive) {
     KONSUL_ASSIGN_OR_RETURN(const std::vector<Live> now, cluster_.Read({change.id}));
-    if (Same(now[0].value, change.value) || now[0].record != change.record) return absl::OkStatus();
+    if (Same(now[0].value, change.value) || now[0].record != change.record ||
+        (may_arrive && !now[0].value))
+      return absl::OkStatus();
     return cluster_.Commit(change.id.scope,
                            KeyOperation("delete-cas", RecordKey(change.id), now[0].record_index));
   }
