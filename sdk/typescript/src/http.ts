@@ -74,7 +74,8 @@ export class Http {
   async send(method: string, path: string, call: Call = {}): Promise<APIResponse> {
     const read = method === 'GET' || method === 'HEAD';
     // Locks resolve unknown outcomes themselves.
-    const needsKey = KEYED.test(`${method} ${path}`) && !call.idempotent && !call.query?.['acquire'];
+    const needsKey =
+      KEYED.test(`${method} ${path}`) && !call.idempotent && !call.query?.['acquire'];
     const key = this.#options.exactlyOnce && needsKey ? newKey() : '';
     let request = this.#prepare(method, path, call, key);
     const scope = new Scope([call.signal, call.cleanup ? this.#closed.signal : this.closing]);
