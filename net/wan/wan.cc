@@ -318,7 +318,7 @@ absl::StatusOr<http::Response> Wan::Ask(const std::string& datacenter, const htt
     return link->link.Unreachable();
   const uint64_t call = BeginCall(*link, server::PeerCall::Kind::kWanInternal);
   absl::StatusOr<http::Response> response = link->link.Ask(request, body_max, deadline);
-  EndCall(call, response.status());
+  if (call != 0) options_.observer->OnAnswer(call, response.status(), 0);
   return response;
 }
 
@@ -328,14 +328,23 @@ uint64_t Wan::BeginCall(Link& link, server::PeerCall::Kind kind) {
   return options_.observer->OnCall({kind, options_.self.id, connection->tunnel.server.id});
 }
 
-void Wan::EndCall(uint64_t call, const absl::Status& status) {
-  if (call != 0) options_.observer->OnAnswer(call, status, 0);
+http::Response Wan::Observed(uint64_t call, http::Response response) {
+  if (call == 0) return response;
+  if (response.parked != nullptr) {
+    parked_calls_[response.parked.get()] = call;
+  } else {
+    const absl::Status failure = absl::UnavailableError(response.body);
+    options_.observer->OnAnswer(call, response.status < 500 ? absl::OkStatus() : failure, 0);
+  }
+  return response;
 }
 
 http::Response Wan::Forward(const std::string& datacenter, const http::Request& request) {
   const auto found = links_.find(datacenter);
-  if (request.parked != nullptr && found != links_.end())
-    return found->second->forwarder.Handle(request);
+  if (request.parked != nullptr && found != links_.end()) {
+    const auto call = parked_calls_.extract(request.parked.get());
+    return Observed(call.empty() ? 0 : call.mapped(), found->second->forwarder.Handle(request));
+  }
   const absl::StatusOr<Link*> link = LinkTo(datacenter);
   if (!link.ok()) return api::ErrorReply(link.status());
   const size_t writes = request.body.empty() && request.upload == nullptr ? 0 : 1;
@@ -345,9 +354,8 @@ http::Response Wan::Forward(const std::string& datacenter, const http::Request& 
   (*link)->writes += writes;
   const uint64_t call = BeginCall(**link, server::PeerCall::Kind::kWanForward);
   http::Response response = (*link)->forwarder.Handle(request);
-  EndCall(call, response.status < 500 ? absl::OkStatus() : absl::UnavailableError(response.body));
   (*link)->writes -= writes;
-  return response;
+  return Observed(call, std::move(response));
 }
 
 }  // namespace konsul::wan

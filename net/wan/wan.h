@@ -82,7 +82,7 @@ class Wan final : public api::Datacenters {
   absl::StatusOr<Link*> LinkTo(const std::string& datacenter);
   // Tell the observer, if there is one, about a request on the link's current connection.
   uint64_t BeginCall(Link& link, server::PeerCall::Kind kind);
-  void EndCall(uint64_t call, const absl::Status& status);
+  http::Response Observed(uint64_t call, http::Response response);
 
   const env::Env env_;
   const Options options_;
@@ -94,6 +94,7 @@ class Wan final : public api::Datacenters {
   std::unique_ptr<gossip::Driver> pool_;
   uint64_t joined_at_ = 0;  // the changes of both pools when no local server was missing
   std::map<std::string, std::unique_ptr<Link>> links_;  // never removed: requests may wait in them
+  std::map<const http::Parked*, uint64_t> parked_calls_;  // empty without an observer
 };
 
 }  // namespace konsul::wan

@@ -136,8 +136,10 @@ TEST_F(ScheduleTest, RequestsBetweenDatacentersAreRecordedAndChangeNothing) {
     return name.substr(0, name.find('n'));
   };
   std::map<Kind, size_t> crossing;
-  for (const report::CallRecord& call : recording.calls)
+  for (const report::CallRecord& call : recording.calls) {
     crossing[call.kind] += datacenter(call.from) != datacenter(call.to);
+    if (call.kind == Kind::kWanForward && call.outcome == "ok") EXPECT_GT(call.end, call.begin);
+  }
   EXPECT_GT(crossing[Kind::kWanForward], 0u);
   EXPECT_GT(crossing[Kind::kWanInternal], 0u);
   EXPECT_EQ(crossing[Kind::kWrite], 0u);
