@@ -74,7 +74,7 @@ class Build:
 
     def link_tools(self, objects: dict[str, pathlib.Path], into: pathlib.Path) -> None:
         """The programs that process tests expect beside the agent."""
-        for program in ("bin/konsulctl", "bin/konsul-bench"):
+        for program in ("bin/konsulctl", "bin/konsul-bench", "bin/konsul-identity"):
             self.link(program, objects, into)
 
     def is_unchanged(self, path: str, compiled: pathlib.Path) -> bool:

@@ -24,7 +24,7 @@ CRASH_WORKLOADS = ("appends", "truncation", "votes", "compaction", "concurrent",
 UNIT_FOLDERS = ("core/", "storage/", "net/", "cmd/", "sim/gossip/")
 # These need mounts, other programs or an idle machine, or are load tests.
 SLOW_SCRIPTS = {"addresses", "bench", "cloud", "descriptors", "disk_full", "disk_stall", "greedy_writes",
-                "machine", "overload", "run_federation", "siege", "stress", "upgrade"}
+                "kill_leader", "machine", "overload", "run_federation", "siege", "stress", "upgrade"}
 EVERYTHING_SHARE = 40  # of seeds, compared with another scenario; each draws only a few workloads
 MEMORY_BYTES = 4 << 30
 running: dict[int, str] = {}  # scratch folders by process group
