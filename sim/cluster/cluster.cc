@@ -35,6 +35,7 @@ Cluster::Cluster(sim::World& world, const chaos::Experiment& experiment, const T
       // Node names repeat in every datacenter.
       server.options().name = absl::StrCat("n", i);
       server.options().datacenter = dc.name;
+      context.sites[d].machines.push_back({name, server.http()});
       if (i > dc.servers) continue;
       context.sites[d].servers.push_back({name, server.http()});
       if (dc.agents == 0) context.sites[d].entrances.push_back(server.http());
@@ -78,6 +79,7 @@ std::span<const std::unique_ptr<ServerHost>> Cluster::servers(size_t datacenter)
 }
 
 void Cluster::Configure(workloads::Workload& workload) {
+  workloads_.push_back(&workload);
   for (const auto& server : servers(0)) workload.Configure(server->options());
   for (const auto& server : servers_) workload.ConfigureEverywhere(server->options(), true);
   for (Agent& agent : agents_) {
@@ -120,8 +122,10 @@ void Cluster::Start(Agent& agent) {
 
 void Cluster::Deploy(ServerHost& server) {
   if (server.deployed()) return;
+  for (workloads::Workload* each : workloads_) each->ConfigureNewServer(server.options());
   server.Deploy(Addresses(server.host()), 0);
   ListServers();
+  context_.servers_changed = context_.Now();
 }
 
 std::vector<env::Endpoint> Cluster::Addresses(const sim::Host& host) const {
@@ -146,15 +150,19 @@ void Cluster::Move(const std::vector<std::string>& names) {
 void Cluster::Retire(ServerHost& server) {
   server.Retire();
   ListServers();
+  context_.servers_changed = context_.Now();
 }
 
 void Cluster::ListServers() {
-  context_.servers.clear();
-  for (const workloads::Machine& agent : context_.agents) context_.servers.push_back(agent.http);
-  if (!context_.servers.empty()) return;
+  workloads::Site& site = context_.sites[0];
+  site.servers.clear();
   for (const auto& server : servers(0)) {
-    if (server->deployed()) context_.servers.push_back(server->http());
+    if (server->deployed()) site.servers.push_back({server->name(), server->http()});
   }
+  site.entrances.clear();
+  for (const auto& node : site.agents.empty() ? site.servers : site.agents)
+    site.entrances.push_back(node.http);
+  context_.servers = site.entrances;
 }
 
 void Cluster::StartClients() {

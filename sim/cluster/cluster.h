@@ -90,6 +90,7 @@ class Cluster {
   const chaos::Experiment& experiment_;
   sim::World& world_;
   workloads::Context& context_;
+  std::vector<workloads::Workload*> workloads_;
   std::vector<std::unique_ptr<ServerHost>> servers_;
   std::deque<Agent> agents_;
   std::vector<Client> clients_;

@@ -16,6 +16,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/substitute.h"
+#include "cmd/node/node.h"
 #include "core/base/status.h"
 #include "net/http/client.h"
 #include "sim/workloads/watcher.h"
@@ -87,14 +88,22 @@ class AgentWorkload final : public Workload {
       : context_(context), host_(context.AddHost("programs")), programs_(programs) {}
 
   void Begin() override {
-    known_.resize(context_.servers.size());
     Context::StartClients(host_, "program", programs_, [this](const env::Env& env, size_t i) {
       env::Random random = env.random.Fork(absl::StrCat("program ", i));
       while (!context_.stop && !env.scheduler.cancelled()) {
-        Step(env, i % context_.servers.size(), random);
+        Step(env, context_.servers[i % context_.servers.size()], random);
         if (!env.Sleep(std::chrono::milliseconds(random.Between(1, kPauseMaxMs))).ok()) return;
       }
     });
+  }
+
+  void ConfigureNewServer(node::Options& options) override {
+    for (auto& [name_space, services] : known_[options.http.front().host]) {
+      for (auto& [id, service] : services) {
+        ++service.changes;
+        service.port.reset();
+      }
+    }
   }
 
   void Settle() override {
@@ -138,8 +147,8 @@ class AgentWorkload final : public Workload {
   };
   using Known = std::map<std::string, Service>;
 
-  void Step(const env::Env& env, size_t server, env::Random& random) {
-    http::Client client(env, context_.servers[server]);
+  void Step(const env::Env& env, const env::Endpoint& server, env::Random& random) {
+    http::Client client(env, server);
     const std::string id = kIds[random.Below(kIds.size())];
     const char* name_space = kNamespaces[random.Below(kNamespaces.size())];
     const auto put = [&](const std::string& path, std::string body = "") {
@@ -148,7 +157,7 @@ class AgentWorkload final : public Workload {
           client.Do(http::Request::Make("PUT", target, std::move(body)), env.After(kTimeout));
       return reply.ok() ? reply->status : 0;
     };
-    Service& known = known_[server][name_space][id];
+    Service& known = known_[server.host][name_space][id];
     const uint64_t what = random.Below(8);
     if (what < 5) {
       put(absl::StrCat("/v1/agent/check/", kWays[random.Below(kWays.size())], "/service:", id));
@@ -252,7 +261,7 @@ class AgentWorkload final : public Workload {
 
   absl::Status CheckKnown(const std::string& name, size_t server, const std::string& name_space,
                           const std::map<std::string, std::string>& services) {
-    for (const auto& [id, service] : known_[server][name_space]) {
+    for (const auto& [id, service] : known_[context_.servers[server].host][name_space]) {
       const std::optional<std::string>& port = service.port;
       // A restore may have removed the namespace.
       if (!port || (name_space != "default" && context_.restores.Since(service.sent))) continue;
@@ -269,7 +278,7 @@ class AgentWorkload final : public Workload {
   Context& context_;
   sim::Host& host_;
   const uint64_t programs_;
-  std::vector<std::map<std::string, Known>> known_;  // by server and namespace
+  std::map<std::string, std::map<std::string, Known>> known_;  // by address and namespace
   uint64_t acked_ = 0, judged_ = 0;
 };
 
@@ -278,7 +287,7 @@ class AgentWorkload final : public Workload {
 WorkloadType Agents() {
   return {.name = "agent-service",
           .usual = 3,
-          .needs = kPrimary | kSameServers,
+          .needs = kPrimary,
           .settings = {{"agentPrograms"}},
           .invariants = {},
           .make = [](Context& context) -> std::unique_ptr<Workload> {

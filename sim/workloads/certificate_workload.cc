@@ -198,7 +198,7 @@ void UseAutoConfig(node::Options& options, bool server) {
 WorkloadType Certificates() {
   return {.name = "certificate",
           .usual = 1,
-          .needs = kTrueClocks | kSameServers,
+          .needs = kTrueClocks,
           .level = state::kLevelZones,
           .settings = {{"certificates", chaos::Setting::Kind::kFlag},
                        {"autoConfig", chaos::Setting::Kind::kFlag}},

@@ -64,8 +64,8 @@ void DrawItems(const Experiment& whole, env::Random& random, Experiment& e) {
   }
 }
 
-void DrawOperator(uint32_t needs, env::Random& random, Experiment& e) {
-  const bool same_servers = random.Chance(1, 2) || (needs & kSameServers) != 0;
+void DrawOperator(env::Random& random, Experiment& e) {
+  const bool same_servers = random.Chance(1, 2);
   for (const auto action : kMembershipActions) {
     if (random.Chance(1, 2) || same_servers) e.op.*action = 0;
   }
@@ -163,7 +163,7 @@ Experiment Draw(const Experiment& whole, env::Random random) {
   for (chaos::Datacenter& dc : e.datacenters) {
     if (random.Chance(1, 2) && (needs & kAgents) == 0) dc.agents = 0;
   }
-  DrawOperator(needs, random, e);
+  DrawOperator(random, e);
   std::erase_if(e.faults, [&](const chaos::Fault& fault) { return !Fits(fault, needs, e); });
   return e;
 }

@@ -1,5 +1,6 @@
 #include "sim/workloads/context.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/match.h"
@@ -18,6 +19,11 @@ std::string AddressIn(size_t datacenter, size_t b, size_t c, size_t d) {
 size_t DatacenterOf(const sim::ClientHost& host) {
   const std::string& ip = host.ip();
   return ip[4] == '.' ? 0 : static_cast<size_t>(ip[3] - '0');
+}
+
+bool Site::Has(const std::string& host) const {
+  const auto is = [&](const Node& node) { return node.http.host == host; };
+  return std::ranges::any_of(servers, is) || std::ranges::any_of(agents, is);
 }
 
 bool IsRefusal(int status, absl::string_view body) {

@@ -55,7 +55,12 @@ struct Site {
     env::Endpoint http;
   };
 
-  std::vector<Node> servers;  // without spares
+  // Whether an agent or a deployed server has this IP address.
+  bool Has(const std::string& host) const;
+
+  // The deployed ones. An operator changes the list, so keep no reference across a suspension.
+  std::vector<Node> servers;
+  std::vector<Node> machines;  // for servers, including the spares; empty on real clusters
   std::vector<Node> agents;
   std::vector<Node> programs;            // the user's, on real clusters
   std::vector<env::Endpoint> entrances;  // HTTP addresses of its agents, or else of its servers
@@ -104,7 +109,8 @@ struct Context {
   std::function<void(Duration from, Duration to)> before_restore = [](Duration, Duration) {};
   bool begun = false;  // all workloads have set up what they need, so snapshots may be saved
   bool acls = false;
-  std::shared_ptr<Files> files;                // of all models (episode.h)
+  Duration servers_changed{-1};  // when the operator last added, removed or restarted a server
+  std::shared_ptr<Files> files;  // of all models (episode.h)
   std::map<std::string, std::string> skipped;  // workloads that do not run, with the reasons
   std::vector<std::string> in_use;             // the invariants of the workloads that run
   uint64_t values_written = 0;                 // makes each value of the run unique

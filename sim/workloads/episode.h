@@ -161,7 +161,7 @@ template <const Model& kModel>
 WorkloadType ModelType() {
   return {.name = kModel.oracle,
           .usual = 1,
-          .needs = kPrimary | kAcls | kSameServers | kTrueClocks,
+          .needs = kPrimary | kAcls | kTrueClocks,
           .level = state::kLevelMax,
           .settings = {{kModel.setting, chaos::Setting::Kind::kFlag}},
           .invariants = {{kModel.oracle, true}},

@@ -63,7 +63,8 @@ void ConfigureFederation(const Context& context, node::Options& options, bool se
     options.acl.primary_datacenter = context.experiment.datacenters[0].name;
   if (!server) return;
   options.wan.port = kWanPort;
-  for (const Site::Node& each : context.sites[0].servers) {
+  const Site& first = context.sites[0];
+  for (const Site::Node& each : first.machines.empty() ? first.servers : first.machines) {
     options.wan.retry_join.push_back({each.http.host, kWanPort});
   }
   if (context.experiment.Get("wanGateways") > 0 && !context.skipped.contains("wan-gateway")) {

@@ -283,7 +283,7 @@ class FederationWorkload final : public Workload {
       keys_.CheckFresh(read, read.invoked - *lag - *lag / 5 - 1ms, oracle,
                        absl::StrCat("it reports a lag of ", ToMillis(*lag), " ms"));
     }
-    const Duration since = health_[std::minmax(at, writer)].since;
+    const Duration since = HealthySince(at, writer);
     if (since > read.invoked - kProgressBound) return;
     ++probes_["progress-judged"];
     context_.Checks(checkers::kReplicationProgress);
@@ -292,9 +292,16 @@ class FederationWorkload final : public Workload {
                                   " have had quorums and a link since ", ToSeconds(since), " s"));
   }
 
+  // Once the operator has changed the voters, any fault may have cost the quorum.
+  Duration HealthySince(size_t a, size_t b) {
+    const Health& health = health_[std::minmax(a, b)];
+    if (std::min(a, b) > 0 || context_.servers_changed < 0s) return health.since;
+    return health.faults.empty() ? std::max(health.since, context_.servers_changed) : kNotNow;
+  }
+
   void CheckLatency(size_t home, const std::string& key, Duration began) {
     const std::chrono::milliseconds bound(item_.Get("localLatencyMillis"));
-    if (bound == 0s || health_[{home, home}].since > began - kLocalRecovery) return;
+    if (bound == 0s || HealthySince(home, home) > began - kLocalRecovery) return;
     ++probes_["latencies-judged"];
     context_.Checks(checkers::kLocalLatency);
     if (context_.Now() - began <= bound) return;
@@ -308,7 +315,9 @@ class FederationWorkload final : public Workload {
   void Update(size_t a, size_t b, const std::vector<const chaos::Injection*>& faults) {
     std::map<std::string, size_t> nodes;  // that matter, with their datacenters
     for (const size_t d : {a, b}) {
-      for (const Site::Node& server : context_.sites[d].servers) nodes[server.name] = d;
+      for (const auto* list : {&context_.sites[d].servers, &context_.sites[d].machines}) {
+        for (const Site::Node& server : *list) nodes[server.name] = d;
+      }
     }
     for (const chaos::Labels& node : context_.experiment.StaticLabels()) {
       if (a == b && node.at("dc") == name(a)) nodes[node.at("node")] = a;
@@ -451,7 +460,7 @@ WorkloadType PrimaryRestores() {
 
 WorkloadType Federation() {
   return {.name = "federation",
-          .needs = kDatacenters | kSameServers,
+          .needs = kDatacenters,
           .level = state::kLevelFederation,
           .settings = {{"localLatencyMillis"}},
           .invariants = {{checkers::kConvergence, true},

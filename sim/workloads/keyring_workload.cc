@@ -30,6 +30,10 @@ class KeyringWorkload final : public Workload {
     if (token_.empty()) token_ = options.acl.initial_management;
   }
 
+  void ConfigureNewServer(node::Options& options) override {
+    absl::Base64Unescape(installed_, &options.gossip_key);
+  }
+
   void BeginFaults() override {
     host_.Start([this](const env::Env& env) {
       std::string old = absl::Base64Escape(gossip::PlaintextKey());
@@ -84,8 +88,11 @@ class KeyringWorkload final : public Workload {
   }
 
   absl::Status Rotate(const env::Env& env, const std::string& old, const std::string& key) {
-    KONSUL_RETURN_IF_ERROR(Call(env, "POST", key).status());
-    KONSUL_RETURN_IF_ERROR(Expect(env, "Keys", key, false));
+    if (installed_ != key) {
+      KONSUL_RETURN_IF_ERROR(Call(env, "POST", key).status());
+      KONSUL_RETURN_IF_ERROR(Expect(env, "Keys", key, false));
+      installed_ = key;
+    }
     KONSUL_RETURN_IF_ERROR(Call(env, "PUT", key).status());
     KONSUL_RETURN_IF_ERROR(Expect(env, "PrimaryKeys", key, true));
     KONSUL_RETURN_IF_ERROR(Call(env, "DELETE", old).status());
@@ -95,6 +102,7 @@ class KeyringWorkload final : public Workload {
   Context& context_;
   sim::Host& host_;
   std::string token_;
+  std::string installed_;  // the latest key that every node has, which new servers get
   absl::Status status_;
   uint64_t calls_ = 0, rotations_ = 0;
   bool done_ = false;  // a rotation that began after the faults is complete
@@ -105,7 +113,6 @@ class KeyringWorkload final : public Workload {
 WorkloadType GossipKeys() {
   return {.name = "gossip-key",
           .usual = 1,
-          .needs = kSameServers,
           .disturbs = kOpenGossip,
           .level = state::kLevelZones,
           .settings = {{"gossipKeys", chaos::Setting::Kind::kFlag}},

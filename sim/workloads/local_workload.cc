@@ -380,7 +380,7 @@ class Client {
 void Run(Episode& episode, const std::string& target) {
   const Site& site = episode.context().sites[0];
   const auto& nodes = site.agents.empty() || episode.OneIn(2) ? site.servers : site.agents;
-  const Site::Node& node = nodes[episode.Below(nodes.size())];
+  const Site::Node node = nodes[episode.Below(nodes.size())];
   episode.Through({node.http});
   Client(episode, node.name).Run();
   if (!episode.calm()) return;

@@ -330,7 +330,7 @@ class MemberWorkload final : public Workload {
 WorkloadType Members() {
   return {.name = "gossip-member",
           .usual = 3,
-          .needs = kPrimary | kOpenGossip | kSameServers,
+          .needs = kPrimary | kOpenGossip,
           .settings = {{"members"}},
           .invariants = {{"false-failure", true}},
           .make = [](Context& context) -> std::unique_ptr<Workload> {

@@ -59,7 +59,7 @@ class MeshProxy {
   std::set<uint64_t> Ports() const;
 
   const std::string id;
-  const env::Endpoint node;
+  env::Endpoint node;      // a change takes effect at the next connection
   bool connected = false;  // its current stream has delivered a response
   absl::Status last_error;
   uint64_t streams = 0;

@@ -162,6 +162,10 @@ class MeshWorkload final : public Workload {
         }
       }
     }
+    calm_since_ = std::max(calm_since_, context_.servers_changed);
+    for (MeshProxy& proxy : sites_[0].proxies) {
+      if (!context_.sites[0].Has(proxy.node.host)) proxy.node = context_.servers.front();
+    }
     // A restore may bring back another root, whose leaves the proxies first have to get.
     const bool restored = context_.restores.Since(context_.Now() - kTick);
     if (restored) calm_since_ = context_.Now();
@@ -344,7 +348,7 @@ WorkloadType Calendar() {
 WorkloadType Mesh() {
   return {.name = "mesh",
           .usual = 2,
-          .needs = kPrimary | kSameServers,
+          .needs = kPrimary,
           .settings = {{"meshProxies"}},
           .invariants = {{"leaf-renewal", true},
                          {"root-trust", true},

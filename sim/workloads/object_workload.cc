@@ -94,7 +94,7 @@ void UseAclObjects(Episode& e) {
 
 void ReadStatus(Episode& e) {
   const std::vector<Site::Node>& servers = e.context().sites[0].servers;
-  const Site::Node& server = servers[e.Below(servers.size())];
+  const Site::Node server = servers[e.Below(servers.size())];
   e.Through({server.http});
   e.Put("/v1/usage/budget/default", Make(R"({"Amount":5})"));
   ShownUntilDeleted(e, "usage/budget/default", {"usage/budgets"}, R"("Amount":5)");

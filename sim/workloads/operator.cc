@@ -122,6 +122,7 @@ class Operator {
     const std::optional<Machine> asked = Somebody();
     if (!asked.has_value()) return false;
     leaving_[id] = machine.name;
+    context_.servers_changed = context_.Now();
     const Answer answer = Count(machine.name, absl::StrCat("remove, asking ", asked->name),
                                 client_.Remove(asked->http, id));
     // A running server that is not a member yet may be admitted at any moment: do not wipe its
@@ -192,7 +193,9 @@ class Operator {
       if (machine.state == Machine::State::kBroken) return machine.name + " is broken";
       const MemberReply* member = Find(members, machine.id);
       if (member == nullptr) return machine.name + " is no member";
-      if (!member->voter) return machine.name + " is no voter";
+      // With zones, that workload judges the voters.
+      if (!member->voter && context_.experiment.Get("redundancyZones") == 0)
+        return machine.name + " is no voter";
     }
     return "";
   }
@@ -270,7 +273,9 @@ class Operator {
   void Leave(const Members& members) {
     const std::optional<Machine> machine = Dispensable(members);
     if (!machine.has_value()) return;
+    context_.servers_changed = context_.Now();
     Count(machine->name, "leave", client_.Leave(machine->http));
+    context_.servers_changed = context_.Now();
     machines_.Restart(machine->name);
   }
 

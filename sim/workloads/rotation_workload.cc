@@ -187,13 +187,27 @@ class RotationWorkload final : public Workload {
     bool done = false;
   };
 
+  // Without the spares.
+  std::vector<const Member*> Deployed(const Cluster& site) const {
+    std::vector<const Member*> out;
+    for (const Member& each : site.members) {
+      if (&site != &sites_.front() || context_.sites[0].Has(each.http.host)) out.push_back(&each);
+    }
+    return out;
+  }
+
+  const Member& AnyOf(const Cluster& site) {
+    const std::vector<const Member*> members = Deployed(site);
+    return *members[random_.Below(members.size())];
+  }
+
   // Through any node of the site, and with its management token, unless others are given.
   absl::StatusOr<boost::json::value> Call(const env::Env& env, const Cluster& site,
                                           const char* method, const std::string& target,
                                           const std::string& body = "",
                                           const Member* node = nullptr,
                                           const std::string* token = nullptr) {
-    if (node == nullptr) node = &site.members[random_.Below(site.members.size())];
+    if (node == nullptr) node = &AnyOf(site);
     http::Request request = http::Request::Make(method, "/v1/" + target, body);
     request.headers.Set("X-Consul-Token", token == nullptr ? site.latest().management : *token);
     const auto response = http::Client(env, node->http).Do(request, env.After(8s));
@@ -238,8 +252,8 @@ class RotationWorkload final : public Workload {
     while (env.Sleep(500ms).ok() && !context_.stop) {
       const JoinToken now = site.latest();
       // An agent that has not joined yet would need the next join token.
-      const auto has_joined = [](const Member& each) { return each.tls->rpc().has_certificate; };
-      if (!rotates_ || !absl::c_all_of(site.members, has_joined) || !IsQuiet(env, site).ok())
+      const auto has_joined = [](const Member* each) { return each->tls->rpc().has_certificate; };
+      if (!rotates_ || !absl::c_all_of(Deployed(site), has_joined) || !IsQuiet(env, site).ok())
         continue;
       if (holder != nullptr && holder->token.certificate != now.certificate) {
         ExpectRefused(holder->IsServed(), "CA", now, now.datacenter);
@@ -267,11 +281,12 @@ class RotationWorkload final : public Workload {
       KONSUL_RETURN_IF_ERROR(IsQuiet(env, site));
       // An agent refuses this until it has learned that the rotation is over.
       KONSUL_RETURN_IF_ERROR(Call(env, site, "GET", "operator/keyring").status());
-      for (const Member& node : site.members) {
+      for (const Member* each : Deployed(site)) {
+        const Member& node = *each;
         KONSUL_ASSIGN_OR_RETURN(const auto list,
                                 Call(env, site, "GET", "agent/members", "", &node));
-        const auto alive = [](JsonView each) { return each["Status"].Count() == 1; };
-        if (absl::c_count_if(JsonView(list).List(), alive) < std::ssize(site.members) ||
+        const auto alive = [](JsonView member) { return member["Status"].Count() == 1; };
+        if (absl::c_count_if(JsonView(list).List(), alive) < std::ssize(Deployed(site)) ||
             (node.has_epoch && node.epoch != site.latest().epoch)) {
           return absl::UnavailableError(
               absl::StrCat(node.name, " misses members or credentials, at epoch ", node.epoch));
@@ -310,7 +325,7 @@ class RotationWorkload final : public Workload {
           const std::string& name = at.latest().datacenter;
           for (const auto secret : {&JoinToken::secret, &JoinToken::management}) {
             if (old.*secret == next.*secret) continue;
-            const Member& node = at.members[random_.Below(at.members.size())];
+            const Member& node = AnyOf(at);
             const auto self =
                 Call(env, at, "GET", "acl/token/self?consistent", "", &node, &(old.*secret));
             ExpectRefused(self.ok(),
@@ -344,7 +359,7 @@ class RotationWorkload final : public Workload {
       return response.ok() && response->status == 200;
     };
     for (int i = 0; i < 3 && !redeem("guest"); ++i) KONSUL_RETURN_IF_ERROR(env.Sleep(1s));
-    if (!guest.IsServed() || !Gossips(env, site.members[0], site.latest().gossip_key)) {
+    if (!guest.IsServed() || !Gossips(env, *Deployed(site)[0], site.latest().gossip_key)) {
       return absl::UnavailableError("a valid credential is refused");
     }
     ExpectRefused(redeem("second"), "federation token", token, token.datacenter);
@@ -370,7 +385,6 @@ class RotationWorkload final : public Workload {
 WorkloadType Rotations() {
   return {.name = "rotation",
           .usual = 1,
-          .needs = kSameServers,
           .disturbs = kOpenGossip,
           .level = state::kLevelZones,
           .settings = {{"rotations", chaos::Setting::Kind::kFlag}},

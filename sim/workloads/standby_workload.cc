@@ -243,7 +243,7 @@ class StandbyWorkload final : public Workload {
 
 WorkloadType Standby() {
   return {.name = "standby",
-          .needs = kDatacenters | kSameServers,
+          .needs = kDatacenters,
           .disturbs = kPrimary,
           .level = state::kLevelFederation,
           .settings = {{"standby", chaos::Setting::Kind::kFlag}},

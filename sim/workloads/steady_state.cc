@@ -61,7 +61,7 @@ absl::Status SteadyState::Try(const env::Env& env, const chaos::Probe& probe) co
           nodes != &site.programs && context_.experiment.datacenters[d].name == probe.host;
       for (const Site::Node& node : *nodes) {
         if (!all && node.name != probe.host) continue;
-        group.Spawn("probe", [&] {
+        group.Spawn("probe", [&, node] {
           const absl::Status status = Get(env, context_, probe, node);
           if (!result.ok()) result = status;
           answered.WakeAll();

@@ -45,6 +45,8 @@ class Workload {
   // The cluster has had its first leader. Faults happen from now on.
   virtual void BeginFaults() {}
 
+  // A spare is about to start with these options, on an empty disk.
+  virtual void ConfigureNewServer(node::Options& /*options*/) {}
   // These faults are active from now on.
   virtual void FaultsChanged(const std::vector<const chaos::Injection*>& /*faults*/) {}
   // Stops changing the membership until Healed(true). False when a change may still be under way.
@@ -82,8 +84,6 @@ enum Condition : uint32_t {
   kPrimary = 1 << 6,     // the first datacenter accepts writes of replicated data
   // No workload may need this: oracles ask Context::restores.
   kNoRestores = 1 << 7,
-  // The operator adds and removes none. Only sim.draw respects this.
-  kSameServers = 1 << 8,
 };
 
 // What there is to know of a workload before a run.

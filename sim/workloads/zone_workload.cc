@@ -2,6 +2,7 @@
 // healing, it cuts off each zone in turn. `zone-voters`: the votes move to healthy servers, are
 // spread over all reachable zones, and never go to the replica.
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -27,6 +28,7 @@ class ZoneWorkload final : public Workload {
   void Configure(node::Options& options) override {
     options.autopilot.redundancy_zone_tag = "zone";
     options.read_replica = configured_ == servers_.size();
+    if (!options.read_replica) zone_of_[options.name] = configured_ % zones_;
     options.meta["zone"] = absl::StrCat(configured_++ % zones_);
   }
 
@@ -40,10 +42,13 @@ class ZoneWorkload final : public Workload {
     context_.Checks(kInvariant);
     // That model deregisters servers, whose zones return with their next full anti-entropy run.
     if (context_.experiment.Get("catalogModel") > 0) context_.world().RunFor(2min);
-    for (uint64_t lost = 0; lost < zones_; ++lost) {
+    for (const Site::Node& server : servers_) {
+      if (zone_of_.contains(server.name)) candidates_[zone_of_[server.name]].push_back(server);
+    }
+    for (const auto& [lost, servers] : candidates_) {
       Await(zones_);
-      if (zones_ < server::kVotersToTolerateOne || context_.failed()) return;
-      CutOff(lost);
+      if (candidates_.size() < server::kVotersToTolerateOne || context_.failed()) return;
+      CutOff(servers);
       Await(lost);
       context_.world().network().HealAll();
     }
@@ -51,11 +56,11 @@ class ZoneWorkload final : public Workload {
   }
 
  private:
-  void CutOff(uint64_t zone) {
+  void CutOff(const std::vector<Site::Node>& servers) {
     sim::World& world = context_.world();
     for (const sim::HostId id : world.host_ids()) {
-      for (size_t i = zone; i < servers_.size(); i += zones_) {
-        if (world.host(id).name() != servers_[i].name) continue;
+      for (const Site::Node& server : servers) {
+        if (world.host(id).name() != server.name) continue;
         for (const sim::HostId other : world.host_ids()) {
           if (other != id) world.network().CutBoth(id, other);
         }
@@ -65,14 +70,18 @@ class ZoneWorkload final : public Workload {
 
   // Empty if the voters are right. `lost` is a zone, or zones_ for none.
   std::string Problem(const env::Env& env, uint64_t lost) const {
+    const auto next = candidates_.upper_bound(lost);
     const auto response =
-        http::Client(env, servers_[(lost + 1) % zones_].http)
+        http::Client(env, (next == candidates_.end() ? candidates_.begin() : next)->second[0].http)
             .Do(context_.Request("GET", "/v1/operator/autopilot/state"), env.After(1s));
     if (!response.ok()) return response.status().ToString();
     const Json state = ParseJson(response->body);
     std::set<std::string> zones;
-    size_t reachable = 0, voters = 0, healthy = 0;
-    for (size_t i = 0; i < servers_.size(); ++i) reachable += i % zones_ == lost ? 0 : 1;
+    size_t all = 0, reachable = 0, voters = 0, healthy = 0;
+    for (const auto& [zone, servers] : candidates_) {
+      all += servers.size();
+      reachable += zone == lost ? 0 : servers.size();
+    }
     for (const auto& [id, server] : record::JsonView(state)["Servers"].Members()) {
       if (server["Status"].Text() != "voter" && server["Status"].Text() != "leader") continue;
       if (server["ReadReplica"].IsTrue()) return "the read replica votes";
@@ -81,9 +90,9 @@ class ZoneWorkload final : public Workload {
       ++healthy;
       zones.insert(server["RedundancyZone"].Text());
     }
-    const size_t wanted = std::min(servers_.size(), std::max(zones_, server::kVotersToTolerateOne));
+    const size_t wanted = std::min(all, std::max(candidates_.size(), server::kVotersToTolerateOne));
     const bool right = voters <= wanted && healthy == std::min(wanted, reachable) &&
-                       zones.size() == zones_ - (lost < zones_ ? 1 : 0);
+                       zones.size() == candidates_.size() - (lost < zones_ ? 1 : 0);
     return right ? "" : absl::StrCat("wrong voters: ", response->body);
   }
 
@@ -106,6 +115,8 @@ class ZoneWorkload final : public Workload {
   const std::vector<Site::Node>& servers_ = context_.sites[0].servers;
   const uint64_t zones_;
   size_t configured_ = 0;
+  std::map<std::string, uint64_t> zone_of_;                 // of each machine but the read replica
+  std::map<uint64_t, std::vector<Site::Node>> candidates_;  // that may vote after healing, by zone
 };
 
 }  // namespace
@@ -113,7 +124,6 @@ class ZoneWorkload final : public Workload {
 WorkloadType Zones() {
   return {.name = "zone",
           .usual = 3,
-          .needs = kSameServers,
           .level = state::kLevelZones,
           .settings = {{"redundancyZones"}},
           .invariants = {{kInvariant, true}},
