@@ -104,7 +104,9 @@ class Builder {
     // Puts that nobody saw explain failed comparisons and nothing else.
     if (!is_delete && !failed_comparisons_) return;
     if (op.outcome == Outcome::kOk) return AddStep(i, op.returned, true);
-    const bool creates = op.kind == OpKind::kCas && !op.expected.has_value();
+    if (op.kind == OpKind::kCas && op.expected.has_value())
+      return out_.events.push_back({op.invoked, KeyEvent::kHiddenSwap, Id(op.expected)});
+    const bool creates = op.kind == OpKind::kCas;
     const KeyEvent::Kind put = creates ? KeyEvent::kHiddenCreate : KeyEvent::kHiddenPut;
     out_.events.push_back({op.invoked, is_delete ? KeyEvent::kHiddenDelete : put, 0});
   }

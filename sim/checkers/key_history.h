@@ -40,10 +40,10 @@ struct Step {
 
 struct KeyEvent {
   // In the order in which they count at one moment: what begins then overlaps with what ends then.
-  enum Kind { kInvoke, kHiddenPut, kHiddenCreate, kHiddenDelete, kReturn };
+  enum Kind { kInvoke, kHiddenPut, kHiddenCreate, kHiddenSwap, kHiddenDelete, kReturn };
   Duration at{};
   Kind kind = kInvoke;
-  size_t step = 0;
+  size_t step = 0;  // of kHiddenSwap, the value that it replaces
 };
 
 // Positions are those of events. Values are unique: what was left never comes back.

@@ -5,8 +5,7 @@
 // linearization_search.h finds the order; illegal_window.h shows what has none.
 //
 // Does not check: operations over several keys, `stale` reads (must not be in the history), the
-// ModifyIndex itself. A put or compare-and-set of unknown outcome that nobody saw may explain more
-// failed comparisons than it should: the check errs to the side of silence there.
+// ModifyIndex itself.
 #ifndef KONSUL_SIM_CHECKERS_LINEARIZABILITY_H_
 #define KONSUL_SIM_CHECKERS_LINEARIZABILITY_H_
 

@@ -49,6 +49,17 @@ TEST(Linearizability, ReadsMustNotGoBack) {
   EXPECT_FALSE(Linearizes({Put("a", 0, 1), Put("b", 2, 9), Read("b", 3, 4), Read("a", 5, 6)}));
 }
 
+TEST(Linearizability, AnUnseenWriteExplainsOnlyWhatItCouldHaveDone) {
+  const Operation swap = Cas("a", "x", 2, -1), put = Put("x", 2, -1);
+  const Operation a = Put("a", 0, 1), not_a = CasFailed("a", "y", 3, 4);
+  const Operation b = Put("b", 5, 6), not_b = CasFailed("b", "z", 7, 8);
+  EXPECT_TRUE(Linearizes({a, swap, not_a}));
+  EXPECT_FALSE(Linearizes({a, swap, b, not_b}));
+  EXPECT_TRUE(Linearizes({a, put, b, not_b}));
+  EXPECT_FALSE(Linearizes({a, put, not_a, b, not_b}));
+  EXPECT_TRUE(Linearizes({a, swap, Put("w", 2, -1), not_a, b, not_b}));
+}
+
 TEST(Linearizability, ALostWriteIsFound) {
   EXPECT_FALSE(Linearizes({Put("a", 0, 1), ReadMissing(2, 3)}));
 }
@@ -175,14 +186,12 @@ bool TryEverything(const std::vector<Operation>& ops, const std::vector<bool>& f
   return NaiveSearch(ops, forgotten).Fits(std::nullopt);
 }
 
-// The documented leniency: an unseen write that may have been excuses any failed comparison.
-bool MayExcuse(const std::vector<Operation>& ops, const std::vector<bool>& forgotten = {}) {
+// In a window, a forgotten compare-and-set counts as a put, and so may excuse a failed comparison.
+bool MayExcuse(const std::vector<Operation>& ops, const std::vector<bool>& forgotten) {
   bool hidden = false;
   bool refused = false;
   for (size_t i = 0; i < ops.size(); ++i) {
-    const bool unsure =
-        ops[i].outcome == Outcome::kUnknown || (i < forgotten.size() && forgotten[i]);
-    hidden |= unsure && (ops[i].kind == OpKind::kPut || ops[i].kind == OpKind::kCas);
+    hidden |= forgotten[i] && ops[i].kind == OpKind::kCas;
     refused |= ops[i].outcome == Outcome::kFailed;
   }
   return hidden && refused;
@@ -238,7 +247,6 @@ RC_GTEST_PROP(LinearizabilityProperty, AgreesWithTryingEverything, ()) {
     const std::vector<Operation> ops = *AnyHistory(7);
     const Linearizable actual = DecideKey(Pointers(ops)).answer;
     const bool expected = TryEverything(ops);
-    if (actual == Linearizable::kYes && !expected && MayExcuse(ops)) continue;
     if ((actual == Linearizable::kYes) != expected) RC_LOG() << Text(ops);
     RC_ASSERT(actual != Linearizable::kUndecided);
     RC_ASSERT((actual == Linearizable::kYes) == expected);

@@ -10,13 +10,16 @@ LinearizationSearch::End LinearizationSearch::Run(size_t until) {
     const KeyEvent& event = history_.events[at_];
     switch (event.kind) {
       case KeyEvent::kHiddenPut:
-        hidden_put_ = true;
+        ++hidden_.puts;
         break;
       case KeyEvent::kHiddenCreate:
-        hidden_create_ = true;
+        ++hidden_.creates;
+        break;
+      case KeyEvent::kHiddenSwap:
+        swappable_.insert(event.step);
         break;
       case KeyEvent::kHiddenDelete:
-        ++hidden_deletes_;
+        ++hidden_.deletes;
         break;
       case KeyEvent::kInvoke:
         if (Open(history_.steps[event.step])) break;
@@ -123,18 +126,25 @@ void LinearizationSearch::Extend(Past past, size_t target) {
 
 void LinearizationSearch::ExtendBy(const Past& past, size_t slot, size_t target) {
   const ValueId value = open_[slot]->writes;
-  Extend({value, past.done | uint64_t{1} << slot, past.hidden_deletes, value}, target);
+  Extend({value, past.done | uint64_t{1} << slot, past.hidden, value}, target);
 }
 
 // Makes room for a step by a write of unknown outcome that nobody saw.
 void LinearizationSearch::ExtendByHidden(const Past& past, const Step& step, size_t target) {
   if (!MayLeave(past.state, nullptr)) return;
-  if (past.hidden_deletes < hidden_deletes_ && step.Fits(kMissing)) {
-    Extend({kMissing, past.done, past.hidden_deletes + 1, kMissing}, target);
-  }
-  if ((hidden_put_ || (hidden_create_ && past.state == kMissing)) && step.Fits(kHidden)) {
-    Extend({kHidden, past.done, past.hidden_deletes, kHidden}, target);
-  }
+  const auto use = [&](uint32_t HiddenWrites::* kind, ValueId value) {
+    Past next{value, past.done, past.hidden, value};
+    if (++(next.hidden.*kind) > hidden_.*kind) return false;
+    Extend(next, target);
+    return true;
+  };
+  if (step.Fits(kMissing)) use(&HiddenWrites::deletes, kMissing);
+  if (!step.Fits(kHidden)) return;
+  // A put fits anywhere, so it is kept for last.
+  if (swappable_.contains(past.state))
+    return Extend({kHidden, past.done, past.hidden, kHidden}, target);
+  if (past.state != kMissing || !use(&HiddenWrites::creates, kHidden))
+    use(&HiddenWrites::puts, kHidden);
 }
 
 bool LinearizationSearch::Finished(ValueId id) const {

@@ -12,11 +12,12 @@
 //     first: they can change places.
 // What nobody knows of goes on: a write of unknown outcome that somebody saw happened before that
 // answer (KeyHistory settles this), one that nobody saw can only explain a failed comparison (a
-// put) or a missing key (a delete). The deletes are counted, the puts are one flag.
+// put) or a missing key (a delete). Each does so once.
 #ifndef KONSUL_SIM_CHECKERS_LINEARIZATION_SEARCH_H_
 #define KONSUL_SIM_CHECKERS_LINEARIZATION_SEARCH_H_
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -67,9 +68,8 @@ class LinearizationSearch {
   const uint64_t work_max_;
   std::vector<const Step*> open_;  // by slot
   size_t used_ = 0;                // slots below this were used
-  bool hidden_put_ = false;        // there was one so far
-  bool hidden_create_ = false;     // the same, of a compare-and-set that needs a missing key
-  uint32_t hidden_deletes_ = 0;    // how many so far
+  HiddenWrites hidden_;            // so far
+  std::set<size_t> swappable_;     // the values that a hidden compare-and-set may replace
   size_t at_ = 0;                  // position of the event
   PastSet now_;
   PastSet before_;

@@ -10,17 +10,27 @@
 
 namespace konsul::checkers {
 
+// Numbers of writes of unknown outcome that nobody saw.
+struct HiddenWrites {
+  uint32_t deletes = 0, puts = 0;
+  uint32_t creates = 0;  // compare-and-sets that need a missing key
+
+  bool AtMost(const HiddenWrites& other) const {
+    return deletes <= other.deletes && puts <= other.puts && creates <= other.creates;
+  }
+};
+
 struct Past {
   ValueId state = kMissing;
   uint64_t done = 0;  // which of the open operations have taken effect: a bit per slot
-  // With the fewest deletes of unknown outcome that explain it: more would explain less later.
-  uint32_t hidden_deletes = 0;
+  // With the fewest hidden writes that explain it: more would explain less later.
+  HiddenWrites hidden;
   ValueId shown = kMissing;  // what the state is called; one of those that count as the same
 };
 
 class PastSet {
  public:
-  // False when it is known already with no more hidden deletes.
+  // False when it is known already with no more hidden writes.
   bool Add(const Past& past) {
     if (all_.size() * 2 >= table_.size()) Grow();
     for (size_t i = Hash(past) & mask();; i = (i + 1) & mask()) {
@@ -31,7 +41,8 @@ class PastSet {
       }
       Past& known = all_[table_[i] - 1];
       if (known.state != past.state || known.done != past.done) continue;
-      if (known.hidden_deletes <= past.hidden_deletes) return false;
+      if (known.hidden.AtMost(past.hidden)) return false;
+      if (!past.hidden.AtMost(known.hidden)) continue;
       known = past;
       return true;
     }
