@@ -125,11 +125,14 @@ class Formats(ChaosTest, ClientTest):
         import junitparser
         suite, = junitparser.JUnitXml.fromfile(str(self.path(self.result, "junit.xml")))
         self.assertEqual(suite.name, f"{self.NAME}.sim")
-        self.assertEqual([case.name for case in suite if not case.is_passed], ["verdict", "slo"])
+        self.assertEqual([case.name for case in suite if case.is_failure], ["verdict", "slo"])
+        skipped = {case.name for case in suite if case.is_skipped}
+        self.assertIn("durability", skipped)  # the experiment lists other invariants
+        self.assertEqual(skipped, set(self.result["unchecked"]))
         self.assertLess({"linearizability", f"fault {self.NAME}"}, {case.name for case in suite})
         written = suite.tests, suite.failures, suite.errors, suite.skipped
         suite.update_statistics()
-        self.assertEqual(written, (suite.tests, 2, 0, 0))
+        self.assertEqual(written, (suite.tests, 2, 0, len(skipped)))
 
 
 if __name__ == "__main__":
