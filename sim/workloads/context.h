@@ -109,6 +109,7 @@ struct Context {
   std::function<void(Duration from, Duration to)> before_restore = [](Duration, Duration) {};
   bool begun = false;  // all workloads have set up what they need, so snapshots may be saved
   bool acls = false;
+  bool admits_servers = true;    // false while no single gossip key would let a new server join
   Duration servers_changed{-1};  // when the operator last added, removed or restarted a server
   std::shared_ptr<Files> files;  // of all models (episode.h)
   std::map<std::string, std::string> skipped;  // workloads that do not run, with the reasons

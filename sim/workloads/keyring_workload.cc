@@ -40,10 +40,12 @@ class KeyringWorkload final : public Workload {
       while (env.Sleep(1s).ok() && !done_) {
         const std::string key = absl::Base64Escape(absl::StrFormat("%032d", rotations_));
         const bool last = context_.stop;
+        context_.admits_servers = false;
         status_ = Rotate(env, old, key);
         done_ = last && status_.ok();
         if (!status_.ok()) continue;
-        old = key;
+        context_.admits_servers = true;
+        installed_ = old = key;
         ++rotations_;
       }
     });
@@ -88,11 +90,8 @@ class KeyringWorkload final : public Workload {
   }
 
   absl::Status Rotate(const env::Env& env, const std::string& old, const std::string& key) {
-    if (installed_ != key) {
-      KONSUL_RETURN_IF_ERROR(Call(env, "POST", key).status());
-      KONSUL_RETURN_IF_ERROR(Expect(env, "Keys", key, false));
-      installed_ = key;
-    }
+    KONSUL_RETURN_IF_ERROR(Call(env, "POST", key).status());
+    KONSUL_RETURN_IF_ERROR(Expect(env, "Keys", key, false));
     KONSUL_RETURN_IF_ERROR(Call(env, "PUT", key).status());
     KONSUL_RETURN_IF_ERROR(Expect(env, "PrimaryKeys", key, true));
     KONSUL_RETURN_IF_ERROR(Call(env, "DELETE", old).status());
@@ -102,7 +101,7 @@ class KeyringWorkload final : public Workload {
   Context& context_;
   sim::Host& host_;
   std::string token_;
-  std::string installed_;  // the latest key that every node has, which new servers get
+  std::string installed_;  // the key of the last complete rotation
   absl::Status status_;
   uint64_t calls_ = 0, rotations_ = 0;
   bool done_ = false;  // a rotation that began after the faults is complete

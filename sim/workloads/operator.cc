@@ -286,7 +286,8 @@ class Operator {
     const size_t servers = context_.experiment.datacenters[0].servers;
     const Machine& old = machines[replaced_ % machines.size()];
     const Machine& next = machines[(replaced_ + servers) % machines.size()];
-    if (next.state == Machine::State::kSpare) machines_.Deploy(next.name);
+    if (next.state == Machine::State::kSpare && context_.admits_servers)
+      machines_.Deploy(next.name);
     const MemberReply* member = Find(members, next.id);
     if (member == nullptr || !member->voter) return;
     machines_.Retire(old.name);
@@ -296,7 +297,7 @@ class Operator {
   void Add(const Members&) {
     std::vector<Machine> machines = machines_.Machines();
     std::erase_if(machines, [](const Machine& m) { return m.state != Machine::State::kSpare; });
-    if (machines.empty()) return;
+    if (machines.empty() || !context_.admits_servers) return;
     const std::string name = machines[random_.Below(machines.size())].name;
     machines_.Note(name, "add");
     machines_.Deploy(name);

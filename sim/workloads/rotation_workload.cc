@@ -138,10 +138,17 @@ class RotationWorkload final : public Workload {
     const auto install = [&site, &member](const JoinToken& token) {
       UseCredentials(token, *member.tls);
       member.epoch = token.epoch;
+      if (token.of_server()) member.authority = token.certificate;
       if (token.of_server() && token.epoch > site.latest().epoch) site.history.push_back(token);
       return absl::OkStatus();
     };
     options.settings.Set(secure::Settings{.seed = seed, .install = install, .grace = grace_});
+  }
+
+  void ConfigureNewServer(node::Options& options) override {
+    for (Member& each : sites_.front().members) {
+      if (each.name == options.name) each.authority.clear();
+    }
   }
 
   void BeginFaults() override { rotates_ = true; }
@@ -176,6 +183,7 @@ class RotationWorkload final : public Workload {
     std::unique_ptr<sim::Tls> tls;
     uint64_t epoch = 0;
     bool has_epoch = true;
+    std::string authority = {};  // the CA whose key a server has
   };
   struct Cluster {
     const JoinToken& latest() const { return history.back(); }
@@ -242,6 +250,20 @@ class RotationWorkload final : public Workload {
     return CallWithRetry(env, site, "PUT", "operator/federation/join", body).status();
   }
 
+  // After a complete rotation, a server that is behind was no member, so nothing waited for it. If
+  // it has missed a CA, it needs an empty disk (docs/operations/credentials.md).
+  bool AwaitsNewServer(const Cluster& site, const JoinToken& now) {
+    if (&site != &sites_.front() || context_.servers_changed < 0s) return false;
+    if (now.epoch != site.latest().epoch) return true;
+    bool waits = false;
+    for (const Member* each : Deployed(site)) {
+      if (each->authority.empty() || each->epoch == now.epoch) continue;
+      if (each->authority != now.certificate) context_.provisioner->Retire(each->name);
+      waits = true;
+    }
+    return waits;
+  }
+
   void Operate(const env::Env& env, Cluster& site) {
     while (&site != &sites_.front() && !(joined_ = Federate(env, site)).ok()) {
       if (!env.Sleep(500ms).ok()) return;
@@ -255,6 +277,7 @@ class RotationWorkload final : public Workload {
       const auto has_joined = [](const Member* each) { return each->tls->rpc().has_certificate; };
       if (!rotates_ || !absl::c_all_of(Deployed(site), has_joined) || !IsQuiet(env, site).ok())
         continue;
+      if (AwaitsNewServer(site, now)) continue;
       if (holder != nullptr && holder->token.certificate != now.certificate) {
         ExpectRefused(holder->IsServed(), "CA", now, now.datacenter);
         ++refused_;

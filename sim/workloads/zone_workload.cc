@@ -40,8 +40,9 @@ class ZoneWorkload final : public Workload {
   void Settle() override {
     if (context_.may_be_ruined()) return;
     context_.Checks(kInvariant);
-    // That model deregisters servers, whose zones return with their next full anti-entropy run.
-    if (context_.experiment.Get("catalogModel") > 0) context_.world().RunFor(2min);
+    // Zones reach the catalog by anti-entropy. That model deregisters servers, which only a full
+    // run repairs.
+    context_.world().RunFor(context_.experiment.Get("catalogModel") > 0 ? 2min : 20s);
     for (const Site::Node& server : servers_) {
       if (zone_of_.contains(server.name)) candidates_[zone_of_[server.name]].push_back(server);
     }
@@ -85,6 +86,7 @@ class ZoneWorkload final : public Workload {
     for (const auto& [id, server] : record::JsonView(state)["Servers"].Members()) {
       if (server["Status"].Text() != "voter" && server["Status"].Text() != "leader") continue;
       if (server["ReadReplica"].IsTrue()) return "the read replica votes";
+      if (server["RedundancyZone"].Text().empty()) return "a voter has no zone: " + response->body;
       ++voters;
       if (server["RedundancyZone"].Text() == absl::StrCat(lost)) continue;
       ++healthy;

@@ -106,6 +106,17 @@ TEST(Composition, ARollingRestartShutsEachServerDown) {
   EXPECT_GT(report.probes.at("reloads"), 4u);
 }
 
+TEST(Composition, WorkloadsFollowServersThatAreReplaced) {
+  for (const char* type : {"rotation", "gossip-key", "zone", "mesh", "agent-service"}) {
+    SCOPED_TRACE(type);
+    auto experiment = Combined(absl::StrCat("{name: a, type: ", type, "}"), 0,
+                               "  operator: {rate: 10/s, mix: {add: 1, remove: 1}}");
+    ASSERT_TRUE(experiment.ok()) << experiment.status();
+    experiment->datacenters[0].spares = 2;
+    EXPECT_GT(RunCombined(experiment).probes.at("operator-done"), 0u);
+  }
+}
+
 // Each of these once failed because an oracle did not know what the other workloads do.
 class Together : public ::testing::TestWithParam<const char*> {};
 
