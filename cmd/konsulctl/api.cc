@@ -17,6 +17,7 @@ namespace json = boost::json;
 namespace {
 
 constexpr int kRateRetries = 5;
+constexpr Duration kKeyedRetryFor = 70s;  // servers keep the result of a write for two minutes
 constexpr char kNoToken[] = "\nNo token was sent; set -token-file or KONSUL_HTTP_TOKEN_FILE.";
 
 env::Env WithNetwork(const env::Env& env, env::Network* network) {
@@ -90,6 +91,8 @@ absl::Status Api::Explain(const absl::Status& error, const http::Request& reques
 absl::StatusOr<http::Response> Api::Send(Question question) {
   const Duration timeout = question.timeout;
   const http::Request request = RequestOf(std::move(question));
+  const Instant last_retry =
+      options_.idempotency_key ? env_.After(kKeyedRetryFor) : Instant::Never();
   absl::StatusOr<http::Response> reply = client_.Do(request, env_.After(timeout));
   // A request over a rate limit has had no effect, so it can be repeated.
   const auto repeats = [&] {
@@ -98,6 +101,7 @@ absl::StatusOr<http::Response> Api::Send(Question question) {
   };
   for (int retries = 0; retries < kRateRetries && repeats(); ++retries) {
     KONSUL_RETURN_IF_ERROR(env_.Sleep(1s));
+    if (env_.clock.Now() > last_retry) break;
     reply = client_.Do(request, env_.After(timeout));
   }
   // The server redirects a read of "a//b" to "a/b".

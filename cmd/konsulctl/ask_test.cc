@@ -395,6 +395,15 @@ TEST_F(AskTest, ServicesAreExplained) {
                                     "node-meta=rack%3Ar1&filter=x"));
 }
 
+TEST_F(AskTest, AKeyedWriteIsRetriedOnlyWhileItsReceiptIsKept) {
+  Serve([&](const http::Request&) {
+    world.env.Sleep(65s).IgnoreError();
+    return Json("true");
+  });
+  EXPECT_NE(Run({"kv", "put", "-idempotency-key=k", "a", "v"}).code, 0);
+  EXPECT_EQ(requests.size(), 2u) << "a third attempt would start after two minutes";
+}
+
 TEST_F(AskTest, DependenciesAreShown) {
   Answer(R"([{"Service":"a","Registered":true,"DependsOn":["b","c"],"Cycle":"a"},)"
          R"({"Service":"c","Registered":false,"DependsOn":[],"Cycle":""}])");
