@@ -10,6 +10,7 @@
 #include "absl/strings/str_join.h"
 #include "cmd/node/node.h"
 #include "sim/workloads/envoy_model.h"
+#include "sim/workloads/token_admin.h"
 
 namespace konsul::workloads {
 namespace {
