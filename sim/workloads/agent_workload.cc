@@ -116,7 +116,7 @@ class AgentWorkload final : public Workload {
           const Instant end = env.After(kAgreement);
           http::Client client(env, context_.servers[0]);
           // It usually exists already.
-          client.Do(http::Request::Make("PUT", "/v1/namespace", kNamespace), end).IgnoreError();
+          Write(env, client, http::Request::Make("PUT", "/v1/namespace", kNamespace)).IgnoreError();
           for (size_t i = 0; i < context_.servers.size(); ++i) {
             for (const char* name_space : kNamespaces) {
               KONSUL_RETURN_IF_ERROR(AwaitAgreement(env, i, name_space, end));
@@ -124,7 +124,7 @@ class AgentWorkload final : public Workload {
           }
           const std::string target = "/v1/namespace/programs";
           return Answered(target, client,
-                          client.Do(http::Request::Make("DELETE", target), env.After(kTimeout)));
+                          Write(env, client, http::Request::Make("DELETE", target)));
         });
     if (context_.failed()) return;
     context_.WhenAllIsWell(
@@ -179,6 +179,16 @@ class AgentWorkload final : public Workload {
     if (status != 200) return;
     ++acked_;
     if (alone && change == known.changes) known.port = what == 5 ? "" : port;
+  }
+
+  // Some seeds allow a single uncommitted entry, so even a healthy leader refuses writes.
+  static absl::StatusOr<http::Response> Write(const env::Env& env, http::Client& client,
+                                              const http::Request& request) {
+    while (true) {
+      auto response = client.Do(request, env.After(kTimeout));
+      if (!IsRefusal(response)) return response;
+      KONSUL_RETURN_IF_ERROR(env.Sleep(kBetweenLooks));
+    }
   }
 
   absl::StatusOr<boost::json::value> Get(const env::Env& env, http::Client& client,

@@ -72,6 +72,9 @@ void DrawOperator(env::Random& random, Experiment& e) {
   for (const auto action : {&Operator::transfer, &Operator::snapshot}) {
     if (random.Chance(1, 2)) e.op.*action = 0;
   }
+  if (e.op.replace > 0 && random.Chance(1, 2)) e.op.replace = 0;
+  // An autoscaling group manages all machines.
+  if (e.op.replace > 0) e.op.remove = e.op.add = e.op.readmit = e.op.leave = 0;
   if (ChangesMembers(e.op)) return;
   e.datacenters[0].spares = 0;
   if (e.op.transfer + e.op.snapshot == 0) e.op = Operator();

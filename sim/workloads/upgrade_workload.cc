@@ -15,10 +15,11 @@
 namespace konsul::workloads {
 namespace {
 
-class UpgradeWorkload final : public Workload {
+class UpgradeWorkload final : public Workload, public checkers::ServerOracle {
  public:
   UpgradeWorkload(Context& context, size_t clients)
       : context_(context), host_(context.AddHost("upgrade-client")), clients_(clients) {
+    context.server_oracles.push_back(this);
     const std::vector<const WorkloadType*> types = TypesOf(context.experiment);
     alone_ = types.size() == 1;
     if (alone_) return;
@@ -39,6 +40,13 @@ class UpgradeWorkload final : public Workload {
     Context::StartClients(host_, "upgrade-client", clients_, [this](const env::Env& env, size_t) {
       while (!context_.stop && env.Sleep(200ms).ok()) MoveNewNode(env).IgnoreError();
     });
+  }
+
+  void Decided(const Output& output) override {
+    if (stored_ > 0 || output.status.role != raft::Role::kLeader || output.status.term < term_)
+      return;
+    term_ = output.status.term;
+    members_ = output.raft.configuration();
   }
 
   void Healed(bool all) override {
@@ -65,9 +73,11 @@ class UpgradeWorkload final : public Workload {
   void Summarize(Summary& out) const override { out.probes["coordinates-stored"] = stored_; }
 
  private:
-  bool IsUpgraded() const {
+  // An old server that was removed, or that joins too late and is refused, has no vote.
+  bool IsUpgraded(bool only_voters = false) const {
     const std::vector<Machine> machines = context_.provisioner->Machines();
     for (size_t i = 0; i < machines.size(); ++i) {
+      if (only_voters && !members_.IsVoter(machines[i].id)) continue;
       if (machines[i].state != Machine::State::kSpare && *levels_[i] < state::kLevelConsulParity)
         return false;
     }
@@ -95,7 +105,7 @@ class UpgradeWorkload final : public Workload {
       const std::string update = absl::StrFormat(
           R"({"Node":"%s","Coord":{"Vec":[%d,0,0,0,0,0,0,0],"Error":1}})", node, place);
       KONSUL_RETURN_IF_ERROR(Send(env, "PUT", "/v1/coordinate/update", update).status());
-      if (++stored_ == 1 && !IsUpgraded()) {
+      if (++stored_ == 1 && !IsUpgraded(true)) {
         context_.findings.Report("feature-level",
                                  "a coordinate was stored while a server was at level 0");
       }
@@ -115,6 +125,8 @@ class UpgradeWorkload final : public Workload {
   bool alone_ = true;
   uint64_t first_level_ = 0;
   std::vector<uint64_t*> levels_;  // that the servers support, by machine
+  Term term_;
+  raft::Configuration members_;  // of the leader of `term_`
   uint64_t requests_ = 0;
   uint64_t stored_ = 0;
 };
