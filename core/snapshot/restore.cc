@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "core/acl/credentials.h"
 #include "core/api/execute.h"
 #include "core/base/status.h"
 #include "core/kv/history/records.h"
@@ -21,6 +22,8 @@ namespace {
 
 // Of one step, which may be repeated without harm.
 constexpr int kAttempts = 10;
+// Of a whole restore: each of the three steps of a rotation can outdate one.
+constexpr int kRounds = 4;
 // The cluster that a snapshot is of went on after it was taken, and its clients have seen that.
 // More than it can have written in the meantime: 12,000 a second for a day.
 constexpr uint64_t kSeenLater = uint64_t{1} << 30;
@@ -32,6 +35,10 @@ class Restorer {
 
   absl::Status Run(server::SnapshotFile& file) {
     KONSUL_RETURN_IF_ERROR(Do(Step::kBegin, 0, ""));
+    if (node_.cluster.Stats().level >= acl::Credentials::kLevel) {
+      KONSUL_ASSIGN_OR_RETURN(const auto credentials, acl::CredentialsOf(*node_.store.Read()));
+      expiry_epoch_ = credentials.epoch + 1;
+    }
     KONSUL_ASSIGN_OR_RETURN(const auto rows, WithClusterTokens(node_, file.Rows()));
     std::string piece;
     uint64_t pieces = 0;
@@ -72,7 +79,8 @@ class Restorer {
   }
 
   absl::Status Do(Step step, uint64_t number, absl::string_view rows, uint64_t seen = 0) {
-    const std::string command = state::EncodeCommand(Restore{id_, step, number, rows, seen});
+    const std::string command =
+        state::EncodeCommand(Restore{id_, step, number, rows, seen, expiry_epoch_});
     absl::StatusOr<std::string> done;
     for (int attempt = 0; attempt < kAttempts; ++attempt) {
       done = node_.consensus.Execute(command, node_.WriteDeadline());
@@ -94,15 +102,18 @@ class Restorer {
   api::Node& node_;
   const std::string id_;
   Index reached_;  // by the last step
+  uint64_t expiry_epoch_ = 0;
 };
 
 }  // namespace
 
 absl::Status RestoreFile(api::Node& node, server::SnapshotFile& file) {
-  Restorer restorer(node);
-  const absl::Status status = restorer.Run(file);
-  if (!status.ok() && !absl::IsCancelled(status)) restorer.GiveUp();
-  return status;
+  for (int round = 1;; ++round) {
+    Restorer restorer(node);
+    const absl::Status status = restorer.Run(file);
+    if (!status.ok() && !absl::IsCancelled(status)) restorer.GiveUp();
+    if (status.message() != kRotatedMeanwhile || round == kRounds) return status;
+  }
 }
 
 absl::StatusOr<Preview> PreviewFile(api::Node& node, server::SnapshotFile& file,

@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "core/acl/credentials.h"
 #include "core/base/status.h"
 #include "core/record/codec_impl.h"
 #include "core/snapshot/row_bytes.h"
@@ -78,6 +79,7 @@ state::OutcomeOr Apply(Effects& effects, const Restore& restore) {
       break;
   }
   KONSUL_ASSIGN_OR_RETURN(const CommitCheck check, CheckCommit(effects.read(), restore));
+  if (check == CommitCheck::kExpired) return Outcome::Refused(kRotatedMeanwhile);
   return check == CommitCheck::kDone ? Outcome::Done() : NoneUnderWay(restore.id);
 }
 
@@ -85,8 +87,10 @@ absl::StatusOr<CommitCheck> CheckCommit(const ReadTxn& txn, const Restore& resto
   if (restore.id.empty()) return CommitCheck::kRefused;
   if (txn.Get(Table::kMeta, state::kMetaRestored) == restore.id) return CommitCheck::kDone;
   KONSUL_ASSIGN_OR_RETURN(const Staged staged, ReadStaged(txn));
-  return staged.id == restore.id && staged.pieces == restore.number ? CommitCheck::kComplete
-                                                                    : CommitCheck::kRefused;
+  if (staged.id != restore.id || staged.pieces != restore.number) return CommitCheck::kRefused;
+  if (restore.expiry_epoch == 0) return CommitCheck::kComplete;
+  KONSUL_ASSIGN_OR_RETURN(const acl::Credentials credentials, acl::CredentialsOf(txn));
+  return credentials.epoch < restore.expiry_epoch ? CommitCheck::kComplete : CommitCheck::kExpired;
 }
 
 absl::StatusOr<bool> StagedRows::Next(state::Row& row) {

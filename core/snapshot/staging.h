@@ -32,6 +32,9 @@ struct Restore {
   // Of a commit: clients may have seen indexes up to here in another history than this cluster's.
   // 0: they have not.
   uint64_t seen = 0;
+  // Of a commit: the pieces hold the cluster's own tokens, which are outdated once its credentials
+  // reach this epoch. 0: never.
+  uint64_t expiry_epoch = 0;
 
   static constexpr uint8_t kCommand = 12;
   static constexpr auto kWrites = state::Writes::kUnfenced;
@@ -39,12 +42,17 @@ struct Restore {
   static constexpr auto Fields() {
     return record::List(record::Field("", &Restore::id, 0), record::Field("", &Restore::step, 1),
                         record::Field("", &Restore::number, 2),
-                        record::Bytes("", &Restore::rows, 3), record::Field("", &Restore::seen, 4));
+                        record::Bytes("", &Restore::rows, 3), record::Field("", &Restore::seen, 4),
+                        record::Field("", &Restore::expiry_epoch, 5));
   }
   bool IsValid() const { return step >= Step::kBegin && step <= Step::kAbort; }
   bool IsLong() const { return step == Step::kCommit; }
   friend bool operator==(const Restore&, const Restore&) = default;
 };
+
+// The error of a commit at or after its `expiry_epoch`.
+inline constexpr char kRotatedMeanwhile[] =
+    "nothing was restored, because credentials were being rotated: try again later";
 
 // Begins, takes in a piece, or gives up. Errors mean that the store failed. A commit that gets here
 // is one that CheckCommit refuses.
@@ -54,6 +62,7 @@ state::OutcomeOr Apply(state::Effects& effects, const Restore& restore);
 enum class CommitCheck {
   kComplete,  // it holds
   kDone,      // it held before: the command was repeated
+  kExpired,   // see Restore::expiry_epoch
   kRefused,
 };
 absl::StatusOr<CommitCheck> CheckCommit(const state::ReadTxn& txn, const Restore& restore);
