@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "core/base/mutation.h"
@@ -92,6 +93,21 @@ absl::Status MembershipDriver::Remove(NodeId id, size_t voters_min, Instant dead
 
 absl::Status MembershipDriver::DemoteSpare(NodeId id, uint64_t voters_min, Instant deadline) {
   const VotingRules rules = rules_({});
+  // Of five voters with one failed, four would remain that tolerate nothing, even once the server
+  // is back. So find out who has failed. A server that is stopping may just have made this one the
+  // leader, which then knows nothing yet.
+  const Instant asked = env_.clock.Now(), timeout = asked + options_.election_timeout;
+  const auto is_unclear = [&] {
+    const raft::Configuration& current = driver_.raft().configuration();
+    return rules.cleanup && driver_.raft().status().role == raft::Role::kLeader &&
+           current.voters.size() > kVotersToTolerateOne + 1 && !SilentSince(asked, current).empty();
+  };
+  const bool has_time = timeout + options_.election_timeout < deadline;
+  while (has_time && env_.clock.Now() < timeout && is_unclear())
+    KONSUL_RETURN_IF_ERROR(env_.Sleep(kBusyPause));
+  // It responds until it learns the result, which must not count as catching up again.
+  stopping_[id] = deadline;
+  const absl::Cleanup ended = [&] { stopping_[id] = env_.After(options_.election_timeout); };
   return Apply(
       [&](raft::Configuration target) -> absl::StatusOr<raft::Configuration> {
         if (!rules.cleanup || !target.IsVoter(id)) return target;
@@ -99,10 +115,22 @@ absl::Status MembershipDriver::DemoteSpare(NodeId id, uint64_t voters_min, Insta
         const raft::Member member = *target.Find(id);
         Erase(target.voters, id);
         Insert(target.learners, member);
+        std::set<NodeId> chosen;
+        std::vector<NodeId> failed;
+        for (const raft::Member& voter : target.voters) chosen.insert(voter.id);
+        for (const raft::FollowerStatus& each : driver_.raft().followers()) {
+          const bool silent = env_.clock.Now() - each.heard > options_.election_timeout;
+          if (silent && chosen.contains(each.id)) failed.push_back(each.id);
+        }
+        if (2 * failed.size() >= chosen.size())
+          return absl::FailedPreconditionError("the other voters have no healthy majority");
         rounds_.erase(id);
         env_.logger.Info("membership", "demoting a server that is shutting down to non-voter",
                          {{"server", ToHex(id.value)}, {"name", member.name}});
-        return target;
+        failed.resize(VotesToTake(chosen.size(), chosen.size() - failed.size(), failed.size(),
+                                  rules.min_quorum));
+        for (const NodeId each : failed) chosen.erase(each);
+        return WithVoters(std::move(target), chosen, rules);
       },
       deadline);
 }
@@ -284,6 +312,7 @@ void MembershipDriver::AdvanceRounds(const VotingRules& rules) {
   if (const Term term = driver_.raft().status().term; std::exchange(term_, term) != term) {
     rounds_.clear();
   }
+  std::erase_if(stopping_, [&](const auto& each) { return !current.IsMember(each.first); });
   std::erase_if(rounds_, [&](const auto& round) {
     return !current.IsLearner(round.first) || AwaitsMove(*current.Find(round.first));
   });
@@ -291,7 +320,9 @@ void MembershipDriver::AdvanceRounds(const VotingRules& rules) {
     if (!current.IsLearner(follower.id) || AwaitsMove(*current.Find(follower.id))) continue;
     const auto [it, is_new] = rounds_.try_emplace(follower.id, Round{last, now});
     Round& round = it->second;
-    if (now - follower.heard > options_.election_timeout) {
+    const auto stopping = stopping_.find(follower.id);
+    if (now - follower.heard > options_.election_timeout ||
+        (stopping != stopping_.end() && follower.heard < stopping->second)) {
       round = {last, now};  // whoever is silent has not kept up
       continue;
     }

@@ -79,6 +79,7 @@ class MembershipDriver {
     std::optional<Instant> well_since = std::nullopt;
     std::optional<Instant> ready_since = std::nullopt;  // the start of the round that made it ready
   };
+  std::map<NodeId, Instant> stopping_;  // earlier responses may be of a server that has stopped
   std::map<NodeId, Round> rounds_;
   Term term_;  // of rounds_
 };
