@@ -155,7 +155,8 @@ Answer Delete(Call& call) {
   const absl::string_view name_space = call.caller.name_space;
   const std::string key = std::is_same_v<Record, AuthMethod> ? MethodKey(name_space, call.rest)
                                                              : absl::AsciiStrToLower(call.rest);
-  if (IsBuiltin(key)) {
+  // An imported token or role may have an ID like that of a namespace's built-in policy.
+  if (std::is_same_v<Record, Policy> ? IsBuiltin(key) : absl::StartsWith(key, kReservedIdPrefix)) {
     return absl::FailedPreconditionError(
         absl::StrCat("Delete operation not permitted on the builtin ", Record::kNoun));
   }

@@ -76,6 +76,14 @@ class Tokens(AclTest):
             self.assert_denied(Client(server, "<hidden>").request("PUT", "/v1/kv/k"), "ACL not found")
             self.assertTrue(owner.put("/v1/kv/k"))
 
+    def test_an_imported_token_with_an_id_like_a_builtin_policy_can_be_revoked(self):
+        server = self.secured()
+        accessor, secret = "00000000-0000-0001-0000-000000000021", "00000000-0000-0002-0000-000000000022"
+        self.root.put("/v1/acl/import/token", {"AccessorID": accessor, "SecretID": secret})
+        self.assertEqual(Client(server, secret).get("/v1/acl/token/self")["AccessorID"], accessor)
+        self.assertEqual(self.root.request("DELETE", f"/v1/acl/token/{accessor}").status, 200)
+        self.assert_denied(Client(server, secret).request("GET", "/v1/acl/tokens"), "ACL not found")
+
     def test_a_denial_does_not_show_whether_a_token_exists(self):
         nobody = Client(self.secured())
         accessor = self.root.token("")["AccessorID"]
