@@ -147,6 +147,8 @@ absl::StatusOr<std::unique_ptr<TableMachine>> TableMachine::Open(state::TableSto
                                                                  Options options) {
   auto machine = absl::WrapUnique(new TableMachine(store, options));
   KONSUL_RETURN_IF_ERROR(machine->Load());
+  KONSUL_RETURN_IF_ERROR(machine->tombstones_.Load(*store.Read()));
+  machine->tombstones_outdated_ = false;
   return machine;
 }
 
@@ -155,7 +157,7 @@ absl::Status TableMachine::Load() {
   KONSUL_ASSIGN_OR_RETURN(const uint64_t applied, ReadMetaU64(*txn, state::kMetaApplied));
   KONSUL_ASSIGN_OR_RETURN(offset_, ReadMetaU64(*txn, state::kMetaIndexOffset));
   KONSUL_ASSIGN_OR_RETURN(const Hash128 digest, ReadMetaDigest(*txn));
-  KONSUL_RETURN_IF_ERROR(tombstones_.Load(*txn));
+  tombstones_outdated_ = true;
   applied_ = Index(applied);
   digest_.Restore(digest);
   digests_.clear();
@@ -350,6 +352,11 @@ absl::StatusOr<std::vector<std::string>> TableMachine::ApplyIn(state::WriteTxn& 
                                                                absl::Span<const Committed> entries,
                                                                RollingHash& digest,
                                                                state::Pace& pace) {
+  // Too many for the last step of a restore, which must not suspend.
+  if (std::exchange(tombstones_outdated_, false)) {
+    KONSUL_RETURN_IF_ERROR(tombstones_.Load(state::PacedTxn(txn, pace)));
+    KONSUL_RETURN_IF_ERROR(pace.status());
+  }
   std::vector<std::string> results;
   results.reserve(entries.size());
   Index last = applied_;

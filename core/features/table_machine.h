@@ -104,6 +104,7 @@ class TableMachine : public state::StateMachine {
   std::deque<Hash128> digests_;
   Index digests_end_;  // of the newest
   state::Tombstones tombstones_;
+  bool tombstones_outdated_ = false;
   Index applied_;
   uint64_t offset_ = 0;
   RollingHash digest_;
