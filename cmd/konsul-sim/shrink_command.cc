@@ -92,9 +92,13 @@ absl::StatusOr<chaos::Experiment> Explicit(const RunResult& first_run, Trials& t
   const chaos::Experiment& all = first_run.explicit_one;
   chaos::Experiment drawn = all;
   for (chaos::Workload& workload : drawn.workloads) workload.steps.reset();
+  // Listed turns change when the operator acts after healing. Without them, the run is the same.
+  chaos::Experiment same = drawn;
+  same.op.turns.reset();
   const auto which =
-      trials.First({[&all] { return all; }, [&drawn] { return drawn; }}, first_run.oracle);
-  if (which.has_value()) return *which == 0 ? all : drawn;
+      trials.First({[&all] { return all; }, [&drawn] { return drawn; }, [&same] { return same; }},
+                   first_run.oracle);
+  if (which.has_value()) return *which == 0 ? all : *which == 1 ? drawn : same;
   return absl::InternalError("the explicit schedule is another run than the seed's");
 }
 

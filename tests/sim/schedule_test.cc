@@ -54,7 +54,7 @@ TEST_F(ScheduleTest, WhatIsWrittenIsReadBackAsTheSame) {
 
 // What the seed drew about the servers, said aloud, is the same run again, event for event.
 TEST_F(ScheduleTest, ExplicitTunablesAreTheSameRun) {
-  for (const char* name : {"default", "five", "handover", "figure8", "membership"}) {
+  for (const char* name : {"default", "five", "handover", "figure8", "membership", "everything"}) {
     const chaos::Experiment drawn = Parse(scenarios::Find(name)->text);
     for (uint64_t seed = 1; seed <= 4; ++seed) {
       const Report first = Run(drawn, seed);
