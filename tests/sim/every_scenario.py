@@ -20,8 +20,9 @@ def is_long(scenario: pathlib.Path) -> bool:
 
 def check(scenario: pathlib.Path) -> bool:
     name, hashes, began = scenario.stem, [], time.monotonic()
-    # This check adds half to ASan's time, and the short scenarios run the same code with it.
-    options = {"ASAN_OPTIONS": "detect_stack_use_after_return=0"} if is_long(scenario) else {}
+    # The first check adds half to ASan's time, and the short scenarios run the same code with it.
+    faster = "detect_stack_use_after_return=0:malloc_context_size=2"
+    options = {"ASAN_OPTIONS": faster} if is_long(scenario) else {}
     for program in sys.argv[1:]:
         done = subprocess.run([program, "run", name, "--seed", "1", "--json", "--bundle="],
                               capture_output=True, text=True, check=False, env=options | os.environ)
