@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string>
 
 #include "core/base/time.h"
@@ -23,6 +24,7 @@ struct Lease {
   bool ttl_only = true;
   Duration renewed{};     // when the last acknowledged renewal, or the creation, was sent
   bool given_up = false;  // its client has asked for its end
+  std::string node = {};  // the address of the node that it belongs to
 
   bool LivesAt(Duration at) const { return ttl_only && !given_up && at < renewed + ttl; }
 };
@@ -30,7 +32,10 @@ struct Lease {
 // Owned by the runner.
 class Leases {
  public:
-  void OnCreated(const std::string& id, Lease lease) { leases_[id] = std::move(lease); }
+  void OnCreated(const std::string& id, Lease lease) {
+    if (removed_.contains(lease.node)) lease.ttl_only = false;
+    leases_[id] = std::move(lease);
+  }
   void OnRenewed(const std::string& id, Duration sent) {
     Lease& lease = leases_.at(id);
     lease.renewed = std::max(lease.renewed, sent);
@@ -43,12 +48,19 @@ class Leases {
     for (auto& [id, lease] : leases_) lease.given_up = true;
   }
 
+  // A removed server leaves the catalog at some later time, which ends its sessions.
+  void OnRemoved(const std::string& node) {
+    if (!removed_.insert(node).second) return;
+    for (auto& [id, lease] : leases_) lease.ttl_only = lease.ttl_only && lease.node != node;
+  }
+
   // Of a session that was created.
   const Lease& at(const std::string& id) const { return leases_.at(id); }
   size_t size() const { return leases_.size(); }
 
  private:
   std::map<std::string, Lease> leases_;  // by session
+  std::set<std::string> removed_;
 };
 
 }  // namespace konsul::checkers

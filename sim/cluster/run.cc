@@ -10,6 +10,7 @@
 namespace konsul::cluster {
 namespace {
 
+constexpr Duration kSlowSetUp = 30s;
 constexpr Duration kBootLimit = 60s;
 constexpr Duration kSupervisorDelay = 500ms;
 constexpr Duration kStopLimit = 30s;
@@ -215,6 +216,8 @@ void Run::AfterStep(sim::HostId host) {
     if (server->host().id() == host) server->meter().AfterStep();
   }
   HandleExits();
+  // Early elections can end every term before a request to another datacenter returns.
+  if (!context_.begun && context_.Now() > kSlowSetUp) world_.buggify().DisarmAll();
   if (options_.on_situation) ReportSituation();
   const size_t datacenter = workloads::DatacenterOf(world_.host(host));
   Oracles& oracles = oracles_[datacenter];
@@ -307,6 +310,12 @@ bool Run::AwaitWorking(const std::string& when) {
   if (failed()) return false;
   const std::string missing = Missing();
   if (missing.empty()) return true;
+  // At a few entries per round trip, clients can keep the log growing as fast as a new server
+  // receives it. That server must become a voter once they have stopped.
+  const raft::Options& raft = tunables_.raft.front();
+  const bool throttled =
+      raft.inflight_max <= 2 && (raft.append_entries_max <= 2 || raft.append_bytes_max == 1);
+  if (throttled && !context_.stop && missing.ends_with(" is no voter")) return true;
   Fail("liveness", absl::StrCat(when, missing));
   return false;
 }
@@ -342,6 +351,7 @@ void Run::Heal() {
   context_.Phase("clients stop");
   world_.RunUntilTrue([this] { return failed() || cluster_.AllClientsEnded(); }, kStopLimit);
   if (!context_.restorer.empty()) world_.RunUntilTrue([this] { return failed(); }, kRestoreEnds);
+  while (!failed() && context_.Now() < context_.disturbed_until) world_.RunFor(kPollInterval);
   AwaitWorking("long after the last write ");
 }
 

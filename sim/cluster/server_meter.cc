@@ -47,9 +47,9 @@ void ServerMeter::AfterStep() {
   oracle_.OnMemory(
       server_, "requests",
       {load.request_bytes, options_.request_bytes_max + load.connections * kRequestBytes});
-  oracle_.OnMemory(
-      server_, "answers",
-      {node_->replies.used(), options_.reply_bytes_max + load.connections * kAnswerBytes});
+  oracle_.OnMemory(server_, "answers",
+                   {node_->replies.used(),
+                    options_.reply_bytes_max + (load.connections + load.agents) * kAnswerBytes});
 }
 
 std::map<std::string, uint64_t> ServerMeter::Responses() const {

@@ -7,6 +7,12 @@ namespace {
 
 constexpr Duration kRepairBound = 10s;
 
+// Otherwise the zone workload judges the voters, which change when a server is deregistered here.
+bool AllVote(const Episode& e) {
+  return e.context().experiment.Get("redundancyZones") == 0 ||
+         e.context().experiment.datacenters[0].spares + e.context().sites[0].servers.size() <= 3;
+}
+
 void CheckEntries(Episode& e, const Json& peers) {
   const std::vector<Site::Node>& servers = e.context().sites[0].servers;
   std::map<std::string, std::string> ids;
@@ -61,11 +67,13 @@ void CheckAutopilot(Episode& e) {
     e.Expect(e.Get(target).json, current ? wanted : before);
   }
   const size_t servers = e.context().sites[0].servers.size();
-  e.Await(
-      kRepairBound, [&] { return e.Get("/v1/operator/autopilot/health", {0}).json; },
-      Make(R"({"Healthy":true,"FailureTolerance":$0,"Servers":$1})", (servers - 1) / 2,
-           ToText(
-               JsonList(servers, Make(R"({"Voter":true,"Healthy":true,"SerfStatus":"alive"})")))));
+  Json server = Make(R"({"Healthy":true,"SerfStatus":"alive"})"), all = Make(R"({"Healthy":true})");
+  if (AllVote(e)) {
+    server.as_object()["Voter"] = true;
+    all.as_object()["FailureTolerance"] = static_cast<int64_t>((servers - 1) / 2);
+  }
+  all.as_object()["Servers"] = JsonList(servers, server);
+  e.Await(kRepairBound, [&] { return e.Get("/v1/operator/autopilot/health", {0}).json; }, all);
 }
 
 void CheckTransfer(Episode& e, const Json& peers) {
@@ -83,7 +91,7 @@ void CheckServers(Episode& episode) {
   const Json peers = At(episode.Get("/v1/operator/raft/configuration").json, "/Servers");
   CheckEntries(episode, peers);
   CheckAutopilot(episode);
-  CheckTransfer(episode, peers);
+  if (AllVote(episode)) CheckTransfer(episode, peers);
 }
 
 }  // namespace konsul::workloads::catalog_model

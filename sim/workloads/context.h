@@ -111,6 +111,7 @@ struct Context {
   bool acls = false;
   bool admits_servers = true;    // false while no single gossip key would let a new server join
   Duration servers_changed{-1};  // when the operator last added, removed or restarted a server
+  Duration disturbed_until{};    // by a workload; no workload settles before then
   std::shared_ptr<Files> files;  // of all models (episode.h)
   std::map<std::string, std::string> skipped;  // workloads that do not run, with the reasons
   std::vector<std::string> in_use;             // the invariants of the workloads that run

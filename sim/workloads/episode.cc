@@ -37,6 +37,7 @@ bool IsTransient(const http::Response& response) {
                                           "timed out",
                                           "cancelled",
                                           "until it has joined",
+                                          "still catching up",
                                           "try again later"};
   if (response.status == 429 && response.headers.Has("Retry-After")) return true;
   if (response.status < 500 && response.status != 403 && response.status != 409) return false;

@@ -184,6 +184,11 @@ class EventWorkload final : public Workload {
     for (auto it = fired_.upper_bound(position.index); it != fired_.end(); ++it) {
       oldest = std::min(oldest, it->second);
     }
+    // That workload fires events too. They expire in order.
+    if (context_.experiment.Get("retryingClients") > 0) {
+      const auto next = fired_.upper_bound(position.index);
+      oldest = next == fired_.begin() ? 0s : std::min(oldest, std::prev(next)->second);
+    }
     if (!IsDue(oldest) && !context_.restores.Between(position.index)) {
       Report(absl::StrCat("a subscriber cannot resume from index ", position.index));
     }

@@ -219,6 +219,7 @@ class GreedyWorkload final : public Workload {
 WorkloadType GreedyClients() {
   return {.name = "greedy",
           .usual = 2,
+          .needs = kPrimary,
           .settings = {{"greedy"}},
           .invariants = {{"fairness"}},
           .make = [](Context& context) -> std::unique_ptr<Workload> {

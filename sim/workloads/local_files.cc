@@ -57,7 +57,8 @@ void CheckFiles(Episode& e, const std::string& node) {
     for (const auto* each : {&api_checks, &file_checks}) {
       for (const auto& [id, owner] : *each) expected[id] = Make(R"({"ServiceID":"$0"})", owner);
     }
-    e.Expect(e.Get("/v1/agent/services").json, services);
+    // The mesh workload registers its proxies again.
+    e.Expect(e.Get("/v1/agent/services?filter=Kind==%22%22").json, services);
     e.Expect(e.Get("/v1/agent/checks").json, Exactly(expected));
   }
   e.Put("/v1/agent/service/deregister/" + by_api, {});

@@ -99,6 +99,13 @@ class LockWorkload final : public Workload, private checkers::ServerOracle {
     const Duration now = clients_.context.Now();
     if (output.status.role == raft::Role::kLeader) clients_.expiry.OnLeader(now, doubt_);
     if (clients_.context.restores.Since(now)) clients_.leases.OnRestore();
+    if (output.status.configuration_index != configuration_) {
+      configuration_ = output.status.configuration_index;
+      for (const raft::Member& each : output.raft.configuration().Members())
+        hosts_[each.id] = each.address.substr(0, each.address.find(':'));
+      for (const NodeId id : output.raft.configuration().retired)
+        clients_.leases.OnRemoved(hosts_[id]);
+    }
     clients_.expiry.OnCommit(now, output.ready.committed);
     clients_.expiry.OnAppend(now, output.ready.entries);
   }
@@ -149,7 +156,9 @@ class LockWorkload final : public Workload, private checkers::ServerOracle {
   sim::ClientHost& host_;
   LockClients clients_;
   uint64_t count_ = 0;
-  Duration doubt_{};  // see SessionExpiry::OnLeader
+  Index configuration_;
+  std::map<NodeId, std::string> hosts_;  // of all servers so far
+  Duration doubt_{};                     // see SessionExpiry::OnLeader
 };
 
 }  // namespace

@@ -119,6 +119,7 @@ class Locker {
     }
     session_ = *id;
     lease.renewed = answer->span.sent;
+    lease.node = server_->server().host;
     ttl_ = lease.ttl;
     shared_.leases.OnCreated(session_, std::move(lease));
     ++shared_.sessions;

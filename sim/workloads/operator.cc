@@ -33,7 +33,7 @@ class Operator {
         random_(pauses_) {}
 
   void Run() {
-    while (!context_.stop) {
+    while (!context_.stop || (state_.finish && !state_.waits_for.empty())) {
       const std::optional<uint64_t> turn = NextTurn();
       if (env_.scheduler.cancelled()) return;
       if (!turn.has_value() || state_.pause) continue;

@@ -272,8 +272,10 @@ class Client {
 
   void ExpectPair(size_t primary, int epoch) {
     for (const size_t d : {primary, 1 - primary}) {
+      // Greedy clients leave thousands of keys to copy.
       In(d).Await(
-          kArrival, [&] { return e_.Get(kDr).json; },
+          e_.context().experiment.Get("greedy") > 0 ? 10 * kArrival : kArrival,
+          [&] { return e_.Get(kDr).json; },
           Make(R"({"Datacenter":"$0","Role":"$1","Writable":$2,"SplitBrain":[],"LostWrites":0,)"
                R"("State":{"Primary":"$3","Standby":"$4","Epoch":$5,)"
                R"("Pending":false},"Replication":$6})",

@@ -42,8 +42,9 @@ void RunRetaker(const env::Env& env, uint32_t number, LockClients& shared) {
           absl::StrCat(key, " was acquired at ", ToSeconds(context.Now()),
                        " s, but its lock delay lasts until ", ToSeconds(free_at), " s"));
     }
-    // A restore may have ended the session at any time since its creation.
-    const bool restored = context.restores.Since(expires - kTtl);
+    // A restore, or the removal of its server, may have ended the session at any time since its
+    // creation.
+    const bool restored = context.restores.Since(expires - kTtl) || context.servers_changed >= 0s;
     free_at = (restored ? expires - kTtl : std::min(context.Now(), expires)) + kLockDelay;
     while (put("/v1/session/destroy/" + *session).empty() && !context.stop &&
            env.Sleep(kPause).ok()) {

@@ -32,6 +32,8 @@ using secure::JoinToken;
 constexpr char kRetiredOracle[] = "retired-credential", kLockoutOracle[] = "credential-lockout";
 constexpr WallTime kFarFuture{sim::SimClock::kWallEpochNs + Duration(24h * 3650).count()};
 constexpr Duration kRecoveryBound = 3min;
+// An agent that has missed a CA asks for a certificate after 15 s without a server.
+constexpr Duration kReenrollment = 20s;
 
 std::string KeyIdOf(const std::string& pem) {
   return sim::Pki().Inspect(pem).value_or(env::Pki::Info()).key_id;
@@ -135,7 +137,8 @@ class RotationWorkload final : public Workload {
     const auto seed = [&site, server] {
       return server ? site.latest() : site.latest().For(JoinToken::Kind::kAgent);
     };
-    const auto install = [&site, &member](const JoinToken& token) {
+    const auto install = [this, &site, &member](const JoinToken& token) {
+      if (!token.previous.empty()) ExpectAgentsToMissCa();
       UseCredentials(token, *member.tls);
       member.epoch = token.epoch;
       if (token.of_server()) member.authority = token.certificate;
@@ -194,6 +197,11 @@ class RotationWorkload final : public Workload {
     std::vector<env::Endpoint> servers = {};
     bool done = false;
   };
+
+  void ExpectAgentsToMissCa() {
+    if (grace_ < 1s && !context_.agents.empty())
+      context_.disturbed_until = context_.Now() + kReenrollment;
+  }
 
   // Without the spares.
   std::vector<const Member*> Deployed(const Cluster& site) const {
@@ -286,6 +294,8 @@ class RotationWorkload final : public Workload {
       if (holder == nullptr) holder = std::make_unique<Holder>(env, now, now, site.servers);
       if (now.chain.size() == 8) break;  // the most that a node may miss
       const char* name = names[random_.Below(shares_management_ ? 4 : 5)];
+      if (context_.stop) break;
+      if (name == names[0] || name == names[1]) ExpectAgentsToMissCa();
       Call(env, site, "PUT", absl::StrCat("operator/credentials/rotate/", name)).IgnoreError();
     }
     site.done = true;

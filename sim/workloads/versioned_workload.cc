@@ -69,6 +69,7 @@ class HistoryClient {
 
   // In a healthy cluster, the state before the latest write must be readable.
   absl::Status CheckRetention() {
+    timeout_ = 5s;
     KONSUL_RETURN_IF_ERROR(Enable());
     KONSUL_RETURN_IF_ERROR(Put());
     KONSUL_ASSIGN_OR_RETURN(const uint64_t index, List());
@@ -109,7 +110,7 @@ class HistoryClient {
     }
     KONSUL_ASSIGN_OR_RETURN(
         http::Response response,
-        server_->Do(context.Request(method, target, std::move(body)), env_.After(context.timeout)));
+        server_->Do(context.Request(method, target, std::move(body)), env_.After(timeout_)));
     if (response.status >= 500 || IsRefusal(response)) return absl::UnavailableError(response.body);
     return response;
   }
@@ -202,6 +203,7 @@ class HistoryClient {
 
   const env::Env env_;
   Oracle& oracle_;
+  Duration timeout_ = oracle_.context.timeout;
   env::Random random_;
   std::unique_ptr<http::Client> server_;
   http::Response refusal_;  // the latest
