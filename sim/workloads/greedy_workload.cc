@@ -188,12 +188,15 @@ class GreedyWorkload final : public Workload {
  private:
   void AskLittle(const env::Env& env, size_t number) {
     const std::string key = absl::StrCat("/v1/kv/neighbour/", number);
+    Duration written{};
     for (size_t i = 0; !context_.stop && env.Sleep(kNeighbourPause).ok(); ++i) {
       http::Client client(env, context_.servers[i % context_.servers.size()]);
       const char* method = i < context_.servers.size() || i % 2 == 0 ? "PUT" : "GET";
+      if (method[0] == 'P') written = context_.Now();
       const auto reply = client.Do(http::Request::Make(method, key), env.After(kPatience));
       if (env.scheduler.cancelled()) return;
-      if (reply.ok() && reply->status == 200) {
+      const bool restored = context_.restores.Since(written);
+      if (reply.ok() && (reply->status == 200 || (reply->status == 404 && restored))) {
         ++answers_;
         continue;
       }

@@ -4,7 +4,7 @@ kind: Experiment
 metadata: {name: tombstones-in-one-turn}
 spec:
   mode: sim
-  seed: 9
+  seed: 15
   duration: 3s
   topology:
     datacenters: [{name: dc1, servers: 1, clients: 1}]
