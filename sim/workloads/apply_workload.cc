@@ -148,7 +148,8 @@ void UseApply(Episode& e, const std::string&) {
   ApplyFor(e, life, Draw(e, !removes), flags).IgnoreError();
   if (!e.calm()) return;
   e.Sleep(1s);
-  if (removes) Converge(e, Draw(e, true), kAdopts);
+  // So does an object that is created just after a restore has removed its record.
+  if (removes || e.context().restores.Since(0s)) Converge(e, Draw(e, true), kAdopts);
   const Versions before = Draw(e), after = Draw(e);
   Converge(e, before);
   e.Require(Matches(e, before), "the cluster differs from the files that were applied");
