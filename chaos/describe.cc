@@ -308,6 +308,12 @@ void DescribeSpec(MapIo& spec, const Vocabulary& words, Experiment& e) {
     spec.Struct("operator", e.op,
                 [&](MapIo& map, Operator& op) { Describe(map, e.datacenters[0], op); });
   }
+  spec.Optional("script", e.script, [&](std::string& script) {
+    spec.Word("script", script);
+    if (e.execution.worlds != Worlds::kSim) spec.Problem("script", "script needs mode: sim");
+    if (!spec.reads() || words.check_script == nullptr) return;
+    if (const auto why = words.check_script(script); !why.empty()) spec.Problem("script", why);
+  });
   DescribeExecution(spec, e);
   spec.Inner("safety", [&](MapIo& safety) {
     DescribeSafety(safety, e.blast_radius);

@@ -353,6 +353,7 @@ struct Experiment {
   Wan wan;
   Defaults defaults;
   std::vector<Workload> workloads;
+  std::optional<std::string> script;  // docs/reference/script.md
   Operator op;
   std::vector<Fault> faults;
   BlastRadius blast_radius;

@@ -35,6 +35,8 @@ struct Vocabulary {
   std::vector<OwnType> types = {};
   // Why the workloads of a valid experiment cannot run together; empty if they can. May be null.
   std::string (*conflict)(const Experiment&) = nullptr;
+  // What is wrong with a script; empty if nothing is. May be null.
+  std::string (*check_script)(const std::string&) = nullptr;
 };
 
 }  // namespace konsul::chaos

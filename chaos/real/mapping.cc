@@ -120,6 +120,7 @@ std::vector<Mapping> MapToReal(const Experiment& experiment) {
     if (attached && !dc.programs.empty()) add("programs", CannotAttached("starting programs"));
   }
   if (experiment.has_operator()) add("operator", Cannot("the operator"));
+  if (experiment.script) add("script", Cannot("a script"));
   if (experiment.blast_radius.damage_anywhere) add("safety.damage", Cannot("damage: anywhere"));
   if (experiment.liveness.core_first) add("liveness.heal", Can("all nodes are healed at once"));
   return all;

@@ -209,6 +209,20 @@ chaos::Inventory Cluster::Inventory() const {
   return inventory;
 }
 
+std::vector<script::Node> Cluster::Nodes() {
+  std::vector<script::Node> nodes;
+  const auto add = [&](const sim::Host& host, node::Options& options, bool server, bool leads) {
+    nodes.push_back({host.name(), host.ip(), options.datacenter, server, host.running(),
+                     host.running() && leads, &options});
+  };
+  for (const auto& server : servers_) {
+    if (server->deployed() || !context_.begun)
+      add(server->host(), server->options(), true, server->observer().leads());
+  }
+  for (Agent& agent : agents_) add(*agent.host, agent.options, false, false);
+  return nodes;
+}
+
 ServerHost* Cluster::ServerOf(const std::string& name) {
   for (auto& server : servers_) {
     if (server->name() == name) return server.get();

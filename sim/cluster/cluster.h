@@ -19,6 +19,7 @@
 #include "sim/cluster/tunables.h"
 #include "sim/host.h"
 #include "sim/pki.h"
+#include "sim/script/nodes.h"
 #include "sim/workloads/context.h"
 #include "sim/workloads/workload.h"
 #include "sim/world.h"
@@ -57,6 +58,8 @@ class Cluster {
 
   // Everything that has a server, an agent or a client on it, with live labels, in this order.
   chaos::Inventory Inventory() const;
+  // The servers and the agents. Spares are included only before the run begins.
+  std::vector<script::Node> Nodes();
   // Of all datacenters, and of one.
   const std::vector<std::unique_ptr<ServerHost>>& servers() const { return servers_; }
   std::span<const std::unique_ptr<ServerHost>> servers(size_t datacenter) const;

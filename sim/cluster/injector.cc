@@ -64,12 +64,7 @@ void Injector::Begin(const chaos::Injection& injection) {
     case Kind::kWipe:
       for (const std::string& name : injection.targets) {
         const std::chrono::seconds grace(BodyOf<chaos::PodChaos>(injection).grace_period);
-        if (grace == 0s || stopping_.contains(name) || !cluster_.Terminate(name)) {
-          Stop(name, injection.kind);
-        } else {
-          stopping_[name] = false;
-          AwaitExit(name, cluster_.HostOf(name).starts(), world_.now() + grace);
-        }
+        Terminate(name, grace, injection.kind);
       }
       return;
     case Kind::kPause:
@@ -124,6 +119,12 @@ void Injector::Stop(const std::string& name, chaos::Injection::Kind how) {
     cluster_.HostOf(name).Kill();
     if (how == Kind::kWipe) cluster_.HostOf(name).disk().Wipe();
   }
+}
+
+void Injector::Terminate(const std::string& name, Duration grace, chaos::Injection::Kind how) {
+  if (grace == 0s || stopping_.contains(name) || !cluster_.Terminate(name)) return Stop(name, how);
+  stopping_[name] = false;
+  AwaitExit(name, cluster_.HostOf(name).starts(), world_.now() + grace);
 }
 
 void Injector::AwaitExit(const std::string& name, uint64_t start, sim::Time kill) {

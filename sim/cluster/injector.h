@@ -50,6 +50,10 @@ class Injector {
   void Apply(const chaos::Injection& injection);
   // Whatever is left: links, clocks, disks and processes are as at the beginning afterwards.
   void HealEverything();
+  void Stop(const std::string& name, chaos::Injection::Kind how);
+  // Asks the node to shut down, and stops it after `grace`; at once if it cannot be asked.
+  void Terminate(const std::string& name, Duration grace, chaos::Injection::Kind how);
+  void Start(const std::string& name);
 
   // How often each kind took effect.
   const std::map<std::string, uint64_t>& counts() const { return counts_; }
@@ -61,8 +65,6 @@ class Injector {
   void AwaitExit(const std::string& name, uint64_t start, sim::Time kill);
   void Begin(const chaos::Injection& injection);
   void End(const chaos::Injection& injection);
-  void Stop(const std::string& name, chaos::Injection::Kind how);
-  void Start(const std::string& name);
   void Restart(const chaos::Injection& injection);
   void ApplyProcessFault(const chaos::Injection& injection, bool begin);
   void BeginClock(const chaos::Injection& injection);

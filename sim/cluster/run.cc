@@ -69,6 +69,7 @@ Run::Run(const chaos::Experiment& experiment, const RunOptions& options)
   if (context_.may_be_ruined())
     findings_.Ignore("liveness", "with damage: anywhere, the cluster may never work again");
   for (const auto& workload : workloads_) cluster_.Configure(*workload);
+  PrepareScript();
   if (options.recorder != nullptr) BeginRecord();
   world_.SetTraceSink(TraceSink(options));
   world_.network().options() = tunables_.network;
@@ -98,7 +99,7 @@ Report Run::Execute() {
   for (const auto& workload : workloads_) {
     if (!failed()) workload->Inspect();
   }
-  if (!failed()) CheckResources();
+  if (!failed()) script_ == nullptr ? CheckResources() : RunScript();
   if (!failed()) RebuildStates();
   if (!world_.AtLastEvent()) Judge();
   world_.SetAfterStep(nullptr);

@@ -48,6 +48,8 @@ class Run {
   void FaultPhase();
   void Heal();
   bool HealCore();
+  void PrepareScript();
+  void RunScript();
   void RebuildStates();
   // A share of the runs waits for its servers to be idle, and looks at what they still need.
   void CheckResources();
@@ -90,6 +92,8 @@ class Run {
   ClusterProvisioner provisioner_;
   std::vector<std::unique_ptr<workloads::Workload>> workloads_;
   std::optional<workloads::SteadyState> steady_state_;
+  struct Script;
+  std::shared_ptr<Script> script_;  // null if the experiment has none
   Injector injector_;
   Evidence evidence_{world_, cluster_, experiment_};
   chaos::Director director_;

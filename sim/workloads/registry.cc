@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/checkers/server_oracles.h"
+#include "sim/script/syntax.h"
 #include "sim/workloads/composition.h"
 #include "sim/workloads/workload.h"
 
@@ -100,7 +101,7 @@ const std::vector<checkers::Invariant>& Invariants() {
     checkers::ServerOracles of_servers(none);
     for (const checkers::ServerOracle* oracle : of_servers.all()) add(oracle->invariants());
     for (const WorkloadType& type : WorkloadTypes()) add(type.invariants);
-    add({{"slo"}});
+    add({{"slo"}, {"script", true}});
     return out;
   }();
   return *all;
@@ -115,6 +116,9 @@ const chaos::Vocabulary& Vocabulary() {
     }
     for (const checkers::Invariant& each : Invariants()) out->invariants.push_back(each.name);
     out->conflict = &Conflict;
+    out->check_script = [](const std::string& text) {
+      return std::string(script::Parse(text).status().message());
+    };
     return out;
   }();
   return *all;

@@ -6,8 +6,8 @@
 
 #include "core/acl/jwt.h"
 #include "core/acl/provider.h"
+#include "sim/script/signer.h"
 #include "sim/trials/acl/bench.h"
-#include "sim/trials/acl/signer.h"
 
 namespace konsul::sim::acl_trials {
 namespace {
@@ -47,6 +47,10 @@ std::string DrawTimes(TrialRun& run, const acl::Expectations& leeways, int64_t n
   if (now < (begins ? *begins : *ends - lead) - skew) return "not valid yet";
   return now > (ends ? *ends : *begins + life) + skew ? "has expired" : "";
 }
+
+using script::Der;
+using script::Pem;
+using script::Signer;
 
 void CheckStaticKey(Bench& bench, const Signer& signer) {
   TrialRun& run = bench.run;

@@ -1,7 +1,7 @@
 // An identity provider's ECDSA key. The key and each nonce come from the seed, so it protects
 // nothing. Never suspends.
-#ifndef KONSUL_SIM_TRIALS_ACL_SIGNER_H_
-#define KONSUL_SIM_TRIALS_ACL_SIGNER_H_
+#ifndef KONSUL_SIM_SCRIPT_SIGNER_H_
+#define KONSUL_SIM_SCRIPT_SIGNER_H_
 
 #include <openssl/ec.h>
 #include <openssl/evp.h>
@@ -14,7 +14,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/env/random.h"
 
-namespace konsul::sim::acl_trials {
+namespace konsul::script {
 
 // One ASN.1 element of less than 64 KiB.
 inline std::string Der(char tag, const std::string& content) {
@@ -106,6 +106,6 @@ class Signer {
   const std::string point_;
 };
 
-}  // namespace konsul::sim::acl_trials
+}  // namespace konsul::script
 
-#endif  // KONSUL_SIM_TRIALS_ACL_SIGNER_H_
+#endif  // KONSUL_SIM_SCRIPT_SIGNER_H_
