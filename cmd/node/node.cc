@@ -169,7 +169,8 @@ absl::Status AwaitEnd(const env::Env& env, const Options& options, api::Runtimes
       agents_go.Spawn("wan-stop", [&] { federation.Stop(deadline); });
     frontend.Drain(deadline);
     agents_go.Join();
-    server.GiveUpSpareVote(env.After(kLeaveTimeout));
+    // The leader may need an election timeout to learn which voters have failed.
+    server.GiveUpSpareVote(env.After(std::max(kLeaveTimeout, 3 * options.raft.election_timeout)));
     stopped = true;
     ended.NotifyAll();
   });

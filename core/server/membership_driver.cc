@@ -96,15 +96,15 @@ absl::Status MembershipDriver::DemoteSpare(NodeId id, uint64_t voters_min, Insta
   // Of five voters with one failed, four would remain that tolerate nothing, even once the server
   // is back. So find out who has failed. A server that is stopping may just have made this one the
   // leader, which then knows nothing yet.
-  const Instant asked = env_.clock.Now(), timeout = asked + options_.election_timeout;
+  const Instant asked = env_.clock.Now();
+  const Instant timeout = asked + std::min(options_.election_timeout, (deadline - asked) / 2);
   const auto is_unclear = [&] {
     const raft::Configuration& current = driver_.raft().configuration();
     return rules.cleanup && driver_.raft().status().role == raft::Role::kLeader &&
            current.voters.size() > kVotersToTolerateOne + 1 && !SilentSince(asked, current).empty();
   };
-  const bool has_time = timeout + options_.election_timeout < deadline;
-  while (has_time && env_.clock.Now() < timeout && is_unclear())
-    KONSUL_RETURN_IF_ERROR(env_.Sleep(kBusyPause));
+  while (env_.clock.Now() < timeout && is_unclear()) KONSUL_RETURN_IF_ERROR(env_.Sleep(kBusyPause));
+  const bool unclear = is_unclear();
   // It responds until it learns the result, which must not count as catching up again.
   stopping_[id] = deadline;
   const absl::Cleanup ended = [&] { stopping_[id] = env_.After(options_.election_timeout); };
@@ -119,7 +119,8 @@ absl::Status MembershipDriver::DemoteSpare(NodeId id, uint64_t voters_min, Insta
         std::vector<NodeId> failed;
         for (const raft::Member& voter : target.voters) chosen.insert(voter.id);
         for (const raft::FollowerStatus& each : driver_.raft().followers()) {
-          const bool silent = env_.clock.Now() - each.heard > options_.election_timeout;
+          const bool silent = (unclear && each.heard < asked) ||
+                              env_.clock.Now() - each.heard > options_.election_timeout;
           if (silent && chosen.contains(each.id)) failed.push_back(each.id);
         }
         if (2 * failed.size() >= chosen.size())

@@ -36,6 +36,7 @@ class MembershipDriver {
   absl::Status Add(const raft::Member& member, Instant deadline);
   absl::Status Remove(NodeId id, size_t voters_min, Instant deadline);
   // For a voter that shuts down. Does nothing unless `voters_min` and MinQuorum voters remain.
+  // Waits up to an election timeout or half of the remaining time to learn who has failed.
   absl::Status DemoteSpare(NodeId id, uint64_t voters_min, Instant deadline);
   absl::Status Prune(const Pruning& pruning, Instant deadline);
   absl::Status Transfer(NodeId to, Instant deadline);
