@@ -66,8 +66,9 @@ absl::StatusOr<std::string> NodeToken(api::Node& node, const std::string& name) 
   token.nodes = {{name, node.options.datacenter}};
   // Other datacenters may have a node of the same name.
   KONSUL_ASSIGN_OR_RETURN(const Credentials credentials, CredentialsOf(*node.store.Read()));
-  token.local =
-      !IsPrimary(node) || credentials.version > 0 || !Runtime::Of(node).options.authorizer.empty();
+  // The join secret identifies a -secure cluster before it has stored its credentials.
+  const bool secure = credentials.version > 0 || !node.options.acl.join_secret.empty();
+  token.local = !IsPrimary(node) || secure || !Runtime::Of(node).options.authorizer.empty();
   KONSUL_RETURN_IF_ERROR(token.Validate());
   SetHash(token);
   KONSUL_RETURN_IF_ERROR(
