@@ -28,8 +28,9 @@ absl::Status Effects::Replay(Table table, absl::string_view key,
   digest_.Add(key);
   if (value) digest_.Add(*value);
   if (listeners_.watches != nullptr) listeners_.watches->Note(table, key);
-  // A transaction that creates and deletes a key has changed nothing for streams.
-  const bool streamed = table == Table::kKv || table == Table::kScoped;
+  // A transaction that creates and deletes a key or an instance has changed nothing for streams.
+  const bool streamed =
+      table == Table::kKv || table == Table::kServiceNames || table == Table::kScoped;
   if (value || !streamed || txn_.Get(table, key)) {
     if (listeners_.changes != nullptr) listeners_.changes->Note(table, key, value);
     if (listeners_.scopes != nullptr) listeners_.scopes->Note(table, key, value);

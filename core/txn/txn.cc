@@ -112,7 +112,10 @@ state::OutcomeOr Apply(Effects& effects, const Txn& txn) {
   KONSUL_ASSIGN_OR_RETURN(Outcome outcome, RunAll(trial, txn.ops));
   if (outcome.success) {
     KONSUL_RETURN_IF_ERROR(overlay.ApplyTo(effects));
-    for (const auto& [table, key] : mentions) effects.Mention(table, key);
+    for (const auto& [table, key] : mentions) {
+      // Streams have been told of a deletion already, unless the row never existed for them.
+      if (effects.read().Get(table, key)) effects.Mention(table, key);
+    }
     for (state::TxnError& each : outcome.txn_errors) {
       each.what.insert(0, "The transaction was done. ");
     }
