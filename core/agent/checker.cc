@@ -5,6 +5,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "core/base/check.h"
 #include "core/base/mutation.h"
 
 namespace konsul::agent {
@@ -137,6 +138,7 @@ void Checker::BeginLooks(Places& places) {
     ++places.taken_by_all;
     fibers_.Spawn("check", [this, &places, id, version = jobs_.at(id).version] {
       Look(id, version);
+      KONSUL_CHECK(0 < places.taken && places.taken <= places.taken_by_all);
       --places.taken;
       --places.taken_by_all;
       changed_.WakeAll();

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/api/segments.h"
+#include "core/base/check.h"
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 
@@ -45,12 +46,14 @@ absl::Status LongReads::Enter() {
   }
   --waiting_;
   if (status.ok()) ++open_;
+  KONSUL_CHECK(open_ <= options_.most && waiting_ < options_.waiting_max);
   // There may be room for the next one, too; or it was woken for nothing.
   if (open_ < options_.most) left_.WakeOne();
   return absl::IsDeadlineExceeded(status) ? too_many : status;
 }
 
 void LongReads::Leave() {
+  KONSUL_CHECK(open_ > 0);
   --open_;
   left_.WakeOne();
 }

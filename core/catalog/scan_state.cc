@@ -12,6 +12,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "core/api/long_reads.h"
+#include "core/base/check.h"
 #include "core/base/status.h"
 
 namespace konsul::catalog {
@@ -109,6 +110,7 @@ void ScanState::Remove(Rows::iterator row) {
   if (--shared->second > 0) return;
   bytes_ -= BytesOf(shared->first);
   matches_.erase(shared);
+  KONSUL_CHECK(matches_.size() <= rows_.size() && matches_.empty() == rows_.empty());
 }
 
 void ScanState::Count(absl::string_view key, const Match& match, bool add) {

@@ -2,6 +2,8 @@
 
 #include <iterator>
 
+#include "core/base/check.h"
+
 namespace konsul::gossip {
 
 void Broadcasts::Add(News news) {
@@ -13,6 +15,7 @@ void Broadcasts::Add(News news) {
   }
   const size_t bytes = WireBytesMax(news);
   queue_.emplace(place, Item{std::move(news), bytes});
+  KONSUL_CHECK(queue_.size() == by_name_.size());
 }
 
 void Broadcasts::Take(size_t bytes, uint32_t limit, std::vector<News>& out) {

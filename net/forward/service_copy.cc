@@ -7,6 +7,7 @@
 
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "core/base/check.h"
 #include "core/base/status.h"
 #include "core/client/protocol.h"
 #include "core/fiber/mutex.h"
@@ -70,6 +71,7 @@ void ServiceCopy::Remove(const std::string& key) {
   json_bytes_ -= found->second.size();
   key_bytes_ -= key.size();
   instances_.erase(found);
+  KONSUL_CHECK(!instances_.empty() || (json_bytes_ == 0 && key_bytes_ == 0));
 }
 
 size_t ServiceCopy::bytes() const {

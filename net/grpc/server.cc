@@ -13,6 +13,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
+#include "core/base/check.h"
 #include "core/base/time.h"
 #include "core/env/env.h"
 #include "core/env/network.h"
@@ -278,6 +279,7 @@ void Server::RemoveCandidate(const std::string& host, uint64_t id) {
   if (found == candidates_.end()) return;
   candidate_count_ -= found->second.erase(id);
   if (found->second.empty()) candidates_.erase(found);
+  KONSUL_CHECK(candidates_.empty() == (candidate_count_ == 0));
 }
 
 void Server::CountRefusal(absl::string_view reason) {

@@ -3,6 +3,8 @@
 #include <cstdlib>
 #include <cstring>
 
+#include "core/base/check.h"
+
 namespace konsul::http2 {
 namespace {
 
@@ -16,6 +18,7 @@ struct alignas(std::max_align_t) Label {
 void* Allowance::Resize(void* old, size_t size) {
   Label* label = old == nullptr ? nullptr : static_cast<Label*>(old) - 1;
   const size_t before = label == nullptr ? 0 : label->size;
+  KONSUL_CHECK(before <= used_);
   if (size == 0) {
     used_ -= before;
     std::free(label);

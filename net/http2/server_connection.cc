@@ -158,6 +158,7 @@ void ServerConnection::Schedule(const std::shared_ptr<Work>& work,
   waiting_ += waits;
   server_.parked_ += waits;
   server_.requests_.Park(std::move(reason), "http2 request", deadline, [this, work, waits] {
+    KONSUL_CHECK(scheduled_ > 0 && waits <= waiting_ && waiting_ <= server_.parked_);
     waiting_ -= waits;
     server_.parked_ -= waits;
     if (!work->over) DoWork(work);

@@ -20,6 +20,7 @@
 #include "core/api/caller.h"
 #include "core/api/mesh.h"
 #include "core/api/node.h"
+#include "core/base/check.h"
 #include "core/base/status.h"
 #include "core/base/time.h"
 #include "core/fiber/continuation.h"
@@ -177,6 +178,7 @@ absl::Status Proxies::Follow(Stream& stream) {
 
 void Proxies::Charge(uint64_t number, std::optional<size_t> bytes) {
   if (const auto before = guests_.extract(number)) guest_bytes_ -= before.mapped();
+  KONSUL_CHECK(!guests_.empty() || guest_bytes_ == 0);
   if (!bytes) return;
   guests_[number] = *bytes;
   guest_bytes_ += *bytes;
