@@ -56,7 +56,9 @@ class Exchange final : public Connection {
     KONSUL_ASSIGN_OR_RETURN(const http::Response head, client.Begin(request_, Instant::Never()));
     result_ = {head.status, head.body, head.headers};
     for (bool more = true; more;) {
-      KONSUL_ASSIGN_OR_RETURN(more, client.ReadBody(result_.body, Instant::Never()));
+      std::string chunk;  // Receive empties the body while this read is suspended
+      KONSUL_ASSIGN_OR_RETURN(more, client.ReadBody(chunk, Instant::Never()));
+      result_.body += chunk;
     }
     return absl::OkStatus();
   }

@@ -2,7 +2,7 @@
 # found. The scripts beside take konsul-sim binaries of other builds; .ci/run and people call them.
 if(KONSUL_TESTS AND TARGET konsul-sim)
   konsul_test(simulator_test SRCS determinism_test.cc runner_test.cc schedule_test.cc bundle_test.cc
-    composition_test.cc regression_test.cc search_test.cc shrink_test.cc
+    composition_test.cc regression_test.cc script_test.cc search_test.cc shrink_test.cc
     DEPS konsul_sim_commands PROPERTIES COST 10)  # the longest unit tests start first
   add_dependencies(simulator_test konsul-sim)
   konsul_knows_source(regression_test.cc)
