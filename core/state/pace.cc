@@ -18,8 +18,9 @@ absl::Status Pace::GiveWay() {
 }
 
 std::optional<absl::string_view> PacedTxn::Get(Table table, absl::string_view key) const {
-  pace_.Touch(0);
-  return txn_.Get(table, key);
+  const std::optional<absl::string_view> value = txn_.Get(table, key);
+  pace_.Touch(value.value_or("").size());
+  return value;
 }
 
 void PacedTxn::Scan(Table table, absl::string_view from,

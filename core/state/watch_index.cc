@@ -44,7 +44,17 @@ void WatchIndex::Drop(Map::value_type* dropped) {
 WatchIndex::Following WatchIndex::Follow(Table table,
                                          std::function<void(std::vector<std::string> keys)> changed,
                                          std::function<void()> replaced) {
-  return {this, followers_.emplace(table, Follower{std::move(changed), std::move(replaced), {}})};
+  Follower follower{changed, replaced, {}};
+  // The caller's own read cannot see the open transaction, and the keys that it has changed so far
+  // are not kept. So the next commit counts as a replacement; the placeholder key reports it.
+  if (changing_) {
+    follower.keys.emplace_back();
+    follower.changed = [changed = std::move(changed), replaced = std::move(replaced),
+                        late = true](std::vector<std::string> keys) mutable {
+      std::exchange(late, false) ? replaced() : changed(std::move(keys));
+    };
+  }
+  return {this, followers_.emplace(table, std::move(follower))};
 }
 
 void WatchIndex::Note(Table table, absl::string_view key) {
