@@ -39,6 +39,8 @@ std::vector<Record> MetaRecords(const record::Texts& meta, uint32_t ttl) {
       data.push_back(static_cast<char>(piece.size()));
       data += piece;
     }
+    // The catalog does not limit node metadata, but the length of a record has 16 bits.
+    if (data.size() > UINT16_MAX) continue;
     records.emplace_back(Type::kTxt, ttl, data);
   }
   return records;
