@@ -61,6 +61,7 @@ absl::StatusOr<std::shared_ptr<const api::Identity>> SubjectOf(const Call& call,
   reader.Read("AccessorID", accessor);
   reader.Read("Rules", rules);
   KONSUL_RETURN_IF_ERROR(reader.status());
+  absl::AsciiStrToLower(&accessor);
   const bool has_rules = reader.IsThere("Rules");
   if (!has_rules && (accessor.empty() || accessor == call.caller.identity->accessor))
     return call.caller.identity;

@@ -223,6 +223,12 @@ Answer ImportOne(Call& call) {
   if (!object || !IsLive(*object, call.node.env.clock.WallNow()))
     return api::BoolReply(call.request, true);
   object->name_space = StoredNamespace(call.caller.name_space);
+  if constexpr (kIsToken<Record>) {
+    // A replaced token must still be revoked with its user.
+    KONSUL_ASSIGN_OR_RETURN(const auto before,
+                            state::FindRow<Token>(*call.node.store.Read(), object->Key()));
+    if (before && MethodKeyOf(*before) == MethodKeyOf(*object)) object->user = before->user;
+  }
   if (NeedsTenancy(*object))
     KONSUL_RETURN_IF_ERROR(api::RequireLevel(call.node, state::kLevelTenancy));
   return StoreAndReply(call, Mode::kReplace, *std::move(object));

@@ -80,7 +80,7 @@ absl::Status PrepareNewToken(const api::Call& call, Token& token, Duration ttl) 
                                   "\" are reserved"));
     }
   }
-  if (token.id == token.secret)
+  if (absl::EqualsIgnoreCase(token.id, token.secret))
     return Refused("Invalid Token: the AccessorID is public and cannot be the SecretID");
   const WallTime now = call.node.env.clock.WallNow();
   token.created = FormatTime(now);
@@ -179,6 +179,9 @@ absl::Status Prepare(const api::Call& call, const state::ReadTxn& txn, Token& to
   std::string spelling;
   reader.Read("AccessorID", spelling);
   KONSUL_RETURN_IF_ERROR(reader.status());
+  // The state machine compares only the lower-case ID with the stored secrets.
+  if (!before && txn.Get(state::Table::kAclIndex, SecretKey(spelling)))
+    return Refused("Invalid Token: AccessorID or SecretID is already in use");
   if (before) {
     token.spelling = before->spelling;
   } else if (spelling != token.id && state::LevelOf(txn) >= state::kLevelZones) {

@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/acl/builtin.h"
 #include "core/acl/endpoints.h"
+#include "core/acl/listing.h"
 #include "core/acl/role_set.h"
 #include "core/acl/runtime.h"
 #include "core/acl/tenancy.h"
@@ -66,7 +67,7 @@ Answer ReadSelf(Call& call) {
   Token token;
   const auto query = [&](const state::ReadTxn& txn, state::WatchSet&) -> absl::StatusOr<Index> {
     KONSUL_ASSIGN_OR_RETURN(token, FindBySecret(call.node, txn, call.caller.secret));
-    KONSUL_RETURN_IF_ERROR(NameLinks(txn, token));
+    KONSUL_RETURN_IF_ERROR(Present(txn, /*with_secret=*/true, token));
     return Index(token.modify_index);  // the caller's identity watches the row
   };
   KONSUL_ASSIGN_OR_RETURN(const auto tables, api::Freeze(call, query));
@@ -125,7 +126,7 @@ Answer ExpandedReply(const Call& call, const state::ReadTxn& txn, const Token& t
     KONSUL_ASSIGN_OR_RETURN(policies.emplace_back(), SyntheticPolicy(each));
   }
   const api::AclOptions& options = call.node.options.acl;
-  constexpr const char* kDownPolicies[] = {"extend-cache", "deny", "allow"};
+  constexpr const char* kDownPolicies[] = {"extend-cache", "deny", "allow", "async-cache"};
   record::JsonWriter json(false);
   json.BeginObject();
   json.Key("ExpandedPolicies");

@@ -130,7 +130,7 @@ Answer RunAdmitted(const Endpoint& endpoint, Call& call, Ticket& ticket) {
     return refusal(why);
   }
   Answer answer = Run(endpoint, call, ticket.deferred);
-  if (IsDenial(answer.status())) Admission::Refund(ticket);
+  if (IsDenial(answer.status()) && !ticket.all_namespaces) Admission::Refund(ticket);
   AdmittedStream* stream = nullptr;
   if (answer.ok()) {
     absl::Status why;
@@ -330,6 +330,11 @@ http::Response AnswerInAll(const Endpoint& endpoint, Node& root, const http::Req
         if (!first && ticket.charged) first = ticket.limiters;
         return one;
       });
+  // The first part has paid for all, so only a denial of all is free.
+  if (first && response.status == 403) {
+    ticket.limiters = *first;
+    Admission::Refund(ticket);
+  }
   if (response.parked == nullptr || !response.parked->held.empty() || !first ||
       root.admission == nullptr) {
     return response;

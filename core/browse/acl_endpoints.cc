@@ -63,9 +63,11 @@ api::Answer List(api::Call& call) {
                                  : acl::NameKey(Record::kTable, "", name_space);
   const auto visit = [&](absl::string_view key, absl::string_view value,
                          PageWriter& writer) -> absl::StatusOr<bool> {
-    if (!writer.Admit()) return false;
     KONSUL_ASSIGN_OR_RETURN(auto object, state::FindRow<Record>(*tables, indexed ? value : key));
-    if (!object || !acl::IsLive(*object, now) || !selection.Has(*object)) return true;
+    // The cursor must not name a token of another namespace.
+    if (!object || object->name_space != selection.name_space) return true;
+    if (!writer.Admit()) return false;
+    if (!acl::IsLive(*object, now) || !selection.Has(*object)) return true;
     KONSUL_RETURN_IF_ERROR(acl::PresentInList(*tables, /*with_secret=*/false, *object));
     object->name_space = call.request.name_space;
     if (Matches(search, *object)) KONSUL_RETURN_IF_ERROR(writer.Add(*object));
