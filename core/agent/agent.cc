@@ -46,6 +46,13 @@ absl::Status NoSuchService(const CheckDefinition& check) {
   return absl::NotFoundError(absl::StrCat("ServiceID \"", check.service_id, "\" does not exist"));
 }
 
+absl::Status ValidateCount(const std::string& node, const Registration& registration) {
+  if (registration.checks.size() <= catalog::kChecksMax) return absl::OkStatus();
+  return absl::FailedPreconditionError(absl::StrCat("Node '", node,
+                                                    "' or a service of it would have more than ",
+                                                    catalog::kChecksMax, " checks"));
+}
+
 // Whether the catalog takes it, whatever it will say.
 absl::Status Validate(const std::string& node, const CheckDefinition& check) {
   if (absl::EqualsIgnoreCase(check.id, state::kAliveCheck)) {
@@ -163,11 +170,7 @@ absl::Status Agent::Store(Registration registration, bool loaded) {
   registration.sidecar.clear();
   // Many programs say the same again and again.
   if (registration == state_.RegistrationOf(registration.service.id)) return absl::OkStatus();
-  if (registration.checks.size() > catalog::kChecksMax) {
-    return absl::FailedPreconditionError(absl::StrCat("Node '", state_.node(),
-                                                      "' or a service of it would have more than ",
-                                                      catalog::kChecksMax, " checks"));
-  }
+  KONSUL_RETURN_IF_ERROR(ValidateCount(state_.node(), registration));
   for (const CheckDefinition& check : registration.checks) {
     KONSUL_RETURN_IF_ERROR(Validate(state_.node(), check));
   }
@@ -189,6 +192,7 @@ absl::Status Agent::Store(Registration registration, bool loaded) {
 }
 
 absl::Status Agent::Accepts(const Registration& registration) const {
+  KONSUL_RETURN_IF_ERROR(ValidateCount(state_.node(), registration));
   KONSUL_RETURN_IF_ERROR(RefuseServers(registration));
   KONSUL_RETURN_IF_ERROR(ValidateId(registration.service.id));
   for (const CheckDefinition& check : registration.checks) {
@@ -213,6 +217,10 @@ absl::Status Agent::RegisterService(Registration registration, bool replace_chec
   }
   for (Registration& each : all) {
     for (CheckDefinition& before : state_.RegistrationOf(each.service.id).checks) {
+      // The service's ID may have changed its case.
+      const std::string maintenance = absl::StrCat(catalog::kServiceMaintenance, each.service.id);
+      if (catalog::IsMaintenance(before.id) && absl::EqualsIgnoreCase(before.id, maintenance))
+        before.id = maintenance;
       const bool stays = !replace_checks || catalog::IsMaintenance(before.id);
       if (stays && !Has(each.checks, before.id)) each.checks.push_back(std::move(before));
     }

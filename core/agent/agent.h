@@ -88,7 +88,7 @@ class Agent {
   void AwaitCatalog();
   // AwaitCatalog after RegisterService. If a namespace other than the default refuses the service,
   // it restores what Before returned ahead of the registration, and returns the catalog's error.
-  Registration Before(absl::string_view service_id) const;
+  Registration Before(const Registration& next) const;
   absl::Status AwaitOrUndo(const std::string& service_id, Registration before);
   // The catalog may be another one than before, which has to be told of everything.
   void TellAgain();

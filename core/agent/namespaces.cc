@@ -9,6 +9,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "core/agent/agent.h"
@@ -99,8 +100,15 @@ absl::Status Agent::RefuseIdOfNode(const CheckDefinition& check) const {
                                                  "\" belongs to the node: use another one"));
 }
 
-Registration Agent::Before(absl::string_view service_id) const {
-  return &root_ == this ? Registration() : state_.RegistrationOf(service_id);
+Registration Agent::Before(const Registration& next) const {
+  if (&root_ == this) return Registration();
+  Registration before = state_.RegistrationOf(next.service.id);
+  for (const CheckDefinition& check : next.checks) {
+    const LocalCheck* taken = state_.FindCheck(check.id);
+    if (taken != nullptr && !absl::EqualsIgnoreCase(taken->row.service_id, next.service.id))
+      before.checks.push_back(taken->definition);
+  }
+  return before;
 }
 
 absl::Status Agent::AwaitOrUndo(const std::string& service_id, Registration before) {
@@ -110,6 +118,20 @@ absl::Status Agent::AwaitOrUndo(const std::string& service_id, Registration befo
   if (refusal.ok()) return refusal;
   KONSUL_RETURN_IF_ERROR(root_.changing_.Lock());
   const fiber::MutexLock lock(root_.changing_);
+  // Checks that were taken from other services return to them.
+  for (CheckDefinition& check : std::exchange(before.checks, {})) {
+    if (absl::EqualsIgnoreCase(check.service_id, service_id)) {
+      before.checks.push_back(std::move(check));
+      continue;
+    }
+    Registration owner = state_.RegistrationOf(check.service_id);
+    const LocalCheck* now = state_.FindCheck(check.id);
+    if (owner.service.id.empty() || now == nullptr ||
+        !absl::EqualsIgnoreCase(now->row.service_id, service_id))
+      continue;
+    owner.checks.push_back(std::move(check));
+    KONSUL_RETURN_IF_ERROR(Store(std::move(owner)));
+  }
   KONSUL_RETURN_IF_ERROR(before.service.id.empty() ? Remove(service_id) : Store(std::move(before)));
   return refusal;
 }

@@ -46,7 +46,7 @@ Answer Register(Call& call) {
   const bool replaces = replace && (replace->empty() || *replace == "true");
   KONSUL_ASSIGN_OR_RETURN(Agent* const agent, OpenAgent(call));
   const std::string id = registration.service.id;
-  Registration before = agent->Before(id);
+  Registration before = agent->Before(registration);
   KONSUL_RETURN_IF_ERROR(agent->RegisterService(std::move(registration), replaces));
   KONSUL_RETURN_IF_ERROR(agent->AwaitOrUndo(id, std::move(before)));
   return Response();

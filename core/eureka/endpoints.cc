@@ -167,25 +167,39 @@ Answer ShowOne(Call& call, absl::string_view app, absl::string_view id) {
                           catalog::FreezeAndFind(call, catalog::By::kLeasedId, id, leases, query));
   // The last one that was shown.
   const auto shown = std::make_shared<json::object>();
-  const auto write = [shown](const api::FrozenTables& tables, catalog::Node node,
-                             catalog::Service service, record::JsonWriter& json) -> absl::Status {
+  const auto write = [shown, up = std::make_shared<std::set<std::string>>()](
+                         const api::FrozenTables& tables, catalog::Node node,
+                         catalog::Service service, record::JsonWriter& json) -> absl::Status {
     KONSUL_ASSIGN_OR_RETURN(const catalog::Instance instance,
                             catalog::WithChecks(tables, std::move(node), std::move(service)));
     *shown = Show(instance);
+    // Of an instance that is on two agents, clients keep the last entry.
+    if (IsLeased(instance)) {
+      if (up->contains(instance.service.id)) return absl::OkStatus();
+      if (StatusOf(instance) == "UP") up->insert(instance.service.id);
+    }
     catalog::CopyJson(*shown, json);
     return absl::OkStatus();
   };
   api::Rows rows =
       app.empty() ? catalog::InstancesByName(write) : catalog::InstancesOf(name, write);
   bool found = false;
+  json::object best;
   absl::Status status;
   const auto look = [&](absl::string_view key, absl::string_view value) {
     const policy::Authorizer* rights = call.caller.filter();
     if (rights != nullptr && !*catalog::IsNameRowVisible(*rights, key, value)) return true;
+    if (id.empty()) {
+      found = true;
+      return false;
+    }
     record::JsonWriter unused(false);
-    if (!id.empty()) status = rows.write(*tables, key, value, unused);
-    found = id.empty() || (*shown)["instanceId"] == json::string_view(id.data(), id.size());
-    return status.ok() && !found;
+    status = rows.write(*tables, key, value, unused);
+    if (!status.ok() || (found && (*shown)["app"] != best["app"])) return false;
+    if ((*shown)["instanceId"] != json::string_view(id.data(), id.size())) return true;
+    found = true;
+    best = *shown;
+    return best["status"] != "UP";
   };
   if (leases) {
     KONSUL_ASSIGN_OR_RETURN(const std::set<std::string> keys, CandidatesFor(*tables, id, *leases));
@@ -200,7 +214,7 @@ Answer ShowOne(Call& call, absl::string_view app, absl::string_view id) {
   if (!found) return absl::NotFoundError("");
   if (!id.empty()) {
     return InItsForm(call, api::JsonReply(call.request, [&](record::JsonWriter& json) {
-                       catalog::CopyJson(json::object{{"instance", std::move(*shown)}}, json);
+                       catalog::CopyJson(json::object{{"instance", std::move(best)}}, json);
                      }));
   }
   rows.begin = [title = absl::AsciiStrToUpper(app)](record::JsonWriter& json) {

@@ -134,7 +134,7 @@ void AddSaid(const json::object& said, json::object& shown) {
       shown[key] = {
           {"@class", kAmazonCenter}, {"name", "Amazon"}, {"metadata", TextsOf(*metadata)}};
     } else if (!value.is_structured() && !value.is_null() && ObjectOf(shown, name) == nullptr) {
-      const bool is_number = absl::SimpleAtoi(TextOf(shown, name), &number);
+      const bool is_number = name == "countryId" || name == "lastDirtyTimestamp";
       if (!is_number || absl::SimpleAtoi(TextOf(said, name), &number)) shown[key] = value;
     }
   }

@@ -51,7 +51,7 @@ Answer Register(Call& call) {
   }
   KONSUL_RETURN_IF_ERROR(agent::Admit(call, registration));
   KONSUL_ASSIGN_OR_RETURN(agent::Agent* const agent, agent::OpenAgent(call));
-  agent::Registration before = agent->Before(id);
+  agent::Registration before = agent->Before(registration);
   KONSUL_RETURN_IF_ERROR(agent->RegisterService(std::move(registration), true));
   KONSUL_RETURN_IF_ERROR(agent->Hear(LeaseOf(id), catalog::kPassing, ""));
   KONSUL_RETURN_IF_ERROR(agent->AwaitOrUndo(id, std::move(before)));

@@ -90,6 +90,9 @@ absl::StatusOr<Plan> Plan::Read(absl::string_view definition) {
   for (const char* key : {"type", "key", "prefix", "service", "state", "name", "filter"}) {
     if (reader.IsThere(key)) parameters.values.emplace(key, text(key));
   }
+  // PlainDefinition has dropped an empty prefix, which selects all keys.
+  if (!reader.IsThere("prefix") && JsonReader(written).IsThere("prefix"))
+    parameters.values.emplace("prefix", "");
   if (reader.IsThere("serviceid")) parameters.values.emplace("service_id", text("serviceid"));
   std::vector<std::string> tags;
   if (JsonReader(value).List("tag") != nullptr) {
