@@ -76,9 +76,9 @@ std::optional<uint64_t> IndexOf(const http::Response& answer) {
   return good && index > 0 ? std::optional(index) : std::nullopt;
 }
 
-// The token has lost its rights, or the namespace was deleted.
+// The token has lost its rights, or the object or its namespace was deleted.
 bool IsRevoked(const http::Response& answer) {
-  return answer.status == 403 || answer.status == 400;
+  return answer.status >= 300 && answer.status < 500 && answer.status != 429;
 }
 
 }  // namespace
@@ -307,6 +307,7 @@ bool Cache::Fail(Entry& entry, absl::StatusOr<http::Response> answer) {
     if (absl::IsAborted(failure)) ++entry.losses;
     if (!answer.ok() && entry.losses <= kLossesMax && env_.clock.Now() < entry.give_up) return true;
     entry.answer = answer.ok() ? *std::move(answer) : api::ErrorReply(failure);
+    entry.answer->headers.Remove("Content-Length");
     return false;
   }
   return true;

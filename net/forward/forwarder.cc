@@ -59,6 +59,9 @@ http::Request Passed(const http::Request& request, std::string target) {
   http::Request out;
   out.method = request.method;
   out.target = std::move(target);
+  // HTTP/2 has no absolute form (RFC 9113, 8.3.1).
+  if (absl::StartsWithIgnoreCase(out.target, "http"))
+    out.target = http::BuildTarget(request.path, request.query);
   out.headers = request.headers;
   for (const char* name : {"Origin", "Referer", "Accept-Language", "Sec-Fetch-Site"}) {
     out.headers.Remove(name);

@@ -20,6 +20,8 @@ constexpr size_t kFeedBytes = 1 << 10;
 constexpr size_t kSentBytesKept = 1 << 10;
 // What leaves in one write, as far as there is so much.
 constexpr size_t kWriteBytes = 64 << 10;
+// nghttp2 sends no larger head. Its estimate adds up to 12 bytes per field, and 17 for the frame.
+constexpr size_t kSentHeadMax = (64 << 10) - 17, kFieldOverhead = 12;
 
 const uint8_t* Bytes(absl::string_view text) {
   return reinterpret_cast<const uint8_t*>(text.data());
@@ -197,6 +199,9 @@ void Session::Ping() {
 absl::Status Session::Begin(const std::shared_ptr<Exchange>& exchange, const Fields& head,
                             bool has_body) {
   if (!open()) return absl::UnavailableError("the connection takes no more requests");
+  // It would otherwise fail as unsent, and the caller would replace a healthy connection.
+  if (head.text_size() + head.size() * kFieldOverhead > kSentHeadMax)
+    return absl::OutOfRangeError("the request line and headers are too large to forward");
   // An older server takes only the default number, and nghttp2 would queue the rest indefinitely.
   const uint32_t offered =
       nghttp2_session_get_remote_settings(session_, NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS);

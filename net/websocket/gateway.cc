@@ -20,6 +20,18 @@
 namespace konsul::websocket {
 namespace {
 
+// The API refuses partitions and peers; dropping them would address the local data instead.
+std::vector<http::QueryParameter> TenancyOf(const http::Request& handshake) {
+  std::vector<http::QueryParameter> out;
+  for (const char* name : {"partition", "peer"}) {
+    const absl::string_view value = handshake.Query(name).value_or("");
+    if (!value.empty()) out.push_back({name, std::string(value)});
+  }
+  if (const auto value = handshake.headers.Get("X-Consul-Partition"))
+    out.push_back({"partition", std::string(*value)});
+  return out;
+}
+
 absl::string_view NamespaceOf(const http::Request& handshake) {
   const absl::string_view name = handshake.Query("ns").value_or("");
   return name.empty() ? handshake.headers.Get("X-Consul-Namespace").value_or("") : name;
@@ -36,6 +48,7 @@ class Gateway::Session final : public http::Upgrade {
         datacenter_(handshake.Query("dc").value_or("")),
         name_space_(NamespaceOf(handshake)),
         peer_(handshake.peer),
+        tenancy_(TenancyOf(handshake)),
         slot_(std::move(slot)),
         fibers_(backend_.env.scheduler) {}
   Session(const Session&) = delete;
@@ -78,6 +91,7 @@ class Gateway::Session final : public http::Upgrade {
   const Backend& backend_;
   const std::string token_, datacenter_, name_space_;
   const env::Endpoint peer_;
+  const std::vector<http::QueryParameter> tenancy_;
   const http::Shares::Slot slot_;
   Socket* socket_ = nullptr;  // while Run is running
   bool draining_ = false;
@@ -106,6 +120,7 @@ void Gateway::Session::Execute(absl::string_view text) {
 void Gateway::Session::Subscribe(Command command) {
   http::Request& request = command.request;
   request.peer = peer_;
+  request.query.insert(request.query.end(), tenancy_.begin(), tenancy_.end());
   if (!command.token.empty()) {
     request.headers.Set("X-Consul-Token", command.token);
   } else if (!token_.empty()) {
