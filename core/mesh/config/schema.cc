@@ -28,6 +28,7 @@
 #include "absl/types/span.h"
 #include "core/base/status.h"
 #include "core/base/time.h"
+#include "core/base/utf8.h"
 #include "core/catalog/kept.h"
 #include "core/filter/regex.h"
 #include "core/mesh/config/entry.h"
@@ -254,6 +255,12 @@ class Decoder {
     };
     if (absl::c_any_of(text, [](unsigned char c) { return absl::ascii_iscntrl(c); })) {
       return invalid(" contains a control character");
+    }
+    // The stored JSON would have U+FFFD instead, which is another name.
+    for (absl::string_view rest = text; !imports_ && !rest.empty();) {
+      const Rune rune = FirstRune(rest);
+      if (!rune.valid) return Invalid(path, " is not valid UTF-8");
+      rest.remove_prefix(rune.size);
     }
     if (field.type == kService && text.size() > kServiceNameMax) {
       return invalid(absl::StrCat(" is longer than ", kServiceNameMax, " bytes"));

@@ -27,11 +27,19 @@ bool IsService(const json::object& upstream) {
   return type.empty() || type == "service";
 }
 
-// Adds the members that are missing or empty, also to nested objects.
+// For most options, 0 and false select the default. For these they turn something off.
+bool IsUnset(const std::string& name, const json::value& value) {
+  const bool disables = name == "local_request_timeout_ms" || name == "local_idle_timeout_ms" ||
+                        name == "max_ejection_percent" || name.starts_with("enforcing_") ||
+                        name.starts_with("envoy_");
+  return JsonView(value).IsEmpty() && !(disables && (value.is_number() || value.is_bool()));
+}
+
+// Adds the members that are missing or unset, also to nested objects.
 void Fill(json::object& object, const json::object& defaults) {
   for (const auto& [name, fallback] : defaults) {
     json::value& member = object[name];
-    if (JsonView(member).IsEmpty()) {
+    if (IsUnset(std::string(name), member)) {
       member = fallback;
     } else if (member.is_object() && fallback.is_object()) {
       Fill(member.get_object(), fallback.get_object());

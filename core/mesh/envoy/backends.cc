@@ -158,9 +158,11 @@ std::vector<Backend> Backends(const Context& context) {
   std::vector<Backend> backends;
   if (context.kind == Context::Kind::kMeshGateway) {
     for (const auto& [key, instances] : snapshot.instances) {
-      const bool subset = !context.Entry("service-resolver", key);
-      backends.push_back(
-          GatewayBackend(context, subset ? key.substr(key.find('.') + 1) : key, key));
+      const std::string parent = key.substr(key.find('.') + 1);
+      const JsonView subsets = context.Entry("service-resolver", parent)["Subsets"];
+      const bool subset = !context.Entry("service-resolver", key) &&
+                          subsets.Object().contains(key.substr(0, key.find('.')));
+      backends.push_back(GatewayBackend(context, subset ? parent : key, key));
     }
     for (const auto& [datacenter, gateways] : snapshot.gateways) {
       if (datacenter == snapshot.datacenter) continue;

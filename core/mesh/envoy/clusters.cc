@@ -79,10 +79,14 @@ void AddLimits(JsonView from, Message& thresholds) {
 
 void AddPassiveCheck(JsonView from, Message& detection) {
   detection.SetCount("consecutive_5xx", from.Option("max_failures"));
+  for (const char* key : {"consecutive_5xx", "consecutive_gateway_failure"}) {
+    detection.SetCount(key, from.Option(key));
+  }
   for (const char* key : {"interval", "base_ejection_time"}) {
     if (from.Option(key).Time() >= 1ms) detection.SetTime(key, from.Option(key));
   }
-  for (const char* key : {"enforcing_consecutive_5xx", "max_ejection_percent"}) {
+  for (const char* key : {"enforcing_consecutive_5xx", "enforcing_consecutive_gateway_failure",
+                          "max_ejection_percent"}) {
     if (from.Option(key)) detection.Set(key, std::min<int64_t>(from.Option(key).Count(), 100));
   }
 }

@@ -119,6 +119,11 @@ void AddExposedPaths(Context& context) {
   };
   std::map<int64_t, Port> ports;
   for (const JsonView path : context.proxy["Expose"]["Paths"].List()) {
+    if (path["ListenerPort"].Count() == 0) {  // Envoy would listen on a random port
+      context.out.problems.push_back(
+          absl::StrCat("the exposed path \"", path["Path"].Text("/"), "\" has no ListenerPort"));
+      continue;
+    }
     const int64_t local = path["LocalPathPort"].Count();
     const std::string protocol = absl::AsciiStrToLower(path["Protocol"].Text("http"));
     const std::string cluster =

@@ -2,6 +2,7 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
+#include <cstddef>
 #include <map>
 #include <set>
 #include <string>
@@ -24,6 +25,8 @@ namespace {
 
 namespace json = boost::json;
 using record::JsonView;
+
+constexpr size_t kDnsNameBytesMax = 253;
 
 Source ServicesOf(const std::string& gateway) {
   return {http::BuildTarget("/v1/catalog/gateway-services/" + gateway, {})};
@@ -51,8 +54,12 @@ std::set<std::string> DnsNamesOf(const json::object& entry, const Registry& regi
     names.insert(absl::StrCat("*.ingress.", registry.datacenter, ".", domain));
     for (const JsonView service : listener["Services"].List()) {
       for (const JsonView each : service["Hosts"].List()) {
-        const std::string host = each.Text();
-        if (host != "*") names.insert(host.substr(0, host.find(':')));
+        const std::string host = each.Text(), name = host.substr(0, host.find(':'));
+        // The CA refuses all names if one is malformed, as the start of an IPv6 address is.
+        if (name != "*" && name != "*." && !name.empty() && name.size() <= kDnsNameBytesMax &&
+            name.find_first_of("[]") == std::string::npos) {
+          names.insert(name);
+        }
       }
     }
   }
