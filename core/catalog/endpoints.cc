@@ -118,6 +118,16 @@ Answer DeregisterNode(Call& call) {
   reader.Read("Datacenter", datacenter);
   reader.Read("ServiceID", dereg.service);
   reader.Read("CheckID", dereg.check);
+  // A misspelt ServiceID or CheckID must not remove the whole node. Its own fields are harmless.
+  if (dereg.service.empty() && dereg.check.empty()) {
+    reader.Known({"Node", "Address", "Datacenter", "ServiceID", "CheckID", "PeerName", "Namespace",
+                  "Partition", "WriteRequest", "Token", "ID", "TaggedAddresses", "NodeMeta", "Meta",
+                  "Locality", "SkipNodeUpdate", "CreateIndex", "ModifyIndex"});
+  }
+  std::string peer;
+  reader.Read("PeerName", peer);
+  if (!peer.empty())
+    return absl::InvalidArgumentError("PeerName: cluster peering is not supported");
   KONSUL_RETURN_IF_ERROR(reader.status());
   KONSUL_RETURN_IF_ERROR(CheckDatacenter(call.node, datacenter));
   if (dereg.node.empty()) return absl::FailedPreconditionError("Must provide node");

@@ -100,7 +100,7 @@ absl::Status Promote(Call& call, Which which, absl::string_view stream) {
     return Refused(now.self, stream == kDrStream
                                  ? " is not part of a DR pair: see `konsulctl dr setup`"
                                  : " does not replicate ACLs: set primary_datacenter");
-  const bool force = call.request.HasQuery("force");
+  const bool force = call.request.Query("force").value_or("false") != "false";
   const bool begun = role->pending && role->primary == now.self;
   Role next = begun ? *role : role->HandedTo(now.self);
   if (role->IsLedBy(now.self)) {

@@ -20,9 +20,11 @@ std::string ResolveUri(absl::string_view base, absl::string_view reference) {
   if (HasScheme(reference)) return std::string(reference);
   const size_t host = base.find("://");
   const size_t root = host == base.npos ? 0 : std::min(base.find('/', host + 3), base.size());
-  if (reference[0] == '/') return absl::StrCat(base.substr(0, root), reference);
+  if (host != base.npos && reference.substr(0, 2) == "//")
+    return absl::StrCat(base.substr(0, host + 1), reference);
   std::vector<absl::string_view> path = absl::StrSplit(base.substr(root), '/');
   if (path.size() > 1 || root == 0) path.pop_back();
+  if (reference[0] == '/') path.clear();
   for (const absl::string_view segment : absl::StrSplit(reference, '/')) {
     if (segment == ".." && !path.empty() && path.back() != "..") {
       if (!path.back().empty()) path.pop_back();

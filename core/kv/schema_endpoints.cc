@@ -127,7 +127,8 @@ Answer PutSchema(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(set.prefix, ParsePrefix(call));
   KONSUL_RETURN_IF_ERROR(AuthorizeChange(call.caller, set.prefix));
   KONSUL_ASSIGN_OR_RETURN(set.cas, api::ParseNumber(call.request, "cas"));
-  const bool force = call.request.HasQuery("force"), dry_run = call.request.HasQuery("dry-run");
+  const bool force = call.request.Query("force").value_or("false") != "false",
+             dry_run = call.request.HasQuery("dry-run");
   const Schema first = {.prefix = set.prefix, .version = 1, .text = set.text};
   KONSUL_RETURN_IF_ERROR(first.Validate());
   KONSUL_RETURN_IF_ERROR(api::RequireLevel(call.node, Schema::kLevel));

@@ -100,6 +100,8 @@ spec:
     PUT /v1/kv/k?ns=a lost
     POST /v1/query {"Name":"lost","Service":{"Service":"web"}}
     on n1
+    PUT $(dr)/promote?force=false
+      < 409
     PUT $(dr)/promote?force
       = . {"Role":"primary","Writable":true,"State":{"Epoch":3,"Forced":true}}
     get $(r) | 200 "Primary":{"Primary":"dc1"

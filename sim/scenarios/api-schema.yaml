@@ -29,6 +29,8 @@ spec:
     PUT /v1/kv/app/b 10
     PUT $(app) {"maximum":9}
       < 409 key "app/b" does not satisfy version 1 of the schema for prefix "app/": must be at most 9
+    PUT $(app)&force=false {"maximum":9}
+      < 409
     PUT $(app)&force&dry-run {"maximum":9}
       == /Violations/*/Key ["app/b"]
     PUT $(app)&cas=1 {}
