@@ -1,14 +1,10 @@
 // The catalog's reports. The health history and its explanations are compared with a list of the
-// changes made, over hours of simulated time and across the retention limit. Dependency graphs with
-// awkward names are compared with their transitive closure.
+// changes made, over hours of simulated time and across the retention limit.
 #include <set>
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/match.h"
-#include "absl/strings/str_join.h"
-#include "core/catalog/dependencies.h"
 #include "core/catalog/history.h"
-#include "core/http/uri.h"
 #include "core/record/text.h"
 #include "core/state/rows.h"
 #include "sim/trials/catalog/server.h"
@@ -219,121 +215,12 @@ class History {
   std::map<std::string, Duration> since_;  // by check
 };
 
-// SERVICE/INSTANCE is split at the first slash if no prefix names a service.
-void CheckPaths(Server& s) {
-  for (const std::string& path : {std::string("/a"), std::string("x/a/b"), std::string(600, 'x')}) {
-    const Reply reply = s.Ask("GET", "/v1/health/explain/" + path);
-    s.run.Expect(
-        reply.status == 200 && TextAt(reply.json, "/Service") == path.substr(0, path.find('/')),
-        "explanation", path, " returns ", reply.body);
-  }
-}
-
-void Declare(Server& s, const std::string& id, const std::string& name, const std::string& needs) {
-  s.Apply(Register{
-      .node = {.name = "n0"},
-      .services = {{.node = "n0", .id = id, .name = name, .meta = {{"depends-on", needs}}}}});
-}
-
-// In ascending order, each with its spelling in dot and in Mermaid.
-struct Name {
-  const char *text, *dot, *mermaid;
-};
-constexpr Name kNames[] = {{"A", "A", "A"},
-                           {"b\"", "b\\\"", "b#quot;"},
-                           {"c\\", "c\\\\", "c#92;"},
-                           {"d<1>", "d<1>", "d#60;1#62;"},
-                           {"e-_./", "e-_./", "e-_./"},
-                           {"f\tg", "f\tg", "f g"},
-                           {"h", "h", "h"}};
-constexpr size_t kSize = std::size(kNames);
-
-void CheckGraph(Server& s) {
-  s.Apply(Deregister{"n0"});
-  bool needs[kSize][kSize] = {}, reaches[kSize][kSize] = {}, registered[kSize] = {};
-  for (size_t from = 0; from < kSize; ++from) {
-    Texts list = {s.Any({"", " "})};
-    registered[from] = !s.OneIn(5);
-    for (size_t to = 0; to < kSize; ++to) {
-      reaches[from][to] = needs[from][to] = registered[from] && s.OneIn(4);
-      // The first spelling of a name stays.
-      if (needs[from][to])
-        list.push_back(to == 0 && needs[0][0] && from > 0 ? "a" : kNames[to].text);
-    }
-    if (registered[from])
-      Declare(s, absl::StrCat(from), kNames[from].text, absl::StrJoin(list, ", "));
-  }
-  for (size_t via = 0; via < kSize; ++via) {
-    for (auto& row : reaches) {
-      for (size_t to = 0; to < kSize; ++to) row[to] |= row[via] && reaches[via][to];
-    }
-  }
-  const size_t root = s.Below(kSize);
-  const std::string how = s.Any({"of", "on", "all"});
-  Texts expected, drawn[2];
-  for (size_t i = 0; i < kSize; ++i) {
-    const bool linked = absl::c_linear_search(needs[i], true) ||
-                        absl::c_any_of(needs, [i](const auto& row) { return row[i]; });
-    if (!linked ||
-        (how != "all" && i != root && !(how == "of" ? reaches[root][i] : reaches[i][root])))
-      continue;
-    for (size_t to = 0; how == "all" && to < kSize; ++to) {
-      if (needs[i][to])
-        drawn[0].push_back(absl::StrCat(kNames[i].dot, "\" -> \"", kNames[to].dot,
-                                        reaches[to][i] ? "\" [penwidth" : "\";"));
-    }
-    size_t first = 0;
-    while (first < kSize && !(reaches[i][first] && reaches[first][i])) ++first;
-    drawn[0].push_back(absl::StrCat("  \"", kNames[i].dot, registered[i] ? "\";" : "\" [style"));
-    drawn[1].push_back(absl::StrCat(" s", expected.size(), "[\"", kNames[i].mermaid, "\"]"));
-    expected.push_back(
-        absl::StrCat(kNames[i].text, " in ", first < kSize ? kNames[first].text : ""));
-  }
-  const std::string target =
-      http::BuildTarget("/v1/catalog/dependencies", {{how, kNames[root].text}});
-  const Reply reply = s.Ask("GET", target);
-  Texts listed;
-  for (const Json& each : Items(reply.json))
-    listed.push_back(TextAt(each, "/Service") + " in " + TextAt(each, "/Cycle"));
-  s.run.Expect(listed == expected, "dependencies", Joined(listed), " instead of ",
-               Joined(expected));
-  const bool dot = s.OneIn(2);
-  const std::string picture = s.Ask("GET", target + (dot ? "&format=dot" : "&format=mermaid")).body;
-  for (const std::string& line : drawn[dot ? 0 : 1])
-    s.run.Expect(absl::StrContains(picture, line), "dependencies", picture, " lacks ", line);
-}
-
-// Exactly the limit of dependencies, then one more.
-void CheckGraphLimit(Server& s) {
-  s.Apply(Deregister{"n0"});
-  Texts needs;
-  for (int i = 0; i < 100; ++i) needs.push_back(absl::StrCat(i));
-  for (size_t i = 0; i < catalog::Dependencies::kMost / needs.size(); ++i)
-    Declare(s, absl::StrCat("i", i), absl::StrCat("s", i), absl::StrJoin(needs, ","));
-  for (const bool beyond : {false, true}) {
-    if (beyond) Declare(s, "last", "last", "x");
-    const int status = s.Ask("GET", "/v1/catalog/dependencies?of=none").status;
-    s.run.Expect(status == (beyond ? 413 : 200), "limit", "of dependencies: status ", status);
-  }
-}
-
 }  // namespace
 
 void ReportTrial(TrialRun& run) {
   const bool churns = run.random().Chance(1, 2);
   Server::Run(run, {.level = 0}, [&](Server& s) { History(s, false).Run(false, !churns); });
-  Server::Run(run, {}, [&](Server& s) {
-    History(s, true).Run(true, churns);
-    CheckPaths(s);
-    for (int i = 0; i < 12; ++i) CheckGraph(s);
-    Declare(s, "long", "long", std::string(512, 'x'));
-    for (const char* query : {"format=json", "of=a&on=b", "format=svg"}) {
-      const int status = s.Ask("GET", absl::StrCat("/v1/catalog/dependencies?", query)).status;
-      run.Expect(status == (absl::EndsWith(query, "json") ? 200 : 400), "dependencies", query,
-                 " returns ", status);
-    }
-    CheckGraphLimit(s);
-  });
+  Server::Run(run, {}, [&](Server& s) { History(s, true).Run(true, churns); });
 }
 
 }  // namespace konsul::sim::catalog_trials

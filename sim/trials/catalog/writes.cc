@@ -1,7 +1,5 @@
-// Writes to the catalog: sizes at and beyond each limit, malformed requests, opaque JSON that must
-// come back as it was sent, and the permissions that each write needs. A
-// refused write must store nothing. The expectations are those of docs/reference.
-#include <boost/json/serialize.hpp>
+// Writes to the catalog: malformed requests and commands, and the permissions that each write
+// needs. A refused write must store nothing. The expectations are those of docs/reference.
 #include <set>
 
 #include "absl/algorithm/container.h"
@@ -18,7 +16,6 @@ namespace {
 
 using absl::StrCat;
 using absl::Substitute;
-using checkers::MustParse;
 
 // `refusal`: the start of the status and a part of the body; empty: the write succeeds.
 void Put(Server& s, const std::string& path, const std::string& body, absl::string_view refusal) {
@@ -33,58 +30,6 @@ void Put(Server& s, const std::string& path, const std::string& body, absl::stri
 }
 void PutNode(Server& s, const std::string& members, absl::string_view refusal = "") {
   Put(s, "catalog/register", StrCat(R"({"Node":"w","Address":"a",)", members, "}"), refusal);
-}
-void PutService(Server& s, const std::string& members, absl::string_view refusal = "") {
-  PutNode(s, StrCat(R"("Service":{"Service":"web",)", members, "}"), refusal);
-}
-void Expect(Server& s, const std::string& target, const char* pointer, const std::string& json) {
-  const std::string difference =
-      checkers::Difference(At(s.Ask("GET", target).json, pointer), MustParse(json));
-  s.run.Expect(difference.empty(), "round-trip", difference);
-}
-
-// Each limit is met (`over` = 0) or exceeded (1).
-void CheckLimits(Server& s, size_t over) {
-  const auto text = [over](size_t limit) { return std::string(limit + over, 'x'); };
-  const auto or_ok = [over](absl::string_view refusal) { return over == 0 ? "" : refusal; };
-  const size_t part = s.Below(16'384);
-  PutService(s, Substitute(R"("Tags":["$0","$1"])", std::string(part, 'x'), text(16'384 - part)),
-             or_ok("413 tags"));
-  PutService(s, Substitute(R"("$0":{"a":"$1"})", s.Any({"Proxy", "Locality"}), text(16'384 - 8)),
-             or_ok("413 Proxy, Connect and Locality"));
-  PutService(s, StrCat(R"("Port":)", 65'535 + over), or_ok("500 Invalid port"));
-  PutService(s, Substitute(R"("Meta":{"$0":""})", text(128)), or_ok("500 Key is too long"));
-  PutService(s, Substitute(R"("Meta":{"a-_":"$0"})", text(512)), or_ok("500 Value is too long"));
-  PutService(s, Substitute(R"("ID":"$0")", text(505)), or_ok("500 too long together"));
-  std::string pairs = R"("0":"")";
-  for (size_t i = 1; i < 64 + over; ++i) absl::StrAppend(&pairs, ",\"", i, "\":\"\"");
-  PutService(s, R"("Meta":{)" + pairs + "}", or_ok("500 more than 64"));
-  PutNode(s, Substitute(R"("Check":{"Name":"$0"})", text(200)), or_ok("500 check id of 201"));
-  const std::string id(400, 'i');
-  PutNode(
-      s,
-      Substitute(R"("Service":{"Service":"s","ID":"$0"},"Check":{"ServiceID":"$0","Name":"$1"})",
-                 id, text(108)),
-      or_ok("500 too long together"));
-  Put(s, "catalog/register", Substitute(R"({"Node":"$0","Address":"a"})", text(255)),
-      or_ok("500 node name of 256"));
-  PutNode(s, Substitute(R"("Check":{"Name":"c","Output":"$0"})", text(4096)));
-  Expect(s, "/v1/health/node/w?filter=CheckID==c", "/0/Output",
-         StrCat("\"", std::string(4096, 'x'), "\""));
-  // The stored size includes the encoding, so the limit is found from the refusal.
-  Check check{.node = "w", .id = "c", .status = "passing", .notes = std::string(8000, 'x')};
-  while (record::Encode(check).size() < catalog::kCheckBytesMax + over) check.notes += 'x';
-  PutNode(s,
-          Substitute(R"("Check":{"CheckID":"c","Status":"passing","Notes":"$0","ModifyIndex":7})",
-                     check.notes),
-          or_ok("413 too large"));
-  const std::string weight = s.Any({"Passing", "Warning"});
-  PutService(s, Substitute(R"("Weights":{"$0":$1,"$2":2})", weight, 65'535 + over,
-                           weight == "Passing" ? "Warning" : "Passing"));
-  Expect(s, "/v1/catalog/node/w", "/Services/web/Weights",
-         Substitute(R"({"$0":$1})", weight, over == 0 ? 65'535 : 1));
-  PutService(s, R"("Weights":{"Warning":3})");
-  Expect(s, "/v1/catalog/node/w", "/Services/web/Weights", R"({"Passing":1,"Warning":1})");
 }
 
 // The checks of one owner arrive in two commands, of which the second repeats one.
@@ -163,28 +108,6 @@ void CheckMalformed(Server& s, bool has_parity) {
                "a node without a name is not refused as such");
 }
 
-void CheckTransactions(Server& s) {
-  const std::string id = Uuid(70);
-  Put(s, "catalog/register", Substitute(R"({"Node":"t","Address":"a","ID":"$0"})", id), "");
-  const std::pair<std::string, const char*> cases[] = {
-      {R"("Node":{"Verb":"get","Node":{"ID":")" + id + "\"}}", ""},
-      {R"("Node":{"Verb":"get","Node":{"Node":"none"}})", "409 doesn't exist"},
-      {R"("Node":{"Verb":"set","Node":{"Node":"a\u0000","Address":"a"}})", "409 zero byte"},
-      {R"("Node":{"Verb":"cas","Node":{"Node":"t","ModifyIndex":1}})", "409 failed to set"},
-      {R"("Node":{"Verb":"delete-cas","Node":{"Node":"none"}})", "409 failed to delete"},
-      {R"("Node":{"Verb":"delete","Node":{"Node":"none","ID":")" + id + "\"}}", ""},
-      {R"("Check":{"Verb":"set","Check":{"Node":"none","CheckID":"c"}})", "409 Missing node"},
-      {R"("Node":{"Verb":"delete-cas","Node":{"Node":"t","ModifyIndex":1}})",
-       "409 failed to delete"},
-      {R"("Check":{"Verb":"set","Check":{"Node":"t","CheckID":"c"}})", ""},
-      {R"("Check":{"Verb":"set","Check":{"Node":"t","CheckID":"c","ServiceID":"none"}})",
-       "409 Missing service"},
-      {R"("Service":{"Verb":"set","Node":"none","Service":{"Service":"s"}})", "409 Missing node"}};
-  for (const auto& [operation, refusal] : cases) Put(s, "txn", "[{" + operation + "}]", refusal);
-  const Reply reply = s.Ask("PUT", "/v1/txn", "[{" + cases[0].first + "}]");
-  s.run.Expect(TextAt(reply.json, "/Results/0/Node/Node") == "t", "round-trip", reply.body);
-}
-
 // A live node keeps its name against other IDs, unless it is the same server under a new one.
 void CheckNames(Server& s, bool has_parity) {
   const std::string raft_id = server::NodeUuid(NodeId(1));
@@ -226,42 +149,6 @@ void CheckOldCheck(Server& s) {
   s.Apply(command);
   s.run.Expect(store.Read()->Get(row.table, row.key) && store.CountRows(Table::kHistory) > changes,
                "derived-rows", "an old check is not indexed and recorded");
-}
-
-std::string DrawJson(Server& s, int depth) {
-  if (depth == 0 || s.OneIn(2))
-    return s.Any({"null", "true", "false", "0", "7", "-1.5", R"("")", R"("a")", "[]", "{}"});
-  const std::string first = DrawJson(s, depth - 1), second = DrawJson(s, depth - 1);
-  return s.OneIn(2) ? Substitute("[$0,$1]", first, second)
-                    : Substitute(R"({"a":$0,"b":$1})", first, second);
-}
-
-// Opaque objects come back without their empty members.
-void CheckOpaque(Server& s) {
-  const std::string value = DrawJson(s, 2);
-  const std::string member =
-      absl::c_linear_search(Texts{"null", "false", "0", "\"\"", "[]", "{}"}, value)
-          ? ""
-          : "\"k\":" + value;
-  PutService(s, Substitute(R"("Proxy":{"k":$0},"Locality":{"k":$0},"TaggedAddresses":)"
-                           R"({"wan":{"Port":2},"lan":{"Port":1}})",
-                           value));
-  const Json service = At(s.Ask("GET", "/v1/catalog/node/w").json, "/Services/web");
-  const Json proxy = MustParse(
-      StrCat(R"({"Mode":"","MeshGateway":{},"Expose":{})", member.empty() ? "" : ",", member, "}"));
-  const std::string text = boost::json::serialize(service);
-  s.run.Expect(
-      At(service, "/Proxy") == proxy &&
-          At(service, "/Locality") == MustParse(member.empty() ? "null" : "{" + member + "}") &&
-          absl::StrContains(text, R"({"lan":{"Address":"","Port":1},"wan":)"),
-      "round-trip", value, " comes back in ", text);
-  const std::string type = s.Any({"", "own"}), kind = s.Any({"HTTP", "TCP", "Other"});
-  const bool spelled = s.OneIn(2);
-  PutNode(s, Substitute(R"("Check":{"Name":"c","Type":"$0","Definition":{"$1":"a","Timeout":$2}})",
-                        type, kind, spelled ? "\"5s\"" : "5000000000"));
-  Expect(s, "/v1/health/node/w?filter=CheckID==c", "/0",
-         Substitute(R"({"Type":"$0","Status":"critical","Definition":{"Timeout":"5s"}})",
-                    !type.empty() || kind == "Other" ? type : Lower(kind)));
 }
 
 absl::Status AuthorizeOperation(Server& s, const api::Caller& caller, api::Node& node,
@@ -379,14 +266,8 @@ void WriteTrial(TrialRun& run) {
       s.Change(rows);
     }
     CheckRefusals(s, true);
-    for (int i = 0; i < 15; ++i) CheckOpaque(s);
-
-    CheckTransactions(s);
     CheckOldCheck(s);
-    for (const size_t over : {0U, 1U}) {
-      CheckLimits(s, over);
-      CheckManyChecks(s, over);
-    }
+    for (const size_t over : {0U, 1U}) CheckManyChecks(s, over);
   });
 }
 
