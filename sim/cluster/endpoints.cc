@@ -7,14 +7,11 @@ namespace konsul::cluster {
 namespace {
 
 constexpr const char* kExempt[] = {
-    // They are about a real process: its memory, its log, its files and faults injected into it.
-    "agentMetricsHistory", "agentMonitor", "chaosRunList", "chaosRunRead", "agentChaosList",
-    "agentChaosPut", "agentChaosDelete",
-    // They need an OIDC, SAML or LDAP provider, and users that it has signed in.
-    "aclOidcAuthUrl", "aclOidcCallback", "aclSamlMetadata", "aclSyncNow", "aclUserRead",
-    "aclUserDelete",
-    // The operator uses other routes to the same operations.
-    "clusterJoin", "clusterLeave", "clusterLeavePut", "clusterSnapshot"};
+    // They are about a real process: its log, its files and faults injected into it.
+    "agentMonitor", "chaosRunList", "chaosRunRead", "agentChaosList", "agentChaosPut",
+    "agentChaosDelete",
+    // Simulated servers join by themselves.
+    "clusterJoin"};
 
 }  // namespace
 

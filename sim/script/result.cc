@@ -124,6 +124,8 @@ absl::Status Expect(const Result& result, absl::string_view kind, absl::string_v
         actual.is_structured() ? view.Array().size() + view.Object().size() : TextOf(actual).size(),
         operands);
   }
+  // A header is text, also if it looks like a number.
+  if (subject.starts_with('@') && actual == Json(std::string(operands))) return absl::OkStatus();
   const Json expected = JsonOrText(operands);
   if (kind == "==") return Unless(actual == expected, actual);
   if (kind == "<>") return Unless(MatchesInAnyOrder(actual, expected), actual);

@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <concepts>
 #include <limits>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "cmd/node/node.h"
+#include "core/agent/watch/plan.h"
 #include "core/base/status.h"
 #include "sim/script/functions.h"
 
@@ -115,6 +117,7 @@ void VisitOptions(node::Options& o, const auto& visit) {
 
 absl::Status Set(node::Options& options, absl::string_view operands) {
   const std::string key = TakeWord(operands);
+  if (key == "watches") KONSUL_RETURN_IF_ERROR(watch::Plan::Read(operands).status());
   std::string keys;
   std::optional<absl::Status> status;
   VisitOptions(options, [&](const char* name, auto& value) {

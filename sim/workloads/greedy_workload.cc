@@ -164,6 +164,10 @@ class GreedyWorkload final : public Workload {
 
   void Begin() override {
     Context::StartClients(host_, "greedy", clients_, [this](const env::Env& env, size_t number) {
+      // A standby has to catch up once before its workload begins.
+      while (context_.experiment.Get("standby") > 0 && !context_.begun) {
+        if (!env.Sleep(1s).ok()) return;
+      }
       GreedyClient(env, context_, number).Run();
     });
   }
@@ -173,6 +177,8 @@ class GreedyWorkload final : public Workload {
     if (!experiment.faults.empty() || experiment.has_operator() || experiment.swarm)
       return context_.findings.Ignore("fairness",
                                       "it needs a run without faults, swarm and operator");
+    if (experiment.Get("standby") > 0)
+      return context_.findings.Ignore("fairness", "a standby refuses writes");
     context_.Checks("fairness");
     Context::StartClients(neighbours_, "neighbour", kNeighbours,
                           [this](const env::Env& env, size_t number) { AskLittle(env, number); });
@@ -222,7 +228,6 @@ class GreedyWorkload final : public Workload {
 WorkloadType GreedyClients() {
   return {.name = "greedy",
           .usual = 2,
-          .needs = kPrimary,
           .settings = {{"greedy"}},
           .invariants = {{"fairness"}},
           .make = [](Context& context) -> std::unique_ptr<Workload> {

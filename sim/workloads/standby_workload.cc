@@ -83,7 +83,9 @@ class StandbyWorkload final : public Workload {
     context_.Phase("datacenters converge");
     context_.Checks(checkers::kConvergence);
     AuditDatacenters(context_, "the final comparisons", admin_lane_, [this](Clients& clients) {
-      const Duration deadline = context_.Now() + context_.experiment.liveness.within;
+      // Greedy clients leave thousands of keys to copy.
+      const int factor = context_.experiment.Get("greedy") > 0 ? 10 : 1;
+      const Duration deadline = context_.Now() + factor * context_.experiment.liveness.within;
       const absl::Status status = clients[0].Retry(deadline, [&] { return Compare(clients); });
       if (status.ok() || context_.failed()) return absl::OkStatus();
       context_.findings.Report(

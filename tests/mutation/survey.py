@@ -119,9 +119,13 @@ class Survey:
         groups: dict[str, list[Baseline]] = {}
         for each in sorted(found, key=weight, reverse=True):
             groups.setdefault(each.step.group, []).append(each)
-        # The Nth most affected group gets a share of 1/N.
-        ranked = [((place + 1) * (turn + 1), place, each) for place, group in enumerate(groups.values())
-                  for turn, each in enumerate(group)]
+        # The Nth most affected group gets a share of 1/N. Scripts are ranked among themselves,
+        # because they run little code often but check every result.
+        ranked = []
+        for scripted in (True, False):
+            chosen = [group for name, group in groups.items() if name.startswith("api-") == scripted]
+            ranked += [((place + 1) * (turn + 1), place, each) for place, group in enumerate(chosen)
+                       for turn, each in enumerate(group)]
         return [each for *_, each in sorted(ranked, key=lambda item: item[:2])]
 
     def reached(self, stage: str) -> set[str]:
