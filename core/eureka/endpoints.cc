@@ -155,21 +155,11 @@ absl::StatusOr<std::set<std::string>> CandidatesFor(const state::ReadTxn& txn, a
   return keys;
 }
 
-// An application, or one of its instances; without `app`, the first instance of any with that id.
-Answer ShowOne(Call& call, absl::string_view app, absl::string_view id) {
-  const std::string name = absl::AsciiStrToLower(app);
-  catalog::NoteInstanceRead(call.caller, name);
-  const auto query = [&](const state::ReadTxn& txn, state::WatchSet& watches) {
-    return app.empty() ? WatchAll(txn, watches) : catalog::WatchHealth(txn, watches, name);
-  };
-  std::optional<std::vector<std::string>> leases;
-  KONSUL_ASSIGN_OR_RETURN(auto tables,
-                          catalog::FreezeAndFind(call, catalog::By::kLeasedId, id, leases, query));
-  // The last one that was shown.
-  const auto shown = std::make_shared<json::object>();
-  const auto write = [shown, up = std::make_shared<std::set<std::string>>()](
-                         const api::FrozenTables& tables, catalog::Node node,
-                         catalog::Service service, record::JsonWriter& json) -> absl::Status {
+// Writes the instances of one response, and keeps the last one in `shown`.
+auto InstanceWriter(const std::shared_ptr<json::object>& shown) {
+  return [shown, up = std::make_shared<std::set<std::string>>()](
+             const api::FrozenTables& tables, catalog::Node node, catalog::Service service,
+             record::JsonWriter& json) -> absl::Status {
     KONSUL_ASSIGN_OR_RETURN(const catalog::Instance instance,
                             catalog::WithChecks(tables, std::move(node), std::move(service)));
     *shown = Show(instance);
@@ -181,6 +171,20 @@ Answer ShowOne(Call& call, absl::string_view app, absl::string_view id) {
     catalog::CopyJson(*shown, json);
     return absl::OkStatus();
   };
+}
+
+// An application, or one of its instances; without `app`, the first instance of any with that id.
+Answer ShowOne(Call& call, absl::string_view app, absl::string_view id) {
+  const std::string name = absl::AsciiStrToLower(app);
+  catalog::NoteInstanceRead(call.caller, name);
+  const auto query = [&](const state::ReadTxn& txn, state::WatchSet& watches) {
+    return app.empty() ? WatchAll(txn, watches) : catalog::WatchHealth(txn, watches, name);
+  };
+  std::optional<std::vector<std::string>> leases;
+  KONSUL_ASSIGN_OR_RETURN(auto tables,
+                          catalog::FreezeAndFind(call, catalog::By::kLeasedId, id, leases, query));
+  const auto shown = std::make_shared<json::object>();
+  const auto write = InstanceWriter(shown);
   api::Rows rows =
       app.empty() ? catalog::InstancesByName(write) : catalog::InstancesOf(name, write);
   bool found = false;

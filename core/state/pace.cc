@@ -55,8 +55,9 @@ absl::Status PacedTxn::Commit() {
 }
 
 std::optional<absl::string_view> PacedTables::Get(Table table, absl::string_view key) const {
-  pace_.Touch(0);
-  return tables_->Get(table, key);
+  const std::optional<absl::string_view> value = tables_->Get(table, key);
+  pace_.Touch(value.value_or("").size());
+  return value;
 }
 
 void PacedTables::Scan(

@@ -91,7 +91,7 @@ void Pace(TrialRun& run) {
       right = txn.Delete(Table::kKv, key).ok() == charge(1);
     } else if (choice == 3) {
       right = read.Get(Table::kKv, key) == tables.Get(Table::kKv, key);
-      charge(1);
+      charge(1 + tables.Get(Table::kKv, key).value_or("").size() / 4096);
     } else if (choice == 4) {
       right = pace.GiveWay().ok() == charge(per_turn);
     } else {
