@@ -217,10 +217,6 @@ absl::Status Agent::RegisterService(Registration registration, bool replace_chec
   }
   for (Registration& each : all) {
     for (CheckDefinition& before : state_.RegistrationOf(each.service.id).checks) {
-      // The service's ID may have changed its case.
-      const std::string maintenance = absl::StrCat(catalog::kServiceMaintenance, each.service.id);
-      if (catalog::IsMaintenance(before.id) && absl::EqualsIgnoreCase(before.id, maintenance))
-        before.id = maintenance;
       const bool stays = !replace_checks || catalog::IsMaintenance(before.id);
       if (stays && !Has(each.checks, before.id)) each.checks.push_back(std::move(before));
     }

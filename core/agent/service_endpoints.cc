@@ -68,10 +68,13 @@ Answer Maintain(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const bool enable, ReadEnable(call.request));
   const catalog::Service* service = AgentOf(call).state().FindService(call.rest);
   if (service == nullptr) return UnknownService(call.rest);
+  std::string id = absl::StrCat(catalog::kServiceMaintenance, service->id);
+  // The service may have been registered again with its ID in another case.
+  for (const CheckDefinition& check : AgentOf(call).state().RegistrationOf(service->id).checks) {
+    if (absl::EqualsIgnoreCase(check.id, id)) id = check.id;
+  }
   return SetMaintenance(call, enable,
-                        {.id = absl::StrCat(catalog::kServiceMaintenance, service->id),
-                         .name = "Service Maintenance Mode",
-                         .service_id = service->id});
+                        {.id = id, .name = "Service Maintenance Mode", .service_id = service->id});
 }
 
 Answer ListOne(Call& call) {
