@@ -118,7 +118,8 @@ class Builder {
     step.optional = optional;
     if (op.kind == OpKind::kRead) step.looks_for = Id(op.value);
     if (op.kind == OpKind::kCas) step.looks_for = Id(op.expected);
-    if (Writes(op)) step.writes = optional ? kHidden : Id(op.value);
+    // Nobody saw the value of an optional put, but a failed comparison may name it.
+    if (Writes(op)) step.writes = optional && op.kind == OpKind::kCas ? kHidden : Id(op.value);
     out_.events.push_back({op.invoked, KeyEvent::kInvoke, out_.steps.size()});
     out_.events.push_back({returned, KeyEvent::kReturn, out_.steps.size()});
     out_.steps.push_back(step);

@@ -289,6 +289,14 @@ TEST(IllegalWindow, OfALongHistoryIsAFewOperations) {
   EXPECT_THAT(result.story, HasSubstr("<- cannot be"));
 }
 
+TEST(IllegalWindow, ForgetsAPutThatAFailedComparisonImplies) {
+  std::vector<Operation> ops = {Put("a", 0, 2), Put("b", 0, 1), Put("c", 2, 3)};
+  ops[1].kind = ops[2].kind = OpKind::kCas;
+  ops[1].outcome = ops[2].outcome = Outcome::kFailed;
+  ops[2].expected = "a";
+  EXPECT_EQ(FindIllegalWindow(Pointers(ops)).forgotten, (std::vector{true, false, false}));
+}
+
 TEST(IllegalWindow, IsDrawnInTimeWithOneLinePerClient) {
   std::vector<Operation> ops = {Put("a", 0, 3), Put("b", 4, 6), Read("b", 5, 7), Read("a", 8, 9),
                                 Put("c", 8, -1)};
