@@ -77,7 +77,8 @@ spec:
     resumes 99999999 | state | [[1,5]]
     PUT /v1/acl/policy/$(policy) {"Name":"late","Rules":"service_prefix \"\" { policy = \"read\" } node_prefix \"\" { policy = \"read\" }"}
     as $(late)
-    resumes $(index) | state | [[1,5]]
+    # A follower that applies the policy a moment later ends the stream with access-changed.
+    within 2s resumes $(index) | state | [[1,5]]
     as $(root)
 
     # A quiet stream reports its position.

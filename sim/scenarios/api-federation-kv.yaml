@@ -137,8 +137,9 @@ spec:
     within 30s GET /v1/kv/s/?recurse
       == /*/Value [$(times 3 | "$(base64 two)" | ,)]
     GET $(r)/conflicts
-      = . [{"ID":1,"Kind":"conflict","Type":"key","Key":"s/a","Value":"$(base64 one)","Flags":3,"Deleted":false,"Datacenter":"dc1","Winner":"dc2"},
-      ... {"ID":2,"Key":"s/b","Deleted":true}]
+      == /*/ID [1,2]
+      <> . [{"Kind":"conflict","Type":"key","Key":"s/a","Value":"$(base64 one)","Flags":3,"Deleted":false,"Datacenter":"dc1","Winner":"dc2"},
+      ... {"Key":"s/b","Deleted":true}]
       ~ /0/Time ^2
       range /0/Index 1 1e18
       == @X-Konsul-Conflicts-Dropped "0"

@@ -101,8 +101,7 @@ std::string Mock::Resolve(const char* method, const std::string& query) {
   dns::Reader reader(query);
   (void)reader.Bytes(12);
   const std::string name = absl::AsciiStrToLower(reader.ReadName().ToText());
-  const Result result =
-      Call(method, absl::StrCat(name, "/", reader.U32() >> 16), absl::BytesToHexString(query));
+  const Result result = Call(method, absl::StrCat(name, "/", reader.U32() >> 16), query);
   if (result.status != 200 || result.body.size() < 10 || !reader.ok())
     return result.status == 200 ? result.body : "";
   return absl::StrCat(query.substr(0, 2), result.body.substr(0, 10),
