@@ -82,18 +82,36 @@ std::optional<Message> Allowed(absl::Span<const Permission> permissions) {
   return left ? Join("or_rules", {*std::move(left), *std::move(right)}) : right;
 }
 
-// An expression for every text but `names`. RE2 has no negation, so it follows their trie.
+// An expression for every text but `names`. RE2 has no negation, so it follows their trie, which
+// is as deep as the longest name: too deep for recursion on a fiber's stack.
 std::string AllBut(const std::set<std::string>& names) {
-  std::map<std::string, std::set<std::string>> rests;  // by first character, quoted
-  for (const std::string& name : names) {
-    if (!name.empty()) rests[RE2::QuoteMeta(name.substr(0, 1))].insert(name.substr(1));
+  struct Level {
+    std::map<std::string, std::set<std::string>> rests;  // by first character, quoted
+    bool ends_a_name;
+  };
+  std::vector<Level> open;
+  std::string out;
+  const auto enter = [&](const std::set<std::string>& texts) {
+    Level& level = open.emplace_back(Level{{}, texts.contains("")});
+    for (const std::string& text : texts) {
+      if (!text.empty()) level.rests[RE2::QuoteMeta(text.substr(0, 1))].insert(text.substr(1));
+    }
+    out += "(?:[^/";
+    for (const auto& branch : level.rests) out += branch.first;
+    out += "][^/]*";
+  };
+  for (enter(names); !open.empty();) {
+    Level& level = open.back();
+    if (level.rests.empty()) {
+      out += level.ends_a_name ? ")" : "|)";
+      open.pop_back();
+      continue;
+    }
+    const auto branch = level.rests.extract(level.rests.begin());
+    absl::StrAppend(&out, "|", branch.key());
+    enter(branch.mapped());
   }
-  std::string firsts, branches;
-  for (const auto& [first, rest] : rests) {
-    firsts += first;
-    absl::StrAppend(&branches, "|", first, AllBut(rest));
-  }
-  return absl::StrCat("(?:[^/", firsts, "][^/]*", branches, names.contains("") ? ")" : "|)");
+  return out;
 }
 
 }  // namespace
