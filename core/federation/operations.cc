@@ -3,6 +3,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "core/api/execute.h"
+#include "core/api/flag.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
 #include "core/federation/feature.h"
@@ -100,7 +101,7 @@ absl::Status Promote(Call& call, Which which, absl::string_view stream) {
     return Refused(now.self, stream == kDrStream
                                  ? " is not part of a DR pair: see `konsulctl dr setup`"
                                  : " does not replicate ACLs: set primary_datacenter");
-  const bool force = call.request.Query("force").value_or("false") != "false";
+  KONSUL_ASSIGN_OR_RETURN(const bool force, api::ParseFlag(call.request, "force"));
   const bool begun = role->pending && role->primary == now.self;
   Role next = begun ? *role : role->HandedTo(now.self);
   if (role->IsLedBy(now.self)) {

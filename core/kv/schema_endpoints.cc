@@ -8,6 +8,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "core/api/execute.h"
+#include "core/api/flag.h"
 #include "core/api/list.h"
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
@@ -127,8 +128,8 @@ Answer PutSchema(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(set.prefix, ParsePrefix(call));
   KONSUL_RETURN_IF_ERROR(AuthorizeChange(call.caller, set.prefix));
   KONSUL_ASSIGN_OR_RETURN(set.cas, api::ParseNumber(call.request, "cas"));
-  const bool force = call.request.Query("force").value_or("false") != "false",
-             dry_run = call.request.HasQuery("dry-run");
+  KONSUL_ASSIGN_OR_RETURN(const bool force, api::ParseFlag(call.request, "force"));
+  const bool dry_run = call.request.HasQuery("dry-run");
   const Schema first = {.prefix = set.prefix, .version = 1, .text = set.text};
   KONSUL_RETURN_IF_ERROR(first.Validate());
   KONSUL_RETURN_IF_ERROR(api::RequireLevel(call.node, Schema::kLevel));

@@ -6,6 +6,7 @@
 
 #include "absl/strings/ascii.h"
 #include "core/acl/builtin.h"
+#include "core/api/flag.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
 #include "core/record/json_reader.h"
@@ -103,7 +104,7 @@ api::Answer TextReply(const api::Call& call, absl::string_view name, const std::
 }
 
 api::Answer RotateCredential(api::Call& call) {
-  const bool force = call.request.Query("force").value_or("false") != "false";
+  KONSUL_ASSIGN_OR_RETURN(const bool force, api::ParseFlag(call.request, "force"));
   KONSUL_ASSIGN_OR_RETURN(const std::string token,
                           Rotate(call.node, std::string(call.rest), force));
   return TextReply(call, "ManagementToken", token);

@@ -84,7 +84,7 @@ absl::Status MergeSites(const api::Node& node, const std::vector<Site>& sites, C
 
 std::vector<std::string> WanAddresses(const api::Node& node) {
   std::vector<std::string> addresses;
-  node.pool->gossip().ForEachMember([&](const gossip::Member& member) {
+  node.pool->gossip().ForEachServer([&](const gossip::Member& member) {
     const auto tag = member.profile->tags.find(gossip::kWanAddressTag);
     if (tag != member.profile->tags.end() && member.state != gossip::State::kLeft &&
         addresses.size() < kSiteListMax) {

@@ -41,11 +41,11 @@ void AddToken(acl::Token token, bool local, acl::Store& store) {
 
 std::string Today(const api::Node& node) { return record::FormatRfc3339(node.env.clock.WallNow()); }
 
-// The client agents that are up, and follow rotations or do not.
+// The client agents that are up, and follow rotations or do not. Suspends.
 Names AgentsThat(bool follow, const api::Node& node) {
   Names names;
   if (node.pool == nullptr) return names;
-  node.pool->gossip().ForEachMember([&](const gossip::Member& member) {
+  gossip::ScanMembers(node.env.scheduler, node.pool->gossip(), [&](const gossip::Member& member) {
     const gossip::Profile& profile = *member.profile;
     if (profile.role != gossip::kClientRole || !gossip::IsUp(member.state)) return;
     const auto tag = profile.tags.find(kFollowsTag);

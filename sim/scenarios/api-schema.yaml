@@ -31,6 +31,10 @@ spec:
       < 409 key "app/b" does not satisfy version 1 of the schema for prefix "app/": must be at most 9
     PUT $(app)&force=false {"maximum":9}
       < 409
+    PUT $(app)&force=0 {"maximum":9}
+      < 409
+    PUT $(app)&force=off {"maximum":9}
+      < 400 Invalid value for force
     PUT $(app)&force&dry-run {"maximum":9}
       == /Violations/*/Key ["app/b"]
     PUT $(app)&cas=1 {}
