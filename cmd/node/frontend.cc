@@ -32,6 +32,7 @@ http::ServerOptions HttpOptions(api::Node& node, const Options& options,
   out.connections_per_client_max = options.http_max_conns_per_client;
   if (options.http_header_bytes_max > 0) out.limits.head_bytes_max = options.http_header_bytes_max;
   out.uploads = [&router](const http::Request& request) {
+    if (request.method == "GET") return false;
     const api::Endpoint* endpoint = router.Find(request);
     return endpoint != nullptr && endpoint->uploads;
   };

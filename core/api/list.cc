@@ -12,7 +12,6 @@
 #include "absl/strings/str_cat.h"
 #include "core/api/segments.h"
 #include "core/http/reply_memory.h"
-#include "core/http/uri.h"
 
 namespace konsul::api {
 namespace {
@@ -184,16 +183,20 @@ class ListBody final : public http::BodyStream {
 
 // Of the answer, for all who ask the same: how fresh it is has no part in what it says.
 std::string NameFor(const Call& call) {
-  std::vector<http::QueryParameter> query = call.request.query;
-  std::erase_if(query, [](const http::QueryParameter& each) {
-    constexpr absl::string_view kOthers[] = {"index",      "wait",   "stale", "max_stale",
-                                             "consistent", "cached", "token"};
-    return absl::c_linear_search(kOthers, each.key);
-  });
+  constexpr absl::string_view kOthers[] = {"index",      "wait",   "stale", "max_stale",
+                                           "consistent", "cached", "token"};
   const Caller& caller = call.caller;
-  return absl::StrCat(call.data_index.value, " ", call.node.scope, call.request.name_space, " ",
-                      caller.filter() == nullptr ? "" : caller.identity->fingerprint, " ",
-                      SegmentFingerprint(caller), http::BuildTarget(call.request.path, query));
+  const std::string& path = call.request.path;
+  // Each of the client's texts follows its length, so that two requests never share a name.
+  std::string name =
+      absl::StrCat(call.data_index.value, " ", call.node.scope, call.request.name_space, " ",
+                   caller.filter() == nullptr ? absl::string_view() : caller.identity->fingerprint,
+                   " ", SegmentFingerprint(caller), "/", path.size(), ":", path);
+  for (const auto& [key, value] : call.request.query) {
+    if (absl::c_linear_search(kOthers, key)) continue;
+    absl::StrAppend(&name, key.size(), ":", key, value.size(), ":", value);
+  }
+  return name;
 }
 
 // As a whole when it is not longer than `whole_max`, and otherwise as a stream.

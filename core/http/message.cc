@@ -9,16 +9,33 @@
 namespace konsul::http {
 namespace {
 
+bool IsControl(char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; }
+
 void AppendField(absl::string_view name, absl::string_view value, std::string& out) {
-  const auto printable = [](char c) {
-    return static_cast<unsigned char>(c) < 0x20 || c == 0x7f ? ' ' : c;
-  };
+  const auto printable = [](char c) { return IsControl(c) ? ' ' : c; };
   const size_t begin = out.size();
   out.resize(begin + name.size() + value.size() + 4);
   char* at = std::transform(name.begin(), name.end(), &out[begin], printable);
   at = std::copy_n(": ", 2, at);
   at = std::transform(value.begin(), value.end(), at, printable);
   std::copy_n("\r\n", 2, at);
+}
+
+void AppendFields(const Headers& headers, std::string& out) {
+  const size_t begin = out.size();
+  out.resize(begin + headers.text_size() + 4 * headers.size());
+  char* at = &out[begin];
+  for (size_t i = 0; i < headers.size(); ++i) {
+    const auto [name, value] = headers[i];
+    at = std::copy_n(": ", 2, std::copy(name.begin(), name.end(), at));
+    at = std::copy_n("\r\n", 2, std::copy(value.begin(), value.end(), at));
+  }
+  // One pass over all of it is vectorised, which a pass over each short field is not.
+  uint32_t controls = 0;
+  for (const char* each = &out[begin]; each != at; ++each) controls += IsControl(*each) ? 1 : 0;
+  if (controls == 2 * headers.size()) return out.resize(static_cast<size_t>(at - out.data()));
+  out.resize(begin);
+  for (size_t i = 0; i < headers.size(); ++i) AppendField(headers[i].name, headers[i].value, out);
 }
 
 // Most names that are compared differ in length, which needs no call into the library.
@@ -48,7 +65,7 @@ void Headers::Add(absl::string_view name, absl::string_view value) {
 }
 
 void Headers::Set(absl::string_view name, absl::string_view value) {
-  Remove(name);
+  if (Has(name)) Remove(name);
   Add(name, value);
 }
 
@@ -64,7 +81,7 @@ void Headers::Clear() {
 
 std::optional<absl::string_view> Headers::Get(absl::string_view name) const {
   for (const Entry& e : entries_) {
-    if (SameName(Name(e), name)) return Value(e);
+    if (e.name_size == name.size() && SameName(Name(e), name)) return Value(e);
   }
   return std::nullopt;
 }
@@ -213,9 +230,7 @@ void AppendRequest(const Request& request, absl::string_view host, std::string& 
       request.target.empty() ? BuildTarget(request.path, request.query) : request.target;
   absl::StrAppend(&out, request.method, " ", target, " HTTP/1.1\r\n");
   if (!request.headers.Has("Host")) AppendField("Host", host, out);
-  for (size_t i = 0; i < request.headers.size(); ++i) {
-    AppendField(request.headers[i].name, request.headers[i].value, out);
-  }
+  AppendFields(request.headers, out);
   if (body_size || !request.body.empty() || MethodHasBody(request.method)) {
     absl::StrAppend(&out, "Content-Length: ", body_size.value_or(request.body.size()), "\r\n");
   }
@@ -232,9 +247,7 @@ void AppendLastChunk(std::string& out) { out.append("0\r\n\r\n"); }
 
 void AppendResponse(const Response& response, const ResponseFraming& framing, std::string& out) {
   absl::StrAppend(&out, "HTTP/1.1 ", response.status, " ", ReasonPhrase(response.status), "\r\n");
-  for (size_t i = 0; i < response.headers.size(); ++i) {
-    AppendField(response.headers[i].name, response.headers[i].value, out);
-  }
+  AppendFields(response.headers, out);
   if (!framing.date.empty()) absl::StrAppend(&out, "Date: ", framing.date, "\r\n");
   if (framing.close) {
     out.append("Connection: close\r\n");

@@ -1,5 +1,6 @@
 #include "core/http/uri.h"
 
+#include <algorithm>
 #include <cstdint>
 
 #include "absl/strings/ascii.h"
@@ -21,9 +22,8 @@ int HexValue(char c) {
 // Replaces `out`. `what` names the part for the message.
 absl::Status Decode(absl::string_view in, bool plus_is_space, absl::string_view what,
                     std::string& out) {
-  out.clear();
-  out.reserve(in.size());
-  for (size_t i = 0; i < in.size(); ++i) {
+  out.assign(in.data(), std::min({in.size(), in.find('%'), in.find('+')}));
+  for (size_t i = out.size(); i < in.size(); ++i) {
     if (in[i] == '+' && plus_is_space) {
       out.push_back(' ');
     } else if (in[i] != '%') {

@@ -96,7 +96,7 @@ http::Response Routes::Handle(const http::Request& request) const {
   if (!options_.version.empty() && response.parked == nullptr) {
     response.headers.Set("Konsul-Version", options_.version);
   }
-  http::PackIfWanted(request, response);
+  http::PackIfWanted(request, response, &compressed_);
   return response;
 }
 

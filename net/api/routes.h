@@ -7,6 +7,7 @@
 #include "core/api/endpoint.h"
 #include "core/http/message.h"
 #include "net/api/router.h"
+#include "net/http/gzip.h"
 
 namespace konsul::net_api {
 
@@ -36,6 +37,7 @@ class Routes {
 
   const api::Options& options_;
   const Router router_;
+  mutable Lru<std::string> compressed_{http::kGzipCacheBytes};
 };
 
 }  // namespace konsul::net_api

@@ -60,7 +60,7 @@ bool AcceptsGzip(const Request& request) {
   return false;
 }
 
-void PackIfWanted(const Request& request, Response& response) {
+void PackIfWanted(const Request& request, Response& response, Lru<std::string>* cache) {
   const bool streams =
       response.stream != nullptr && response.headers.Get("Content-Type") == "application/json";
   if (response.parked != nullptr || (!streams && response.body.size() < kGzipWorthBytes)) return;
@@ -70,8 +70,13 @@ void PackIfWanted(const Request& request, Response& response) {
   if (!AcceptsGzip(request)) return;
   if (streams) {
     response.stream = std::make_shared<PackedStream>(std::move(response.stream));
-  } else {
+  } else if (cache == nullptr || response.body.size() > kGzipCachedBodyMax) {
     response.body = Packed(response.body);
+  } else if (const std::string* known = cache->Find(response.body)) {
+    response.body = std::string(*known);  // frees the larger buffer
+  } else {
+    const std::string plain = std::exchange(response.body, Packed(response.body));
+    cache->Put(plain, response.body, plain.size() + response.body.size());
   }
   response.headers.Set("Content-Encoding", "gzip");
 }

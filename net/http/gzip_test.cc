@@ -39,5 +39,22 @@ TEST(GzipTest, OnlyWhatIsLargeIsPacked) {
   EXPECT_EQ(plain.headers.Get("Vary"), "Accept-Encoding");
 }
 
+TEST(GzipTest, EachBodyIsCompressedOnce) {
+  Request request;
+  request.headers.Set("Accept-Encoding", "gzip");
+  Lru<std::string> cache(kGzipCacheBytes);
+  const auto packed = [&](const std::string& body) {
+    Response response = Response::Json(200, body);
+    PackIfWanted(request, response, &cache);
+    return response.body;
+  };
+  const std::string a(kGzipWorthBytes, 'x'), b = a + "y", huge(kGzipCachedBodyMax + 1, 'x');
+  for (const std::string& body : {a, b, huge, a, b})
+    EXPECT_EQ(gzip::Unpack(packed(body)).value(), body);
+  ASSERT_EQ(cache.size(), 2u);
+  *cache.Find(a) = "cached";
+  EXPECT_EQ(packed(a), "cached");
+}
+
 }  // namespace
 }  // namespace konsul::http
