@@ -24,6 +24,9 @@ struct SnapshotOptions {
   // most so many entries, and so many bytes.
   uint64_t trailing_entries = 20'000;
   uint64_t trailing_bytes = 32 << 20;
+  // A large snapshot takes a minute, in which the log may grow by gigabytes. So after this many
+  // bytes without a compaction, entries leave memory early. The log on disk keeps them.
+  uint64_t memory_bytes = 80 << 20;
   // Sending: the size of a piece, and the most that goes to one follower in a second, which keeps
   // the leader's processor and disk for its clients.
   size_t chunk_bytes = 256 << 10;

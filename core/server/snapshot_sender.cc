@@ -52,6 +52,11 @@ void SnapshotSender::Send(NodeId to, Transport& transport, fiber::Group& group) 
 
 absl::Status SnapshotSender::SendAll(NodeId to, Transport& transport) {
   const Term term = driver_.raft().status().term;
+  // The log in memory may begin later than the latest snapshot ends.
+  if (const std::optional<SnapshotMeta> latest = store_.latest();
+      (latest ? latest->point.last.index : Index()) < driver_.raft().status().log_base) {
+    KONSUL_RETURN_IF_ERROR(taker_.Take(Instant::Never()).status());
+  }
   KONSUL_ASSIGN_OR_RETURN(const std::unique_ptr<SnapshotFile> file, store_.OpenLatest());
   const SnapshotMeta& meta = file->meta();
   const SnapshotTaker::Hold hold(taker_, meta.point.last.index);

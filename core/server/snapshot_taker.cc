@@ -62,7 +62,7 @@ bool SnapshotTaker::IsCovered(Index index) const {
 
 absl::Status SnapshotTaker::Run() {
   while (true) {
-    while (!IsDue()) KONSUL_RETURN_IF_ERROR(applier_.AwaitMore(applier_.applied()));
+    while (!IsDue()) KONSUL_RETURN_IF_ERROR(AwaitMoreAndTrim());
     const absl::Status status = Take(Instant::Never()).status();
     if (absl::IsCancelled(status)) return status;
     if (!status.ok()) {
@@ -95,6 +95,11 @@ absl::Status SnapshotTaker::Write() {
   SnapshotMeta meta;
   meta.point = driver_.raft().PointAt(frozen.applied);
   meta.digest = frozen.digest;
+  fiber::Group meanwhile(env_.scheduler);
+  meanwhile.Spawn("log-trimmer", [this] {
+    while (AwaitMoreAndTrim().ok()) {
+    }
+  });
   KONSUL_ASSIGN_OR_RETURN(const std::unique_ptr<SnapshotWriter> writer, store_.Create(meta));
   state::Row row;
   state::Pace pace(state::Pace::kRowsPerTurn / 2, [this] { return env_.scheduler.Yield(); });
@@ -120,13 +125,32 @@ absl::Status SnapshotTaker::Write() {
 }
 
 absl::Status SnapshotTaker::CompactLog() {
-  const Index upto = CompactTo(LatestIndex(store_));
+  const Index upto = std::min(LatestIndex(store_), CompactTo(LatestIndex(store_)));
+  if (upto > driver_.raft().status().log_base)
+    bytes_at_trim_ = std::max(bytes_at_trim_, bytes_at_last_);
+  KONSUL_RETURN_IF_ERROR(Forget(upto));
+  log_.Compact(upto);
+  return absl::OkStatus();
+}
+
+absl::Status SnapshotTaker::AwaitMoreAndTrim() {
+  KONSUL_RETURN_IF_ERROR(applier_.AwaitMore(applier_.applied()));
+  if (applier_.bytes_applied() - bytes_at_trim_ < options_.memory_bytes) return absl::OkStatus();
+  bytes_at_trim_ = applier_.bytes_applied();
+  Index upto = CompactTo(applier_.applied());
+  // Even for a silent follower: it would have to wait for a new snapshot.
+  for (const raft::FollowerStatus& follower : driver_.raft().followers()) {
+    upto = std::min(upto, follower.match);
+  }
+  return Forget(upto);
+}
+
+absl::Status SnapshotTaker::Forget(Index upto) {
   while (driver_.raft().status().log_base < upto) {
     const Index step = std::min(upto, driver_.raft().status().log_base + kEntriesPerStep);
     driver_.Compact(step);
     KONSUL_RETURN_IF_ERROR(env_.scheduler.Yield());
   }
-  log_.Compact(upto);
   return absl::OkStatus();
 }
 

@@ -62,6 +62,9 @@ class SnapshotTaker {
   bool IsCovered(Index index) const;
   absl::Status Write();
   absl::Status CompactLog();
+  // Both change only the log in memory, and suspend.
+  absl::Status Forget(Index upto);
+  absl::Status AwaitMoreAndTrim();
   Index CompactTo(Index snapshot) const;
 
   const env::Env env_;
@@ -74,6 +77,7 @@ class SnapshotTaker {
   fiber::Mutex one_at_a_time_;
   std::multiset<Held> holds_;
   uint64_t bytes_at_last_ = 0;  // Applier::bytes_applied() then
+  uint64_t bytes_at_trim_ = 0;  // likewise, when entries last left memory
   Timing time_;
 };
 

@@ -119,6 +119,8 @@ void Pin(chaos::Pins pins, Tunables& out) {
   if (pins.fsync.has_value()) sync.base = *pins.fsync / 2;
   sync.jitter = pins.fsync_jitter.value_or(pins.fsync.value_or(sync.jitter));
   EachPin(pins, set_in(out));
+  // Often less than the log holds between two snapshots.
+  out.snapshots.memory_bytes = out.snapshots.chunk_bytes;
   for (size_t i = 0; i < out.raft.size(); ++i) {
     if (i < pins.election_timeouts.size()) {
       out.raft[i].election_timeout = pins.election_timeouts[i];

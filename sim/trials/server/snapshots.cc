@@ -372,10 +372,48 @@ void Sending(Episode& e) {
   e.Equal(peer.match, rig.status().last_index, "log end of the follower");
 }
 
+// Entries leave memory without a snapshot. A follower that needs them after all gets a new one.
+void Trimming(Episode& e) {
+  Rig rig(e, true);
+  const uint64_t limit = 10 * e.Draw(2, 5);
+  rig.options.snapshots = {.trailing_entries = 0, .memory_bytes = limit};
+  rig.Start({MembersOf(1, 3)});
+  rig.snapshots.file_bytes = 100;
+  rig.Follow(2);
+  rig.Append(0);
+  const bool has_snapshot = e.OneIn(2);
+  if (has_snapshot) e.Expect(rig.server->TakeSnapshot(e.env.After(1s)).ok(), "no snapshot");
+  const Index stored = rig.snapshots.index();
+  rig.Append(limit - 1);
+  e.Equal(rig.status().log_base, stored, "log base below the limit");
+  rig.Append(1);
+  const Index base = rig.machine.at;
+  e.Equal(rig.status().log_base, base, "log base at the limit");
+  e.Equal(rig.log.compacted, stored, "compaction of the stored log");
+
+  Index offered;
+  rig.on_chunk = [&](const SnapshotChunk& chunk) -> absl::StatusOr<SnapshotChunkReply> {
+    offered = chunk.meta.point.last.index;
+    return absl::UnavailableError("scripted error");
+  };
+  rig.peers[2].match = base;
+  Peer& late = rig.peers[3];
+  late.answers = false;
+  rig.Elect();
+  rig.Write(limit);
+  e.Equal(rig.status().log_base, base, "log base with a silent follower");
+  late.match = Index();
+  late.answers = true;
+  e.Await([&] { return offered != Index(); }, 4 * kHeartbeat, "no snapshot was sent");
+  e.Expect(offered >= base, "the log does not reach back to the snapshot that was sent");
+  late.answers = false;
+}
+
 }  // namespace
 
 void RunSnapshots(TrialRun& run) {
   RunEpisodes(run, "taking", 12, Taking);
+  RunEpisodes(run, "trimming", 4, Trimming);
   RunEpisodes(run, "receiving", 10, Receiving);
   RunEpisodes(run, "sending", 30, Sending);
 }
