@@ -27,6 +27,7 @@
 #include "core/env/network.h"
 #include "core/record/field.h"
 #include "net/api/policy.h"
+#include "net/reactor/io_threads.h"
 #include "storage/crypt/key.h"
 
 namespace konsul::agent {
@@ -91,9 +92,11 @@ struct Config {
   // Whether SIGTERM and SIGINT end the membership, too. Not given: not that of a server.
   std::optional<bool> leave_on_terminate, skip_leave_on_interrupt;
   uint32_t http_slow_request_ms = 1000;  // 0: none counts as slow
-  uint32_t http_reply_memory_mb = 0;     // 0: as the machine allows
+  size_t io_threads = reactor::IoThreads::DefaultCount();
+  uint32_t http_reply_memory_mb = 0;  // 0: as the machine allows
   std::vector<std::string> http_allowed_hosts;
   uint32_t http_max_conns_per_client = 200;  // 0: any number
+  uint32_t max_agents = 0;                   // 0: as the machine allows
   uint32_t raft_multiplier = 1;
   // Zero: the defaults of raft::Options and server::SnapshotOptions.
   uint32_t election_timeout_ms = 0;

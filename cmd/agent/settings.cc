@@ -12,6 +12,7 @@
 #include "cmd/agent/mesh_settings.h"
 #include "cmd/agent/security_settings.h"
 #include "cmd/agent/ui_settings.h"
+#include "net/reactor/io_threads.h"
 
 namespace konsul::agent {
 namespace {
@@ -238,6 +239,14 @@ std::vector<Setting> MakeSettings() {
           "Hold the cluster at this feature level, so that an upgrade can be rolled back. Default: "
           "the highest that this version supports."},
          "feature_level_max", Whole(&Config::feature_level_max, 0, UINT32_MAX)),
+      Of({"max-agents", Kind::kString, "N",
+          "Client agents that may connect to this server, up to 50000. Default: an eighth of its "
+          "file descriptors."},
+         "limits.max_agents", Whole(&Config::max_agents, 0, 50'000)),
+      Of({"io-threads", Kind::kString, "N",
+          "Threads for socket calls and TLS, 0 to 16. Default: 0 with fewer than four cores, "
+          "otherwise half the cores, at most 4."},
+         "performance.io_threads", Whole(&Config::io_threads, 0, reactor::IoThreads::kCountMax)),
       Of({"raft-multiplier", Kind::kString, "N",
           "Raft timeout multiplier, 1 to 10. Higher values tolerate slow machines and networks but "
           "delay failover. Default: 1."},

@@ -16,9 +16,11 @@
 #include <set>
 #include <utility>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "core/base/status.h"
+#include "net/reactor/io_threads.h"
 #include "net/reactor/names.h"
 #include "net/reactor/socket.h"
 
@@ -295,6 +297,18 @@ void RealHost::PrintError(absl::string_view line) { std::cerr << line << "\n" <<
 
 std::unique_ptr<env::Names> RealHost::MakeNames() {
   return std::make_unique<reactor::RealNames>(world_.reactor());
+}
+
+absl::Status RealHost::StartIoThreads(const std::optional<std::string>& count) {
+  using reactor::IoThreads;
+  // Even on one core, handshakes should not delay established connections.
+  size_t number = std::max<size_t>(IoThreads::DefaultCount(), 1);
+  if (count && (!absl::SimpleAtoi(*count, &number) || number > IoThreads::kCountMax)) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("-io-threads must be a number from 0 to ", IoThreads::kCountMax));
+  }
+  world_.reactor().io_threads().Start(number);
+  return absl::OkStatus();
 }
 
 }  // namespace konsul::client

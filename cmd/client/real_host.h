@@ -21,6 +21,8 @@ class RealHost final : public Host {
   void PrintError(absl::string_view line) override;
   // A resolver that does not block the event loop.
   std::unique_ptr<env::Names> MakeNames();
+  // Takes the value of -io-threads, if it was given. InvalidArgument names the range.
+  absl::Status StartIoThreads(const std::optional<std::string>& count);
 
  private:
   reactor::RealWorld& world_;

@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "cmd/konsul-sim/common.h"
+#include "sim/gossip/crowd.h"
 #include "sim/gossip/experiment.h"
 #include "sim/gossip/trial.h"
 
@@ -87,19 +88,42 @@ int Grow(size_t members, uint64_t seed) {
   return 0;
 }
 
+int MeasureCrowd(size_t members, uint64_t seed) {
+  const size_t most = gossip::Options().members_max;
+  if (members < sim::kCrowdMin || members > most) {
+    return Usage(absl::StrCat("--crowd must be from ", sim::kCrowdMin, " to ", most));
+  }
+  const sim::CrowdResult result = sim::SimulateCrowd(seed, members);
+  const auto when = [](std::optional<Duration> time) {
+    return time ? absl::StrCat("after ", ToSeconds(*time), " s") : "never";
+  };
+  std::printf(
+      "killed        %zu of %zu members\nservers know  %s, and count %zu alive\nall know      "
+      "%s\neach sends    %.1f packets and %.0f bytes a second\n",
+      sim::kCrowdKilled, members, when(result.servers_know).c_str(), result.members_up,
+      when(result.all_know).c_str(), result.packets, result.bytes);
+  return result.all_know && result.members_up == members - sim::kCrowdKilled ? 0 : 1;
+}
+
 }  // namespace
 
 int GossipCommand(const flags::Parsed& parsed) {
   uint64_t seeds = 0;
   uint64_t start = 1;
   uint64_t members = 0;
-  if (const absl::Status status =
-          ReadNumbers(parsed, {{"seeds", &seeds}, {"start", &start}, {"grow", &members}});
+  uint64_t crowd = 0;
+  if (const absl::Status status = ReadNumbers(
+          parsed, {{"seeds", &seeds}, {"start", &start}, {"grow", &members}, {"crowd", &crowd}});
       !status.ok()) {
     return Usage(status.message());
   }
   if (members > sim::GossipPool::kMembersMax) {
     return Usage(absl::StrCat("--grow is at most ", sim::GossipPool::kMembersMax));
+  }
+  if (parsed.Has("crowd")) {
+    if (members > 0 || parsed.GetBool("experiment"))
+      return Usage("use only one of --crowd, --grow and --experiment");
+    return MeasureCrowd(crowd, start);
   }
   if (members > 0) return Grow(members, start);
   if (parsed.GetBool("experiment")) return Experiment(std::max<uint64_t>(seeds, 1));

@@ -177,6 +177,9 @@ const std::vector<flags::Flag>& GossipFlags() {
       {"grow", Kind::kString, "N",
        "Measure convergence time and per-member cost for N members started within 30 seconds. "
        "2,000 take 90 CPU seconds, 5,000 far more; memory is N * N * 0.4 KB."},
+      {"crowd", Kind::kString, "N",
+       "Measure failure detection among N members: five real servers, and a model of the agents. "
+       "100,000 take a minute."},
       {"mutant", Kind::kString, "NAME", "Enable a planted bug (see konsul-sim mutants)."},
   };
   return *all;

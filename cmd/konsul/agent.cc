@@ -25,6 +25,7 @@
 #include "cmd/agent/watched_files.h"
 #include "cmd/cloud/aws.h"
 #include "cmd/flags/read_file.h"
+#include "cmd/konsul/agent_limit.h"
 #include "cmd/konsul/chaos.h"
 #include "cmd/konsul/identity.h"
 #include "cmd/konsul/security.h"
@@ -249,6 +250,11 @@ absl::Status RunNode(reactor::RealWorld& world, const env::Env& env, Process& pr
   options.process = &process;
   options.access_log = &process.access_log();
   options.descriptors = world.descriptors();
+  if (config.server) {
+    KONSUL_ASSIGN_OR_RETURN(options.max_agents, AgentLimit(config.max_agents, options.descriptors));
+  } else if (config.max_agents > 0) {
+    env.logger.Warn("config", "limits.max_agents applies only to servers");
+  }
   const ServiceManager manager;
   options.on_serving = [&] { manager.Tell("READY=1"); };
   fiber::Group signals(world.scheduler());
@@ -290,6 +296,7 @@ absl::Status Start(const Config& config, const ConfigLoader& reload, reactor::Re
               {{"version", KONSUL_VERSION},
                {"node", config.node_name},
                {"data_dir", env.disk.root()},
+               {"io_threads", config.io_threads},
                {"pid", getpid()}});
   node::Options options = NodeOptions(config, env);
   options.names = &names;
@@ -361,6 +368,7 @@ int RunAgent(const Config& config, const ConfigLoader& reload) {
       {.signals = {SIGINT, SIGTERM, SIGHUP},
        .socket_files = {
            .user = config.socket_user, .group = config.socket_group, .mode = config.socket_mode}});
+  world.reactor().io_threads().Start(config.io_threads);
   const LogOptions log_options{.level = config.log_level, .json = config.log_json};
   const absl::StatusOr<std::unique_ptr<LogFile>> file = OpenLogFile(world.clock(), config);
   LogOutput output;

@@ -42,9 +42,10 @@ namespace {
 // Descriptors that clients leave to others: checks, the connection to a server, files.
 constexpr uint64_t kDescriptorsReserved = agent::Checker::kLooksMax + 256;
 
-forward::ServerLink::Options LinkOptionsOf(const Options& options, NodeId id,
-                                           uint16_t gossip_port) {
+forward::ServerLink::Options LinkOptionsOf(const Options& options, NodeId id, uint16_t gossip_port,
+                                           const gossip::Pool* pool = nullptr) {
   forward::ServerLink::Options out;
+  if (pool != nullptr) out.members = [pool] { return pool->gossip().members_up(); };
   out.agent = {id, options.name, options.datacenter, gossip_port};
   out.rpc = RpcOptionsOf(options, false);
   out.limits = http2::ForAgentLink(out.limits);
@@ -129,7 +130,7 @@ absl::Status RunAgent(const env::Env& env, const Options& given) {
 
   const uint16_t gossip_port = gossip_ports ? gossip_ports->streams->local().port : uint16_t{0};
   std::vector<env::Endpoint> discovered;
-  forward::ServerLink link(env, LinkOptionsOf(options, identity.id, gossip_port), [&] {
+  forward::ServerLink link(env, LinkOptionsOf(options, identity.id, gossip_port, pool.get()), [&] {
     std::vector<env::Endpoint> places = options.retry_join;
     places.insert(places.end(), discovered.begin(), discovered.end());
     if (pool != nullptr) AddServers(pool->gossip(), places);

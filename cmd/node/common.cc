@@ -87,10 +87,10 @@ agent::Self SelfOf(const env::Env& env, const Options& options, const std::strin
         gossip.self().role == gossip::kClientRole && gossip.members_known() == 1;
     return gossip.name_is_disputed() || (knows_nobody && clock.Now() < patience);
   };
-  const auto id_taken_by = [pool, self = uuid, name = options.name] {
+  const auto id_taken_by = [pool, &scheduler = env.scheduler, self = uuid, name = options.name] {
     std::string other;
     if (pool == nullptr) return other;
-    pool->gossip().ForEachMember([&](const gossip::Member& member) {
+    gossip::ScanMembers(scheduler, pool->gossip(), [&](const gossip::Member& member) {
       const gossip::Profile& profile = *member.profile;
       if (profile.id == self && profile.name != name && gossip::IsUp(member.state)) {
         other = profile.name;

@@ -15,20 +15,25 @@ namespace konsul::node {
 inline constexpr uint64_t kDescriptorsReserved =
     rpc::Places::kMax + agent::Checker::kLooksMax + 256;
 
-// Agents that one server may be connected to, as far as an eighth of the clients' descriptors goes:
-// should the others fail, it has those of the whole cluster.
-inline constexpr size_t kAgentsMax = 10'000;
+// Agents that one server may be connected to: those of the largest datacenter, while only two of
+// its servers are left.
+inline constexpr size_t kAgentsMax = 50'000;
 
 struct Descriptors {
   size_t agents = kAgentsMax;
   size_t clients = SIZE_MAX;
 };
 
-// Where there are few, both together get half of them.
-inline Descriptors ShareOut(uint64_t all) {
+// For agents and clients together. Where there are few, that is half of them.
+inline size_t SharedDescriptors(uint64_t all) {
+  return all > 2 * kDescriptorsReserved ? all - kDescriptorsReserved : all / 2;
+}
+
+// `all` 0: unlimited. `agents` is below SharedDescriptors(all); 0: an eighth of that.
+inline Descriptors ShareOut(uint64_t all, size_t agents) {
   if (all == 0) return {};
-  const size_t shared = all > 2 * kDescriptorsReserved ? all - kDescriptorsReserved : all / 2;
-  const size_t agents = std::min(kAgentsMax, shared / 8);
+  const size_t shared = SharedDescriptors(all);
+  if (agents == 0) agents = std::min(kAgentsMax, shared / 8);
   return {.agents = agents, .clients = shared - agents};
 }
 

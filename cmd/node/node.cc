@@ -285,7 +285,7 @@ class ServerApi {
   agent::Agent& agent_;
   Namespaces namespaces_{base_.tasks, base_.runtimes.settings(), base_.scopes};
   const net_api::Routes routes_{node_, features::AllEndpoints()};
-  const Descriptors descriptors_ = ShareOut(options_.descriptors);
+  const Descriptors descriptors_ = ShareOut(options_.descriptors, options_.max_agents);
   Frontend frontend_;
   const http::Handler for_clients_ = frontend_.Logged();
   const net_api::Router internal_{node_, InternalEndpoints()};
@@ -310,7 +310,9 @@ ServerApi::ServerApi(const ServerBase& base, Federation& federation, agent::Serv
                        "Permission denied: this agent has no certificate; set "
                        "auto_encrypt.tls, or cert_file and key_file");
                  }),
-      agents_(env_, AgentOptions(http2::ForAgentLink({})),
+      agents_(env_,
+              AgentOptions(http2::ForAgentLink(
+                  {.silence = forward::kLargePoolSlowdown * http2::Limits().silence})),
               [this, &catalog](const http::Request& request) {
                 if (IsInternal(request)) return internal_.Handle(request);
                 http::Response response = for_clients_(request);

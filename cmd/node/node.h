@@ -71,6 +71,7 @@ struct Options {
   size_t http_max_conns_per_client = 200;  // -http-max-conns-per-client
   uint64_t descriptors = 0;                // that this process may have open; 0: any number
   uint32_t bootstrap_expect = 1;           // -bootstrap-expect; 1 for -dev
+  size_t max_agents = 0;                   // see ShareOut
   bool read_replica = false;               // -read-replica
   std::vector<env::Endpoint> retry_join;   // -retry-join
   FindServers find_servers;                // likewise, by provider=; null: nobody knows more

@@ -30,9 +30,8 @@ constexpr Duration kLookPauseMax = 10s;
 
 void ForEachServer(const gossip::Gossip& gossip,
                    const std::function<void(const gossip::Profile&)>& visit) {
-  gossip.ForEachMember([&](const gossip::Member& member) {
-    const bool serves = member.profile->role == gossip::kServerRole;
-    if (serves && gossip::IsUp(member.state)) visit(*member.profile);
+  gossip.ForEachServer([&](const gossip::Member& member) {
+    if (gossip::IsUp(member.state)) visit(*member.profile);
   });
 }
 
@@ -85,6 +84,8 @@ absl::StatusOr<std::unique_ptr<gossip::Driver>> MakeDriver(const env::Env& env,
   driver_options.others = servers;
   // The leader removes them from the catalog before they are forgotten.
   driver_options.protocol.reap_failed = options.reconnect_timeout + 1min;
+  // Simulated pools are small, and would never pause.
+  if (env.scheduler.buggify() != nullptr) driver_options.protocol.members_per_turn = 3;
   auto driver = std::make_unique<gossip::Driver>(env, driver_options, std::move(self), nullptr);
   KONSUL_RETURN_IF_ERROR(driver->LoadKeys());
   return driver;

@@ -119,6 +119,7 @@ absl::StatusOr<std::vector<std::string>> Agents::NextCommands(const env::Clock& 
     });
   }
   const absl::Status status = Look(now, tables, servers, doubtful, commands);
+  doubtful_.swap(doubtful);  // the rest may be all nodes
   doubtful_.merge(doubtful);
   KONSUL_RETURN_IF_ERROR(status);
   KONSUL_RETURN_IF_ERROR(pace.status());
@@ -136,7 +137,7 @@ absl::Status Agents::Look(Instant now, const state::ReadTxn& txn, const server::
       if (member.change > known_changes) doubtful.insert(state::NodeKey(member.profile->name));
       if (IsFailedServer(member)) failed_servers_.push_back(member.profile->name);
     };
-    gossip.ForEachMember(note, /*with_pruned=*/true);
+    gossip::ScanMembers(scheduler_, gossip, note, /*with_pruned=*/true);
   }
   for (const std::string& name : failed_servers_) {
     const std::optional<gossip::Member> member = gossip.Find(name);

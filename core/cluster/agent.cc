@@ -37,29 +37,26 @@ int64_t StatusOf(gossip::State state) {
   }
 }
 
-std::vector<AgentMember> MembersOf(const gossip::Gossip& gossip) {
-  std::vector<AgentMember> out;
-  gossip.ForEachMember([&](const gossip::Member& member) {
-    const gossip::Profile& profile = *member.profile;
-    AgentMember& shown = out.emplace_back();
-    shown.name = profile.name;
-    shown.host = profile.address.host;
-    shown.port = profile.address.port;
-    shown.id = catalog::VisibleId(profile);
-    shown.status = StatusOf(member.state);
-    // Its process runs as long as it is asked.
-    if (shown.status == AgentMember::kLeft && profile.id == gossip.self().id) {
-      shown.status = AgentMember::kLeaving;
-    }
-    shown.tags = TagsOf(absl::AsciiStrToLower(profile.datacenter), shown.id,
-                        profile.role == gossip::kServerRole);
-    if (profile.tags.contains(catalog::kSegmentTag)) shown.tags.erase(catalog::kSegmentTag);
-    shown.tags.insert(profile.tags.begin(), profile.tags.end());
-  });
-  return out;
-}
-
 }  // namespace
+
+AgentMember ShowMember(const gossip::Gossip& gossip, const gossip::Member& member) {
+  const gossip::Profile& profile = *member.profile;
+  AgentMember shown;
+  shown.name = profile.name;
+  shown.host = profile.address.host;
+  shown.port = profile.address.port;
+  shown.id = catalog::VisibleId(profile);
+  shown.status = StatusOf(member.state);
+  // Its process runs as long as it is asked.
+  if (shown.status == AgentMember::kLeft && profile.id == gossip.self().id) {
+    shown.status = AgentMember::kLeaving;
+  }
+  shown.tags = TagsOf(absl::AsciiStrToLower(profile.datacenter), shown.id,
+                      profile.role == gossip::kServerRole);
+  if (profile.tags.contains(catalog::kSegmentTag)) shown.tags.erase(catalog::kSegmentTag);
+  shown.tags.insert(profile.tags.begin(), profile.tags.end());
+  return shown;
+}
 
 const gossip::Gossip* FederatedPool(const api::Node& node) {
   const gossip::Pool* pool = node.datacenters == nullptr ? nullptr : node.datacenters->pool();
@@ -73,7 +70,15 @@ const gossip::Gossip* FederatedPool(const api::Node& node) {
 
 absl::StatusOr<std::vector<AgentMember>> WanMembers(api::Node& node) {
   const gossip::Gossip* pool = FederatedPool(node);
-  KONSUL_ASSIGN_OR_RETURN(auto members, pool == nullptr ? AgentMembers(node) : MembersOf(*pool));
+  const gossip::Gossip* source =
+      pool != nullptr || node.pool == nullptr ? pool : &node.pool->gossip();
+  std::vector<AgentMember> members;
+  if (source == nullptr) {
+    KONSUL_ASSIGN_OR_RETURN(members, RaftMembers(node));
+  } else {
+    source->ForEachServer(
+        [&](const gossip::Member& each) { members.push_back(ShowMember(*source, each)); });
+  }
   std::erase_if(members, [](AgentMember& member) { return member.tags["role"] != "consul"; });
   for (AgentMember& member : members) {
     if (pool == nullptr) absl::StrAppend(&member.name, ".", node.options.datacenter);
@@ -88,8 +93,7 @@ absl::StatusOr<std::vector<AgentMember>> WanMembers(api::Node& node) {
   return members;
 }
 
-absl::StatusOr<std::vector<AgentMember>> AgentMembers(api::Node& node) {
-  if (node.pool != nullptr) return MembersOf(node.pool->gossip());
+absl::StatusOr<std::vector<AgentMember>> RaftMembers(api::Node& node) {
   constexpr Duration kSilenceMax = catalog::Registrar::kSilenceMax;
   KONSUL_ASSIGN_OR_RETURN(const server::Membership members,
                           node.cluster.Members(true, node.AdminDeadline()));

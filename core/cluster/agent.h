@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "core/api/endpoint.h"
 #include "core/api/node.h"
 #include "core/gossip/gossip.h"
 #include "core/record/field.h"
@@ -45,8 +46,11 @@ struct AgentMember {
         Constant("DelegateMax", uint8_t{5}), Constant("DelegateCur", uint8_t{4}));
   }
 };
-// By name, or by id where gossip is off.
-absl::StatusOr<std::vector<AgentMember>> AgentMembers(api::Node& node);
+AgentMember ShowMember(const gossip::Gossip& gossip, const gossip::Member& member);
+// Where gossip is off: by id.
+absl::StatusOr<std::vector<AgentMember>> RaftMembers(api::Node& node);
+// GET /v1/agent/members. Suspends.
+api::Answer ListMembers(api::Call& call);
 // The servers of all datacenters, as NODE.DATACENTER.
 absl::StatusOr<std::vector<AgentMember>> WanMembers(api::Node& node);
 // Null until another datacenter is known: the servers of one alone do not join each other's.

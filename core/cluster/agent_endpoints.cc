@@ -56,37 +56,6 @@ void WriteTexts(const record::Texts& texts, JsonWriter& json) {
   json.EndObject();
 }
 
-Answer ListMembers(Call& call) {
-  KONSUL_ASSIGN_OR_RETURN(const auto filter, api::RecordFilter::Make<AgentMember>(call.request));
-  const bool wan = !call.request.Query("wan").value_or("").empty();
-  KONSUL_ASSIGN_OR_RETURN(auto members, wan ? WanMembers(call.node) : AgentMembers(call.node));
-  std::erase_if(members, [&](const AgentMember& member) {
-    return !call.caller.Sees(api::Resource::kNode,
-                             wan ? member.name.substr(0, member.name.rfind('.')) : member.name);
-  });
-  const absl::string_view segment = call.request.Query("segment").value_or("");
-  // Such an agent forwards this request while it has a server, which knows the policy.
-  const auto own = call.node.options.meta.find(catalog::kSegmentMeta);
-  const bool cut_off = !call.node.options.server && own != call.node.options.meta.end();
-  std::optional<api::FrozenTables> tables;
-  if (api::IsRestricted(call.caller)) tables.emplace(call.node.long_reads, call.node.store);
-  std::vector<AgentMember> kept;
-  for (AgentMember& member : members) {
-    // As in Consul, servers are members of every segment.
-    if (member.tags["role"] != "consul") {
-      const std::string& tag = member.tags[catalog::kSegmentTag];
-      if (!segment.empty() && segment != "_all" && segment != (tag.empty() ? "default" : tag))
-        continue;
-      if (cut_off && tag != own->second) continue;
-      if (tables && !catalog::FindNode(*tables, member.name).value_or(std::nullopt)) continue;
-    }
-    if (filter.work() > 0) KONSUL_RETURN_IF_ERROR(call.node.env.scheduler.YieldInBackground());
-    if (filter.Keeps(member)) kept.push_back(std::move(member));
-  }
-  if (tables) KONSUL_RETURN_IF_ERROR(tables->status());
-  return api::RecordReply(call.request, kept);
-}
-
 void WriteStats(const api::Node& node, const server::ServerStats& stats,
                 const server::Membership& servers, JsonWriter& json) {
   const server::Peer* leader = FindLeader(servers);
@@ -110,14 +79,12 @@ void WriteStats(const api::Node& node, const server::ServerStats& stats,
   }
   if (node.pool != nullptr) {
     const gossip::Gossip& gossip = node.pool->gossip();
-    std::map<gossip::State, size_t> counts;
-    gossip.ForEachMember([&](const gossip::Member& member) { ++counts[member.state]; });
     const std::vector<std::string>& keys = node.pool->own_keys();
     const bool encrypted = !keys.empty() && !absl::c_linear_search(keys, gossip::PlaintextKey());
     json.Key("serf_lan");
     WriteTexts({{"members", absl::StrCat(gossip.members_known())},
-                {"failed", absl::StrCat(counts[gossip::State::kFailed])},
-                {"left", absl::StrCat(counts[gossip::State::kLeft])},
+                {"failed", absl::StrCat(gossip.members_failed())},
+                {"left", absl::StrCat(gossip.members_left())},
                 {"health_score", absl::StrCat(gossip.health())},
                 {"encrypted", encrypted ? "true" : "false"}},
                json);
@@ -213,9 +180,17 @@ AgentMember WithApiVersion(AgentMember member) {
   return member;
 }
 
+// Some members, including the one that has this node's name.
+absl::StatusOr<std::vector<AgentMember>> MembersWithSelf(api::Node& node) {
+  if (node.pool == nullptr) return RaftMembers(node);
+  const gossip::Gossip& gossip = node.pool->gossip();
+  const std::optional<gossip::Member> self = gossip.Find(gossip.self().name);
+  return self ? std::vector{ShowMember(gossip, *self)} : std::vector<AgentMember>();
+}
+
 Answer Self(Call& call) {
   const api::Options& options = call.node.options;
-  KONSUL_ASSIGN_OR_RETURN(const auto members, AgentMembers(call.node));
+  KONSUL_ASSIGN_OR_RETURN(const auto members, MembersWithSelf(call.node));
   KONSUL_ASSIGN_OR_RETURN(const server::Membership servers, Members(call.node, true));
   const server::ServerStats stats = call.node.cluster.Stats();
   const auto self = std::find_if(members.begin(), members.end(), [&](const AgentMember& member) {

@@ -62,7 +62,8 @@ Answer List(Call& call, absl::string_view name) {
           return true;
         }));
     if (call.node.pool != nullptr) {
-      call.node.pool->gossip().ForEachMember(
+      gossip::ScanMembers(
+          call.node.env.scheduler, call.node.pool->gossip(),
           [&](const gossip::Member& member) { nodes.insert(member.profile->name); });
     }
   }
@@ -72,6 +73,7 @@ Answer List(Call& call, absl::string_view name) {
   http::Response response = api::JsonReply(call.request, [&](JsonWriter& json) {
     json.BeginArray();
     for (const std::string& node : nodes) {
+      if (!tables->Work(api::LongReads::kRowBytes).ok()) break;
       if (!call.caller.Sees(api::Resource::kNode, node)) continue;
       if (api::IsRestricted(call.caller) &&
           !catalog::FindNode(*tables, node).value_or(std::nullopt))
@@ -127,11 +129,9 @@ Answer ListDatacenters(Call& call) {
       wan != nullptr || call.node.pool == nullptr ? wan : &call.node.pool->gossip();
   std::map<std::string, std::map<std::string, gossip::Coordinate>> all = {{own, {}}};
   if (pool != nullptr) {
-    pool->ForEachMember([&](const gossip::Member& member) {
+    pool->ForEachServer([&](const gossip::Member& member) {
       const gossip::Profile& server = *member.profile;
-      if (server.role != gossip::kServerRole ||
-          (wan != nullptr && member.state == gossip::State::kLeft))
-        return;
+      if (wan != nullptr && member.state == gossip::State::kLeft) return;
       auto& servers = all[wan == nullptr ? own : server.datacenter];
       if (const auto coordinate = pool->CoordinateOf(server.name))
         servers[wan == nullptr ? server.name : server.name.substr(0, server.name.rfind('.'))] =

@@ -203,14 +203,17 @@ void AddProcess(const api::ProcessUse& use, Collector& out) {
 
 void AddGossip(const gossip::Gossip& gossip, Collector& out) {
   std::map<std::pair<std::string, std::string>, double> members;
-  for (const char* const status : {"alive", "failed", "left"}) {
-    for (const char* const role : {gossip::kServerRole, gossip::kClientRole}) {
-      members[{status, role}] = 0;
-    }
+  for (const auto& [status, count] : {std::pair("alive", gossip.members_up()),
+                                      {"failed", gossip.members_failed()},
+                                      {"left", gossip.members_left()}}) {
+    members[{status, gossip::kServerRole}] = 0;
+    members[{status, gossip::kClientRole}] = static_cast<double>(count);
   }
-  gossip.ForEachMember([&](const gossip::Member& member) {
-    const gossip::State state = gossip::IsUp(member.state) ? gossip::State::kAlive : member.state;
-    ++members[{std::string(gossip::StateName(state)), member.profile->role}];
+  gossip.ForEachServer([&](const gossip::Member& member) {
+    const std::string status(gossip::IsUp(member.state) ? "alive"
+                                                        : gossip::StateName(member.state));
+    ++members[{status, gossip::kServerRole}];
+    --members[{status, gossip::kClientRole}];
   });
   std::vector<Sample> samples;
   for (const auto& [key, count] : members) {

@@ -52,11 +52,11 @@ absl::StatusOr<gossip::Pool*> WanPoolOf(const api::Node& node) {
 absl::Status JoinClusterOf(const gossip::Gossip& gossip, api::Node& node) {
   if (!node.options.server || node.cluster.Stats().cluster != ClusterId()) return absl::OkStatus();
   std::vector<std::string> servers;
-  gossip.ForEachMember([&](const gossip::Member& member) {
+  gossip.ForEachServer([&](const gossip::Member& member) {
     const gossip::Profile& profile = *member.profile;
     const auto port = profile.tags.find("port");
-    if (profile.role != gossip::kServerRole || profile.id == gossip.self().id ||
-        !gossip::IsUp(member.state) || port == profile.tags.end()) {
+    if (profile.id == gossip.self().id || !gossip::IsUp(member.state) ||
+        port == profile.tags.end()) {
       return;
     }
     servers.push_back(absl::StrCat(profile.address.host, ":", port->second));

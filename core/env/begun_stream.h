@@ -33,6 +33,7 @@ class BegunStream final : public Stream {
   void Close() override { rest_->Close(); }
   const Endpoint& local() const override { return rest_->local(); }
   const Endpoint& peer() const override { return rest_->peer(); }
+  Stream& rest() const { return *rest_; }
 
  private:
   std::string begin_;

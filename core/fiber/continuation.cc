@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "core/fiber/herd.h"
+
 namespace konsul::fiber {
 
 void Continuation::WaitIn(WaitList& list) {
@@ -68,6 +70,10 @@ void Continuation::Start() {
   --scheduler_.continuations_;
   group_->Start(name_, std::move(body_))->resumed_ = true;
   ++group_->resumed_;
+  if (scheduler_.in_turn_ && scheduler_.runnable_.size() > kHerdPerTurn) {
+    scheduler_.yielded_.push_back(scheduler_.runnable_.back());
+    scheduler_.runnable_.pop_back();
+  }
   delete this;
 }
 

@@ -287,5 +287,18 @@ RC_GTEST_FIXTURE_PROP(ContinuationTest, WakesWhoWaitsAndNobodyElse, ()) {
   for (const int n : runs) RC_ASSERT(n == 1);
 }
 
+TEST_F(ContinuationTest, AHerdDoesNotDelayOtherFibers) {
+  Group group(scheduler);
+  for (int i = 0; i < 5000; ++i) ParkIn(group, "h", {&a});
+  group.Spawn("heartbeat", [&] {
+    a.WakeAll();
+    ASSERT_TRUE(scheduler.Yield().ok());
+    story += "*";
+  });
+  while (scheduler.HasRunnable()) scheduler.RunTurn(now, 256);
+  EXPECT_LT(story.find('*'), 500u);
+  EXPECT_EQ(std::count(story.begin(), story.end(), 'h'), 5000);
+}
+
 }  // namespace
 }  // namespace konsul::fiber

@@ -5,6 +5,7 @@
 
 #include "core/base/check.h"
 #include "core/fiber/continuation.h"
+#include "core/fiber/herd.h"
 
 namespace konsul::fiber {
 
@@ -54,8 +55,12 @@ void Scheduler::RunTurn(Instant now, size_t max_switches) {
     Run(now, 1);
   }
   in_turn_ = false;
-  runnable_.insert(runnable_.end(), yielded_.begin(), yielded_.end());
-  yielded_.clear();
+  size_t herd = 0;
+  std::erase_if(yielded_, [&](Fiber* fiber) {
+    if (fiber->resumed_ && !fiber->cancelled_ && ++herd > kHerdPerTurn) return false;
+    runnable_.push_back(fiber);
+    return true;
+  });
 }
 
 Instant Scheduler::NextDeadline() const {

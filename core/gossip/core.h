@@ -43,6 +43,7 @@ struct Suspicion {
 struct Entry {
   Member member;
   uint64_t number = 0;                 // of its arrival: an order that is the same in each run
+  size_t turn = 0;                     // its position in Core::order
   Instant due = Instant::Never();      // see SuspicionIsDue; or what is gone is forgotten
   std::optional<Suspicion> suspicion;  // while suspect
   Instant told = Instant::Past();      // when somebody at its address, or of its name, was told
@@ -99,6 +100,7 @@ struct Gossip::Core {
   // Null when there is no room. It counts as having left at first.
   Entry* Insert(const std::string& name, std::shared_ptr<const Profile> profile);
   void Forget(Entry& entry);
+  void SwapTurns(size_t one, size_t other);
   // Who is pruned counts as having left long ago, but not so long that it is forgotten before
   // everybody knows it: whoever does not would bring it back.
   Duration PrunedAge() const { return options.reap_left - options.reap_left / 1000; }
@@ -140,9 +142,10 @@ struct Gossip::Core {
 
   // ---- exchange.cc
   uint64_t MarkOf(const Member& member) const;
-  std::vector<uint64_t> Marks() const;
-  std::vector<News> StateBeyond(Instant time, const std::vector<uint64_t>& marks) const;
-  void Merge(const std::vector<News>& state);
+  std::vector<uint64_t> Marks(const Pause& pause) const;
+  std::vector<News> StateBeyond(Instant time, const std::vector<uint64_t>& marks,
+                                const Pause& pause) const;
+  void Merge(const std::vector<News>& state, const Pause& pause);
   bool IsUnknownPast(const News& news) const;
   void LearnOfThePast(const News& news);
   void StartExchange();
@@ -161,6 +164,8 @@ struct Gossip::Core {
   // With as many news as fit; `first` (if any) before all others.
   void Send(const env::Endpoint& to, decltype(Packet::body) body, const News* first = nullptr);
   void Emit(Event::Kind kind, Member& member, const std::string& from = "");
+  // In the order of names.
+  void ForEach(absl::FunctionRef<void(const Entry&)> visit, const Pause& pause) const;
   // Up to `count` different members that are not this node.
   std::vector<Entry*> PickRandom(size_t count, absl::FunctionRef<bool(const Entry&)> may);
   // Between 0 and `most`, so that members which began together do not act together.
@@ -190,8 +195,9 @@ struct Gossip::Core {
 
   std::map<std::string, Entry> entries;                    // everybody by name in lower case
   absl::flat_hash_map<absl::string_view, Entry*> by_name;  // the same, to be found quickly
-  Entry* own = nullptr;       // of this node; null while its name is taken
-  std::vector<Entry*> order;  // of probes; shuffled after each round
+  std::map<std::string, const Member*> servers;  // those among them, as of their last event
+  Entry* own = nullptr;                          // of this node; null while its name is taken
+  std::vector<Entry*> order;                     // of probes; shuffled after each round
   size_t next_target = 0;
   std::map<std::pair<Instant, uint64_t>, Entry*> dues;  // by (due, number)
   uint64_t arrivals = 0;

@@ -17,32 +17,38 @@ uint64_t Gossip::Core::MarkOf(const Member& member) const {
                      HashContent(member.profile->id, 8 * member.incarnation + state));
 }
 
-std::vector<uint64_t> Gossip::Core::Marks() const {
+std::vector<uint64_t> Gossip::Core::Marks(const Pause& pause) const {
   std::vector<uint64_t> marks;
   marks.reserve(entries.size());
-  for (const Entry* entry : order) marks.push_back(MarkOf(entry->member));
+  ForEach([&](const Entry& entry) { marks.push_back(MarkOf(entry.member)); }, pause);
   return marks;
 }
 
-std::vector<News> Gossip::Core::StateBeyond(Instant time,
-                                            const std::vector<uint64_t>& marks) const {
+std::vector<News> Gossip::Core::StateBeyond(Instant time, const std::vector<uint64_t>& marks,
+                                            const Pause& pause) const {
   const absl::flat_hash_set<uint64_t> known(marks.begin(), marks.end());
   std::vector<News> state;
-  for (const auto& [name, entry] : entries) {
+  state.reserve(entries.size() - std::min(entries.size(), marks.size()));
+  const auto add = [&](const Entry& entry) {
     const Member& member = entry.member;
-    if (known.contains(MarkOf(member))) continue;
+    if (known.contains(MarkOf(member))) return;
     const std::string& from = entry.suspicion ? entry.suspicion->accusers.front() : self->name;
     News& news = state.emplace_back(NewsOf(member, member.state, from));
     news.profile = member.profile;
-    if (!IsUp(member.state)) news.age = time - member.since;
-  }
+    if (!IsUp(member.state)) news.age = std::max(time, now) - member.since;
+  };
+  ForEach(add, pause);
   return state;
 }
 
-void Gossip::Core::Merge(const std::vector<News>& state) {
+void Gossip::Core::Merge(const std::vector<News>& state, const Pause& pause) {
   // Who knows nobody else has nobody to tell.
-  quiet = others_up() == 0;
+  const bool alone = others_up() == 0;
+  size_t done = 0;
   for (const News& news : state) {
+    quiet = false;
+    if (pause && ++done % options.members_per_turn == 0) pause();
+    quiet = alone;
     if (IsOwnName(news.name) && news.holder != holder) {
       // The name still belongs to somebody else there: until that one has failed, ask again soon.
       exchange_due = std::min(exchange_due, now + options.reconnect_interval);

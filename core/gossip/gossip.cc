@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "core/gossip/core.h"
 
@@ -132,6 +133,20 @@ void Gossip::Core::Send(const env::Endpoint& to, decltype(Packet::body) body, co
 void Gossip::Core::Emit(Event::Kind kind, Member& member, const std::string& from) {
   member.change = ++changes;
   out.events.push_back({kind, member, from});
+  const std::string name = absl::AsciiStrToLower(member.profile->name);
+  servers.erase(name);
+  if (kind != Event::Kind::kReaped && member.profile->role == kServerRole) servers[name] = &member;
+}
+
+void Gossip::Core::ForEach(absl::FunctionRef<void(const Entry&)> visit, const Pause& pause) const {
+  size_t done = 0;
+  for (auto next = entries.begin(); next != entries.end();) {
+    visit(next++->second);
+    if (!pause || ++done % options.members_per_turn != 0 || next == entries.end()) continue;
+    const std::string name = next->first;
+    pause();
+    next = entries.lower_bound(name);
+  }
 }
 
 std::vector<Entry*> Gossip::Core::PickRandom(size_t count,
@@ -185,13 +200,14 @@ void Gossip::Tick(Instant now) {
   core_->Tick();
 }
 
-std::vector<uint64_t> Gossip::Marks() const { return core_->Marks(); }
-std::vector<News> Gossip::StateBeyond(Instant now, const std::vector<uint64_t>& marks) const {
-  return core_->StateBeyond(now, marks);
+std::vector<uint64_t> Gossip::Marks(const Pause& pause) const { return core_->Marks(pause); }
+std::vector<News> Gossip::StateBeyond(Instant now, const std::vector<uint64_t>& marks,
+                                      const Pause& pause) const {
+  return core_->StateBeyond(now, marks, pause);
 }
-void Gossip::Merge(Instant now, std::vector<News> state) {
+void Gossip::Merge(Instant now, std::vector<News> state, const Pause& pause) {
   core_->Advance(now);
-  core_->Merge(state);
+  core_->Merge(state, pause);
 }
 
 absl::Status Gossip::Update(Instant now, Profile profile) {
@@ -265,10 +281,16 @@ std::optional<Member> Gossip::Find(absl::string_view name) const {
   if (entry == nullptr) return std::nullopt;
   return entry->member;
 }
-void Gossip::ForEachMember(const std::function<void(const Member&)>& visit,
-                           bool with_pruned) const {
-  for (const auto& [name, entry] : core_->entries) {
+void Gossip::ForEachMember(const std::function<void(const Member&)>& visit, bool with_pruned,
+                           const Pause& pause) const {
+  const auto show = [&](const Entry& entry) {
     if (with_pruned || !core_->IsPruned(entry.member)) visit(entry.member);
+  };
+  core_->ForEach(show, pause);
+}
+void Gossip::ForEachServer(const std::function<void(const Member&)>& visit) const {
+  for (const auto& [name, member] : core_->servers) {
+    if (!core_->IsPruned(*member)) visit(*member);
   }
 }
 std::optional<Coordinate> Gossip::CoordinateOf(absl::string_view name) const {
@@ -279,6 +301,18 @@ std::optional<Coordinate> Gossip::CoordinateOf(absl::string_view name) const {
 uint64_t Gossip::changes() const { return core_->changes; }
 size_t Gossip::members_up() const { return core_->up; }
 size_t Gossip::members_known() const { return core_->entries.size(); }
+size_t Gossip::members_failed() const { return core_->failed; }
+size_t Gossip::members_left() const {
+  // Pruned members are forgotten soon, so only the first deadlines can be theirs.
+  const Instant soon = core_->now + (core_->options.reap_left - core_->PrunedAge());
+  size_t left = members_known() - core_->up - core_->failed;
+  if (core_->own != nullptr && core_->IsPruned(core_->own->member)) --left;  // it has no deadline
+  for (const auto& [due, entry] : core_->dues) {
+    if (due.first > soon) break;
+    if (core_->IsPruned(entry->member)) --left;
+  }
+  return left;
+}
 uint32_t Gossip::health() const { return core_->health; }
 const Counters& Gossip::counters() const { return core_->counters; }
 

@@ -3,7 +3,7 @@
 // A Gossip takes packets, the states of others and "it is now T", and gives a Ready: packets to
 // send, members to exchange full states with, events. It has no clock, no I/O and no fiber; its
 // random numbers come from the stream that it is given. One owner (net/gossip/driver.h, or a
-// test) calls it from one fiber at a time; no call suspends.
+// test) calls it from one fiber at a time; no call suspends, except in a Pause.
 //
 //     gossip.Receive(now, from, packet);          // or Tick, Merge, Leave
 //     if (gossip.HasReady()) {
@@ -33,6 +33,10 @@
 
 namespace konsul::gossip {
 
+// Work on all members of a large pool takes longer than an election timeout, so it calls this
+// regularly. It may suspend, and other fibers may change the pool meanwhile. Null: no pauses.
+using Pause = std::function<void()>;
+
 class Gossip {
  public:
   // `self` has passed CheckProfile. `random` is a stream that nobody else uses.
@@ -48,10 +52,11 @@ class Gossip {
 
   // An exchange of full states: each tells its marks, then what the other one lacks, and merges
   // what it is told; whoever dialled. Two that know the same of a member have the same mark of it.
-  std::vector<uint64_t> Marks() const;
+  std::vector<uint64_t> Marks(const Pause& pause = nullptr) const;
   // Everything that this node knows, but for what somebody with these marks knows, too.
-  std::vector<News> StateBeyond(Instant now, const std::vector<uint64_t>& marks) const;
-  void Merge(Instant now, std::vector<News> state);
+  std::vector<News> StateBeyond(Instant now, const std::vector<uint64_t>& marks,
+                                const Pause& pause = nullptr) const;
+  void Merge(Instant now, std::vector<News> state, const Pause& pause = nullptr);
 
   // This node has other tags, another address or role from now on. InvalidArgument when the profile
   // exceeds a limit, or has another name or id.
@@ -82,8 +87,10 @@ class Gossip {
   // nullopt when it is not known. This node is a member, too.
   std::optional<Member> Find(absl::string_view name) const;
   // Calls `visit` with each, ordered by name. Pruned members are skipped unless `with_pruned`.
-  void ForEachMember(const std::function<void(const Member&)>& visit,
-                     bool with_pruned = false) const;
+  void ForEachMember(const std::function<void(const Member&)>& visit, bool with_pruned = false,
+                     const Pause& pause = nullptr) const;
+  // The same for servers only, in a time that does not depend on the other members.
+  void ForEachServer(const std::function<void(const Member&)>& visit) const;
   // Where a member is in the network; nullopt until this node has asked it for the first time.
   std::optional<Coordinate> CoordinateOf(absl::string_view name) const;
   // The greatest Member::change that there was.
@@ -91,6 +98,8 @@ class Gossip {
   // Alive or suspect, this node included; and all that are known.
   size_t members_up() const;
   size_t members_known() const;
+  size_t members_failed() const;
+  size_t members_left() const;  // without the pruned ones
   // Lifeguard's local health: 0 is good, Options::health_max is bad.
   uint32_t health() const;
   const Counters& counters() const;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "core/base/check.h"
 #include "core/base/mutation.h"
 #include "core/gossip/core.h"
 
@@ -196,8 +197,14 @@ Entry* Gossip::Core::Insert(const std::string& name, std::shared_ptr<const Profi
   // At a random place of the round, as SWIM 4.3 has it: nobody waits longer than two rounds.
   const size_t turn = random.Below(order.size() + 1);
   order.push_back(&entry);
-  std::swap(order[turn], order.back());
+  SwapTurns(turn, order.size() - 1);
   return &entry;
+}
+
+void Gossip::Core::SwapTurns(size_t one, size_t other) {
+  std::swap(order[one], order[other]);
+  order[one]->turn = one;
+  order[other]->turn = other;
 }
 
 void Gossip::Core::Forget(Entry& entry) {
@@ -205,9 +212,11 @@ void Gossip::Core::Forget(Entry& entry) {
   Emit(Event::Kind::kReaped, entry.member);
   if (entry.member.state == State::kFailed) --failed;
   if (IsUp(entry.member.state)) --up;
-  const auto place = std::find(order.begin(), order.end(), &entry);
-  if (static_cast<size_t>(place - order.begin()) < next_target) --next_target;
-  order.erase(place);
+  KONSUL_CHECK(order[entry.turn] == &entry);
+  // Those that were probed in this round stay before those that were not.
+  if (entry.turn < next_target) SwapTurns(entry.turn, --next_target);
+  SwapTurns(entry.turn, order.size() - 1);
+  order.pop_back();
   const std::string name = absl::AsciiStrToLower(entry.member.profile->name);
   by_name.erase(name);
   entries.erase(name);

@@ -52,8 +52,9 @@ struct Options {
   // The longest time that a good-bye takes.
   Duration leave_timeout = 5s;
 
-  size_t members_max = 16384;
-  size_t relays_max = 1024;  // pings for others, under way
+  size_t members_max = 262'144;
+  size_t members_per_turn = 512;  // between two calls of a Pause
+  size_t relays_max = 1024;       // pings for others, under way
 
   // Lifeguard. Off only in experiments.
   bool health_aware_probes = true;  // section IV-A

@@ -12,6 +12,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "core/env/network.h"
+#include "core/fiber/scheduler.h"
 #include "core/gossip/gossip.h"
 
 namespace konsul::gossip {
@@ -29,6 +30,12 @@ absl::StatusOr<std::string> ParseKey(absl::string_view base64);
 // Stands for plaintext among the keys of a pool that is getting its first key. In base64 it reads
 // "plaintextplaintextplaintextplain".
 const std::string& PlaintextKey();
+
+// Gossip::ForEachMember, which lets other fibers run now and then. `visit` must not suspend.
+inline void ScanMembers(fiber::Scheduler& scheduler, const Gossip& gossip,
+                        const std::function<void(const Member&)>& visit, bool with_pruned = false) {
+  gossip.ForEachMember(visit, with_pruned, [&] { scheduler.YieldInBackground().IgnoreError(); });
+}
 
 struct KeyRequest {
   enum class Kind : uint8_t { kList, kInstall, kUse, kRemove };

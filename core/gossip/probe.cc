@@ -31,7 +31,7 @@ Entry* Gossip::Core::NextTarget() {
   for (size_t looked_at = 0; looked_at <= order.size(); ++looked_at) {
     if (next_target >= order.size()) {
       next_target = 0;
-      for (size_t i = order.size(); i > 1; --i) std::swap(order[i - 1], order[random.Below(i)]);
+      for (size_t i = order.size(); i > 1; --i) SwapTurns(i - 1, random.Below(i));
     }
     if (order.empty()) return nullptr;
     Entry* entry = order[next_target++];

@@ -525,5 +525,17 @@ TEST_F(ForwardTest, AgentsSpreadAndComeBack) {
   });
 }
 
+TEST_F(ForwardTest, AnAgentOfALargePoolStaysLongerAndSpreadsItsReconnect) {
+  options.members = [] { return size_t{100'000}; };
+  StartAgent();
+  world.RunFor(15min);
+  EXPECT_EQ(rounds, 1);
+  Kill(Current());
+  world.RunFor(10ms);
+  EXPECT_EQ(Current(), 0u);
+  world.RunFor(6s);
+  EXPECT_NE(Current(), 0u);
+}
+
 }  // namespace
 }  // namespace konsul::forward

@@ -19,6 +19,10 @@ constexpr size_t kToldMax = 4 * kServersMax;
 constexpr size_t kAnswerMax = 64 << 10;
 constexpr Duration kAskTimeout = 10s;
 constexpr Duration kLookTimeout = 2s;
+// No larger pool has a server of an earlier version, which would not wait for the slower pings.
+constexpr size_t kSmallPoolMax = 16'384;
+constexpr Duration kStayPerMember = 10ms;
+constexpr Duration kSpreadPerMember = 50us;
 
 const char* Subsystem(const ServerLink::Options& options) { return options.open ? "wan" : "agent"; }
 
@@ -49,6 +53,11 @@ ServerLink::~ServerLink() {
   fibers_.Join();
 }
 
+int64_t ServerLink::LargeSize() const {
+  const size_t members = options_.members ? options_.members() : 0;
+  return members > kSmallPoolMax ? static_cast<int64_t>(members) : 0;
+}
+
 void ServerLink::Run() {
   env::Backoff backoff(options_.pause_min, options_.pause_max);
   while (!env_.scheduler.cancelled()) {
@@ -59,6 +68,9 @@ void ServerLink::Run() {
     const Instant since = env_.clock.Now();
     if (connected) Stay();
     if (current_ != nullptr) continue;
+    if (const auto spread = static_cast<uint64_t>((LargeSize() * kSpreadPerMember).count())) {
+      env_.Sleep(Duration(static_cast<int64_t>(random_.Below(spread)))).IgnoreError();
+    }
     // A server that ends connections at once is no better than none.
     if (connected && env_.clock.Now() - since >= options_.pause_max) {
       backoff.Reset();
@@ -73,12 +85,16 @@ void ServerLink::Run() {
 }
 
 void ServerLink::Stay() {
-  const Instant draw = env_.After(2 * env::Jitter(options_.stay, random_));
+  const Instant draw =
+      env_.After(2 * env::Jitter(std::max(options_.stay, LargeSize() * kStayPerMember), random_));
+  bool first = true;
   int looks = 0;  // in a row that have found no leader
   env::Backoff backoff(options_.look, options_.look_max);
   while (current() != nullptr && !env_.scheduler.cancelled()) {
     const std::shared_ptr<Connection> connection = current_;
-    if (!options_.open) AskForServers(*connection);
+    // A large datacenter relies on gossip for later changes.
+    if (!options_.open && (std::exchange(first, false) || LargeSize() == 0))
+      AskForServers(*connection);
     const bool led = KnowsLeader(*connection).value_or(true);
     if (current_ != connection) return;  // it has ended meanwhile
     looks = led || mutation::On(Mutation::kAgentStaysAlone) ? 0 : looks + 1;
@@ -86,7 +102,7 @@ void ServerLink::Stay() {
     // It belonged to no cluster when it introduced itself.
     if (led && connection->tunnel.server.cluster == ClusterId()) return GiveUp(connection);
     if (looks <= 2) backoff.Reset();
-    const Duration pause = looks == 1 ? options_.second_look : backoff.Next();
+    const Duration pause = looks == 1 ? options_.second_look : backoff.Next() * slowdown();
     if (lost_.Wait(std::min(draw, env_.After(env::Jitter(pause, random_)))).ok()) return;
     if (env_.clock.Now() >= draw) return DrawAgain();
   }
@@ -216,7 +232,10 @@ absl::StatusOr<std::shared_ptr<ServerLink::Connection>> ServerLink::Dial(
   if (!tunnel.ok()) {
     return Annotate(tunnel.status(), absl::StrCat("no connection to server ", server.ToString()));
   }
-  auto connection = std::make_shared<Connection>(env_, *std::move(tunnel), options_.limits);
+  http2::Limits limits = options_.limits;
+  limits.ping *= slowdown();
+  limits.silence *= slowdown();
+  auto connection = std::make_shared<Connection>(env_, *std::move(tunnel), limits);
   connections_.push_back(connection);
   fibers_.Spawn("server link", [this, connection] { Serve(connection); });
   return connection;

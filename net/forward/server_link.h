@@ -24,6 +24,8 @@ inline constexpr char kLookPath[] = "/v1/status/leader";
 inline constexpr char kRestoredHeader[] = "Konsul-Restored";
 // Likewise, in a -secure cluster: the epoch of the credentials.
 inline constexpr char kEpochHeader[] = "Konsul-Credentials";
+// How many times longer an agent of a large pool may stay silent.
+inline constexpr int kLargePoolSlowdown = 3;
 
 // Keeps a connection to one of the servers, chosen by lot, so that the agents of a cluster spread
 // over its servers. When it ends, or its server has lost the others, another server takes its
@@ -53,6 +55,9 @@ class ServerLink {
     // When a server has ended, an agent that nobody asks takes up to this long before it looks for
     // another one, so that thousands of them do not come at once.
     Duration leisure = 1s;
+    // The size of the gossip pool. Agents of a large one stay longer, spread their reconnects, and
+    // ping and poll less often. Null: it is small.
+    std::function<size_t()> members;
     // For a link to another datacenter: opens its connections. Only Places names its servers.
     std::function<absl::StatusOr<rpc::Tunnel>(const env::Endpoint&)> open;
   };
@@ -108,6 +113,9 @@ class ServerLink {
   }
 
  private:
+  // The members of a large pool; 0 in a small one.
+  int64_t LargeSize() const;
+  int slowdown() const { return LargeSize() == 0 ? 1 : kLargePoolSlowdown; }
   // All addresses, in an order left to chance.
   std::vector<env::Endpoint> Shuffled();
   // False when no server can be reached.

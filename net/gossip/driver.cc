@@ -166,7 +166,16 @@ absl::Status Driver::HandlePacket(env::Datagram datagram) {
   return absl::OkStatus();
 }
 
-absl::Status Driver::CheckPool(const std::vector<News>& news) const {
+absl::Status Driver::CheckState(absl::Span<const News> state) const {
+  const size_t step = options_.protocol.members_per_turn;
+  for (; state.size() > step; state.remove_prefix(step)) {
+    KONSUL_RETURN_IF_ERROR(CheckPool(state.first(step)));
+    pause_();
+  }
+  return CheckPool(state);
+}
+
+absl::Status Driver::CheckPool(absl::Span<const News> news) const {
   const auto differ = [](const News& from, absl::string_view what, absl::string_view theirs,
                          absl::string_view ours) {
     return absl::FailedPreconditionError(absl::StrCat("member \"", from.name, "\" is of ", what,
@@ -208,7 +217,7 @@ void Driver::Accept(env::Listener& listener, fiber::Group& fibers) {
 }
 
 void Driver::Answer(std::unique_ptr<env::Stream> stream) {
-  Link link(std::move(stream), keyring_, env_.After(options_.conversation));
+  Link link(std::move(stream), keyring_, env_.After(options_.conversation), pause_);
   if (inbound_.size() >= kInboundMax) {
     inbound_.front()->Close();
     inbound_.pop_front();
@@ -243,15 +252,26 @@ absl::Status Driver::Converse(Link& link) {
   const size_t most = options_.protocol.members_max;
   KONSUL_ASSIGN_OR_RETURN(const std::vector<uint64_t> theirs,
                           link.ReceiveMarks(most, std::move(message)));
-  KONSUL_RETURN_IF_ERROR(link.SendMarks(gossip_.Marks()));
+  KONSUL_RETURN_IF_ERROR(link.SendMarks(gossip_.Marks(pause_)));
   KONSUL_ASSIGN_OR_RETURN(std::vector<News> state, link.ReceiveState(most));
-  if (const absl::Status status = CheckPool(state); !status.ok()) {
+  const std::string cluster = ClusterOf(gossip_.self());
+  if (const absl::Status status = CheckState(state); !status.ok()) {
     return link.Send(Refusal{std::string(status.message())});
   }
-  const absl::Status sent = link.SendState(gossip_.StateBeyond(Now(), theirs));
-  gossip_.Merge(Now(), std::move(state));
-  WakeIfNeeded();
+  const absl::Status sent = link.SendState(gossip_.StateBeyond(Now(), theirs, pause_));
+  Merge(std::move(state), cluster);
   return sent;
+}
+
+void Driver::ForgetStrangers(const std::string& cluster) {
+  gossip_.Forget(Now(),
+                 [&](const Profile& other) { return AreStrangers(cluster, ClusterOf(other)); });
+}
+
+void Driver::Merge(std::vector<News> state, const std::string& cluster) {
+  gossip_.Merge(Now(), std::move(state), pause_);
+  if (const std::string now = ClusterOf(gossip_.self()); now != cluster) ForgetStrangers(now);
+  WakeIfNeeded();
 }
 
 absl::Status Driver::PingByStream(const StreamPing& probe) {
@@ -275,16 +295,16 @@ absl::Status Driver::PingByStream(const StreamPing& probe) {
 absl::Status Driver::Exchange(const env::Endpoint& with) {
   KONSUL_ASSIGN_OR_RETURN(std::unique_ptr<env::Stream> stream,
                           env_.network.Dial(with, env_.After(options_.dial)));
-  Link link(std::move(stream), keyring_, env_.After(options_.conversation));
+  Link link(std::move(stream), keyring_, env_.After(options_.conversation), pause_);
   const size_t most = options_.protocol.members_max;
   // Whoever refuses does not read it all; what it says counts more than that sending failed.
-  (void)link.SendMarks(gossip_.Marks());
+  (void)link.SendMarks(gossip_.Marks(pause_));
   KONSUL_ASSIGN_OR_RETURN(const std::vector<uint64_t> theirs, link.ReceiveMarks(most));
-  (void)link.SendState(gossip_.StateBeyond(Now(), theirs));
+  (void)link.SendState(gossip_.StateBeyond(Now(), theirs, pause_));
   KONSUL_ASSIGN_OR_RETURN(std::vector<News> state, link.ReceiveState(most));
-  KONSUL_RETURN_IF_ERROR(CheckPool(state));
-  gossip_.Merge(Now(), std::move(state));
-  WakeIfNeeded();
+  const std::string cluster = ClusterOf(gossip_.self());
+  KONSUL_RETURN_IF_ERROR(CheckState(state));
+  Merge(std::move(state), cluster);
   return absl::OkStatus();
 }
 
@@ -292,7 +312,7 @@ absl::StatusOr<KeyReply> Driver::AskForKeys(const env::Endpoint& member,
                                             const KeyRequest& request) {
   KONSUL_ASSIGN_OR_RETURN(std::unique_ptr<env::Stream> stream,
                           env_.network.Dial(member, env_.After(options_.dial)));
-  Link link(std::move(stream), keyring_, env_.After(options_.conversation));
+  Link link(std::move(stream), keyring_, env_.After(options_.conversation), pause_);
   KONSUL_RETURN_IF_ERROR(link.Send(request));
   KONSUL_ASSIGN_OR_RETURN(Message message, link.Receive());
   auto* reply = std::get_if<KeyReply>(&message);
@@ -326,10 +346,7 @@ absl::Status Driver::ForceLeave(absl::string_view name, bool prune) {
 
 absl::Status Driver::Update(Profile profile) {
   const std::string cluster = ClusterOf(profile);
-  if (cluster != ClusterOf(gossip_.self())) {
-    gossip_.Forget(Now(),
-                   [&](const Profile& other) { return AreStrangers(cluster, ClusterOf(other)); });
-  }
+  if (cluster != ClusterOf(gossip_.self())) ForgetStrangers(cluster);
   const absl::Status status = gossip_.Update(Now(), std::move(profile));
   WakeIfNeeded();
   return status;

@@ -109,11 +109,15 @@ class Driver final : public Pool {
   void Accept(env::Listener& listener, fiber::Group& fibers);
 
   absl::Status Converse(Link& link);
+  void ForgetStrangers(const std::string& cluster);
+  // `cluster` was this node's when `state` was checked. Suspends.
+  void Merge(std::vector<News> state, const std::string& cluster);
   absl::Status PingByStream(const StreamPing& probe);
   absl::Status Exchange(const env::Endpoint& with);
   absl::StatusOr<KeyReply> AskForKeys(const env::Endpoint& member, const KeyRequest& request);
   // Refuses what comes from another datacenter, or from members of another cluster.
-  absl::Status CheckPool(const std::vector<News>& news) const;
+  absl::Status CheckPool(absl::Span<const News> news) const;
+  absl::Status CheckState(absl::Span<const News> state) const;  // the same; suspends
 
   // Suspends until the pool is found again.
   void Rejoin();
@@ -131,6 +135,10 @@ class Driver final : public Pool {
   Keyring own_keyring_;
   Keyring& keyring_;
 
+  const Pause pause_ = [this] {
+    WakeIfNeeded();
+    env_.scheduler.YieldInBackground().IgnoreError();
+  };
   fiber::WaitList wakes_;  // Run
   Instant waits_until_ = Instant::Past();
   std::list<Link*> inbound_;  // the oldest first

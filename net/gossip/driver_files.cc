@@ -51,8 +51,11 @@ void Driver::Rejoin() {
 
 void Driver::KeepPeers() {
   if (options_.peers_file.empty()) return;
-  while (env_.Sleep(options_.save_interval).ok()) {
+  for (uint64_t saved = 0; env_.Sleep(options_.save_interval).ok();) {
+    const uint64_t changes = gossip_.changes();
+    if (changes == saved) continue;
     const absl::Status status = SavePeers();
+    if (status.ok()) saved = changes;
     if (!status.ok() && !absl::IsCancelled(status)) {
       env_.logger.Warn("gossip", status.message());
     }
@@ -65,7 +68,7 @@ absl::Status Driver::SavePeers() {
   std::vector<std::string> peers;
   std::vector<std::string> before;
   std::vector<std::string> behind;
-  gossip_.ForEachMember([&](const Member& member) {
+  ScanMembers(env_.scheduler, gossip_, [&](const Member& member) {
     const Profile& profile = *member.profile;
     const bool awaited = options_.saves_failed_peers && member.state == State::kFailed;
     if ((!IsUp(member.state) && !awaited) || profile.name == gossip_.self().name) return;
@@ -73,7 +76,7 @@ absl::Status Driver::SavePeers() {
     std::vector<std::string>& place = is_kept                              ? peers
                                       : profile.name < gossip_.self().name ? before
                                                                            : behind;
-    place.push_back(profile.address.ToString());
+    if (place.size() < kPeersKept) place.push_back(profile.address.ToString());
   });
   peers.insert(peers.end(), behind.begin(), behind.end());
   peers.insert(peers.end(), before.begin(), before.end());
@@ -168,7 +171,7 @@ std::vector<KeyAnswer> Driver::AskAll(const KeyRequest& request) {
   constexpr int kAtOnce = 16;
   std::vector<KeyAnswer> answers;
   std::vector<env::Endpoint> addresses;
-  gossip_.ForEachMember([&](const Member& member) {
+  ScanMembers(env_.scheduler, gossip_, [&](const Member& member) {
     if (!IsUp(member.state)) return;
     answers.push_back({member.profile->name, absl::OkStatus(), {}});
     addresses.push_back(member.profile->address);

@@ -19,8 +19,11 @@ constexpr size_t kPartBytes = 32 << 10;
 
 }  // namespace
 
-Link::Link(std::unique_ptr<env::Stream> stream, Keyring& keyring, Instant deadline)
-    : stream_(std::move(stream)), keyring_(keyring), deadline_(deadline) {}
+Link::Link(std::unique_ptr<env::Stream> stream, Keyring& keyring, Instant deadline, Pause pause)
+    : stream_(std::move(stream)),
+      keyring_(keyring),
+      deadline_(deadline),
+      pause_(std::move(pause)) {}
 
 absl::Status Link::Say(const absl::Status& status) const {
   return Annotate(status, peer().ToString());
@@ -83,6 +86,7 @@ absl::Status Link::SendState(const std::vector<News>& state) {
     if (bytes < kPartBytes) continue;
     KONSUL_RETURN_IF_ERROR(Send(std::exchange(part, {})));
     bytes = 0;
+    if (pause_) pause_();
   }
   part.last = true;
   return Send(part);
@@ -97,6 +101,7 @@ absl::StatusOr<std::vector<News>> Link::ReceiveState(size_t members_max) {
     state.insert(state.end(), part->news.begin(), part->news.end());
     last = part->last;
     if (state.size() > members_max) return TooMany(members_max);
+    if (pause_ && !last) pause_();
   }
   return state;
 }

@@ -24,7 +24,8 @@ class Link {
   static constexpr size_t kFrameMax = 64 << 10;
 
   // `keyring` outlives the link.
-  Link(std::unique_ptr<env::Stream> stream, Keyring& keyring, Instant deadline);
+  Link(std::unique_ptr<env::Stream> stream, Keyring& keyring, Instant deadline,
+       Pause pause = nullptr);
 
   absl::Status Send(const Message& message);
   // PermissionDenied when one side cannot read the other; both then say so. A Refusal comes as
@@ -61,6 +62,7 @@ class Link {
   std::unique_ptr<env::Stream> stream_;
   Keyring& keyring_;
   const Instant deadline_;
+  const Pause pause_;  // between the parts of a state
   std::string begin_;  // the first bytes of all, when they are no length of a frame
   bool begun_ = false;
 };

@@ -6,18 +6,23 @@
 
 #include <array>
 #include <cstring>
+#include <optional>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
 #include "net/reactor/address.h"
 #include "net/reactor/errors.h"
+#include "net/reactor/io_threads.h"
 
 namespace konsul::reactor {
 namespace {
 
 // Room for a burst while the loop is busy; the kernel grants what it allows.
 constexpr int kReceiveBuffer = 4 * 1024 * 1024;
+
+// Longer datagrams are sent at once, so that the caller learns if they are too long.
+constexpr size_t kQueuedBytesMax = 8 << 10;
 
 constexpr int kSendFlags = MSG_NOSIGNAL | MSG_DONTWAIT;
 
@@ -70,7 +75,46 @@ std::string ReadPlace(const msghdr& message) {
   return ToEndpoint(address).host;
 }
 
+ssize_t SendTo(int fd, const std::optional<SocketAddress>& from, SocketAddress& to,
+               absl::string_view data) {
+  // Which costs the kernel less.
+  if (!from) return sendto(fd, data.data(), data.size(), kSendFlags, &to.any, to.size);
+  iovec bytes = {const_cast<char*>(data.data()), data.size()};
+  msghdr message{};
+  message.msg_name = &to.any;
+  message.msg_namelen = to.size;
+  message.msg_iov = &bytes;
+  message.msg_iovlen = 1;
+  Place place;
+  WritePlace(*from, place, message);
+  return sendmsg(fd, &message, kSendFlags);
+}
+
 }  // namespace
+
+// A datagram that an I/O thread sends. Any error counts as a loss.
+struct UdpSocket::Outgoing final : Job {
+  Outgoing(const UdpSocket& socket, const std::optional<SocketAddress>& source,
+           const SocketAddress& target, absl::string_view bytes)
+      : shared(socket.shared_), fd(socket.socket_.fd()), from(source), to(target), data(bytes) {}
+  void Work() override {
+    const std::shared_lock lock(shared->mutex);
+    if (!shared->closed) SendTo(fd, from, to, data);
+  }
+  void Deliver() override { delete this; }
+
+  const std::shared_ptr<Shared> shared;
+  const int fd;
+  const std::optional<SocketAddress> from;
+  SocketAddress to;
+  const std::string data;
+};
+
+void UdpSocket::Close() {
+  const std::lock_guard lock(shared_->mutex);
+  shared_->closed = true;
+  socket_.Close();
+}
 
 absl::StatusOr<std::unique_ptr<env::DatagramSocket>> UdpSocket::Bind(Reactor& reactor,
                                                                      const env::Endpoint& at) {
@@ -155,22 +199,18 @@ absl::Status UdpSocket::SendFrom(const std::string& host, const env::Endpoint& t
     return absl::InvalidArgumentError(absl::StrCat("send datagram from ", local_.ToString(), " to ",
                                                    to.ToString(), ": IPv4 and IPv6 do not mix"));
   }
-  ssize_t sent;
-  if (host.empty()) {  // which costs the kernel less
-    sent = sendto(socket_.fd(), data.data(), data.size(), kSendFlags, &address.any, address.size);
-  } else {
-    KONSUL_ASSIGN_OR_RETURN(const SocketAddress from, ToSocketAddress({host, 0}));
-    iovec bytes = {const_cast<char*>(data.data()), data.size()};
-    msghdr message{};
-    message.msg_name = &address.any;
-    message.msg_namelen = address.size;
-    message.msg_iov = &bytes;
-    message.msg_iovlen = 1;
-    Place place;
-    WritePlace(dual_stack_ ? MappedToV6(from) : from, place, message);
-    sent = sendmsg(socket_.fd(), &message, kSendFlags);
+  std::optional<SocketAddress> from;
+  if (!host.empty()) {
+    KONSUL_ASSIGN_OR_RETURN(from, ToSocketAddress({host, 0}));
+    if (dual_stack_) from = MappedToV6(*from);
   }
-  if (sent >= 0) return absl::OkStatus();
+  // Only while more requests wait: a busy DNS port.
+  IoThreads& threads = socket_.reactor().io_threads();
+  if (!ahead_.empty() && data.size() <= kQueuedBytesMax && threads.Admit()) {
+    threads.Add(new Outgoing(*this, from, address, data));
+    return absl::OkStatus();
+  }
+  if (SendTo(socket_.fd(), from, address, data) >= 0) return absl::OkStatus();
   if (errno == EMSGSIZE || errno == EINVAL || errno == EAFNOSUPPORT) {
     return SocketError(absl::StrCat("send datagram of ", data.size(), " bytes to ", to.ToString()),
                        errno);

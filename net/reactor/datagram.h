@@ -4,6 +4,7 @@
 
 #include <deque>
 #include <memory>
+#include <shared_mutex>
 
 #include "absl/status/status.h"
 #include "core/env/network.h"
@@ -16,6 +17,8 @@ class UdpSocket final : public env::DatagramSocket {
   static absl::StatusOr<std::unique_ptr<env::DatagramSocket>> Bind(Reactor& reactor,
                                                                    const env::Endpoint& at);
 
+  ~UdpSocket() override { Close(); }
+
   absl::StatusOr<env::Datagram> Receive(Instant deadline) override;
   absl::Status Send(const env::Endpoint& to, absl::string_view data) override {
     return SendFrom("", to, data);
@@ -23,10 +26,17 @@ class UdpSocket final : public env::DatagramSocket {
   absl::Status SendFrom(const std::string& host, const env::Endpoint& to,
                         absl::string_view data) override;
   absl::Status ReportErrorsOf(const env::Endpoint& peer) override;
-  void Close() override { socket_.Close(); }
+  void Close() override;
   const env::Endpoint& local() const override { return local_; }
 
  private:
+  struct Outgoing;
+  // For the I/O threads, which may outlive the socket.
+  struct Shared {
+    std::shared_mutex mutex;
+    bool closed = false;
+  };
+
   // As many as one system call takes; of the memory, only what they need is ever touched.
   static constexpr size_t kReadAhead = 16;
   static constexpr size_t kLongest = 64 << 10;
@@ -39,6 +49,7 @@ class UdpSocket final : public env::DatagramSocket {
 
   Socket socket_;
   const std::unique_ptr<char[]> buffer_;
+  const std::shared_ptr<Shared> shared_ = std::make_shared<Shared>();
   std::deque<env::Datagram> ahead_;
   int family_ = 0;
   bool dual_stack_ = false;

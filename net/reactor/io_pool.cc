@@ -1,15 +1,17 @@
 #include "net/reactor/io_pool.h"
 
+#include <pthread.h>
 #include <signal.h>
 
 namespace konsul::reactor {
 
-IoPool::IoPool(Reactor& reactor, int threads) : reactor_(reactor) {
+IoPool::IoPool(Reactor& reactor, int threads, const char* name) : reactor_(reactor) {
   // Threads inherit the mask; signals are the loop's business.
   sigset_t all, before;
   sigfillset(&all);
   pthread_sigmask(SIG_SETMASK, &all, &before);
   for (int i = 0; i < threads; ++i) threads_.emplace_back([this] { ThreadMain(); });
+  for (std::thread& thread : threads_) pthread_setname_np(thread.native_handle(), name);
   pthread_sigmask(SIG_SETMASK, &before, nullptr);
 }
 

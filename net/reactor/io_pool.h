@@ -1,4 +1,4 @@
-// Threads for system calls that block: files.
+// Threads that work for the loop: on files, whose system calls block, and for IoThreads.
 #ifndef KONSUL_NET_REACTOR_IO_POOL_H_
 #define KONSUL_NET_REACTOR_IO_POOL_H_
 
@@ -25,7 +25,8 @@ class Job : public PostedTask {
 // A fixed number of threads and one queue, first in, first out. The threads take no signals.
 class IoPool {
  public:
-  IoPool(Reactor& reactor, int threads);
+  // `name` is what top(1) shows for the threads.
+  IoPool(Reactor& reactor, int threads, const char* name = "konsul-disk");
   // Ends what is queued, then joins. What comes back is delivered by the loop, or by ~Reactor.
   ~IoPool();
   IoPool(const IoPool&) = delete;
@@ -44,7 +45,6 @@ class IoPool {
     return *std::move(job.result);
   }
 
- private:
   template <typename Function, typename Result>
   struct FiberJob final : Job {
     FiberJob(Function& w, fiber::Scheduler& scheduler) : work(w), done(scheduler) {}
@@ -59,6 +59,7 @@ class IoPool {
     fiber::WaitList done;
   };
 
+ private:
   void ThreadMain();
 
   Reactor& reactor_;

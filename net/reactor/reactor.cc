@@ -14,6 +14,7 @@
 
 #include "core/base/check.h"
 #include "net/reactor/errors.h"
+#include "net/reactor/io_threads.h"
 
 namespace konsul::reactor {
 namespace {
@@ -48,7 +49,7 @@ void AskForShortTurns() {
 }  // namespace
 
 Reactor::Reactor(const env::Clock& clock, fiber::Scheduler& scheduler)
-    : clock_(clock), scheduler_(scheduler) {
+    : clock_(clock), scheduler_(scheduler), io_threads_(std::make_unique<IoThreads>(*this)) {
   signal(SIGPIPE, SIG_IGN);
   AskForShortTurns();
   epoll_ = epoll_create1(EPOLL_CLOEXEC);
@@ -62,6 +63,7 @@ Reactor::Reactor(const env::Clock& clock, fiber::Scheduler& scheduler)
 }
 
 Reactor::~Reactor() {
+  io_threads_->Stop();
   DeliverArrivals();
   close(wake_);
   close(epoll_);
@@ -70,11 +72,13 @@ Reactor::~Reactor() {
 void Reactor::RunUntil(const std::function<bool()>& done) {
   while (true) {
     scheduler_.RunTurn(pacer_ == nullptr ? clock_.Now() : pacer_->BeginTurn(), kSwitchesPerTurn);
+    const bool unfinished = scheduler_.HasRunnable();
+    io_threads_->EndTurn();
     if (done()) return;
     // Long work is under way. The kernel would let it go on until its next tick, up to 4 ms, while
     // others on this machine wait for the processor: the neighbour's heartbeat, say. To serve a
     // peer that sends without pause is no such work, and would have only every other turn of 4 ms.
-    if (!std::exchange(serves_peers_, false) && scheduler_.HasRunnable()) sched_yield();
+    if (!std::exchange(serves_peers_, false) && unfinished) sched_yield();
     CollectEvents();
   }
 }

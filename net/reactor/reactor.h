@@ -4,7 +4,8 @@
 // its sockets), then collect events; sleep only when no fiber is runnable, until the scheduler's
 // next deadline. Descriptors are watched edge-triggered and once: whoever uses one tries the system
 // call first and waits only after EAGAIN. No edge is lost that way, because events are collected
-// only between fibers, never between a fiber's EAGAIN and its wait.
+// only between fibers, never between a fiber's EAGAIN and its wait. A call that may run on
+// an I/O thread clears the readiness first, so that an event during the call sets it again.
 #ifndef KONSUL_NET_REACTOR_REACTOR_H_
 #define KONSUL_NET_REACTOR_REACTOR_H_
 
@@ -12,6 +13,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <memory>
 
 #include "absl/status/status.h"
 #include "core/base/time.h"
@@ -21,6 +23,8 @@
 struct epoll_event;
 
 namespace konsul::reactor {
+
+class IoThreads;
 
 // Told about the events of one descriptor, on the loop's thread and outside any fiber. It may wake
 // fibers; it must not destroy sinks, because events of the same batch may be for them.
@@ -86,6 +90,7 @@ class Reactor {
   // a peer that sends without pause cannot starve the node.
   absl::Status YieldPeriodically();
 
+  IoThreads& io_threads() const { return *io_threads_; }
   fiber::Scheduler& scheduler() const { return scheduler_; }
   const env::Clock& clock() const { return pacer_ == nullptr ? clock_ : pacer_->clock(); }
   // `pacer` must live until it is replaced; null restores the reactor's own clock.
@@ -102,6 +107,7 @@ class Reactor {
 
   const env::Clock& clock_;
   fiber::Scheduler& scheduler_;
+  const std::unique_ptr<IoThreads> io_threads_;
   Pacer* pacer_ = nullptr;
   int epoll_ = -1;
   int wake_ = -1;  // an eventfd, never read: each write is an edge

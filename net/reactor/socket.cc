@@ -3,6 +3,8 @@
 #include <sys/epoll.h>
 #include <unistd.h>
 
+#include <utility>
+
 namespace konsul::reactor {
 
 Socket::Socket(Reactor& reactor, int fd)
@@ -39,12 +41,14 @@ absl::Status Socket::AwaitWritable(Instant deadline) {
 }
 
 void Socket::Close() {
-  if (closed()) return;
+  if (!closed()) close(Release());
+}
+
+int Socket::Release() {
   reactor_.Unwatch(fd_);
-  close(fd_);
-  fd_ = -1;
   readers_.WakeAll();
   writers_.WakeAll();
+  return std::exchange(fd_, -1);
 }
 
 void Socket::OnEvents(uint32_t epoll_events) {

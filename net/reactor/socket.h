@@ -39,12 +39,15 @@ class Socket final : public EventSink {
   // After EAGAIN: only an event can tell that it is worth another try.
   void NotReadable() { readable_ = false; }
   void NotWritable() { writable_ = false; }
-  // After a read from a stream that left room in its buffer. As NotReadable(), but once the peer
-  // has closed the end is still to be read, and the event that said so does not come again.
-  void Drained() { readable_ = hung_up_; }
+  // After a read from a stream, before which NotReadable() was called. `drained`: it left room in
+  // its buffer. Once the peer has closed, the end is still to be read, and the event that said so
+  // does not come again.
+  void AfterRead(bool drained) { readable_ = readable_ || hung_up_ || !drained; }
 
   // Closes the descriptor and wakes who waits.
   void Close();
+  // The same, but returns the descriptor for the caller to close. It must be open.
+  int Release();
   bool closed() const { return fd_ < 0; }
   int fd() const { return fd_; }
   Reactor& reactor() const { return reactor_; }

@@ -13,6 +13,7 @@
 #include "core/env/unix_socket.h"
 #include "net/reactor/address.h"
 #include "net/reactor/errors.h"
+#include "net/reactor/io_threads.h"
 
 namespace konsul::reactor {
 namespace {
@@ -87,69 +88,121 @@ absl::StatusOr<std::unique_ptr<env::Stream>> TcpStream::Adopt(Reactor& reactor, 
   return std::unique_ptr<env::Stream>(std::move(stream));
 }
 
+TcpStream::~TcpStream() { KONSUL_CHECK(!receiving_ && !sending_, "a fiber still uses the stream"); }
+
+size_t TcpStream::threads() const { return socket_.reactor().io_threads().count(); }
+
+void TcpStream::Compute(absl::FunctionRef<void()> work) {
+  socket_.reactor().io_threads().Compute(work);
+}
+
+template <typename Call>
+void TcpStream::Run(bool& active, const Call& call) {
+  KONSUL_CHECK(!active, "two readers or two writers on the connection to ", peer_.ToString());
+  const int fd = socket_.fd();
+  active = true;
+  socket_.reactor().io_threads().Run([&] { call(fd); });
+  active = false;
+  if (sending_) return;
+  if (std::exchange(close_write_due_, false)) shutdown(fd, SHUT_WR);
+  if (!receiving_ && close_due_ >= 0) close(std::exchange(close_due_, -1));
+}
+
+ssize_t TcpStream::Receive(int fd, absl::Span<char> buffer, int flags) {
+  const ssize_t got = recv(fd, buffer.data(), buffer.size(), flags);
+  if (got > 0) return got;
+  if (got < 0 && (errno == EAGAIN || errno == EINTR)) return -errno;
+  if (got < 0) broken_ = errno;
+  const std::lock_guard lock(send_mutex_);
+  return -broken_;
+}
+
+ssize_t TcpStream::Send(int fd, absl::string_view data) {
+  const std::lock_guard lock(send_mutex_);
+  const ssize_t sent = send(fd, data.data(), data.size(), MSG_NOSIGNAL);
+  if (sent >= 0) return sent;
+  // EPIPE: ended by us, or reset after the peer's orderly end, which stays one for the reader.
+  if (errno != EAGAIN && errno != EINTR && errno != EPIPE) broken_ = errno;
+  return -errno;
+}
+
 absl::StatusOr<size_t> TcpStream::Read(absl::Span<char> buffer, Instant deadline) {
+  return ReadAndDecode(buffer, deadline, [](size_t) {});
+}
+
+absl::StatusOr<size_t> TcpStream::ReadAndDecode(absl::Span<char> buffer, Instant deadline,
+                                                absl::FunctionRef<void(size_t)> decode) {
   KONSUL_CHECK(!buffer.empty(), "a read into nothing looks like the end of the stream");
   KONSUL_RETURN_IF_ERROR(socket_.reactor().YieldPeriodically());
   while (true) {
     KONSUL_RETURN_IF_ERROR(socket_.AwaitReadable(deadline));
     if (socket_.closed()) return Closed();
-    const ssize_t got = recv(socket_.fd(), buffer.data(), buffer.size(), 0);
-    if (got == 0 && !broken_.ok()) return broken_;
-    if (got >= 0) {
-      // A short read has emptied the socket: saves the call that would say EAGAIN (epoll(7)).
-      if (got > 0 && static_cast<size_t>(got) < buffer.size()) socket_.Drained();
-      return static_cast<size_t>(got);
-    }
-    if (errno == EAGAIN) {
-      socket_.NotReadable();
-    } else if (errno != EINTR) {
-      return broken_ = Broken("read from", errno);
-    }
+    socket_.NotReadable();
+    ssize_t got = 0;
+    Run(receiving_, [&](int fd) {
+      got = Receive(fd, buffer, 0);
+      if (got > 0) decode(static_cast<size_t>(got));
+    });
+    if (socket_.closed()) return Closed();
+    if (got == -EAGAIN) continue;
+    // A short read has emptied the socket: saves the call that would say EAGAIN (epoll(7)).
+    socket_.AfterRead(got > 0 && static_cast<size_t>(got) < buffer.size());
+    if (got >= 0) return static_cast<size_t>(got);
+    if (got != -EINTR) return Broken("read from", static_cast<int>(-got));
   }
 }
 
 absl::Status TcpStream::Write(absl::string_view data, Instant deadline) {
+  return EncodeAndWrite([data] { return data; }, deadline);
+}
+
+absl::Status TcpStream::EncodeAndWrite(absl::FunctionRef<absl::string_view()> encode,
+                                       Instant deadline) {
   KONSUL_RETURN_IF_ERROR(socket_.reactor().YieldPeriodically());
-  while (true) {
+  absl::string_view data;
+  for (bool first = true;; first = false) {
     if (socket_.closed()) return Closed();
-    // Sends even when there are no bytes, since that tells whether the stream is still good.
-    const ssize_t sent = send(socket_.fd(), data.data(), data.size(), MSG_NOSIGNAL);
+    socket_.NotWritable();
+    ssize_t sent = 0;
+    Run(sending_, [&](int fd) {
+      if (first) data = encode();
+      // Sends even when there are no bytes, since that tells whether the stream is still good.
+      sent = Send(fd, data);
+    });
     if (sent >= 0) {
       data.remove_prefix(static_cast<size_t>(sent));
       if (data.empty()) return absl::OkStatus();
-    } else if (errno == EAGAIN) {
-      socket_.NotWritable();
+    } else if (sent == -EAGAIN) {
       KONSUL_RETURN_IF_ERROR(socket_.AwaitWritable(deadline));
-    } else if (errno != EINTR) {
-      // EPIPE: ended by us, or reset after the peer's orderly end, which stays one for the reader.
-      const int error = errno;
-      const absl::Status status = Broken("write to", error);
-      if (error != EPIPE) broken_ = status;
-      return status;
+    } else if (sent != -EINTR) {
+      return Broken("write to", static_cast<int>(-sent));
     }
   }
 }
 
 void TcpStream::WriteLast(absl::string_view data) {
-  if (!socket_.closed()) send(socket_.fd(), data.data(), data.size(), MSG_NOSIGNAL);
+  if (!socket_.closed() && !sending_) Send(socket_.fd(), data);
 }
 
 void TcpStream::WakeWhenReadable(fiber::Continuation& continuation) {
   // The socket counts as readable until a read finds it empty, which may not have happened yet.
-  while (!socket_.closed() && socket_.maybe_readable() && broken_.ok()) {
-    char byte = 0;
-    if (recv(socket_.fd(), &byte, 1, MSG_PEEK) >= 0) break;
-    if (errno == EAGAIN) {
-      socket_.NotReadable();
-    } else if (errno != EINTR) {
-      broken_ = Broken("read from", errno);
-    }
+  char byte = 0;
+  if (!socket_.closed() && socket_.maybe_readable() &&
+      Receive(socket_.fd(), {&byte, 1}, MSG_PEEK) == -EAGAIN) {
+    socket_.NotReadable();
   }
   socket_.WakeWhenReadable(continuation);
 }
 
 void TcpStream::CloseWrite() {
-  if (!socket_.closed()) shutdown(socket_.fd(), SHUT_WR);
+  close_write_due_ = sending_;
+  if (!socket_.closed() && !sending_) shutdown(socket_.fd(), SHUT_WR);
+}
+
+void TcpStream::Close() {
+  // Otherwise a new connection could get the number of a descriptor that is still in use.
+  if (!socket_.closed() && (receiving_ || sending_)) close_due_ = socket_.Release();
+  socket_.Close();
 }
 
 absl::Status TcpStream::Broken(absl::string_view what, int error) const {

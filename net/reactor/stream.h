@@ -2,16 +2,19 @@
 #ifndef KONSUL_NET_REACTOR_STREAM_H_
 #define KONSUL_NET_REACTOR_STREAM_H_
 
+#include <atomic>
 #include <memory>
+#include <mutex>
 #include <string>
 
 #include "core/env/network.h"
+#include "core/env/threaded_stream.h"
 #include "net/reactor/socket.h"
 #include "net/reactor/socket_file.h"
 
 namespace konsul::reactor {
 
-class TcpStream final : public env::Stream {
+class TcpStream final : public env::ThreadedStream {
  public:
   // Connects, from an address of the kernel's choice when `from` is empty; suspends. Errors as
   // env::Network::Dial.
@@ -24,12 +27,20 @@ class TcpStream final : public env::Stream {
                                                             env::Endpoint local,
                                                             env::Endpoint peer);
 
+  ~TcpStream() override;
+
   absl::StatusOr<size_t> Read(absl::Span<char> buffer, Instant deadline) override;
   absl::Status Write(absl::string_view data, Instant deadline) override;
+  size_t threads() const override;
+  absl::StatusOr<size_t> ReadAndDecode(absl::Span<char> buffer, Instant deadline,
+                                       absl::FunctionRef<void(size_t)> decode) override;
+  absl::Status EncodeAndWrite(absl::FunctionRef<absl::string_view()> encode,
+                              Instant deadline) override;
+  void Compute(absl::FunctionRef<void()> work) override;
   void WakeWhenReadable(fiber::Continuation& continuation) override;
   void WriteLast(absl::string_view data) override;
   void CloseWrite() override;
-  void Close() override { socket_.Close(); }
+  void Close() override;
   const env::Endpoint& local() const override { return local_; }
   const env::Endpoint& peer() const override { return peer_; }
 
@@ -39,12 +50,24 @@ class TcpStream final : public env::Stream {
   absl::Status AwaitConnected(Instant deadline);
   absl::Status Broken(absl::string_view what, int error) const;
   absl::Status Closed() const;
+  // Runs `call` with the descriptor, perhaps on an I/O thread. `active` is true meanwhile.
+  template <typename Call>
+  void Run(bool& active, const Call& call);
+  // Any thread. A size, or a negative errno.
+  ssize_t Receive(int fd, absl::Span<char> buffer, int flags);
+  ssize_t Send(int fd, absl::string_view data);
 
   Socket socket_;
   env::Endpoint local_;
   env::Endpoint peer_;
+  bool receiving_ = false;
+  bool sending_ = false;
+  // CloseWrite and Close take effect after the calls that are under way.
+  bool close_write_due_ = false;
+  int close_due_ = -1;
   // The kernel tells of a reset once, to whoever asks first, and shows an orderly end from then on.
-  absl::Status broken_;
+  std::atomic<int> broken_ = 0;
+  std::mutex send_mutex_;  // held from a send until its error is stored
 };
 
 class TcpListener final : public env::Listener {

@@ -6,40 +6,40 @@
 
 namespace konsul::rpc {
 
-Agents::Counts::const_iterator Agents::WhoHasTheMost() const {
-  return std::max_element(by_host_.begin(), by_host_.end(),
-                          [](const auto& a, const auto& b) { return a.second < b.second; });
-}
-
 absl::Status Agents::Check(const std::string& host) const {
-  if (held_.size() < most_) return absl::OkStatus();
+  if (held_ < most_) return absl::OkStatus();
   const auto own = by_host_.find(host);
-  const size_t with_this = (own == by_host_.end() ? 0 : own->second) + 1;
-  if (!held_.empty() && WhoHasTheMost()->second > with_this) return absl::OkStatus();
+  const ptrdiff_t with_this = (own == by_host_.end() ? 0 : std::ssize(own->second)) + 1;
+  if (held_ > 0 && -ranking_.begin()->first > with_this) return absl::OkStatus();
   return absl::ResourceExhaustedError(
       absl::StrCat("too many agents (", most_, ") on this server; try another one"));
 }
 
 void Agents::Add(Connection& connection) {
-  if (held_.size() >= most_ && !held_.empty()) {
-    const std::string& host = WhoHasTheMost()->first;
-    const auto oldest = std::find_if(held_.begin(), held_.end(), [&](const Connection* each) {
-      return each->peer().host == host;
-    });
-    Connection& gone = **oldest;
+  if (held_ >= most_ && held_ > 0) {
+    Connection& gone = *by_host_.at(ranking_.begin()->second).front();
     Remove(gone);
     gone.Close();
   }
-  held_.push_back(&connection);
-  ++by_host_[connection.peer().host];
+  const std::string& host = connection.peer().host;
+  std::vector<Connection*>& all = by_host_[host];
+  ranking_.erase({-std::ssize(all), host});
+  all.push_back(&connection);
+  ranking_.emplace(-std::ssize(all), host);
+  ++held_;
 }
 
 void Agents::Remove(const Connection& connection) {
-  const auto it = std::find(held_.begin(), held_.end(), &connection);
-  if (it == held_.end()) return;
-  held_.erase(it);
-  const auto count = by_host_.find(connection.peer().host);
-  if (--count->second == 0) by_host_.erase(count);
+  const auto found = by_host_.find(connection.peer().host);
+  if (found == by_host_.end()) return;
+  auto& [host, all] = *found;
+  ranking_.erase({-std::ssize(all), host});
+  held_ -= std::erase(all, &connection);
+  if (all.empty()) {
+    by_host_.erase(found);
+  } else {
+    ranking_.emplace(-std::ssize(all), host);
+  }
 }
 
 }  // namespace konsul::rpc

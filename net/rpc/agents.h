@@ -5,7 +5,9 @@
 
 #include <cstddef>
 #include <map>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -26,12 +28,10 @@ class Agents {
   void Remove(const Connection& connection);
 
  private:
-  using Counts = std::map<std::string, size_t>;
-  Counts::const_iterator WhoHasTheMost() const;
-
   size_t most_ = 0;
-  std::vector<Connection*> held_;  // the oldest first
-  Counts by_host_;
+  size_t held_ = 0;
+  std::map<std::string, std::vector<Connection*>> by_host_;  // the oldest first
+  std::set<std::pair<ptrdiff_t, std::string>> ranking_;      // negative count and host
 };
 
 }  // namespace konsul::rpc

@@ -1,18 +1,11 @@
 #include "net/rpc/places.h"
 
 #include <algorithm>
-#include <map>
+#include <utility>
+
+#include "absl/container/flat_hash_map.h"
 
 namespace konsul::rpc {
-namespace {
-
-const std::string& WhoHasTheMost(const std::map<std::string, size_t>& connections) {
-  return std::max_element(connections.begin(), connections.end(),
-                          [](const auto& a, const auto& b) { return a.second < b.second; })
-      ->first;
-}
-
-}  // namespace
 
 Places::Owner Places::OwnerOf(const Held& held) const {
   const std::string& host = held.connection->peer().host;
@@ -22,31 +15,37 @@ Places::Owner Places::OwnerOf(const Held& held) const {
 
 bool Places::Add(Connection& connection) {
   const Owner owner = OwnerOf({&connection, NodeId()});
-  std::map<std::string, size_t> all;  // connections by owner
-  std::map<std::string, size_t> strangers;
-  size_t stranger_count = 0;
+  std::vector<Owner> owners;
+  owners.reserve(held_.size());
+  size_t own = 0, strangers = 0;
   for (const Held& held : held_) {
-    const Owner other = OwnerOf(held);
-    ++all[other.name];
-    if (!other.member) ++strangers[other.name], ++stranger_count;
+    const Owner& other = owners.emplace_back(OwnerOf(held));
+    own += other.name == owner.name ? 1 : 0;
+    strangers += other.member ? 0 : 1;
   }
-  std::string makes_room;
-  if (all[owner.name] >= kEachMax) {
-    makes_room = owner.name;
-  } else if (!owner.member && stranger_count >= kStrangersMax) {
-    makes_room = WhoHasTheMost(strangers);
-  } else if (held_.size() >= kMax) {
-    makes_room = WhoHasTheMost(all);
+  const bool of_strangers = !owner.member && strangers >= kStrangersMax;
+  // The negative count and the name. Ties go by name and not by age, so that some handshakes
+  // finish however many agents connect at once.
+  std::pair<int, absl::string_view> busiest;
+  if (own >= kEachMax) {
+    busiest.second = owner.name;
+  } else if (of_strangers || held_.size() >= kMax) {
+    absl::flat_hash_map<absl::string_view, int> counts(2 * owners.size());
+    for (const Owner& each : owners) {
+      if (!of_strangers || !each.member)
+        busiest = std::min(busiest, {--counts[each.name], each.name});
+    }
   }
-  if (!makes_room.empty()) {
-    const auto oldest = std::find_if(held_.begin(), held_.end(), [&](const Held& held) {
-      return OwnerOf(held).name == makes_room;
-    });
+  const bool makes_room = !busiest.second.empty();
+  if (makes_room) {
+    const auto oldest =
+        held_.begin() +
+        (std::ranges::find(owners, std::string(busiest.second), &Owner::name) - owners.begin());
     oldest->connection->Close();
     held_.erase(oldest);
   }
   held_.push_back({&connection, NodeId()});
-  return !makes_room.empty();
+  return makes_room;
 }
 
 void Places::Introduced(const Connection& connection, NodeId peer) {

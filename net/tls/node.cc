@@ -155,7 +155,11 @@ class Node::Secured final : public env::SecureStream {
   // Whether the peer's chain ends in a CA of `context`.
   bool IsAnchoredIn(const Context& context) const {
     const STACK_OF(X509)* chain = SSL_get0_verified_chain(session_);
-    const auto* trusted = X509_STORE_get0_objects(SSL_CTX_get_cert_store(context.get()));
+    // Handshakes on other threads sort the store.
+    const std::unique_ptr<X509_STORE, Free<X509_STORE_unlock>> store(
+        SSL_CTX_get_cert_store(context.get()));
+    X509_STORE_lock(store.get());
+    const auto* trusted = X509_STORE_get0_objects(store.get());
     for (int i = 0; sk_X509_num(chain) > 0 && i < sk_X509_OBJECT_num(trusted); ++i) {
       const X509* each = X509_OBJECT_get0_X509(sk_X509_OBJECT_value(trusted, i));
       if (X509_cmp(sk_X509_value(chain, sk_X509_num(chain) - 1), each) == 0) return true;

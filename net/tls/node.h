@@ -39,8 +39,8 @@ class Node final : public env::NodeTls {
       : clock_(clock),
         scheduler_(scheduler),
         logger_(logger),
-        rpc_pace_{clock, fiber::Mutex(scheduler)},
-        https_pace_{clock, fiber::Mutex(scheduler)} {}
+        rpc_pace_{clock, fiber::Mutex(scheduler), fiber::WaitList(scheduler)},
+        https_pace_{clock, fiber::Mutex(scheduler), fiber::WaitList(scheduler)} {}
 
   // Before the first connection, and at each reload. Never suspends; an error changes nothing.
   // Unusable settings for gRPC are logged, and the previous ones stay in effect.

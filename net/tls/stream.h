@@ -7,10 +7,12 @@
 
 #include <cstddef>
 #include <memory>
+#include <mutex>
 #include <string>
 
 #include "core/env/clock.h"
 #include "core/env/network.h"
+#include "core/env/threaded_stream.h"
 #include "core/fiber/mutex.h"
 
 namespace konsul::tls {
@@ -28,6 +30,8 @@ std::string LastError();
 struct Pace {
   const env::Clock& clock;
   fiber::Mutex turn;
+  fiber::WaitList step_ended;
+  size_t steps = 0;  // on I/O threads now
 };
 
 // Closing sends close_notify if the transport takes it at once.
@@ -38,8 +42,9 @@ class Stream final : public env::Stream {
   ~Stream() override { Notify(); }
 
   // Once, before anything else. Suspends. Unavailable when the two do not come to terms.
-  // Handshakes that share `pace` do one costly step per iteration of the event loop; the time that
-  // they wait for it extends the deadline.
+  // Handshakes that share `pace` do one costly step per iteration of the event loop, and at most
+  // one per I/O thread at a time; the time that they wait extends the deadline. The session's
+  // callbacks may run on another thread.
   absl::Status Handshake(Instant deadline, Pace* pace = nullptr);
   bool has_received() const { return BIO_number_written(in_) > 0; }
 
@@ -59,15 +64,35 @@ class Stream final : public env::Stream {
   const env::Endpoint& peer() const override { return below_->peer(); }
 
  private:
-  // After `result` of a call that wants more from the peer: sends what is to be sent, and waits for
-  // it. False when the peer says nothing any more.
-  absl::StatusOr<bool> Continue(int result, Instant deadline);
-  absl::StatusOr<bool> Receive(Instant deadline);
+  // Of a call of the library, whose own record of errors belongs to a thread.
+  struct Result {
+    int error = SSL_ERROR_NONE;
+    bool is_http = false;
+    std::string failure = {};
+  };
+
+  // These two run on any thread, with `mutex_` held.
+  Result ResultOf(int returned);
+  std::string TakeOutput();
+
+  absl::StatusOr<Result> HandshakeStep(Instant& deadline, Pace* pace);
+  // After a call that has not succeeded: sends what is to be sent. False when the peer says nothing
+  // any more, true when the call wants more input.
+  absl::StatusOr<bool> Continue(const Result& result, Instant deadline);
+  // Runs `then` on the new input, with `mutex_` held. False at the end of the stream.
+  absl::StatusOr<bool> Receive(Instant deadline, absl::FunctionRef<void()> then);
+  // Sends `data` after what the session has to send.
+  absl::Status Send(absl::string_view data, Instant deadline);
+  // Whether the session can go on without reading from `below_`.
+  bool HasInput();
   absl::Status Flush(Instant deadline);
   void Notify();
 
   fiber::Scheduler& scheduler_;
   const std::unique_ptr<env::Stream> below_;
+  env::ThreadedStream* const threaded_;  // `below_` or what it wraps; null without I/O threads
+  // For the session and its buffers, which a reader and a writer may use on two threads.
+  std::mutex mutex_;
   const Session session_;
   BIO* const in_;  // records from the peer; the session's
   BIO* const out_;

@@ -201,8 +201,8 @@ void Wan::JoinLocalServers() {
   if (lan_.gossip().changes() + pool_->gossip().changes() == joined_at_) return;
   joined_at_ = lan_.gossip().changes() + pool_->gossip().changes();
   std::vector<env::Endpoint> missing;
-  lan_.gossip().ForEachMember([&](const gossip::Member& member) {
-    if (member.profile->role != gossip::kServerRole || !gossip::IsUp(member.state)) return;
+  lan_.gossip().ForEachServer([&](const gossip::Member& member) {
+    if (!gossip::IsUp(member.state)) return;
     const auto address = env::Endpoint::Parse(TagOf(*member.profile, gossip::kWanAddressTag));
     const auto there =
         pool_->gossip().Find(absl::StrCat(member.profile->name, ".", options_.self.datacenter));

@@ -52,7 +52,7 @@ class GossipPool : private EventTarget {
  public:
   enum class Condition : uint8_t { kWell, kSlow, kStopped };
   using Observer = std::function<void(size_t member, const gossip::Event& event)>;
-  static constexpr size_t kMembersMax = 16'384;  // gossip::Options::members_max
+  static constexpr size_t kMembersMax = 16'384;  // crowd.h has larger pools
 
   explicit GossipPool(const PoolOptions& options);
 

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
+#include "sim/gossip/crowd.h"
 #include "sim/gossip/experiment.h"
 #include "sim/gossip/trial.h"
 
@@ -51,6 +52,29 @@ TEST(PoolTest, ManyThatBeginTogetherSoonKnowEachOtherAndThenSayLittle) {
   EXPECT_LT(growth.growing.exchange_bytes, 200 * kMembers) << "each learns of each once, or twice";
   EXPECT_LT(growth.calm.packet_bytes, 100);
   EXPECT_LT(growth.calm.exchange_bytes, kMembers) << "only differences are told";
+}
+
+TEST(PoolTest, TheModelOfALargePoolAgreesWithRealMembers) {
+  const Detection real = TimeDetection({}, 1, kCrowdKilled);
+  const CrowdResult model = SimulateCrowd(1, kPaperMembers);
+  EXPECT_EQ(model.members_up, kPaperMembers - kCrowdKilled);
+  EXPECT_NEAR(ToSeconds(model.all_know.value_or(0s)),
+              ToSeconds(*std::max_element(real.all.begin(), real.all.end())), 4);
+}
+
+TEST(PoolTest, AScanSurvivesChangesInItsPauses) {
+  GossipPool pool({.gossip = {.members_per_turn = 2}});
+  for (const char* name : {"a", "b", "c", "d", "e", "f"}) pool.Add(name);
+  pool.Introduce();
+  std::string seen;
+  pool.at(0)->ForEachMember([&](const gossip::Member& each) { seen += each.profile->name; }, false,
+                            [&] {
+                              seen += "|";
+                              pool.at(0)->Forget(pool.Now(), [](const gossip::Profile& each) {
+                                return each.name <= "c";
+                              });
+                            });
+  EXPECT_EQ(seen, "ab|de|f");
 }
 
 }  // namespace

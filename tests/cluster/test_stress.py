@@ -25,6 +25,12 @@ SECONDS = float(os.environ.get("KONSUL_STRESS_SECONDS", "5"))
 
 class Stress(SecuredTest):
     def test_the_agent_survives(self):
+        self.survive(io_threads=0)
+
+    def test_it_survives_with_every_socket_call_on_io_threads(self):
+        self.survive(io_threads=2)
+
+    def survive(self, io_threads):
         server = self.single("-enable-local-script-checks", "-http-max-conns-per-client=0", start=False)
         own, other = server.http_address(), f"localhost:{Targets(self).server_port}"
         kinds = {
@@ -89,7 +95,8 @@ class Stress(SecuredTest):
                 time.sleep(0.002)
 
         configure(0)
-        server.start([f"-config-file={file}"], env={**os.environ, "DOCKER_HOST": f"tcp://{other}"})
+        server.start([f"-config-file={file}", f"-io-threads={io_threads}"],
+                     env={**os.environ, "DOCKER_HOST": f"tcp://{other}", "KONSUL_TEST_IO_ALWAYS": "1"})
         wait_until("a leader", server.api.leader)
         admin = self.api(server, token=MANAGEMENT)
         wait_until("ACLs", lambda: admin.create_token("app", 'key_prefix "app/" { policy = "write" }'))
@@ -105,6 +112,8 @@ class Stress(SecuredTest):
         wait_until("every check to have its status", lambda: 20 * len(kinds) == sum(
             check["Status"] == ("critical" if name.startswith("bad") else "passing")
             for name, check in admin.request("GET", "/v1/agent/checks").json().items()))
+        names = [read(each) for each in pathlib.Path(f"/proc/{server.process.pid}/task").glob("*/comm")]
+        self.assertEqual([names.count("konsul-io\n"), names.count("konsul-tls\n")], [io_threads] * 2)
         self.assertEqual(server.stop(), 0)
         self.assertNotIn("Sanitizer", server.log())
         verified = server.ctl("audit", "verify", str(audit))

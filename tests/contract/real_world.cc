@@ -18,6 +18,7 @@
 #include "absl/strings/str_join.h"
 #include "core/base/check.h"
 #include "gtest/gtest.h"
+#include "net/reactor/io_threads.h"
 #include "tests/contract/contract_world.h"
 
 namespace {
@@ -41,6 +42,8 @@ namespace {
 class RealContractWorld final : public ContractWorld {
  public:
   explicit RealContractWorld(bool in_memory) : in_memory_(in_memory) {
+    // The two worlds differ in their network too, so that neither repeats the other's tests.
+    if (in_memory) world_.reactor().io_threads().Start(2, /*always=*/true);
     for (size_t host = 0; host < kHosts; ++host) {
       absl::StatusOr<env::Env> env =
           in_memory ? world_.MakeMemoryEnv(NullLogger()) : world_.MakeEnv("", NullLogger());
@@ -133,7 +136,7 @@ class RealContractWorld final : public ContractWorld {
 
 const WorldRegistration kRegistration("Real",
                                       [] { return std::make_unique<RealContractWorld>(false); });
-const WorldRegistration kInMemory("Memory",
+const WorldRegistration kInMemory("MemoryAndThreads",
                                   [] { return std::make_unique<RealContractWorld>(true); });
 
 }  // namespace

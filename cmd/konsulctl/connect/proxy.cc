@@ -345,6 +345,9 @@ absl::StatusOr<Outcome> RunProxy(Api& api, client::Host& host, const flags::Pars
   }
   auto* const machine = dynamic_cast<client::RealHost*>(&host);
   if (machine == nullptr) return absl::UnimplementedError("this host cannot resolve names");
+  KONSUL_RETURN_IF_ERROR(machine->StartIoThreads(
+      parsed.Has("io-threads") ? std::optional<std::string>(parsed.Get("io-threads"))
+                               : std::nullopt));
   const std::unique_ptr<env::Names> names = machine->MakeNames();
   const env::Env& base = api.env();
   StandardErrorLog log(base, host, *level, parsed.GetBool("log-json"));
@@ -385,6 +388,8 @@ Command ConnectProxyCommand() {
        {"listen", Kind::kString, "HOST:PORT", "With -service: the public listener."},
        {"register", Kind::kBool, "", "With -listen: register the proxy while it runs."},
        {"register-id", Kind::kString, "SUFFIX", "With -register: a suffix for the proxy's ID."},
+       {"io-threads", Kind::kString, "N",
+        "Threads for socket calls and TLS, 0 to 16. Default: half the cores, from 1 to 4."},
        {"log-level", Kind::kString, "LEVEL", "Minimum log level. Default: info."},
        {"log-json", Kind::kBool, "", "Log in JSON."}},
       0,

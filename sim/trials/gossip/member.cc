@@ -318,6 +318,7 @@ class Episode {
     real_.ForEachMember([&](const Member& member) { listed.push_back(member.profile->name); });
     step.Expect(listed == visible, "member-table",
                 "the list is not the table without pruned members");
+    CheckIndexes(step);
     step.Expect(!real_.Find("nobody") && !real_.CoordinateOf("nobody"), "api",
                 "finds an unknown name");
 
@@ -326,6 +327,19 @@ class Episode {
     if (invalid.role != table_.self()->role) invalid.address.port = 0;
     step.Expect(absl::IsInvalidArgument(real_.Update(now_, invalid)), "api",
                 "an update with another name, another ID or no port is accepted");
+  }
+
+  void CheckIndexes(auto& step) {
+    std::vector<const Member*> servers, indexed;
+    std::map<State, size_t> counts;
+    real_.ForEachMember([&](const Member& member) {
+      ++counts[member.state];
+      if (member.profile->role == konsul::gossip::kServerRole) servers.push_back(&member);
+    });
+    real_.ForEachServer([&](const Member& member) { indexed.push_back(&member); });
+    step.Expect(servers == indexed && counts[State::kFailed] == real_.members_failed() &&
+                    counts[State::kLeft] == real_.members_left(),
+                "member-table", "the servers or the counts differ from the list");
   }
 
   TrialRun& run_;
