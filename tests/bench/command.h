@@ -29,6 +29,7 @@ struct Command {
   absl::StatusOr<int> (*run)(const flags::Parsed& parsed);
 };
 
+Command AgentsCommand();
 Command KvCommand();
 Command LoadCommand();
 Command VerifyCommand();

@@ -11,10 +11,9 @@ import time
 from collections.abc import Iterable, Iterator
 from typing import Any
 
-from deployment import DNS_PORT, Datacenter, Failed
+from deployment import DNS_PORT, Client, Datacenter, Failed
 
 VALUE = b"x" * 256
-OPERATIONS_MAX = {"konsul": 128, "consul": 64}  # in one transaction
 RETRIES_MAX = 20
 TYPES = {"A": 1, "SRV": 33}
 KEY = "bench/%08d"
@@ -37,6 +36,10 @@ def node(number: int) -> dict[str, Any]:
 def check(number: int, service: str, status: str = "passing") -> dict[str, Any]:
     return {"Node": node_name(number), "CheckID": f"service:{service}", "Name": "HTTP check",
             "ServiceID": service, "Status": status, "Output": "HTTP GET /health: 200 OK"}
+
+
+def set_check(client: Client, changed: dict[str, Any]) -> None:
+    client.call("PUT", "/v1/txn", [{"Check": {"Verb": "set", "Check": changed}}])
 
 
 def nodes(count: int) -> Iterator[str]:
@@ -63,13 +66,14 @@ def load(datacenter: Datacenter, operations: Iterator[str], writers: int = 4) ->
     Their size is even, so an instance stays with its check.
     """
     lock, leader = threading.Lock(), datacenter.leader()
+    size = 64 if datacenter.name == "consul" else 128
 
     def write(_: int) -> int:
         retries = 0
         with datacenter.client(leader) as client:
             while True:
                 with lock:
-                    batch = ",".join(itertools.islice(operations, OPERATIONS_MAX[datacenter.name]))
+                    batch = ",".join(itertools.islice(operations, size))
                 if not batch:
                     return retries
                 for attempt in itertools.count():

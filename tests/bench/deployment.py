@@ -29,6 +29,7 @@ __all__ = ["HTTP_PORT", "Client", "Server", "fresh_subnet", "wait_until"]
 DNS_PORT = 8600
 INSTALL = {"konsul": "make build", "konsul-bench": "make build",
            "consul": ".ci/install-tools conformance, or set CONSUL",
+           "baseline": "set BASELINE to the konsul program of another version",
            "etcd": "apt-get install etcd-server", "unbound": "apt-get install unbound",
            "wrk": "apt-get install wrk", "h2load": "apt-get install nghttp2-client",
            "nginx": "apt-get install nginx-light", "envoy": ".ci/install-tools clients",
@@ -51,8 +52,8 @@ PROBLEMS = (Unavailable, Failed, HttpError, http.client.HTTPException, OSError, 
 def program(name: str) -> str:
     """The path of a program. Raises Unavailable, with the command that installs it."""
     wanted = os.path.join(BIN, name) if name.startswith("konsul") else name
-    if name == "consul":
-        wanted = os.environ.get("CONSUL") or name
+    if name in ("consul", "baseline"):
+        wanted = os.environ.get(name.upper()) or name
     found = shutil.which(wanted, path=f"{os.environ['PATH']}:/usr/sbin:{ROOT}/build/tools/bin")
     if not found:
         raise Unavailable(f"{name} not installed ({INSTALL[name]})")
@@ -71,6 +72,12 @@ def scratch(stack: contextlib.ExitStack) -> pathlib.Path:
 def cpu_seconds(pids: Iterable[int]) -> float:
     """User and system time of all threads, to the nanosecond: the clock of clock_getcpuclockid(3)."""
     return sum(time.clock_gettime(~pid << 3 | 2) for pid in pids)
+
+
+def thread_seconds(pids: Iterable[int]) -> dict[tuple[int, str], float]:
+    """The CPU time of each thread, by process and thread."""
+    return {(pid, task.name): int((task / "schedstat").read_text().split()[0]) / 1e9
+            for pid in pids for task in pathlib.Path(f"/proc/{pid}/task").iterdir()}
 
 
 def memory_bytes(pid: int, field: str = "VmRSS") -> int:
@@ -114,6 +121,7 @@ class Datacenter:
         self.authority = Authority(self.directory) if secure else None
         self.tls = context(self.authority.file) if self.authority else None
         self.token = ""
+        self.seed = f"{self.subnet}.1"  # the server that new nodes join
         self.agents: list[Server] = []
         self.servers = [self._start(n + 1, "-server", f"-bootstrap-expect={size}") for n in range(size)]
         with self.client(self.leader()) as admin:
@@ -129,7 +137,7 @@ class Datacenter:
         host, home = f"{self.subnet}.{number}", f"{self.directory}/n{number}"
         node = Server(f"n{number}", host, home, [
             f"-node=n{number}", f"-bind={host}", f"-client={host}", f"-data-dir={home}/data", *flags,
-            *([f"-retry-join={self.subnet}.1"] if number > 1 else [])])
+            *([f"-retry-join={self.seed}"] if number > 1 else [])])
         node.program = self.program
         settings: dict[str, Any] = {"limits": {"http_max_conns_per_client": 0}, "disable_update_check": True}
         if self.authority:

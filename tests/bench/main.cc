@@ -14,9 +14,9 @@ namespace konsul::bench {
 namespace {
 
 std::vector<Command> Commands() {
-  return {KvCommand(),     LoadCommand(),    VerifyCommand(), FailoverCommand(),
-          SteadyCommand(), CatchUpCommand(), BurnCommand(),   WatchCommand(),
-          BulkCommand(),   SiegeCommand(),   GreedyCommand(), ServicesCommand()};
+  return {KvCommand(),      LoadCommand(),     VerifyCommand(), FailoverCommand(), SteadyCommand(),
+          CatchUpCommand(), BurnCommand(),     WatchCommand(),  BulkCommand(),     SiegeCommand(),
+          GreedyCommand(),  ServicesCommand(), AgentsCommand()};
 }
 
 std::string FirstLine(const std::string& text) { return text.substr(0, text.find('\n')); }

@@ -91,7 +91,7 @@ def text_chart(bars: Bars, width: int = 60) -> str:
     """All bars share one linear scale."""
     most, lines = max(value for _, group in bars for _, value in group), []
     for title, group in bars:
-        lines += [title, *(f"  {label:8}{'#' * max(1, round(width * value / most))} {figure(value)}"
+        lines += [title, *(f"  {label:7} {'#' * max(1, round(width * value / most))} {figure(value)}"
                            for label, value in group)]
     return "\n".join(lines)
 

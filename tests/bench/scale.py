@@ -69,6 +69,8 @@ def measure_keys(options: argparse.Namespace) -> report.Outcome:
         rows += [[title, *(each[name].spread("rate") for each in cells), figure(ratio), marked(verdict)],
                  ["p99, ms", *(figure(each[name].median("p99_ms")) for each in cells), "", ""]]
     rows += [[title, *(figure(each[title]) for each in costs), "", ""] for title in costs[0]]
+    verdicts.append(Bound("under", 512).verdict(costs[1]["The same without mapped files"]))
+    rows[-1][-1] = f"under 512: {marked(verdicts[-1])}"
     head = ["", *(f"{count:,} keys" for count in counts), "Ratio", str(bound).capitalize()]
     return report.Outcome([report.table(head, rows, options.markdown)],
                           {"keys": counts, "runs": cells, "costs": costs}, verdicts)

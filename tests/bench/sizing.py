@@ -23,11 +23,8 @@ from deployment import (HTTP_PORT, Datacenter, Failed, Server, cpu_seconds, disk
 from report import figure
 
 AGENTS = (100, 1000, 10_000, 100_000)
-PER_AGENT = {"node": 1, "instance": 5, "key": 10, "link": 1, "watch": 5}  # and one check update a minute
-# From docs/reference/limits.md.
-POOL_MEMBERS_MAX, AGENTS_PER_SERVER_MAX = 16_384, 10_000
-# Bytes per member and second in an idle pool of 2,000, from `konsul-sim gossip --grow 2000`.
-GOSSIP_BYTES, GOSSIP_MEMBERS_SIMULATED = 101, 2000
+PER_AGENT = {"node": 1, "instance": 5, "key": 10, "link": 1, "watch": 5}
+AGENTS_PER_SERVER = 25_000  # half of the limit
 UNITS = {"base": "Empty server (CPU per minute)", "node": "Node with one check",
          "instance": "Instance with one check", "key": "Key with 256 random bytes",
          "link": "Connected agent (CPU per minute)", "watch": "Blocking query through an agent",
@@ -137,13 +134,13 @@ def agent_costs(agents: int, watches: int, window: int) -> Costs:
 def servers_for(agents: int) -> int:
     """The smallest odd number from three that holds all agents' connections with one server down."""
     servers = 3
-    while (servers - 1) * AGENTS_PER_SERVER_MAX < agents:
+    while (servers - 1) * AGENTS_PER_SERVER < agents:
         servers += 2
     return servers
 
 
 def calculate(costs: Costs, agents: int) -> dict[str, float]:
-    """For the leader while one server is down: it has all data and updates, and a share of the agents."""
+    """For the leader while one server is down: it has all data, and a share of the agents."""
     servers = servers_for(agents)
     connected = agents / (servers - 1)
 
@@ -153,15 +150,7 @@ def calculate(costs: Costs, agents: int) -> dict[str, float]:
 
     return {"servers": servers, "connected": connected, "snapshot": data("snapshot"), "disk": data("disk"),
             "memory": data("memory") + connected * sum(
-                PER_AGENT[unit] * costs[unit]["memory"] for unit in ("link", "watch")),
-            "cpu_percent": (costs["base"]["cpu_ms"] + connected * costs["link"]["cpu_ms"]
-                            + agents * costs["update"]["cpu_ms"]) / 600}
-
-
-def _gossip(agents: int) -> str:
-    if agents + servers_for(agents) > POOL_MEMBERS_MAX:
-        return "**over the limit**"
-    return f"about {round(GOSSIP_BYTES, -1)}" + ", extrapolated" * (agents > GOSSIP_MEMBERS_SIMULATED)
+                PER_AGENT[unit] * costs[unit]["memory"] for unit in ("link", "watch"))}
 
 
 def measure(options: argparse.Namespace) -> report.Outcome:
@@ -179,8 +168,7 @@ def measure(options: argparse.Namespace) -> report.Outcome:
     rows += [[title, "calculated", *(figure(size[name] / divisor) for size in sizes)]
              for title, name, divisor in (
                  ("Resident memory, MiB", "memory", 2**20), ("Tables on disk, MiB", "disk", 2**20),
-                 ("Snapshot, MiB", "snapshot", 2**20), ("Leader CPU, % of a core", "cpu_percent", 1))]
-    rows.append(["Idle gossip, bytes per member and second", "simulated", *map(_gossip, AGENTS)])
+                 ("Snapshot, MiB", "snapshot", 2**20))]
     return report.Outcome([
         report.table(["Unit (measured)", "Memory, KiB", "Tables, KiB", "Snapshot, KiB", "CPU, ms"], units,
                      options.markdown),

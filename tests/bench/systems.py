@@ -1,24 +1,30 @@
 """The systems that compare.py measures. Each starts with its data loaded, and offers workloads by name."""
 
 import base64
+import concurrent.futures
 import contextlib
 import functools
+import itertools
 import pathlib
 import re
 import socket
 import subprocess
+import threading
+import time
 from collections.abc import Callable
 from typing import Protocol
 
 import dataset
 import generators
 from deployment import (DNS_PORT, HTTP_PORT, ROOT, Client, Datacenter, Failed, Unavailable, fresh_subnet,
-                        program, scratch, wait_until)
+                        program, scratch, settle, wait_until)
 from generators import Load, Requests
 
 KEYS, SERVICES, INSTANCES = 1000, 1000, 10  # instances per service; there are as many nodes as services
 SERVICE = "service-%d"
 CLIENTS = 64
+CHANGES_PER_SECOND = 100
+IO_THREADS = {"konsul": 0, "threads": 2}
 # By workload: record type, EDNS, and the number of answers. Without EDNS, both Consul and Konsul send three.
 LOOKUPS = {"dns": ("SRV", False, 3), "dns-srv": ("SRV", True, INSTANCES), "dns-a": ("A", True, INSTANCES)}
 HTTP2_PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + bytes([0, 0, 0, 4, 0, 0, 0, 0, 0])
@@ -63,7 +69,8 @@ class ConsulApi:
     """Three servers of Konsul or Consul. Requests go to the leader."""
 
     def __init__(self, name: str, stack: contextlib.ExitStack, secure: bool = False) -> None:
-        self.datacenter = Datacenter(stack, name, secure=secure)
+        settings = {"performance": {"io_threads": IO_THREADS[name]}} if name in IO_THREADS else {}
+        self.datacenter = Datacenter(stack, "konsul" if settings else name, secure=secure, settings=settings)
         dataset.load(self.datacenter, dataset.nodes(SERVICES))
         dataset.load(self.datacenter, dataset.instances(
             (node, SERVICE % service) for service in range(SERVICES) for node in hosts_of(service)))
@@ -72,7 +79,34 @@ class ConsulApi:
     def pids(self) -> list[int]:
         return self.datacenter.pids()
 
+    def _while_changing(self, run: Run, seconds: int) -> Load:
+        """One service after the other has a check fail and recover."""
+        def change() -> float:
+            with self.datacenter.client(leader) as client:
+                begin, count = time.monotonic(), 0
+                while not stop.wait(begin + count * writers / CHANGES_PER_SECOND - time.monotonic()):
+                    service = next(numbers) % SERVICES
+                    for status in ("critical", "passing"):
+                        check = dataset.check(hosts_of(service)[0], SERVICE % service, status)
+                        dataset.set_check(client, check)
+                        count += 1
+            return count / (time.monotonic() - begin)
+
+        leader = self.datacenter.leader()
+        stop, writers, numbers = threading.Event(), 10, itertools.count()
+        with concurrent.futures.ThreadPoolExecutor(writers) as pool:
+            jobs = [pool.submit(change) for _ in range(writers)]
+            try:
+                load = run(seconds)
+            finally:
+                stop.set()
+        if (rate := sum(job.result() for job in jobs)) < 0.9 * CHANGES_PER_SECOND:
+            raise Failed(f"only {rate:.0f} check changes a second")
+        return load
+
     def prepare(self, workload: str) -> Run:
+        if workload.endswith("-changing"):
+            return functools.partial(self._while_changing, self.prepare(workload.removesuffix("-changing")))
         site = self.datacenter
         node = site.add_agents(1)[0] if workload == "agent" else site.leader()
         if workload in LOOKUPS:
@@ -98,8 +132,10 @@ class ConsulApi:
             body = client.request(requests.method, requests.target % 1, requests.body or None).body
         if body.count(expected[0]) != expected[1]:
             raise Failed(f"{requests.method} {requests.target % 1}: {body[:200]!r}")
+        if workload.endswith("-gzip"):
+            headers["Accept-Encoding"] = "gzip"
         generator = generators.h2load if site.tls or workload.endswith("-h2") else generators.wrk
-        return functools.partial(generator, site.directory, requests, 1 if workload == "put-1" else CLIENTS)
+        return functools.partial(generator, site.directory, requests, 1 if workload[-2:] == "-1" else CLIENTS)
 
 
 def grpc_message(*fields: bytes) -> bytes:
@@ -181,19 +217,23 @@ class Unbound:
         return _lookups(self.directory, self.host, workload)
 
 
+def _compiled(name: str) -> str:
+    source, binary = pathlib.Path(__file__).with_name(f"{name}.cc"), ROOT / "build/tools" / name
+    if not binary.exists() or binary.stat().st_mtime < source.stat().st_mtime:
+        binary.parent.mkdir(parents=True, exist_ok=True)
+        subprocess.run([program("c++"), "-std=c++20", "-O2", "-o", binary, source], check=True)
+    return str(binary)
+
+
 class Floor:
     """Three processes of sync_floor.cc, driven like Konsul."""
 
     def __init__(self, stack: contextlib.ExitStack) -> None:
-        source, binary = pathlib.Path(__file__).with_name("sync_floor.cc"), ROOT / "build/tools/sync_floor"
-        if not binary.exists() or binary.stat().st_mtime < source.stat().st_mtime:
-            binary.parent.mkdir(parents=True, exist_ok=True)
-            subprocess.run([program("c++"), "-std=c++20", "-O2", "-o", binary, source], check=True)
-        subnet, self.directory = fresh_subnet(), scratch(stack)
+        binary, subnet, self.directory = _compiled("sync_floor"), fresh_subnet(), scratch(stack)
         *followers, self.host = (f"{subnet}.{number}" for number in (1, 2, 3))
         self._pids = []
         for host in (*followers, self.host):
-            self._pids.append(_spawn(stack, self.directory / "log", str(binary), f"{self.directory}/{host}",
+            self._pids.append(_spawn(stack, self.directory / "log", binary, f"{self.directory}/{host}",
                                      host, *(followers if host == self.host else [])))
             _await_listener(host, HTTP_PORT)
 
@@ -205,9 +245,39 @@ class Floor:
             f"http://{self.host}:{HTTP_PORT}", f"/v1/kv/{dataset.KEY}", KEYS, "PUT", dataset.VALUE), 1)
 
 
+class ReadFloor:
+    """One process of read_floor.cc, which returns the bytes of a response of Konsul's."""
+
+    TARGET = f"/v1/kv/{dataset.KEY}?consistent"
+
+    def __init__(self, interface: str, stack: contextlib.ExitStack) -> None:
+        with contextlib.ExitStack() as brief:
+            site = Datacenter(brief, size=1)
+            dataset.load(site, dataset.keys([0]))
+            connection = brief.enter_context(socket.create_connection((site.leader().host, HTTP_PORT)))
+            connection.sendall(f"GET {self.TARGET % 0} HTTP/1.1\r\nHost: a\r\n\r\n".encode())
+            response = connection.recv(65536).decode()
+        self.host, self.directory = f"{fresh_subnet()}.1", scratch(stack)
+        log = self.directory / "log"
+        self._pid = _spawn(stack, log, _compiled("read_floor"), interface, self.host, response)
+        settle([self._pid], 0.1)
+        if log.read_text():  # containers often forbid io_uring
+            raise Unavailable(log.read_text().strip())
+        _await_listener(self.host, HTTP_PORT)
+
+    def pids(self) -> list[int]:
+        return [self._pid]
+
+    def prepare(self, workload: str) -> Run:
+        requests = Requests(f"http://{self.host}:{HTTP_PORT}", self.TARGET, KEYS)
+        return functools.partial(generators.wrk, self.directory, requests, CLIENTS)
+
+
 def start(stack: contextlib.ExitStack, name: str, secure: bool) -> System:
-    if name in ("konsul", "consul"):
+    if name in ("konsul", "threads", "baseline", "consul"):
         return ConsulApi(name, stack, secure)
+    if name in ("epoll", "uring"):
+        return ReadFloor(name, stack)
     peers: dict[str, Callable[[contextlib.ExitStack], System]] = {
         "etcd": Etcd, "unbound": Unbound, "floor": Floor}
     return peers[name](stack)

@@ -86,7 +86,7 @@ class Verdicts(unittest.TestCase):
             self.assertEqual([Bound(relation, 10).verdict(value) for value in (9.999, 10, 10.001)], expected)
 
     def test_the_ratio_is_of_medians(self) -> None:
-        self.assertEqual(report.compare(cell(1, 90, 900), cell(10, 9, 11), "rate", compare.TENFOLD),
+        self.assertEqual(report.compare(cell(1, 90, 900), cell(10, 9, 11), "rate", Bound("at least", 10)),
                          (9, MISSED))
         self.assertEqual(cell(1, 9000, 90).spread("rate"), "90.0 (1.00 to 9,000)")
 
@@ -96,7 +96,7 @@ class Verdicts(unittest.TestCase):
         broken.void(Unavailable("a later problem"))
         self.assertEqual(broken.spread("rate"), "failed: 3 requests failed")
         for pair in ((cell(100), broken), (broken, cell(0.01))):
-            self.assertEqual(report.compare(*pair, "rate", compare.TENFOLD), (None, FAILED))
+            self.assertEqual(report.compare(*pair, "rate", Bound("at least", 10)), (None, FAILED))
 
     def test_exit_code(self) -> None:
         for verdict, codes in ((MET, [0, 0]), (MISSED, [0, 1]), (NOT_MEASURED, [0, 1]), (FAILED, [1, 1])):
@@ -125,12 +125,13 @@ class Comparison(unittest.TestCase):
     def test_rows_are_judged_against_their_own_targets(self) -> None:
         rows = [compare.ROWS["put"], compare.ROWS["put-h2"]]
         outcome = compare.present(rows, {
-            rows[0].key("konsul"): cell(600, p99_ms=10), rows[0].key("consul"): cell(61),
-            rows[0].key("etcd"): cell(100, p99_ms=30), rows[1].key("konsul"): cell(900, p99_ms=11),
+            rows[0].key("konsul"): cell(600, p99_ms=10, servers_us=10),
+            rows[0].key("consul"): cell(61, servers_us=59),
+            rows[0].key("etcd"): cell(100, p99_ms=30, servers_us=30),
+            rows[1].key("konsul"): cell(900, p99_ms=11, servers_us=10),
         }, self.options)
-        self.assertEqual(outcome.verdicts, [MISSED, MET, MET, MISSED, MISSED])
-        self.assertIn("| Put, multiplexed | etcd, throughput | 9.00 | at least 10 | **missed** |",
-                      outcome.blocks[1])
+        self.assertEqual(outcome.verdicts, [MISSED, NOT_MEASURED, NOT_MEASURED, "", MET, "", MISSED])
+        self.assertIn("| Put | Consul, CPU time | 0.169 | at most 1/6 | **missed** |", outcome.blocks[1])
         bars = ElementTree.parse(self.options.json.with_suffix(".svg")).findall(".//{*}rect[@x]")
         self.assertEqual([bar.get("width") for bar in bars], ["293", "30", "49", "440", "49"])
 
@@ -138,15 +139,19 @@ class Comparison(unittest.TestCase):
         self.options.systems, rows = ["consul"], [compare.ROWS["health"]]
         with mock.patch.dict(os.environ, CONSUL=str(self.options.json)), mock.patch("os.sync"):
             cells = compare.collect(rows, self.options)
-        outcome = compare.present(rows, cells | {rows[0].key("konsul"): cell(1e9)}, self.options)
-        self.assertEqual(outcome.verdicts, [NOT_MEASURED])
+        outcome = compare.present(rows, cells | {rows[0].key("konsul"): cell(9, servers_us=1)}, self.options)
+        self.assertEqual(outcome.verdicts, [NOT_MEASURED] * 3)
         self.assertIn(f"consul not installed ({deployment.INSTALL['consul']})", outcome.blocks[0])
 
     def test_systems_alternate(self) -> None:
-        with mock.patch("compare.visit") as visit:
+        def start(_: object, name: str, __: bool) -> mock.Mock:
+            return mock.Mock(prepare=lambda _: name)
+
+        with mock.patch("systems.start", start), mock.patch("compare.timed") as timed, mock.patch("os.sync"):
             compare.collect([compare.ROWS["get"], compare.ROWS["get-h2"]], self.options)
-        self.assertEqual([[key.system for key in call.args[0]] for call in visit.call_args_list],
-                         [["konsul", "konsul"], ["consul"], ["etcd"]] * 2)
+        self.assertEqual([call.args[1] for call in timed.call_args_list],
+                         ["konsul", "consul", "threads", "baseline", "etcd", "epoll", "uring"] * 2 +
+                         ["konsul"] * 2)
 
     def test_text_chart(self) -> None:
         self.assertEqual(report.text_chart([("Put", [("Konsul", 4000), ("etcd", 1000), ("Consul", 1)])], 8),
@@ -155,18 +160,16 @@ class Comparison(unittest.TestCase):
 
 class Sizing(unittest.TestCase):
     def test_servers_hold_all_agents_with_one_down(self) -> None:
-        self.assertEqual(list(map(sizing.servers_for, (0, 20_000, 20_001, 100_000))), [3, 3, 5, 11])
+        self.assertEqual(list(map(sizing.servers_for, (0, 50_000, 50_001, 100_000))), [3, 3, 5, 5])
 
     def test_data_is_on_every_server_and_agents_are_shared_out(self) -> None:
         costs = {unit: {"memory": 1.0, "disk": 2, "snapshot": 3, "cpu_ms": 6} for unit in sizing.UNITS}
         self.assertEqual(sizing.calculate(costs, 100), {
-            "servers": 3, "connected": 50, "memory": 1601 + 300, "disk": 3202, "snapshot": 4803,
-            "cpu_percent": 1.51})
+            "servers": 3, "connected": 50, "memory": 1601 + 300, "disk": 3202, "snapshot": 4803})
 
     def test_limits_are_the_documented_ones(self) -> None:
         limits = (deployment.ROOT / "docs/reference/limits.md").read_text()
-        self.assertIn(f"| Members, including departed | {sizing.POOL_MEMBERS_MAX:,} |", limits)
-        self.assertIn(f"| Client agents per server | {sizing.AGENTS_PER_SERVER_MAX:,},", limits)
+        self.assertIn(f"| `-max-agents`, up to {2 * sizing.AGENTS_PER_SERVER:,}.", limits)
 
 
 if __name__ == "__main__":

@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""Measures how long 1,000 mixed resources take to converge. See docs/performance.md."""
+"""Measures how long 1,000 mixed resources take to converge.
+
+See docs/reference/kubernetes-resources.md.
+"""
 
 import collections
 import concurrent.futures
