@@ -16,6 +16,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "absl/types/span.h"
+#include "cmd/agent/machine.h"
 #include "cmd/cloud/query.h"
 #include "cmd/flags/flags.h"
 #include "cmd/keys/source.h"
@@ -27,7 +28,6 @@
 #include "core/env/network.h"
 #include "core/record/field.h"
 #include "net/api/policy.h"
-#include "net/reactor/io_threads.h"
 #include "storage/crypt/key.h"
 
 namespace konsul::agent {
@@ -92,7 +92,7 @@ struct Config {
   // Whether SIGTERM and SIGINT end the membership, too. Not given: not that of a server.
   std::optional<bool> leave_on_terminate, skip_leave_on_interrupt;
   uint32_t http_slow_request_ms = 1000;  // 0: none counts as slow
-  size_t io_threads = reactor::IoThreads::DefaultCount();
+  size_t io_threads = DefaultIoThreads();
   uint32_t http_reply_memory_mb = 0;  // 0: as the machine allows
   std::vector<std::string> http_allowed_hosts;
   uint32_t http_max_conns_per_client = 200;  // 0: any number

@@ -1,5 +1,6 @@
 #include "cmd/agent/machine.h"
 
+#include <sched.h>
 #include <sys/statvfs.h>
 #include <sys/utsname.h>
 #include <unistd.h>
@@ -12,6 +13,7 @@
 #include <sstream>
 #include <system_error>
 
+#include "absl/algorithm/container.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/ascii.h"
@@ -275,29 +277,61 @@ std::optional<uint64_t> ReadResidentBytes(const std::string& root) {
   return NumberOf(pages[1]) * static_cast<uint64_t>(sysconf(_SC_PAGESIZE));
 }
 
-uint64_t MemoryLimit(const std::string& root) {
-  const absl::StatusOr<HostMemory> memory = ReadMemory(root);
-  uint64_t limit = memory.ok() && memory->total > 0 ? memory->total : UINT64_MAX;
+namespace {
+
+// The directories of this process's control groups, of either version, and of all groups around
+// them. In a container the path may be the host's, and only the top is there.
+std::vector<std::string> ControlGroups(const std::string& root, absl::string_view controller) {
+  std::vector<std::string> out;
   const absl::StatusOr<std::string> groups = ReadText(absl::StrCat(root, "/proc/self/cgroup"));
   for (const absl::string_view line : absl::StrSplit(groups.value_or(""), '\n')) {
     // "NUMBER:CONTROLLERS:/PATH"; version 2 has no controllers there.
     const std::vector<std::string> parts = absl::StrSplit(line, absl::MaxSplits(':', 2));
-    if (parts.size() != 3 || (parts[1] != "" && parts[1] != "memory")) continue;
-    if (!absl::StartsWith(parts[2], "/")) continue;
-    const bool second = parts[1].empty();
-    const std::string top = absl::StrCat(root, "/sys/fs/cgroup", second ? "" : "/memory");
-    // The limits of all groups around it count. In a container the path may be the host's, and only
-    // the top is there.
+    if (parts.size() != 3 || !absl::StartsWith(parts[2], "/")) continue;
+    if (!parts[1].empty() && !absl::c_linear_search(absl::StrSplit(parts[1], ','), controller))
+      continue;
     for (std::string path = parts[2];; path.resize(path.rfind('/'))) {
       if (path == "/") path.clear();
-      const std::string said =
-          ReadLine(absl::StrCat(top, path, second ? "/memory.max" : "/memory.limit_in_bytes"));
-      // "max" is none.
-      if (const uint64_t bytes = NumberOf(said); bytes > 0) limit = std::min(limit, bytes);
+      out.push_back(
+          absl::StrCat(root, "/sys/fs/cgroup/", parts[1].empty() ? "" : controller, path));
       if (path.empty()) break;
     }
   }
+  return out;
+}
+
+}  // namespace
+
+uint64_t MemoryLimit(const std::string& root) {
+  const absl::StatusOr<HostMemory> memory = ReadMemory(root);
+  uint64_t limit = memory.ok() && memory->total > 0 ? memory->total : UINT64_MAX;
+  for (const std::string& group : ControlGroups(root, "memory")) {
+    for (const char* file : {"/memory.max", "/memory.limit_in_bytes"}) {
+      // "max" is none.
+      if (const uint64_t bytes = NumberOf(ReadLine(group + file))) limit = std::min(limit, bytes);
+    }
+  }
   return limit == UINT64_MAX ? 0 : limit;
+}
+
+size_t IoThreadsFor(const std::string& root, size_t cores) {
+  for (const std::string& group : ControlGroups(root, "cpu")) {
+    // Without a limit, the quota is "max" or -1.
+    std::vector<std::string> limit = absl::StrSplit(ReadLine(group + "/cpu.max"), ' ');
+    if (limit.size() != 2)
+      limit = {ReadLine(group + "/cpu.cfs_quota_us"), ReadLine(group + "/cpu.cfs_period_us")};
+    const uint64_t quota = NumberOf(limit[0]), period = NumberOf(limit[1]);
+    if (quota > 0 && period > 0) cores = std::min<size_t>(cores, quota / period);
+  }
+  return cores < 4 ? 0 : std::min<size_t>(cores / 2, 4);
+}
+
+size_t DefaultIoThreads() {
+  cpu_set_t set;
+  // The call fails with more cores than the set holds.
+  static const size_t count = IoThreadsFor(
+      "", sched_getaffinity(0, sizeof(set), &set) == 0 ? CPU_COUNT(&set) : CPU_SETSIZE);
+  return count;
 }
 
 }  // namespace konsul::agent

@@ -24,6 +24,12 @@ std::optional<uint64_t> ReadResidentBytes(const std::string& root);
 // say.
 uint64_t MemoryLimit(const std::string& root);
 
+// The default of -io-threads. A control group's CPU quota counts: once the threads have used it up,
+// the kernel stops the event loop too, for about as long as an election timeout.
+size_t IoThreadsFor(const std::string& root, size_t cores);
+// The same for this process, as of the first call.
+size_t DefaultIoThreads();
+
 }  // namespace konsul::agent
 
 #endif  // KONSUL_CMD_AGENT_MACHINE_H_

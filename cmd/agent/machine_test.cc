@@ -149,5 +149,20 @@ TEST_F(MachineTest, TheSmallestLimitOfMemoryCounts) {
   EXPECT_EQ(MemoryLimit(root_), 1000u * 1024) << "that is none";
 }
 
+TEST_F(MachineTest, IoThreadsStayWithinTheCpuQuota) {
+  EXPECT_EQ(IoThreadsFor(root_, 3), 0u);
+  File("proc/self/cgroup", "0::/pod/konsul\n");
+  File("sys/fs/cgroup/pod/konsul/cpu.max", "max 100000\n");
+  EXPECT_EQ(IoThreadsFor(root_, 64), 4u);
+  File("sys/fs/cgroup/pod/cpu.max", "450000 100000\n");
+  EXPECT_EQ(IoThreadsFor(root_, 64), 2u);
+  File("proc/self/cgroup", "5:cpu,cpuacct:/docker/1\n");
+  File("sys/fs/cgroup/cpu/cpu.cfs_period_us", "100000\n");
+  File("sys/fs/cgroup/cpu/cpu.cfs_quota_us", "-1\n");
+  EXPECT_EQ(IoThreadsFor(root_, 64), 4u);
+  File("sys/fs/cgroup/cpu/cpu.cfs_quota_us", "50000\n");
+  EXPECT_EQ(IoThreadsFor(root_, 64), 0u);
+}
+
 }  // namespace
 }  // namespace konsul::agent

@@ -302,7 +302,7 @@ std::unique_ptr<env::Names> RealHost::MakeNames() {
 absl::Status RealHost::StartIoThreads(const std::optional<std::string>& count) {
   using reactor::IoThreads;
   // Even on one core, handshakes should not delay established connections.
-  size_t number = std::max<size_t>(IoThreads::DefaultCount(), 1);
+  size_t number = 1;
   if (count && (!absl::SimpleAtoi(*count, &number) || number > IoThreads::kCountMax)) {
     return absl::InvalidArgumentError(
         absl::StrCat("-io-threads must be a number from 0 to ", IoThreads::kCountMax));

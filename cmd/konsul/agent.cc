@@ -37,6 +37,7 @@
 #include "core/env/named_network.h"
 #include "core/fiber/scheduler.h"
 #include "net/reactor/address.h"
+#include "net/reactor/io_threads.h"
 #include "net/reactor/names.h"
 #include "net/reactor/programs.h"
 #include "net/reactor/real_world.h"

@@ -1,8 +1,5 @@
 #include "net/reactor/io_threads.h"
 
-#include <sched.h>
-
-#include <algorithm>
 #include <cstddef>
 #include <cstdlib>
 #include <memory>
@@ -35,13 +32,6 @@ class IoThreads::Batch final : public Job {
  private:
   size_t& queued_;
 };
-
-size_t IoThreads::DefaultCount() {
-  cpu_set_t set;
-  // It fails with more cores than the set holds.
-  const int cores = sched_getaffinity(0, sizeof(set), &set) == 0 ? CPU_COUNT(&set) : CPU_SETSIZE;
-  return cores < 4 ? 0 : static_cast<size_t>(std::min(cores / 2, 4));
-}
 
 IoThreads::IoThreads(Reactor& reactor) : reactor_(reactor) {}
 

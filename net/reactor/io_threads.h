@@ -21,8 +21,6 @@ namespace konsul::reactor {
 class IoThreads {
  public:
   static constexpr size_t kCountMax = 16;
-  // For the cores that this process may run on.
-  static size_t DefaultCount();
 
   explicit IoThreads(Reactor& reactor);
   ~IoThreads();

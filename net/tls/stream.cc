@@ -92,7 +92,8 @@ absl::StatusOr<Stream::Result> Stream::HandshakeStep(Instant& deadline, Pace* pa
     deadline = deadline + (pace->clock.Now() - begun);
   }
   if (pace != nullptr) ++pace->steps;
-  costly&& threaded_ != nullptr ? threaded_->Compute(step) : step();
+  const bool offload = costly && threaded_ != nullptr;
+  offload ? threaded_->Compute(step) : step();
   if (pace != nullptr) {
     --pace->steps;
     pace->step_ended.WakeAll();
