@@ -98,6 +98,8 @@ prepare_lint() {
   local installer=$!
   build dev
   must wait "$installer"
+  # ctest writes the lists of tests on first use, and this phase runs beside others that read them.
+  must step list-tests ctest --test-dir build/dev -N
   grep '^No clang-tidy plugin' "$logs/install-lint.log"
   return 0
 }
