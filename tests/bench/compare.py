@@ -114,7 +114,8 @@ def voiding(*cells: Cell) -> Iterator[None]:
             cell.void(error)
 
 
-def alternate(cells: dict[Key, Cell], running: dict[str, systems.System], options: argparse.Namespace) -> None:
+def alternate(cells: dict[Key, Cell], running: dict[str, systems.System],
+              options: argparse.Namespace) -> None:
     """Measures one workload. The machine's speed drifts within seconds, so the systems take short turns."""
     runs: dict[Key, systems.Run] = {}
     for number, (key, cell) in itertools.product(range(options.runs), cells.items()):

@@ -27,7 +27,8 @@ def registrations(count: int) -> Iterator[str]:
     for number in range(count):
         yield json.dumps({"Node": {"Verb": "set", "Node": dataset.node(number) | {"Address": "127.0.0.1"}}})
         yield json.dumps({"Check": {"Verb": "set", "Check": {
-            "Node": dataset.node_name(number), "CheckID": "serfHealth", "Name": "Serf", "Status": "passing"}}})
+            "Node": dataset.node_name(number), "CheckID": "serfHealth", "Name": "Serf",
+            "Status": "passing"}}})
 
 
 class Agents:

@@ -42,7 +42,8 @@ def main() -> None:
     for secure in (False, True):
         with contextlib.ExitStack() as stack:
             site = Datacenter(stack, secure=secure, settings={
-                "performance": {"io_threads": 2 * secure, "raft_multiplier": 5}, "raft_snapshot_threshold": 1000})
+                "performance": {"io_threads": 2 * secure, "raft_multiplier": 5},
+                "raft_snapshot_threshold": 1000})
             dataset.load(site, dataset.nodes(10))
             dataset.load(site, dataset.instances(
                 (node, f"service-{service}") for service in range(SERVICES) for node in range(10)))
