@@ -46,9 +46,11 @@ TEST_P(ClockContract, SleepersWakeInTheOrderOfTheirDeadlines) {
     std::vector<int> order;
     {
       fiber::Group group(env.scheduler);
+      // Far enough ahead that all are asleep by then, also on a busy machine.
+      const Instant begin = env.After(1s);
       for (const int ms : {30, 10, 20, 0}) {
         group.Spawn("sleeper", [&, ms] {
-          EXPECT_TRUE(env.Sleep(ms * 1ms).ok());
+          EXPECT_TRUE(env.scheduler.SleepUntil(begin + ms * 1ms).ok());
           order.push_back(ms);
         });
       }
@@ -84,7 +86,7 @@ TEST_P(ClockContract, AWaitThatWasWokenLeavesNoTimerBehind) {
     absl::Status first, second;
     bool waits_again = false;
     fiber::Group group(env.scheduler);
-    const Instant early = env.After(10ms);
+    const Instant early = env.After(1s);
     group.Spawn("waiter", [&] {
       first = list.Wait(early);
       waits_again = true;

@@ -118,6 +118,8 @@ TEST_P(StreamResetContract, AResetWakesReaderAndWriter) {
         EXPECT_TRUE(absl::IsUnavailable(written)) << written;
       },
       [&](env::Env& env, env::Stream& stream) {
+        // Closing sends a reset only once unread bytes have arrived.
+        EXPECT_EQ(ReadUpTo(env, stream, 1).value(), 1u);
         EXPECT_TRUE(env.Sleep(kSoon).ok());
         stream.Close();
       });
