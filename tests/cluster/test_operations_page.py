@@ -14,7 +14,7 @@ import tempfile
 import time
 import unittest
 
-from harness import BIN, DEADLINE, fresh_subnet, wait_until
+from harness import BIN, DEADLINE, Cluster, fresh_subnet, wait_until
 
 PAGES = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs/operations")
 
@@ -97,8 +97,8 @@ class OperationsPage(unittest.TestCase):
                 self.exports.append(command)
                 continue
             if command.startswith("konsul agent"):
-                # It must not hold our pipe open.
-                command = command.replace(" &", " >/dev/null &")
+                # It must not hold our pipe open. The backup page needs one leader throughout.
+                command = command.replace(" &", f" {Cluster.PATIENCE} >/dev/null &")
             end = time.monotonic() + DEADLINE
             # A quorum can form before the last server has started.
             files = re.findall(r"cat (\S+\.pid)", command)
