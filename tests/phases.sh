@@ -8,7 +8,7 @@ phase=      # the current one
 resume=     # not empty: skip phases that have passed on this code
 record=yes  # empty: a pass does not count for later runs
 mkdir -p "$logs/passed"
-state=$(mktemp -d)  # of this run: PHASE.counts, PHASE.builds and PHASE.row
+state=$(mktemp -d)  # of this run: PHASE.counts, PHASE.builds, PHASE.row and failed-tests
 trap 'rm -rf "$state"' EXIT
 
 say() { printf '[%2d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*"; }
@@ -110,6 +110,7 @@ queue_phase() {
 finish() {
   wait
   say "done"
+  [ ! -s "$state/failed-tests" ] || { echo "Failed tests:"; cat "$state/failed-tests"; }
   for name; do cat "$state/$name.row" 2>/dev/null || echo "$name FAILED 0 1 0 0 0"; done | awk '
     function clock(s) { return sprintf("%d:%02d", s / 60, s % 60) }
     BEGIN { row = "%-12s %-16s %6s %6s %7s %7s %7s\n"; printf row, "phase", "result", "passed", "failed", "skipped", "build", "run" }

@@ -62,6 +62,7 @@ ctests() {
     # What failed and what it said, without the tests around it.
     awk '/ (Start|Test) +#?[0-9]+: / {p = /\*\*\*/ && !/Skipped/} /tests FAILED|No tests/ {p = 1} p' "$log" |
       cut -c1-300 | tail -n 100
+    sed -n '/tests FAILED/,$p' "$log" | grep -E '^\s+[0-9]+ - ' | cut -c1-200 | head >>"$state/failed-tests"
     bad=$(sed -nE 's/.* ([1-9][0-9]*) tests? failed out of.*/\1/p' "$log")
   fi
   sed -nE 's/^\s*[0-9]+ - (.*) \(Skipped\).*/        skipped: \1/p' "$log"
