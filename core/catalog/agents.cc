@@ -113,6 +113,7 @@ absl::StatusOr<std::vector<std::string>> Agents::NextCommands(const env::Clock& 
   std::set<std::string> doubtful = std::exchange(doubtful_, {});
   if (std::exchange(look_at_all_, false)) {
     known_changes_ = 0;
+    resume_at_.clear();
     tables.Scan(Node::kTable, "", [&](absl::string_view key, absl::string_view) {
       doubtful.emplace(key);
       return true;
@@ -146,7 +147,11 @@ absl::Status Agents::Look(Instant now, const state::ReadTxn& txn, const server::
       KONSUL_RETURN_IF_ERROR(pool_.ForceLeave(name, false));
     }
   }
-  for (auto key = doubtful.begin(); key != doubtful.end() && commands.size() < kCommandsMax;) {
+  for (auto key = doubtful.lower_bound(std::exchange(resume_at_, "")); key != doubtful.end();) {
+    if (commands.size() == kCommandsMax) {
+      resume_at_ = *key;
+      break;
+    }
     const std::optional<gossip::Member> member = gossip.Find(*key);
     const bool is_up =
         member && gossip::IsUp(member->state) && member->profile->role != gossip::kServerRole;

@@ -98,6 +98,8 @@ class Agents {
   // Keys of the nodes that the next look is about; and which events of gossip it knows.
   std::set<std::string> doubtful_;
   uint64_t known_changes_ = 0;
+  // Failed nodes stay doubtful, so a pass that restarted after each batch would be quadratic.
+  std::string resume_at_;
   std::vector<std::string> failed_servers_;  // in gossip, as of known_changes_
   bool look_at_all_ = true;
   struct Oddity {

@@ -212,6 +212,11 @@ struct Gossip::Core {
   std::optional<Probe> probe;
   std::map<uint32_t, Relay> relays;  // by the number of this node's ping
 
+  // Each member re-probes each suspect, which would flood the network when a whole zone fails.
+  static constexpr size_t kReprobesMax = 512;
+  size_t reprobes = 0;  // until:
+  Instant reprobes_until = Instant::Past();
+
   std::optional<NameConflict> conflict;
   Instant next_conflict = Instant::Past();
 

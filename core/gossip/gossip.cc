@@ -43,7 +43,9 @@ void Gossip::Core::Receive(const env::Endpoint& from, const Packet& packet) {
 }
 
 void Gossip::Core::Tick() {
-  while (!dues.empty() && dues.begin()->first.first <= now) {
+  for (size_t done = 0;
+       done < options.members_per_turn && !dues.empty() && dues.begin()->first.first <= now;
+       ++done) {
     Entry& entry = *dues.begin()->second;
     if (entry.member.state == State::kSuspect) {
       SuspicionIsDue(entry);

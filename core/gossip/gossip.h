@@ -47,7 +47,8 @@ class Gossip {
 
   // A packet from the address `from`, which gets the answer. Anything that decodes is accepted.
   void Receive(Instant now, const env::Endpoint& from, Packet packet);
-  // Time has passed; cheap and harmless when nothing is due.
+  // Time has passed; cheap and harmless when nothing is due. Handles the timers of at most
+  // Options::members_per_turn members, so NextDeadline() may still be `now`.
   void Tick(Instant now);
 
   // An exchange of full states: each tells its marks, then what the other one lacks, and merges

@@ -299,6 +299,23 @@ TEST_F(SuspicionTest, WhoeverMissedTheRefutationAsksForIt) {
   EXPECT_EQ(StateOf("m1"), State::kAlive);
 }
 
+TEST_F(SuspicionTest, AMassFailureCausesNoFloodAndNoLongTurn) {
+  options_.double_check = true;
+  StartWith(5000);
+  for (int i = 1; i <= 5000; ++i) Hear(Suspect(i, 10, "m0"));
+  packets_.clear();
+  Pass(10s);  // one round of re-probes
+  const size_t pings = TakeSent<Ping>().size();
+  EXPECT_GE(pings, 512);
+  EXPECT_LE(pings, 512 + 10);
+  for (const Instant end = now_ + 2min; now_ < end;) {
+    now_ = std::max(now_, gossip_->NextDeadline());
+    gossip_->Tick(now_);
+    ASSERT_LE(gossip_->TakeReady().events.size(), options_.members_per_turn);
+  }
+  EXPECT_EQ(gossip_->members_failed(), 5000);
+}
+
 TEST_F(SuspicionTest, WhoIsSuspectedIsToldWithTheNextPing) {
   answering_ = 9;
   StartWith(9);

@@ -51,9 +51,15 @@ void Gossip::Core::SuspicionIsDue(Entry& entry) {
   if (now >= suspicion.ends) return Learn(NewsOf(member, State::kFailed, self->name));
   // The refutation would be here by now. If there is one that this node has missed, the answer
   // brings it.
-  const News doubt = NewsOf(member, State::kSuspect, suspicion.accusers.front());
-  Send(member.profile->address, Ping{next_seq++, member.profile->name}, &doubt);
   suspicion.asks = now + ShortestSuspicion() / 2;
+  if (now >= reprobes_until) {
+    reprobes = 0;
+    reprobes_until = suspicion.asks;
+  }
+  if (++reprobes <= kReprobesMax) {
+    const News doubt = NewsOf(member, State::kSuspect, suspicion.accusers.front());
+    Send(member.profile->address, Ping{next_seq++, member.profile->name}, &doubt);
+  }
   SetDue(entry, std::min(suspicion.asks, suspicion.ends));
 }
 

@@ -59,7 +59,11 @@ void Driver::Run(const Ports& ports) {
     KeepPeers();
   });
   while (true) {
-    if (Now() >= gossip_.NextDeadline()) gossip_.Tick(Now());
+    if (const Instant now = Now(); now >= gossip_.NextDeadline()) {
+      gossip_.Tick(now);
+      // More timers are due than one call handles.
+      if (now >= gossip_.NextDeadline() && !env_.scheduler.YieldInBackground().ok()) return;
+    }
     if (gossip_.HasReady()) {
       Dispatch(gossip_.TakeReady(), *ports.packets, fibers);
       continue;

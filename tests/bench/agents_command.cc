@@ -25,7 +25,7 @@ namespace {
 
 struct Fleet {
   std::vector<env::Endpoint> servers;
-  uint64_t agents = 0, members = 0;
+  uint64_t agents = 0, members = 0, failed = 0;
   rpc::Options rpc = {.server_name = "server.dc1.consul", .is_server = false};
   size_t connected = 0, connections = 0;
 };
@@ -45,6 +45,7 @@ absl::Status AnnounceMembers(const env::Env& env, const Fleet& fleet,
         .tags = {{"build", "0.1.0"}, {"padding", std::string(16, '0')}}});
     all.push_back(
         {.name = profile->name, .holder = gossip::HolderOf(profile->id), .profile = profile});
+    if (i < fleet.failed) all.back().state = gossip::State::kFailed;
   }
   gossip::Keyring keyring({}, env.random.Fork("nonces"));
   for (const env::Endpoint& server : fleet.servers) {
@@ -123,6 +124,7 @@ absl::StatusOr<int> RunAgents(const flags::Parsed& parsed) {
   Fleet fleet;
   KONSUL_ASSIGN_OR_RETURN(fleet.agents, Number(parsed, "agents", 1000, 0, 1'000'000));
   KONSUL_ASSIGN_OR_RETURN(fleet.members, Number(parsed, "members", 0, 0, 1'000'000));
+  KONSUL_ASSIGN_OR_RETURN(fleet.failed, Number(parsed, "failed", 0, 0, fleet.members));
   for (const absl::string_view host : absl::StrSplit(parsed.Get("servers"), ',')) {
     if (!absl::StartsWith(host, "127."))
       return absl::InvalidArgumentError("-servers takes loopback addresses");
@@ -160,6 +162,7 @@ Command AgentsCommand() {
        {"agents", Kind::kString, "N", "Connections. Default: 1000."},
        {"members", Kind::kString, "N",
         "Gossip members to add, which only answer probes. Default: 0."},
+       {"failed", Kind::kString, "N", "Members to report as failed. Default: 0."},
        {"ca-file", Kind::kString, "FILE", "Connect with TLS."},
        {"cert-file", Kind::kString, "FILE", "With -ca-file: the certificate of all agents."},
        {"key-file", Kind::kString, "FILE", "With -ca-file: its key."}},

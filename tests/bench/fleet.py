@@ -28,7 +28,7 @@ def registrations(count: int) -> Iterator[str]:
         yield json.dumps({"Node": {"Verb": "set", "Node": dataset.node(number) | {"Address": "127.0.0.1"}}})
         yield json.dumps({"Check": {"Verb": "set", "Check": {
             "Node": dataset.node_name(number), "CheckID": "serfHealth", "Name": "Serf",
-            "Status": "passing"}}})
+            "Status": "passing", "Output": "Agent alive and reachable"}}})
 
 
 class Agents:
@@ -124,15 +124,42 @@ def run(site: Datacenter, options: argparse.Namespace) -> Iterator[tuple[str, fl
     yield "Elections after the kill", term(site, others[0]) - first_term
 
 
+def lose_a_zone(site: Datacenter, options: argparse.Namespace) -> Iterator[tuple[str, float]]:
+    """The servers hear in one sync that a third of the members have failed."""
+    dataset.load(site, registrations(options.members))
+    flags, lost = ("-agents=0", f"-members={options.members}"), options.members // 3
+    Agents(site, site.servers, *flags).wait(0, 0)
+    settle(site.pids(), 1)
+    leader = site.leader()
+    first_term, begin, slowest = term(site, leader), time.monotonic(), 0.0
+    Agents(site, site.servers, *flags, f"-failed={lost}")
+    with site.client(leader) as client:
+        def all_critical() -> bool:
+            nonlocal slowest
+            for _ in range(200):
+                sent = time.monotonic()
+                client.call("PUT", "/v1/kv/bench/0")
+                slowest = max(slowest, time.monotonic() - sent)
+                time.sleep(0.02)
+            return len(client.call("GET", "/v1/health/state/critical")) == lost
+        wait_until("the failures to reach the catalog", all_critical, 2 * TIMEOUT)
+    yield f"Time until {lost:,} nodes are critical, s", time.monotonic() - begin
+    yield "Slowest write meanwhile, ms", 1000 * slowest
+    before = cpu_seconds([leader.process.pid])
+    time.sleep(10)
+    yield "Leader's CPU afterwards, % of a core", 10 * (cpu_seconds([leader.process.pid]) - before)
+    yield "Elections", term(site, leader) - first_term
+
+
 def measure(options: argparse.Namespace) -> report.Outcome:
     results = {}
     with contextlib.ExitStack() as stack:
         site = Datacenter(stack, secure=options.tls, settings={"limits": {"max_agents": options.agents}})
-        for title, value in run(site, options):
+        for title, value in (lose_a_zone if options.outage else run)(site, options):
             print(f"  {title}: {figure(value)}", file=sys.stderr)
             results[title] = value
     rows = [[title, figure(value)] for title, value in results.items()]
-    head = [f"{options.members:,} members, {options.agents:,} connections", "Result"]
+    head = [f"{options.members:,} members, {0 if options.outage else options.agents:,} connections", "Result"]
     return report.Outcome([report.table(head, rows, options.markdown)], results, [])
 
 
@@ -142,4 +169,5 @@ def main(arguments: list[str]) -> int:
     parser.add_argument("--members", type=report.positive, default=100_000, help="default: 100000")
     parser.add_argument("--agents", type=report.positive, default=most, help=f"default: {most}")
     parser.add_argument("--tls", action="store_true", help="mutual TLS and ACLs")
+    parser.add_argument("--outage", action="store_true", help="instead, a third of the members fail at once")
     return report.conclude(measure, parser.parse_args(arguments))
