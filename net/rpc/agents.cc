@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "core/base/check.h"
 
 namespace konsul::rpc {
 
@@ -16,7 +17,8 @@ absl::Status Agents::Check(const std::string& host) const {
 }
 
 void Agents::Add(Connection& connection) {
-  if (held_ >= most_ && held_ > 0) {
+  KONSUL_CHECK(Check(connection.peer().host).ok());
+  if (held_ >= most_) {
     Connection& gone = *by_host_.at(ranking_.begin()->second).front();
     Remove(gone);
     gone.Close();

@@ -169,6 +169,8 @@ absl::Status RpcServer::ServeAgent(const server::Introduction& agent, Connection
     });
     return speak_to_newcomer_(agent, connection.TakeOver());
   }
+  // Another agent may have taken the last slot while the welcome was sent.
+  KONSUL_RETURN_IF_ERROR(agents_.Check(connection.peer().host));
   places_.Remove(connection);
   agents_.Add(connection);
   const absl::Status status = speak_to_agent_(agent, connection.TakeOver());

@@ -2,9 +2,11 @@
 
 import gzip
 import json
+import os
 import resource
 import subprocess
 import unittest
+import unittest.mock
 
 from harness import BIN, ClusterTest, wait_until
 
@@ -36,7 +38,9 @@ class Scale(ClusterTest):
         self.assertEqual(listed.stdout.count("alive"), len(names))
 
     def test_a_read_replica_takes_the_agents_that_a_voter_refuses(self):
-        cluster = self.cluster(1, extra=["-max-agents=5"])
+        # Every write suspends, so the agents' handshakes overlap. None may evict an admitted agent.
+        with unittest.mock.patch.dict(os.environ, KONSUL_TEST_IO_ALWAYS="1"):
+            cluster = self.cluster(1, extra=["-max-agents=5", "-io-threads=2"])
         replica = self.add_server(cluster)
         replica.start(extra=["-read-replica", "-max-agents=100"])
         cluster.wait_until_caught_up([cluster[0], replica])
