@@ -81,10 +81,11 @@ class ConsulApi:
 
     def _while_changing(self, run: Run, seconds: int) -> Load:
         """One service after the other has a check fail and recover."""
-        def change() -> float:
+        def change(writer: int) -> float:
             with self.datacenter.client(leader) as client:
                 begin, count = time.monotonic(), 0
-                while not stop.wait(begin + count * writers / CHANGES_PER_SECOND - time.monotonic()):
+                first = begin + 2 * writer / CHANGES_PER_SECOND
+                while not stop.wait(first + count * writers / CHANGES_PER_SECOND - time.monotonic()):
                     service = next(numbers) % SERVICES
                     for status in ("critical", "passing"):
                         check = dataset.check(hosts_of(service)[0], SERVICE % service, status)
@@ -93,9 +94,10 @@ class ConsulApi:
             return count / (time.monotonic() - begin)
 
         leader = self.datacenter.leader()
-        stop, writers, numbers = threading.Event(), 10, itertools.count()
+        # Enough writers to keep the rate when a write takes half a second.
+        stop, writers, numbers = threading.Event(), 50, itertools.count()
         with concurrent.futures.ThreadPoolExecutor(writers) as pool:
-            jobs = [pool.submit(change) for _ in range(writers)]
+            jobs = [pool.submit(change, writer) for writer in range(writers)]
             try:
                 load = run(seconds)
             finally:
