@@ -1,5 +1,6 @@
 """How a node lives on its machine: sockets, files, signals."""
 
+import contextlib
 import os
 import signal
 import stat
@@ -52,8 +53,10 @@ class Machine(ClusterTest):
         wait_until("the server to lead", server.api.leader)
         self.assertTrue(server.put("a", b"b"))
         self.assertEqual(server.api.request("GET", "/v1/snapshot").status, 200)
-        files = [os.readlink(f"/proc/{server.process.pid}/fd/{fd}")
-                 for fd in os.listdir(f"/proc/{server.process.pid}/fd")]
+        files = []
+        for fd in os.listdir(f"/proc/{server.process.pid}/fd"):
+            with contextlib.suppress(FileNotFoundError):  # closed since the listing
+                files.append(os.readlink(f"/proc/{server.process.pid}/fd/{fd}"))
         self.assertEqual([f for f in files if f.startswith(self.directory) and f != server.log_path], [])
         server.kill()
         self.assertEqual(os.listdir(f"{self.directory}/tmp"), [])
