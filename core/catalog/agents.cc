@@ -147,7 +147,9 @@ absl::Status Agents::Look(Instant now, const state::ReadTxn& txn, const server::
       KONSUL_RETURN_IF_ERROR(pool_.ForceLeave(name, false));
     }
   }
-  for (auto key = doubtful.lower_bound(std::exchange(resume_at_, "")); key != doubtful.end();) {
+  auto key = doubtful.lower_bound(std::exchange(resume_at_, ""));
+  for (size_t left = doubtful.size(); left > 0; --left) {
+    if (key == doubtful.end()) key = doubtful.begin();
     if (commands.size() == kCommandsMax) {
       resume_at_ = *key;
       break;
