@@ -106,7 +106,8 @@ prepare_lint() {
 }
 
 phase_lint() {
-  ctests lint dev -L '^lint$'
+  # In the background, a test may wait long for a core.
+  timeout=1200 ctests lint dev -L '^lint$'
   counted mutation-sites mutation-python -B tests/mutation/test_sites.py
   counted phases python3 -B tests/test_phases.py
   counted linters python3 -B tests/lint/lint.py build/dev
