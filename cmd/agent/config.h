@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -106,6 +107,9 @@ struct Config {
   uint64_t raft_trailing_logs = 0;
   bool enable_script_checks = false;        // for all
   bool enable_local_script_checks = false;  // for those of configuration files
+  bool external_checks = false;
+  std::vector<std::string> external_targets;  // patterns (core/agent/targets.h)
+  std::map<std::string, std::vector<std::string>> check_password_files;  // likewise, by file
   bool enable_chaos = false;
   std::string chaos_results_dir;   // empty: none are served
   std::optional<bool> ui_enabled;  // not given: with -dev

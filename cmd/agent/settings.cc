@@ -278,6 +278,14 @@ std::vector<Setting> MakeSettings() {
           "Enable all script checks, including those registered over HTTP. Any API caller can then "
           "run arbitrary programs."},
          "enable_script_checks", Bool(&Config::enable_script_checks)),
+      Of({"external-checks", Kind::kList, "true|TARGET",
+          "Share the checks of nodes with the metadata external-node=true. A TARGET such as "
+          "10.0.0.0/8 or *.example.com restricts their addresses. May be repeated."},
+         "external_checks", ExternalChecks()),
+      Of({"check-password-file", Kind::kList, "FILE=TARGET",
+          "Let external checks and checks registered over HTTP use this PasswordFile for addresses "
+          "in TARGET. May be repeated."},
+         "check_password_files", PasswordFiles()),
       Of({"enable-chaos", Kind::kBool, "",
           "Enable fault injection over HTTP. Any caller with operator:write can then stop this "
           "agent."},

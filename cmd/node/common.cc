@@ -119,7 +119,9 @@ agent::Means MeansOf(const env::Env& env, const Options& options) {
           .http = options.http.empty() ? env::Endpoint() : options.http.front(),
           .names = options.names,
           .tls = options.tls,
-          .docker_host = options.docker_host};
+          .docker_host = options.docker_host,
+          .read_file = options.read_password,
+          .password_files = options.password_files};
 }
 
 }  // namespace konsul::node

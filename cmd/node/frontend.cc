@@ -203,6 +203,9 @@ void Frontend::AppendMetrics(std::vector<api::Reading>& readings) {
     add("konsul_audit_lost_entries_total", "Audit entries that could not be written.",
         load.audit_dropped);
   }
+  if (external_) {
+    add("konsul_external_checks", "External checks that this agent runs.", external_->owned());
+  }
   versions_.AppendMetrics(readings);
   graphql_.AppendMetrics(readings);
   if (grpc_) grpc_->AppendMetrics(readings);
@@ -227,6 +230,10 @@ void Frontend::Start(ClientPorts ports, std::function<void(const Options&)> on_r
     grpc_.emplace(node_, options_, Identifying(node_));
   }
   Watch(options_.watches);
+  if (options_.external.enabled) {
+    external_.emplace(node_.env, api_, node_.agent->probe(), options_.name, options_.external);
+    fibers_.Spawn("external-checks", [this] { external_->Run(); });
+  }
   if (options_.reload == nullptr) return;
   fibers_.Spawn("reload", [this] {
     while (options_.reload->Await().ok()) Reload().IgnoreError();  // it is logged
@@ -247,6 +254,7 @@ void Frontend::Close() {
   fibers_.Cancel();
   fibers_.Join();
   watches_.clear();
+  external_.reset();
   dns_.reset();
   if (grpc_) grpc_->Close();
 }

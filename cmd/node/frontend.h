@@ -88,6 +88,7 @@ class Frontend final : api::MetricSource {
   std::optional<Grpc> grpc_;
   std::function<void(const Options&)> on_reload_;
   std::map<std::string, fiber::Group> watches_;
+  std::optional<agent::ExternalChecks> external_;
   fiber::Group fibers_;
 };
 

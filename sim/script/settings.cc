@@ -90,6 +90,9 @@ void VisitOptions(node::Options& o, const auto& visit) {
   visit("default_intention_policy", o.mesh.default_intention_policy);
   visit("docker_host", o.docker_host);
   visit("event_retention", o.event_retention);
+  visit("external_checks", o.external.enabled);
+  visit("external_checks.targets", o.external.targets);
+  visit("acl.tokens.external_checks", o.external.token);
   visit("feature_level_max", o.level_max);
   visit("http.allow_write_http_from", o.http_policy.writer_networks);
   visit("http.allowed_hosts", o.http_hosts);
