@@ -129,9 +129,10 @@ struct Config {
   std::string join_token;                 // or the name of its file
   std::string join_acl_secret;            // the ACL token in it
   net_api::Policy http_policy;
-  uint32_t http_max_header_bytes = 0;  // 0: the default
-  Duration session_ttl_min{};          // likewise
-  Duration event_retention{};          // 0: the last 256 events
+  uint32_t http_max_header_bytes = 0;                   // 0: the default
+  uint32_t kv_max_value_size = 0, txn_max_req_len = 0;  // likewise
+  Duration session_ttl_min{};                           // likewise
+  Duration event_retention{};                           // 0: the last 256 events
   uint32_t check_output_max_size = 4096;
   bool discard_check_output = false;
   uint64_t feature_level_max = UINT64_MAX;

@@ -234,9 +234,9 @@ raft_trailing_logs = 10240)",
   txn_max_req_len = 1048576
   request_limits { mode = "permissive" read_rate = 500 write_rate = 200 }
 })",
-     "limits.kv_max_value_size limits.request_limits.mode limits.request_limits.read_rate "
+     "limits.request_limits.mode limits.request_limits.read_rate "
      "limits.request_limits.write_rate limits.rpc_max_burst limits.rpc_max_conns_per_client "
-     "limits.rpc_rate limits.txn_max_req_len"},
+     "limits.rpc_rate"},
     {"names for machines", "json", R"({"dns_config": {"allow_stale": true, "max_stale": "87600h",
   "node_ttl": "10s", "service_ttl": {"*": "10s"}, "soa": {"min_ttl": 30}, "use_cache": true,
   "cache_max_age": "5s", "a_record_limit": 3}, "ports": {"dns": 53}, "alt_domain": "x.example",

@@ -96,6 +96,8 @@ node::Options NodeOptions(const Config& config, const env::Env& env) {
   options.node_id = config.node_id;
   options.watches = config.watches;
   options.http_policy = config.http_policy;
+  options.value_bytes_max = config.kv_max_value_size;
+  options.txn_bytes_max = config.txn_max_req_len;
   options.http_header_bytes_max = config.http_max_header_bytes;
   options.event_retention = config.event_retention;
   if (config.session_ttl_min > 0s) options.session_ttl_min = config.session_ttl_min;

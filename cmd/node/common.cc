@@ -57,6 +57,7 @@ api::Options ApiOptionsOf(const Options& options) {
   out.restore_piece_bytes = options.restore_piece_bytes;
   out.event_retention = options.event_retention;
   out.session_ttl_min = options.session_ttl_min;
+  if (options.value_bytes_max > 0) out.max_value_size = options.value_bytes_max;
   out.streams = options.streams;
   out.reply_bytes_max = options.reply_bytes_max;
   return out;

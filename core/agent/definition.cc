@@ -25,10 +25,10 @@ using record::JsonReader;
 // What Consul can do besides, by the member that asks for it.
 constexpr absl::string_view kUnsupported[] = {"Script", "OSService"};
 constexpr absl::string_view kServiceMembers[] = {
-    "ID",         "Name",  "Tags",      "Address",  "TaggedAddresses",
-    "Meta",       "Port",  "Kind",      "Weights",  "EnableTagOverride",
-    "SocketPath", "Check", "Checks",    "Proxy",    "Connect",
-    "Locality",   "Token", "Namespace", "Partition"};
+    "ID",         "Name",  "Tags",      "Address",   "TaggedAddresses",
+    "Meta",       "Port",  "Kind",      "Weights",   "EnableTagOverride",
+    "SocketPath", "Check", "Checks",    "Proxy",     "Connect",
+    "Locality",   "Token", "Namespace", "Partition", "Ports"};
 // As in Consul. What is registered with less is raised to it.
 constexpr Duration kIntervalMin = 1s;
 constexpr Duration kDeregisterAfterMin = 1min;
@@ -291,7 +291,8 @@ boost::json::value PlainDefinition(const boost::json::value& definition) {
     if (member == "") continue;
     std::string key(name);
     std::erase(key, '_');
-    if (absl::EqualsIgnoreCase(key, "Check") || absl::EqualsIgnoreCase(key, "Checks")) {
+    if (absl::EqualsIgnoreCase(key, "Check") || absl::EqualsIgnoreCase(key, "Checks") ||
+        absl::EqualsIgnoreCase(key, "Ports")) {
       plain[key] = member.is_object() ? boost::json::array(1, member) : member;
       continue;
     }
