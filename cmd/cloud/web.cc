@@ -59,7 +59,9 @@ absl::StatusOr<std::string> Web::Retry(
     const Duration pause = std::max<Duration>(backoff.Next(random), 1s * seconds);
     if (!transient || attempts == kAttemptsMax || env.After(pause) >= deadline) {
       return absl::Status(
-          status == 401 ? absl::StatusCode::kUnauthenticated : absl::StatusCode::kUnavailable,
+          status == 401   ? absl::StatusCode::kUnauthenticated
+          : status == 404 ? absl::StatusCode::kNotFound
+                          : absl::StatusCode::kUnavailable,
           absl::StrCat(what, " returned ", status, ": ", response->body.substr(0, 300)));
     }
     KONSUL_RETURN_IF_ERROR(env.Sleep(pause));

@@ -39,7 +39,8 @@ struct Web {
                                       const http::Client::Upload* upload = nullptr,
                                       const Sink& sink = nullptr) const;
   // The body of a 2xx response to `attempt`, which is repeated with backoff after throttling and
-  // server errors. `what` names the call in errors.
+  // server errors. `what` names the call in errors, which are Unauthenticated for 401, NotFound for
+  // 404, and otherwise Unavailable.
   absl::StatusOr<std::string> Retry(
       absl::string_view what, Instant deadline,
       absl::FunctionRef<absl::StatusOr<http::Response>()> attempt) const;

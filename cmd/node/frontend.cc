@@ -40,9 +40,7 @@ http::Handler Limiting(const Options& options, http::Handler next) {
   if (options.value_bytes_max + options.txn_bytes_max == 0) return next;
   return [value = ValueBytesMax(options), txn = TxnBytesMax(options),
           next = std::move(next)](const http::Request& request) {
-    const bool is_value =
-        request.path.starts_with("/v1/kv/") || request.path.starts_with("/v1/schema/check/");
-    const size_t most = is_value ? value : request.path == "/v1/txn" ? txn : kBodyBytesMax;
+    const size_t most = BodyBytesMax(request, value, txn);
     if (request.body.size() <= most) return next(request);
     return http::Response::Text(413,
                                 absl::StrCat("Request body(", request.body.size(),
@@ -135,6 +133,12 @@ http::Handler Measuring(api::Node& node, http::Handler next) {
 }
 
 }  // namespace
+
+size_t BodyBytesMax(const http::Request& request, size_t value, size_t txn) {
+  if (request.path.starts_with("/v1/kv/") || request.path.starts_with("/v1/schema/check/"))
+    return value;
+  return request.path == "/v1/txn" ? txn : kBodyBytesMax;
+}
 
 absl::StatusOr<ClientPorts> ClientPorts::Listen(const env::Env& env, const Options& options) {
   ClientPorts ports;

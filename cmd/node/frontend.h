@@ -28,6 +28,9 @@
 
 namespace konsul::node {
 
+// The limit of this request's body, given those of KV values and transactions.
+size_t BodyBytesMax(const http::Request& request, size_t value, size_t txn);
+
 struct ClientPorts {
   std::vector<std::unique_ptr<env::Listener>> http;
   DnsPorts dns;

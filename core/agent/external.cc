@@ -120,6 +120,7 @@ void ExternalChecks::Follow(absl::string_view target,
       env_, {.interval = 1s, .backoff = {1s, 5s}, .jitter = env_.random.Fork(target)});
   const auto poll = [&]() -> absl::Status {
     http::Request request = http::Request::Make("GET", target);
+    KONSUL_RETURN_IF_ERROR(http::ParseTarget("GET", target, request.path, request.query));
     follower.Prepare(request.query);
     request.target = http::BuildTarget(request.path, request.query);
     KONSUL_ASSIGN_OR_RETURN(http::Response response, Call(std::move(request)));
@@ -237,6 +238,8 @@ void ExternalChecks::RunJob(const Key& key) {
   const std::shared_ptr<Job> job = entries_.at(key).job;
   const auto is_current = [&] { return entries_.contains(key) && entries_.at(key).job == job; };
   json::value row = entries_.at(key).row;
+  const auto index = [&] { return JsonView(entries_.at(key).row)["ModifyIndex"].Unsigned(); };
+  const uint64_t index_before = index();
   const Instant begun = env_.clock.Now();
   const absl::StatusOr<CheckDefinition>& check = job->definition;
   absl::StatusOr<Finding> finding =
@@ -245,17 +248,20 @@ void ExternalChecks::RunJob(const Key& key) {
   if (!finding.ok() || !is_current()) return;
   absl::StatusOr<json::value> stored = Store(key, *job, std::move(row), *std::move(finding));
   if (!is_current()) return;
-  if (stored.ok() && !stored->is_null()) entries_.at(key).row = *std::move(stored);
   if (!stored.ok() && !absl::IsAborted(stored.status())) Warn(stored.status());
+  // A listing that came meanwhile may be newer, and would not be repeated.
+  if (stored.ok() && !stored->is_null() && index() == index_before)
+    entries_.at(key).row = *std::move(stored);
   const Duration interval = check.ok() ? check->interval : kDefaultInterval;
   Schedule(key, *job, std::max(begun + interval, env_.clock.Now()));
 }
 
 absl::StatusOr<json::value> ExternalChecks::Transact(const Key& key,
                                                      const json::array& operations) {
-  KONSUL_ASSIGN_OR_RETURN(http::Response response,
-                          Call(http::Request::Make("PUT", "/v1/txn?ns=" + std::get<0>(key),
-                                                   json::serialize(operations))));
+  http::Request request =
+      http::Request::Make("PUT", "/v1/txn?ns=" + std::get<0>(key), json::serialize(operations));
+  KONSUL_RETURN_IF_ERROR(http::ParseTarget("PUT", request.target, request.path, request.query));
+  KONSUL_ASSIGN_OR_RETURN(http::Response response, Call(std::move(request)));
   KONSUL_RETURN_IF_ERROR(http::GatherBody(env_, response, 4 * kRowBytesMax));
   KONSUL_ASSIGN_OR_RETURN(const json::value body, record::ParseJson(response.body));
   const json::array& results = JsonView(body)["Results"].Array();
@@ -272,7 +278,8 @@ absl::StatusOr<json::value> ExternalChecks::Store(const Key& key, Job& job, json
   const std::string status(job.verdict.After(finding.status).value_or(before["Status"].TextView()));
   job.critical_since =
       status == catalog::kCritical ? std::min(job.critical_since, now) : Instant::Never();
-  const json::value service = json::object{{"ID", check.service_id}};
+  const json::value service =
+      json::object{{"ID", check.service_id}, {"Service", before["ServiceName"].Text()}};
   const bool expired = check.deregister_after > Duration::zero() && !check.service_id.empty() &&
                        job.critical_since <= now - check.deregister_after;
   const std::vector<std::string> tags = before["ServiceTags"].Texts();

@@ -89,8 +89,10 @@ absl::StatusOr<Finding> Query(const env::Env& env, env::Network& network, const 
   // The server may have closed an idle connection, or restarted.
   if (!report.ok() && !env.scheduler.cancelled() && env.clock.Now() < deadline) {
     connection = nullptr;
+    // The login may have taken longer (Protocol::Scram), so the query has its own time.
+    const Duration left = deadline - env.clock.Now();
     KONSUL_ASSIGN_OR_RETURN(connection, Connect(env, network, means, check, deadline));
-    report = connection->Check(deadline);
+    report = connection->Check(env.After(left));
   }
   KONSUL_RETURN_IF_ERROR(report.status());
   if (*means.connections <= Means::kConnectionsMax) kept = std::move(connection);
@@ -131,7 +133,7 @@ absl::Status PermitPasswordFile(const Means& means, const CheckDefinition& check
       means.password_files.contains(check.password_file)) {
     return absl::OkStatus();
   }
-  return absl::FailedPreconditionError(absl::StrCat(
+  return absl::InvalidArgumentError(absl::StrCat(
       "PasswordFile ", check.password_file,
       " is not allowed: add it to the agent's check_password_files, or define the check in a "
       "configuration file"));

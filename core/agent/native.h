@@ -18,7 +18,7 @@ absl::StatusOr<std::string> ReadPassword(const decltype(Means::read_file)& read_
 protocols::Target TargetOf(const CheckDefinition& check, const env::Endpoint& server,
                            const std::string& password, env::Tls* tls);
 
-// FailedPrecondition if the check may not use its PasswordFile.
+// InvalidArgument if the check may not use its PasswordFile.
 absl::Status PermitPasswordFile(const Means& means, const CheckDefinition& check);
 
 // Runs a check whose kind is kNative, on the connection in `kept` if there is one, and leaves its

@@ -51,11 +51,18 @@ class ExternalWorkload final : public Workload {
   void Settle() override {
     client_.Kill();
     if (context_.may_be_ruined()) return;
-    context_.WhenAllIsWell("external checks", 3min, [&](const env::Env& env) -> absl::Status {
+    context_.WhenAllIsWell("external checks", 4min, [&](const env::Env& env) -> absl::Status {
+      const Instant end = env.After(3min);
       for (Database& each : databases_) each.state = (each.state + 1) % kRoles.size();
       for (size_t i = 0; i < databases_.size(); ++i) {
         while (Read(env, i).value_or("?") != kRoles[databases_[i].state]) {
           KONSUL_RETURN_IF_ERROR(env.Sleep(500ms));
+          if (env.clock.Now() < end) continue;
+          context_.findings.Report(
+              kExternalOracle,
+              absl::StrCat("database ", i, " has the role \"", kRoles[databases_[i].state],
+                           "\", but the catalog says ", last_read_));
+          return absl::OkStatus();
         }
       }
       return absl::OkStatus();
@@ -78,8 +85,9 @@ class ExternalWorkload final : public Workload {
     const auto listener =
         env.network.Listen({servers_.ip(), static_cast<uint16_t>(kFirstPort + i)}).value();
     fiber::Group connections(env.scheduler);
-    for (auto stream = listener->Accept(Instant::Never()); stream.ok();
-         stream = listener->Accept(Instant::Never())) {
+    while (!env.scheduler.cancelled()) {
+      auto stream = listener->Accept(Instant::Never());
+      if (!stream.ok()) continue;  // an injected fault
       connections.Spawn("redis", [=, this, stream = *std::move(stream)] {
         Talk(env, *stream, databases_[i]).IgnoreError();
       });
@@ -119,7 +127,7 @@ class ExternalWorkload final : public Workload {
         client.Do(context_.Request("GET", "/v1/health/service/" + name + "?consistent"),
                   env.After(5s)));
     if (response.status != 200) return absl::UnavailableError(response.body);
-    const Json list = ParseJson(response.body);
+    const Json list = ParseJson(last_read_ = response.body);
     const record::JsonView check = record::JsonView(list).At("/0/Checks/0");
     if (!check) {
       // With CAS, so that a delayed registration cannot reset a result.
@@ -161,6 +169,7 @@ class ExternalWorkload final : public Workload {
   sim::Host& servers_;
   sim::Host& client_;
   std::array<Database, 4> databases_;
+  std::string last_read_;
   uint64_t requests_ = 0, results_ = 0;
 };
 

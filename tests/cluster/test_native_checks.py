@@ -17,7 +17,9 @@ class Local(ChecksTest):
         server = self.single()
         redis = stubs.Redis(self, server.host)
         self.local(server.api, "a", {"Redis": redis.address, "MaxLag": "5s"}, Tags=["v1", "replica"])
-        self.assertEqual(self.expect(server.api, "a", "passing", "primary", ["v1", "primary"])["Type"], "redis")
+        self.assertEqual(
+            self.expect(server.api, "a", "passing", "primary", ["v1", "primary"])["Type"], "redis"
+        )
         redis.role = "slave"
         self.expect(server.api, "a", "passing", tags=["v1", "replica"])
         redis.lag = 6
@@ -77,7 +79,8 @@ class Local(ChecksTest):
             self.local(server.api, system, {system: other, "Interval": "1h"})
         self.local(server.api, "flood", {"Redis": flood, "Interval": "1h"})
         for system in SYSTEMS:
-            self.expect(server.api, system, "critical", "another protocol" if system in SYSTEMS[:5] else "HTTP")
+            cause = "another protocol" if system in SYSTEMS[:5] else "closed the connection inside a reply"
+            self.expect(server.api, system, "critical", cause)
         self.expect(server.api, "flood", "critical", "exceeds 1 MiB")
 
     def test_passwords_go_only_where_the_agent_allows(self):
@@ -151,6 +154,20 @@ class External(ChecksTest):
         self.expect(server.api, "script", "critical", "never run scripts")
         self.expect(server.api, "typo", "critical", "Intervall")
         self.assertEqual(reached, [])
+
+    def test_registrations_change_under_a_running_check(self):
+        """consul-esm issues 36, 119 and 296."""
+        server = self.single("-external-checks=127.0.0.0/8")
+        redis, other = stubs.Redis(self, server.host), stubs.Redis(self, server.host, "slave")
+        for _ in range(2):  # The second time resets the status and the tags.
+            self.external(server.api, "a", {"Redis": redis.address})
+            self.expect(server.api, "a", "passing", tags=["static", "primary"])
+        server.api.request("PUT", "/v1/catalog/deregister", '{"Node": "a"}')
+        self.external(server.api, "a", {"Redis": other.address})
+        self.expect(server.api, "a", "passing", tags=["static", "replica"])
+        old, new = redis.probes, other.probes
+        wait_until("more probes", lambda: other.probes > new + 1)
+        self.assertEqual(redis.probes, old)
 
     def test_loopback_needs_to_be_listed(self):
         server = self.single("-config-file=" + self.file("c.hcl", "external_checks = true"))

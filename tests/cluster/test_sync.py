@@ -119,7 +119,9 @@ class Sync(SyncTest):
         first.terminate()
         self.assertEqual(first.wait(), 0)
         self.containers = self.containers[:1]
-        wait_until("the second to sync", lambda: active(ports[1]) == "1" and len(self.addresses(server, "web")) == 1)
+        wait_until(
+            "the second to sync", lambda: active(ports[1]) == "1" and len(self.addresses(server, "web")) == 1
+        )
 
     def check_cloud(self, cloud, *command):
         server, command = self.single(), (*command, f"-endpoint={cloud.web.url}")
@@ -146,10 +148,22 @@ class Sync(SyncTest):
             self.file("text", text))
 
     def test_azure_containers(self):
-        cloud = Cloud(self, lambda n, request: {
-            "nextLink": f"{cloud.web.url}{request.route}?pageToken={n + 1}" if n < 4 else None,
-            "value": [{"id": f"/subscriptions/1/s{n}", "name": f"s{n}", "properties": {
-                "provisioningState": "Succeeded", "ipAddress": {"ip": f"10.0.0.{n}", "ports": [{"port": 80}]}}}]})
+        cloud = Cloud(
+            self,
+            lambda n, request: {
+                "nextLink": f"{cloud.web.url}{request.route}?pageToken={n + 1}" if n < 4 else None,
+                "value": [
+                    {
+                        "id": f"/subscriptions/1/s{n}",
+                        "name": f"s{n}",
+                        "properties": {
+                            "provisioningState": "Succeeded",
+                            "ipAddress": {"ip": f"10.0.0.{n}", "ports": [{"port": 80}]},
+                        },
+                    }
+                ],
+            },
+        )
         self.environment(AZURE_AUTHORITY_HOST=cloud.web.url, AZURE_TENANT_ID="t", AZURE_CLIENT_ID="c",
                          AZURE_CLIENT_SECRET="a&b")
         self.assertEqual(self.check_cloud(cloud, "sync", "azure-containers", "1"),
@@ -161,16 +175,40 @@ class AutoJoin(SyncTest):
     def test_each_provider_finds_the_server(self):
         cluster = self.cluster(1)
         found = cluster[0].host
-        google = Cloud(self, lambda *_: {"items": {"zones/a": {"instances": [{
-            "status": "RUNNING", "tags": {"items": ["konsul"]}, "networkInterfaces": [{"networkIP": found}]}]}}})
+        google = Cloud(
+            self,
+            lambda *_: {
+                "items": {
+                    "zones/a": {
+                        "instances": [
+                            {
+                                "status": "RUNNING",
+                                "tags": {"items": ["konsul"]},
+                                "networkInterfaces": [{"networkIP": found}],
+                            }
+                        ]
+                    }
+                }
+            },
+        )
         azure = Cloud(self, lambda *_: {"value": [{"tags": {"role": "konsul"}, "properties": {
             "ipConfigurations": [{"properties": {"privateIPAddress": found}}]}}]})
-        pods = stubs.Web(self, self.host, lambda request: {"items": [
-            {"status": {"phase": "Running", "podIP": found}}] * (request.query["labelSelector"] == "a=b,c=d")})
-        self.environment(GCE_METADATA_HOST=google.web.address, AZURE_POD_IDENTITY_AUTHORITY_HOST=azure.web.url)
-        for query in (f"gce project_name=p tag_value=konsul endpoint={google.web.url}",
-                      f"azure subscription_id=1 tag_name=role tag_value=konsul endpoint={azure.web.url}",
-                      f'k8s label_selector="a=b,c=d" token_file={self.file("token", "t")} endpoint={pods.url}'):
+        pods = stubs.Web(
+            self,
+            self.host,
+            lambda request: {
+                "items": [{"status": {"phase": "Running", "podIP": found}}]
+                * (request.query["labelSelector"] == "a=b,c=d")
+            },
+        )
+        self.environment(
+            GCE_METADATA_HOST=google.web.address, AZURE_POD_IDENTITY_AUTHORITY_HOST=azure.web.url
+        )
+        for query in (
+            f"gce project_name=p tag_value=konsul endpoint={google.web.url}",
+            f"azure subscription_id=1 tag_name=role tag_value=konsul endpoint={azure.web.url}",
+            f'k8s label_selector="a=b,c=d" token_file={self.file("token", "t")} endpoint={pods.url}',
+        ):
             agent = self.agent(cluster, start=False)
             agent.args[-1] = f"-retry-join=provider={query}"
             wait_until(query, agent.start().api.leader)
@@ -189,8 +227,18 @@ class Export(SyncTest):
             return ""
 
         def wait_for(kind, subject):
-            return wait_until(f"{kind} {subject}", lambda: next((
-                each for each in events if (each["type"], each["subject"]) == (f"io.konsul.{kind}", subject)), None))
+            return wait_until(
+                f"{kind} {subject}",
+                lambda: next(
+                    (
+                        each
+                        for each in events
+                        if (each["type"], each["subject"]) == (f"io.konsul.{kind}", subject)
+                    ),
+                    None,
+                ),
+            )
+
         cursor = pathlib.Path(self.directory, "cursor")
         command = ("export-changes", f"-cursor={cursor}", stubs.Web(self, self.host, receive).url,
                    "-secret-file=" + self.file("secret", base64.b64encode(key).decode()))
@@ -220,7 +268,9 @@ class Export(SyncTest):
         server, file = self.single(), pathlib.Path(self.file("changes", '{"cut'))
         server.put("a", "1")
         server.put("other", "1")
-        self.background(server, "export-changes", f"-cursor={file}.cursor", "-table=kv", "-prefix=a", str(file))
+        self.background(
+            server, "export-changes", f"-cursor={file}.cursor", "-table=kv", "-prefix=a", str(file)
+        )
         wait_until("an event", lambda: file.read_text().count("\n") == 2)
         self.assertEqual(json.loads(file.read_text().splitlines()[1])["subject"], "a")
 

@@ -20,11 +20,13 @@ c("ecs").create_cluster(clusterName="prod")
 c("ecs").register_task_definition(family="web", networkMode="awsvpc", containerDefinitions=[
     {"name": "web", "image": "web", "memory": 10, "portMappings": [{"containerPort": 8080}]}])
 c("ecs").run_task(cluster="prod", taskDefinition="web", count=2, launchType="FARGATE",
-                  networkConfiguration={"awsvpcConfiguration": {"subnets": [subnet], "securityGroups": [group]}})
+                  networkConfiguration={"awsvpcConfiguration": {
+                      "subnets": [subnet], "securityGroups": [group]}})
 """
 RDS = """
 for name in range(105):
-    c("rds").create_db_instance(DBInstanceIdentifier=f"db{name}", Engine="postgres", DBInstanceClass="db.t3.micro")
+    c("rds").create_db_instance(DBInstanceIdentifier=f"db{name}", Engine="postgres",
+                                DBInstanceClass="db.t3.micro")
 c("rds").create_db_instance_read_replica(DBInstanceIdentifier="copy", SourceDBInstanceIdentifier="db0")
 """
 LAMBDA = """
@@ -37,8 +39,8 @@ CLOUD_MAP = """
 c("servicediscovery").create_http_namespace(Name="n")
 result = c("servicediscovery").list_namespaces()["Namespaces"][0]["Id"]
 service = c("servicediscovery").create_service(Name="theirs", NamespaceId=result)["Service"]["Id"]
-c("servicediscovery").register_instance(ServiceId=service, InstanceId="i",
-                                        Attributes={"AWS_INSTANCE_IPV4": "10.0.0.1", "AWS_INSTANCE_PORT": "80"})
+c("servicediscovery").register_instance(ServiceId=service, InstanceId="i", Attributes={
+    "AWS_INSTANCE_IPV4": "10.0.0.1", "AWS_INSTANCE_PORT": "80"})
 """
 CLOUD_MAP_PORTS = """
 result = {each["Name"]: [one["Attributes"]["AWS_INSTANCE_PORT"]
@@ -67,9 +69,16 @@ class Aws(test_sync.SyncTest):
         wait_until("Moto", lambda: Api(self.host, 5000).request("GET", "/moto-api/data.json").status == 200)
 
     def boto(self, code):
-        return json.loads(subprocess.check_output([
-            pathlib.Path(MOTO).resolve().with_name("python"), "-c",
-            f"import json\nfrom boto3 import client as c\nresult = None\n{code}\nprint(json.dumps(result, default=str))"]))
+        return json.loads(
+            subprocess.check_output(
+                [
+                    pathlib.Path(MOTO).resolve().with_name("python"),
+                    "-c",
+                    f"import json\nfrom boto3 import client as c\nresult = None\n{code}\n"
+                    "print(json.dumps(result, default=str))",
+                ]
+            )
+        )
 
     def sync(self, server, *words):
         output = self.ctl(server, "sync", *words, "-region=eu-west-1")
@@ -77,6 +86,10 @@ class Aws(test_sync.SyncTest):
         return output
 
     def test_ecs_lambda_and_rds(self):
+        # Otherwise a task stops when it has been described.
+        Api(self.host, 5000).request("POST", "/moto-api/state-manager/set-transition", json.dumps(
+            {"model_name": "ecs::task", "transition": {"progression": "manual", "times": 100}}),
+            {"Content-Type": "application/json"})
         self.boto(ECS + LAMBDA + RDS)
         server = self.single()
         self.sync(server, "aws-ecs", "prod")
@@ -89,12 +102,16 @@ class Aws(test_sync.SyncTest):
 
     def test_cloud_map_in_both_directions_has_no_loop(self):
         namespace, server = self.boto(CLOUD_MAP), self.single()
-        self.local(server.api, "a", {"TTL": "1h", "Interval": None, "Status": "passing"}, Tags=["cloudmap"], Port=5)
+        self.local(
+            server.api, "a", {"TTL": "1h", "Interval": None, "Status": "passing"}, Tags=["cloudmap"], Port=5
+        )
         for _ in range(2):
             self.sync(server, "aws-cloudmap", namespace, "-tag=cloudmap")
             self.sync(server, "to-aws-cloudmap", namespace)
         self.assertEqual(self.boto(CLOUD_MAP_PORTS), {"theirs": ["80"], "db": ["5"]})
-        self.assertEqual(self.addresses(server, "theirs") + self.addresses(server, "db"), [("10.0.0.1", 80), ("", 5)])
+        self.assertEqual(
+            self.addresses(server, "theirs") + self.addresses(server, "db"), [("10.0.0.1", 80), ("", 5)]
+        )
         self.ctl(server, "sync", "aws-cloudmap", "ns-misspelt", "-region=eu-west-1", code=1)
         server.api.request("PUT", "/v1/agent/check/fail/service:a")
         self.sync(server, "to-aws-cloudmap", namespace)
@@ -110,12 +127,30 @@ class Aws(test_sync.SyncTest):
                   "ServerIDHeaderValue": "dc1"}
         wait_until("the method", lambda: api.call(
             "PUT", "/v1/acl/auth-method", {"Name": "aws", "Type": "aws-iam", "Config": config}))
-        api.call("PUT", "/v1/acl/binding-rule", {"AuthMethod": "aws", "BindType": "service",
-                                                 "BindName": "${entity_tags.service}", "Selector": "entity_name==web"})
+        api.call(
+            "PUT",
+            "/v1/acl/binding-rule",
+            {
+                "AuthMethod": "aws",
+                "BindType": "service",
+                "BindName": "${entity_tags.service}",
+                "Selector": "entity_name==web",
+            },
+        )
 
         def login(*words, code=0):
-            return self.ctl(server, "login", "-method=aws", "-aws-auto-bearer-token", f"-token-sink-file={sink}",
-                            f"-aws-sts-endpoint={self.url}", f"-aws-iam-endpoint={self.url}", *words, code=code)
+            return self.ctl(
+                server,
+                "login",
+                "-method=aws",
+                "-aws-auto-bearer-token",
+                f"-token-sink-file={sink}",
+                f"-aws-sts-endpoint={self.url}",
+                f"-aws-iam-endpoint={self.url}",
+                *words,
+                code=code,
+            )
+
         self.environment(AWS_ACCESS_KEY_ID=key["AccessKeyId"], AWS_SECRET_ACCESS_KEY=key["SecretAccessKey"])
         login("-aws-include-entity", "-aws-server-id-header-value=dc1")
         token = self.api(server, token=sink.read_text()).call("GET", "/v1/acl/token/self")
@@ -126,7 +161,7 @@ class Aws(test_sync.SyncTest):
             **config, "BoundIAMPrincipalARNs": ["arn:aws:iam::123456789012:user/other/*"]}})
         self.assertIn("is not in", login("-aws-include-entity", "-aws-server-id-header-value=dc1", code=1))
         self.environment(AWS_SECRET_ACCESS_KEY="wrong")
-        self.assertIn("SignatureDoesNotMatch", login("-aws-server-id-header-value=dc1", code=1))
+        self.assertIn("returned 403", login("-aws-server-id-header-value=dc1", code=1))
 
 
 if __name__ == "__main__":

@@ -210,24 +210,28 @@ absl::StatusOr<Instances> ListLambda(Amazon& amazon) {
     });
   };
   Instances instances;
-  KONSUL_RETURN_IF_ERROR(list("/2015-03-31/functions", "Functions", [&](JsonView function) {
-    const std::string name = function["FunctionName"].Text();
-    return list("/2021-10-31/functions/" + name + "/urls", "FunctionUrlConfigs",
-                [&](JsonView config) -> absl::Status {
-                  KONSUL_ASSIGN_OR_RETURN(const auto url,
-                                          agent::Url::Parse(config["FunctionUrl"].Text()));
-                  // An alias, after the name, is another service.
-                  const std::string arn = config["FunctionArn"].Text();
-                  const size_t at = arn.find(":function:");
-                  instances.push_back({arn,
-                                       LabelOf(at == arn.npos ? name : arn.substr(at + 10)),
-                                       url.endpoint,
-                                       true,
-                                       {},
-                                       {{"resource", arn}}});
-                  return absl::OkStatus();
-                });
-  }));
+  const auto add = [&](JsonView config) -> absl::Status {
+    KONSUL_ASSIGN_OR_RETURN(const auto url, agent::Url::Parse(config["FunctionUrl"].Text()));
+    // An alias, after the name, is another service.
+    const std::string arn = config["FunctionArn"].Text();
+    const std::pair<std::string, std::string> parts =
+        absl::StrSplit(arn, absl::MaxSplits(":function:", 1));
+    instances.push_back({arn, LabelOf(parts.second), url.endpoint, true, {}, {{"resource", arn}}});
+    return absl::OkStatus();
+  };
+  KONSUL_RETURN_IF_ERROR(
+      list("/2015-03-31/functions", "Functions", [&](JsonView function) -> absl::Status {
+        const std::string path =
+            "/2021-10-31/functions/" + function["FunctionName"].Text() + "/url";
+        const absl::Status listed = list(path + "s", "FunctionUrlConfigs", add);
+        if (!absl::IsNotFound(listed)) return listed;
+        // The function has just been deleted, or an emulator lacks that call.
+        const absl::StatusOr<std::string> body =
+            amazon.Send("lambda", http::Request::Make("GET", path));
+        if (!body.ok()) return absl::IsNotFound(body.status()) ? absl::OkStatus() : body.status();
+        KONSUL_ASSIGN_OR_RETURN(const json::value config, record::ParseJson(*body));
+        return add(JsonView(config));
+      }));
   return instances;
 }
 

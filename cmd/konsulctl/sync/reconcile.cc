@@ -139,9 +139,11 @@ absl::Status Remove(Round& round, const std::string& name, const Stored& stored,
   }
   if (is_shared && !stored.source_check) return absl::OkStatus();
   KONSUL_RETURN_IF_ERROR(Commit(
-      round, {is_shared ? Operation("Service", "delete", name, {{"ID", name}})
-                        : Operation("Node", "delete-cas", name,
-                                    {{"ModifyIndex", stored.node["ModifyIndex"].Unsigned()}})}));
+      round,
+      {is_shared ? Operation("Service", "delete", name,
+                             {{"ID", name}, {"Service", stored.source_check["ServiceName"].Text()}})
+                 : Operation("Node", "delete-cas", name,
+                             {{"ModifyIndex", stored.node["ModifyIndex"].Unsigned()}})}));
   round.Note("delete", stored.source_check["ServiceName"].Text(name),
              stored.node["Address"].Text());
   return absl::OkStatus();

@@ -2,11 +2,13 @@
 
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
+#include <openssl/params.h>
 
 #include <algorithm>
 #include <chrono>
 #include <cmath>
 #include <map>
+#include <memory>
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
@@ -31,6 +33,32 @@ std::string Hmac(const EVP_MD* digest, absl::string_view key, absl::string_view 
        reinterpret_cast<const unsigned char*>(data.data()), data.size(), out, &size);
   KONSUL_CHECK(size > 0);
   return {reinterpret_cast<const char*>(out), size};
+}
+
+// PBKDF2 in time slices: OpenSSL's would block the event loop for tens of milliseconds.
+absl::StatusOr<std::string> DeriveKey(const env::Env& env, const char* algorithm,
+                                      const std::string& password, const std::string& salt,
+                                      uint32_t iterations) {
+  const std::unique_ptr<EVP_MAC, decltype(&EVP_MAC_free)> mac(
+      EVP_MAC_fetch(nullptr, "HMAC", nullptr), &EVP_MAC_free);
+  const std::unique_ptr<EVP_MAC_CTX, decltype(&EVP_MAC_CTX_free)> context(
+      EVP_MAC_CTX_new(mac.get()), &EVP_MAC_CTX_free);
+  const OSSL_PARAM parameters[] = {
+      OSSL_PARAM_construct_utf8_string("digest", const_cast<char*>(algorithm), 0), OSSL_PARAM_END};
+  std::string key = Hmac(EVP_get_digestbyname(algorithm), password, salt + Big(1, 4));
+  std::vector<unsigned char> block(key.begin(), key.end());
+  bool ok = EVP_MAC_init(context.get(), reinterpret_cast<const unsigned char*>(password.data()),
+                         password.size(), parameters) == 1;
+  for (uint32_t i = 1; ok && i < iterations; ++i) {
+    if (i % kIterationsPerSlice == 0) KONSUL_RETURN_IF_ERROR(env.scheduler.YieldInBackground());
+    size_t size = 0;
+    ok = EVP_MAC_init(context.get(), nullptr, 0, nullptr) == 1 &&
+         EVP_MAC_update(context.get(), block.data(), block.size()) == 1 &&
+         EVP_MAC_final(context.get(), block.data(), &size, block.size()) == 1;
+    key = Xor(std::move(key), {reinterpret_cast<const char*>(block.data()), block.size()});
+  }
+  if (!ok) return absl::FailedPreconditionError("OpenSSL cannot compute SCRAM's key");
+  return key;
 }
 
 absl::Status TooLong() { return absl::ResourceExhaustedError("the response exceeds 1 MiB"); }
@@ -157,13 +185,12 @@ absl::Status Protocol::Scram(const char* algorithm, absl::string_view user, Exch
   if (iterations > kIterationsMax) {
     return Refused(absl::StrCat("SCRAM with more than ", kIterationsMax, " iterations"));
   }
-  // PBKDF2 in time slices: OpenSSL's would block the event loop for tens of milliseconds.
-  std::string block = Hmac(digest, target_.password, salt + Big(1, 4)), salted = block;
-  for (uint32_t i = 1; i < iterations; ++i) {
-    if (i % kIterationsPerSlice == 0) KONSUL_RETURN_IF_ERROR(env_.scheduler.YieldInBackground());
-    block = Hmac(digest, target_.password, block);
-    salted = Xor(std::move(salted), block);
-  }
+  const Instant begun = env_.clock.Now();
+  KONSUL_ASSIGN_OR_RETURN(const std::string salted,
+                          DeriveKey(env_, algorithm, target_.password, salt, iterations));
+  // This time is not the server's. If it counted, many logins at once would all time out, again
+  // and again.
+  if (deadline_ != Instant::Never()) deadline_ = deadline_ + (env_.clock.Now() - begun);
   const std::string last = "c=biws,r=" + fields['r'];
   const std::string signed_text = absl::StrCat(first, ",", challenge, ",", last);
   const std::string key = Hmac(digest, salted, "Client Key");

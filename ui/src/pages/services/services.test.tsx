@@ -62,7 +62,9 @@ describe('service page', () => {
     });
     renderAt('/ui/dc1/services/db', <Services />);
     await screen.findByText('2 instances are primary.');
-    const rows = within(await screen.findByRole('table', { name: 'Instances' })).getAllByRole('row');
+    const rows = within(await screen.findByRole('table', { name: 'Instances' })).getAllByRole(
+      'row',
+    );
     expect(rows[1]!.textContent).toContain('from aws-rdsPassingprimary');
     expect(rows[2]!.textContent).toContain('Passingreplica, lag 1.5s');
     expect(rows[3]!.textContent).not.toContain('Passingreplica');
