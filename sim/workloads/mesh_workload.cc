@@ -163,7 +163,8 @@ class MeshWorkload final : public Workload {
         }
       }
     }
-    calm_since_ = std::max(calm_since_, context_.servers_changed);
+    calm_since_ = std::max({calm_since_, context_.servers_changed,
+                            std::min(context_.Now(), context_.disturbed_until)});
     for (MeshProxy& proxy : sites_[0].proxies) {
       if (!context_.sites[0].Has(proxy.node.host)) proxy.node = context_.servers.front();
     }
