@@ -16,7 +16,6 @@
 #include "cmd/konsulctl/namespace.h"
 #include "cmd/konsulctl/quota.h"
 #include "cmd/konsulctl/segment.h"
-#include "cmd/konsulctl/sync/sync.h"
 
 namespace konsul::ctl {
 
@@ -87,9 +86,7 @@ std::vector<Command> Commands() {
     all.insert(std::find_if_not(all.begin(), all.end(), is_kv), more.begin(), more.end());
   }
   add({ApplyCommand(), DiffCommand(), ExportCommand()});
-  add({DiscoverCommand()});
-  add(SyncCommands());
-  add({ExportChangesCommand(), BackupRun()});
+  add({BackupRun()});
   add(BackupReadCommands());
   add(ReplicationCommands());
   add(CredentialsCommands());

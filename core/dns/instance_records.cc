@@ -49,8 +49,6 @@ RecordSet& Chosen::Of(Type type) {
       return srv;
     case Type::kNs:
       return ns;
-    case Type::kTxt:
-      return txt;
     default:
       return aliases;
   }

@@ -59,7 +59,6 @@ WorkloadType ObjectModel();
 WorkloadType ApplyModel();
 WorkloadType RoutingModel();
 WorkloadType DnsModel();
-WorkloadType ExternalChecks();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
@@ -88,7 +87,7 @@ const std::vector<WorkloadType>& WorkloadTypes() {
                                     ViewModel(),       ObjectModel(),
                                     WanGateways(),     IdempotentWrites(),
                                     ApplyModel(),      RoutingModel(),
-                                    DnsModel(),        ExternalChecks()};
+                                    DnsModel()};
   return *all;
 }
 

@@ -6,7 +6,6 @@ import sys
 import catalog_cost
 import compare
 import events
-import external_checks
 import fleet
 import proxies
 import scale
@@ -15,8 +14,7 @@ import xds_streams
 
 BENCHMARKS = {"compare": compare.main, "catalog": catalog_cost.main, "keys": scale.keys,
               "failover": scale.failover, "cache": scale.cache, "sizing": sizing.main,
-              "xds": xds_streams.main, "proxies": proxies.main, "events": events.main, "agents": fleet.main,
-              "external-checks": external_checks.main}
+              "xds": xds_streams.main, "proxies": proxies.main, "events": events.main, "agents": fleet.main}
 
 if __name__ == "__main__":
     name = sys.argv.pop(1) if sys.argv[1:] and sys.argv[1] in BENCHMARKS else "compare"

@@ -26,11 +26,10 @@ const COLUMNS: Column<Service>[] = [
   {
     header: 'Service',
     width: '30%',
-    cell: ({ Name, Kind, Primaries = 0 }) => (
+    cell: ({ Name, Kind }) => (
       <>
         <a href={href(['services', Name])}>{Name}</a>
         {Kind && <div class="muted small">{Kind}</div>}
-        {Primaries > 1 && <div class="small">{Primaries} primaries</div>}
       </>
     ),
   },

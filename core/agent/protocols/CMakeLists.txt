@@ -1,1 +1,0 @@
-konsul_library(DEPS Boost::json OpenSSL::Crypto)
