@@ -56,6 +56,7 @@ konsul_fuzz_target(snapshot_archive SRCS snapshot_archive_fuzz.cc DEPS core/arch
 konsul_fuzz_target(command SRCS command_fuzz.cc DEPS core/features_support)
 konsul_fuzz_target(txn_json SRCS txn_json_fuzz.cc DEPS core/features_support)
 konsul_fuzz_target(definition SRCS definition_fuzz.cc DEPS core/agent)
+konsul_fuzz_target(database SRCS database_fuzz.cc DEPS core/agent/protocols net/http_support)
 konsul_fuzz_target(check_output SRCS check_output_fuzz.cc DEPS core/catalog)
 konsul_fuzz_target(hcl SRCS hcl_fuzz.cc DEPS core/agent core/hcl)
 konsul_fuzz_target(config_entry SRCS config_entry_fuzz.cc DEPS core/hcl core/mesh/config)

@@ -86,6 +86,7 @@ void SimClock::SetWallFrozen(bool frozen) {
 }
 
 void SimClock::StepWall(Duration by) {
+  errors_ = wall_error_range();
   wall_.Step(engine_.now(), by.count());
   Changed("wall step ns", by.count());
 }
@@ -102,6 +103,7 @@ void SimClock::StepMonotonic(Duration by) {
 }
 
 void SimClock::Repair() {
+  errors_ = wall_error_range();
   const Time now = engine_.now();
   monotonic_.SetFrozen(now, false);
   monotonic_.SetDrift(now, 0);
@@ -115,6 +117,10 @@ Duration SimClock::wall_error() const {
   return Duration(WallNow().ns - skipped_ - kWallEpochNs - engine_.now().ns);
 }
 
+std::pair<Duration, Duration> SimClock::wall_error_range() const {
+  return {std::min(errors_.first, wall_error()), std::max(errors_.second, wall_error())};
+}
+
 Time SimClock::WhenReaches(Instant local) const {
   return local == Instant::Never() ? Time::Never() : monotonic_.WhenReaches(local.ns);
 }
@@ -124,6 +130,7 @@ void SimClock::Reboot(int64_t monotonic_start) {
 }
 
 void SimClock::Changed(absl::string_view what, int64_t value) {
+  errors_ = wall_error_range();
   engine_.trace().Add(engine_.now(), host_, EventKind::kClock,
                       HashContent(what, static_cast<uint64_t>(value)), 0,
                       [&] { return absl::StrCat(what, " ", value); });

@@ -16,6 +16,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <utility>
 
 #include "core/base/time.h"
 #include "core/env/clock.h"
@@ -81,6 +82,8 @@ class SimClock : public env::Clock {
   int64_t drift_ppm() const { return monotonic_.drift_ppm(); }
   // How far the wall clock is from the true time of the world.
   Duration wall_error() const;
+  // The least and the greatest wall_error so far.
+  std::pair<Duration, Duration> wall_error_range() const;
 
   // For the host ---------------------------------------------------------------------------------
 
@@ -96,6 +99,7 @@ class SimClock : public env::Clock {
   Timeline monotonic_;
   Timeline wall_;
   int64_t skipped_ = 0;
+  std::pair<Duration, Duration> errors_;  // the range up to the last change
   std::function<void()> changed_;
 };
 

@@ -21,6 +21,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "cmd/addresses/addresses.h"
+#include "core/agent/targets.h"
 #include "core/base/status.h"
 #include "core/base/uuid.h"
 #include "core/env/network.h"
@@ -68,8 +69,13 @@ std::string ShowRetryJoin(const Config& config) {
     absl::StrAppend(&text, text.empty() ? "" : ",", endpoint.ToString());
   }
   for (const cloud::Query& query : config.retry_join_clouds) {
-    absl::StrAppend(&text, text.empty() ? "" : ",", "provider=aws tag_key=", query.tag_key,
-                    " tag_value=", query.tag_value);
+    absl::StrAppend(&text, text.empty() ? "" : ",", "provider=", query.provider);
+    if (query.provider == "aws") {
+      absl::StrAppend(&text, " tag_key=", query.tag_key, " tag_value=", query.tag_value);
+    }
+    for (const auto& [key, value] : query.options) {
+      if (key != "secret_access_key") absl::StrAppend(&text, " ", key, "=", value);
+    }
   }
   return text;
 }
@@ -348,6 +354,47 @@ Access SocketMode() {
 }
 
 // What is shown ends up in the log.
+Access ExternalChecks() {
+  return {[](const Values& values, Config& config) {
+            for (const std::string& value : values) {
+              config.external_checks = value != "false";
+              if (value == "true" || value == "false") {
+                config.external_targets.clear();
+              } else {
+                KONSUL_RETURN_IF_ERROR(ValidateTargetPattern(value));
+                config.external_targets.push_back(value);
+              }
+            }
+            return absl::OkStatus();
+          },
+          [](const Config& config) -> std::string {
+            if (config.external_targets.empty()) return config.external_checks ? "true" : "false";
+            return absl::StrJoin(config.external_targets, ",");
+          }};
+}
+
+Access PasswordFiles() {
+  return {[](const Values& values, Config& config) {
+            for (const std::string& value : values) {
+              const size_t equals = value.rfind('=');
+              if (equals == 0 || equals == std::string::npos) {
+                return Wrong(value, "FILE=TARGET, such as /etc/konsul/db.password=10.0.1.0/24");
+              }
+              const std::string pattern = value.substr(equals + 1);
+              KONSUL_RETURN_IF_ERROR(ValidateTargetPattern(pattern));
+              config.check_password_files[value.substr(0, equals)].push_back(pattern);
+            }
+            return absl::OkStatus();
+          },
+          [](const Config& config) {
+            Values shown;
+            for (const auto& [file, patterns] : config.check_password_files) {
+              for (const std::string& each : patterns) shown.push_back(file + "=" + each);
+            }
+            return absl::StrJoin(shown, ",");
+          }};
+}
+
 Access Encrypt() {
   return {ApplyEncrypt,
           [](const Config& config) { return config.encrypt.empty() ? "none" : "a key"; }};

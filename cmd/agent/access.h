@@ -72,6 +72,10 @@ Access OldFiles();  // log_rotate_max_files
 Access SocketUser();
 Access SocketGroup();
 Access SocketMode();
+// true, false, or target patterns, which also enable them.
+Access ExternalChecks();
+// FILE=PATTERN
+Access PasswordFiles();
 Access Encrypt();
 Access Level();
 

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -106,6 +107,9 @@ struct Config {
   uint64_t raft_trailing_logs = 0;
   bool enable_script_checks = false;        // for all
   bool enable_local_script_checks = false;  // for those of configuration files
+  bool external_checks = false;
+  std::vector<std::string> external_targets;  // patterns (core/agent/targets.h)
+  std::map<std::string, std::vector<std::string>> check_password_files;  // likewise, by file
   bool enable_chaos = false;
   std::string chaos_results_dir;   // empty: none are served
   std::optional<bool> ui_enabled;  // not given: with -dev
@@ -125,9 +129,10 @@ struct Config {
   std::string join_token;                 // or the name of its file
   std::string join_acl_secret;            // the ACL token in it
   net_api::Policy http_policy;
-  uint32_t http_max_header_bytes = 0;  // 0: the default
-  Duration session_ttl_min{};          // likewise
-  Duration event_retention{};          // 0: the last 256 events
+  uint32_t http_max_header_bytes = 0;                   // 0: the default
+  uint32_t kv_max_value_size = 0, txn_max_req_len = 0;  // likewise
+  Duration session_ttl_min{};                           // likewise
+  Duration event_retention{};                           // 0: the last 256 events
   uint32_t check_output_max_size = 4096;
   bool discard_check_output = false;
   uint64_t feature_level_max = UINT64_MAX;

@@ -78,10 +78,7 @@ constexpr Keys kKeys[] = {
     {"", "log_sublevels.*", "", "`log_level` is that of all lines"},
     {"limits", "rpc_handshake_timeout", "", kFixed},
     {"limits", "request_limits.*", "disabled -1", "who asks for too much waits behind others"},
-    {"limits",
-     "kv_max_value_size rpc_client_timeout rpc_max_burst rpc_max_conns_per_client rpc_rate "
-     "txn_max_req_len",
-     "", kFixed},
+    {"limits", "rpc_client_timeout rpc_max_burst rpc_max_conns_per_client rpc_rate", "", kFixed},
     {"locality", "region zone", "", "`?near` goes by measured times"},
     {"peering", "*", "false", "there is no cluster peering yet; WAN federation joins datacenters"},
     {"performance", "leave_drain_time rpc_hold_timeout", "", kFixed},

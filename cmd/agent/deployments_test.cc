@@ -95,12 +95,11 @@ constexpr Deployment kDeployments[] = {
      ""},
     {"module: Azure", "hcl",
      R"(retry_join = ["provider=azure tag_name=consul tag_value=server subscription_id=1"])", "",
-     "machines of \"azure\" cannot be looked up: provider=aws can"},
+     ""},
     {"module: Google", "hcl", R"(retry_join = ["provider=gce project_name=p tag_value=consul"])",
-     "", "machines of \"gce\""},
+     "", ""},
     {"chart: pods by label", "hcl",
-     "retry_join = [\"provider=k8s label_selector=\\\"app=consul,component=server\\\"\"]", "",
-     "machines of \"k8s\""},
+     "retry_join = [\"provider=k8s label_selector=\\\"app=consul,component=server\\\"\"]", "", ""},
     {"compose: server", "json", R"({"datacenter": "dc1", "server": true, "enable_debug": true})",
      "enable_debug"},
     {"compose: agent", "json", R"({"leave_on_terminate": true, "skip_leave_on_interrupt": true})",
@@ -235,9 +234,9 @@ raft_trailing_logs = 10240)",
   txn_max_req_len = 1048576
   request_limits { mode = "permissive" read_rate = 500 write_rate = 200 }
 })",
-     "limits.kv_max_value_size limits.request_limits.mode limits.request_limits.read_rate "
+     "limits.request_limits.mode limits.request_limits.read_rate "
      "limits.request_limits.write_rate limits.rpc_max_burst limits.rpc_max_conns_per_client "
-     "limits.rpc_rate limits.txn_max_req_len"},
+     "limits.rpc_rate"},
     {"names for machines", "json", R"({"dns_config": {"allow_stale": true, "max_stale": "87600h",
   "node_ttl": "10s", "service_ttl": {"*": "10s"}, "soa": {"min_ttl": 30}, "use_cache": true,
   "cache_max_age": "5s", "a_record_limit": 3}, "ports": {"dns": 53}, "alt_domain": "x.example",

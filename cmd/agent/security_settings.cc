@@ -79,6 +79,7 @@ std::vector<Row> Rows() {
       {"acl_replication_token acl.tokens.replication", kSecret, kLive},
       {"acl.tokens.config_file_service_registration", kSecret, kLive},
       {"acl.tokens.dns", kSecret, kLive},
+      {"acl.tokens.external_checks", kSecret},
       {"ca_file", kText, kLive},
       {"ca_path tls.defaults.ca_path", kText, kLive},
       {"cert_file tls.defaults.cert_file", kText, kLive},

@@ -12,6 +12,7 @@
 #include "cmd/agent/mesh_settings.h"
 #include "cmd/agent/security_settings.h"
 #include "cmd/agent/ui_settings.h"
+#include "core/api/node.h"
 #include "net/reactor/io_threads.h"
 
 namespace konsul::agent {
@@ -226,6 +227,10 @@ std::vector<Setting> MakeSettings() {
                    "limits.http_max_conns_per_client")),
       Of({.name = ""}, "http_config.max_header_bytes",
          Clamped(&Config::http_max_header_bytes, 1 << 20, "http_config.max_header_bytes")),
+      Of({.name = ""}, "limits.kv_max_value_size",
+         Clamped(&Config::kv_max_value_size, api::kValueBytesMax, "limits.kv_max_value_size")),
+      Of({.name = ""}, "limits.txn_max_req_len",
+         Clamped(&Config::txn_max_req_len, api::kTxnBodyBytesMax, "limits.txn_max_req_len")),
       Of({.name = ""}, "event_retention", Time(&Config::event_retention, 0s, "a time such as 24h")),
       Of({.name = ""}, "session_ttl_min", Time(&Config::session_ttl_min, 0s, "a time such as 10s")),
       Live(&Config::check_output_max_size,
@@ -278,6 +283,14 @@ std::vector<Setting> MakeSettings() {
           "Enable all script checks, including those registered over HTTP. Any API caller can then "
           "run arbitrary programs."},
          "enable_script_checks", Bool(&Config::enable_script_checks)),
+      Of({"external-checks", Kind::kList, "true|TARGET",
+          "Share the checks of nodes with the metadata external-node=true. A TARGET such as "
+          "10.0.0.0/8 or *.example.com restricts their addresses. May be repeated."},
+         "external_checks", ExternalChecks()),
+      Of({"check-password-file", Kind::kList, "FILE=TARGET",
+          "Let external checks and checks registered over HTTP use this PasswordFile for addresses "
+          "in TARGET. May be repeated."},
+         "check_password_files", PasswordFiles()),
       Of({"enable-chaos", Kind::kBool, "",
           "Enable fault injection over HTTP. Any caller with operator:write can then stop this "
           "agent."},

@@ -1,1 +1,1 @@
-konsul_library(DEPS OpenSSL::Crypto Boost::json)
+konsul_library(DEPS OpenSSL::Crypto Boost::json re2)

@@ -24,8 +24,6 @@ namespace tree = boost::property_tree;
 
 constexpr absl::string_view kMetadata = "http://169.254.169.254";
 constexpr absl::string_view kContainers = "http://169.254.170.2";
-// Of some thousand machines: enough for the servers of a cluster.
-constexpr size_t kAnswerMax = 8 << 20;
 // Machines without a role have nobody at the metadata's address: that is to be known soon.
 constexpr Duration kMetadataTimeout = 2s;
 
@@ -85,24 +83,38 @@ std::string Aws::Variable(const std::string& name) const {
 absl::StatusOr<http::Response> Aws::Ask(absl::string_view url, http::Request request,
                                         Instant deadline, const http::Client::Upload* upload,
                                         const Sink& sink) {
-  KONSUL_ASSIGN_OR_RETURN(const agent::Url place, agent::Url::Parse(url));
-  std::unique_ptr<env::Network> secure;
-  if (place.is_secure) secure = tls_.Over(env_.network, {.name = place.endpoint.host});
-  const env::Env env{env_.clock,   secure == nullptr ? env_.network : *secure,
-                     env_.disk,    env_.random,
-                     env_.secrets, env_.scheduler,
-                     env_.logger};
-  http::Client::Options options{.host = place.host};
-  options.limits.body_bytes_max = kAnswerMax;
-  http::Client client(env, place.endpoint, options);
-  if (upload == nullptr && !sink) return client.Do(request, deadline);
-  KONSUL_ASSIGN_OR_RETURN(http::Response response, client.Begin(request, deadline, upload));
-  for (bool more = true; more && response.body.size() < kAnswerMax;) {
-    KONSUL_ASSIGN_OR_RETURN(more, client.ReadBody(response.body, deadline));
-    if (sink && response.status == 200)
-      KONSUL_RETURN_IF_ERROR(sink(std::exchange(response.body, "")));
+  return Web{env_, tls_, surroundings_}.Send(url, request, deadline, upload, sink);
+}
+
+absl::StatusOr<Aws::Signed> Aws::Prepare(const std::string& service, std::string region,
+                                         std::string url, http::Request request, Instant deadline) {
+  if (region.empty()) {
+    KONSUL_ASSIGN_OR_RETURN(region, FindRegion(deadline));
   }
-  return response;
+  // Temporary credentials are valid for at least five more minutes when they are handed out.
+  if (env_.clock.Now() >= cached_until_) {
+    KONSUL_ASSIGN_OR_RETURN(cached_, FindCredentials(region, "use " + service, deadline));
+    cached_until_ = env_.After(1min);
+  }
+  if (url.empty()) url = Variable("AWS_ENDPOINT_URL_" + absl::AsciiStrToUpper(service));
+  if (url.empty()) url = Variable("AWS_ENDPOINT_URL");
+  if (url.empty()) url = UrlOf(service, region);
+  KONSUL_ASSIGN_OR_RETURN(const agent::Url place, agent::Url::Parse(url));
+  Sign(cached_, {.region = region, .service = service, .host = place.host}, env_.clock.WallNow(),
+       request);
+  return Signed{std::move(url), std::move(request)};
+}
+
+absl::StatusOr<std::string> Aws::Call(const std::string& service, const std::string& region,
+                                      const std::string& url, const http::Request& request,
+                                      Instant deadline) {
+  const Web web = {env_, tls_, surroundings_};
+  auto body = web.Retry("AWS " + service, deadline, [&]() -> absl::StatusOr<http::Response> {
+    KONSUL_ASSIGN_OR_RETURN(const Signed call, Prepare(service, region, url, request, deadline));
+    return web.Send(call.url, call.request, deadline);
+  });
+  if (!body.ok()) cached_until_ = Instant::Past();
+  return body;
 }
 
 absl::StatusOr<std::string> Aws::Metadata(const std::string& path, Instant deadline) {

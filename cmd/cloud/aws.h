@@ -12,19 +12,13 @@
 
 #include "absl/status/statusor.h"
 #include "cmd/cloud/query.h"
+#include "cmd/cloud/web.h"
 #include "core/env/env.h"
 #include "core/env/tls.h"
 #include "core/http/message.h"
 #include "net/http/client.h"
 
 namespace konsul::cloud {
-
-// What the machine has for it; each returns nothing where there is none.
-struct Surroundings {
-  std::function<std::optional<std::string>(const std::string& name)> variable;
-  // Suspends.
-  std::function<std::optional<std::string>(const std::string& path)> file;
-};
 
 // Credentials are those of the query, or of the first place that has some: the environment
 // (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN), a web identity, the shared file
@@ -33,8 +27,7 @@ struct Surroundings {
 // AWS_ENDPOINT_URL and AWS_EC2_METADATA_SERVICE_ENDPOINT lead elsewhere than to Amazon.
 class Aws {
  public:
-  // Takes the next bytes of a response body.
-  using Sink = std::function<absl::Status(absl::string_view bytes)>;
+  using Sink = Web::Sink;
 
   // `env` knows hosts by their names. `tls` outlives it.
   Aws(const env::Env& env, env::Tls& tls, Surroundings surroundings)
@@ -43,6 +36,19 @@ class Aws {
   // The addresses of the machines that run and have the tag. Suspends. Errors say what failed, and
   // what is to be permitted or set.
   absl::StatusOr<std::vector<std::string>> Find(const Query& query, Instant deadline);
+
+  // A signed request to a service's endpoint, which is `url` or else found as for Find. An empty
+  // `region` is this machine's. Both suspend.
+  struct Signed {
+    std::string url;
+    http::Request request;
+  };
+  absl::StatusOr<Signed> Prepare(const std::string& service, std::string region, std::string url,
+                                 http::Request request, Instant deadline);
+  // Sends it as Web::Retry does.
+  absl::StatusOr<std::string> Call(const std::string& service, const std::string& region,
+                                   const std::string& url, const http::Request& request,
+                                   Instant deadline);
 
  private:
   friend class Bucket;
@@ -68,6 +74,8 @@ class Aws {
   const env::Env env_;
   env::Tls& tls_;
   const Surroundings surroundings_;
+  Credentials cached_;  // of Prepare
+  Instant cached_until_ = Instant::Past();
 };
 
 // Of the file that Amazon's programs share: sections "[default]" with lines "name = value".

@@ -54,7 +54,7 @@ TEST(Query, SaysWhatWorks) {
   const auto error = [](absl::string_view text) {
     return std::string(ParseQuery(text).status().message());
   };
-  EXPECT_THAT(error("provider=gce project_name=a tag_value=b"), HasSubstr("provider=aws can"));
+  EXPECT_THAT(error("provider=linode tag_name=a"), HasSubstr("aws, gce, azure or k8s"));
   EXPECT_THAT(error("provider=aws tag_kye=a tag_value=b"), HasSubstr("\"tag_kye\" is not"));
   EXPECT_THAT(error("provider=aws tag_key=a"), HasSubstr("needs tag_key=KEY and tag_value=VALUE"));
   EXPECT_THAT(error("provider=aws tag_key=\"a"), HasSubstr("a quote is not closed"));

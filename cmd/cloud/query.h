@@ -7,10 +7,11 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "cmd/cloud/signature.h"
+#include "core/record/field.h"
 
 namespace konsul::cloud {
 
-// Machines of Amazon's cloud with a tag.
+// Machines or pods with a tag.
 struct Query {
   std::string tag_key;
   std::string tag_value;
@@ -18,6 +19,8 @@ struct Query {
   std::string addr_type = "private_v4";  // or public_v4, public_v6
   std::string endpoint;                  // a URL; empty: Amazon's
   Credentials credentials;               // empty: as Aws finds them
+  std::string provider = "aws";
+  record::Texts options = {};  // of other providers, in place of the members above
 };
 
 // "provider=aws tag_key=consul tag_value=server"; values with spaces stand in quotes.

@@ -23,7 +23,7 @@
 #include "cmd/agent/security_settings.h"
 #include "cmd/agent/tables_seal.h"
 #include "cmd/agent/watched_files.h"
-#include "cmd/cloud/aws.h"
+#include "cmd/cloud/join.h"
 #include "cmd/flags/read_file.h"
 #include "cmd/konsul/agent_limit.h"
 #include "cmd/konsul/chaos.h"
@@ -96,6 +96,8 @@ node::Options NodeOptions(const Config& config, const env::Env& env) {
   options.node_id = config.node_id;
   options.watches = config.watches;
   options.http_policy = config.http_policy;
+  options.value_bytes_max = config.kv_max_value_size;
+  options.txn_bytes_max = config.txn_max_req_len;
   options.http_header_bytes_max = config.http_max_header_bytes;
   options.event_retention = config.event_retention;
   if (config.session_ttl_min > 0s) options.session_ttl_min = config.session_ttl_min;
@@ -119,6 +121,10 @@ node::Options NodeOptions(const Config& config, const env::Env& env) {
   options.datacenter = config.datacenter;
   options.meta = config.node_meta;
   if (!config.segment.empty()) options.meta[catalog::kSegmentMeta] = config.segment;
+  options.external = {config.external_checks, config.external_targets,
+                      SecurityValue(config, "acl.tokens.external_checks")};
+  if (config.external_checks) options.meta[agent::kExternalRunnerMeta] = "true";
+  options.password_files = config.check_password_files;
   options.version = KONSUL_VERSION;
   options.bootstrap_expect = config.bootstrap_expect;
   options.read_replica = config.read_replica;
@@ -173,7 +179,7 @@ node::Options NodeOptions(const Config& config, const env::Env& env) {
 
 // Expands the clouds and host names of -retry-join; null: there are none. Dialing a name reaches
 // only its first live address, which may be this server's own.
-node::FindServers ServersToJoin(const Config& config, cloud::Aws& aws, env::Names& names) {
+node::FindServers ServersToJoin(const Config& config, const cloud::Web& web, env::Names& names) {
   std::vector<env::Endpoint> named = config.retry_join;
   std::erase_if(named, [](const auto& each) { return reactor::ToSocketAddress(each).ok(); });
   if (named.empty() && config.retry_join_clouds.empty()) return nullptr;
@@ -188,7 +194,8 @@ node::FindServers ServersToJoin(const Config& config, cloud::Aws& aws, env::Name
     std::erase(servers, config.ServerAddress());
     std::erase(servers, env::Endpoint{config.advertise_addr, config.server_port});
     for (const cloud::Query& query : config.retry_join_clouds) {
-      KONSUL_ASSIGN_OR_RETURN(std::vector<std::string> found, aws.Find(query, deadline));
+      KONSUL_ASSIGN_OR_RETURN(std::vector<std::string> found,
+                              cloud::FindServers(web, query, deadline));
       std::erase(found, config.advertise_addr);
       for (std::string& address : found) {
         servers.push_back({std::move(address), config.server_port});
@@ -313,12 +320,16 @@ absl::Status Start(const Config& config, const ConfigLoader& reload, reactor::Re
       return text.ok() ? std::optional(*text) : std::nullopt;
     });
   };
-  cloud::Aws aws(env, security->client(), {.variable = Variable, .file = read});
-  options.find_servers = ServersToJoin(config, aws, names);
+  options.read_password = [&](const std::string& path) {
+    return world.io_pool().Run([&] { return flags::ReadFile(path, 4096); });
+  };
+  const cloud::Web web = {env, security->client(), {.variable = Variable, .file = read}};
+  options.find_servers = ServersToJoin(config, web, names);
   options.wan.find = [&](Instant deadline) -> absl::StatusOr<std::vector<env::Endpoint>> {
     std::vector<env::Endpoint> servers;
     for (const cloud::Query& query : config.retry_join_wan_clouds) {
-      KONSUL_ASSIGN_OR_RETURN(std::vector<std::string> found, aws.Find(query, deadline));
+      KONSUL_ASSIGN_OR_RETURN(std::vector<std::string> found,
+                              cloud::FindServers(web, query, deadline));
       for (std::string& address : found) servers.push_back({std::move(address), 8302});
     }
     return servers;

@@ -16,6 +16,7 @@
 #include "cmd/konsulctl/namespace.h"
 #include "cmd/konsulctl/quota.h"
 #include "cmd/konsulctl/segment.h"
+#include "cmd/konsulctl/sync/sync.h"
 
 namespace konsul::ctl {
 
@@ -86,7 +87,9 @@ std::vector<Command> Commands() {
     all.insert(std::find_if_not(all.begin(), all.end(), is_kv), more.begin(), more.end());
   }
   add({ApplyCommand(), DiffCommand(), ExportCommand()});
-  add({BackupRun()});
+  add({DiscoverCommand()});
+  add(SyncCommands());
+  add({ExportChangesCommand(), BackupRun()});
   add(BackupReadCommands());
   add(ReplicationCommands());
   add(CredentialsCommands());

@@ -94,6 +94,16 @@ snapshot save backup.snap
 snapshot restore -dry-run backup.snap
 snapshot inspect backup.snap
 snapshot diff monday.snap tuesday.snap
+discover -service=db -follow redis://10.0.0.5:6379
+sync docker -address=10.0.0.7
+sync aws-cloudmap -region=eu-west-1 ns-abcdef
+sync to-aws-cloudmap -region=eu-west-1 ns-abcdef
+sync aws-ecs -region=eu-west-1 production
+sync aws-lambda -region=eu-west-1 -dry-run
+sync aws-rds -region=eu-west-1
+sync gcp-cloud-run -region=europe-west1 shop
+sync azure-containers SUBSCRIPTION
+export-changes -cursor=changes.cursor changes.jsonl
 backup run -interval=1h -retain=48 /var/backups/konsul
 backup list /var/backups/konsul
 backup get /var/backups/konsul latest.snap

@@ -70,8 +70,9 @@ bool AddService(const boost::json::object& file, Kept& kept) {
   boost::json::object& definition = kept.services[id.empty() ? name : id];
   definition = {{"Name", name}};
   kept.service_tokens[id.empty() ? name : id] = Text(file, "Token");
-  for (const char* key : {"Kind", "ID", "Tags", "Address", "TaggedAddresses", "Meta", "Port",
-                          "SocketPath", "Weights", "EnableTagOverride", "Locality", "Connect"}) {
+  for (const char* key :
+       {"Kind", "ID", "Tags", "Address", "TaggedAddresses", "Meta", "Port", "Ports", "SocketPath",
+        "Weights", "EnableTagOverride", "Locality", "Connect"}) {
     const auto* value = service.if_contains(key);
     if (value != nullptr && !value->is_null()) definition[key] = *value;
   }

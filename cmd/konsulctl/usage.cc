@@ -64,6 +64,7 @@ namespace {
 constexpr std::pair<const char*, const char*> kTopics[] = {
     {"Keys and values", "kv txn watch template lock session event"},
     {"Services", "catalog services maint explain dependencies"},
+    {"Other systems", "discover sync export-changes"},
     {"Service mesh", "connect config intention"},
     {"Declarative configuration", "apply diff export"},
     {"Members", "members join leave force-leave reload monitor debug keyring keygen rtt"},

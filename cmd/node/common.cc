@@ -57,6 +57,7 @@ api::Options ApiOptionsOf(const Options& options) {
   out.restore_piece_bytes = options.restore_piece_bytes;
   out.event_retention = options.event_retention;
   out.session_ttl_min = options.session_ttl_min;
+  if (options.value_bytes_max > 0) out.max_value_size = options.value_bytes_max;
   out.streams = options.streams;
   out.reply_bytes_max = options.reply_bytes_max;
   return out;
@@ -119,7 +120,9 @@ agent::Means MeansOf(const env::Env& env, const Options& options) {
           .http = options.http.empty() ? env::Endpoint() : options.http.front(),
           .names = options.names,
           .tls = options.tls,
-          .docker_host = options.docker_host};
+          .docker_host = options.docker_host,
+          .read_file = options.read_password,
+          .password_files = options.password_files};
 }
 
 }  // namespace konsul::node

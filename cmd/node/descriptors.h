@@ -13,7 +13,7 @@ namespace konsul::node {
 // Descriptors that clients leave to others: connections of servers, checks, the log, tables and
 // snapshots.
 inline constexpr uint64_t kDescriptorsReserved =
-    rpc::Places::kMax + agent::Checker::kLooksMax + 256;
+    rpc::Places::kMax + agent::Checker::kLooksMax + agent::Means::kConnectionsMax + 256;
 
 // Agents that one server may be connected to: those of the largest datacenter, while only two of
 // its servers are left.

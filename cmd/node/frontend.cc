@@ -1,9 +1,11 @@
 #include "cmd/node/frontend.h"
 
+#include <algorithm>
 #include <functional>
 #include <type_traits>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "cmd/node/common.h"
 #include "cmd/node/security.h"
 #include "cmd/node/settings.h"
@@ -21,6 +23,31 @@
 namespace konsul::node {
 namespace {
 
+constexpr size_t kBodyBytesMax = http::ParserLimits().body_bytes_max;
+
+size_t ValueBytesMax(const Options& options) {
+  return options.value_bytes_max > 0 ? options.value_bytes_max : kBodyBytesMax;
+}
+
+// As in Consul, kv_max_value_size also raises this limit.
+size_t TxnBytesMax(const Options& options) {
+  return std::max(options.txn_bytes_max > 0 ? options.txn_bytes_max : kBodyBytesMax,
+                  options.value_bytes_max);
+}
+
+// The parser has one limit for all bodies. Where they differ, this applies that of each path.
+http::Handler Limiting(const Options& options, http::Handler next) {
+  if (options.value_bytes_max + options.txn_bytes_max == 0) return next;
+  return [value = ValueBytesMax(options), txn = TxnBytesMax(options),
+          next = std::move(next)](const http::Request& request) {
+    const size_t most = BodyBytesMax(request, value, txn);
+    if (request.body.size() <= most) return next(request);
+    return http::Response::Text(413,
+                                absl::StrCat("Request body(", request.body.size(),
+                                             " bytes) too large, max size: ", most, " bytes."));
+  };
+}
+
 http::ServerOptions HttpOptions(api::Node& node, const Options& options,
                                 const net_api::Router& router, size_t descriptors_max,
                                 http2::Server* http2) {
@@ -31,6 +58,7 @@ http::ServerOptions HttpOptions(api::Node& node, const Options& options,
   out.descriptors_max = descriptors_max;
   out.connections_per_client_max = options.http_max_conns_per_client;
   if (options.http_header_bytes_max > 0) out.limits.head_bytes_max = options.http_header_bytes_max;
+  out.limits.body_bytes_max = std::max(kBodyBytesMax, TxnBytesMax(options));
   out.uploads = [&router](const http::Request& request) {
     if (request.method == "GET") return false;
     const api::Endpoint* endpoint = router.Find(request);
@@ -106,6 +134,12 @@ http::Handler Measuring(api::Node& node, http::Handler next) {
 
 }  // namespace
 
+size_t BodyBytesMax(const http::Request& request, size_t value, size_t txn) {
+  if (request.path.starts_with("/v1/kv/") || request.path.starts_with("/v1/schema/check/"))
+    return value;
+  return request.path == "/v1/txn" ? txn : kBodyBytesMax;
+}
+
 absl::StatusOr<ClientPorts> ClientPorts::Listen(const env::Env& env, const Options& options) {
   ClientPorts ports;
   for (const env::Endpoint& address : options.http) {
@@ -127,7 +161,7 @@ Frontend::Frontend(api::Runtimes& runtimes, const Options& options, const net_ap
       node_(runtimes.node()),
       options_(options),
       api_(std::move(api)),
-      for_clients_(options.wan.translates ? Translating(node_, api_) : api_),
+      for_clients_(Limiting(options, options.wan.translates ? Translating(node_, api_) : api_)),
       measured_(Measuring(node_, for_clients_)),
       policy_(options.http_policy),
       access_log_(node_.env,
@@ -142,7 +176,8 @@ Frontend::Frontend(api::Runtimes& runtimes, const Options& options, const net_ap
                 .handler = Chain(access_log_, policy_, measured_),
                 .replies = node_.replies},
                Identifying(node_), node_.options.hosts),
-      serve_(Chain(access_log_, policy_, versions_, std::bind_front(&Frontend::Serve, this))),
+      serve_(Chain(access_log_, policy_, versions_,
+                   Limiting(options, std::bind_front(&Frontend::Serve, this)))),
       http2_(node_.env,
              Http2Options(node_, HttpOptions(node_, options, router, descriptors_max, nullptr)),
              [this](const http::Request& request) {
@@ -203,6 +238,9 @@ void Frontend::AppendMetrics(std::vector<api::Reading>& readings) {
     add("konsul_audit_lost_entries_total", "Audit entries that could not be written.",
         load.audit_dropped);
   }
+  if (external_) {
+    add("konsul_external_checks", "External checks that this agent runs.", external_->owned());
+  }
   versions_.AppendMetrics(readings);
   graphql_.AppendMetrics(readings);
   if (grpc_) grpc_->AppendMetrics(readings);
@@ -227,6 +265,10 @@ void Frontend::Start(ClientPorts ports, std::function<void(const Options&)> on_r
     grpc_.emplace(node_, options_, Identifying(node_));
   }
   Watch(options_.watches);
+  if (options_.external.enabled) {
+    external_.emplace(node_.env, api_, node_.agent->probe(), options_.name, options_.external);
+    fibers_.Spawn("external-checks", [this] { external_->Run(); });
+  }
   if (options_.reload == nullptr) return;
   fibers_.Spawn("reload", [this] {
     while (options_.reload->Await().ok()) Reload().IgnoreError();  // it is logged
@@ -247,6 +289,7 @@ void Frontend::Close() {
   fibers_.Cancel();
   fibers_.Join();
   watches_.clear();
+  external_.reset();
   dns_.reset();
   if (grpc_) grpc_->Close();
 }

@@ -28,6 +28,9 @@
 
 namespace konsul::node {
 
+// The limit of this request's body, given those of KV values and transactions.
+size_t BodyBytesMax(const http::Request& request, size_t value, size_t txn);
+
 struct ClientPorts {
   std::vector<std::unique_ptr<env::Listener>> http;
   DnsPorts dns;
@@ -88,6 +91,7 @@ class Frontend final : api::MetricSource {
   std::optional<Grpc> grpc_;
   std::function<void(const Options&)> on_reload_;
   std::map<std::string, fiber::Group> watches_;
+  std::optional<agent::ExternalChecks> external_;
   fiber::Group fibers_;
 };
 

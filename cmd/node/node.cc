@@ -334,6 +334,10 @@ http2::ServerOptions ServerApi::AgentOptions(const http2::Limits& limits) const 
   http2::ServerOptions out;
   out.limits = limits;
   out.uploads = [this](const http::Request& request) { return routes_.Uploads(request); };
+  // The node that forwards a request has applied its own settings.
+  out.larger_body = [](const http::Request& request) -> uint64_t {
+    return BodyBytesMax(request, api::kValueBytesMax, api::kTxnBodyBytesMax);
+  };
   out.replies = &node_.replies;
   out.request_bytes_max = options_.request_bytes_max;
   out.limits.silence *= options_.timeout_factor;

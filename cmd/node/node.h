@@ -15,6 +15,7 @@
 #include "cmd/node/meter.h"
 #include "cmd/node/signal.h"
 #include "core/acl/enrollment.h"
+#include "core/agent/external.h"
 #include "core/api/agent_process.h"
 #include "core/api/mesh.h"
 #include "core/api/runtime.h"
@@ -132,10 +133,13 @@ struct Options {
   // clients, too. Null: there are none.
   env::Programs* programs = nullptr;
   bool programs_of_clients = false;
-  env::Names* names = nullptr;              // for checks of hosts that have names; null: those fail
-  env::Tls* tls = nullptr;                  // for checks by TLS; null: those fail
-  std::string docker_host;                  // DOCKER_HOST, for Docker checks
-  size_t check_output_max = 4 << 10;        // 0 with discard_check_output
+  env::Names* names = nullptr;        // for checks of hosts that have names; null: those fail
+  env::Tls* tls = nullptr;            // for checks by TLS; null: those fail
+  std::string docker_host;            // DOCKER_HOST, for Docker checks
+  size_t check_output_max = 4 << 10;  // 0 with discard_check_output
+  agent::ExternalOptions external;
+  decltype(agent::Means::read_file) read_password;
+  decltype(agent::Means::password_files) password_files;
   std::vector<std::string> watches;         // each as watch::Plan::Read takes it
   env::Programs* watch_programs = nullptr;  // for their handlers
   env::IdentityHelper* identity_helper = nullptr;
@@ -151,6 +155,8 @@ struct Options {
   std::optional<konsul::acl::Enrollment> enrollment;       // auto_encrypt.tls
   Duration certificate_lifetime = std::chrono::hours(72);  // of those that it signs
   net_api::Policy http_policy;
+  size_t value_bytes_max = 0;             // kv_max_value_size; 0: the default
+  size_t txn_bytes_max = 0;               // txn_max_req_len; likewise
   size_t http_header_bytes_max = 0;       // 0: the default
   uint64_t level_max = state::kLevelMax;  // feature_level_max
   std::string debug_config = "{}";        // api::Options

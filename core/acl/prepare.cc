@@ -235,6 +235,8 @@ absl::Status Prepare(const api::Call& call, const state::ReadTxn&, AuthMethod& m
   // An older server would show the method's secrets to readers.
   if (method.type != "jwt" && method.type != "kubernetes")
     KONSUL_RETURN_IF_ERROR(api::RequireLevel(call.node, state::kLevelTenancy));
+  if (method.type == "aws-iam")
+    KONSUL_RETURN_IF_ERROR(api::RequireLevel(call.node, state::kLevelZones));
   if (method.namespace_rules.empty()) return absl::OkStatus();
   KONSUL_RETURN_IF_ERROR(method.Validate());
   KONSUL_RETURN_IF_ERROR(ValidateNamespaceRules(method, provider->SampleClaims()));

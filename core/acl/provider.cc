@@ -38,9 +38,10 @@ absl::StatusOr<std::unique_ptr<Provider>> MakeProvider(const AuthMethod& method)
   const boost::json::value config =
       record::ParseJson(method.config).value_or(boost::json::object());
   absl::StatusOr<std::unique_ptr<Provider>> provider = absl::InvalidArgumentError(
-      "Type should be one of: github, jwt, kubernetes, ldap, oidc, saml");
+      "Type should be one of: aws-iam, github, jwt, kubernetes, ldap, oidc, saml");
   if (method.type == "jwt") provider = MakeJwtProvider(method, config);
   if (method.type == "kubernetes") provider = MakeKubernetesProvider(config);
+  if (method.type == "aws-iam") provider = MakeAwsProvider(config);
   if (method.type == "ldap") provider = MakeLdapProvider(method, config);
   if (method.type == "saml") provider = MakeSamlProvider(method, config);
   if (method.type == "oidc") provider = MakeOidcProvider(method, config);

@@ -77,6 +77,7 @@ absl::StatusOr<std::unique_ptr<Provider>> MakeProvider(const AuthMethod& method)
 
 // For MakeProvider. Errors lack its prefix.
 absl::StatusOr<std::unique_ptr<Provider>> MakeKubernetesProvider(const boost::json::value& config);
+absl::StatusOr<std::unique_ptr<Provider>> MakeAwsProvider(const boost::json::value& config);
 
 // Applies the method's binding rules, stores a token and responds with it (login_endpoints.cc).
 // Suspends. A denial if the login is granted nothing.

@@ -1,1 +1,1 @@
-konsul_library(DEPS Boost::url TEST_DEPS net/http_support storage/wal_support)
+konsul_library(DEPS Boost::url re2 TEST_DEPS net/http_support storage/wal_support)

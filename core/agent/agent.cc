@@ -346,7 +346,7 @@ absl::Status Agent::Adopt(const Definitions& definitions, bool loaded) {
     const catalog::Service* running = state_.FindService(key);
     if (service.enable_tag_override && running != nullptr && tags != tags_before.end() &&
         tags->second == service.tags) {
-      service.tags = running->tags;
+      service.tags = state_.RegistrationOf(key).service.tags;
     }
     KONSUL_RETURN_IF_ERROR(Store(std::move(registration), loaded));
   }

@@ -56,6 +56,7 @@ class Agent {
   void SaveTtls();
 
   const LocalState& state() const { return state_; }
+  const Probe& probe() const { return probe_; }
 
   // On the default namespace's agent, for the others. None suspends. An agent without services ends
   // once nobody else refers to it.

@@ -14,6 +14,7 @@ AgentService ShownOf(const catalog::Service& service, const std::string& datacen
           .tags = service.tags,
           .meta = service.meta,
           .port = service.port,
+          .ports = service.ports,
           .address = service.address,
           .socket_path = service.socket_path,
           .tagged_addresses = service.tagged_addresses,

@@ -20,6 +20,7 @@ struct AgentService {
   std::vector<std::string> tags;
   record::Texts meta;
   uint64_t port = 0;
+  std::vector<catalog::NamedPort> ports;
   std::string address, socket_path;
   catalog::TaggedAddresses tagged_addresses;
   catalog::Weights weights;
@@ -40,7 +41,9 @@ struct AgentService {
         field("ID", &AgentService::id), field("Service", &AgentService::name),
         field("Tags", &AgentService::tags),
         field("Meta", &AgentService::meta).WhenEmpty(Empty::kShown),
-        field("Port", &AgentService::port), field("Address", &AgentService::address),
+        field("Port", &AgentService::port),
+        field("Ports", &AgentService::ports).WhenEmpty(Empty::kLeftOut),
+        field("Address", &AgentService::address),
         field("SocketPath", &AgentService::socket_path).WhenEmpty(Empty::kLeftOut),
         field("TaggedAddresses", &AgentService::tagged_addresses).WhenEmpty(Empty::kLeftOut),
         field("Weights", &AgentService::weights),

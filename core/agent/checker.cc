@@ -78,6 +78,7 @@ void Checker::Withdraw(const std::string& id, Job& job) {
   for (Places* places : {&looks_, &scripts_}) places->waiting.erase({job.since, id});
   if (job.look != nullptr) fibers_.Cancel(job.look);
   job.look = nullptr;
+  job.connection = nullptr;
 }
 
 void Checker::Note(const std::string& id) {
@@ -152,7 +153,8 @@ void Checker::Look(const std::string& id, uint64_t version) {
   it->second.look = env_.scheduler.current();
   const Instant begun = env_.clock.Now();
   const CheckDefinition definition = state_.Routed(*state_.FindCheck(id));
-  absl::StatusOr<Finding> finding = probe_.Look(definition);
+  KeptConnection connection = std::move(it->second.connection);
+  absl::StatusOr<Finding> finding = probe_.Look(definition, &connection);
 
   // What was found says nothing of a check that took its place meanwhile.
   it = jobs_.find(id);
@@ -160,11 +162,12 @@ void Checker::Look(const std::string& id, uint64_t version) {
   Job& job = it->second;
   job.look = nullptr;
   if (!finding.ok()) return;  // the agent stops
+  job.connection = std::move(connection);
   const LocalCheck& check = *state_.FindCheck(id);
   job.next = std::max(begun + check.definition.Period(), env_.clock.Now());
   const std::string before = check.row.status;
   state_.SetStatus(id, finding->status, job.verdict.After(finding->status).value_or(before),
-                   std::move(finding->output));
+                   std::move(finding->output), finding->role);
   Schedule(id, job);
 }
 

@@ -54,6 +54,7 @@ class Checker {
     Instant due = Instant::Never();    // its place in due_
     Instant since = Instant::Never();  // its place in Places::waiting
     fiber::Fiber* look = nullptr;      // under way
+    KeptConnection connection;
   };
   // Who has waited longest begins first, so that checks that hang keep nobody away.
   struct Places {

@@ -7,6 +7,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "core/agent/check_options.h"
 #include "core/agent/proxy.h"
 #include "core/agent/url.h"
 #include "core/api/namespaces.h"
@@ -24,10 +25,10 @@ using record::JsonReader;
 // What Consul can do besides, by the member that asks for it.
 constexpr absl::string_view kUnsupported[] = {"Script", "OSService"};
 constexpr absl::string_view kServiceMembers[] = {
-    "ID",         "Name",  "Tags",      "Address",  "TaggedAddresses",
-    "Meta",       "Port",  "Kind",      "Weights",  "EnableTagOverride",
-    "SocketPath", "Check", "Checks",    "Proxy",    "Connect",
-    "Locality",   "Token", "Namespace", "Partition"};
+    "ID",         "Name",  "Tags",      "Address",   "TaggedAddresses",
+    "Meta",       "Port",  "Kind",      "Weights",   "EnableTagOverride",
+    "SocketPath", "Check", "Checks",    "Proxy",     "Connect",
+    "Locality",   "Token", "Namespace", "Partition", "Ports"};
 // As in Consul. What is registered with less is raised to it.
 constexpr Duration kIntervalMin = 1s;
 constexpr Duration kDeregisterAfterMin = 1min;
@@ -40,11 +41,15 @@ struct KindName {
   absl::string_view type;    // in answers
   absl::string_view member;  // in definitions
 };
-constexpr KindName kKinds[] = {
-    {CheckKind::kTtl, "ttl", "TTL"},        {CheckKind::kHttp, "http", "HTTP"},
-    {CheckKind::kTcp, "tcp", "TCP"},        {CheckKind::kUdp, "udp", "UDP"},
-    {CheckKind::kGrpc, "grpc", "GRPC"},     {CheckKind::kH2Ping, "h2ping", "H2PING"},
-    {CheckKind::kScript, "script", "Args"}, {CheckKind::kAlias, "alias", "AliasService"}};
+constexpr KindName kKinds[] = {{CheckKind::kTtl, "ttl", "TTL"},
+                               {CheckKind::kHttp, "http", "HTTP"},
+                               {CheckKind::kTcp, "tcp", "TCP"},
+                               {CheckKind::kUdp, "udp", "UDP"},
+                               {CheckKind::kGrpc, "grpc", "GRPC"},
+                               {CheckKind::kH2Ping, "h2ping", "H2PING"},
+                               {CheckKind::kScript, "script", "Args"},
+                               {CheckKind::kNative, "", "a database or broker"},
+                               {CheckKind::kAlias, "alias", "AliasService"}};
 
 bool Is(const CheckDefinition& check, CheckKind kind) {
   switch (kind) {
@@ -64,6 +69,8 @@ bool Is(const CheckDefinition& check, CheckKind kind) {
       return !check.args.empty();
     case CheckKind::kAlias:
       return !check.alias_node.empty() || !check.alias_service.empty();
+    case CheckKind::kNative:
+      return check.System() != nullptr;
     case CheckKind::kNone:
       break;
   }
@@ -96,6 +103,7 @@ absl::Status ValidateKind(const CheckDefinition& check) {
   if (timed || found->kind == CheckKind::kTtl || found->kind == CheckKind::kAlias) {
     return absl::OkStatus();
   }
+  if (found->kind == CheckKind::kNative) return InvalidCheck("Interval must be > 0");
   return InvalidCheck(
       "Interval must be > 0 for Script, HTTP, H2PING, TCP, UDP or OSService checks");
 }
@@ -137,7 +145,8 @@ absl::Status Validate(const CheckDefinition& check) {
                    [](char c) { return absl::ascii_isalnum(c) || c == '-' || c == '_'; })) {
     return InvalidCheck("Method must be a word such as GET");
   }
-  const absl::Status target = ValidateTarget(check);
+  absl::Status target = ValidateTarget(check);
+  target.Update(ValidateOptions(check));
   return target.ok() ? target : InvalidCheck(target.message());
 }
 
@@ -160,7 +169,9 @@ absl::Status DropUnsupported(boost::json::object& definition) {
     const auto* const unsupported =
         std::find_if(std::begin(kUnsupported), std::end(kUnsupported),
                      [&](absl::string_view each) { return absl::EqualsIgnoreCase(key, each); });
-    if (unsupported == std::end(kUnsupported)) {
+    if (absl::EqualsIgnoreCase(key, "ExpectStatus") && member.is_int64()) {
+      supported[name] = absl::StrCat(member.get_int64());
+    } else if (unsupported == std::end(kUnsupported)) {
       supported[name] = member;
     } else if (!IsEmpty(member)) {
       return InvalidCheck(absl::StrCat(
@@ -188,6 +199,9 @@ absl::StatusOr<CheckDefinition> ReadDefinition(const boost::json::value& written
                                                const std::string& service_id) {
   boost::json::value value = PlainDefinition(written);
   if (value.is_object()) KONSUL_RETURN_IF_ERROR(DropUnsupported(value.get_object()));
+  if (JsonReader(value).IsThere("Password")) {
+    return InvalidCheck("\"Password\" is not supported: put it in a file, and set PasswordFile");
+  }
   CheckDefinition check;
   KONSUL_RETURN_IF_ERROR(record::ReadJson(value, record::Others::kRefused, check));
   JsonReader reader(value);
@@ -277,7 +291,8 @@ boost::json::value PlainDefinition(const boost::json::value& definition) {
     if (member == "") continue;
     std::string key(name);
     std::erase(key, '_');
-    if (absl::EqualsIgnoreCase(key, "Check") || absl::EqualsIgnoreCase(key, "Checks")) {
+    if (absl::EqualsIgnoreCase(key, "Check") || absl::EqualsIgnoreCase(key, "Checks") ||
+        absl::EqualsIgnoreCase(key, "Ports")) {
       plain[key] = member.is_object() ? boost::json::array(1, member) : member;
       continue;
     }
@@ -297,6 +312,7 @@ CheckKind CheckDefinition::Kind() const {
 
 absl::string_view CheckDefinition::Type() const {
   if (Kind() == CheckKind::kScript && !container.empty()) return "docker";
+  if (Kind() == CheckKind::kNative) return System()->type;
   for (const KindName& each : kKinds) {
     if (Is(*this, each.kind)) return each.type;
   }

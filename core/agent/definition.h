@@ -5,13 +5,16 @@
 
 #include <boost/json/value.hpp>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
+#include "core/agent/protocols/connection.h"
 #include "core/base/time.h"
 #include "core/catalog/service.h"
+#include "core/env/network.h"
 #include "core/record/field.h"
 
 namespace konsul::agent {
@@ -36,7 +39,21 @@ enum class CheckKind : uint8_t {
   kGrpc,
   kH2Ping,
   kScript,
-  kAlias,  // by what the checks of something else say
+  kAlias,   // by what the checks of something else say
+  kNative,  // a database or broker
+};
+
+struct CheckDefinition;
+
+// A database or broker, checked by its protocol or by its HTTP health endpoint.
+struct NativeSystem {
+  absl::string_view member, type;  // in definitions, and in responses
+  std::string CheckDefinition::* address;
+  uint16_t port;  // the default
+  std::optional<protocols::System> protocol;
+  absl::string_view path = {}, healthy_body = {};  // without a protocol
+
+  bool has_roles() const { return protocol && protocol != protocols::System::kKafka; }
 };
 
 struct CheckDefinition {
@@ -67,6 +84,15 @@ struct CheckDefinition {
   bool configured = false;           // by a file of the agent's configuration, not by a client
   std::string token;                 // for anti-entropy; empty: that of its service
   std::string alias_namespace = {};  // of `alias_service`; empty: that of this check
+
+  // Addresses for native checks, and their options.
+  std::string postgresql = {}, mysql = {}, mariadb = {}, redis = {}, mongodb = {}, kafka = {};
+  std::string elasticsearch = {}, rabbitmq = {}, nats = {};
+  std::string username = {}, password_file = {}, database = {}, sasl_mechanism = {};
+  bool use_tls = false;
+  Duration max_lag{};
+  std::string expect_status = {}, expect_body = {};  // with `http`
+  std::vector<std::string> passing_tags = {}, warning_tags = {}, critical_tags = {};
 
   static constexpr auto Fields() {
     using Def = CheckDefinition;
@@ -102,7 +128,26 @@ struct CheckDefinition {
         record::Hidden(&Def::token, 32),
         Field("AliasNamespace", &Def::alias_namespace, 33)
             .About("The namespace of AliasService. Defaults to that of the check."),
-        Unused{"Namespace"}, Unused{"Partition"});
+        Field("PostgreSQL", &Def::postgresql, 34)
+            .About("Like the other databases and brokers, HOST or HOST:PORT."),
+        Field("MySQL", &Def::mysql, 35), Field("MariaDB", &Def::mariadb, 36),
+        Field("Redis", &Def::redis, 37), Field("MongoDB", &Def::mongodb, 38),
+        Field("Kafka", &Def::kafka, 39), Field("Elasticsearch", &Def::elasticsearch, 40),
+        Field("RabbitMQ", &Def::rabbitmq, 41), Field("NATS", &Def::nats, 42),
+        Field("Username", &Def::username, 43),
+        Field("PasswordFile", &Def::password_file, 44)
+            .About("A file that the agent's check_password_files allows."),
+        Field("Database", &Def::database, 45), Field("SASLMechanism", &Def::sasl_mechanism, 46),
+        Field("UseTLS", &Def::use_tls, 47),
+        Field("MaxLag", &Def::max_lag, 48).About("A replica with more lag is critical."),
+        Field("ExpectStatus", &Def::expect_status, 49)
+            .About("The HTTP status codes that pass, such as \"200-299,404\"."),
+        Field("ExpectBody", &Def::expect_body, 50)
+            .About("A regular expression that the first 64 KiB of the body must match."),
+        Field("PassingTags", &Def::passing_tags, 51)
+            .About("Tags that the service has only while this check passes."),
+        Field("WarningTags", &Def::warning_tags, 52),
+        Field("CriticalTags", &Def::critical_tags, 53), Unused{"Namespace"}, Unused{"Partition"});
   }
   friend bool operator==(const CheckDefinition&, const CheckDefinition&) = default;
 
@@ -111,6 +156,10 @@ struct CheckDefinition {
   absl::string_view Type() const;
   // From one look to the next; 0: nobody looks.
   Duration Period() const;
+  // Null unless it is a native check.
+  const NativeSystem* System() const;
+  // Only of a native check. InvalidArgument if its address is malformed.
+  absl::StatusOr<env::Endpoint> NativeEndpoint() const;
 };
 
 // What belongs together and is kept together: a service with its checks, or, with a service that

@@ -5,6 +5,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "core/agent/result_tags.h"
 #include "core/record/text.h"
 #include "core/state/rows.h"
 
@@ -47,6 +48,8 @@ std::vector<const LocalCheck*> LocalState::ChecksOf(absl::string_view service_id
 Registration LocalState::RegistrationOf(absl::string_view service_id) const {
   Registration registration;
   if (const catalog::Service* service = FindService(service_id)) registration.service = *service;
+  if (const auto it = registered_tags_.find(KeyOf(service_id)); it != registered_tags_.end())
+    registration.service.tags = it->second;
   registration.configured = configured_.count(KeyOf(service_id)) > 0;
   registration.is_sidecar = sidecars_.contains(KeyOf(service_id));
   if (const auto it = tokens_.find(KeyOf(service_id)); it != tokens_.end())
@@ -97,6 +100,7 @@ void LocalState::Put(const Registration& registration, bool loaded) {
     }
     tokens_[key] = registration.token;
     services_[key] = service;
+    registered_tags_.erase(key);
     if (registration.configured) {
       configured_.insert(key);
     } else {
@@ -108,6 +112,24 @@ void LocalState::Put(const Registration& registration, bool loaded) {
   }
   for (const CheckDefinition& check : checks) PutCheck(check, service, loaded);
   if (!exposing_.empty()) Expose(KeyOf(service.id));
+  Retag(KeyOf(service.id));
+}
+
+void LocalState::Retag(const std::string& key) {
+  const auto service = services_.find(key);
+  if (service == services_.end()) return;
+  ResultTags results;
+  for (const LocalCheck* check : ChecksOf(key)) {
+    results.Add(check->definition, check->row.status, check->role);
+  }
+  std::vector<std::string>& tags = service->second.tags;
+  const auto registered = registered_tags_.find(key);
+  std::vector<std::string> next =
+      results.AppliedTo(registered == registered_tags_.end() ? tags : registered->second);
+  if (next == tags) return;
+  registered_tags_.try_emplace(key, tags);
+  tags = std::move(next);
+  NoteService(key);
 }
 
 fiber::WaitList& LocalState::WatchersOf(const catalog::Service& service) const {
@@ -140,6 +162,12 @@ void LocalState::PutCheck(const CheckDefinition& definition, const catalog::Serv
     if (!is_fixed) row.status = check.row.status;
     row.output = check.row.output;
     Disown(check.row);
+    if (KeyOf(check.row.service_id) != KeyOf(service.id)) Retag(KeyOf(check.row.service_id));
+    // The role is that of the server which was checked.
+    const NativeSystem* system = definition.System();
+    if (system == nullptr || definition.*system->address != check.definition.*system->address) {
+      check.role = {};
+    }
   }
   checks_of_[KeyOf(service.id)].insert(definition.id);
   // The same again, as many programs register themselves now and then, disturbs nothing.
@@ -186,24 +214,31 @@ void LocalState::RemoveService(absl::string_view id) {
   configured_.erase(KeyOf(id));
   tokens_.erase(KeyOf(id));
   sidecars_.erase(KeyOf(id));
+  registered_tags_.erase(KeyOf(id));
   const std::string key = KeyOf(id);
   if (services_.erase(key) > 0) NoteService(key);
   NoteProxy(key, nullptr);
   Expose(key);
 }
 
-bool LocalState::ChangeStatus(LocalCheck& check, absl::string_view status, std::string output) {
+bool LocalState::ChangeStatus(LocalCheck& check, absl::string_view status, std::string output,
+                              absl::string_view role) {
   check.heard = true;
   check.row.output = std::move(output);
-  if (check.row.status == status) return false;
+  role = RoleAfter(check.role, role, status);
+  const bool same_status = check.row.status == status;
+  if (same_status && check.role == role) return false;
   check.row.status = std::string(status);
+  check.role = role;
+  if (SetsTags(check.definition)) Retag(KeyOf(check.row.service_id));
+  if (same_status) return false;
   check.critical_since = status == catalog::kCritical ? clock_.Now() : Instant::Never();
   check_changed(check.row.id);
   return true;
 }
 
 void LocalState::SetStatus(absl::string_view id, absl::string_view found, absl::string_view status,
-                           std::string output) {
+                           std::string output, absl::string_view role) {
   const auto it = checks_.find(std::string(id));
   if (it == checks_.end()) return;
   const uint64_t wanted = it->second.definition.output_max;
@@ -216,12 +251,14 @@ void LocalState::SetStatus(absl::string_view id, absl::string_view found, absl::
       {clock_.WallNow(), std::string(found), output.substr(0, LocalCheck::kResultOutputMax)});
   // An output alone waits for the next comparison, for some are different each time; but not the
   // first one, which says why a new check is critical.
-  if (ChangeStatus(it->second, status, std::move(output)) || is_news) NoteCheck(id);
+  if (ChangeStatus(it->second, status, std::move(output), role) || is_news) NoteCheck(id);
 }
 
 void LocalState::Adopt(const catalog::Check& row) {
   const auto it = checks_.find(row.id);
-  if (it != checks_.end() && !it->second.heard) ChangeStatus(it->second, row.status, row.output);
+  if (it != checks_.end() && !it->second.heard) {
+    ChangeStatus(it->second, row.status, row.output, RoleIn(row.service_tags));
+  }
 }
 
 void LocalState::DoubtUnheard() {
@@ -241,6 +278,8 @@ void LocalState::AdoptTags(const catalog::Service& row) {
   if (it == services_.end() || !it->second.enable_tag_override || it->second.tags == row.tags)
     return;
   it->second.tags = row.tags;
+  registered_tags_.erase(it->first);
+  Retag(it->first);
   WakeWatchers(it->first);
 }
 

@@ -46,7 +46,8 @@ struct LocalCheck {
   bool heard = false;
   Instant critical_since = Instant::Never();  // Never: it is not critical
   std::deque<CheckResult> results;            // the last ones, the newest first
-  uint16_t exposed_port = 0;  // of the proxy through which it runs; 0: it runs directly
+  uint16_t exposed_port = 0;    // of the proxy through which it runs; 0: it runs directly
+  absl::string_view role = {};  // Finding::role
 };
 
 // The agent's own node, as the catalog is to know it.
@@ -122,7 +123,7 @@ class LocalState {
   void RemoveService(absl::string_view id);
   // Somebody has found `found` out about a check that is there, and it has `status` now.
   void SetStatus(absl::string_view id, absl::string_view found, absl::string_view status,
-                 std::string output);
+                 std::string output, absl::string_view role = {});
   // What the catalog knows of a check that was not heard of yet.
   void Adopt(const catalog::Check& row);
   // Nobody knows how the checks are that were not heard of yet: they are critical, and looked at
@@ -160,7 +161,10 @@ class LocalState {
   // It is no longer among the checks of its service.
   void Disown(const catalog::Check& row);
   // Whether it is another status.
-  bool ChangeStatus(LocalCheck& check, absl::string_view status, std::string output);
+  bool ChangeStatus(LocalCheck& check, absl::string_view status, std::string output,
+                    absl::string_view role = {});
+  // Gives a service the tags that follow from the results of its checks.
+  void Retag(const std::string& key);
 
   const env::Clock& clock_;
   Self self_;
@@ -173,6 +177,8 @@ class LocalState {
   std::map<std::string, std::string> tokens_;    // likewise
   std::set<std::string> sidecars_;               // likewise
   std::map<std::string, std::string> exposing_;  // the proxy that exposes each service's checks
+  // The tags as they were registered, of the services whose checks have changed them.
+  std::map<std::string, std::vector<std::string>> registered_tags_;
   mutable std::map<std::string, fiber::WaitList> watchers_;
   uint64_t last_version_ = 0;
   uint64_t change_count_ = 0;

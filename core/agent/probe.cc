@@ -7,8 +7,10 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "core/agent/check_options.h"
 #include "core/agent/docker.h"
 #include "core/agent/http_call.h"
+#include "core/agent/native.h"
 #include "core/agent/url.h"
 #include "core/api/namespaces.h"
 #include "core/base/check.h"
@@ -21,6 +23,7 @@ namespace {
 
 constexpr int kTooManyRequests = 429;
 constexpr int kRedirectsMax = 10;
+constexpr size_t kMatchedBytesMax = 64 << 10;  // of a body, by ExpectBody
 constexpr absl::string_view kPing = "ping";
 constexpr absl::string_view kOwnHealth = "/v1/agent/health/";
 
@@ -78,10 +81,20 @@ absl::Status Probe::Permits(const CheckDefinition& check) const {
           " asks this agent for what the check is to find out: name the service's own address"));
     }
   }
-  return absl::OkStatus();
+  return PermitPasswordFile(means_, check);
 }
 
-absl::StatusOr<Finding> Probe::Look(const CheckDefinition& check) const {
+Probe Probe::On(RestrictedNetwork& network) const {
+  Means means = means_;
+  means.names = &network;
+  means.programs = nullptr;
+  return {{env_.clock, network, env_.disk, env_.random, env_.secrets, env_.scheduler, env_.logger},
+          std::move(means),
+          state_,
+          catalog_};
+}
+
+absl::StatusOr<Finding> Probe::Look(const CheckDefinition& check, KeptConnection* kept) const {
   const bool is_script = check.Kind() == CheckKind::kScript;
   const Duration otherwise = is_script ? kScriptTimeout : kTimeout;
   const Duration most = is_script ? kScriptTimeoutMax : kTimeoutMax;
@@ -102,6 +115,11 @@ absl::StatusOr<Finding> Probe::Look(const CheckDefinition& check) const {
       return LookByScript(check, deadline);
     case CheckKind::kAlias:
       return LookByAlias(check, deadline);
+    case CheckKind::kNative: {
+      KeptConnection once;
+      auto finding = CheckNative(env_, means_, check, kept == nullptr ? once : *kept, deadline);
+      return finding.ok() ? finding : Failed(finding.status());
+    }
     case CheckKind::kTtl:
     case CheckKind::kNone:
       break;
@@ -123,7 +141,8 @@ absl::StatusOr<Finding> CheckHttp(const Means& means, env::Network& plain,
                                    call->url.is_secure, "http/1.1");
     if (!network.ok()) return Failed(network.status());
     response =
-        means.fetch(**network, call->url.endpoint, call->request, catalog::kOutputMax, deadline);
+        means.fetch(**network, call->url.endpoint, call->request,
+                    check.expect_body.empty() ? catalog::kOutputMax : kMatchedBytesMax, deadline);
     if (!response.ok()) return Failed(response.status());
     if (check.disable_redirects) break;
     const absl::StatusOr<bool> redirected = call->Follow(*response);
@@ -132,10 +151,14 @@ absl::StatusOr<Finding> CheckHttp(const Means& means, env::Network& plain,
     if (!*redirected) break;
   }
   const int code = response->status;
-  Finding finding{catalog::kCritical, absl::StrCat(shown, ": ", code, " ", http::ReasonPhrase(code),
-                                                   " Output: ", response->body)};
-  if (code == kTooManyRequests) finding.status = catalog::kWarning;
-  if (code >= 200 && code < 300) finding.status = catalog::kPassing;
+  const std::string unmet = UnmetExpectation(check, code, response->body);
+  Finding finding{catalog::kCritical,
+                  absl::StrCat(shown, ": ", code, " ", http::ReasonPhrase(code),
+                               unmet.empty() ? "" : " (" + unmet + ")",
+                               " Output: ", response->body.substr(0, catalog::kOutputMax))};
+  const bool listed = !check.expect_status.empty();
+  if (code == kTooManyRequests && !listed) finding.status = catalog::kWarning;
+  if (unmet.empty() && (listed || (code >= 200 && code < 300))) finding.status = catalog::kPassing;
   return finding;
 }
 

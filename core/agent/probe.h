@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <utility>
@@ -15,6 +16,9 @@
 #include "core/agent/catalog.h"
 #include "core/agent/definition.h"
 #include "core/agent/local_state.h"
+#include "core/agent/protocols/connection.h"
+#include "core/agent/result_tags.h"
+#include "core/agent/targets.h"
 #include "core/base/time.h"
 #include "core/env/env.h"
 #include "core/env/names.h"
@@ -53,11 +57,23 @@ struct Means {
   env::Names* names = nullptr;   // null: checks look at numeric addresses only
   env::Tls* tls = nullptr;       // null: checks by TLS fail
   std::string docker_host = {};  // DOCKER_HOST; empty: Docker's default socket
+
+  // Native checks keep their connections open while there are no more than this.
+  static constexpr size_t kConnectionsMax = 1024;
+  std::shared_ptr<size_t> connections = std::make_shared<size_t>();
+  // Reads a password file. Suspends. Null: checks that have one fail.
+  std::function<absl::StatusOr<std::string>(const std::string& path)> read_file = nullptr;
+  // The files that checks from outside the configuration may use, each with its target patterns.
+  std::map<std::string, std::vector<std::string>> password_files = {};
 };
+
+// The connection of a native check between two runs; null if there is none.
+using KeptConnection = std::shared_ptr<protocols::Connection>;
 
 struct Finding {
   absl::string_view status;  // catalog::kPassing, kWarning or kCritical
   std::string output;
+  absl::string_view role = {};  // kPrimaryTag or kReplicaTag; empty: none was found
 };
 
 // Sends the request of an HTTP check and follows redirects. Suspends. The only error is Cancelled.
@@ -81,7 +97,9 @@ class Probe {
   absl::Status Permits(const CheckDefinition& check) const;
   // `check` has a Period(). Suspends, at most for its time-out. Cancelled with the fiber; whatever
   // else goes wrong is a finding.
-  absl::StatusOr<Finding> Look(const CheckDefinition& check) const;
+  absl::StatusOr<Finding> Look(const CheckDefinition& check, KeptConnection* kept = nullptr) const;
+  // The same probe on `network`, which outlives it, and without scripts.
+  Probe On(RestrictedNetwork& network) const;
 
  private:
   // OK unless the network reports that nothing listens there.

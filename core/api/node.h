@@ -48,6 +48,9 @@ class Namespaces;
 class Replication;
 class Segments;
 
+// The ceilings of kv_max_value_size and txn_max_req_len. A row must fit a restore's command.
+inline constexpr size_t kValueBytesMax = 3'000'000, kTxnBodyBytesMax = 4 << 20;
+
 struct Options {
   Duration write_timeout = 10s;       // until a command is applied
   Duration read_timeout = 10s;        // until a read may be answered

@@ -3,6 +3,7 @@
 #include <set>
 #include <utility>
 
+#include "absl/algorithm/container.h"
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "core/base/status.h"
@@ -34,20 +35,26 @@ struct ServiceRow {
   }
 };
 struct CheckRow {
-  absl::string_view id, status, service_id;
+  absl::string_view id, status, service_id, type;
+  std::vector<std::string> service_tags;
 
   static constexpr Table kTable = Table::kChecks;
   static constexpr auto Fields() {
     return record::List(Hidden(&CheckRow::id, 1), Hidden(&CheckRow::status, 3),
-                        Hidden(&CheckRow::service_id, 9));
+                        Hidden(&CheckRow::service_id, 9), Hidden(&CheckRow::type, 6),
+                        Hidden(&CheckRow::service_tags, 11));
   }
 };
 
-Health HealthOf(absl::string_view check, absl::string_view status) {
-  if (catalog::IsMaintenance(check)) return {Status::kCritical, true};
-  return {status == catalog::kCritical  ? Status::kCritical
-          : status == catalog::kWarning ? Status::kWarning
-                                        : Status::kPassing};
+template <typename Check>
+Health HealthOf(const Check& check) {
+  constexpr absl::string_view kWithRoles[] = {"postgresql", "mysql", "mariadb", "redis", "mongodb"};
+  if (catalog::IsMaintenance(check.id)) return {Status::kCritical, true};
+  return {.status = check.status == catalog::kCritical  ? Status::kCritical
+                    : check.status == catalog::kWarning ? Status::kWarning
+                                                        : Status::kPassing,
+          .primary = absl::c_linear_search(kWithRoles, check.type) &&
+                     absl::c_linear_search(check.service_tags, "primary")};
 }
 
 // Of the instance's own checks, or with an empty id of the node's.
@@ -55,7 +62,7 @@ absl::StatusOr<Health> ReadHealth(const FrozenTables& tables, absl::string_view 
                                   absl::string_view id) {
   KONSUL_ASSIGN_OR_RETURN(const auto checks, catalog::ListChecks(tables, node, id));
   Health health;
-  for (const catalog::Check& check : checks) health = health.With(HealthOf(check.id, check.status));
+  for (const catalog::Check& check : checks) health = health.With(HealthOf(check));
   return health;
 }
 
@@ -112,8 +119,8 @@ absl::Status Model::Load(const FrozenTables& tables) {
                                  [&](auto key, auto row) { return Add(key, row, Health()); }));
   return ScanAll(tables, Table::kChecks, [&](auto key, auto row) -> absl::Status {
     KONSUL_ASSIGN_OR_RETURN(const CheckRow check, record::Decode<CheckRow>(row));
-    const Health health = HealthOf(check.id, check.status);
-    if (health.status == Status::kPassing) return absl::OkStatus();
+    const Health health = HealthOf(check);
+    if (health.status == Status::kPassing && !health.primary) return absl::OkStatus();
     if (check.service_id.empty()) {
       const auto node = nodes.find(NodeOf(key));
       if (node != nodes.end()) return SetHealth(tables, node, node->second.health.With(health));
@@ -202,6 +209,7 @@ void Model::Count(const Map<Instance>::value_type& entry, bool add) {
   service.rollups.clear();
   uint64_t& count = service.counts[static_cast<size_t>(health.status)];
   count = add ? count + 1 : count - 1;
+  if (health.is_primary()) add ? ++service.primaries : --service.primaries;
   if (health.status == Status::kPassing) return;
   if (add) {
     service.maintenance += health.maintenance;
@@ -267,6 +275,7 @@ absl::StatusOr<const Rollup*> Model::RollupOf(const FrozenTables& tables, Servic
   if (audience == kAllNodes) {
     rollup.counts = service.counts;
     rollup.maintenance = service.maintenance;
+    rollup.primaries = service.primaries;
     rollup.last = &service.instances.rbegin()->second->labels->first;
     for (const auto& [labels, use] : service.labels) {
       KONSUL_RETURN_IF_ERROR(tables.Work(kEntryWork));
@@ -280,6 +289,7 @@ absl::StatusOr<const Rollup*> Model::RollupOf(const FrozenTables& tables, Servic
       const Health health = instance->health();
       ++rollup.counts[static_cast<size_t>(health.status)];
       rollup.maintenance += health.maintenance;
+      rollup.primaries += health.is_primary();
       auto& [labels, use] = *instance->labels;
       rollup.last = &labels;
       if (std::exchange(use.counted_in, rollups_) != rollups_) rollup.labels.push_back(&labels);

@@ -32,11 +32,15 @@ inline std::string NameOf(Status status) {
 // The worst of some checks.
 struct Health {
   Health With(Health other) const {
-    return {std::min(status, other.status), maintenance || other.maintenance};
+    return {std::min(status, other.status), maintenance || other.maintenance,
+            primary || other.primary};
   }
+
+  bool is_primary() const { return primary && status != Status::kCritical; }
 
   Status status = Status::kPassing;
   bool maintenance = false;  // implies kCritical
+  bool primary = false;      // a database check has tagged it so
 };
 
 // Indexed by Status.
@@ -65,7 +69,7 @@ struct Rollup {
 
   uint64_t audience = 0;  // Model::AudienceOf
   Counts counts = {};
-  uint64_t maintenance = 0;
+  uint64_t maintenance = 0, primaries = 0;
   std::vector<const Labels*> labels;  // each once
   // Of the last instance, whose spelling of the name /v1/catalog/services also uses.
   const Labels* last = nullptr;
@@ -90,7 +94,7 @@ class Model {
     // By the keys of Model::instances: all, and those that are not passing.
     std::map<absl::string_view, const Instance*> instances, unhealthy;
     Counts counts = {};
-    uint64_t maintenance = 0;
+    uint64_t maintenance = 0, primaries = 0;
     std::map<Labels, LabelUse> labels;
     std::vector<Rollup> rollups;  // cached, oldest first; cleared by any change
   };

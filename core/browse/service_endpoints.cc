@@ -58,7 +58,7 @@ struct Summary {
 struct ServiceItem : Totals {
   std::string name, kind, status;
   std::vector<std::string> tags;
-  uint64_t maintenance = 0;
+  uint64_t maintenance = 0, primaries = 0;
 
   static constexpr auto Fields() {
     return record::List(
@@ -71,7 +71,10 @@ struct ServiceItem : Totals {
         Field("Warning", &Totals::warning, kNotStored),
         Field("Critical", &Totals::critical, kNotStored),
         Field("Maintenance", &ServiceItem::maintenance, kNotStored)
-            .About("Instances in maintenance; also counted as critical."));
+            .About("Instances in maintenance; also counted as critical."),
+        Field("Primaries", &ServiceItem::primaries, kNotStored)
+            .WhenEmpty(record::Empty::kZeroLeftOut)
+            .About("Non-critical instances that a database check has tagged primary."));
   }
 };
 
@@ -128,6 +131,7 @@ absl::Status WriteService(const api::FrozenTables& tables, const Rollup& rollup,
   for (const absl::string_view tag : tags) item.tags.emplace_back(tag);
   item.Add(rollup.counts);
   item.maintenance = rollup.maintenance;
+  item.primaries = rollup.primaries;
   return writer.Add(item);
 }
 

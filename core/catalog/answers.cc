@@ -20,6 +20,7 @@ ServiceNode Join(const Node& node, const Service& service) {
           .weights = service.weights,
           .meta = service.meta,
           .port = service.port,
+          .ports = service.ports,
           .socket_path = service.socket_path,
           .enable_tag_override = service.enable_tag_override,
           .proxy = service.proxy,

@@ -23,6 +23,7 @@ struct ServiceNode {
   Weights weights;
   record::Texts meta;
   uint64_t port = 0;
+  std::vector<NamedPort> ports;
   std::string socket_path;
   bool enable_tag_override = false;
   Proxy proxy;
@@ -48,6 +49,7 @@ struct ServiceNode {
         field("ServiceWeights", &ServiceNode::weights),
         field("ServiceMeta", &ServiceNode::meta).WhenEmpty(Empty::kShown),
         field("ServicePort", &ServiceNode::port),
+        field("ServicePorts", &ServiceNode::ports).WhenEmpty(Empty::kLeftOut),
         field("ServiceSocketPath", &ServiceNode::socket_path),
         field("ServiceEnableTagOverride", &ServiceNode::enable_tag_override),
         field("ServiceProxy", &ServiceNode::proxy), field("ServiceConnect", &ServiceNode::connect),

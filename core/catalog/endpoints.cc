@@ -99,6 +99,7 @@ Answer RegisterNode(Call& call) {
     service.node = reg.node.name;
     service.create_index = service.modify_index = 0;
     KONSUL_RETURN_IF_ERROR(Complete(service));
+    if (!service.ports.empty()) KONSUL_RETURN_IF_ERROR(api::RequireLevel(call.node, kLevelPorts));
   }
   for (Check& check : reg.checks) {
     if (check.node.empty()) check.node = reg.node.name;

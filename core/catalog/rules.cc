@@ -74,7 +74,12 @@ OutcomeOr SetNode(Effects& effects, const Node& node) {
 
 absl::Status SetService(Effects& effects, const Service& service) {
   KONSUL_ASSIGN_OR_RETURN(const auto before, FindService(effects.read(), service.node, service.id));
-  return StoreService(effects, service, before);
+  if (service.ports.empty() || state::LevelOf(effects.read()) >= kLevelPorts)
+    return StoreService(effects, service, before);
+  // As older servers do. The API refuses such a service, and an agent registers it again later.
+  Service older = service;
+  older.ports.clear();
+  return StoreService(effects, older, before);
 }
 
 absl::Status SetCheck(Effects& effects, const Check& check) {

@@ -1,6 +1,7 @@
 #include "core/catalog/service.h"
 
 #include <algorithm>
+#include <set>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
@@ -38,6 +39,28 @@ std::string WhyNoPair(absl::string_view name, absl::string_view text) {
     return absl::StrCat("Value is too long (limit: ", kMetaTextMax, " characters)");
   }
   return "";
+}
+
+absl::Status ValidatePorts(const Service& service) {
+  constexpr size_t kPortsMax = 128, kNameMax = 63;
+  const auto invalid = [](const auto&... why) {
+    return absl::InvalidArgumentError(absl::StrCat("Invalid Ports: ", why...));
+  };
+  if (service.ports.size() > kPortsMax) return invalid("there are more than ", kPortsMax);
+  if (!service.kind.empty()) return invalid("a ", service.kind, " has one Port");
+  std::set<std::string> names;
+  size_t defaults = 0;
+  for (const NamedPort& each : service.ports) {
+    if (absl::StripAsciiWhitespace(each.name).empty() || each.name.size() > kNameMax)
+      return invalid("each needs a Name of 1 to ", kNameMax, " bytes");
+    if (!names.insert(absl::AsciiStrToLower(each.name)).second)
+      return invalid("the Name \"", each.name, "\" has to be unique");
+    if (each.port == 0 || each.port > kPortMax)
+      return invalid("\"", each.name, "\" needs a Port from 1 to ", kPortMax);
+    if (each.is_default && ++defaults == 1 && each.port != service.port)
+      return invalid("Port differs from the default port; leave it out");
+  }
+  return defaults == 1 ? absl::OkStatus() : invalid("exactly one must be marked as Default");
 }
 
 }  // namespace
@@ -89,6 +112,7 @@ absl::Status Service::Validate() const {
     return absl::InvalidArgumentError("Port or SocketPath must be set for a connect-proxy");
   }
   if (port > kPortMax) return absl::InvalidArgumentError(absl::StrCat("Invalid port ", port));
+  if (!ports.empty()) KONSUL_RETURN_IF_ERROR(ValidatePorts(*this));
   if (address == "0.0.0.0" || address == "::" || address == "[::]") {
     return absl::InvalidArgumentError("Invalid service address");
   }
@@ -102,6 +126,9 @@ absl::Status Service::Validate() const {
 
 absl::Status Complete(Service& service) {
   if (service.id.empty()) service.id = service.name;
+  for (const NamedPort& each : service.ports) {
+    if (each.is_default && service.port == 0) service.port = each.port;
+  }
   const Weights& weights = service.weights;
   if (weights.passing == 0 || std::max(weights.passing, weights.warning) > kWeightMax) {
     service.weights = {.passing = 1, .warning = 1};

@@ -49,6 +49,21 @@ struct Weights {
   friend bool operator==(const Weights&, const Weights&) = default;
 };
 
+struct NamedPort {
+  std::string name;
+  uint64_t port = 0;
+  bool is_default = false;
+
+  static constexpr bool kReadInLists = true;
+  static constexpr auto Fields() {
+    return record::List(record::Field("Name", &NamedPort::name, 0),
+                        record::Field("Port", &NamedPort::port, 1),
+                        record::Field("Default", &NamedPort::is_default, 2));
+  }
+  friend bool operator==(const NamedPort&, const NamedPort&) = default;
+};
+inline constexpr uint64_t kLevelPorts = 9;
+
 struct Service {
   std::string kind;  // empty: neither a proxy nor a gateway
   std::string node;
@@ -59,7 +74,8 @@ struct Service {
   TaggedAddresses tagged_addresses;
   record::Texts meta;
   uint64_t port = 0;
-  std::string socket_path;  // instead of address and port
+  std::vector<NamedPort> ports = {};  // `port` is the default one of these
+  std::string socket_path;            // instead of address and port
   Weights weights;
   bool enable_tag_override = false;
   Proxy proxy;
@@ -86,6 +102,7 @@ struct Service {
             .WhenEmpty(Empty::kLeftOut)
             .Label("address"),
         Field("Meta", &Service::meta, 6).WhenEmpty(Empty::kShown), Field("Port", &Service::port, 7),
+        Field("Ports", &Service::ports, 17).WhenEmpty(Empty::kLeftOut),
         Field("SocketPath", &Service::socket_path, 8).WhenEmpty(Empty::kLeftOut),
         Field("Weights", &Service::weights, 9),
         Field("EnableTagOverride", &Service::enable_tag_override, 10),
@@ -101,9 +118,9 @@ struct Service {
 // Whether a node or a service may have these; says why not.
 absl::Status ValidateMeta(const record::Texts& meta);
 
-// What a request leaves open: the id is the name then, and the weights are 1, also in the place of
-// those that make no sense. OutOfRange: its tags are too long, which each of its checks repeats, or
-// what it has for others is.
+// What a request leaves open: the id is the name then, the port is the default one of `ports`, and
+// the weights are 1, also in the place of those that make no sense. OutOfRange: its tags are too
+// long, which each of its checks repeats, or what it has for others is.
 absl::Status Complete(Service& service);
 inline constexpr size_t kTagBytesMax = 16 << 10;   // of all together
 inline constexpr size_t kKeptBytesMax = 16 << 10;  // of proxy, connect and locality

@@ -32,12 +32,12 @@ constexpr Duration kAgeLook = 1s;
 // A service without healthy instances stays subscribed if this many were parsed for it.
 constexpr size_t kParsedWorthKeeping = 64;
 
-// The kind, then the name, the datacenter, the namespace and the client on a line each. Empty last
+// The kind, then the name, the datacenter, the namespace and the detail on a line each. Empty last
 // lines are left out.
 std::string KeyOf(Kind kind, absl::string_view name, absl::string_view datacenter,
-                  absl::string_view name_space, absl::string_view client) {
+                  absl::string_view name_space, absl::string_view detail) {
   std::string key(1, static_cast<char>(kind));
-  absl::StrAppend(&key, name, "\n", datacenter, "\n", name_space, "\n", client);
+  absl::StrAppend(&key, name, "\n", datacenter, "\n", name_space, "\n", detail);
   while (key.back() == '\n') key.pop_back();
   absl::AsciiStrToLower(&key);
   return key;
@@ -70,10 +70,14 @@ http::Request RequestFor(absl::string_view key, const Directory::Options& option
     request.headers.Set("X-Consul-Namespace", "default");  // not that of the DNS token
   }
   switch (Kind{key.front()}) {
+    case Kind::kAnyHealth:
+      request.path = absl::StrCat("/v1/health/service/", name);
+      break;
     case Kind::kService:
+    case Kind::kWithMeta:
     case Kind::kConnected:
     case Kind::kIngress:
-      request.path = absl::StrCat(Kind{key.front()} == Kind::kService     ? "/v1/health/service/"
+      request.path = absl::StrCat(IsByServiceName(Kind{key.front()})      ? "/v1/health/service/"
                                   : Kind{key.front()} == Kind::kConnected ? "/v1/health/connect/"
                                                                           : "/v1/health/ingress/",
                                   name);
@@ -115,7 +119,7 @@ http::Request With(http::Request request, std::vector<http::QueryParameter> more
 
 // Requests only the changes since `known`, which may be null.
 http::Request Since(http::Request request, Kind kind, const Places* known) {
-  if (kind != Kind::kService && kind != Kind::kQuery) return request;
+  if (!IsByServiceName(kind) && kind != Kind::kQuery) return request;
   return With(std::move(request),
               {{subscription::kParameter, known == nullptr ? "" : known->cursor}});
 }
@@ -177,9 +181,10 @@ absl::StatusOr<std::shared_ptr<const Places>> Directory::Find(Kind kind, absl::s
                                                               Instant deadline,
                                                               absl::string_view datacenter,
                                                               absl::string_view name_space,
-                                                              absl::string_view client) {
+                                                              absl::string_view detail) {
+  if (absl::StrContains(detail, '\n')) return nullptr;
   if (absl::StrContains(name, '\n') || absl::StrContains(datacenter, '\n')) return nullptr;
-  const std::string key = KeyOf(kind, name, datacenter, name_space, client);
+  const std::string key = KeyOf(kind, name, datacenter, name_space, detail);
   const auto known = entries_.find(key);
   if (known != entries_.end() && IsFresh(*known->second)) {
     Entry& entry = *known->second;
@@ -245,7 +250,7 @@ absl::StatusOr<std::shared_ptr<const Places>> Directory::LookUp(const std::strin
     }
     const uint64_t index = NumberOf(answer, "X-Consul-Index");
     const bool delta = subscription::IsDelta(answer);
-    KONSUL_ASSIGN_OR_RETURN(places, Read(kind, DatacenterOf(key), std::move(answer), places));
+    KONSUL_ASSIGN_OR_RETURN(places, Read(key, std::move(answer), places));
     places->name_space = std::string(NamespaceOf(key));
     if (kind == Kind::kConnected || kind == Kind::kIngress)
       places->destination = std::string(LineOf(key, 0).substr(1));
@@ -287,9 +292,11 @@ absl::StatusOr<http::Response> Directory::Ask(const http::Request& request) {
   return http::Await(env_, ask_, request);
 }
 
-absl::StatusOr<std::shared_ptr<Places>> Directory::Read(Kind kind, absl::string_view datacenter,
+absl::StatusOr<std::shared_ptr<Places>> Directory::Read(absl::string_view key,
                                                         http::Response answer,
                                                         std::shared_ptr<Places> places) {
+  const Kind kind{key.front()};
+  const absl::string_view datacenter = DatacenterOf(key);
   if (!subscription::IsDelta(answer)) {
     places = std::make_shared<Places>(options_.name_bytes_max, env::Random(random_.Next()));
     // The server shuffles or sorts a plain result; a subscription's is shuffled here.
@@ -307,7 +314,7 @@ absl::StatusOr<std::shared_ptr<Places>> Directory::Read(Kind kind, absl::string_
       return std::nullopt;
     }
     ++places->parsed;
-    return ReadElement(kind, element, wan);
+    return ReadElement(kind, element, wan, IsByServiceName(kind) ? LineOf(key, 3) : "");
   };
   KONSUL_ASSIGN_OR_RETURN(const std::string rest,
                           places->Apply(env_, answer, options_.name_bytes_max, decode));

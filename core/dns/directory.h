@@ -46,12 +46,12 @@ class Directory {
   // Null when there is none. At once when it is known; otherwise suspends, unless `deadline` is
   // Instant::Past(): Aborted then. Other errors say that nobody could tell. `datacenter`: empty for
   // this one. `name_space`: empty for the default one; a missing or forbidden one has no names.
-  // `client`: the address that a prepared query sorts by.
+  // `detail`: the client address that a prepared query sorts by, or the name of a service's port.
   absl::StatusOr<std::shared_ptr<const Places>> Find(Kind kind, absl::string_view name,
                                                      Instant deadline,
                                                      absl::string_view datacenter = "",
                                                      absl::string_view name_space = "",
-                                                     absl::string_view client = "");
+                                                     absl::string_view detail = "");
 
   size_t names() const { return entries_.size(); }
   size_t bytes() const { return bytes_; }
@@ -67,8 +67,7 @@ class Directory {
   // Suspends while the request is parked.
   absl::StatusOr<http::Response> Ask(const http::Request& request);
   // Applies a delta to `places`, which may be null; any other response makes new places.
-  absl::StatusOr<std::shared_ptr<Places>> Read(Kind kind, absl::string_view datacenter,
-                                               http::Response answer,
+  absl::StatusOr<std::shared_ptr<Places>> Read(absl::string_view key, http::Response answer,
                                                std::shared_ptr<Places> places);
   void Keep(const std::string& key, std::unique_ptr<Entry> entry);
   void Forget(const std::string& key);

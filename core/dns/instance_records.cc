@@ -49,6 +49,8 @@ RecordSet& Chosen::Of(Type type) {
       return srv;
     case Type::kNs:
       return ns;
+    case Type::kTxt:
+      return txt;
     default:
       return aliases;
   }

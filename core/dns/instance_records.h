@@ -41,7 +41,7 @@ struct Chosen {
   RecordSet& Of(Type type);
   bool empty() const { return a.empty() && aaaa.empty() && aliases.empty() && srv.empty(); }
 
-  RecordSet a, aaaa, aliases, srv, ns;
+  RecordSet a, aaaa, aliases, srv, ns, txt;
 };
 
 // Owned by its Places. All tags share the records, so each further tag takes little memory.

@@ -10,7 +10,7 @@ using absl::EqualsIgnoreCase;
 
 bool IsLocalityLabel(absl::string_view label) {
   return EqualsIgnoreCase(label, "dc") || EqualsIgnoreCase(label, "ns") ||
-         EqualsIgnoreCase(label, "ap");
+         EqualsIgnoreCase(label, "ap") || EqualsIgnoreCase(label, "port");
 }
 
 bool IsKind(absl::string_view label) {
@@ -21,7 +21,8 @@ bool IsKind(absl::string_view label) {
 }
 
 bool IsNamespaceAt(absl::Span<const absl::string_view> labels, size_t i) {
-  return i + 1 < labels.size() && EqualsIgnoreCase(labels[i + 1], "ns") &&
+  return i + 1 < labels.size() &&
+         (EqualsIgnoreCase(labels[i + 1], "ns") || EqualsIgnoreCase(labels[i + 1], "port")) &&
          (i == 0 || IsKind(labels[i - 1]) || IsLocalityLabel(labels[i - 1]));
 }
 
@@ -36,9 +37,10 @@ std::optional<Locality> Locality::Read(absl::Span<const absl::string_view> label
   } else {
     for (size_t i = 0; i < labels.size(); i += 2) {
       if (i + 1 == labels.size() || !IsLocalityLabel(labels[i + 1])) return std::nullopt;
-      absl::string_view& part = EqualsIgnoreCase(labels[i + 1], "dc")   ? out.datacenter
-                                : EqualsIgnoreCase(labels[i + 1], "ns") ? out.name_space
-                                                                        : partition;
+      absl::string_view& part = EqualsIgnoreCase(labels[i + 1], "dc")     ? out.datacenter
+                                : EqualsIgnoreCase(labels[i + 1], "ns")   ? out.name_space
+                                : EqualsIgnoreCase(labels[i + 1], "port") ? out.port
+                                                                          : partition;
       if (!part.empty()) return std::nullopt;
       part = labels[i];
     }

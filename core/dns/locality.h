@@ -15,19 +15,21 @@ namespace konsul::dns {
 struct Locality {
   absl::string_view datacenter;  // empty: none is named
   absl::string_view name_space;  // empty: the default one
+  absl::string_view port = {};   // likewise
 
-  // Reads "DC", "NAMESPACE.DC", or any of "NAMESPACE.ns", "default.ap" and "DC.dc" in any order.
-  // Nothing: the labels have another form, or no namespace can have that name. With
+  // Reads "DC", "NAMESPACE.DC", or any of "NAMESPACE.ns", "default.ap", "DC.dc" and "PORT.port" in
+  // any order. Nothing: the labels have another form, or no namespace can have that name. With
   // `prefer_namespace`, a single label is a namespace.
   static std::optional<Locality> Read(absl::Span<const absl::string_view> labels,
                                       bool prefer_namespace = false);
 };
 
-// Whether it is "ns", "ap" or "dc", which say what the label before them names.
+// Whether it is "ns", "ap", "dc" or "port", which say what the label before them names.
 bool IsLocalityLabel(absl::string_view label);
 // Whether it says which kind of name this is, as "service" and "node" do.
 bool IsKind(absl::string_view label);
-// Whether such a label is the name of a namespace instead, as "query" in "web.service.query.ns".
+// Whether such a label is the name of a namespace or port instead, as "query" in
+// "web.service.query.ns".
 bool IsNamespaceAt(absl::Span<const absl::string_view> labels, size_t i);
 
 }  // namespace konsul::dns

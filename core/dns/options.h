@@ -64,7 +64,9 @@ struct Options {
   size_t a_record_limit = 0;    // of the addresses of one service; 0: any number
   // Tells clients by UDP that there is more, which they can have by TCP.
   bool enable_truncate = false;
-  bool node_meta_txt = true;  // also where nobody has asked for it, if there is room
+  bool node_meta_txt = true;             // also where nobody has asked for it, if there is room
+  bool service_meta_txt = true;          // in responses to TXT queries
+  bool critical_as_last_resort = false;  // if a lookup finds no healthy instance
   Soa soa;
   bool prefer_namespace = false;  // "web.service.X.consul" names a namespace, not a datacenter
 

@@ -7,6 +7,7 @@
 #include "core/base/mutation.h"
 #include "core/base/status.h"
 #include "core/record/json_reader.h"
+#include "core/record/json_view.h"
 #include "core/record/text.h"
 
 namespace konsul::dns {
@@ -46,23 +47,26 @@ absl::Status ReadNode(const boost::json::value& value, bool wan, Place& place) {
 struct Health {
   bool critical = false;
   bool warns = false;
+  bool maintenance = false;
 };
 absl::StatusOr<Health> ReadChecks(const boost::json::array& checks) {
   Health health;
   for (const boost::json::value& each : checks) {
     JsonReader json(each);
-    std::string status;
+    std::string status, id;
     json.Read("Status", status);
+    if (status == "critical") json.Read("CheckID", id);
     KONSUL_RETURN_IF_ERROR(json.status());
     health.critical |= status == "critical";
     health.warns |= status == "warning";
+    health.maintenance |= id == "_node_maintenance" || id.starts_with("_service_maintenance:");
   }
   return health;
 }
 
-// Nothing when the instance is critical, unless that is `accepted`.
-absl::StatusOr<std::optional<Place>> ReadInstance(const boost::json::value& value, bool accepted,
-                                                  bool wan) {
+// Nothing when the instance is not healthy enough, or lacks the named port.
+absl::StatusOr<std::optional<Place>> ReadInstance(const boost::json::value& value, Kind kind,
+                                                  bool wan, absl::string_view port_name) {
   Place place;
   JsonReader json(value);
   const auto* node = json.Object("Node");
@@ -76,7 +80,9 @@ absl::StatusOr<std::optional<Place>> ReadInstance(const boost::json::value& valu
   if (checks != nullptr) {
     KONSUL_ASSIGN_OR_RETURN(health, ReadChecks(*checks));
   }
-  if (health.critical && !accepted) return std::nullopt;
+  // A query has decided itself which instances are well enough.
+  if (kind == Kind::kAnyHealth ? health.maintenance : health.critical && kind != Kind::kQuery)
+    return std::nullopt;
   KONSUL_RETURN_IF_ERROR(ReadNode(*node, wan, place));
   JsonReader of_service(*service);
   of_service.Read("Service", place.service);
@@ -105,7 +111,16 @@ absl::StatusOr<std::optional<Place>> ReadInstance(const boost::json::value& valu
   }
   uint64_t port = 0;
   uint64_t weight = 1;
-  of_service.Read("Port", port);
+  if (kind == Kind::kWithMeta) of_service.Read("Meta", place.meta);
+  if (port_name.empty()) {
+    of_service.Read("Port", port);
+  } else {
+    for (const record::JsonView each : record::JsonView(*service)["Ports"].List()) {
+      if (absl::EqualsIgnoreCase(each["Name"].TextView(), port_name))
+        port = each["Port"].Unsigned();
+    }
+    if (port == 0) return std::nullopt;
+  }
   if (const auto* weights = of_service.Object("Weights");
       weights != nullptr && !mutation::On(Mutation::kDnsWeightLost)) {
     JsonReader(*weights).Read(health.warns ? "Warning" : "Passing", weight);
@@ -118,12 +133,12 @@ absl::StatusOr<std::optional<Place>> ReadInstance(const boost::json::value& valu
 
 }  // namespace
 
-absl::StatusOr<std::optional<Place>> ReadElement(Kind kind, absl::string_view element, bool wan) {
+absl::StatusOr<std::optional<Place>> ReadElement(Kind kind, absl::string_view element, bool wan,
+                                                 absl::string_view port) {
   KONSUL_ASSIGN_OR_RETURN(const boost::json::value value, record::ParseJson(element));
   if (kind == Kind::kDatacenters)
     return Place{.node = value.is_string() ? std::string(value.get_string()) : ""};
-  // A query has decided itself which instances are well enough.
-  if (kind != Kind::kNodesAt) return ReadInstance(value, kind == Kind::kQuery, wan);
+  if (kind != Kind::kNodesAt) return ReadInstance(value, kind, wan, port);
   Place place;
   KONSUL_RETURN_IF_ERROR(ReadNode(value, wan, place));
   return place;
@@ -159,6 +174,8 @@ size_t SizeOf(const Place& place) {
   size_t size = 3 * sizeof(Place) + 3 * place.node.size() + place.node_address.size() +
                 place.service.size() + place.address.size() + 2 * place.key.size();
   for (const auto& [key, value] : place.node_meta) size += 2 * (key.size() + value.size());
+  for (const auto& [key, value] : place.meta)
+    size += 2 * (sizeof(Place) + key.size() + value.size());
   for (const std::string& tag : place.tags) size += 2 * (sizeof(tag) + tag.size());
   return size;
 }

@@ -30,7 +30,13 @@ enum class Kind : char {
   kNodesAt,      // by their address
   kServicesAt,   // by the address of an instance: only their names are told
   kDatacenters,  // all of them, each named as a node
+  kWithMeta,     // as kService, with the metadata of the instances
+  kAnyHealth,    // as kService, with the critical ones that are not in maintenance
 };
+
+inline bool IsByServiceName(Kind kind) {
+  return kind == Kind::kService || kind == Kind::kWithMeta || kind == Kind::kAnyHealth;
+}
 
 // A node, or an instance of a service on it.
 struct Place {
@@ -44,7 +50,8 @@ struct Place {
   uint16_t port = 0;
   uint16_t weight = 1;
   std::vector<std::string> tags;
-  std::string key = {};  // in its subscription; empty: there is none
+  record::Texts meta = {};  // only for Kind::kWithMeta
+  std::string key = {};     // in its subscription; empty: there is none
 };
 
 // Data that is computed from places and kept up to date with them (records.h).
@@ -90,9 +97,10 @@ class Places final : public subscription::View<Place> {
 };
 
 // Reads an element of a list (core/record/list_reader.h): an instance, or a node. Nothing: it does
-// not count. `wan`: its addresses are translated for another datacenter.
+// not count. `wan`: its addresses are translated for another datacenter. `port`: the name of the
+// port to use; empty: the default.
 absl::StatusOr<std::optional<Place>> ReadElement(Kind kind, absl::string_view element,
-                                                 bool wan = false);
+                                                 bool wan = false, absl::string_view port = "");
 // Reads what an answer says beside the elements of its lists.
 absl::Status ReadRest(Kind kind, absl::string_view body, Places& places, bool wan = false);
 

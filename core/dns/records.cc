@@ -177,6 +177,7 @@ std::vector<Record> RecordsOfInstance(const Place& place, const Naming& naming,
   add(RecordOfAddress(address, naming.ttl));
   const std::string& other = own ? place.other : place.node_other;
   if (!other.empty()) add(RecordOfAddress(other, naming.ttl));
+  for (Record& text : MetaRecords(place.meta, naming.ttl)) add(std::move(text));
   return out;
 }
 

@@ -45,8 +45,8 @@ struct Records {
 };
 Records RecordsOfNode(const Place& node, const Naming& naming);
 
-// Of one instance: its addresses or alias and its SRV record, or only its NS record. `previous` is
-// the instance before it, if any, for a mutant.
+// Of one instance: its addresses or alias, its SRV and TXT records, or only its NS record.
+// `previous` is the instance before it, if any, for a mutant.
 std::vector<Record> RecordsOfInstance(const Place& place, const Naming& naming,
                                       const Place* previous = nullptr);
 

@@ -85,6 +85,7 @@ struct Zone::Question {
   size_t instances_max = SIZE_MAX;  // that are named
   std::string datacenter = {};      // that the name says; empty: this one
   std::string name_space = {};      // likewise; empty: the default one
+  std::string port = {};            // likewise
   std::list<Name> aliases = {};     // to which the name leads, one to the next
   bool in_order = false;            // the best instance comes first, and not just any
   bool by_client = false;           // which that is depends on the client
@@ -187,6 +188,8 @@ absl::StatusOr<Rcode> Zone::ResolveBelow(Question& question, const Name& domain,
                          place.size() == 1 && !IsHere(place[0]);
     const std::optional<Locality> where = Locality::Read(place, prefers);
     if (!where || ((node || address) && !where->name_space.empty())) return Rcode::kNxDomain;
+    if (!where->port.empty() && !marked && !Is(word, "service")) return Rcode::kNxDomain;
+    question.port = std::string(where->port);
     question.datacenter = IsHere(where->datacenter) ? "" : std::string(where->datacenter);
     question.name_space = std::string(where->name_space);
     const auto what = labels.subspan(0, marked ? i + 1 : i);
@@ -244,9 +247,18 @@ absl::StatusOr<Rcode> Zone::Service(Question& question, const Name& domain, Kind
     name = labels[0].substr(1);
     tag = Is(labels[1], "_tcp") ? "" : std::string(labels[1].substr(1));
   }
-  KONSUL_ASSIGN_OR_RETURN(
-      const auto places,
-      directory_.Find(kind, name, question.deadline, question.datacenter, question.name_space));
+  const auto find = [&](Kind which) {
+    return directory_.Find(which, name, question.deadline, question.datacenter, question.name_space,
+                           question.port);
+  };
+  const bool plain = kind == Kind::kService;
+  if (plain && question.query.type == Type::kTxt && options_.service_meta_txt)
+    kind = Kind::kWithMeta;
+  KONSUL_ASSIGN_OR_RETURN(auto places, find(kind));
+  if (plain && options_.critical_as_last_resort &&
+      (places == nullptr || RecordsOf(*places, tag, domain).empty())) {
+    KONSUL_ASSIGN_OR_RETURN(places, find(Kind::kAnyHealth));
+  }
   // Below "_tcp" there may be services.
   if (places == nullptr) return IsMarked(name) ? Rcode::kNoError : Rcode::kNxDomain;
   return Instances(question, domain, *places, tag);
@@ -289,6 +301,12 @@ absl::StatusOr<Rcode> Zone::Instances(Question& question, const Name& domain, co
       srv.push_back(&each);
     }
     AddSome(question, srv, SIZE_MAX);
+    return Rcode::kNoError;
+  }
+  if (!records.txt.empty()) {
+    for (const Record* each : records.txt.records) {
+      if (!question.cut) question.Add(*each);
+    }
     return Rcode::kNoError;
   }
   if (records.a.empty() && records.aaaa.empty() && !records.aliases.empty()) {

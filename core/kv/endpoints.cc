@@ -172,7 +172,7 @@ Answer ChangeLock(const Call& call, Verb verb, absl::string_view session, uint64
     return absl::FailedPreconditionError(InvalidSession(session));
   }
   KONSUL_RETURN_IF_ERROR(ValidateKey(call.rest));
-  KONSUL_RETURN_IF_ERROR(CheckValueSize(call.node, call.request.body));
+  KONSUL_RETURN_IF_ERROR(CheckValueSize(call));
   const Origin origin = OriginOf(call);
   return Change(call, Op{.verb = verb,
                          .key = std::string(call.rest),
@@ -196,7 +196,7 @@ Answer PutOne(Call& call) {
     return ChangeLock(call, Verb::kUnlock, *session, flags.value_or(0));
   }
   KONSUL_RETURN_IF_ERROR(ValidateKey(call.rest));
-  KONSUL_RETURN_IF_ERROR(CheckValueSize(call.node, request.body));
+  KONSUL_RETURN_IF_ERROR(CheckValueSize(call));
   const Origin origin = OriginOfWrite(call);
   return Change(call,
                 Put{call.rest, request.body, flags.value_or(0), cas, origin.time, origin.author});
@@ -215,8 +215,13 @@ Answer DeleteSome(Call& call) {
 
 }  // namespace
 
-absl::Status CheckValueSize(const api::Node& node, absl::string_view value) {
-  const size_t max = node.options.max_value_size;
+size_t ValueBytesMax(const Call& call) {
+  return call.request.forwarded ? api::kValueBytesMax : call.node.options.max_value_size;
+}
+
+absl::Status CheckValueSize(const Call& call) {
+  const std::string& value = call.request.body;
+  const size_t max = ValueBytesMax(call);
   if (value.size() <= max) return absl::OkStatus();
   return absl::OutOfRangeError(
       absl::StrCat("Request body(", value.size(), " bytes) too large, max size: ", max, " bytes."));

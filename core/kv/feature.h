@@ -14,8 +14,10 @@ api::Endpoints SearchEndpoints();
 api::Endpoints SchemaEndpoints();
 api::Endpoints SecretEndpoints();
 
-// OutOfRange beyond kv_max_value_size.
-absl::Status CheckValueSize(const api::Node& node, absl::string_view value);
+// kv_max_value_size. A client agent has applied its own setting to what it forwards.
+size_t ValueBytesMax(const api::Call& call);
+// OutOfRange if the request's body is larger.
+absl::Status CheckValueSize(const api::Call& call);
 
 struct Feature : api::Feature {
   using Commands = std::tuple<Put, Delete, Op>;

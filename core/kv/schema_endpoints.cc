@@ -222,7 +222,7 @@ Answer ListSchemas(Call& call) {
 
 Answer CheckValue(Call& call) {
   KONSUL_RETURN_IF_ERROR(ValidateKey(call.rest));
-  KONSUL_RETURN_IF_ERROR(CheckValueSize(call.node, call.request.body));
+  KONSUL_RETURN_IF_ERROR(CheckValueSize(call));
   Verdict verdict;
   KONSUL_RETURN_IF_ERROR(
       WithChecker(call.node, call.node.WriteDeadline(), [&](schema::Checker& checker) {

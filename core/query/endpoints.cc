@@ -37,22 +37,6 @@ using state::Table;
 
 constexpr absl::string_view kHidden = "<hidden>";  // in the place of a token
 
-absl::Status ReadTargets(const boost::json::value& body, std::vector<Failover::Target>& targets) {
-  record::JsonReader query(body);
-  const boost::json::value* service = query.Object("Service");
-  const boost::json::value* failover =
-      service == nullptr ? nullptr : record::JsonReader(*service).Object("Failover");
-  if (failover == nullptr) return absl::OkStatus();
-  record::JsonReader reader(*failover);
-  const boost::json::array* list = reader.List("Targets");
-  if (list == nullptr) return reader.status();
-  for (const boost::json::value& each : *list) {
-    KONSUL_RETURN_IF_ERROR(record::Within(
-        "Targets", record::ReadJson(each, record::Others::kRefused, targets.emplace_back())));
-  }
-  return absl::OkStatus();
-}
-
 absl::StatusOr<PreparedQuery> ReadQuery(const Call& call) {
   if (call.request.body.size() > PreparedQuery::kDefinitionMax) {
     return absl::OutOfRangeError(absl::StrCat("the prepared query is too large (",
@@ -70,7 +54,8 @@ absl::StatusOr<PreparedQuery> ReadQuery(const Call& call) {
   }
   PreparedQuery query;
   KONSUL_RETURN_IF_ERROR(record::ReadJson(body, record::Others::kRefused, query));
-  KONSUL_RETURN_IF_ERROR(ReadTargets(body, query.service.failover.targets));
+  if (query.service.failover.NeedsLevel())
+    KONSUL_RETURN_IF_ERROR(api::RequireLevel(call.node, kLevelFailover));
   if (query.token == kHidden) {
     return absl::FailedPreconditionError(
         absl::StrCat("Invalid prepared query: Bad Token '", kHidden,
@@ -175,11 +160,6 @@ Answer One(Call& call) {
   });
 }
 
-struct Result {
-  http::Response response;
-  bool found = false;
-};
-
 absl::StatusOr<Resolved> ResolveCall(Call& call) {
   std::optional<PreparedQuery> query;
   const auto find = [&](const state::ReadTxn& txn, state::WatchSet&) -> absl::StatusOr<Index> {
@@ -213,29 +193,35 @@ absl::StatusOr<Result> RunWhole(Call& call, Resolved resolved, uint64_t failover
   return Result{std::move(response), *found};
 }
 
+// A query that is not the stored one.
+absl::StatusOr<Result> RunGiven(Call& call, PreparedQuery query, uint64_t failovers) {
+  KONSUL_ASSIGN_OR_RETURN(auto tables,
+                          api::Freeze(call, [](const state::ReadTxn& txn, state::WatchSet&) {
+                            return state::LastChange(txn, Table::kQueries);
+                          }));
+  return RunWhole(call, {std::move(query), std::move(tables)}, failovers);
+}
+
 Answer Execute(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(Resolved resolved, ResolveCall(call));
   if (api::Metering* metering = call.node.metering) {
     metering->UseService(call.node, resolved.query.service.service);
   }
-  const std::vector<std::string> targets =
-      TargetsOf(resolved.query.service.failover, call.node.datacenters);
+  const std::vector<Attempt> targets = TargetsOf(resolved.query.service, call.node);
   if (targets.empty()) return Run(call, std::move(resolved), 0, std::make_shared<bool>());
   const PreparedQuery query = resolved.query;
   KONSUL_ASSIGN_OR_RETURN(Result result, RunWhole(call, std::move(resolved), 0));
-  return result.found ? std::move(result.response)
-                      : FailOver(call, query, targets, std::move(result.response));
+  if (result.found) return std::move(result.response);
+  return FailOver(call, query, targets, std::move(result.response),
+                  [&](PreparedQuery other, uint64_t failovers) {
+                    return RunGiven(call, std::move(other), failovers);
+                  });
 }
 
 Answer ExecuteRemote(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(PreparedQuery query, record::Decode<PreparedQuery>(call.request.body));
   KONSUL_ASSIGN_OR_RETURN(const auto failovers, api::ParseNumber(call.request, "failovers"));
-  KONSUL_ASSIGN_OR_RETURN(auto tables,
-                          api::Freeze(call, [](const state::ReadTxn& txn, state::WatchSet&) {
-                            return state::LastChange(txn, Table::kQueries);
-                          }));
-  KONSUL_ASSIGN_OR_RETURN(
-      Result result, RunWhole(call, {std::move(query), std::move(tables)}, failovers.value_or(0)));
+  KONSUL_ASSIGN_OR_RETURN(Result result, RunGiven(call, std::move(query), failovers.value_or(0)));
   result.response.headers.Set(kFoundHeader, result.found ? "true" : "false");
   return std::move(result.response);
 }

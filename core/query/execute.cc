@@ -14,6 +14,7 @@ namespace {
 
 bool IsWell(const ServiceQuery& query, const catalog::Check& check) {
   if (absl::c_linear_search(query.ignored_checks, check.id)) return true;
+  if (query.any_health) return !catalog::IsMaintenance(check.id);
   return query.only_passing ? check.status == catalog::kPassing
                             : check.status != catalog::kCritical;
 }

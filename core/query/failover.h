@@ -1,4 +1,4 @@
-// Prepared queries that find no instance here look in other datacenters
+// Prepared queries that find no instance here look in other datacenters or for other services
 // (docs/reference/api/query.md#failover).
 #ifndef KONSUL_CORE_QUERY_FAILOVER_H_
 #define KONSUL_CORE_QUERY_FAILOVER_H_
@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "core/api/endpoint.h"
 #include "core/api/federation.h"
 #include "core/query/query.h"
@@ -20,13 +21,29 @@ inline constexpr char kRemoteCursor[] = "remote-delta";
 // Of a query with failover, whose result is held in memory.
 inline constexpr size_t kResultBytesMax = 64 << 20;
 
-// The known datacenters to try, in order. `datacenters` may be null. Never suspends.
-std::vector<std::string> TargetsOf(const Failover& failover, const api::Datacenters* datacenters);
+struct Attempt {
+  std::string datacenter;  // empty: this one
+  std::string service;
+  bool any_health = false;
+  friend bool operator==(const Attempt&, const Attempt&) = default;
+};
+
+// What to try, in order, without unknown datacenters. Never suspends.
+std::vector<Attempt> TargetsOf(const ServiceQuery& query, const api::Node& node);
+
+// A response with its whole body.
+struct Result {
+  http::Response response;
+  bool found = false;  // it has instances
+};
+// Runs a query in this datacenter, after so many failovers. Suspends.
+using RunHere = absl::FunctionRef<absl::StatusOr<Result>(PreparedQuery query, uint64_t failovers)>;
 
 // The result of the first target that has instances, or else the last empty one. A target that is
 // unreachable or refuses is skipped. Suspends.
-http::Response FailOver(const api::Call& call, PreparedQuery query,
-                        const std::vector<std::string>& targets, http::Response empty);
+http::Response FailOver(const api::Call& call, const PreparedQuery& query,
+                        const std::vector<Attempt>& targets, http::Response empty,
+                        RunHere run_here);
 
 }  // namespace konsul::query
 

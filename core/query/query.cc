@@ -3,6 +3,7 @@
 #include <optional>
 #include <utility>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/status.h"
 #include "core/catalog/service.h"
@@ -73,6 +74,11 @@ absl::Status EndWithSession(Effects& effects, absl::string_view session,
 
 const state::Trigger kEndsWithSession = {
     .table = Table::kSessions, .run = &EndWithSession, .scoped = true};
+
+bool Failover::NeedsLevel() const {
+  return critical_as_last_resort ||
+         absl::c_any_of(targets, [](const Target& each) { return !each.service.empty(); });
+}
 
 absl::Status PreparedQuery::Validate() const {
   if (name.empty() && !is_template() && session.empty()) {
@@ -182,7 +188,6 @@ template struct UnionCodec<query::Remove>;
 template void WriteJson(const query::PreparedQuery&, JsonWriter&);
 template absl::Status ReadJson(const boost::json::value&, Others, query::PreparedQuery&);
 template void WriteJson(const query::DnsOptions&, JsonWriter&);
-template absl::Status ReadJson(const boost::json::value&, Others, query::Failover::Target&);
 template std::vector<Member> Describe<query::PreparedQuery>();
 
 }  // namespace konsul::record

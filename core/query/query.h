@@ -22,25 +22,35 @@ struct Failover {
   struct Target {
     std::string peer;
     std::string datacenter;
+    std::string service = {};  // empty: that of the query
+    static constexpr bool kReadInLists = true;
     static constexpr auto Fields() {
-      return record::List(record::Field("Peer", &Target::peer, 0),
-                          record::Field("Datacenter", &Target::datacenter, 1));
+      return record::List(
+          record::Field("Peer", &Target::peer, 0),
+          record::Field("Datacenter", &Target::datacenter, 1),
+          record::Field("Service", &Target::service, 2).WhenEmpty(record::Empty::kLeftOut));
     }
     friend bool operator==(const Target&, const Target&) = default;
   };
   uint64_t nearest = 0;  // so many datacenters, the nearest first
   std::vector<std::string> datacenters;
   std::vector<Target> targets;
+  bool critical_as_last_resort = false;
+
+  bool NeedsLevel() const;  // kLevelFailover
 
   static constexpr auto Fields() {
     using record::Empty;
     using record::Field;
     return record::List(Field("NearestN", &Failover::nearest, 0),
                         Field("Datacenters", &Failover::datacenters, 1).WhenEmpty(Empty::kNull),
-                        Field("Targets", &Failover::targets, 2).WhenEmpty(Empty::kNull));
+                        Field("Targets", &Failover::targets, 2).WhenEmpty(Empty::kNull),
+                        Field("CriticalAsLastResort", &Failover::critical_as_last_resort, 3)
+                            .WhenEmpty(Empty::kZeroLeftOut));
   }
   friend bool operator==(const Failover&, const Failover&) = default;
 };
+inline constexpr uint64_t kLevelFailover = 9;
 
 // Which instances are wanted.
 struct ServiceQuery {
@@ -52,7 +62,8 @@ struct ServiceQuery {
   std::string near;                         // a node: those nearest to it come first
   std::vector<std::string> tags;            // all of them; of "!beta" none may have it
   record::Texts node_meta, service_meta;
-  bool connect = false;  // by which it can be reached in a service mesh
+  bool connect = false;     // by which it can be reached in a service mesh
+  bool any_health = false;  // set while the last resort runs
 
   static constexpr auto Fields() {
     using record::Empty;
@@ -68,7 +79,7 @@ struct ServiceQuery {
         Field("NodeMeta", &ServiceQuery::node_meta, 7),
         Field("ServiceMeta", &ServiceQuery::service_meta, 8),
         Field("Connect", &ServiceQuery::connect, 9), Field("Peer", &ServiceQuery::peer, 10),
-        record::Unused{"Namespace", false});
+        record::Hidden(&ServiceQuery::any_health, 11), record::Unused{"Namespace", false});
   }
   friend bool operator==(const ServiceQuery&, const ServiceQuery&) = default;
 };

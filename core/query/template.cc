@@ -117,6 +117,7 @@ absl::Status VisitAll(ServiceQuery& service, const Visit& visit) {
   for (Failover::Target& target : failover.targets) {
     KONSUL_RETURN_IF_ERROR(visit("Service.Failover.Targets", target.peer));
     KONSUL_RETURN_IF_ERROR(visit("Service.Failover.Targets", target.datacenter));
+    KONSUL_RETURN_IF_ERROR(visit("Service.Failover.Targets", target.service));
   }
   KONSUL_RETURN_IF_ERROR(VisitAll("Service.IgnoreCheckIDs", service.ignored_checks, visit));
   KONSUL_RETURN_IF_ERROR(VisitAll("Service.Tags", service.tags, visit));

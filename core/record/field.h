@@ -14,7 +14,8 @@
 //   };
 //
 // The order is that of the JSON. The number is the field's slot in the stored FlatBuffers table:
-// new fields take the next free one, and none is ever changed or used again.
+// new fields take the next free one, and none is ever changed or used again. A list of records is
+// read from JSON only if that record declares kReadInLists.
 #ifndef KONSUL_CORE_RECORD_FIELD_H_
 #define KONSUL_CORE_RECORD_FIELD_H_
 
@@ -36,8 +37,8 @@ enum class Form : unsigned char {
   kEmbedded,  // of a record, or a list of them: each is stored as a complete FlatBuffer
 };
 
-// What JSON shows of a text, a list or a map that is empty.
-enum class Empty : unsigned char { kShown, kNull, kLeftOut };
+// What JSON shows of a text, a list or a map that is empty. The last is for 0 and false.
+enum class Empty : unsigned char { kShown, kNull, kLeftOut, kZeroLeftOut };
 
 // Names and texts that users choose.
 using Texts = std::map<std::string, std::string>;

@@ -61,6 +61,9 @@ void WriteJson(const Record& record, JsonWriter& json) {
       const auto& value = record.*field.member;
       bool empty = false;
       if constexpr (requires { value.empty(); }) empty = value.empty();
+      if constexpr (std::is_integral_v<typename F::Value>) {
+        if (field.empty == Empty::kZeroLeftOut && !value) return;
+      }
       if (field.name.empty() || (empty && field.empty == Empty::kLeftOut)) return;
       json.Key(field.name);
       if (empty && field.empty == Empty::kNull) return json.Null();
@@ -105,6 +108,11 @@ absl::Status ReadJson(const boost::json::value& value, Others others, Record& re
         const boost::json::value* part = reader.Object(field.name);
         if (part != nullptr && parts.ok()) {
           parts = Within(field.name, ReadJson(*part, others, member));
+        }
+      } else if constexpr (requires { F::Value::value_type::kReadInLists; }) {
+        const boost::json::array* list = reader.List(field.name);
+        for (size_t i = 0; list != nullptr && i < list->size() && parts.ok(); ++i) {
+          parts = Within(field.name, ReadJson((*list)[i], others, member.emplace_back()));
         }
       }
     }
@@ -166,7 +174,7 @@ std::vector<Member> Describe() {
       member.kind = KindOf<Value, F::kForm>();
       member.bits = static_cast<int>(8 * sizeof(Value));
       member.is_signed = std::is_signed_v<Value>;
-      member.always = field.empty != Empty::kLeftOut;
+      member.always = field.empty < Empty::kLeftOut;
       member.nullable = field.empty == Empty::kNull;
       member.about = field.about;
       member.members = DescribeParts<Value>();

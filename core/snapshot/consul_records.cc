@@ -153,10 +153,6 @@ absl::Status ImportSession(const json::value& value, ImportedRows& rows) {
 absl::Status ImportQuery(const json::value& value, ImportedRows& rows) {
   query::PreparedQuery query;
   KONSUL_RETURN_IF_ERROR(record::ReadJson(value, kAllowed, query));
-  for (const json::value& each : record::JsonView(value).At("/Service/Failover/Targets").Array()) {
-    KONSUL_RETURN_IF_ERROR(
-        record::ReadJson(each, kAllowed, query.service.failover.targets.emplace_back()));
-  }
   return Add(query, rows);
 }
 

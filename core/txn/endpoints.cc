@@ -16,6 +16,7 @@
 #include "core/base/status.h"
 #include "core/http/reply_memory.h"
 #include "core/idempotency/execute.h"
+#include "core/kv/feature.h"
 #include "core/kv/origin.h"
 #include "core/kv/schema/checker.h"
 #include "core/record/json.h"
@@ -53,7 +54,7 @@ size_t CountDeletedTrees(const Txn& txn) {
   return count;
 }
 
-absl::Status CheckSizes(const api::Node& node, const Txn& txn) {
+absl::Status CheckLimits(const Call& call, const Txn& txn) {
   if (txn.ops.size() > kOpsMax) {
     return absl::OutOfRangeError(absl::StrCat("Transaction contains too many operations (",
                                               txn.ops.size(), " > ", kOpsMax, ")"));
@@ -63,8 +64,10 @@ absl::Status CheckSizes(const api::Node& node, const Txn& txn) {
         absl::StrCat("Transaction goes through trees that it has deleted (", count, " > ",
                      kDeletedTreesMax, ")"));
   }
-  const size_t max = node.options.max_value_size;
+  const size_t max = kv::ValueBytesMax(call);
   for (const Op& op : txn.ops) {
+    if (const auto* of = std::get_if<catalog::ServiceOp>(&op); of && !of->row.ports.empty())
+      KONSUL_RETURN_IF_ERROR(api::RequireLevel(call.node, catalog::kLevelPorts));
     const auto* kv = std::get_if<kv::Op>(&op);
     if (kv == nullptr || kv->value.size() <= max) continue;
     return absl::OutOfRangeError(absl::StrCat("Value for key \"", absl::Utf8SafeCEscape(kv->key),
@@ -151,7 +154,7 @@ absl::StatusOr<Outcome> ExecuteIfValid(const Call& call, Txn& txn) {
 
 // One that only reads does not enter the log.
 absl::StatusOr<Outcome> RunTxn(Call& call, Txn& txn) {
-  KONSUL_RETURN_IF_ERROR(CheckSizes(call.node, txn));
+  KONSUL_RETURN_IF_ERROR(CheckLimits(call, txn));
   KONSUL_ASSIGN_OR_RETURN(std::vector<state::TxnError> denied, Authorize(call, txn));
   if (!denied.empty()) return Outcome{.success = false, .txn_errors = std::move(denied)};
   const bool discovers = std::any_of(txn.ops.begin(), txn.ops.end(), GetsFromCatalog);

@@ -8463,6 +8463,7 @@ components:
         Tags: {type: array, items: {type: string}}
         Meta: {type: object, additionalProperties: {type: string}}
         Port: {type: integer}
+        Ports: {type: array, items: {type: object, properties: {Name: {type: string}, Port: {type: integer}, Default: {type: boolean}}}, description: Missing when empty.}
         Address: {type: string}
         SocketPath: {type: string, description: Missing when empty.}
         TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}, description: Missing when empty.}
@@ -8477,7 +8478,7 @@ components:
       type: object
       properties:
         AggregatedStatus: {type: string}
-        Service: {type: object, properties: {Kind: {type: string}, ID: {type: string}, Service: {type: string}, Tags: {type: array, items: {type: string}}, Meta: {type: object, additionalProperties: {type: string}}, Port: {type: integer}, Address: {type: string}, SocketPath: {type: string}, TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}}, Weights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}, EnableTagOverride: {type: boolean}, ContentHash: {type: string}, Proxy: {type: object, additionalProperties: {}}, Connect: {type: object, properties: {Native: {type: boolean}}}, Datacenter: {type: string}, Locality: {type: object, additionalProperties: {}}}}
+        Service: {type: object, properties: {Kind: {type: string}, ID: {type: string}, Service: {type: string}, Tags: {type: array, items: {type: string}}, Meta: {type: object, additionalProperties: {type: string}}, Port: {type: integer}, Ports: {type: array, items: {type: object, properties: {Name: {type: string}, Port: {type: integer}, Default: {type: boolean}}}}, Address: {type: string}, SocketPath: {type: string}, TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}}, Weights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}, EnableTagOverride: {type: boolean}, ContentHash: {type: string}, Proxy: {type: object, additionalProperties: {}}, Connect: {type: object, properties: {Native: {type: boolean}}}, Datacenter: {type: string}, Locality: {type: object, additionalProperties: {}}}}
         Checks: {type: array, items: {type: object, properties: {Node: {type: string}, CheckID: {type: string}, Name: {type: string}, Status: {type: string}, Notes: {type: string}, Output: {type: string}, ServiceID: {type: string}, ServiceName: {type: string}, ServiceTags: {type: array, items: {type: string}}, Type: {type: string}, Interval: {type: string}, Timeout: {type: string}, ExposedPort: {type: integer}, Definition: {type: object, additionalProperties: {}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}}
     AutopilotConfiguration:
       type: object
@@ -8503,7 +8504,7 @@ components:
       type: object
       properties:
         Node: {type: object, properties: {ID: {type: string}, Node: {type: string}, Address: {type: string}, Datacenter: {type: string}, TaggedAddresses: {type: [object, 'null'], additionalProperties: {type: string}}, Meta: {type: [object, 'null'], additionalProperties: {type: string}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}
-        Service: {type: object, properties: {Kind: {type: string}, ID: {type: string}, Service: {type: string}, Tags: {type: array, items: {type: string}}, Address: {type: string}, TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}}, Meta: {type: object, additionalProperties: {type: string}}, Port: {type: integer}, SocketPath: {type: string}, Weights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}, EnableTagOverride: {type: boolean}, Proxy: {type: object, additionalProperties: {}}, Connect: {type: object, properties: {Native: {type: boolean}}}, Locality: {type: object, additionalProperties: {}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}
+        Service: {type: object, properties: {Kind: {type: string}, ID: {type: string}, Service: {type: string}, Tags: {type: array, items: {type: string}}, Address: {type: string}, TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}}, Meta: {type: object, additionalProperties: {type: string}}, Port: {type: integer}, Ports: {type: array, items: {type: object, properties: {Name: {type: string}, Port: {type: integer}, Default: {type: boolean}}}}, SocketPath: {type: string}, Weights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}, EnableTagOverride: {type: boolean}, Proxy: {type: object, additionalProperties: {}}, Connect: {type: object, properties: {Native: {type: boolean}}}, Locality: {type: object, additionalProperties: {}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}
         Checks: {type: array, items: {type: object, properties: {Node: {type: string}, CheckID: {type: string}, Name: {type: string}, Status: {type: string}, Notes: {type: string}, Output: {type: string}, ServiceID: {type: string}, ServiceName: {type: string}, ServiceTags: {type: array, items: {type: string}}, Type: {type: string}, Interval: {type: string}, Timeout: {type: string}, ExposedPort: {type: integer}, Definition: {type: object, additionalProperties: {}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}}
         Status: {type: string}
         Maintenance: {type: boolean}
@@ -8552,6 +8553,7 @@ components:
         Warning: {type: integer}
         Critical: {type: integer}
         Maintenance: {type: integer, description: Instances in maintenance; also counted as critical.}
+        Primaries: {type: integer, format: uint64, description: Non-critical instances that a database check has tagged primary. Missing when empty.}
     BrowseSession:
       type: object
       properties:
@@ -8642,6 +8644,26 @@ components:
         TLSServerName: {type: string, description: Name to verify the certificate against. Defaults to the host.}
         DockerContainerID: {type: string, description: The container in which Args run.}
         AliasNamespace: {type: string, description: The namespace of AliasService. Defaults to that of the check.}
+        PostgreSQL: {type: string, description: 'Like the other databases and brokers, HOST or HOST:PORT.'}
+        MySQL: {type: string}
+        MariaDB: {type: string}
+        Redis: {type: string}
+        MongoDB: {type: string}
+        Kafka: {type: string}
+        Elasticsearch: {type: string}
+        RabbitMQ: {type: string}
+        NATS: {type: string}
+        Username: {type: string}
+        PasswordFile: {type: string, description: A file that the agent's check_password_files allows.}
+        Database: {type: string}
+        SASLMechanism: {type: string}
+        UseTLS: {type: boolean}
+        MaxLag: {type: integer, format: uint64, description: A replica with more lag is critical.}
+        ExpectStatus: {type: string, description: 'The HTTP status codes that pass, such as "200-299,404".'}
+        ExpectBody: {type: string, description: A regular expression that the first 64 KiB of the body must match.}
+        PassingTags: {type: array, items: {type: string}, description: Tags that the service has only while this check passes.}
+        WarningTags: {type: array, items: {type: string}}
+        CriticalTags: {type: array, items: {type: string}}
     CheckResult:
       type: object
       properties:
@@ -8706,7 +8728,7 @@ components:
       type: object
       properties:
         Node: {type: object, properties: {ID: {type: string}, Node: {type: string}, Address: {type: string}, Datacenter: {type: string}, TaggedAddresses: {type: [object, 'null'], additionalProperties: {type: string}}, Meta: {type: [object, 'null'], additionalProperties: {type: string}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}
-        Service: {type: object, properties: {Kind: {type: string}, ID: {type: string}, Service: {type: string}, Tags: {type: array, items: {type: string}}, Address: {type: string}, TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}}, Meta: {type: object, additionalProperties: {type: string}}, Port: {type: integer}, SocketPath: {type: string}, Weights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}, EnableTagOverride: {type: boolean}, Proxy: {type: object, additionalProperties: {}}, Connect: {type: object, properties: {Native: {type: boolean}}}, Locality: {type: object, additionalProperties: {}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}
+        Service: {type: object, properties: {Kind: {type: string}, ID: {type: string}, Service: {type: string}, Tags: {type: array, items: {type: string}}, Address: {type: string}, TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}}, Meta: {type: object, additionalProperties: {type: string}}, Port: {type: integer}, Ports: {type: array, items: {type: object, properties: {Name: {type: string}, Port: {type: integer}, Default: {type: boolean}}}}, SocketPath: {type: string}, Weights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}, EnableTagOverride: {type: boolean}, Proxy: {type: object, additionalProperties: {}}, Connect: {type: object, properties: {Native: {type: boolean}}}, Locality: {type: object, additionalProperties: {}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}
         Checks: {type: array, items: {type: object, properties: {Node: {type: string}, CheckID: {type: string}, Name: {type: string}, Status: {type: string}, Notes: {type: string}, Output: {type: string}, ServiceID: {type: string}, ServiceName: {type: string}, ServiceTags: {type: array, items: {type: string}}, Type: {type: string}, Interval: {type: string}, Timeout: {type: string}, ExposedPort: {type: integer}, Definition: {type: object, additionalProperties: {}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}}
     KvEntry:
       type: object
@@ -8774,7 +8796,7 @@ components:
         Session: {type: string}
         Token: {type: string}
         Template: {type: object, properties: {Type: {type: string}, Regexp: {type: string}, RemoveEmptyTags: {type: boolean}}}
-        Service: {type: object, properties: {Service: {type: string}, SamenessGroup: {type: string}, Failover: {type: object, properties: {NearestN: {type: integer, format: uint64}, Datacenters: {type: [array, 'null'], items: {type: string}}, Targets: {type: [array, 'null'], items: {type: object, properties: {Peer: {type: string}, Datacenter: {type: string}}}}}}, OnlyPassing: {type: boolean}, IgnoreCheckIDs: {type: [array, 'null'], items: {type: string}}, Near: {type: string}, Tags: {type: [array, 'null'], items: {type: string}}, NodeMeta: {type: [object, 'null'], additionalProperties: {type: string}}, ServiceMeta: {type: [object, 'null'], additionalProperties: {type: string}}, Connect: {type: boolean}, Peer: {type: string}}}
+        Service: {type: object, properties: {Service: {type: string}, SamenessGroup: {type: string}, Failover: {type: object, properties: {NearestN: {type: integer, format: uint64}, Datacenters: {type: [array, 'null'], items: {type: string}}, Targets: {type: [array, 'null'], items: {type: object, properties: {Peer: {type: string}, Datacenter: {type: string}, Service: {type: string}}}}, CriticalAsLastResort: {type: boolean}}}, OnlyPassing: {type: boolean}, IgnoreCheckIDs: {type: [array, 'null'], items: {type: string}}, Near: {type: string}, Tags: {type: [array, 'null'], items: {type: string}}, NodeMeta: {type: [object, 'null'], additionalProperties: {type: string}}, ServiceMeta: {type: [object, 'null'], additionalProperties: {type: string}}, Connect: {type: boolean}, Peer: {type: string}}}
         DNS: {type: object, properties: {TTL: {type: string}}}
         CreateIndex: {type: integer, format: uint64}
         ModifyIndex: {type: integer, format: uint64}
@@ -8848,6 +8870,7 @@ components:
         TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}, description: Missing when empty.}
         Meta: {type: object, additionalProperties: {type: string}}
         Port: {type: integer}
+        Ports: {type: array, items: {type: object, properties: {Name: {type: string}, Port: {type: integer}, Default: {type: boolean}}}, description: Missing when empty.}
         SocketPath: {type: string, description: Missing when empty.}
         Weights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}
         EnableTagOverride: {type: boolean}
@@ -8874,6 +8897,7 @@ components:
         ServiceWeights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}
         ServiceMeta: {type: object, additionalProperties: {type: string}}
         ServicePort: {type: integer}
+        ServicePorts: {type: array, items: {type: object, properties: {Name: {type: string}, Port: {type: integer}, Default: {type: boolean}}}, description: Missing when empty.}
         ServiceSocketPath: {type: string}
         ServiceEnableTagOverride: {type: boolean}
         ServiceProxy: {type: object, additionalProperties: {}}

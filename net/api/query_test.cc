@@ -90,7 +90,7 @@ TEST_F(QueryRoutesTest, WhatMakesNoSenseIsRefused) {
        "redacted token was submitted"},
       {R"({"Name":"u","Bad":1})", "400 Request decode failed: json: unknown field \"Bad\""},
       {R"({"Name":"u","Service":{"Failover":{"Targets":[{"Peer":5}]}}})",
-       "400 Request decode failed: \"Targets.Peer\" is not a string"},
+       "400 Request decode failed: \"Service.Failover.Targets.Peer\" is not a string"},
   };
   for (const auto& c : cases) {
     EXPECT_EQ(Brief("POST /v1/query", absl::StrReplaceAll(c.body, {{"$id", id}})),

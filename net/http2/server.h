@@ -24,6 +24,8 @@ class ServerConnection;
 struct ServerOptions {
   Limits limits = {.silence = 10s};
   uint64_t body_bytes_max = 512 << 10;  // of a request; beyond: 413
+  // If set, the limit of a request whose body has exceeded that.
+  uint64_t (*larger_body)(const http::Request& request) = nullptr;
   // Requests of one connection that are worked on, those that wait not counted; further ones wait
   // their turn. So one client cannot have all of `working_max`.
   size_t working_each_max = 512;

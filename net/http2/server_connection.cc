@@ -80,7 +80,9 @@ void ServerConnection::OnBody(const std::shared_ptr<Exchange>& exchange) {
   if (work->begun_work) return;  // whoever reads it has been woken
   Hold(*work, work->held + work->received.size());
   session_.Take(*work, work->request.body);
-  const uint64_t most = server_.options_.body_bytes_max;
+  uint64_t most = server_.options_.body_bytes_max;
+  if (work->request.body.size() > most && server_.options_.larger_body != nullptr)
+    most = server_.options_.larger_body(work->request);
   if (work->request.body.size() > most) {
     Refuse(work, 413, absl::StrCat("Request body too large, max size: ", most, " bytes."));
   } else if (Admit(work) && work->received_all) {

@@ -213,6 +213,15 @@ absl::Status Stream::Write(absl::string_view data, Instant deadline) {
   return absl::OkStatus();
 }
 
+void Stream::WriteLast(absl::string_view data) {
+  if (!may_notify_ || writing_.held() || data.empty()) return;
+  const std::lock_guard lock(mutex_);
+  size_t size = 0;
+  SSL_write_ex(session_.get(), data.data(), data.size(), &size);
+  ERR_clear_error();
+  below_->WriteLast(TakeOutput());
+}
+
 void Stream::WakeWhenReadable(fiber::Continuation& continuation) {
   HasInput() ? continuation.Wake() : below_->WakeWhenReadable(continuation);
 }

@@ -50,6 +50,7 @@ class Stream final : public env::Stream {
 
   absl::StatusOr<size_t> Read(absl::Span<char> buffer, Instant deadline) override;
   absl::Status Write(absl::string_view data, Instant deadline) override;
+  void WriteLast(absl::string_view data) override;
   // May wake it for a part of a record, for which Read still suspends.
   void WakeWhenReadable(fiber::Continuation& continuation) override;
   void CloseWrite() override {

@@ -48,7 +48,8 @@ class Leases {
     for (auto& [id, lease] : leases_) lease.given_up = true;
   }
 
-  // A removed server leaves the catalog at some later time, which ends its sessions.
+  // A removed server, or an agent that leaves, is deregistered at some later time, which ends its
+  // sessions.
   void OnRemoved(const std::string& node) {
     if (!removed_.insert(node).second) return;
     for (auto& [id, lease] : leases_) lease.ttl_only = lease.ttl_only && lease.node != node;

@@ -243,6 +243,7 @@ bool Cluster::Terminate(const std::string& name) {
   if (ServerHost* server = ServerOf(name)) return server->Terminate();
   for (Agent& agent : agents_) {
     if (agent.host->name() != name || agent.options.stop == nullptr) continue;
+    context_.before_leave(agent.host->ip());
     agent.options.stop->Request();
     return true;
   }

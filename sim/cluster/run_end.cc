@@ -97,6 +97,13 @@ checkers::ResourceLimits LimitsOf(const chaos::Experiment& experiment, const Tun
     limits.connections += dc.agents;
     limits.fibers["rpc-in"] += dc.agents;
   }
+  if (experiment.Get("externalChecks") > 0) {
+    constexpr size_t kDatabases = 4;  // external_workload.cc
+    for (const char* one : {"external-checks", "external-list", "external-runners"})
+      limits.fibers[one] = 1;
+    limits.fibers["external-check"] = kDatabases;
+    limits.connections += kDatabases;
+  }
   const bool secure = experiment.Get("rotations") != 0;
   if (secure || workloads::FederationItem(experiment) != nullptr)
     AllowFederation(experiment, servers, limits);

@@ -45,6 +45,7 @@ spec:
     - {name: routing, type: routing-model}
     - {name: names, type: dns-model}
     - {name: secrets, type: secret-model}
+    - {name: external, type: external-check}
     # Alternatives: a seed takes at most one of them.
     - {name: federation, type: federation, keys: 3, rate: 10/s}
     - {name: global, type: federation, keys: 3, rate: 10/s, globalTokens: true}

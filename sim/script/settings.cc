@@ -65,6 +65,8 @@ void VisitDns(dns::Options& o, const auto& visit) {
   visit("dns.a_record_limit", o.a_record_limit);
   visit("dns.enable_truncate", o.enable_truncate);
   visit("dns.node_meta_txt", o.node_meta_txt);
+  visit("dns.service_meta_txt", o.service_meta_txt);
+  visit("dns.critical_as_last_resort", o.critical_as_last_resort);
   visit("dns.prefer_namespace", o.prefer_namespace);
 }
 
@@ -90,6 +92,9 @@ void VisitOptions(node::Options& o, const auto& visit) {
   visit("default_intention_policy", o.mesh.default_intention_policy);
   visit("docker_host", o.docker_host);
   visit("event_retention", o.event_retention);
+  visit("external_checks", o.external.enabled);
+  visit("external_checks.targets", o.external.targets);
+  visit("acl.tokens.external_checks", o.external.token);
   visit("feature_level_max", o.level_max);
   visit("http.allow_write_http_from", o.http_policy.writer_networks);
   visit("http.allowed_hosts", o.http_hosts);
@@ -105,6 +110,8 @@ void VisitOptions(node::Options& o, const auto& visit) {
   visit("primary_datacenter", o.acl.primary_datacenter);
   visit("prometheus_retention_time", o.prometheus_retention_time);
   visit("reconnect_timeout", o.reconnect_timeout);
+  visit("kv_max_value_size", o.value_bytes_max);
+  visit("txn_max_req_len", o.txn_bytes_max);
   visit("session_ttl_min", o.session_ttl_min);
   visit("streams.changes_kept", o.changes.changes_max);
   visit("streams.max", o.streams.streams_max);

@@ -202,7 +202,8 @@ class Logins {
     e_.Expect(token, Make(R"({"AuthMethod":"$0","Local":$1,"Description":)"
                           R"("token created via login: {\"a\":\"b\"}"})",
                           name_, locality_ != "global"));
-    e_.Expect(Json(TextAt(token, "/ExpirationTime").substr(0, 10)), expires_ ? "2025-01-02" : "");
+    const std::string expiry = TextAt(token, "/ExpirationTime");
+    expires_ ? e_.ExpectTime(expiry, 24h) : e_.Expect(Json(expiry), "");
     e_.Put("/v1/acl/token/" + TextAt(token, "/AccessorID") + "/clone", {}, {500, "Cannot clone"});
     e_.As(TextAt(token, "/SecretID"));
     e_.Expect(e_.Get("/v1/acl/token/self").json, links);

@@ -181,7 +181,7 @@ class Client {
   void Remember(Grantor& token, const Reply& reply) {
     if (token.secret.empty()) token.secret = TextAt(reply.json, "/SecretID");
     e_.Expect(reply.json, ToJson(token, true));
-    e_.Expect(Json(TextAt(reply.json, "/CreateTime").substr(0, 5)), "2025-");
+    e_.ExpectTime(TextAt(reply.json, "/CreateTime"));
     const std::string id = TextAt(reply.json, "/AccessorID");
     tokens_[id] = token;
     e_.Expect(e_.Get("/v1/acl/token/" + id).json, reply.json);

@@ -37,6 +37,17 @@ sim::World& Context::world() const {
   return *stage.simulation();
 }
 
+Duration Context::ClockSkew(Duration minimum) const {
+  Duration behind{}, ahead{};
+  for (const sim::HostId id : world().host_ids()) {
+    sim::Host& host = world().host(id);
+    if (std::ranges::count(sites[0].machines, host.name(), &Site::Node::name) == 0) continue;
+    behind = std::min(behind, host.clock().wall_error_range().first);
+    ahead = std::max(ahead, host.clock().wall_error_range().second);
+  }
+  return std::max(minimum, ahead - behind);
+}
+
 http::Request Context::Request(const char* method, const std::string& target,
                                std::string body) const {
   http::Request request = http::Request::Make(method, target, std::move(body));

@@ -107,6 +107,8 @@ struct Context {
   std::string restorer;
   // To be called before a restore, with the interval in which the snapshot was saved.
   std::function<void(Duration from, Duration to)> before_restore = [](Duration, Duration) {};
+  // Called with the IP address of an agent that is asked to shut down, and so to leave.
+  std::function<void(const std::string&)> before_leave = [](const std::string&) {};
   bool begun = false;  // all workloads have set up what they need, so snapshots may be saved
   bool acls = false;
   bool admits_servers = true;    // false while no single gossip key would let a new server join
@@ -128,6 +130,9 @@ struct Context {
   Duration Now() const { return stage.Now(); }
   // For workloads that run only in the simulator.
   sim::World& world() const;
+  // The greatest difference so far between the wall clocks of two servers, or one and the true
+  // time; at least `minimum`. Only in the simulator. Also for fibers.
+  Duration ClockSkew(Duration minimum = {}) const;
   // A request with the token. Also for fibers.
   http::Request Request(const char* method, const std::string& target, std::string body = "") const;
   // True when the run is to end: an oracle has found something, or the last event that the caller

@@ -12,6 +12,8 @@
 #include "core/agent/definition.h"
 #include "core/base/status.h"
 #include "core/base/uuid.h"
+#include "core/record/text.h"
+#include "sim/clock.h"
 
 namespace konsul::workloads {
 namespace {
@@ -247,6 +249,17 @@ void Episode::Expect(const Json& actual, const Json& expected) {
 
 void Episode::Require(bool holds, absl::string_view otherwise) {
   if (!holds) Report(otherwise);
+}
+
+void Episode::ExpectTime(const std::string& text, Duration ahead) {
+  const auto second = [&](Duration at) {
+    return record::FormatRfc3339({sim::SimClock::kWallEpochNs + (at + ahead).count()})
+        .substr(0, 19);
+  };
+  const std::string from = second(began_ - context_.ClockSkew());
+  const std::string to = second(context_.Now() + context_.ClockSkew());
+  Require(from <= text && text.substr(0, 19) <= to,
+          absl::StrCat("the time \"", text, "\" is not between ", from, " and ", to));
 }
 
 void Episode::Await(Duration limit, const std::function<Json()>& view, const Json& expected) {

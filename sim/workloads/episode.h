@@ -112,6 +112,8 @@ class Episode {
   // Findings name the last request.
   void Expect(const Json& actual, const Json& expected);
   void Require(bool holds, absl::string_view otherwise);
+  // Requires an RFC 3339 time that is `ahead` of a moment of this episode, by a server's clock.
+  void ExpectTime(const std::string& text, Duration ahead = {});
   // Requires `view` to match within `limit`, or ends the episode if it is not calm.
   void Await(Duration limit, const std::function<Json()>& view, const Json& expected);
   void Sleep(Duration time);

@@ -174,7 +174,9 @@ class EventWorkload final : public Workload {
     return items.size();
   }
 
-  bool IsDue(Duration began) const { return context_.Now() - began >= kRetention - kSlack; }
+  bool IsDue(Duration began) const {
+    return context_.Now() - began >= kRetention - context_.ClockSkew(kSlack);
+  }
 
   // A subscriber may be refused only if an event after its index can have expired, or a restore
   // has ended all streams.
@@ -241,7 +243,7 @@ class EventWorkload final : public Workload {
     KONSUL_RETURN_IF_ERROR(Browse(env, random).status());
     KONSUL_RETURN_IF_ERROR(List(env, random, "/v1/event/list?consistent").status());
     KONSUL_ASSIGN_OR_RETURN(const Result before, List(env, random, kRare));
-    KONSUL_RETURN_IF_ERROR(env.Sleep(kRetention + 2 * kSlack));
+    KONSUL_RETURN_IF_ERROR(env.Sleep(kRetention + kSlack + context_.ClockSkew(kSlack)));
     KONSUL_ASSIGN_OR_RETURN(const size_t retained, Browse(env, random));
     if (retained > 0)
       return absl::UnavailableError(absl::StrCat(retained, " events do not expire"));

@@ -58,6 +58,11 @@ const chaos::Workload* FederationItem(const chaos::Experiment& experiment) {
   return nullptr;
 }
 
+bool IsFederated(const chaos::Experiment& experiment) {
+  return FederationItem(experiment) != nullptr || experiment.Get("rotations") > 0 ||
+         experiment.script.has_value();
+}
+
 void ConfigureFederation(const Context& context, node::Options& options, bool server) {
   if (context.acls || context.experiment.Get("meshProxies") > 0)
     options.acl.primary_datacenter = context.experiment.datacenters[0].name;

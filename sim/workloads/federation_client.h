@@ -21,6 +21,9 @@ namespace konsul::workloads {
 // The experiment's first item of type `federation`; null if it has none, or only one datacenter.
 const chaos::Workload* FederationItem(const chaos::Experiment& experiment);
 
+// Whether its datacenters are joined. Otherwise each is a cluster of its own.
+bool IsFederated(const chaos::Experiment& experiment);
+
 // Joins servers to the WAN pool, with replication limits drawn from the seed. The first
 // datacenter is the primary for ACLs and the mesh.
 void ConfigureFederation(const Context& context, node::Options& options, bool server);

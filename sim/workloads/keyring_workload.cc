@@ -1,6 +1,6 @@
-// An operator gives the running datacenters their first gossip key through the keyring API, and
-// then keeps replacing it. After the faults, every node must be a member, and have only the last
-// key.
+// An operator gives the first datacenter, and those federated with it, their first gossip key
+// through the keyring API, and then keeps replacing it. After the faults, every node must be a
+// member, and have only the last key.
 #include <memory>
 #include <string>
 
@@ -13,6 +13,7 @@
 #include "core/record/json_reader.h"
 #include "core/record/json_view.h"
 #include "net/http/client.h"
+#include "sim/workloads/federation_client.h"
 #include "sim/workloads/workload.h"
 
 namespace konsul::workloads {
@@ -79,7 +80,10 @@ class KeyringWorkload final : public Workload {
     KONSUL_ASSIGN_OR_RETURN(const std::string body, Call(env, "GET"));
     KONSUL_ASSIGN_OR_RETURN(const auto pools, record::ParseJson(body));
     size_t nodes = 0, ready = 0;
-    for (const Site& site : context_.sites) nodes += site.servers.size() + site.agents.size();
+    for (const Site& site : context_.sites) {
+      nodes += site.servers.size() + site.agents.size();
+      if (!IsFederated(context_.experiment)) break;
+    }
     for (const record::JsonView pool : record::JsonView(pools).List()) {
       if (pool["WAN"].IsTrue() || (alone && pool[field].Members().size() != 1)) continue;
       ready += pool[field][key].Count();

@@ -47,6 +47,7 @@ class LockWorkload final : public Workload, private checkers::ServerOracle {
       if (i == 0) clients_.first_client = number;
     }
     context.server_oracles.push_back(this);
+    context.before_leave = [this](const std::string& agent) { clients_.leases.OnRemoved(agent); };
   }
 
   void Configure(node::Options& options) override {

@@ -25,6 +25,7 @@
 #include "core/record/json_view.h"
 #include "sim/checkers/json_match.h"
 #include "sim/pki.h"
+#include "sim/workloads/federation_client.h"
 #include "sim/workloads/mesh_proxy.h"
 #include "sim/workloads/token_admin.h"
 #include "sim/workloads/workload.h"
@@ -162,7 +163,8 @@ class MeshWorkload final : public Workload {
         }
       }
     }
-    calm_since_ = std::max(calm_since_, context_.servers_changed);
+    calm_since_ = std::max({calm_since_, context_.servers_changed,
+                            std::min(context_.Now(), context_.disturbed_until)});
     for (MeshProxy& proxy : sites_[0].proxies) {
       if (!context_.sites[0].Has(proxy.node.host)) proxy.node = context_.servers.front();
     }
@@ -171,7 +173,7 @@ class MeshWorkload final : public Workload {
     if (restored) calm_since_ = context_.Now();
     reissues_ = restored || (reissues_ && Calm() < kRecovery);
     if (Calm() >= kRenewalTime) last_chance_ = {Calendar().ns - kRenewalTime.count() * speed_};
-    CheckCertificates();
+    for (size_t d = 0; d < (federated_ ? 1 : sites_.size()); ++d) CheckCertificates(d);
     world.After(kTick, [this] { Tick(); });
   }
 
@@ -182,10 +184,14 @@ class MeshWorkload final : public Workload {
     });
   }
 
-  void CheckCertificates() {
+  // Independent datacenters have their own roots and intentions.
+  size_t PrimaryOf(size_t d) const { return federated_ ? 0 : d; }
+
+  void CheckCertificates(size_t primary) {
     std::map<std::string, const MeshProxy*> leaves, bundles;
-    for (const MeshSite& site : sites_) {
-      for (const MeshProxy& proxy : site.proxies) {
+    for (size_t d = 0; d < sites_.size(); ++d) {
+      if (PrimaryOf(d) != primary) continue;
+      for (const MeshProxy& proxy : sites_[d].proxies) {
         leaves[proxy.Leaf()] = bundles[proxy.Roots()] = &proxy;
       }
     }
@@ -225,8 +231,8 @@ class MeshWorkload final : public Workload {
   }
 
   // The primary's, as the proxies of every datacenter must have them.
-  std::optional<Numbers> Guests(const env::Env& env) {
-    const auto entries = Ask(env, 0, "GET", "/v1/config/service-intentions?consistent");
+  std::optional<Numbers> Guests(const env::Env& env, size_t d) {
+    const auto entries = Ask(env, PrimaryOf(d), "GET", "/v1/config/service-intentions?consistent");
     if (!entries) return std::nullopt;
     // Those of other workloads come later in the list.
     if (TextAt(*entries, "/0/Name") != "app") return Numbers();
@@ -305,7 +311,7 @@ class MeshWorkload final : public Workload {
       }
       for (uint64_t n = random_.Between(1, 4); n > 0; --n) Change(env, d);
       const bool checked =
-          Await(env, d, "deny-delay", &MeshProxy::Guests, [&] { return Guests(env); }) &&
+          Await(env, d, "deny-delay", &MeshProxy::Guests, [&] { return Guests(env, d); }) &&
           Await(env, d, "proxy-convergence", &MeshProxy::Ports, [&] { return Ports(env, d); });
       checked_ += checked ? 1 : 0;
       last = last && checked;
@@ -321,6 +327,7 @@ class MeshWorkload final : public Workload {
   }
 
   Context& context_;
+  const bool federated_ = IsFederated(context_.experiment);
   const int64_t speed_;
   const std::string token_;
   env::Random random_;

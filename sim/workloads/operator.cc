@@ -286,10 +286,17 @@ class Operator {
     const size_t servers = context_.experiment.datacenters[0].servers;
     const Machine& old = machines[replaced_ % machines.size()];
     const Machine& next = machines[(replaced_ + servers) % machines.size()];
-    if (next.state == Machine::State::kSpare && context_.admits_servers)
+    if (next.state == Machine::State::kSpare && context_.admits_servers) {
       machines_.Deploy(next.name);
+      launched_ = next.name;
+    }
     const MemberReply* member = Find(members, next.id);
     if (member == nullptr || !member->voter) return;
+    // A promotion demotes the server that was destroyed before it. If another action added `next`
+    // earlier, wait for that demotion, as docs/operations/cluster.md requires.
+    const MemberReply* previous = Find(members, destroyed_);
+    if (launched_ != next.name && previous != nullptr && previous->voter) return;
+    destroyed_ = old.id;
     machines_.Retire(old.name);
     ++replaced_;
   }
@@ -317,6 +324,8 @@ class Operator {
   env::Random pauses_;  // and what the streams of turns are forked from
   env::Random random_;  // of the turn
   uint64_t replaced_ = 0;
+  std::string launched_;  // the last machine that Replace started
+  NodeId destroyed_;      // the last server that it destroyed
   uint64_t drawn_turns_ = 0;
   uint64_t finish_turns_ = 0;
   size_t given_ = 0;  // position in spec_.turns

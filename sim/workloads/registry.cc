@@ -59,6 +59,7 @@ WorkloadType ObjectModel();
 WorkloadType ApplyModel();
 WorkloadType RoutingModel();
 WorkloadType DnsModel();
+WorkloadType ExternalChecks();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
@@ -87,7 +88,7 @@ const std::vector<WorkloadType>& WorkloadTypes() {
                                     ViewModel(),       ObjectModel(),
                                     WanGateways(),     IdempotentWrites(),
                                     ApplyModel(),      RoutingModel(),
-                                    DnsModel()};
+                                    DnsModel(),        ExternalChecks()};
   return *all;
 }
 

@@ -25,7 +25,7 @@ namespace konsul::workloads {
 namespace {
 
 constexpr Duration kLifetime = 5s;
-constexpr Duration kClockErrorMax = 3s;  // between two clocks of the scenario
+constexpr Duration kSlack = 3s;  // or the skew of the servers' clocks, if that is greater
 constexpr uint64_t kGraphRoles = 8;
 constexpr size_t kLevelsMax = 5;
 
@@ -76,9 +76,9 @@ class Client {
     if (!Assign("/v1/acl/assignment",
                 absl::Substitute(R"("Role":{"ID":"$0"},"AccessorID":"$1",)", role, accessor_)))
       return;
-    while (Pause() && context_.Now() < latest_ + 2s && !context_.restores.Since(began_)) {
+    while (Pause() && context_.Now() < Latest() + 2s && !context_.restores.Since(began_)) {
       const uint64_t choice = random_.Below(200);
-      if (choice < 2 && !deleting_ && !gone_ && context_.Now() < earliest_) {
+      if (choice < 2 && !deleting_ && !gone_ && context_.Now() < Earliest()) {
         if (!Assign(absl::StrCat("/v1/acl/assignment/", id_, "/extend"), "")) return;
         ++counts_.extended;
       } else if (choice == 2) {
@@ -97,6 +97,9 @@ class Client {
   }
 
  private:
+  Duration Earliest() const { return earliest_ - context_.ClockSkew(kSlack); }
+  Duration Latest() const { return latest_ + context_.ClockSkew(kSlack); }
+
   bool Pause() {
     return !context_.stop && env_.Sleep(std::chrono::milliseconds(random_.Between(1, 150))).ok();
   }
@@ -123,8 +126,8 @@ class Client {
     if (!stored) return false;
     id_ = std::string(stored->at("ID").as_string());
     index_ = stored->at("ModifyIndex").to_number<uint64_t>();
-    earliest_ = sent + kLifetime - kClockErrorMax;
-    latest_ = context_.Now() + kLifetime + kClockErrorMax;
+    earliest_ = sent + kLifetime;
+    latest_ = context_.Now() + kLifetime;
     return true;
   }
 
@@ -151,13 +154,13 @@ class Client {
     };
     if (!temporary) {
       if (!allowed) report("lost its own permissions");
-    } else if (begun >= latest_) {
+    } else if (begun >= Latest()) {
       ++counts_.expired;
       if (allowed) report("kept its role after the assignment expired");
     } else if (gone_ && latest) {
       ++counts_.deleted;
       if (allowed) report("had its role after the assignment was deleted");
-    } else if (!deleting_ && context_.Now() < earliest_) {
+    } else if (!deleting_ && context_.Now() < Earliest()) {
       ++counts_.allowed;
       if (!allowed) report("lost its role before the assignment expired");
     }
@@ -197,7 +200,7 @@ class Client {
   std::string accessor_, secret_, id_;
   uint64_t index_ = 0;              // of the assignment
   Duration began_{};                // the round
-  Duration earliest_{}, latest_{};  // between which it expires
+  Duration earliest_{}, latest_{};  // between which it expires by true clocks
   bool deleting_ = false, gone_ = false;
 };
 

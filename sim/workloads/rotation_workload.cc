@@ -199,7 +199,8 @@ class RotationWorkload final : public Workload {
   };
 
   void ExpectAgentsToMissCa() {
-    if (grace_ < 1s && !context_.agents.empty())
+    const auto has_agents = [](const Site& site) { return !site.agents.empty(); };
+    if (grace_ < 1s && absl::c_any_of(context_.sites, has_agents))
       context_.disturbed_until = context_.Now() + kReenrollment;
   }
 
@@ -258,18 +259,24 @@ class RotationWorkload final : public Workload {
     return CallWithRetry(env, site, "PUT", "operator/federation/join", body).status();
   }
 
-  // After a complete rotation, a server that is behind was no member, so nothing waited for it. If
-  // it has missed a CA, it needs an empty disk (docs/operations/credentials.md).
+  // A server that still has a retired CA was no member during the rotation, though it may have
+  // become one since. It needs an empty disk (docs/operations/credentials.md).
+  void WipeOutdatedServers(const Cluster& site) {
+    const JoinToken& now = site.latest();
+    if (&site != &sites_.front() || context_.servers_changed < 0s || !now.previous.empty()) return;
+    for (const Member* each : Deployed(site)) {
+      if (!each->authority.empty() && each->authority != now.certificate)
+        context_.provisioner->Retire(each->name);
+    }
+  }
+
+  // After a complete rotation, a server that is behind was no member, so nothing waited for it.
   bool AwaitsNewServer(const Cluster& site, const JoinToken& now) {
     if (&site != &sites_.front() || context_.servers_changed < 0s) return false;
     if (now.epoch != site.latest().epoch) return true;
-    bool waits = false;
-    for (const Member* each : Deployed(site)) {
-      if (each->authority.empty() || each->epoch == now.epoch) continue;
-      if (each->authority != now.certificate) context_.provisioner->Retire(each->name);
-      waits = true;
-    }
-    return waits;
+    return absl::c_any_of(Deployed(site), [&](const Member* each) {
+      return !each->authority.empty() && each->epoch != now.epoch;
+    });
   }
 
   void Operate(const env::Env& env, Cluster& site) {
@@ -280,6 +287,7 @@ class RotationWorkload final : public Workload {
                                  secure::kGossipKey, secure::kManagementToken};
     std::unique_ptr<Holder> holder;
     while (env.Sleep(500ms).ok() && !context_.stop) {
+      WipeOutdatedServers(site);
       const JoinToken now = site.latest();
       // An agent that has not joined yet would need the next join token.
       const auto has_joined = [](const Member* each) { return each->tls->rpc().has_certificate; };

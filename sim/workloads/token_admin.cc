@@ -15,7 +15,6 @@ constexpr Duration kTimeout = 4s;
 constexpr uint64_t kIds = uint64_t{1} << 32;  // above the reserved ones
 constexpr size_t kActive = 4;                 // the newest subjects, which still change
 constexpr Duration kTokenLifetime = 3s;
-constexpr Duration kClockErrorMax = 8s;  // between two wall clocks of the scenario
 constexpr char kPolicy[] =
     R"({"ID":"$0","Name":"$1","Rules":"key \"guarded/$1\" { policy = \"$2\" } )"
     R"(service \"$1\" { policy = \"$2\" }"})";
@@ -88,7 +87,7 @@ class Admin {
                 R"({"AccessorID":"$0","SecretID":"$1","Roles":[{"ID":"$2"}],"ExpirationTTL":$3})",
                 subject.accessor, subject.secret, subject.role,
                 expires ? kTokenLifetime.count() : 0)));
-    if (expires) subject.expired = context_.Now() + kTokenLifetime + kClockErrorMax;
+    if (expires) subject.expired = context_.Now() + kTokenLifetime;
     Finish(subject, done, Stage::kCreated);
   }
 

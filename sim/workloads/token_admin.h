@@ -26,7 +26,7 @@ struct Subject {
   Stage stage = Stage::kMissing;
   Duration created{};               // when the first request for it was sent
   Duration since{};                 // when the stage was acknowledged
-  std::optional<Duration> expired;  // by every clock, from then on
+  std::optional<Duration> expired;  // by a true clock, from then on
   uint64_t changes = 0;             // odd while one is under way
   bool unknown = false;             // a request of unknown outcome may change it at any time
 };

@@ -21,6 +21,7 @@ constexpr Duration kTokenTtl = 2s;
 constexpr Duration kWithDrift = kTokenTtl + kTokenTtl / 5;
 constexpr Duration kCachedBound = kTokenTtl + 15s;
 constexpr Duration kStreamTime = 3s;
+constexpr Duration kExpirySlack = 8s;  // or the skew of the servers' clocks, if that is greater
 
 struct Path {
   const char* method;
@@ -97,18 +98,17 @@ class TokenWorkload final : public Workload {
     CheckContent(subject, response->body, what);
     if (IsUnknown(subject) || subject.changes != changes || subject.changes % 2 == 1) return;
     const bool allowed = response->status == 200 || response->status == 404;
-    const bool expired = subject.expired && begun >= *subject.expired;
+    const Duration expiry = subject.expired.value_or(0s) + context_.ClockSkew(kExpirySlack);
+    const bool expired = subject.expired && begun >= expiry;
     if (expired || (subject.stage != Stage::kGranted && begun >= subject.since + path.bound)) {
       ++denied_;
       // A cached response outlasts the expiry like a revocation.
-      if (!allowed ||
-          (expired && subject.stage == Stage::kGranted && begun < *subject.expired + path.bound))
+      if (!allowed || (expired && subject.stage == Stage::kGranted && begun < expiry + path.bound))
         return;
       if (expired && subject.stage != Stage::kGranted && begun < subject.since + path.bound) return;
       context_.findings.Report(
           "acl-revocation",
-          absl::StrCat(what, " was allowed ",
-                       ToMillis(begun - (expired ? *subject.expired : subject.since)),
+          absl::StrCat(what, " was allowed ", ToMillis(begun - (expired ? expiry : subject.since)),
                        " ms after its token ", expired ? "expired" : "lost the right"));
     } else if (subject.stage == Stage::kGranted && !subject.expired && !state_.may_vanish &&
                path.bound != kCachedBound) {

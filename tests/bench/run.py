@@ -6,6 +6,7 @@ import sys
 import catalog_cost
 import compare
 import events
+import external_checks
 import fleet
 import proxies
 import scale
@@ -14,7 +15,8 @@ import xds_streams
 
 BENCHMARKS = {"compare": compare.main, "catalog": catalog_cost.main, "keys": scale.keys,
               "failover": scale.failover, "cache": scale.cache, "sizing": sizing.main,
-              "xds": xds_streams.main, "proxies": proxies.main, "events": events.main, "agents": fleet.main}
+              "xds": xds_streams.main, "proxies": proxies.main, "events": events.main, "agents": fleet.main,
+              "external-checks": external_checks.main}
 
 if __name__ == "__main__":
     name = sys.argv.pop(1) if sys.argv[1:] and sys.argv[1] in BENCHMARKS else "compare"

@@ -90,6 +90,8 @@ PAGES = {
     "guides/graphql": Page(RUN),
     "guides/services": Page(DEV + "; konsulctl namespace create team"),
     "guides/dns": Page(DEV, omitted=r" \.\.\. "),
+    "guides/external-checks": Page(runs=1),
+    "guides/database-failover": Page(runs=1),
     "guides/segments": Page(DEV + "; konsulctl catalog nodes", omitted=r"\.\.\.|sudo", steps={
         "segment check": "try 1 'konsulctl segment check db web'"}),
     "guides/leader-election": Page(DEV, omitted="index=42", steps={

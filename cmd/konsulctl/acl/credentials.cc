@@ -16,6 +16,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "cmd/konsulctl/acl/api.h"
+#include "cmd/konsulctl/acl/aws_login.h"
 #include "cmd/konsulctl/acl/format.h"
 #include "cmd/konsulctl/browser_login.h"
 #include "cmd/konsulctl/commands.h"
@@ -90,13 +91,18 @@ absl::StatusOr<Outcome> RunLogin(Api& api, const flags::Parsed& parsed) {
     }
   }
   const std::string type = parsed.Get("type");
-  const bool bearer = !parsed.Get("bearer-token-file").empty();
+  const bool aws = parsed.GetBool("aws-auto-bearer-token");
+  if (aws && parsed.Has("bearer-token-file")) {
+    return absl::InvalidArgumentError(
+        "-aws-auto-bearer-token and -bearer-token-file exclude each other");
+  }
+  const bool bearer = aws || !parsed.Get("bearer-token-file").empty();
   const bool password = !parsed.Get("username").empty();
   if (bearer && password)
     return absl::InvalidArgumentError("-bearer-token-file and -username exclude each other");
   if (!password && (type == "ldap" || !parsed.Get("password-file").empty()))
     return absl::InvalidArgumentError("-username is required");
-  if (!bearer && (type == "jwt" || type == "kubernetes"))
+  if (!bearer && (type == "jwt" || type == "kubernetes" || type == "aws-iam"))
     return absl::InvalidArgumentError("-bearer-token-file is required");
   json::object meta;
   for (const std::string& each : ValuesOf(parsed, "meta")) {
@@ -106,7 +112,9 @@ absl::StatusOr<Outcome> RunLogin(Api& api, const flags::Parsed& parsed) {
   }
   json::object login = {{"AuthMethod", parsed.Get("method")}};
   if (bearer) {
-    KONSUL_ASSIGN_OR_RETURN(login["BearerToken"], ReadSecret(parsed.Get("bearer-token-file")));
+    KONSUL_ASSIGN_OR_RETURN(
+        login["BearerToken"],
+        aws ? AwsBearerToken(api.env(), parsed) : ReadSecret(parsed.Get("bearer-token-file")));
   }
   // Tried first, so that an unwritable path does not leave an unused token on the servers.
   const std::string path = parsed.Get("token-sink-file");
@@ -167,37 +175,35 @@ std::vector<Command> AclSetupCommands() {
 }
 
 std::vector<Command> LoginCommands() {
-  return {
-      {"login",
-       "",
-       "Log in with a browser, a password or a JWT.\n\n"
-       "Without -username or -bearer-token-file, opens the identity provider in $BROWSER.\n"
-       "Writes the new token's secret to a file that only its owner can read.",
-       {{"method", Kind::kString, "NAME", "Auth method. Required."},
-        {"bearer-token-file", Kind::kString, "FILE", "File containing the JWT."},
-        {"username", Kind::kString, "NAME", "User name, for an ldap method."},
-        {"password-file", Kind::kString, "FILE|-",
-         "File containing the password. Default: a prompt, or standard input."},
-        {"oidc-callback-listen-addr", Kind::kString, "HOST:PORT",
-         "Address that the browser returns to; may start with https://. Default: localhost:8550."},
-        {"oidc-callback-cert-file", Kind::kString, "FILE",
-         "HTTPS certificate for the browser's return. Default: a temporary one."},
-        {"oidc-callback-key-file", Kind::kString, "FILE",
-         "Private key of -oidc-callback-cert-file."},
-        {"no-browser", Kind::kBool, "", "Only print the login URL."},
-        {"token-sink-file", Kind::kString, "FILE", "File for the new token. Required."},
-        {"meta", Kind::kList, "KEY=VALUE", "Metadata for the token. May be repeated."},
-        {"type", Kind::kString, "TYPE", "Type of the auth method. Optional."}},
-       0,
-       0,
-       RunLogin},
-      {"logout",
-       "",
-       "Destroy the current token, which must come from a login.",
-       {},
-       0,
-       0,
-       RunLogout}};
+  return {{"login", "",
+           "Log in with a browser, a password or a JWT.\n\n"
+           "Without -username or -bearer-token-file, opens the identity provider in $BROWSER.\n"
+           "Writes the new token's secret to a file that only its owner can read.",
+           WithAwsLoginFlags(
+               {{"method", Kind::kString, "NAME", "Auth method. Required."},
+                {"bearer-token-file", Kind::kString, "FILE", "File containing the JWT."},
+                {"username", Kind::kString, "NAME", "User name, for an ldap method."},
+                {"password-file", Kind::kString, "FILE|-",
+                 "File containing the password. Default: a prompt, or standard input."},
+                {"oidc-callback-listen-addr", Kind::kString, "HOST:PORT",
+                 "Address that the browser returns to; may start with https://. Default: "
+                 "localhost:8550."},
+                {"oidc-callback-cert-file", Kind::kString, "FILE",
+                 "HTTPS certificate for the browser's return. Default: a temporary one."},
+                {"oidc-callback-key-file", Kind::kString, "FILE",
+                 "Private key of -oidc-callback-cert-file."},
+                {"no-browser", Kind::kBool, "", "Only print the login URL."},
+                {"token-sink-file", Kind::kString, "FILE", "File for the new token. Required."},
+                {"meta", Kind::kList, "KEY=VALUE", "Metadata for the token. May be repeated."},
+                {"type", Kind::kString, "TYPE", "Type of the auth method. Optional."}}),
+           0, 0, RunLogin},
+          {"logout",
+           "",
+           "Destroy the current token, which must come from a login.",
+           {},
+           0,
+           0,
+           RunLogout}};
 }
 
 }  // namespace konsul::ctl

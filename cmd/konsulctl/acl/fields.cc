@@ -59,7 +59,7 @@ constexpr Field kFields[] = {
     {&kPolicy, "valid-datacenter", "Datacenters", Type::kList, "NAME",
      "Datacenter in which the policy applies. May be repeated. Default: all."},
     {&kAuthMethod, "type", "Type", Type::kText, "TYPE",
-     "kubernetes, jwt, oidc, github, ldap or saml.", kRequired | kCreateOnly},
+     "kubernetes, jwt, oidc, github, ldap, saml or aws-iam.", kRequired | kCreateOnly},
     {&kAuthMethod, "display-name", "DisplayName", Type::kText, "NAME", "Name for user interfaces."},
     {&kAuthMethod, "max-token-ttl", "MaxTokenTTL", Type::kDuration, "DURATION",
      "Lifetime of the tokens that logins create."},

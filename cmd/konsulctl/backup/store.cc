@@ -3,7 +3,6 @@
 #include <re2/re2.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <filesystem>
 #include <tuple>
 
@@ -11,15 +10,13 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "absl/time/time.h"
-#include "cmd/client/address.h"
 #include "cmd/cloud/s3.h"
 #include "cmd/konsulctl/byte_source.h"
 #include "cmd/konsulctl/input.h"
 #include "cmd/konsulctl/output_file.h"
+#include "cmd/konsulctl/outside.h"
 #include "core/archive/sha256.h"
 #include "core/base/status.h"
-#include "core/env/named_network.h"
-#include "net/tls/client.h"
 
 namespace konsul::ctl {
 namespace {
@@ -70,42 +67,19 @@ class Directory final : public BackupStore {
   const fs::path path_;
 };
 
-// Blocks, which a command may.
-class SystemNames final : public env::Names {
- public:
-  absl::StatusOr<std::vector<std::string>> Find(const std::string& host, Instant) override {
-    const auto found = client::ResolveHttpAddress(env::Endpoint{host, 1}.ToString());
-    if (!found.ok()) return absl::NotFoundError(absl::StrCat("cannot resolve ", host));
-    return std::vector{found->host};
-  }
-};
-
-std::optional<std::string> GetVariable(const std::string& name) {
-  const char* value = std::getenv(name.c_str());
-  return value == nullptr ? std::nullopt : std::optional<std::string>(value);
-}
-
-std::optional<std::string> GetFile(const std::string& path) {
-  const absl::StatusOr<std::string> text = ReadFile(path);
-  return text.ok() ? std::optional(*text) : std::nullopt;
-}
-
 class S3Prefix final : public BackupStore {
  public:
   // `prefix` is empty or ends with a slash.
-  S3Prefix(const env::Env& env, std::unique_ptr<tls::Client> tls, cloud::Bucket::Options bucket,
+  S3Prefix(const env::Env& env, std::unique_ptr<Outside> outside, cloud::Bucket::Options bucket,
            std::string prefix)
       : env_(env),
-        tls_(std::move(tls)),
-        network_(env.clock, env.network, names_),
-        aws_({env.clock, network_, env.disk, env.random, env.secrets, env.scheduler, env.logger},
-             *tls_, {.variable = GetVariable, .file = GetFile}),
+        outside_(std::move(outside)),
+        aws_(outside_->Aws()),
         bucket_(aws_, std::move(bucket)),
         prefix_(std::move(prefix)) {}
 
   std::string staging_directory() const override {
-    const std::string directory = GetVariable("TMPDIR").value_or("");
-    return directory.empty() ? "/tmp" : directory;
+    return outside_->web.Variable("TMPDIR", "/tmp");
   }
 
   absl::Status Put(const std::string& name, const std::string& path) override {
@@ -149,9 +123,7 @@ class S3Prefix final : public BackupStore {
   }
 
   const env::Env env_;
-  const std::unique_ptr<tls::Client> tls_;
-  SystemNames names_;
-  env::NamedNetwork network_;
+  const std::unique_ptr<Outside> outside_;
   cloud::Aws aws_;
   cloud::Bucket bucket_;
   const std::string prefix_;
@@ -172,12 +144,9 @@ absl::StatusOr<std::unique_ptr<BackupStore>> OpenS3(const env::Env& env,
   if (parsed.Has("s3-endpoint") && !RE2::FullMatch(bucket.endpoint, "https?://[^/?#@ ][^?#@ ]*")) {
     return absl::InvalidArgumentError("-s3-endpoint must be a URL such as https://HOST:9000");
   }
-  const auto run_inline = [](const std::function<void()>& work) { work(); };
-  KONSUL_ASSIGN_OR_RETURN(
-      auto tls,
-      tls::Client::Make(env.clock, env.scheduler, run_inline,
-                        parsed.Get("s3-ca-file", GetVariable("AWS_CA_BUNDLE").value_or(""))));
-  return std::make_unique<S3Prefix>(env, std::move(tls), std::move(bucket),
+  KONSUL_ASSIGN_OR_RETURN(auto outside,
+                          Outside::Open(env, parsed.Get("s3-ca-file"), "AWS_CA_BUNDLE"));
+  return std::make_unique<S3Prefix>(env, std::move(outside), std::move(bucket),
                                     prefix.empty() ? "" : prefix + "/");
 }
 

@@ -436,6 +436,13 @@ type AgentService struct {
 	Meta     map[string]string `json:"Meta,omitzero"`
 	Port     int               `json:"Port,omitzero"`
 
+	// Ports Missing when empty.
+	Ports []struct {
+		Default bool   `json:"Default,omitzero"`
+		Name    string `json:"Name,omitzero"`
+		Port    int    `json:"Port,omitzero"`
+	} `json:"Ports,omitzero"`
+
 	// Proxy Missing when empty.
 	Proxy   map[string]any `json:"Proxy,omitzero"`
 	Service string         `json:"Service,omitzero"`
@@ -489,10 +496,15 @@ type AgentServiceHealth struct {
 		Locality          map[string]any    `json:"Locality,omitzero"`
 		Meta              map[string]string `json:"Meta,omitzero"`
 		Port              int               `json:"Port,omitzero"`
-		Proxy             map[string]any    `json:"Proxy,omitzero"`
-		Service           string            `json:"Service,omitzero"`
-		SocketPath        string            `json:"SocketPath,omitzero"`
-		TaggedAddresses   map[string]struct {
+		Ports             []struct {
+			Default bool   `json:"Default,omitzero"`
+			Name    string `json:"Name,omitzero"`
+			Port    int    `json:"Port,omitzero"`
+		} `json:"Ports,omitzero"`
+		Proxy           map[string]any `json:"Proxy,omitzero"`
+		Service         string         `json:"Service,omitzero"`
+		SocketPath      string         `json:"SocketPath,omitzero"`
+		TaggedAddresses map[string]struct {
 			Address string `json:"Address,omitzero"`
 			Port    int    `json:"Port,omitzero"`
 		} `json:"TaggedAddresses,omitzero"`
@@ -639,10 +651,15 @@ type BrowseInstance struct {
 		Meta              map[string]string `json:"Meta,omitzero"`
 		ModifyIndex       uint64            `json:"ModifyIndex,omitzero"`
 		Port              int               `json:"Port,omitzero"`
-		Proxy             map[string]any    `json:"Proxy,omitzero"`
-		Service           string            `json:"Service,omitzero"`
-		SocketPath        string            `json:"SocketPath,omitzero"`
-		TaggedAddresses   map[string]struct {
+		Ports             []struct {
+			Default bool   `json:"Default,omitzero"`
+			Name    string `json:"Name,omitzero"`
+			Port    int    `json:"Port,omitzero"`
+		} `json:"Ports,omitzero"`
+		Proxy           map[string]any `json:"Proxy,omitzero"`
+		Service         string         `json:"Service,omitzero"`
+		SocketPath      string         `json:"SocketPath,omitzero"`
+		TaggedAddresses map[string]struct {
 			Address string `json:"Address,omitzero"`
 			Port    int    `json:"Port,omitzero"`
 		} `json:"TaggedAddresses,omitzero"`
@@ -736,6 +753,9 @@ type BrowseService struct {
 	Maintenance int    `json:"Maintenance,omitzero"`
 	Name        string `json:"Name,omitzero"`
 	Passing     int    `json:"Passing,omitzero"`
+
+	// Primaries Non-critical instances that a database check has tagged primary. Missing when empty.
+	Primaries uint64 `json:"Primaries,omitzero"`
 
 	// Status That of the worst instance.
 	Status string `json:"Status,omitzero"`
@@ -843,11 +863,20 @@ type CheckDefinition struct {
 	// Args The program and its arguments.
 	Args                           []string `json:"Args,omitzero"`
 	Body                           string   `json:"Body,omitzero"`
+	CriticalTags                   []string `json:"CriticalTags,omitzero"`
+	Database                       string   `json:"Database,omitzero"`
 	DeregisterCriticalServiceAfter uint64   `json:"DeregisterCriticalServiceAfter,omitzero"`
 	DisableRedirects               bool     `json:"DisableRedirects,omitzero"`
 
 	// DockerContainerID The container in which Args run.
-	DockerContainerID      string `json:"DockerContainerID,omitzero"`
+	DockerContainerID string `json:"DockerContainerID,omitzero"`
+	Elasticsearch     string `json:"Elasticsearch,omitzero"`
+
+	// ExpectBody A regular expression that the first 64 KiB of the body must match.
+	ExpectBody string `json:"ExpectBody,omitzero"`
+
+	// ExpectStatus The HTTP status codes that pass, such as "200-299,404".
+	ExpectStatus           string `json:"ExpectStatus,omitzero"`
 	FailuresBeforeCritical int    `json:"FailuresBeforeCritical,omitzero"`
 	FailuresBeforeWarning  int    `json:"FailuresBeforeWarning,omitzero"`
 
@@ -858,12 +887,32 @@ type CheckDefinition struct {
 	HTTP       string `json:"HTTP,omitzero"`
 
 	// ID Defaults to the name.
-	ID            string `json:"ID,omitzero"`
-	Interval      uint64 `json:"Interval,omitzero"`
+	ID       string `json:"ID,omitzero"`
+	Interval uint64 `json:"Interval,omitzero"`
+	Kafka    string `json:"Kafka,omitzero"`
+	MariaDB  string `json:"MariaDB,omitzero"`
+
+	// MaxLag A replica with more lag is critical.
+	MaxLag        uint64 `json:"MaxLag,omitzero"`
 	Method        string `json:"Method,omitzero"`
+	MongoDB       string `json:"MongoDB,omitzero"`
+	MySQL         string `json:"MySQL,omitzero"`
+	NATS          string `json:"NATS,omitzero"`
 	Name          string `json:"Name,omitzero"`
 	Notes         string `json:"Notes,omitzero"`
 	OutputMaxSize uint64 `json:"OutputMaxSize,omitzero"`
+
+	// PassingTags Tags that the service has only while this check passes.
+	PassingTags []string `json:"PassingTags,omitzero"`
+
+	// PasswordFile A file that the agent's check_password_files allows.
+	PasswordFile string `json:"PasswordFile,omitzero"`
+
+	// PostgreSQL Like the other databases and brokers, HOST or HOST:PORT.
+	PostgreSQL    string `json:"PostgreSQL,omitzero"`
+	RabbitMQ      string `json:"RabbitMQ,omitzero"`
+	Redis         string `json:"Redis,omitzero"`
+	SASLMechanism string `json:"SASLMechanism,omitzero"`
 	ServiceID     string `json:"ServiceID,omitzero"`
 
 	// Status Initial status: passing, warning or critical.
@@ -877,9 +926,12 @@ type CheckDefinition struct {
 	TLSSkipVerify bool   `json:"TLSSkipVerify,omitzero"`
 
 	// TTL Like other durations also accepts a string such as "30s".
-	TTL     uint64 `json:"TTL,omitzero"`
-	Timeout uint64 `json:"Timeout,omitzero"`
-	UDP     string `json:"UDP,omitzero"`
+	TTL         uint64   `json:"TTL,omitzero"`
+	Timeout     uint64   `json:"Timeout,omitzero"`
+	UDP         string   `json:"UDP,omitzero"`
+	UseTLS      bool     `json:"UseTLS,omitzero"`
+	Username    string   `json:"Username,omitzero"`
+	WarningTags []string `json:"WarningTags,omitzero"`
 }
 
 // CheckResult defines model for CheckResult.
@@ -1223,10 +1275,15 @@ type Instance struct {
 		Meta              map[string]string `json:"Meta,omitzero"`
 		ModifyIndex       uint64            `json:"ModifyIndex,omitzero"`
 		Port              int               `json:"Port,omitzero"`
-		Proxy             map[string]any    `json:"Proxy,omitzero"`
-		Service           string            `json:"Service,omitzero"`
-		SocketPath        string            `json:"SocketPath,omitzero"`
-		TaggedAddresses   map[string]struct {
+		Ports             []struct {
+			Default bool   `json:"Default,omitzero"`
+			Name    string `json:"Name,omitzero"`
+			Port    int    `json:"Port,omitzero"`
+		} `json:"Ports,omitzero"`
+		Proxy           map[string]any `json:"Proxy,omitzero"`
+		Service         string         `json:"Service,omitzero"`
+		SocketPath      string         `json:"SocketPath,omitzero"`
+		TaggedAddresses map[string]struct {
 			Address string `json:"Address,omitzero"`
 			Port    int    `json:"Port,omitzero"`
 		} `json:"TaggedAddresses,omitzero"`
@@ -1457,11 +1514,13 @@ type PreparedQuery struct {
 	Service     struct {
 		Connect  bool `json:"Connect,omitzero"`
 		Failover struct {
-			Datacenters []string `json:"Datacenters,omitzero"`
-			NearestN    uint64   `json:"NearestN,omitzero"`
-			Targets     []struct {
+			CriticalAsLastResort bool     `json:"CriticalAsLastResort,omitzero"`
+			Datacenters          []string `json:"Datacenters,omitzero"`
+			NearestN             uint64   `json:"NearestN,omitzero"`
+			Targets              []struct {
 				Datacenter string `json:"Datacenter,omitzero"`
 				Peer       string `json:"Peer,omitzero"`
+				Service    string `json:"Service,omitzero"`
 			} `json:"Targets,omitzero"`
 		} `json:"Failover,omitzero"`
 		IgnoreCheckIDs []string          `json:"IgnoreCheckIDs,omitzero"`
@@ -1700,8 +1759,15 @@ type Service struct {
 	Meta        map[string]string `json:"Meta,omitzero"`
 	ModifyIndex uint64            `json:"ModifyIndex,omitzero"`
 	Port        int               `json:"Port,omitzero"`
-	Proxy       map[string]any    `json:"Proxy,omitzero"`
-	Service     string            `json:"Service,omitzero"`
+
+	// Ports Missing when empty.
+	Ports []struct {
+		Default bool   `json:"Default,omitzero"`
+		Name    string `json:"Name,omitzero"`
+		Port    int    `json:"Port,omitzero"`
+	} `json:"Ports,omitzero"`
+	Proxy   map[string]any `json:"Proxy,omitzero"`
+	Service string         `json:"Service,omitzero"`
 
 	// SocketPath Missing when empty.
 	SocketPath string `json:"SocketPath,omitzero"`
@@ -1757,12 +1823,19 @@ type ServiceNode struct {
 	ServiceKind              string `json:"ServiceKind,omitzero"`
 
 	// ServiceLocality Missing when empty.
-	ServiceLocality   map[string]any    `json:"ServiceLocality,omitzero"`
-	ServiceMeta       map[string]string `json:"ServiceMeta,omitzero"`
-	ServiceName       string            `json:"ServiceName,omitzero"`
-	ServicePort       int               `json:"ServicePort,omitzero"`
-	ServiceProxy      map[string]any    `json:"ServiceProxy,omitzero"`
-	ServiceSocketPath string            `json:"ServiceSocketPath,omitzero"`
+	ServiceLocality map[string]any    `json:"ServiceLocality,omitzero"`
+	ServiceMeta     map[string]string `json:"ServiceMeta,omitzero"`
+	ServiceName     string            `json:"ServiceName,omitzero"`
+	ServicePort     int               `json:"ServicePort,omitzero"`
+
+	// ServicePorts Missing when empty.
+	ServicePorts []struct {
+		Default bool   `json:"Default,omitzero"`
+		Name    string `json:"Name,omitzero"`
+		Port    int    `json:"Port,omitzero"`
+	} `json:"ServicePorts,omitzero"`
+	ServiceProxy      map[string]any `json:"ServiceProxy,omitzero"`
+	ServiceSocketPath string         `json:"ServiceSocketPath,omitzero"`
 
 	// ServiceTaggedAddresses Missing when empty.
 	ServiceTaggedAddresses map[string]struct {

@@ -861,6 +861,12 @@ export interface components {
                 [key: string]: string;
             };
             Port?: number;
+            /** Missing when empty. */
+            Ports?: {
+                Name?: string;
+                Port?: number;
+                Default?: boolean;
+            }[];
             Address?: string;
             /** Missing when empty. */
             SocketPath?: string;
@@ -903,6 +909,11 @@ export interface components {
                     [key: string]: string;
                 };
                 Port?: number;
+                Ports?: {
+                    Name?: string;
+                    Port?: number;
+                    Default?: boolean;
+                }[];
                 Address?: string;
                 SocketPath?: string;
                 TaggedAddresses?: {
@@ -1020,6 +1031,11 @@ export interface components {
                     [key: string]: string;
                 };
                 Port?: number;
+                Ports?: {
+                    Name?: string;
+                    Port?: number;
+                    Default?: boolean;
+                }[];
                 SocketPath?: string;
                 Weights?: {
                     Passing?: number;
@@ -1156,6 +1172,11 @@ export interface components {
             Critical?: number;
             /** Instances in maintenance; also counted as critical. */
             Maintenance?: number;
+            /**
+             * Format: uint64
+             * Non-critical instances that a database check has tagged primary. Missing when empty.
+             */
+            Primaries?: bigint;
         };
         BrowseSession: {
             ID?: string;
@@ -1298,6 +1319,35 @@ export interface components {
             DockerContainerID?: string;
             /** The namespace of AliasService. Defaults to that of the check. */
             AliasNamespace?: string;
+            /** Like the other databases and brokers, HOST or HOST:PORT. */
+            PostgreSQL?: string;
+            MySQL?: string;
+            MariaDB?: string;
+            Redis?: string;
+            MongoDB?: string;
+            Kafka?: string;
+            Elasticsearch?: string;
+            RabbitMQ?: string;
+            NATS?: string;
+            Username?: string;
+            /** A file that the agent's check_password_files allows. */
+            PasswordFile?: string;
+            Database?: string;
+            SASLMechanism?: string;
+            UseTLS?: boolean;
+            /**
+             * Format: uint64
+             * A replica with more lag is critical.
+             */
+            MaxLag?: bigint;
+            /** The HTTP status codes that pass, such as "200-299,404". */
+            ExpectStatus?: string;
+            /** A regular expression that the first 64 KiB of the body must match. */
+            ExpectBody?: string;
+            /** Tags that the service has only while this check passes. */
+            PassingTags?: string[];
+            WarningTags?: string[];
+            CriticalTags?: string[];
         };
         CheckResult: {
             Time?: string;
@@ -1435,6 +1485,11 @@ export interface components {
                     [key: string]: string;
                 };
                 Port?: number;
+                Ports?: {
+                    Name?: string;
+                    Port?: number;
+                    Default?: boolean;
+                }[];
                 SocketPath?: string;
                 Weights?: {
                     Passing?: number;
@@ -1626,7 +1681,9 @@ export interface components {
                     Targets?: {
                         Peer?: string;
                         Datacenter?: string;
+                        Service?: string;
                     }[] | null;
+                    CriticalAsLastResort?: boolean;
                 };
                 OnlyPassing?: boolean;
                 IgnoreCheckIDs?: string[] | null;
@@ -1737,6 +1794,12 @@ export interface components {
             };
             Port?: number;
             /** Missing when empty. */
+            Ports?: {
+                Name?: string;
+                Port?: number;
+                Default?: boolean;
+            }[];
+            /** Missing when empty. */
             SocketPath?: string;
             Weights?: {
                 Passing?: number;
@@ -1789,6 +1852,12 @@ export interface components {
                 [key: string]: string;
             };
             ServicePort?: number;
+            /** Missing when empty. */
+            ServicePorts?: {
+                Name?: string;
+                Port?: number;
+                Default?: boolean;
+            }[];
             ServiceSocketPath?: string;
             ServiceEnableTagOverride?: boolean;
             ServiceProxy?: {
@@ -1896,12 +1965,12 @@ export const schemaShapes: Record<string, Shape> = {
     "BrowseKvUsage": {"Keys":true,"Bytes":true,"Locked":true},
     "BrowseLock": {"LockIndex":true},
     "BrowseNode": {"Services":true,"Checks":{"CreateIndex":true,"ModifyIndex":true}},
-    "BrowseService": {"Instances":true},
+    "BrowseService": {"Instances":true,"Primaries":true},
     "BrowseSession": {"LockDelay":true,"CreateIndex":true,"ModifyIndex":true,"Locks":true},
     "BrowseSummary": {"Services":{"Total":true},"Instances":{"Total":true},"Nodes":{"Total":true}},
     "CARoot": {"SerialNumber":true,"PrivateKeyBits":true,"CreateIndex":true,"ModifyIndex":true},
     "Check": {"CreateIndex":true,"ModifyIndex":true},
-    "CheckDefinition": {"TTL":true,"Interval":true,"Timeout":true,"DeregisterCriticalServiceAfter":true,"OutputMaxSize":true},
+    "CheckDefinition": {"TTL":true,"Interval":true,"Timeout":true,"DeregisterCriticalServiceAfter":true,"OutputMaxSize":true,"MaxLag":true},
     "Event": {"LTime":true},
     "Explanation": {"History":{"Index":true}},
     "HistoryChange": {"Index":true,"Size":true},

@@ -797,6 +797,12 @@ class AgentMember(TypedDict):
     DelegateCur: NotRequired[int]
 
 
+class AgentServicePort(TypedDict):
+    Name: NotRequired[str]
+    Port: NotRequired[int]
+    Default: NotRequired[bool]
+
+
 class AgentServiceTaggedAddresses(TypedDict):
     Address: NotRequired[str]
     Port: NotRequired[int]
@@ -821,6 +827,8 @@ class AgentService(TypedDict):
     Tags: NotRequired[list[str]]
     Meta: NotRequired[dict[str, str]]
     Port: NotRequired[int]
+    Ports: NotRequired[list[AgentServicePort]]
+    """Missing when empty."""
     Address: NotRequired[str]
     SocketPath: NotRequired[str]
     """Missing when empty."""
@@ -837,6 +845,12 @@ class AgentService(TypedDict):
     Datacenter: NotRequired[str]
     Locality: NotRequired[dict[str, Any]]
     """Missing when empty."""
+
+
+class AgentServiceHealthServicePort(TypedDict):
+    Name: NotRequired[str]
+    Port: NotRequired[int]
+    Default: NotRequired[bool]
 
 
 class AgentServiceHealthServiceTaggedAddresses(TypedDict):
@@ -860,6 +874,7 @@ class AgentServiceHealthService(TypedDict):
     Tags: NotRequired[list[str]]
     Meta: NotRequired[dict[str, str]]
     Port: NotRequired[int]
+    Ports: NotRequired[list[AgentServiceHealthServicePort]]
     Address: NotRequired[str]
     SocketPath: NotRequired[str]
     TaggedAddresses: NotRequired[dict[str, AgentServiceHealthServiceTaggedAddresses]]
@@ -948,6 +963,12 @@ class BrowseInstanceServiceTaggedAddresses(TypedDict):
     Port: NotRequired[int]
 
 
+class BrowseInstanceServicePort(TypedDict):
+    Name: NotRequired[str]
+    Port: NotRequired[int]
+    Default: NotRequired[bool]
+
+
 class BrowseInstanceServiceWeights(TypedDict):
     Passing: NotRequired[int]
     Warning: NotRequired[int]
@@ -966,6 +987,7 @@ class BrowseInstanceService(TypedDict):
     TaggedAddresses: NotRequired[dict[str, BrowseInstanceServiceTaggedAddresses]]
     Meta: NotRequired[dict[str, str]]
     Port: NotRequired[int]
+    Ports: NotRequired[list[BrowseInstanceServicePort]]
     SocketPath: NotRequired[str]
     Weights: NotRequired[BrowseInstanceServiceWeights]
     EnableTagOverride: NotRequired[bool]
@@ -1077,6 +1099,8 @@ class BrowseService(TypedDict):
     Critical: NotRequired[int]
     Maintenance: NotRequired[int]
     """Instances in maintenance; also counted as critical."""
+    Primaries: NotRequired[int]
+    """Non-critical instances that a database check has tagged primary. Missing when empty."""
 
 
 class BrowseSessionServiceCheck(TypedDict):
@@ -1206,6 +1230,32 @@ class CheckDefinition(TypedDict):
     """The container in which Args run."""
     AliasNamespace: NotRequired[str]
     """The namespace of AliasService. Defaults to that of the check."""
+    PostgreSQL: NotRequired[str]
+    """Like the other databases and brokers, HOST or HOST:PORT."""
+    MySQL: NotRequired[str]
+    MariaDB: NotRequired[str]
+    Redis: NotRequired[str]
+    MongoDB: NotRequired[str]
+    Kafka: NotRequired[str]
+    Elasticsearch: NotRequired[str]
+    RabbitMQ: NotRequired[str]
+    NATS: NotRequired[str]
+    Username: NotRequired[str]
+    PasswordFile: NotRequired[str]
+    """A file that the agent's check_password_files allows."""
+    Database: NotRequired[str]
+    SASLMechanism: NotRequired[str]
+    UseTLS: NotRequired[bool]
+    MaxLag: NotRequired[int]
+    """A replica with more lag is critical."""
+    ExpectStatus: NotRequired[str]
+    """The HTTP status codes that pass, such as "200-299,404"."""
+    ExpectBody: NotRequired[str]
+    """A regular expression that the first 64 KiB of the body must match."""
+    PassingTags: NotRequired[list[str]]
+    """Tags that the service has only while this check passes."""
+    WarningTags: NotRequired[list[str]]
+    CriticalTags: NotRequired[list[str]]
 
 
 class CheckResult(TypedDict):
@@ -1317,6 +1367,12 @@ class InstanceServiceTaggedAddresses(TypedDict):
     Port: NotRequired[int]
 
 
+class InstanceServicePort(TypedDict):
+    Name: NotRequired[str]
+    Port: NotRequired[int]
+    Default: NotRequired[bool]
+
+
 class InstanceServiceWeights(TypedDict):
     Passing: NotRequired[int]
     Warning: NotRequired[int]
@@ -1335,6 +1391,7 @@ class InstanceService(TypedDict):
     TaggedAddresses: NotRequired[dict[str, InstanceServiceTaggedAddresses]]
     Meta: NotRequired[dict[str, str]]
     Port: NotRequired[int]
+    Ports: NotRequired[list[InstanceServicePort]]
     SocketPath: NotRequired[str]
     Weights: NotRequired[InstanceServiceWeights]
     EnableTagOverride: NotRequired[bool]
@@ -1488,12 +1545,14 @@ class PreparedQueryTemplate(TypedDict):
 class PreparedQueryServiceFailoverTarget(TypedDict):
     Peer: NotRequired[str]
     Datacenter: NotRequired[str]
+    Service: NotRequired[str]
 
 
 class PreparedQueryServiceFailover(TypedDict):
     NearestN: NotRequired[int]
     Datacenters: NotRequired[list[str] | None]
     Targets: NotRequired[list[PreparedQueryServiceFailoverTarget] | None]
+    CriticalAsLastResort: NotRequired[bool]
 
 
 class PreparedQueryService(TypedDict):
@@ -1599,6 +1658,12 @@ class ServiceTaggedAddresses(TypedDict):
     Port: NotRequired[int]
 
 
+class ServicePort(TypedDict):
+    Name: NotRequired[str]
+    Port: NotRequired[int]
+    Default: NotRequired[bool]
+
+
 class ServiceWeights(TypedDict):
     Passing: NotRequired[int]
     Warning: NotRequired[int]
@@ -1619,6 +1684,8 @@ class Service(TypedDict):
     """Missing when empty."""
     Meta: NotRequired[dict[str, str]]
     Port: NotRequired[int]
+    Ports: NotRequired[list[ServicePort]]
+    """Missing when empty."""
     SocketPath: NotRequired[str]
     """Missing when empty."""
     Weights: NotRequired[ServiceWeights]
@@ -1639,6 +1706,12 @@ class ServiceNodeServiceTaggedAddresses(TypedDict):
 class ServiceNodeServiceWeights(TypedDict):
     Passing: NotRequired[int]
     Warning: NotRequired[int]
+
+
+class ServiceNodeServicePort(TypedDict):
+    Name: NotRequired[str]
+    Port: NotRequired[int]
+    Default: NotRequired[bool]
 
 
 class ServiceNodeServiceConnect(TypedDict):
@@ -1662,6 +1735,8 @@ class ServiceNode(TypedDict):
     ServiceWeights: NotRequired[ServiceNodeServiceWeights]
     ServiceMeta: NotRequired[dict[str, str]]
     ServicePort: NotRequired[int]
+    ServicePorts: NotRequired[list[ServiceNodeServicePort]]
+    """Missing when empty."""
     ServiceSocketPath: NotRequired[str]
     ServiceEnableTagOverride: NotRequired[bool]
     ServiceProxy: NotRequired[dict[str, Any]]

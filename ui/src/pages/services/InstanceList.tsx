@@ -15,7 +15,7 @@ import {
 } from '../../components';
 import { apiPath, href, usePaged, useQueryParam, type ApiError } from '../../lib';
 import { CheckSummary } from './Checks';
-import { addressOf, instanceHref, toneOf, type Instance } from './model';
+import { addressOf, instanceHref, roleOf, sourceOf, toneOf, type Instance } from './model';
 import { ActiveFilters, ListControls, NoMatches, useListQuery, withValue } from './parts';
 
 /** The message of a failure that a filter expression caused. */
@@ -54,10 +54,19 @@ const columns = (onNode: boolean): Column<Instance>[] => [
       <>
         <a href={instanceHref(i)}>{i.Service.ID}</a>
         <div class="muted mono">{addressOf(i)}</div>
+        {sourceOf(i) && <div class="muted small">from {sourceOf(i)}</div>}
       </>
     ),
   },
-  { header: 'Status', cell: (i) => <StatusBadge status={toneOf(i)} /> },
+  {
+    header: 'Status',
+    cell: (i) => (
+      <>
+        <StatusBadge status={toneOf(i)} />
+        {roleOf(i) && <div class="muted small">{roleOf(i)}</div>}
+      </>
+    ),
+  },
   {
     header: onNode ? 'Service' : 'Node',
     width: '15%',

@@ -5,7 +5,7 @@ import { ChecksCard } from './Checks';
 import { DeregisterInstance } from './Deregister';
 import { Explain } from './Explain';
 import { MaintenanceButton, MaintenanceNotices } from './Maintenance';
-import { addressOf, hostPort, toneOf, type Instance } from './model';
+import { addressOf, hostPort, roleOf, sourceOf, toneOf, type Instance } from './model';
 import { Copyable, MetaCard } from './parts';
 import { targetOf } from './writes';
 
@@ -17,6 +17,7 @@ function Details({ instance }: { instance: Instance }) {
     ([name, { Address, Port }]) =>
       [name, <Copyable text={hostPort(Address, Port)} label={`${name} address`} />] as const,
   );
+  const ports = Service.Ports?.map((p) => `${p.Name} ${p.Port}${p.Default ? ' (default)' : ''}`);
   const tagHref = (tag: string) => href(['services', Service.Service], { tag });
   return (
     <Card title="Details">
@@ -26,6 +27,9 @@ function Details({ instance }: { instance: Instance }) {
           ['Node', <a href={href(['nodes', Node.Node])}>{Node.Node}</a>],
           ['Address', <Copyable text={addressOf(instance)} label="address" />],
           ...tagged,
+          !!ports && ['Ports', ports.join(', ')],
+          !!roleOf(instance) && ['Role', roleOf(instance)],
+          !!sourceOf(instance) && ['Source', sourceOf(instance)],
           ['Tags', tags?.length ? <Tags tags={tags} href={tagHref} /> : ''],
           Weights && ['Weights', `${Weights.Passing} passing, ${Weights.Warning} warning`],
           !!Service.Kind && ['Kind', Service.Kind],

@@ -26,10 +26,11 @@ const COLUMNS: Column<Service>[] = [
   {
     header: 'Service',
     width: '30%',
-    cell: ({ Name, Kind }) => (
+    cell: ({ Name, Kind, Primaries = 0 }) => (
       <>
         <a href={href(['services', Name])}>{Name}</a>
         {Kind && <div class="muted small">{Kind}</div>}
+        {Primaries > 1 && <div class="small">{Primaries} primaries</div>}
       </>
     ),
   },

@@ -5,6 +5,7 @@ import {
   Empty,
   lazy,
   LinkButton,
+  Notice,
   PageHeader,
   StatusBadge,
   Tabs,
@@ -37,6 +38,7 @@ function Description({ service }: { service: Service }) {
 export function ServicePage({ name, tab }: { name: string; tab: 'instances' | 'dependencies' }) {
   const found = usePaged<Service>(apiPath('/v1/browse/services', { name }), { limit: 1 });
   const service = found.data?.[0];
+  const primaries = service?.Primaries ?? 0;
   const dashboard = dashboardUrl(useAgent().DashboardURLTemplates?.service, name, useDc());
   const tabs = [
     {
@@ -67,6 +69,12 @@ export function ServicePage({ name, tab }: { name: string; tab: 'instances' | 'd
           )
         }
       />
+      {primaries > 1 && (
+        <Notice tone="warning" title={`${formatCount(primaries)} instances are primary.`}>
+          Unless they are shards, their data can diverge. Konsul does not stop either of them.{' '}
+          <a href={href(['services', name], { tag: 'primary' })}>Show the primaries</a>
+        </Notice>
+      )}
       <ServiceRejections service={name} />
       <Tabs label="Service" current={tab} tabs={tabs} />
       {tab === 'dependencies' ? (

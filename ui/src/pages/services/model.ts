@@ -24,6 +24,7 @@ export interface Service {
   Warning: number;
   Critical: number;
   Maintenance: number;
+  Primaries?: number;
 }
 
 export interface Instance {
@@ -35,6 +36,7 @@ export interface Instance {
     Tags: string[] | null;
     Address: string;
     Port: number;
+    Ports?: { Name: string; Port: number; Default: boolean }[];
     SocketPath?: string;
     TaggedAddresses?: Record<string, { Address: string; Port: number }> | null;
     Meta: Meta;
@@ -97,6 +99,20 @@ export function hostPort(host: string, port: number | string): string {
 
 export const addressOf = ({ Node, Service }: Instance) =>
   Service.SocketPath || hostPort(Service.Address || Node.Address, Service.Port);
+
+const WITH_ROLES = ['postgresql', 'mysql', 'mariadb', 'redis', 'mongodb'];
+
+/** What a database check last stored, such as "replica, lag 2s". Empty without a role. */
+export function roleOf({ Service, Checks }: Instance): string {
+  const check = Checks.find(({ Type }) => WITH_ROLES.includes(Type ?? ''));
+  const role = ['primary', 'replica'].find((tag) => Service.Tags?.includes(tag));
+  if (!check || !role) return '';
+  const lag = /: replica, (lag \d\S*|not replicating)/.exec(check.Output)?.[1];
+  return role === 'replica' && lag ? `${role}, ${lag}` : role;
+}
+
+/** The system that the instance was synced from. */
+export const sourceOf = ({ Service }: Instance) => Service.Meta?.['external-source'] ?? '';
 
 export const instanceHref = ({ Node, Service }: Instance) =>
   href(['services', Service.Service, 'instances', Node.Node, Service.ID]);

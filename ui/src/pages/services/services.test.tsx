@@ -46,6 +46,30 @@ describe('service list', () => {
 });
 
 describe('service page', () => {
+  it('shows roles, lag and sources, and warns of two primaries', async () => {
+    const member = (ID: string, role: string, Output: string) =>
+      instance(
+        { Checks: [check({ Type: 'redis', Output })] },
+        { ID, Tags: [role], Meta: { 'external-source': 'aws-rds' } },
+      );
+    mockApi({
+      '/v1/browse/services': page([service('db', { Primaries: 2 })]),
+      '/v1/browse/instances': page([
+        member('a', 'primary', 'Redis a: primary'),
+        member('b', 'replica', 'Redis b: replica, lag 1.5s (checked by n1)'),
+        instance({}, { ID: 'unchecked', Tags: ['replica'] }),
+      ]),
+    });
+    renderAt('/ui/dc1/services/db', <Services />);
+    await screen.findByText('2 instances are primary.');
+    const rows = within(await screen.findByRole('table', { name: 'Instances' })).getAllByRole(
+      'row',
+    );
+    expect(rows[1]!.textContent).toContain('from aws-rdsPassingprimary');
+    expect(rows[2]!.textContent).toContain('Passingreplica, lag 1.5s');
+    expect(rows[3]!.textContent).not.toContain('Passingreplica');
+  });
+
   it('links to the dashboard and shows a failing node check on the instance', async () => {
     const Checks = [check(), { ...agentCheck('critical'), Output: 'Agent not live' }];
     mockApi({

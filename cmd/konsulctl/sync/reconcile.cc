@@ -1,0 +1,226 @@
+#include "cmd/konsulctl/sync/reconcile.h"
+
+#include <boost/json.hpp>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_replace.h"
+#include "cmd/konsulctl/common_flags.h"
+#include "cmd/konsulctl/json.h"
+#include "core/agent/definition.h"
+#include "core/agent/external.h"
+#include "core/agent/result_tags.h"
+#include "core/base/hash.h"
+#include "core/base/status.h"
+#include "core/record/json_view.h"
+
+namespace konsul::ctl::sync {
+namespace {
+
+namespace json = boost::json;
+using record::JsonView;
+
+// Of the registration, so that an unchanged one is recognised without reading its service.
+constexpr char kDigestMeta[] = "konsul-sync-digest";
+// The health according to the source, and the external check.
+constexpr char kSourceCheck[] = "sync:source", kProbeCheck[] = "sync:check";
+
+struct Stored {
+  JsonView node, source_check, probe_check;
+};
+
+std::string NodeOf(const Round& round, const Instance& instance) {
+  std::string name = LabelOf(instance.id);
+  name = LabelOf(name.substr(name.size() - std::min<size_t>(name.size(), 20)));
+  return absl::StrFormat("%s-%s-%08x", round.owner, name, HashContent(instance.id) >> 32);
+}
+
+absl::StatusOr<json::object> CheckFor(const flags::Parsed& parsed, const Instance& instance) {
+  if (!instance.check.empty() || !parsed.Has("check")) return instance.check;
+  const std::string text =
+      absl::StrReplaceAll(parsed.Get("check"), {{"{address}", instance.address.ToString()}});
+  absl::StatusOr<json::object> check = ParseObject(text);
+  if (!check.ok()) return absl::InvalidArgumentError("-check must be a JSON object");
+  if (!JsonView(json::value(*check)).Option("Interval")) (*check)["Interval"] = "10s";
+  json::object named = *check;
+  named["Name"] = named["ServiceID"] = "check";
+  KONSUL_RETURN_IF_ERROR(Annotate(agent::ReadCheck(serialize(named)).status(), "-check"));
+  return check;
+}
+
+json::value Operation(const char* kind, const char* verb, const std::string& node,
+                      json::object object) {
+  json::object operation = {{"Verb", verb}};
+  (absl::string_view(kind) == "Service" ? operation : object)["Node"] = node;
+  operation[kind] = std::move(object);
+  return json::object{{kind, std::move(operation)}};
+}
+
+absl::Status Commit(Round& round, json::array operations) {
+  if (round.dry_run) return absl::OkStatus();
+  if (!round.session.empty()) {
+    const json::object fence = {
+        {"Verb", "check-session"}, {"Key", round.lock_key}, {"Session", round.session}};
+    operations.insert(operations.begin(), json::object{{"KV", fence}});
+  }
+  KONSUL_ASSIGN_OR_RETURN(const http::Response reply,
+                          round.api.Send({"PUT", "/v1/txn", {}, serialize(operations)}));
+  if (reply.status == 200) return absl::OkStatus();
+  if (reply.status != 409) return UnexpectedReply(reply);
+  const json::value body = ParseObject(reply.body).value_or(json::object());
+  const JsonView error = JsonView(body).At("/Errors/0");
+  const bool lost = !round.session.empty() && error["OpIndex"].Unsigned() == 0;
+  return absl::Status(lost ? absl::StatusCode::kAborted : absl::StatusCode::kFailedPrecondition,
+                      error["What"].Text(reply.body));
+}
+
+absl::Status Put(Round& round, absl::string_view kind, const std::string& name,
+                 const Instance& instance, const Stored& stored) {
+  KONSUL_ASSIGN_OR_RETURN(const json::object check, CheckFor(round.parsed, instance));
+  const std::string service_name = round.parsed.Get("service-prefix") + instance.service;
+  json::array tags(instance.tags.begin(), instance.tags.end());
+  for (const std::string& tag : ValuesOf(round.parsed, "tag")) tags.emplace_back(tag);
+  json::object meta = {{"external-source", std::string(kind)}, {kOwnerMeta, round.owner}};
+  for (const auto& [key, value] : instance.meta) meta[key] = value.substr(0, 512);
+  json::object service = {{"ID", name},   {"Service", service_name},
+                          {"Tags", tags}, {"Port", instance.address.port},
+                          {"Meta", meta}, {"Address", instance.address.host}};
+  const std::string digest =
+      absl::StrCat(absl::Hex(HashContent(serialize(service) + serialize(check))));
+  const char* const status = instance.healthy ? "passing" : "critical";
+  if (stored.node["Meta"][kDigestMeta].Text() == digest &&
+      stored.source_check["Status"].Text() == status && check.empty() == !stored.probe_check) {
+    return absl::OkStatus();
+  }
+  // The result of an unchanged check stays, with the tags that it has set.
+  const std::string check_digest = absl::StrCat(absl::Hex(HashContent(serialize(check))));
+  const bool keeps_check = stored.probe_check["Notes"].Text() == check_digest;
+  const std::string role(agent::RoleIn(stored.probe_check["ServiceTags"].Texts()));
+  if (keeps_check && !role.empty() && agent::RoleIn(JsonView(service, "Tags").Texts()).empty()) {
+    service["Tags"].as_array().emplace_back(role);
+  }
+  json::array operations = {Operation("Node", "cas", name,
+                                      {{"Address", instance.address.host},
+                                       {"Meta", json::object{{agent::kExternalNodeMeta, "true"},
+                                                             {kOwnerMeta, round.owner},
+                                                             {kDigestMeta, digest}}},
+                                       {"ModifyIndex", stored.node["ModifyIndex"].Unsigned()}}),
+                            Operation("Service", "set", name, std::move(service)),
+                            Operation("Check", "set", name,
+                                      {{"CheckID", kSourceCheck},
+                                       {"Name", absl::StrCat("State in ", kind)},
+                                       {"ServiceID", name},
+                                       {"Status", status}})};
+  if (!keeps_check) {
+    operations.push_back(Operation("Check", check.empty() ? "delete" : "set", name,
+                                   {{"CheckID", kProbeCheck},
+                                    {"Name", "External check"},
+                                    {"ServiceID", name},
+                                    {"Notes", check_digest},
+                                    {"Output", "Waiting for an agent with external_checks"},
+                                    {"Definition", check}}));
+  }
+  KONSUL_RETURN_IF_ERROR(Commit(round, std::move(operations)));
+  round.Note(stored.node ? "update" : "create", service_name, instance.address.ToString());
+  return absl::OkStatus();
+}
+
+// A node stays if others have put a service or check on it.
+absl::Status Remove(Round& round, const std::string& name, const Stored& stored, bool is_shared) {
+  KONSUL_ASSIGN_OR_RETURN(const http::Response reply,
+                          round.api.Call("GET", "/v1/catalog/node-services/" + name));
+  const json::value listed = ParseObject(reply.body).value_or(json::object());
+  for (const JsonView service : JsonView(listed)["Services"].List()) {
+    is_shared = is_shared || service["ID"].Text() != name;
+  }
+  if (is_shared && !stored.source_check) return absl::OkStatus();
+  KONSUL_RETURN_IF_ERROR(Commit(
+      round,
+      {is_shared ? Operation("Service", "delete", name,
+                             {{"ID", name}, {"Service", stored.source_check["ServiceName"].Text()}})
+                 : Operation("Node", "delete-cas", name,
+                             {{"ModifyIndex", stored.node["ModifyIndex"].Unsigned()}})}));
+  round.Note("delete", stored.source_check["ServiceName"].Text(name),
+             stored.node["Address"].Text());
+  return absl::OkStatus();
+}
+
+absl::Status Reconcile(Round& round, absl::string_view kind,
+                       absl::FunctionRef<absl::StatusOr<Instances>(Round&)> list) {
+  // Before the listing: what another sync registers meanwhile is then not removed.
+  const http::QueryParameter owned = {"node-meta", absl::StrCat(kOwnerMeta, ":", round.owner)};
+  KONSUL_ASSIGN_OR_RETURN(const auto nodes, ReadList(round.api, "/v1/catalog/nodes", {owned}));
+  KONSUL_ASSIGN_OR_RETURN(const auto checks, ReadList(round.api, "/v1/health/state/any", {owned}));
+  KONSUL_ASSIGN_OR_RETURN(const Instances instances, list(round));
+  round.instances = instances.size();
+  std::map<std::string, Stored> stored;
+  std::set<std::string> shared, wanted;
+  for (const json::value& each : nodes) stored[JsonView(each)["Node"].Text()].node = JsonView(each);
+  for (const json::value& each : checks) {
+    const JsonView check(each);
+    const auto node = stored.find(check["Node"].Text());
+    if (node == stored.end()) continue;
+    const std::string id = check["CheckID"].Text();
+    if (id == kSourceCheck) node->second.source_check = check;
+    if (id == kProbeCheck) node->second.probe_check = check;
+    if (check["ServiceID"].Text() != node->first) shared.insert(node->first);
+  }
+  // One refused instance holds up no other.
+  absl::Status first;
+  const auto goes_on = [&](const absl::Status& status, const std::string& what) {
+    const bool refused = absl::IsFailedPrecondition(status) || absl::IsPermissionDenied(status);
+    if (refused && !first.ok()) round.Warn(Annotate(status, what).message());
+    if (!status.ok() && (first.ok() || !refused)) first = Annotate(status, what);
+    return status.ok() || refused;
+  };
+  for (const Instance& instance : instances) {
+    const std::string name = NodeOf(round, instance);
+    if (!wanted.insert(name).second) continue;  // pages may overlap
+    if (!goes_on(Put(round, kind, name, instance, stored[name]), instance.id)) return first;
+  }
+  for (const auto& [name, each] : stored) {
+    if (wanted.contains(name)) continue;
+    if (!goes_on(Remove(round, name, each, shared.contains(name)), name)) break;
+  }
+  return first;
+}
+
+}  // namespace
+
+absl::StatusOr<json::array> ReadList(Api& api, const std::string& path,
+                                     std::vector<http::QueryParameter> query) {
+  query.push_back({"consistent", ""});
+  KONSUL_ASSIGN_OR_RETURN(const http::Response reply, api.Call("GET", path, std::move(query)));
+  if (reply.headers.Has("X-Consul-Results-Filtered-By-ACLs")) {
+    return absl::PermissionDeniedError("the token cannot read all of " + path);
+  }
+  return ParseArray(reply.body);
+}
+
+std::vector<flags::Flag> WithImportFlags(std::vector<flags::Flag> own) {
+  using flags::Kind;
+  own.insert(own.end(), {{"service-prefix", Kind::kString, "TEXT", "Prefix of the service names."},
+                         {"tag", Kind::kList, "TAG", "Tag for all instances. May be repeated."}});
+  return WithLoopFlags(std::move(own));
+}
+
+std::vector<flags::Flag> WithSourceFlags(std::vector<flags::Flag> own) {
+  own.push_back({"endpoint", flags::Kind::kString, "URL", "The API. Default: the provider's."});
+  own.push_back({"check", flags::Kind::kString, "JSON",
+                 R"(External check for each instance, such as {"TCP":"{address}"}.)"});
+  return WithImportFlags(std::move(own));
+}
+
+absl::StatusOr<Outcome> Import(Api& api, client::Host& host, const flags::Parsed& parsed,
+                               absl::string_view kind, absl::string_view source,
+                               absl::FunctionRef<absl::StatusOr<Instances>(Round&)> list) {
+  KONSUL_RETURN_IF_ERROR(CheckFor(parsed, {.address = {"192.0.2.1", 1}}).status());
+  return RunRounds(api, host, parsed, kind, source,
+                   [&](Round& round) { return Reconcile(round, kind, list); });
+}
+
+}  // namespace konsul::ctl::sync

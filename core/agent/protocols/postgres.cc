@@ -1,0 +1,170 @@
+// PostgreSQL's protocol 3.0: https://www.postgresql.org/docs/current/protocol.html
+#include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "core/agent/protocols/protocol.h"
+#include "core/base/status.h"
+
+namespace konsul::protocols {
+namespace {
+
+class Postgres final : public Protocol {
+ public:
+  using Protocol::Protocol;
+
+  absl::Status LogIn() override {
+    constexpr uint64_t kSslRequest = 80877103, kVersion = 3 << 16;
+    if (target_.tls) {
+      KONSUL_RETURN_IF_ERROR(Send("", Big(kSslRequest, 4)));
+      KONSUL_ASSIGN_OR_RETURN(const std::string reply, Read(1));
+      if (reply == "N") return Refused("the server has no TLS");
+      if (reply != "S") return Foreign(reply);
+      KONSUL_RETURN_IF_ERROR(StartTls());
+    }
+    const std::string user = target_.user.empty() ? "postgres" : target_.user;
+    const std::string database = target_.database.empty() ? "postgres" : target_.database;
+    std::string startup = Big(kVersion, 4);
+    for (const absl::string_view text : std::initializer_list<absl::string_view>{
+             "user", user, "database", database, "application_name", "konsul", ""}) {
+      startup += Terminated(text);
+    }
+    KONSUL_RETURN_IF_ERROR(Send("", startup));
+    KONSUL_RETURN_IF_ERROR(Authenticate(user));
+    KONSUL_RETURN_IF_ERROR(ReadRows().status());
+    goodbye_ = "X" + Big(4, 4);
+    return absl::OkStatus();
+  }
+
+  absl::StatusOr<Role> QueryRole() override {
+    KONSUL_ASSIGN_OR_RETURN(const Rows rows, Query("SELECT pg_is_in_recovery()", 1));
+    if (rows.size() != 1) return Foreign("no row");
+    return rows[0][0] == "f" ? Role::kPrimary : Role::kReplica;
+  }
+
+  // The time of the last transaction alone would grow while the primary is idle.
+  absl::StatusOr<std::optional<Duration>> QueryLag() override {
+    KONSUL_ASSIGN_OR_RETURN(
+        const Rows rows,
+        Query("SELECT CASE WHEN pg_last_wal_receive_lsn() <= pg_last_wal_replay_lsn() THEN 0 ELSE "
+              "extract(epoch FROM now() - coalesce(pg_last_xact_replay_timestamp(), "
+              "pg_postmaster_start_time())) END FROM pg_stat_wal_receiver",
+              1));
+    return rows.empty() ? std::nullopt : ParseSeconds(rows[0][0]);
+  }
+
+  // A primary does not know the ports of its replicas.
+  absl::StatusOr<std::vector<env::Endpoint>> ListPeers() override {
+    KONSUL_ASSIGN_OR_RETURN(
+        const Rows rows,
+        Query("SELECT host(client_addr), 0, state FROM pg_stat_replication WHERE state IS NULL OR "
+              "state <> 'backup' AND pid NOT IN (SELECT active_pid FROM pg_replication_slots WHERE "
+              "slot_type = 'logical' AND active) UNION ALL SELECT sender_host, sender_port, status "
+              "FROM pg_stat_wal_receiver",
+              3));
+    std::vector<env::Endpoint> peers;
+    for (const auto& row : rows) {
+      if (row[2].empty()) return Refused("the user needs the role pg_monitor to list replicas");
+      AddPeer(row[0], row[1] == "0" ? absl::StrCat(target_.server.port) : row[1], peers);
+    }
+    return peers;
+  }
+
+ private:
+  using Rows = std::vector<std::vector<std::string>>;  // NULL is empty
+  struct Message {
+    char type;
+    std::string body;
+  };
+
+  absl::Status Send(absl::string_view type, absl::string_view body) {
+    return Write(absl::StrCat(type, Big(body.size() + 4, 4), body));
+  }
+
+  absl::StatusOr<Message> Receive() {
+    KONSUL_ASSIGN_OR_RETURN(const std::string head, Read(5));
+    const uint64_t size = Cursor(head.substr(1)).Big(4);
+    if (!absl::StrContains("ACDEKNRSTZ", head[0]) || size < 4 || head[1] != 0) return Foreign(head);
+    KONSUL_ASSIGN_OR_RETURN(std::string body, Read(size - 4));
+    return Message{head[0], std::move(body)};
+  }
+
+  static absl::Status ErrorIn(const Message& message) {
+    for (Cursor fields(message.body); fields.ok();) {
+      const absl::string_view field = fields.Terminated();
+      if (absl::StartsWith(field, "M") && field.size() > 1) return Refused(field.substr(1));
+    }
+    return Foreign(message.body);
+  }
+
+  // The body of an authentication message: its code, then its data.
+  absl::StatusOr<std::pair<uint64_t, std::string>> ReceiveAuthentication() {
+    KONSUL_ASSIGN_OR_RETURN(const Message message, Receive());
+    if (message.type == 'E') return ErrorIn(message);
+    Cursor body(message.body);
+    const uint64_t code = body.Big(4);
+    if (message.type != 'R' || !body.ok()) return Foreign(message.type + message.body);
+    return std::pair(code, std::string(body.rest()));
+  }
+
+  absl::Status Authenticate(const std::string& user) {
+    constexpr uint64_t kOk = 0, kCleartext = 3, kMd5 = 5, kSasl = 10;
+    KONSUL_ASSIGN_OR_RETURN(const auto request, ReceiveAuthentication());
+    if (request.first == kOk) return absl::OkStatus();
+    if (target_.password.empty()) return Refused("the server needs a password: set PasswordFile");
+    if (request.first == kCleartext) return Send("p", Terminated(target_.password));
+    if (request.first == kMd5) {
+      const auto md5 = [](const std::string& text) {
+        return absl::BytesToHexString(Digest("MD5", text));
+      };
+      return Send("p", Terminated("md5" + md5(md5(target_.password + user) + request.second)));
+    }
+    if (request.first != kSasl) return Refused("the server needs GSSAPI, which is not supported");
+    bool first = true;
+    return Scram("SHA256", "", [&](const std::string& text) -> absl::StatusOr<std::string> {
+      const std::string start = Terminated("SCRAM-SHA-256") + Big(text.size(), 4);
+      KONSUL_RETURN_IF_ERROR(Send("p", std::exchange(first, false) ? start + text : text));
+      KONSUL_ASSIGN_OR_RETURN(auto reply, ReceiveAuthentication());
+      return std::move(reply.second);
+    });
+  }
+
+  // Until the server is ready for the next query.
+  absl::StatusOr<Rows> ReadRows(size_t columns = 0) {
+    Rows rows;
+    absl::Status error;
+    while (true) {
+      const absl::StatusOr<Message> message = Receive();
+      // After a fatal error the server closes the connection.
+      if (absl::IsUnavailable(message.status()) && !error.ok()) {
+        return absl::UnavailableError(error.message());
+      }
+      KONSUL_RETURN_IF_ERROR(message.status());
+      if (message->type == 'Z') break;
+      if (message->type == 'E') error = ErrorIn(*message);
+      if (message->type != 'D') continue;
+      Cursor fields(message->body);
+      const bool fits = fields.Big(2) == columns;
+      for (std::string& value : rows.emplace_back(columns)) {
+        const uint64_t size = fields.Big(4);
+        if (size != UINT32_MAX) value = std::string(fields.Take(size));
+      }
+      if (!fits || !fields.ok()) return Foreign(message->body);
+    }
+    KONSUL_RETURN_IF_ERROR(error);
+    return rows;
+  }
+
+  absl::StatusOr<Rows> Query(absl::string_view text, size_t columns) {
+    KONSUL_RETURN_IF_ERROR(Send("Q", Terminated(text)));
+    return ReadRows(columns);
+  }
+};
+
+}  // namespace
+
+std::unique_ptr<Protocol> MakePostgres(const env::Env& env, Target target,
+                                       std::unique_ptr<env::Stream> stream) {
+  return std::make_unique<Postgres>(env, std::move(target), std::move(stream));
+}
+
+}  // namespace konsul::protocols

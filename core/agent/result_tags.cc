@@ -1,0 +1,57 @@
+#include "core/agent/result_tags.h"
+
+#include <utility>
+
+#include "absl/algorithm/container.h"
+#include "core/catalog/node.h"
+
+namespace konsul::agent {
+namespace {
+
+bool HasRoles(const CheckDefinition& check) {
+  const NativeSystem* system = check.System();
+  return system != nullptr && system->has_roles();
+}
+
+}  // namespace
+
+bool SetsTags(const CheckDefinition& check) {
+  return HasRoles(check) || !check.passing_tags.empty() || !check.warning_tags.empty() ||
+         !check.critical_tags.empty();
+}
+
+absl::string_view RoleAfter(absl::string_view before, absl::string_view found,
+                            absl::string_view status) {
+  return found.empty() && status != catalog::kCritical ? before : found;
+}
+
+absl::string_view RoleIn(const std::vector<std::string>& tags) {
+  if (absl::c_linear_search(tags, kPrimaryTag)) return kPrimaryTag;
+  return absl::c_linear_search(tags, kReplicaTag) ? kReplicaTag : "";
+}
+
+void ResultTags::Add(const CheckDefinition& check, absl::string_view status,
+                     absl::string_view role) {
+  for (const auto& [when, tags] : {std::pair(catalog::kPassing, &check.passing_tags),
+                                   std::pair(catalog::kWarning, &check.warning_tags),
+                                   std::pair(catalog::kCritical, &check.critical_tags)}) {
+    managed_.insert(managed_.end(), tags->begin(), tags->end());
+    if (when == status) set_.insert(set_.end(), tags->begin(), tags->end());
+  }
+  if (!HasRoles(check)) return;
+  managed_.emplace_back(kPrimaryTag);
+  managed_.emplace_back(kReplicaTag);
+  if (!role.empty()) set_.emplace_back(role);
+}
+
+std::vector<std::string> ResultTags::AppliedTo(std::vector<std::string> tags) const {
+  std::erase_if(tags, [&](const std::string& tag) {
+    return absl::c_linear_search(managed_, tag) && !absl::c_linear_search(set_, tag);
+  });
+  for (const std::string& tag : set_) {
+    if (!absl::c_linear_search(tags, tag)) tags.push_back(tag);
+  }
+  return tags;
+}
+
+}  // namespace konsul::agent

@@ -1,0 +1,140 @@
+"""Native checks and `discover` against Redis, MongoDB, MariaDB and MySQL, with failovers."""
+
+import json
+import re
+import subprocess
+import unittest
+
+from databases import PASSWORD, STARTUP, DatabaseTest, Program
+from harness import wait_until
+
+
+class Redis(DatabaseTest):
+    def cli(self, host, *words):
+        return self.run_ok("redis-cli", "-h", host, "-a", PASSWORD, "--no-auth-warning", *words)
+
+    def start(self, host, *flags):
+        return Program(self, self.need("redis-server"), "--bind", host, "--bind-source-addr", host,
+                       "--save", "", "--dir", self.home(host), "--requirepass", PASSWORD,
+                       "--masterauth", PASSWORD, "--repl-diskless-sync-delay", "0",
+                       *flags).listening(host, 6379)
+
+    def test_failover_and_two_primaries(self):
+        first, second, third = self.hosts
+        primary = self.start(first)
+        check = {"Redis": first, "PasswordFile": self.password}
+        self.a_thousand_probes(check, primary, r" # ", lambda: int(re.search(
+            r"cmdstat_ping:calls=(\d+)|$", self.cli(first, "info", "commandstats"))[1] or 0))
+        self.refuses_wrong_password(check, "WRONGPASS")
+        for host in second, third:
+            self.start(host, "--replicaof", first, "6379")
+        self.discover(f"redis://{third}", f"-password-file={self.password}", members=self.hosts)
+        self.assertEqual((self.resolve("primary.db"), self.resolve("replica.db")), ([first], [second, third]))
+
+        def primaries():
+            return self.client.request("GET", "/v1/browse/services?name=db").json()["Items"][0]["Primaries"]
+        primary.kill()
+        self.cli(second, "replicaof", "no", "one")
+        self.follows(second)
+        self.assertEqual(primaries(), 1)
+        self.cli(third, "replicaof", "no", "one")
+        wait_until("the report of two primaries", lambda: primaries() == 2)
+
+
+class Mongo(DatabaseTest):
+    def command(self, host, command, login=True):
+        """The response, or None after an error."""
+        script = ("import json, pymongo, sys; print(json.dumps(pymongo.MongoClient(sys.argv[1], "
+                  "directConnection=True, **json.loads(sys.argv[2])).admin.command(json.loads(sys.argv[3])), "
+                  "default=str))")
+        user = {"username": "root", "password": PASSWORD} if login else {}
+        done = subprocess.run([self.need("mongo-python"), "-c", script, host, json.dumps(user),
+                               json.dumps(command)], capture_output=True, text=True, check=False)
+        return json.loads(done.stdout or "null")
+
+    def primary(self, hosts):
+        return wait_until("a primary", lambda: next((
+            host for host in hosts if self.command(host, {"hello": 1}, False)["isWritablePrimary"]), None),
+            STARTUP)
+
+    def test_an_election(self):
+        members = {host: Program(self, self.need("mongod"), "--bind_ip", host, "--dbpath", self.home(host),
+                                 "--replSet", "db", "--nounixsocket", "--wiredTigerCacheSizeGB", "0.25",
+                                 "--oplogSize", "16") for host in self.hosts}
+        for host, program in members.items():
+            program.listening(host, 27017)
+        self.assertTrue(self.command(self.hosts[0], {"replSetInitiate": {
+            "_id": "db", "settings": {"electionTimeoutMillis": 3000},
+            "members": [{"_id": n, "host": host} for n, host in enumerate(self.hosts)]}}, False))
+        first = self.primary(self.hosts)
+        self.assertTrue(
+            self.command(first, {"createUser": "root", "pwd": PASSWORD, "roles": ["root"]}, False)
+        )
+        check = {"MongoDB": first, "Username": "root", "PasswordFile": self.password}
+        self.a_thousand_probes(check, members[first], r'"s":"[EF]"', lambda: self.command(
+            first, {"serverStatus": 1})["metrics"]["commands"].get("isMaster", {}).get("total", 0))
+        self.refuses_wrong_password(check, "Authentication failed")
+        self.discover(f"mongodb://{first}", "-username=root", f"-password-file={self.password}",
+                      "-max-lag=1m", members=self.hosts)
+        members.pop(self.primary(self.hosts)).kill()
+        self.follows(self.primary(list(members)))
+
+
+class Mysql(DatabaseTest):
+    def sql(self, host, text):
+        return self.run_ok(self.need("mariadb"), "--no-defaults", "-uroot", "-N",
+                           "--default-character-set=utf8mb4", f"-S{self.directory}/{host}.sock", "-e", text)
+
+    def start(self, program, host, *flags):
+        return Program(self, program, "--no-defaults", "--user=root", f"--datadir={self.directory}/{host}",
+                       f"--socket={self.directory}/{host}.sock", f"--bind-address={host}",
+                       f"--report-host={host}", f"--server-id={host.split('.')[3]}", "--log-bin=bin",
+                       "--skip-name-resolve", "--character-set-server=utf8mb4", *flags).listening(host, 3306)
+
+    def probes(self, host):
+        return lambda: int(self.sql(host, "SHOW GLOBAL STATUS LIKE 'Com_select'").split()[1])
+
+    def test_mariadb_with_a_lagging_replica(self):
+        first, second = hosts = self.hosts[:2]
+        programs = []
+        for host in hosts:
+            self.run_ok(self.need("mariadb-install-db"), "--no-defaults", f"--datadir={self.home(host)}",
+                        "--auth-root-authentication-method=normal", "--skip-test-db",
+                        "--innodb-log-file-size=8M")
+            programs.append(self.start(self.need("mariadbd"), host, "--innodb-log-file-size=8M"))
+            self.sql(host, f"SET sql_log_bin=0; CREATE USER konsul IDENTIFIED BY '{PASSWORD}';"
+                           "GRANT SLAVE MONITOR, REPLICATION MASTER ADMIN ON *.* TO konsul;"
+                           "CREATE USER copy; GRANT REPLICATION SLAVE ON *.* TO copy")
+        self.sql(second, f"SET GLOBAL read_only=1; CHANGE MASTER TO MASTER_HOST='{first}', "
+                         "MASTER_USER='copy', MASTER_DELAY=3600; START SLAVE")
+        check = {"MariaDB": first, "Username": "konsul", "PasswordFile": self.password}
+        self.a_thousand_probes(check, programs[0], r"\[(Warning|ERROR)", self.probes(first))
+        self.refuses_wrong_password(check, "Access denied")
+        self.discover(f"mariadb://{first}", "-username=konsul", f"-password-file={self.password}",
+                      "-max-lag=2s", members=hosts)
+        self.assertEqual(self.resolve("replica.db"), [second])
+        self.sql(first, "CREATE DATABASE late")
+        wait_until("the lag to exceed its limit", lambda: self.resolve("replica.db") == [])
+        self.sql(first, "SET GLOBAL read_only=1")
+        self.sql(second, "STOP SLAVE; SET GLOBAL read_only=0")
+        self.follows(second)
+
+    def test_mysql_with_its_default_login(self):
+        host, program = self.hosts[0], self.need("upstream-mysqld")
+        self.run_ok(program, "--no-defaults", "--initialize-insecure", "--user=root",
+                    f"--datadir={self.home(host)}")
+        server = self.start(program, host, "--mysqlx=OFF")
+        self.sql(host, f"CREATE USER konsul IDENTIFIED BY '{PASSWORD}'")
+        plain = {"MySQL": host, "Username": "konsul", "PasswordFile": self.password}
+        self.local(self.client, "plain", {**plain, "Interval": "1h"})
+        self.expect(self.client, "plain", "critical", "needs UseTLS")
+        self.local(self.client, "verified", {**plain, "UseTLS": True, "Interval": "1h"})
+        self.expect(self.client, "verified", "critical", "certificate")
+        check = {**plain, "UseTLS": True, "TLSSkipVerify": True}
+        self.a_thousand_probes(check, server, r"\[(Warning|ERROR)", self.probes(host))
+        self.assertIn("Aborted_clients\t0", self.sql(host, "SHOW GLOBAL STATUS LIKE 'Aborted_clients'"))
+        self.refuses_wrong_password(check, "Access denied")
+
+
+if __name__ == "__main__":
+    unittest.main()
