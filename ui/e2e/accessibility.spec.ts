@@ -14,6 +14,7 @@ const PAGES: [path: string, text: string, link?: string | RegExp][] = [
   ['services', 'shop-web'],
   ['services/shop-payments', 'shop-payments-2'],
   ['services/shop-payments/dependencies', 'shop-db'],
+  ['services/orders-db', 'replica, lag 2s'],
   [`services/${LONG_NAME}`, 'shop-host-1'],
   [INSTANCE, 'Health history'],
   ['nodes', 'shop-host-1'],
@@ -25,6 +26,8 @@ const PAGES: [path: string, text: string, link?: string | RegExp][] = [
   ['kv/shop/create', 'Empty value'],
   ['kv/shop/?tab=history', 'shop/db/url'],
   ['kv/?tab=rules', 'shop/'],
+  ['kv/?tab=schemas', 'limits/'],
+  ['kv/?tab=gitops', 'update key'],
   [SETTINGS, 'Valid JSON'],
   ['kv/shop/leader/edit', 'shop-leader'],
   ['search?q=shop', 'shop/db/url'],
@@ -58,13 +61,15 @@ const DIALOGS: [path: string, button: string | RegExp][] = [
   [INSTANCE, 'Start maintenance'],
   ['nodes/shop-host-1', 'Deregister'],
   ['kv/shop/', 'Delete folder'],
+  ['kv/?tab=schemas', 'View the schema for limits/'],
   [`${SETTINGS}?tab=history`, /^Roll back to index/],
   ['sessions', 'Invalidate shop-leader'],
   ['events', 'Fire an event'],
 ];
 
 for (const [path, text, name] of PAGES) {
-  test(`page ${path.slice(0, 40)}${name ? `, link ${name}` : ''}`, async ({ page }) => {
+  test(`page ${path.slice(0, 40)}${name ? `, link ${name}` : ''}`, async ({ page, guard }) => {
+    guard.allowStatus(404, '/v1/kv/konsul/owners/');
     const main = page.getByRole('main');
     await page.goto(path);
     if (name) await link(main, name).first().click();

@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { ROOT_TOKEN, until, type Agent } from './agent';
 import { Cluster, Sandbox } from './cluster';
 import { Guard } from './guard';
-import { seedAcls, seedChaosResults, seedData } from './seed';
+import { seedAcls, seedChaosResults, seedData, seedOperations } from './seed';
 
 interface TestFixtures {
   /** The token that each page starts with; '' is logged out. */
@@ -36,6 +36,7 @@ export const test = base.extend<TestFixtures, WorkerFixtures>({
       await cluster.start();
       await until('ACLs', () => cluster.client.get('/v1/acl/token/self'));
       await seedData(cluster.client);
+      await seedOperations(cluster.client);
       await seedAcls(cluster.client);
       await provide(cluster);
     },

@@ -47,6 +47,30 @@ export async function seedData(agent: Agent) {
   await agent.put('/v1/event/fire/shop-deploy', { version: 2 });
 }
 
+/** Schemas, GitOps status, and a database with two primaries. The screenshots do not show these. */
+export async function seedOperations(agent: Agent) {
+  await agent.put('/v1/schema?prefix=limits/', { type: 'object', description: LONG_NAME });
+  const status = {
+    State: 'drifted',
+    Source: `https://git.example.com/${LONG_NAME}.git`,
+    Commit: '9f2c41d7be03'.repeat(3),
+    AppliedCommit: '9f2c41d7be03'.repeat(3),
+    Drift: ['update key "shop/db/url" in dc1/default'],
+    Time: new Date().toISOString(),
+  };
+  await agent.write({ 'konsul/owners/status/platform': JSON.stringify(status) });
+  for (const [i, role] of ['primary', 'primary', 'replica'].entries()) {
+    const ID = `orders-db-${i + 1}`;
+    const Output = `Redis 192.0.2.9: ${role === 'primary' ? role : 'replica, lag 2s'}`;
+    await agent.put('/v1/catalog/register', {
+      Node: 'orders-host',
+      Address: '192.0.2.9',
+      Service: { ID, Service: 'orders-db', Tags: [role], Meta: { 'external-source': 'redis' } },
+      Check: { CheckID: ID, ServiceID: ID, Type: 'redis', Status: 'passing', Output },
+    });
+  }
+}
+
 export async function seedAcls(agent: Agent) {
   await agent.createToken('shop-reader', 'key_prefix "shop/" {\n  policy = "read"\n}\n');
   await agent.put('/v1/acl/role', { Name: 'shop-support', Policies: [{ Name: 'shop-reader' }] });

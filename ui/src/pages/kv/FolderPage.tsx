@@ -13,9 +13,11 @@ import {
 import { href, kvHref, navigate, useQueryParam } from '../../lib';
 import { CreateFolderDialog } from './CreatePage';
 import { DeleteFolderDialog } from './DeleteDialogs';
+import { GitOps } from './GitOps';
 import { History } from './history/History';
 import { Rules } from './history/Rules';
 import { createHref, crumbsTo, parentOf, showName } from './keys';
+import { Schemas } from './Schemas';
 import { SearchResults } from './Search';
 import { Tree } from './Tree';
 
@@ -62,7 +64,10 @@ export function FolderPage({ prefix }: { prefix: string }) {
   const [dialog, setDialog] = useState<'create' | 'delete'>();
   const close = () => setDialog(undefined);
   const parent = parentOf(prefix);
-  const current = tab === 'history' || tab === 'rules' ? tab : 'keys';
+  const views = { history: 'History', rules: 'Retention rules', schemas: 'Schemas' };
+  // Owners belong to the namespace, not to a folder.
+  const tabs = Object.entries(prefix ? views : { ...views, gitops: 'GitOps' });
+  const current = tabs.some(([id]) => id === tab) ? tab : 'keys';
   return (
     <>
       <PageHeader
@@ -89,13 +94,14 @@ export function FolderPage({ prefix }: { prefix: string }) {
         current={current}
         tabs={[
           { id: 'keys', label: 'Keys', href: kvHref(prefix) },
-          { id: 'history', label: 'History', href: kvHref(prefix, { tab: 'history' }) },
-          { id: 'rules', label: 'Retention rules', href: kvHref(prefix, { tab: 'rules' }) },
+          ...tabs.map(([id, label]) => ({ id, label, href: kvHref(prefix, { tab: id }) })),
         ]}
       />
       {current === 'keys' && <Keys prefix={prefix} />}
       {current === 'history' && <History scope={{ prefix: historyPrefix }} />}
       {current === 'rules' && <Rules prefix={prefix} />}
+      {current === 'schemas' && <Schemas prefix={prefix} />}
+      {current === 'gitops' && <GitOps />}
       {dialog === 'create' && <CreateFolderDialog folder={prefix} onClose={close} />}
       {dialog === 'delete' && (
         <DeleteFolderDialog

@@ -1,5 +1,5 @@
 import { Notice } from '../../components';
-import { apiPath, useFetch, type Page } from '../../lib';
+import { apiPath, kvHref, useFetch, type Page } from '../../lib';
 
 const MAX_SEARCH_BYTES = 256;
 
@@ -18,7 +18,8 @@ export function OwnerNotice({ name }: { name: string }) {
   if (!found?.Items.length) return null;
   return (
     <Notice tone="warning" title="This key is managed by konsulctl apply.">
-      The next apply reverts changes that are made here. Edit its resource file instead.
+      The next apply reverts changes that are made here. Edit its resource file instead.{' '}
+      <a href={kvHref('', { tab: 'gitops' })}>GitOps status</a>
     </Notice>
   );
 }
