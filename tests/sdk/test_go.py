@@ -84,6 +84,17 @@ class GoSdk(unittest.TestCase):
         self.assertTrue(
             generated.read_text() == (SDK / "api/types.gen.go").read_text(), "run sdk/go/generate.sh")
 
+    def test_anonymous_structs_are_as_released(self) -> None:
+        def structs(source: str) -> set[tuple[str, ...]]:
+            return {(name, *field.split())
+                    for name, body in re.findall(r"^type (\w+) struct {(.*?)^}", source, re.M | re.S)
+                    for field in re.findall(r"^\t\w[^\n]*struct {.*?^\t}", body, re.M | re.S)}
+        released = structs(subprocess.check_output(
+            ["git", "-C", ROOT, "show", "e7af7d6:sdk/go/api/types.gen.go"], text=True))
+        self.assertGreater(len(released), 20)
+        changed = released - structs((SDK / "api/types.gen.go").read_text())
+        self.assertEqual([each[:2] for each in changed], [], "remove the new fields in api/overlay.yaml")
+
 
 if __name__ == "__main__":
     unittest.main()

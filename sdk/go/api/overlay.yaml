@@ -8,3 +8,11 @@ actions:
     remove: true
   - target: $.paths.*
     remove: true
+  # Nested objects become anonymous structs, which programs spell out in full. A new field would
+  # break those programs, so these structs keep the fields of their first release.
+  - target: $.components.schemas.*.properties.Service.properties.Ports
+    remove: true
+  - target: $.components.schemas.PreparedQuery.properties.Service.properties.Failover.properties.CriticalAsLastResort
+    remove: true
+  - target: $.components.schemas.PreparedQuery.properties.Service.properties.Failover.properties.Targets.items.properties.Service
+    remove: true

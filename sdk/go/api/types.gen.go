@@ -496,15 +496,10 @@ type AgentServiceHealth struct {
 		Locality          map[string]any    `json:"Locality,omitzero"`
 		Meta              map[string]string `json:"Meta,omitzero"`
 		Port              int               `json:"Port,omitzero"`
-		Ports             []struct {
-			Default bool   `json:"Default,omitzero"`
-			Name    string `json:"Name,omitzero"`
-			Port    int    `json:"Port,omitzero"`
-		} `json:"Ports,omitzero"`
-		Proxy           map[string]any `json:"Proxy,omitzero"`
-		Service         string         `json:"Service,omitzero"`
-		SocketPath      string         `json:"SocketPath,omitzero"`
-		TaggedAddresses map[string]struct {
+		Proxy             map[string]any    `json:"Proxy,omitzero"`
+		Service           string            `json:"Service,omitzero"`
+		SocketPath        string            `json:"SocketPath,omitzero"`
+		TaggedAddresses   map[string]struct {
 			Address string `json:"Address,omitzero"`
 			Port    int    `json:"Port,omitzero"`
 		} `json:"TaggedAddresses,omitzero"`
@@ -651,15 +646,10 @@ type BrowseInstance struct {
 		Meta              map[string]string `json:"Meta,omitzero"`
 		ModifyIndex       uint64            `json:"ModifyIndex,omitzero"`
 		Port              int               `json:"Port,omitzero"`
-		Ports             []struct {
-			Default bool   `json:"Default,omitzero"`
-			Name    string `json:"Name,omitzero"`
-			Port    int    `json:"Port,omitzero"`
-		} `json:"Ports,omitzero"`
-		Proxy           map[string]any `json:"Proxy,omitzero"`
-		Service         string         `json:"Service,omitzero"`
-		SocketPath      string         `json:"SocketPath,omitzero"`
-		TaggedAddresses map[string]struct {
+		Proxy             map[string]any    `json:"Proxy,omitzero"`
+		Service           string            `json:"Service,omitzero"`
+		SocketPath        string            `json:"SocketPath,omitzero"`
+		TaggedAddresses   map[string]struct {
 			Address string `json:"Address,omitzero"`
 			Port    int    `json:"Port,omitzero"`
 		} `json:"TaggedAddresses,omitzero"`
@@ -1275,15 +1265,10 @@ type Instance struct {
 		Meta              map[string]string `json:"Meta,omitzero"`
 		ModifyIndex       uint64            `json:"ModifyIndex,omitzero"`
 		Port              int               `json:"Port,omitzero"`
-		Ports             []struct {
-			Default bool   `json:"Default,omitzero"`
-			Name    string `json:"Name,omitzero"`
-			Port    int    `json:"Port,omitzero"`
-		} `json:"Ports,omitzero"`
-		Proxy           map[string]any `json:"Proxy,omitzero"`
-		Service         string         `json:"Service,omitzero"`
-		SocketPath      string         `json:"SocketPath,omitzero"`
-		TaggedAddresses map[string]struct {
+		Proxy             map[string]any    `json:"Proxy,omitzero"`
+		Service           string            `json:"Service,omitzero"`
+		SocketPath        string            `json:"SocketPath,omitzero"`
+		TaggedAddresses   map[string]struct {
 			Address string `json:"Address,omitzero"`
 			Port    int    `json:"Port,omitzero"`
 		} `json:"TaggedAddresses,omitzero"`
@@ -1514,13 +1499,11 @@ type PreparedQuery struct {
 	Service     struct {
 		Connect  bool `json:"Connect,omitzero"`
 		Failover struct {
-			CriticalAsLastResort bool     `json:"CriticalAsLastResort,omitzero"`
-			Datacenters          []string `json:"Datacenters,omitzero"`
-			NearestN             uint64   `json:"NearestN,omitzero"`
-			Targets              []struct {
+			Datacenters []string `json:"Datacenters,omitzero"`
+			NearestN    uint64   `json:"NearestN,omitzero"`
+			Targets     []struct {
 				Datacenter string `json:"Datacenter,omitzero"`
 				Peer       string `json:"Peer,omitzero"`
-				Service    string `json:"Service,omitzero"`
 			} `json:"Targets,omitzero"`
 		} `json:"Failover,omitzero"`
 		IgnoreCheckIDs []string          `json:"IgnoreCheckIDs,omitzero"`
