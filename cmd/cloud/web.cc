@@ -61,6 +61,7 @@ absl::StatusOr<std::string> Web::Retry(
       return absl::Status(
           status == 401   ? absl::StatusCode::kUnauthenticated
           : status == 404 ? absl::StatusCode::kNotFound
+          : status == 413 ? absl::StatusCode::kOutOfRange
                           : absl::StatusCode::kUnavailable,
           absl::StrCat(what, " returned ", status, ": ", response->body.substr(0, 300)));
     }

@@ -40,7 +40,7 @@ struct Web {
                                       const Sink& sink = nullptr) const;
   // The body of a 2xx response to `attempt`, which is repeated with backoff after throttling and
   // server errors. `what` names the call in errors, which are Unauthenticated for 401, NotFound for
-  // 404, and otherwise Unavailable.
+  // 404, OutOfRange for 413, and otherwise Unavailable.
   absl::StatusOr<std::string> Retry(
       absl::string_view what, Instant deadline,
       absl::FunctionRef<absl::StatusOr<http::Response>()> attempt) const;

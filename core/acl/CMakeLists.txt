@@ -1,1 +1,1 @@
-konsul_library(DEPS PkgConfig::CJOSE OpenSSL::Crypto absl::time pugixml::pugixml)
+konsul_library(DEPS PkgConfig::CJOSE OpenSSL::Crypto absl::time pugixml::pugixml re2)

@@ -1,5 +1,7 @@
 // The aws-iam auth method. The bearer token holds requests that the caller has signed, in the
-// format of `consul login`. They go only to the configured endpoints, whatever URL the token names.
+// format of `consul login`. They go only to the configured endpoints, or to those of AWS.
+#include <re2/re2.h>
+
 #include <boost/json/value.hpp>
 #include <map>
 #include <pugixml.hpp>
@@ -90,7 +92,8 @@ struct AwsProvider final : Provider {
   absl::StatusOr<Claims> Verify(api::Node& node, const std::string& bearer_token) const override {
     const json::value token = record::ParseJson(bearer_token).value_or(nullptr);
     record::JsonReader reader(token);
-    std::string headers, body;
+    std::string url, headers, body;
+    reader.Bytes("iam_request_url", url);
     reader.Bytes("iam_request_headers", headers);
     reader.Bytes("iam_request_body", body);
     KONSUL_ASSIGN_OR_RETURN(const auto request,
@@ -110,7 +113,9 @@ struct AwsProvider final : Provider {
       }
     }
     pugi::xml_document document;
-    KONSUL_ASSIGN_OR_RETURN(const auto caller, CallAws(node, sts, request, document));
+    KONSUL_ASSIGN_OR_RETURN(
+        const auto caller,
+        CallAws(node, sts.empty() ? StsEndpointFor(url) : sts, request, document));
     // arn:PARTITION:sts::ACCOUNT:assumed-role/NAME/SESSION, or arn:PARTITION:iam::ACCOUNT:user/NAME
     const std::vector<std::string> arn = absl::StrSplit(caller.child_value("Arn"), ':');
     const std::vector<std::string> path = absl::StrSplit(arn.back(), '/');
@@ -168,6 +173,13 @@ struct AwsProvider final : Provider {
 
 }  // namespace
 
+std::string StsEndpointFor(const std::string& signed_url) {
+  // Only regions: other names below amazonaws.com, such as S3 buckets, belong to customers.
+  static const LazyRE2 kRegional = {
+      R"(https://sts(-fips)?\.[a-z]{2}(-gov)?-[a-z]+-\d\.amazonaws\.com(\.cn)?/?)"};
+  return RE2::FullMatch(signed_url, *kRegional) ? signed_url : "https://sts.amazonaws.com/";
+}
+
 absl::StatusOr<std::unique_ptr<Provider>> MakeAwsProvider(const json::value& config) {
   auto provider = std::make_unique<AwsProvider>();
   record::JsonReader reader(config);
@@ -203,7 +215,6 @@ absl::StatusOr<std::unique_ptr<Provider>> MakeAwsProvider(const json::value& con
       provider->allowed_headers.emplace_back(always);
     }
   }
-  if (provider->sts.empty()) provider->sts = "https://sts.amazonaws.com/";
   if (provider->iam.empty()) provider->iam = "https://iam.amazonaws.com/";
   return provider;
 }

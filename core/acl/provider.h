@@ -78,6 +78,9 @@ absl::StatusOr<std::unique_ptr<Provider>> MakeProvider(const AuthMethod& method)
 // For MakeProvider. Errors lack its prefix.
 absl::StatusOr<std::unique_ptr<Provider>> MakeKubernetesProvider(const boost::json::value& config);
 absl::StatusOr<std::unique_ptr<Provider>> MakeAwsProvider(const boost::json::value& config);
+// Where aws-iam sends a request without STSEndpoint: to `signed_url` if that is a regional endpoint
+// of STS, and otherwise to the global one.
+std::string StsEndpointFor(const std::string& signed_url);
 
 // Applies the method's binding rules, stores a token and responds with it (login_endpoints.cc).
 // Suspends. A denial if the login is granted nothing.

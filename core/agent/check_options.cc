@@ -13,6 +13,7 @@
 #include "absl/strings/str_split.h"
 #include "core/agent/url.h"
 #include "core/base/status.h"
+#include "core/catalog/instances.h"
 
 namespace konsul::agent {
 namespace {
@@ -61,7 +62,7 @@ absl::Status RefuseUnused(const CheckDefinition& check) {
        "Database is for PostgreSQL and MongoDB checks"},
       {!check.sasl_mechanism.empty() && (!is(System::kKafka) || check.username.empty()),
        "SASLMechanism is for Kafka checks with a Username"},
-      {check.max_lag != Duration::zero() && !(native && system->has_roles()),
+      {check.max_lag != Duration::zero() && !catalog::HasRoles(check.Type()),
        "MaxLag is for PostgreSQL, MySQL, MariaDB, Redis and MongoDB checks"},
       {!http && (!check.expect_status.empty() || !check.expect_body.empty()),
        "ExpectStatus and ExpectBody are for HTTP checks"},

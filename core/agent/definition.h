@@ -52,8 +52,6 @@ struct NativeSystem {
   uint16_t port;  // the default
   std::optional<protocols::System> protocol;
   absl::string_view path = {}, healthy_body = {};  // without a protocol
-
-  bool has_roles() const { return protocol && protocol != protocols::System::kKafka; }
 };
 
 struct CheckDefinition {

@@ -3,21 +3,14 @@
 #include <utility>
 
 #include "absl/algorithm/container.h"
+#include "core/catalog/instances.h"
 #include "core/catalog/node.h"
 
 namespace konsul::agent {
-namespace {
-
-bool HasRoles(const CheckDefinition& check) {
-  const NativeSystem* system = check.System();
-  return system != nullptr && system->has_roles();
-}
-
-}  // namespace
 
 bool SetsTags(const CheckDefinition& check) {
-  return HasRoles(check) || !check.passing_tags.empty() || !check.warning_tags.empty() ||
-         !check.critical_tags.empty();
+  return catalog::HasRoles(check.Type()) || !check.passing_tags.empty() ||
+         !check.warning_tags.empty() || !check.critical_tags.empty();
 }
 
 absl::string_view RoleAfter(absl::string_view before, absl::string_view found,
@@ -38,7 +31,7 @@ void ResultTags::Add(const CheckDefinition& check, absl::string_view status,
     managed_.insert(managed_.end(), tags->begin(), tags->end());
     if (when == status) set_.insert(set_.end(), tags->begin(), tags->end());
   }
-  if (!HasRoles(check)) return;
+  if (!catalog::HasRoles(check.Type())) return;
   managed_.emplace_back(kPrimaryTag);
   managed_.emplace_back(kReplicaTag);
   if (!role.empty()) set_.emplace_back(role);

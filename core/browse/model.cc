@@ -48,12 +48,11 @@ struct CheckRow {
 
 template <typename Check>
 Health HealthOf(const Check& check) {
-  constexpr absl::string_view kWithRoles[] = {"postgresql", "mysql", "mariadb", "redis", "mongodb"};
   if (catalog::IsMaintenance(check.id)) return {Status::kCritical, true};
   return {.status = check.status == catalog::kCritical  ? Status::kCritical
                     : check.status == catalog::kWarning ? Status::kWarning
                                                         : Status::kPassing,
-          .primary = absl::c_linear_search(kWithRoles, check.type) &&
+          .primary = catalog::HasRoles(check.type) &&
                      absl::c_linear_search(check.service_tags, "primary")};
 }
 

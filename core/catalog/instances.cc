@@ -103,6 +103,11 @@ bool Passes(const Check& check) {
   return check.status == kPassing;
 }
 
+bool HasRoles(absl::string_view check_type) {
+  return check_type == "postgresql" || check_type == "mysql" || check_type == "mariadb" ||
+         check_type == "redis" || check_type == "mongodb";
+}
+
 bool IsMaintenance(absl::string_view check) {
   return check == kNodeMaintenance || absl::StartsWith(check, kServiceMaintenance);
 }

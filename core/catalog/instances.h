@@ -37,6 +37,8 @@ bool Passes(const Check& check);
 inline constexpr absl::string_view kNodeMaintenance = "_node_maintenance";
 inline constexpr absl::string_view kServiceMaintenance = "_service_maintenance:";
 bool IsMaintenance(absl::string_view check);
+// Whether checks of this Type tag their instance as a primary or a replica.
+bool HasRoles(absl::string_view check_type);
 // The worst of all, or "maintenance".
 std::string StatusOf(const std::vector<Check>& checks);
 // The instance with the checks of its node, and then its own.

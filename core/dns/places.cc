@@ -80,7 +80,7 @@ absl::StatusOr<std::optional<Place>> ReadInstance(const boost::json::value& valu
   if (checks != nullptr) {
     KONSUL_ASSIGN_OR_RETURN(health, ReadChecks(*checks));
   }
-  // A query has decided itself which instances are well enough.
+  // A prepared query has already applied its own health filter.
   if (kind == Kind::kAnyHealth ? health.maintenance : health.critical && kind != Kind::kQuery)
     return std::nullopt;
   KONSUL_RETURN_IF_ERROR(ReadNode(*node, wan, place));

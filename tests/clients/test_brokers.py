@@ -82,7 +82,8 @@ class Brokers(DatabaseTest):
 
     def test_nats(self):
         host = self.hosts[0]
-        server = self.nats(host, "--user", "konsul", "--pass", PASSWORD, "-js", "-sd", self.home("nats"))
+        server = self.nats(host, "--user", "konsul", "--pass", PASSWORD, "-js", "-sd", self.home("nats"),
+                           "-c", self.file("nats.conf", "max_payload: 10000"))
         self.discover(f"nats://{host}", "-port=4222", members=[host])
         self.server.put("a", "1")
         exporter = Program(self, f"{BIN}/konsulctl", "export-changes", "-cursor=cursor", "-table=kv",
@@ -94,12 +95,18 @@ class Brokers(DatabaseTest):
         connection = self.enterContext(socket.create_connection((host, 4222)))
         connection.sendall(
             f"CONNECT {login}\r\nPUB $JS.API.STREAM.CREATE.s reply {len(stream)}\r\n{stream}\r\n".encode())
-        self.server.put("b", "2")
+        self.server.put("b", "too large" * 2000)
         monitor = Api(host, 8222)
         self.addCleanup(monitor.close)
         wait_until("both events", lambda: quietly(monitor.request("GET", "/jsz").json)["messages"] == 2)
         server.kill()
         self.expect(self.client, next(iter(self.instances(self.client))), "critical", "refused")
+
+    def test_a_nats_cluster(self):
+        for host in self.hosts:
+            self.nats(host, "--cluster_name", "c", "--cluster", f"nats://{host}:6222",
+                      "--routes", f"nats://{self.hosts[-1]}:6222")
+        self.discover(f"nats://{self.hosts[0]}", "-port=4222", members=self.hosts)
 
 
 if __name__ == "__main__":

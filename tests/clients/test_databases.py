@@ -26,8 +26,12 @@ class Redis(DatabaseTest):
         self.a_thousand_probes(check, primary, r" # ", lambda: int(re.search(
             r"cmdstat_ping:calls=(\d+)|$", self.cli(first, "info", "commandstats"))[1] or 0))
         self.refuses_wrong_password(check, "WRONGPASS")
-        for host in second, third:
-            self.start(host, "--replicaof", first, "6379")
+        self.start(second, "--replicaof", first, "6379")
+        self.start(third, "--replicaof", first, "1")
+        self.local(self.client, "empty", {**check, "Redis": third})
+        self.expect(self.client, "empty", "critical", "has not synced", [])
+        self.client.request("PUT", "/v1/agent/service/deregister/empty")
+        self.cli(third, "replicaof", first, "6379")
         self.discover(f"redis://{third}", f"-password-file={self.password}", members=self.hosts)
         self.assertEqual((self.resolve("primary.db"), self.resolve("replica.db")), ([first], [second, third]))
 
@@ -118,6 +122,21 @@ class Mysql(DatabaseTest):
         self.sql(first, "SET GLOBAL read_only=1")
         self.sql(second, "STOP SLAVE; SET GLOBAL read_only=0")
         self.follows(second)
+
+    def test_a_galera_node_without_quorum(self):
+        host = self.hosts[0]
+        self.run_ok(self.need("mariadb-install-db"), "--no-defaults", f"--datadir={self.home(host)}",
+                    "--auth-root-authentication-method=normal", "--skip-test-db")
+        self.start(self.need("mariadbd"), host, "--binlog-format=row", "--wsrep-on", "--wsrep-new-cluster",
+                   "--wsrep-provider=/usr/lib/galera/libgalera_smm.so", "--wsrep-cluster-address=gcomm://",
+                   f"--wsrep-node-address={host}",
+                   f"--wsrep-provider-options=gmcast.listen_addr=tcp://{host}:4567;gcache.size=8M")
+        wait_until("the cluster", lambda: "ON" in self.sql(host, "SHOW STATUS LIKE 'wsrep_ready'"))
+        self.sql(host, "CREATE USER konsul")
+        self.local(self.client, "a", {"MariaDB": host, "Username": "konsul"})
+        self.expect(self.client, "a", "passing", tags=["primary"])
+        self.sql(host, "SET GLOBAL wsrep_cluster_address=''")
+        self.expect(self.client, "a", "critical", "not synced", [])
 
     def test_mysql_with_its_default_login(self):
         host, program = self.hosts[0], self.need("upstream-mysqld")

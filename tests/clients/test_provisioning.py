@@ -134,6 +134,20 @@ class Provisioning(AclTest):
         self.assertEqual(self.root.get("/v1/kv/tree/?keys&ns=team"), ["tree/a", "tree/b/c"])
         self.tool("tofu", "destroy", "-no-color", "-auto-approve")
 
+    @unittest.skipUnless(shutil.which("tofu"), "tofu is not on PATH")
+    def test_a_large_terraform_state(self):
+        """In chunks by default, and as one value with a higher limit."""
+        self.file("main.tf.json", json.dumps({
+            "terraform": {"backend": {"consul": {"path": "state"}}},
+            "output": {"large": {"value": "x" * 1_500_000, "sensitive": True}}}))
+        roomy = self.single("-hcl=limits { kv_max_value_size = 3000000 }")
+        for node, api, chunked in (self.node, self.root, True), (roomy, roomy.api, False):
+            self.env["CONSUL_HTTP_ADDR"] = node.http_address()
+            self.tool("tofu", "init", "-no-color", "-reconfigure")
+            self.tool("tofu", "apply", "-no-color", "-auto-approve")
+            self.tool("tofu", "plan", "-no-color", "-detailed-exitcode")
+            self.assertEqual(len(api.request("GET", "/v1/kv/state?raw").body) < 1000, chunked)
+
     @unittest.skipUnless(shutil.which("ansible-python"), "ansible-python is not on PATH")
     def test_ansible(self):
         def play(tasks, code=0):

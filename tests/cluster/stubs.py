@@ -11,6 +11,7 @@ import urllib.parse
 
 def serve(test, server):
     server.daemon_threads = True
+    server.socket.listen(1024)
     threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
     test.addCleanup(server.server_close)
     test.addCleanup(server.shutdown)
@@ -31,7 +32,8 @@ class Redis:
 
     def __init__(self, test, host, role="master", password=None):
         self.role, self.lag, self.link, self.password = role, 0, "up", password
-        self.connections, self.probes, self.passwords = 0, 0, []
+        self.connections, self.closed, self.probes, self.passwords = 0, 0, 0, []
+        self.peers = []  # listed as its replicas
         self.address = tcp(test, host, self.talk)
 
     def talk(self, connection):
@@ -50,8 +52,10 @@ class Redis:
                 self.probes += 1
                 info = (f"role:{self.role}\r\nmaster_link_status:{self.link}\r\n"
                         f"master_last_io_seconds_ago:{self.lag}\r\n")
+                info += "".join(f"slave{n}:ip={host},port=1\r\n" for n, host in enumerate(self.peers))
                 reply = f"${len(info)}\r\n{info}"
             connection.sendall(reply.encode() + b"\r\n")
+        self.closed += 1
 
 
 class Web:

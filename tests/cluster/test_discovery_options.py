@@ -5,6 +5,7 @@ import json
 import os
 import unittest
 
+from federated import DR, FederationTest
 from harness import wait_until
 from native import ChecksTest
 
@@ -58,6 +59,19 @@ class Options(ChecksTest):
             server.api.kv("DELETE", key)
             self.ok(server, *command)
             self.assertTrue(base64.b64decode(server.api.kv("GET", key).json()[0]["Value"]) == value, command)
+
+
+class Standby(FederationTest):
+    def test_the_largest_values_are_copied_and_streamed(self):
+        primary, standby = self.federation(limits={"kv_max_value_size": 3_000_000})
+        value = b"x" * 3_000_000
+        for key in "a", "b":
+            primary.write(key, value)
+        primary.put(DR, {"Standby": standby.name})
+        standby.wait_for_stream("dr")
+        primary.write("c", value)
+        wait_until("the copies", lambda: standby.tree() == dict.fromkeys("abc", value))
+        self.assert_verified(standby)
 
 
 if __name__ == "__main__":

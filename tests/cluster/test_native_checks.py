@@ -28,6 +28,21 @@ class Local(ChecksTest):
         redis.role = None
         self.expect(server.api, "a", "critical", tags=["v1"])
 
+    def test_the_roles_of_keydb_and_dragonfly(self):
+        server = self.single()
+        for role, tag in ("active-replica", "primary"), ("replica", "replica"):
+            self.local(server.api, role, {"Redis": stubs.Redis(self, server.host, role).address})
+            self.expect(server.api, role, "passing", tags=[tag])
+
+    def test_more_checks_than_kept_connections(self):
+        server = self.single()
+        redis = stubs.Redis(self, server.host)
+        for number in range(1050):
+            self.local(server.api, f"db{number}", {"Redis": redis.address, "Interval": "3s"})
+        wait_until("logins for each probe", lambda: redis.connections > 1100)
+        wait_until("all to pass", lambda: len(self.instances(server.api, query="?passing")) == 1050)
+        wait_until("1,024 open connections", lambda: redis.connections - redis.closed == 1024)
+
     def test_a_restart_keeps_the_role_until_the_next_result(self):
         server = self.single()
         self.local(server.api, "a", {"Redis": stubs.Redis(self, server.host).address, "Interval": "1h"})
@@ -168,6 +183,32 @@ class External(ChecksTest):
         old, new = redis.probes, other.probes
         wait_until("more probes", lambda: other.probes > new + 1)
         self.assertEqual(redis.probes, old)
+
+    def test_definitions_as_users_of_consul_esm_write_them(self):
+        """Its issues 7, 9, 51, 73, 247 and 315."""
+        server = self.single("-external-checks=127.0.0.0/8")
+        codes, seen = [200], []
+        web = stubs.Web(self, server.host, lambda request: seen.append(request.headers["X-A"]) or (codes[0], ""))
+        closed = f"{server.host}:{stubs.free_port(server.host)}"
+        checks = {
+            "lower": {"http": web.url, "interval": "1s", "header": {"X-A": ["b"]}, "Name": "a", "TCP": "",
+                      "OSService": "", "Timeout": "0s", "FailuresBeforeCritical": 3},
+            "tls": {"TCP": web.address, "TCPUseTLS": True, "Interval": "1s"},
+            "gone": {"TCP": closed, "Interval": 1_000_000_000, "DeregisterCriticalServiceAfter": "2s"}}
+        server.api.request("PUT", "/v1/catalog/register", json.dumps({
+            "Node": "n", "Address": "192.0.2.1",
+            "NodeMeta": {"external-node": "true", "external-probe": "true"}}))
+        for name, definition in checks.items():
+            server.api.request("PUT", "/v1/catalog/register", json.dumps({
+                "Node": "n", "SkipNodeUpdate": True, "Service": {"ID": name, "Service": "db"},
+                "Checks": [{"Name": name, "ServiceID": name, "status": "warning", "Definition": definition}]}))
+        self.expect(server.api, "lower", "passing")
+        self.expect(server.api, "tls", "critical")
+        wait_until("the deregistration", lambda: "gone" not in self.instances(server.api))
+        codes[0], before = 500, len(seen)
+        self.expect(server.api, "lower", "critical")
+        self.assertGreaterEqual(len(seen) - before, 3)
+        self.assertEqual(set(seen), {"b"})
 
     def test_loopback_needs_to_be_listed(self):
         server = self.single("-config-file=" + self.file("c.hcl", "external_checks = true"))

@@ -105,6 +105,25 @@ class Sync(SyncTest):
         self.assertEqual(self.addresses(server, "web"), [("", 1)])
         self.assertIn("0 changes", self.ctl(server, *command))
 
+    def test_docker_addresses_and_purging(self):
+        """Registrator's issues 13 and 316, and consul-aws issue 10."""
+        server, command = self.single(), (*self.docker(), "-owner=mine")
+        self.containers[0]["Ports"][0]["IP"] = "127.0.0.1"
+        self.assertIn("skipping container a", self.ctl(server, *command))
+        self.assertEqual(self.addresses(server, "web"), [("10.0.0.7", 8002)])
+        self.containers[0]["Labels"]["konsul.network"] = "shop"
+        self.containers[0]["NetworkSettings"]["Networks"]["shop"] = {"IPAddress": "172.18.0.9"}
+        self.ctl(server, *command[:3], "-owner=mine")
+        self.assertEqual(self.addresses(server, "web"), [("172.17.0.2", 80), ("172.18.0.9", 80)])
+        self.ctl(server, "sync", "docker", f"-endpoint=unix://{self.directory}/gone", "-owner=mine", "-purge")
+        self.assertEqual(self.addresses(server, "web"), [])
+
+    def test_discover_refuses_too_many_members(self):
+        server, redis = self.single(), stubs.Redis(self, self.host)
+        redis.peers = [f"127.254.{n // 250}.{n % 250 + 1}" for n in range(1024)]
+        self.assertIn("more than 1,024 members",
+                      self.ctl(server, "discover", "-service=db", f"redis://{redis.address}", code=1))
+
     def test_a_second_instance_waits_for_the_lock(self):
         server, command = self.single(), (*self.docker(), "-follow", "-interval=1s")
         ports = [stubs.free_port(self.host) for _ in range(2)]
@@ -223,6 +242,8 @@ class Export(SyncTest):
             signature = base64.b64encode(hmac.digest(key, signed + request.body, hashlib.sha256)).decode()
             if down or request.headers["webhook-signature"] != f"v1,{signature}":
                 return 400, ""
+            if len(request.body) > 10_000:
+                return 413, ""
             events.append(json.loads(request.body))
             return ""
 
@@ -244,8 +265,10 @@ class Export(SyncTest):
                    "-secret-file=" + self.file("secret", base64.b64encode(key).decode()))
         server.put("konsul/secret-prefixes/s/", "")
         server.put("s/a", "hidden")
+        server.put("large", "x" * 10_000)
         exporter = self.background(server, *command)
         self.assertIsNone(wait_for("kv.put", "s/a")["data"]["Value"])
+        self.assertEqual(wait_for("kv.put", "large")["data"]["Hidden"], "size")
         wait_until("both cursors", lambda: {"kv", "catalog"} <= json.loads(cursor.read_text()).keys())
         down.append(True)
         server.put("b", "1")

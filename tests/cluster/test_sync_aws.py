@@ -113,6 +113,9 @@ class Aws(test_sync.SyncTest):
             self.addresses(server, "theirs") + self.addresses(server, "db"), [("10.0.0.1", 80), ("", 5)]
         )
         self.ctl(server, "sync", "aws-cloudmap", "ns-misspelt", "-region=eu-west-1", code=1)
+        self.sync(server, "to-aws-cloudmap", namespace, "-purge")
+        self.assertEqual(self.boto(CLOUD_MAP_PORTS), {"theirs": ["80"], "db": []})
+        self.assertIn("1 changes", self.sync(server, "to-aws-cloudmap", namespace))
         server.api.request("PUT", "/v1/agent/check/fail/service:a")
         self.sync(server, "to-aws-cloudmap", namespace)
         self.assertEqual(self.boto(CLOUD_MAP_PORTS), {"theirs": ["80"], "db": []})

@@ -38,10 +38,10 @@ std::vector<flags::Flag> WithAwsLoginFlags(std::vector<flags::Flag> own) {
        {"aws-include-entity", Kind::kBool, "", "For a method with EnableIAMEntityDetails."},
        {"aws-server-id-header-value", Kind::kString, "TEXT", "The method's ServerIDHeaderValue."},
        {"aws-sts-endpoint", Kind::kString, "URL",
-        "The method's STSEndpoint. Default: https://sts.amazonaws.com/."},
+        "The method's STSEndpoint. Default: that of -aws-region, or the global one."},
        {"aws-iam-endpoint", Kind::kString, "URL",
         "The method's IAMEndpoint. Default: https://iam.amazonaws.com/."},
-       {"aws-region", Kind::kString, "NAME", "Region of -aws-sts-endpoint. Default: us-east-1."}});
+       {"aws-region", Kind::kString, "NAME", "Region of the STS endpoint. Default: us-east-1."}});
   return own;
 }
 
@@ -51,9 +51,10 @@ absl::StatusOr<std::string> AwsBearerToken(const env::Env& env, const flags::Par
   const Instant deadline = env.After(1min);
   // The global endpoints take only signatures for this region.
   const std::string global = "us-east-1";
-  const std::string region =
-      parsed.Has("aws-sts-endpoint") ? parsed.Get("aws-region", global) : global;
-  const std::string sts = parsed.Get("aws-sts-endpoint", "https://sts.amazonaws.com/");
+  const std::string region = parsed.Get("aws-region", global);
+  const std::string sts = parsed.Get(
+      "aws-sts-endpoint", absl::StrCat("https://sts.", parsed.Has("aws-region") ? region + "." : "",
+                                       "amazonaws.com", region.starts_with("cn-") ? ".cn/" : "/"));
   http::Request request = FormRequest("Action=GetCallerIdentity&Version=2011-06-15");
   if (parsed.GetBool("aws-include-entity")) {
     KONSUL_ASSIGN_OR_RETURN(const std::string caller,

@@ -351,7 +351,9 @@ absl::Status ExportService(Amazon& amazon, const std::string& name, std::string 
 }
 
 absl::Status ExportToCloudMap(Amazon& amazon) {
-  KONSUL_ASSIGN_OR_RETURN(Exported exported, ListForExport(amazon.round));
+  KONSUL_ASSIGN_OR_RETURN(Exported exported, amazon.round.parsed.GetBool("purge")
+                                                 ? Exported()
+                                                 : ListForExport(amazon.round));
   KONSUL_ASSIGN_OR_RETURN(const json::value services, amazon.CloudMapServices());
   std::map<std::string, std::string> ids;
   for (const auto& [name, instances] : exported) ids[name];

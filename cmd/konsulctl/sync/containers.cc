@@ -22,14 +22,17 @@ namespace {
 
 using record::JsonView;
 
-// The lowest TCP port, or that of the label. With `address`, it must be published.
+// The lowest TCP port, or that of the label. With `address`, it must be published there.
 std::optional<env::Endpoint> AddressOf(JsonView container, const std::string& address) {
   const auto wanted = static_cast<uint64_t>(container["Labels"]["konsul.port"].Count());
   JsonView chosen;
   for (const JsonView port : container["Ports"].List()) {
     const uint64_t number = port["PrivatePort"].Unsigned();
+    const std::string bound = port["IP"].Text("0.0.0.0");
+    const bool is_published =
+        port["PublicPort"] && (bound == "0.0.0.0" || bound == "::" || bound == address);
     if (port["Type"].Text() == "tcp" && (wanted == 0 || number == wanted) &&
-        (address.empty() || port["PublicPort"]) &&
+        (address.empty() || is_published) &&
         (!chosen || number < chosen["PrivatePort"].Unsigned())) {
       chosen = port;
     }
@@ -42,7 +45,8 @@ std::optional<env::Endpoint> AddressOf(JsonView container, const std::string& ad
     return chosen ? std::optional(at(address, chosen["PublicPort"].Unsigned())) : std::nullopt;
   }
   for (const auto& [name, network] : container["NetworkSettings"]["Networks"].Members()) {
-    if (network["IPAddress"].IsEmpty()) continue;
+    if (network["IPAddress"].IsEmpty() || container["Labels"]["konsul.network"].Text(name) != name)
+      continue;
     return at(network["IPAddress"].Text(), chosen ? chosen["PrivatePort"].Unsigned() : wanted);
   }
   return std::nullopt;
@@ -69,8 +73,10 @@ absl::StatusOr<Outcome> RunDocker(Api& api, client::Host& host, const flags::Par
   const std::string daemon =
       parsed.Get("endpoint", outside->web.Variable("DOCKER_HOST", "unix:///var/run/docker.sock"));
   // Every machine has the same socket, so the daemon's identity names the source.
-  KONSUL_ASSIGN_OR_RETURN(const auto info,
-                          CallDocker(outside->web, daemon, "/info", api.env().After(1min)));
+  boost::json::value info;
+  if (!parsed.Has("owner")) {
+    KONSUL_ASSIGN_OR_RETURN(info, CallDocker(outside->web, daemon, "/info", api.env().After(1min)));
+  }
   const std::string source = JsonView(info)["ID"].Text() + JsonView(info)["Name"].Text();
   return Import(
       api, host, parsed, "docker", source, [&](Round& round) -> absl::StatusOr<Instances> {
@@ -177,20 +183,21 @@ absl::StatusOr<Outcome> RunAzure(Api& api, client::Host& host, const flags::Pars
 std::vector<Command> SyncCommands() {
   using flags::Kind;
   std::vector<Command> all = SyncAwsCommands();
-  all.insert(all.end(),
-             {{"sync docker", "",
-               "Register the containers that have the label konsul.service.\n\n"
-               "The labels konsul.port and konsul.tags select the port and add tags.",
-               sync::WithSourceFlags({{"address", Kind::kString, "IP",
-                                       "Register published ports at this address. Default: each "
-                                       "container's own address."}}),
-               0, 0, sync::RunDocker},
-              {"sync gcp-cloud-run", "PROJECT", "Register the services of Google Cloud Run.",
-               sync::WithSourceFlags({{"region", Kind::kString, "NAME", "Region. Required."}}), 1,
-               1, sync::RunCloudRun},
-              {"sync azure-containers", "SUBSCRIPTION", "Register Azure Container Instances.",
-               sync::WithSourceFlags({{"resource-group", Kind::kString, "NAME", "Default: all."}}),
-               1, 1, sync::RunAzure}});
+  all.insert(
+      all.end(),
+      {{"sync docker", "",
+        "Register the containers that have the label konsul.service.\n\n"
+        "The labels konsul.port and konsul.network select the address; konsul.tags adds tags.",
+        sync::WithSourceFlags({{"address", Kind::kString, "IP",
+                                "Register published ports at this address. Default: each "
+                                "container's own address."}}),
+        0, 0, sync::RunDocker},
+       {"sync gcp-cloud-run", "PROJECT", "Register the services of Google Cloud Run.",
+        sync::WithSourceFlags({{"region", Kind::kString, "NAME", "Region. Required."}}), 1, 1,
+        sync::RunCloudRun},
+       {"sync azure-containers", "SUBSCRIPTION", "Register Azure Container Instances.",
+        sync::WithSourceFlags({{"resource-group", Kind::kString, "NAME", "Default: all."}}), 1, 1,
+        sync::RunAzure}});
   return all;
 }
 

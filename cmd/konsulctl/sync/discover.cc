@@ -83,8 +83,8 @@ struct Crawler {
     return connection->ListPeers(deadline);
   }
 
-  // A member is whoever a reachable member lists. The first address only leads to them, since it
-  // may be another name of one of them, unless there is no other member.
+  // The members are the addresses that reachable members list. The seed may be an alias of one of
+  // them, so it counts only if there is no other member.
   absl::StatusOr<std::set<env::Endpoint>> Crawl(const Round& round, const std::string& password) {
     std::set<env::Endpoint> listed, seen(known.begin(), known.end()), alone;
     seen.insert(seed);

@@ -149,6 +149,7 @@ std::vector<flags::Flag> WithLoopFlags(std::vector<flags::Flag> own) {
       own.end(),
       {{"dry-run", Kind::kBool, "", "Print the changes without making them."},
        {"follow", Kind::kBool, "", "Keep syncing. Several instances share a lock."},
+       {"purge", Kind::kBool, "", "Remove everything that this sync has registered."},
        {"interval", Kind::kString, "TIME", "Pause between the rounds of -follow. Default: 30s."},
        {"owner", Kind::kString, "NAME",
         "Marks what this sync may change or remove. Default: derived from the source."},
@@ -167,9 +168,10 @@ absl::StatusOr<Outcome> RunRounds(Api& api, client::Host& host, const flags::Par
   if (!interval || *interval < 1s || *interval > 24h) {
     return absl::InvalidArgumentError("-interval must be a duration from 1s to 24h");
   }
-  if (follows ? parsed.GetBool("dry-run") : parsed.Has("interval") || parsed.Has("metrics-addr")) {
+  if (follows ? parsed.GetBool("dry-run") || parsed.GetBool("purge")
+              : parsed.Has("interval") || parsed.Has("metrics-addr")) {
     return absl::InvalidArgumentError(
-        "-interval and -metrics-addr need -follow; -dry-run excludes it");
+        "-interval and -metrics-addr need -follow; -dry-run and -purge exclude it");
   }
   const std::string& name_space = api.options().name_space;
   const uint64_t hash = HashContent(

@@ -155,7 +155,8 @@ absl::Status Reconcile(Round& round, absl::string_view kind,
   const http::QueryParameter owned = {"node-meta", absl::StrCat(kOwnerMeta, ":", round.owner)};
   KONSUL_ASSIGN_OR_RETURN(const auto nodes, ReadList(round.api, "/v1/catalog/nodes", {owned}));
   KONSUL_ASSIGN_OR_RETURN(const auto checks, ReadList(round.api, "/v1/health/state/any", {owned}));
-  KONSUL_ASSIGN_OR_RETURN(const Instances instances, list(round));
+  KONSUL_ASSIGN_OR_RETURN(const Instances instances,
+                          round.parsed.GetBool("purge") ? Instances() : list(round));
   round.instances = instances.size();
   std::map<std::string, Stored> stored;
   std::set<std::string> shared, wanted;

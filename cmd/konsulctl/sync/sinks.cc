@@ -49,6 +49,25 @@ absl::Status AppendToFile(const std::string& path, const Events& events) {
   return size == 0 ? SyncDirectoryOf(path) : absl::OkStatus();
 }
 
+// Repeats an event that the destination finds too large (OutOfRange) without its value, so that it
+// cannot block the later ones.
+absl::Status SendEach(const Events& events,
+                      absl::FunctionRef<absl::Status(const CloudEvent&)> send) {
+  for (const CloudEvent& event : events) {
+    absl::Status status = send(event);
+    if (absl::IsOutOfRange(status)) {
+      boost::json::value smaller = boost::json::parse(event.json);
+      boost::json::object& data = smaller.at("data").as_object();
+      if (!data["Value"].is_string()) return status;
+      data["Value"] = nullptr;
+      data["Hidden"] = "size";
+      status = send({event.id, serialize(smaller)});
+    }
+    KONSUL_RETURN_IF_ERROR(status);
+  }
+  return absl::OkStatus();
+}
+
 // Signs as https://www.standardwebhooks.com specifies.
 absl::Status Post(const cloud::Web& web, const agent::Url& url, const std::string& key,
                   const CloudEvent& event) {
@@ -96,6 +115,7 @@ struct Nats {
     KONSUL_ASSIGN_OR_RETURN(stream, web.env.network.Dial(server, deadline));
     KONSUL_ASSIGN_OR_RETURN(const std::string info, ReadLine());
     if (!info.starts_with("INFO ")) return absl::UnavailableError("the server is not NATS");
+    RE2::PartialMatch(info, R"("max_payload":\s*(\d+))", &payload_max);
     if (use_tls) {
       buffer.clear();
       env::ConnectedNetwork plain(std::move(stream));
@@ -116,6 +136,9 @@ struct Nats {
     const std::string head = absl::StrCat(
         "NATS/1.0\r\nContent-Type: application/cloudevents+json\r\nNats-Msg-Id: ", event.id,
         "\r\n\r\n");
+    if (head.size() + event.json.size() > payload_max) {
+      return absl::OutOfRangeError("an event exceeds the server's max_payload");
+    }
     KONSUL_RETURN_IF_ERROR(stream->Write(
         absl::StrCat("HPUB ", subject, " ", inbox, " ", head.size(), " ",
                      head.size() + event.json.size(), "\r\n", head, event.json, "\r\n"),
@@ -129,6 +152,8 @@ struct Nats {
       if (!line.starts_with('{')) continue;
       const bool stored =
           absl::StrContains(line, "\"seq\"") && !absl::StrContains(line, "\"error\"");
+      if (absl::StrContains(line, "size exceeds"))
+        return absl::OutOfRangeError("JetStream: " + line);
       return stored ? absl::OkStatus() : absl::UnavailableError("JetStream: " + line);
     }
   }
@@ -140,6 +165,7 @@ struct Nats {
   std::unique_ptr<env::Stream> stream = nullptr;
   std::string buffer = {}, inbox = {};
   Instant deadline = Instant::Past();
+  size_t payload_max = SIZE_MAX;
 };
 
 }  // namespace
@@ -164,17 +190,15 @@ absl::StatusOr<Sink> OpenSink(const cloud::Web& web, const flags::Parsed& parsed
     const auto nats =
         std::make_shared<Nats>(Nats{web, endpoint, subject, user, secret, scheme == "tls"});
     return Sink([nats](const Events& events) {
-      for (const CloudEvent& event : events) {
+      return SendEach(events, [&](const CloudEvent& event) {
         const bool was_idle = nats->stream != nullptr;
         absl::Status status = nats->Publish(event);
         if (!status.ok()) nats->stream = nullptr;
         // The server closes a connection that has ignored its pings.
         if (!status.ok() && was_idle) status = nats->Publish(event);
-        if (status.ok()) continue;
-        nats->stream = nullptr;
+        if (!status.ok()) nats->stream = nullptr;
         return status;
-      }
-      return absl::OkStatus();
+      });
     });
   }
   const absl::StatusOr<agent::Url> url = agent::Url::Parse(destination);
@@ -187,9 +211,8 @@ absl::StatusOr<Sink> OpenSink(const cloud::Web& web, const flags::Parsed& parsed
     return absl::InvalidArgumentError(
         "a webhook needs a -secret-file with 24 or more bytes in base64: use konsulctl keygen");
   }
-  return Sink([&web, url = *url, key](const Events& events) -> absl::Status {
-    for (const CloudEvent& event : events) KONSUL_RETURN_IF_ERROR(Post(web, url, key, event));
-    return absl::OkStatus();
+  return Sink([&web, url = *url, key](const Events& events) {
+    return SendEach(events, [&](const CloudEvent& event) { return Post(web, url, key, event); });
   });
 }
 

@@ -51,6 +51,7 @@ class Mysql final : public Protocol {
   absl::StatusOr<Role> QueryRole() override {
     KONSUL_ASSIGN_OR_RETURN(Rows rows, Query("SELECT @@read_only AS a, @@innodb_read_only AS b"));
     if (rows.size() != 1) return Foreign("no row");
+    KONSUL_RETURN_IF_ERROR(CheckGalera());
     const auto is_off = [](const std::string& value) { return value == "0" || value == "OFF"; };
     return is_off(rows[0]["a"]) && is_off(rows[0]["b"]) ? Role::kPrimary : Role::kReplica;
   }
@@ -170,6 +171,18 @@ class Mysql final : public Protocol {
     }
   }
 
+  // A Galera node outside its cluster's quorum is writable, but refuses queries of tables.
+  absl::Status CheckGalera() {
+    if (!may_be_galera_) return absl::OkStatus();
+    KONSUL_ASSIGN_OR_RETURN(Rows rows, Query("SHOW GLOBAL STATUS LIKE 'wsrep_local_state'"));
+    may_be_galera_ = !rows.empty();
+    constexpr char kDonor[] = "2", kSynced[] = "4";
+    if (rows.empty() || rows[0]["Value"] == kDonor || rows[0]["Value"] == kSynced) {
+      return absl::OkStatus();
+    }
+    return Refused("the node is not synced with its Galera cluster");
+  }
+
   // MySQL 8.0.22 renamed these statements, and 8.4 removed the old names.
   absl::StatusOr<Rows> Show(absl::string_view current, absl::string_view legacy) {
     constexpr uint64_t kSyntaxError = 1064;
@@ -183,7 +196,7 @@ class Mysql final : public Protocol {
 
   uint8_t sequence_ = 0;
   uint64_t error_code_ = 0;
-  bool is_mariadb_ = false, is_legacy_ = false;
+  bool is_mariadb_ = false, is_legacy_ = false, may_be_galera_ = true;
 };
 
 }  // namespace

@@ -1,4 +1,7 @@
 // PostgreSQL's protocol 3.0: https://www.postgresql.org/docs/current/protocol.html
+#include <algorithm>
+#include <chrono>
+
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
@@ -45,11 +48,17 @@ class Postgres final : public Protocol {
   absl::StatusOr<std::optional<Duration>> QueryLag() override {
     KONSUL_ASSIGN_OR_RETURN(
         const Rows rows,
-        Query("SELECT CASE WHEN pg_last_wal_receive_lsn() <= pg_last_wal_replay_lsn() THEN 0 ELSE "
+        Query("SELECT CASE WHEN greatest(pg_last_wal_receive_lsn(), latest_end_lsn) <= "
+              "pg_last_wal_replay_lsn() THEN 0 ELSE "
               "extract(epoch FROM now() - coalesce(pg_last_xact_replay_timestamp(), "
               "pg_postmaster_start_time())) END FROM pg_stat_wal_receiver",
               1));
-    return rows.empty() ? std::nullopt : ParseSeconds(rows[0][0]);
+    const std::optional<Duration> lag = rows.empty() ? std::nullopt : ParseSeconds(rows[0][0]);
+    if (lag == Duration::zero()) caught_up_ = env_.clock.Now();
+    if (!lag || !caught_up_) return lag;
+    // Otherwise the first write after an idle hour would show an hour of lag.
+    return std::min<Duration>(
+        *lag, std::chrono::ceil<std::chrono::milliseconds>(env_.clock.Now() - *caught_up_));
   }
 
   // A primary does not know the ports of its replicas.
@@ -158,6 +167,8 @@ class Postgres final : public Protocol {
     KONSUL_RETURN_IF_ERROR(Send("Q", Terminated(text)));
     return ReadRows(columns);
   }
+
+  std::optional<Instant> caught_up_;  // when the replica last had no lag
 };
 
 }  // namespace

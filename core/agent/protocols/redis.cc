@@ -26,8 +26,14 @@ class Redis final : public Protocol {
   absl::StatusOr<Role> QueryRole() override {
     KONSUL_RETURN_IF_ERROR(Call({"PING"}).status());
     KONSUL_RETURN_IF_ERROR(ReadInfo());
-    if (info_["role"] == "master") return Role::kPrimary;
-    return info_["role"] == "slave" ? Role::kReplica : Role::kNone;  // a sentinel has none
+    const std::string& role = info_["role"];  // the second spellings are KeyDB's and Dragonfly's
+    if (role == "master" || role == "active-replica") return Role::kPrimary;
+    if (role != "slave" && role != "replica") return Role::kNone;  // a sentinel
+    // It would respond to reads, from an empty or unrelated data set.
+    if (info_["master_link_down_since_seconds"] == "-1") {
+      return Refused("the replica has not synced with its primary yet");
+    }
+    return Role::kReplica;
   }
 
   absl::StatusOr<std::optional<Duration>> QueryLag() override {
