@@ -6,6 +6,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/agent/result_tags.h"
+#include "core/base/check.h"
 #include "core/record/text.h"
 #include "core/state/rows.h"
 
@@ -189,6 +190,7 @@ void LocalState::PutCheck(const CheckDefinition& definition, const catalog::Serv
 
 void LocalState::Disown(const catalog::Check& row) {
   const auto ids = checks_of_.find(KeyOf(row.service_id));
+  KONSUL_CHECK(ids != checks_of_.end() && ids->second.contains(row.id));
   ids->second.erase(row.id);
   if (ids->second.empty()) checks_of_.erase(ids);
 }
@@ -217,6 +219,8 @@ void LocalState::RemoveService(absl::string_view id) {
   registered_tags_.erase(KeyOf(id));
   const std::string key = KeyOf(id);
   if (services_.erase(key) > 0) NoteService(key);
+  KONSUL_CHECK(!checks_of_.contains(key));
+  KONSUL_CHECK(configured_.size() <= services_.size() && sidecars_.size() <= services_.size());
   NoteProxy(key, nullptr);
   Expose(key);
 }

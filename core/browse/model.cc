@@ -6,6 +6,7 @@
 #include "absl/algorithm/container.h"
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
+#include "core/base/check.h"
 #include "core/base/status.h"
 #include "core/catalog/dependencies.h"
 #include "core/catalog/instances.h"
@@ -193,6 +194,8 @@ absl::Status Model::SetHealth(const FrozenTables& tables, Map<Node>::iterator no
 void Model::Count(const Map<Node>::value_type& entry, bool add) {
   const Status status = entry.second.health.status;
   uint64_t& count = node_counts[static_cast<size_t>(status)];
+  KONSUL_CHECK(add || count > 0);
+  KONSUL_CHECK(unhealthy_nodes.contains(entry.first) == (!add && status != Status::kPassing));
   count = add ? count + 1 : count - 1;
   if (status == Status::kPassing) return;
   if (add) {
@@ -207,6 +210,8 @@ void Model::Count(const Map<Instance>::value_type& entry, bool add) {
   Service& service = entry.second.service->second;
   service.rollups.clear();
   uint64_t& count = service.counts[static_cast<size_t>(health.status)];
+  KONSUL_CHECK(add || count > 0);
+  KONSUL_CHECK(!health.maintenance || health.status == Status::kCritical);
   count = add ? count + 1 : count - 1;
   if (health.is_primary()) add ? ++service.primaries : --service.primaries;
   if (health.status == Status::kPassing) return;
@@ -252,7 +257,12 @@ void Model::Remove(Map<Instance>::iterator entry) {
   Service& service = instance.service->second;
   Count(*entry, false);
   service.instances.erase(entry->first);
+  const auto [critical, warning, passing] = service.counts;
+  KONSUL_CHECK(critical + warning + passing == service.instances.size());
+  KONSUL_CHECK(critical + warning == service.unhealthy.size());
+  KONSUL_CHECK(service.maintenance <= critical && service.primaries <= warning + passing);
   if (--instance.labels->second.instances == 0) service.labels.erase(instance.labels);
+  KONSUL_CHECK(service.labels.empty() == service.instances.empty());
   if (service.instances.empty()) services.erase(instance.service);
   instances.erase(entry);
 }
@@ -294,6 +304,8 @@ absl::StatusOr<const Rollup*> Model::RollupOf(const FrozenTables& tables, Servic
       if (std::exchange(use.counted_in, rollups_) != rollups_) rollup.labels.push_back(&labels);
     }
   }
+  KONSUL_CHECK(rollup.instances() <= service.instances.size());
+  KONSUL_CHECK(rollup.labels.size() <= rollup.instances());
   if (service.rollups.size() > kAudiencesMax) service.rollups.erase(service.rollups.begin());
   return &service.rollups.emplace_back(std::move(rollup));
 }

@@ -8,6 +8,7 @@
 #include "absl/strings/str_replace.h"
 #include "core/api/long_reads.h"
 #include "core/api/segments.h"
+#include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/base/status.h"
 #include "core/catalog/access.h"
@@ -67,6 +68,7 @@ ServiceStream::ServiceStream(api::Node& node, Request request)
 
 ServiceStream::~ServiceStream() {
   LeaveTables();
+  KONSUL_CHECK(shared_.open > 0);
   --shared_.open;
 }
 
@@ -82,6 +84,7 @@ bool ServiceStream::Shows(absl::string_view key) const {
 void ServiceStream::LeaveTables() {
   tables_.reset();
   if (!std::exchange(counted_, false)) return;
+  KONSUL_CHECK(shared_.states > 0);
   --shared_.states;
   shared_.state_ended.WakeOne();
 }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/base/check.h"
+
 namespace konsul::subscription {
 namespace {
 
@@ -29,6 +31,7 @@ void Journal::Trim(size_t entries_max) {
     bytes_ -= kEntryBytes + entries_.front().text.size();
     entries_.pop_front();
   }
+  KONSUL_CHECK(entries_.empty() == (bytes_ == 0));
 }
 
 std::optional<std::set<std::string>> Journal::Since(absl::string_view version) const {

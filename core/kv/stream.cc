@@ -56,6 +56,7 @@ Stream::Stream(api::Node& node, StreamRequest request)
 
 Stream::~Stream() {
   EndState();
+  KONSUL_CHECK(shared_.open > 0);
   --shared_.open;
 }
 
@@ -73,6 +74,7 @@ bool Stream::Shows(absl::string_view key) const {
 void Stream::EndState() {
   tables_.reset();
   if (!std::exchange(counted_, false)) return;
+  KONSUL_CHECK(shared_.states > 0);
   --shared_.states;
   shared_.state_ended.WakeOne();
 }

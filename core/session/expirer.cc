@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/check.h"
 #include "core/base/mutation.h"
 #include "core/kv/reader.h"
 #include "core/session/reader.h"
@@ -133,6 +134,9 @@ void Expirer::ProposeExpired() {
   const std::vector<ExpiryQueue::Item> sessions = sessions_.Expired(clock_.elapsed(), kAtOnce);
   const std::vector<ExpiryQueue::Item> delays = lock_delays_.Expired(clock_.elapsed(), kAtOnce);
   if (sessions.empty() && delays.empty()) return;
+  KONSUL_CHECK(sessions.size() <= kAtOnce && delays.size() <= kAtOnce);
+  // Otherwise a session that was renewed would be proposed.
+  KONSUL_CHECK(changes_.empty());
   Expire expire;
   for (const ExpiryQueue::Item& each : sessions) expire.sessions.push_back({each.name, each.since});
   for (const ExpiryQueue::Item& each : delays)

@@ -29,6 +29,7 @@ void Agents::Add(Connection& connection) {
   all.push_back(&connection);
   ranking_.emplace(-std::ssize(all), host);
   ++held_;
+  KONSUL_CHECK(ranking_.size() == by_host_.size() && by_host_.size() <= held_);
 }
 
 void Agents::Remove(const Connection& connection) {

@@ -11,6 +11,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_split.h"
 #include "core/acl/records.h"
+#include "core/base/check.h"
 #include "core/base/status.h"
 #include "core/kv/entry.h"
 #include "core/kv/history/reader.h"
@@ -149,6 +150,7 @@ absl::Status Append(Effects& effects, Rule& rule, Version& version) {
   KONSUL_RETURN_IF_ERROR(Date(effects, rule));
   const bool stamped = rule.last_change == effects.index().value && !rule.undated;
   version.stamp = stamped ? Stamp{rule.last_change, rule.clock} : NextStamp(effects, rule);
+  KONSUL_CHECK(version.stamp.index == effects.index().value);
   rule.last_change = version.stamp.index;
   KONSUL_ASSIGN_OR_RETURN(version.author, AuthorOf(effects));
   version.before = std::string(effects.read().Get(Table::kKv, version.key).value_or(""));
