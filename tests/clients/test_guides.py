@@ -1,7 +1,8 @@
 """Runs the commands of the guides and runbooks as printed, in a network namespace of their own.
 
 A command that fails is repeated for a while, as a person does who waits for a server. `# exit code N` after
-a command says that it has to end with that. A page that does not set something up for good runs twice.
+a command says that it has to end with that. Every page runs twice on the same files and cluster.
+By default, the programs that it starts are stopped in between.
 """
 
 import dataclasses
@@ -30,6 +31,8 @@ try() {
   done
   cat last
 }
+refused() { ! eval "$2" >last 2>&1 && grep -E "$1" last || { cat last; false; }; }
+stop_own() { for pid in $(jobs -p); do [[ " $given " = *" $pid "* ]] || { kill $pid; wait $pid; }; done; }
 curl() { command curl --fail-with-body "$@"; }
 dig() { command dig "$@" | grep .; }
 """
@@ -69,7 +72,9 @@ class Page:
     steps: dict = dataclasses.field(default_factory=dict)  # {part of a command: script in its place}
     omitted: str = "$^"  # commands with placeholders, or for other machines
     files: dict = dataclasses.field(default_factory=dict)  # {name: the block that the reader saves}
-    runs: int = 2
+    # For the second run: {part of a command that creates something once: pattern of its refusal}
+    once: dict = dataclasses.field(default_factory=dict)
+    between: str = "stop_own"  # what the reader does before the second run
 
 
 def in_background(command):
@@ -90,8 +95,8 @@ PAGES = {
     "guides/graphql": Page(RUN),
     "guides/services": Page(DEV + "; konsulctl namespace create team"),
     "guides/dns": Page(DEV, omitted=r" \.\.\. "),
-    "guides/external-checks": Page(runs=1),
-    "guides/database-failover": Page(runs=1),
+    "guides/external-checks": Page(),
+    "guides/database-failover": Page(),
     "guides/segments": Page(DEV + "; konsulctl catalog nodes", omitted=r"\.\.\.|sudo", steps={
         "segment check": "try 1 'konsulctl segment check db web'"}),
     "guides/leader-election": Page(DEV, omitted="index=42", steps={
@@ -103,25 +108,28 @@ PAGES = {
     "guides/teams": Page(SECURE, AS_PRINTED),
     "guides/gitops": Page(DEV, files={"platform/web.yaml": "# platform/web",
                                       "platform/overlays/prod/web.yaml": "# platform/overlays"},
-                          omitted="git.example|owners/status", runs=1,
-                          steps={"export -f": "mkdir new; cd new; konsulctl kv put a 1; @"}),
+                          omitted="git.example|owners/status",
+                          between="cd ..; konsulctl apply -f platform -owner=platform",
+                          steps={"export -f": "cd $(mktemp -dp .); konsulctl kv put a 1; @"}),
     "guides/mesh": Page("python3 -m http.server -b 127.0.0.1 8080 2>app.log &", omitted="^make|envoy|canary",
-                        files={"services.hcl": "services {"}, runs=1, steps={
+                        files={"services.hcl": "services {"}, steps={
                             "agent -dev": "konsul agent -dev -config-file services.hcl 2>agent.log &"
                                           " try 0 'konsulctl catalog services | grep web-sidecar'",
                             "-for api": in_background("konsulctl connect proxy -sidecar-for api"),
                             "-for web": in_background("konsulctl connect proxy -sidecar-for web")}),
-    "guides/federation": Page(omitted="replication (promote|accept)", runs=1, steps={
+    "guides/federation": Page(omitted="replication (promote|accept)",
+                              once={'"NearestN"': "existing query name"}, steps={
         "members -wan": "try 0 'konsulctl members -wan | grep s2.dc2'"}),
     "guides/chaos": Page(files={"pause.yaml": "apiVersion: konsul.io",
                                 "network-delay.yaml": "apiVersion: chaos"},
-                         omitted="^make|chaos (run (?!lite)|schedule)|-listen", runs=1),
-    "operations/credentials": Page(SECURE, runs=1, steps={"-force": "", "accept": ""}),
-    "operations/encryption": Page(DEV, runs=1),
-    "operations/tls": Page(runs=1),
+                         omitted="^make|chaos (run (?!lite)|schedule)|-listen"),
+    "operations/credentials": Page(SECURE, between="", steps={"-force": "", "accept": ""}),
+    "operations/encryption": Page(DEV),
+    "operations/tls": Page(once={"ca create": "already exists"}),
     "operations/acls": Page(
         "konsul agent -server -bootstrap-expect=1 -data-dir=data -hcl='acl { enabled = true }' 2>agent.log &",
-        files={"discovery.hcl": 'namespace_prefix "" {'}, omitted="web.token|6b6f6e73", runs=1, steps={
+        files={"discovery.hcl": 'namespace_prefix "" {'}, omitted="web.token|6b6f6e73",
+        once={"-name=discovery -rules": "already exists"}, steps={
             "acl bootstrap": "if [ -e data/acl-bootstrap-reset -o -z \"$root\" ]; then @; "
                              "root=$(grep -oP 'SecretID:\\s+\\K.*' last); export CONSUL_HTTP_TOKEN=$root; "
                              "else try 1 'konsulctl acl bootstrap'; fi",
@@ -129,11 +137,13 @@ PAGES = {
             "-name=discovery -rules": "export CONSUL_HTTP_TOKEN=$root; @", **AS_PRINTED}),
     "operations/disaster-recovery": Page(
         SERVER + "server 1; server 2", omitted="-witness|dr remove|-force -datacenter=dc1|accept",
-        runs=1, steps={
+        between="unset KONSUL_HTTP_ADDR; try 0 'konsulctl dr promote -datacenter=dc1'",
+        steps={
             # Switch back, then lose a team's write with the primary.
             "promote -force -datacenter=dc2": """
                 try 0 'konsulctl dr promote -datacenter=dc1'
-                try 0 'konsulctl namespace create team'; try 0 'konsulctl kv put db default'
+                try 0 'konsulctl namespace read team || konsulctl namespace create team'
+                try 0 'konsulctl kv delete -namespace=team db'; try 0 'konsulctl kv put db default'
                 try 0 'konsulctl kv get -datacenter=dc2 db'
                 kill -9 $(cat s2.pid); try 0 'konsulctl kv put -namespace=team db team'
                 kill -9 $(cat s1.pid); sleep 1; server 2; export KONSUL_HTTP_ADDR=127.0.0.2:8500
@@ -162,21 +172,28 @@ class Guides(unittest.TestCase):
         self.assertEqual(pages, {*PAGES, *ELSEWHERE})
         self.assertTrue(all((ROOT / "tests" / test).exists() for test in ELSEWHERE.values()))
 
-    def follow(self, name, page):
-        text, lines = (ROOT / "docs" / f"{name}.md").read_text(), []
+    def script(self, text, page, once):
+        lines = []
         for command in commands(text):
             step = next((step for part, step in page.steps.items() if part in command), "@")
+            run = next((f"refused {shlex.quote(refusal)} {shlex.quote(command)}"
+                        for part, refusal in once.items() if part in command), script_of(command))
             if step and not re.search(page.omitted, command):
-                lines.append("{ " + re.sub(r"@(?=;|$)", lambda _, c=command: script_of(c), step)
+                lines.append("{ " + re.sub(r"@(?=;|$)", lambda _, run=run: run, step)
                              + f"\n}} || {{ echo FAILED: {shlex.quote(command)}; exit 1; }}")
         self.assertTrue(lines)
+        return "\n".join(lines)
+
+    def follow(self, name, page):
+        text = (ROOT / "docs" / f"{name}.md").read_text()
+        script = [PRELUDE, page.given, "given=$(jobs -p | xargs)", self.script(text, page, {}),
+                  page.between, self.script(text, page, page.once)]
         home = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         for file, start in page.files.items():
             (home / file).parent.mkdir(parents=True, exist_ok=True)
             (home / file).write_text(re.search(rf"^```.*\n({re.escape(start)}(?s:.*?))^```", text, re.M)[1])
         done = subprocess.run(
-            ["unshare", "-rnpf", "--kill-child", "--mount-proc", "bash", "-c",
-             "\n".join([PRELUDE, page.given, *lines * page.runs])],
+            ["unshare", "-rnpf", "--kill-child", "--mount-proc", "bash", "-c", "\n".join(script)],
             cwd=home, env={**os.environ, "PATH": f"{BIN}:{os.environ['PATH']}"}, stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=400, check=False)
         self.assertEqual(done.returncode, 0, done.stdout[-2500:])
