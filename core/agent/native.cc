@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
@@ -17,8 +18,9 @@
 namespace konsul::agent {
 namespace {
 
-// A new connection follows a changed DNS record or password.
-constexpr Duration kConnectionAgeMax = 10min;
+// Only a new connection notices a changed DNS record or password, or a server that refuses logins.
+// PostgreSQL's smart shutdown also waits for it.
+constexpr Duration kConnectionAgeMax = 1min;
 
 absl::StatusOr<Finding> CheckPreset(env::Network& network, const Means& means,
                                     const CheckDefinition& check, Instant deadline) {
@@ -106,9 +108,10 @@ absl::StatusOr<std::string> ReadPassword(const decltype(Means::read_file)& read_
   if (check.password_file.empty()) return "";
   if (!read_file) return absl::FailedPreconditionError("this agent reads no files");
   KONSUL_ASSIGN_OR_RETURN(const std::string text, read_file(check.password_file));
-  const absl::string_view password =
-      absl::StripSuffix(absl::StripSuffix(absl::StripPrefix(text, "\xEF\xBB\xBF"), "\n"), "\r");
-  if (password.empty() || password.find_first_of(absl::string_view("\n\0", 2)) != text.npos) {
+  const absl::string_view lines = absl::StripPrefix(text, "\xEF\xBB\xBF");
+  const absl::string_view password = lines.substr(0, lines.find_first_of("\r\n"));
+  if (password.empty() || absl::StrContains(password, '\0') ||
+      !absl::StripAsciiWhitespace(lines.substr(password.size())).empty()) {
     return absl::FailedPreconditionError(
         absl::StrCat(check.password_file, " must hold the password as its only line"));
   }

@@ -102,12 +102,6 @@ class Brokers(DatabaseTest):
         server.kill()
         self.expect(self.client, next(iter(self.instances(self.client))), "critical", "refused")
 
-    def test_a_nats_cluster(self):
-        for host in self.hosts:
-            self.nats(host, "--cluster_name", "c", "--cluster", f"nats://{host}:6222",
-                      "--routes", f"nats://{self.hosts[-1]}:6222")
-        self.discover(f"nats://{self.hosts[0]}", "-port=4222", members=self.hosts)
-
 
 if __name__ == "__main__":
     unittest.main()

@@ -99,7 +99,7 @@ class Local(ChecksTest):
         self.expect(server.api, "flood", "critical", "exceeds 1 MiB")
 
     def test_passwords_go_only_where_the_agent_allows(self):
-        subnet, secret = fresh_subnet(), self.file("password", "\ufeffs3cret-planted\r\n")
+        subnet, secret = fresh_subnet(), self.file("password", "\ufeffs3cret-planted\r\n \n")
         server = self.single(f"-check-password-file={secret}={subnet}.0/28")
         inside = stubs.Redis(self, f"{subnet}.1", password="s3cret-planted")
         wrong, outside = stubs.Redis(self, f"{subnet}.2", password="other"), stubs.Redis(self, f"{subnet}.99")
@@ -188,7 +188,8 @@ class External(ChecksTest):
         """Its issues 7, 9, 51, 73, 247 and 315."""
         server = self.single("-external-checks=127.0.0.0/8")
         codes, seen = [200], []
-        web = stubs.Web(self, server.host, lambda request: seen.append(request.headers["X-A"]) or (codes[0], ""))
+        web = stubs.Web(self, server.host,
+                        lambda request: seen.append(request.headers["X-A"]) or (codes[0], ""))
         closed = f"{server.host}:{stubs.free_port(server.host)}"
         checks = {
             "lower": {"http": web.url, "interval": "1s", "header": {"X-A": ["b"]}, "Name": "a", "TCP": "",
@@ -201,7 +202,8 @@ class External(ChecksTest):
         for name, definition in checks.items():
             server.api.request("PUT", "/v1/catalog/register", json.dumps({
                 "Node": "n", "SkipNodeUpdate": True, "Service": {"ID": name, "Service": "db"},
-                "Checks": [{"Name": name, "ServiceID": name, "status": "warning", "Definition": definition}]}))
+                "Checks": [{"Name": name, "ServiceID": name, "status": "warning",
+                            "Definition": definition}]}))
         self.expect(server.api, "lower", "passing")
         self.expect(server.api, "tls", "critical")
         wait_until("the deregistration", lambda: "gone" not in self.instances(server.api))

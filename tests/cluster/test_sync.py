@@ -124,6 +124,20 @@ class Sync(SyncTest):
         self.assertIn("more than 1,024 members",
                       self.ctl(server, "discover", "-service=db", f"redis://{redis.address}", code=1))
 
+    def test_discover_goes_on_while_a_member_is_starting(self):
+        def postgres(*messages):
+            def talk(connection):
+                for kind, body in messages:
+                    connection.sendall(kind + (len(body) + 4).to_bytes(4, "big") + body)
+                while connection.recv(1000):
+                    pass
+            return stubs.tcp(self, self.host, talk)
+        server, command = self.single(), ("discover", "-service=db")
+        starting = postgres((b"E", b"C57P03\0Mthe database system is starting up\0\0"))
+        alone = postgres((b"R", bytes(4)), (b"Z", b"I"), (b"Z", b"I"))
+        self.ctl(server, *command, f"postgresql://{alone}")
+        self.assertIn("starting up", self.ctl(server, *command, f"postgresql://{starting}"))
+
     def test_a_second_instance_waits_for_the_lock(self):
         server, command = self.single(), (*self.docker(), "-follow", "-interval=1s")
         ports = [stubs.free_port(self.host) for _ in range(2)]
@@ -262,7 +276,7 @@ class Export(SyncTest):
 
         cursor = pathlib.Path(self.directory, "cursor")
         command = ("export-changes", f"-cursor={cursor}", stubs.Web(self, self.host, receive).url,
-                   "-secret-file=" + self.file("secret", base64.b64encode(key).decode()))
+                   "-secret-file=" + self.file("secret", "\ufeff" + base64.b64encode(key).decode()))
         server.put("konsul/secret-prefixes/s/", "")
         server.put("s/a", "hidden")
         server.put("large", "x" * 10_000)

@@ -175,7 +175,7 @@ absl::StatusOr<Sink> OpenSink(const cloud::Web& web, const flags::Parsed& parsed
   std::string secret;
   if (parsed.Has("secret-file")) {
     KONSUL_ASSIGN_OR_RETURN(secret, ReadFile(parsed.Get("secret-file")));
-    absl::StripAsciiWhitespace(&secret);
+    secret = std::string(absl::StripAsciiWhitespace(absl::StripPrefix(secret, "\xEF\xBB\xBF")));
   }
   if (!absl::StrContains(destination, "://")) {
     if (parsed.Has("secret-file"))

@@ -98,9 +98,13 @@ class Postgres final : public Protocol {
   }
 
   static absl::Status ErrorIn(const Message& message) {
+    bool is_down = false;
     for (Cursor fields(message.body); fields.ok();) {
       const absl::string_view field = fields.Terminated();
-      if (absl::StartsWith(field, "M") && field.size() > 1) return Refused(field.substr(1));
+      is_down = is_down || field == "C57P03";  // it is starting or shutting down
+      if (!absl::StartsWith(field, "M") || field.size() == 1) continue;
+      const absl::Status refused = Refused(field.substr(1));
+      return is_down ? absl::UnavailableError(refused.message()) : refused;
     }
     return Foreign(message.body);
   }
