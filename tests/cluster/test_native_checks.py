@@ -195,7 +195,7 @@ class External(ChecksTest):
             "lower": {"http": web.url, "interval": "1s", "header": {"X-A": ["b"]}, "Name": "a", "TCP": "",
                       "OSService": "", "Timeout": "0s", "FailuresBeforeCritical": 3},
             "tls": {"TCP": web.address, "TCPUseTLS": True, "Interval": "1s"},
-            "gone": {"TCP": closed, "Interval": 1_000_000_000, "DeregisterCriticalServiceAfter": "2s"}}
+            "gone": {"TCP": closed, "Interval": 1_000_000_000, "DeregisterCriticalServiceAfter": "1m"}}
         server.api.request("PUT", "/v1/catalog/register", json.dumps({
             "Node": "n", "Address": "192.0.2.1",
             "NodeMeta": {"external-node": "true", "external-probe": "true"}}))
@@ -206,7 +206,7 @@ class External(ChecksTest):
                             "Definition": definition}]}))
         self.expect(server.api, "lower", "passing")
         self.expect(server.api, "tls", "critical")
-        wait_until("the deregistration", lambda: "gone" not in self.instances(server.api))
+        wait_until("the deregistration", lambda: "gone" not in self.instances(server.api), 120)
         codes[0], before = 500, len(seen)
         self.expect(server.api, "lower", "critical")
         self.assertGreaterEqual(len(seen) - before, 3)

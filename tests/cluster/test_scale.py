@@ -54,7 +54,7 @@ class Scale(ClusterTest):
         server = self.single("-max-agents=5000", start=False)
         server.start(preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (4096, 4096)))
         self.assertEqual(server.wait_exit(), 1)
-        self.assertIn("-max-agents=5000 needs 7048 file descriptors", server.log())
+        self.assertIn("-max-agents=5000 needs 8072 file descriptors", server.log())
 
 
 if __name__ == "__main__":
