@@ -99,7 +99,8 @@ class DatabaseTest(ChecksTest):
 
     def a_thousand_probes(self, check, program, errors, count=None):
         """`count` returns how many the server has seen; without it, they are counted by time."""
-        before, first = len(program.log()), count and count()
+        first = count and count()  # A server listens before it has logged its start.
+        before = len(program.log())
         names = [f"probe{n}" for n in range(50)]
         for name in names:
             self.local(self.client, name, check)
