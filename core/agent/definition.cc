@@ -352,6 +352,8 @@ absl::Status ReadServiceInto(const boost::json::value& written, bool of_file,
   if (weighted) KONSUL_RETURN_IF_ERROR(ValidateWeights(service.weights));
   service.create_index = service.modify_index = 0;
   if (service.id.empty()) service.id = service.name;
+  // A sidecar needs the default port.
+  if (!service.ports.empty()) KONSUL_RETURN_IF_ERROR(catalog::Complete(service));
   KONSUL_RETURN_IF_ERROR(ReadMesh(value, registration, warnings));
   KONSUL_RETURN_IF_ERROR(catalog::Complete(service));
   KONSUL_RETURN_IF_ERROR(service.Validate());

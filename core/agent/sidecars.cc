@@ -113,16 +113,21 @@ absl::StatusOr<Registration> Agent::PlaceSidecar(const Registration& parent,
   if (&root_ != this) return SidecarOutsideMesh();
   if (!SidecarNeedsPort(parent)) return SidecarOf(parent, 1);
   const std::string own = absl::AsciiStrToLower(absl::StrCat(parent.service.id, kSidecarSuffix));
-  std::set<uint64_t> taken = {parent.service.port};
+  std::set<uint64_t> taken;
+  const auto take = [&](const catalog::Service& service) {
+    taken.insert(service.port);
+    for (const catalog::NamedPort& each : service.ports) taken.insert(each.port);
+  };
+  take(parent.service);
   for (const auto& [key, service] : state_.services()) {
     const bool goes = wanted != nullptr && state_.IsConfigured(key) && !wanted->contains(key);
-    if (key != own && !goes) taken.insert(service.port);
+    if (key != own && !goes) take(service);
   }
   for (const auto& [name, agent] : namespaces_) {
-    for (const auto& [key, service] : agent->state_.services()) taken.insert(service.port);
+    for (const auto& [key, service] : agent->state_.services()) take(service);
   }
   if (wanted != nullptr) {
-    for (const auto& [key, each] : *wanted) taken.insert(each.service.port);
+    for (const auto& [key, each] : *wanted) take(each.service);
   }
   const api::PortRange& range = state_.self().sidecar_ports;
   if (range.min == 0) {

@@ -47,6 +47,10 @@ spec:
     end
     on a1
     PUT /v1/agent/service/register {"Name":"local"$(ports)}
+    PUT /v1/agent/service/register {"Name":"meshed","Connect":{"SidecarService":{}},
+    ... "Ports":[{"Name":"a","Port":21000},{"Name":"b","Port":80,"Default":true}]}
+    GET /v1/agent/service/meshed-sidecar-proxy
+      = . {"Port":21001,"Proxy":{"LocalServicePort":80}}
     PUT /v1/kv/large $(times 3000 | $(times 1000 | x))
     PUT /v1/kv/large $(times 3000 | $(times 1000 | x))y
       < 413 max size: 3000000 bytes
