@@ -17,13 +17,14 @@ class Brokers(DatabaseTest):
             self.skipTest(f"{name} is not installed")
         return "java", "-Xmx384m", "-XX:TieredStopAtLevel=1", "-cp", f"{TOOLS}/{name}/*", *arguments
 
-    def test_kafka(self):
-        host, module = self.hosts[0], "org.apache.kafka.common.security"
-        self.password, self.wrong = self.file("password", "s3cret"), self.file("wrong", "wrong")
-        settings = self.file("kafka.properties", "\n".join([
-            "process.roles=broker,controller", "node.id=1", f"controller.quorum.voters=1@{host}:9093",
+    def kafka(self, number):
+        """Both of the two nodes are brokers and controllers."""
+        host, module = self.hosts[number], "org.apache.kafka.common.security"
+        settings = self.file(f"{host}.properties", "\n".join([
+            "process.roles=broker,controller", f"node.id={number}",
+            f"controller.quorum.voters=0@{self.hosts[0]}:9093,1@{self.hosts[1]}:9093",
             f"listeners=PLAINTEXT://{host}:9092,CONTROLLER://{host}:9093,SASL_PLAINTEXT://{host}:9094",
-            "controller.listener.names=CONTROLLER", f"log.dirs={self.home('kafka')}",
+            "controller.listener.names=CONTROLLER", f"log.dirs={self.home(host)}",
             "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,"
             "SASL_PLAINTEXT:SASL_PLAINTEXT",
             "sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-512",
@@ -33,26 +34,38 @@ class Brokers(DatabaseTest):
             "required;"]))
         self.run_ok(*self.java("kafka", "kafka.tools.StorageTool", "format", "-t", "A" * 21 + "w", "-c",
                                settings, "--add-scram", "SCRAM-SHA-512=[name=konsul,password=s3cret]"))
-        broker = Program(self, *self.java("kafka", "kafka.Kafka", settings))
-        wait_until("Kafka", lambda: "Kafka Server started" in broker.log(), STARTUP)
+        return Program(self, *self.java("kafka", "kafka.Kafka", settings))
+
+    def test_kafka(self):
+        self.password, self.wrong = self.file("password", "s3cret"), self.file("wrong", "wrong")
+        host, brokers = self.hosts[0], [self.kafka(0), self.kafka(1)]
+        wait_until("Kafka", lambda: all("Kafka Server started" in each.log() for each in brokers), STARTUP)
         check = {"Kafka": f"{host}:9094", "Username": "konsul", "PasswordFile": self.password}
-        self.a_thousand_probes(check, broker, "WARN|ERROR")
+        self.a_thousand_probes(check, brokers[0], "WARN|ERROR")
         self.refuses_wrong_password(check, "Authentication failed")
         self.discover(f"kafka://{host}:9094", "-username=konsul", f"-password-file={self.password}",
-                      "-sasl-mechanism=SCRAM-SHA-512", members=[host])
+                      "-sasl-mechanism=SCRAM-SHA-512", members=self.hosts[:2])
+
+    def opensearch(self, host):
+        Program(self, *self.java(
+            "opensearch", f"{HERE}/java/Search.java", f"path.home={self.home(host)}", f"node.name={host}",
+            f"cluster.initial_master_nodes={self.hosts[0]}", f"discovery.seed_hosts={self.hosts[0]}",
+            f"network.host={host}", "http.type=netty4", "transport.type=netty4",
+            "cluster.routing.allocation.disk.threshold_enabled=false")).listening(host, 9200)
 
     def test_opensearch(self):
         host = self.hosts[0]
-        Program(self, *self.java(
-            "opensearch", f"{HERE}/java/Search.java", f"path.home={self.home('search')}", "node.name=a",
-            "discovery.type=single-node", f"network.host={host}", "http.type=netty4", "transport.type=netty4",
-            "cluster.routing.allocation.disk.threshold_enabled=false")).listening(host, 9200)
+        self.opensearch(host)
         self.discover(f"elasticsearch://{host}", members=[host])
         api = Api(host, 9200)
         self.addCleanup(api.close)
         # A replica shard has no second node.
         self.assertEqual(api.request("PUT", "/index").status, 200)
         self.expect(self.client, next(iter(self.instances(self.client))), "warning", "yellow")
+        self.opensearch(self.hosts[1])
+        self.discover(f"elasticsearch://{host}", members=self.hosts[:2])
+        for name in self.instances(self.client):
+            self.expect(self.client, name, "passing", "green")
 
     def test_rabbitmq(self):
         host, home = self.hosts[0], self.home("rabbit")
@@ -76,6 +89,9 @@ class Brokers(DatabaseTest):
         self.refuses_wrong_password(check, "401")
         self.discover(f"rabbitmq://{host}", "-username=konsul", f"-password-file={self.password}",
                       "-port=5672", members=[host])
+        # A broker with an alarm blocks publishers (rabbitmq-management issue 270).
+        self.run_ok("rabbitmqctl", "set_vm_memory_high_watermark", "0.000001", env=environment)
+        self.expect(self.client, next(iter(self.instances(self.client))), "critical", "alarm")
 
     def nats(self, host, *flags):
         return Program(self, self.need("nats-server"), "-a", host, "-m", "8222", *flags).listening(host, 8222)

@@ -3,6 +3,9 @@
 import json
 import os
 import pathlib
+import re
+import signal
+import time
 import types
 import unittest
 
@@ -29,6 +32,23 @@ class Patroni(DatabaseTest):
         return wait_until(f"a {role}", lambda: next((each for each in databases if (
             each.status().get("role"), each.status().get("state")) == (role, "running")), None), STARTUP)
 
+    def idle_time_is_no_lag(self, check, primary, replica):
+        began = time.monotonic()
+        self.local(self.client, "lag", {**check, "PostgreSQL": replica.host, "MaxLag": "2s"})
+        self.expect(self.client, "lag", "passing")
+        # Patroni would undo pg_wal_replay_pause().
+        replayer = int(sql(
+            (replica.host, 5432), "SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'").stdout)
+        os.kill(replayer, signal.SIGSTOP)
+        try:
+            sql((primary.host, 5432), "CREATE TABLE late ()")
+            output = self.expect(self.client, "lag", "critical", "MaxLag")["Output"]
+        finally:
+            os.kill(replayer, signal.SIGCONT)
+        self.assertLess(float(re.search(r"lag ([\d.]+)s", output)[1]), time.monotonic() - began)
+        self.expect(self.client, "lag", "passing")
+        self.client.request("PUT", "/v1/agent/service/deregister/lag")
+
     def test_dns_follows_a_failover(self):
         os.chmod(self.directory, 0o711)  # for PostgreSQL's user
         databases = [self.database(host) for host in self.hosts[:2]]
@@ -39,6 +59,7 @@ class Patroni(DatabaseTest):
         check = {"PostgreSQL": primary.host, "Username": "konsul", "PasswordFile": self.password}
         self.a_thousand_probes(check, primary, r"ERROR|FATAL|LOG: .*(could not|unexpected)")
         self.refuses_wrong_password(check, "password authentication failed")
+        self.idle_time_is_no_lag(check, primary, replica)
         # On loopback a replica connects from 127.0.0.1, so only its own view of the primary is of use.
         done = self.server.ctl("discover", "-service=db", "-dry-run", "-username=konsul",
                                f"-password-file={self.password}", f"postgresql://{replica.host}")
