@@ -84,6 +84,8 @@ absl::Status RefuseUnused(const CheckDefinition& check) {
 
 }  // namespace
 
+absl::Span<const NativeSystem> NativeSystems() { return kSystems; }
+
 const NativeSystem* CheckDefinition::System() const {
   for (const NativeSystem& each : kSystems) {
     if (!(this->*each.address).empty()) return &each;

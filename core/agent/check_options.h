@@ -7,9 +7,12 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
+#include "absl/types/span.h"
 #include "core/agent/definition.h"
 
 namespace konsul::agent {
+
+absl::Span<const NativeSystem> NativeSystems();
 
 // Also refuses a member that has no effect on this kind of check.
 absl::Status ValidateOptions(const CheckDefinition& check);

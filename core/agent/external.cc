@@ -7,6 +7,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "core/agent/check_options.h"
 #include "core/agent/result_tags.h"
 #include "core/base/check.h"
 #include "core/base/hash.h"
@@ -33,12 +34,12 @@ constexpr size_t kRowBytesMax = 256 << 10;
 
 // Whether the definition names something to run, rather than a TTL, an alias or nothing.
 bool IsRunnable(JsonView definition) {
-  for (const char* member :
-       {"HTTP", "TCP", "UDP", "GRPC", "H2PING", "Args", "ScriptArgs", "PostgreSQL", "MySQL",
-        "MariaDB", "Redis", "MongoDB", "Kafka", "Elasticsearch", "RabbitMQ", "NATS"}) {
+  for (const char* member : {"HTTP", "TCP", "UDP", "GRPC", "H2PING", "Args", "ScriptArgs"}) {
     if (!definition.Option(member).IsEmpty()) return true;
   }
-  return false;
+  return std::ranges::any_of(NativeSystems(), [&](const NativeSystem& each) {
+    return !definition.Option(each.member).IsEmpty();
+  });
 }
 
 absl::StatusOr<CheckDefinition> DefinitionOf(JsonView row) {

@@ -14,7 +14,7 @@ import urllib.parse
 import stubs
 from harness import BIN, Api, fresh_subnet, wait_until
 from native import ChecksTest
-from secured import run
+from secured import DENY, MANAGEMENT, run
 
 
 def container(name, port, **labels):
@@ -118,6 +118,54 @@ class Sync(SyncTest):
         self.ctl(server, "sync", "docker", f"-endpoint=unix://{self.directory}/gone", "-owner=mine", "-purge")
         self.assertEqual(self.addresses(server, "web"), [])
 
+    def test_docker_labels_and_host_networking(self):
+        """Registrator's issues 152 and 474."""
+        server, command = self.single(), self.docker()
+        host = {"Ports": [], "HostConfig": {"NetworkMode": "host"}}
+        self.containers = [container("a", 1, **{"konsul.port": "http"}), container("b", 2) | host,
+                           container("c", 3, **{"konsul.port": "65616"}) | host,
+                           container("d", 4, **{"konsul.port": "81", "konsul.tags": "x, y, "}) | host]
+        self.assertRegex(self.ctl(server, *command), "(?s)a: the label.*b: host networking.*c: the label")
+        self.assertEqual([(each["Service"]["Port"], each["Service"]["Tags"])
+                          for each in self.instances(server.api, "web").values()], [(81, ["x", "y"])])
+
+    def test_in_namespaces_with_acls_and_a_quota(self):
+        server = self.single("-config-file=" + self.file("c.json", json.dumps({"acl": DENY})))
+        api, command = self.api(server, token=MANAGEMENT), self.docker()
+        rules = """node_prefix "docker-" { policy = "write" } service "web" { policy = "write" }
+                   key_prefix "konsul-sync/" { policy = "write" } session_prefix "" { policy = "write" }
+                   namespace "default" { policy = "read" }"""
+        tokens = {"default": wait_until("a token", lambda: api.create_token("sync", rules))}
+        for team in "ab":
+            api.call("PUT", "/v1/namespace", {"Name": team, "Quota": {"Instances": 2},
+                                              "ACLs": {"PolicyDefaults": [{"Name": "sync"}]}})
+            tokens[team] = api.call("PUT", f"/v1/acl/token?ns={team}", {})
+        commands = {team: (*command, f"-token={token['SecretID']}") for team, token in tokens.items()}
+
+        def ports(team):
+            return sorted(each["Service"]["Port"]
+                          for each in self.instances(api, "web", f"?ns={team}").values())
+        for changes in (2, 0):
+            for words in commands.values():
+                self.assertIn(f"2 instances, {changes} changes", self.ctl(server, *words))
+        self.assertIn("one namespace", self.ctl(server, *commands["a"], "-namespace=*", code=2))
+        self.containers[0] = container("c", 8003)
+        follower = self.background(server, *commands["a"], "-follow", "-interval=1s")
+        wait_until("a replacement within the quota", lambda: ports("a") == [8002, 8003])
+        follower.terminate()
+        self.assertEqual((follower.wait(), ports("b"), ports("default")), (0, [8001, 8002], [8001, 8002]))
+        self.ctl(server, *commands["a"], "-purge")
+        # One is hidden from the sync's token, and one is in another namespace.
+        for team in ("default", "b"):
+            api.call("PUT", "/v1/catalog/register", {
+                "Node": min(self.instances(api, "web", f"?ns={team}")), "SkipNodeUpdate": True,
+                "Service": {"Service": "theirs"}})
+        self.ctl(server, *commands["default"], "-purge")
+        self.ctl(server, *command, f"-token={MANAGEMENT}", "-namespace=b", "-purge")
+        self.assertEqual(ports("*"), [])
+        self.assertEqual(len(api.call("GET", "/v1/catalog/service/theirs")), 2)
+        self.assertEqual(len(api.call("GET", "/v1/catalog/nodes?node-meta=external-node:true")), 2)
+
     def test_discover_refuses_too_many_members(self):
         server, redis = self.single(), stubs.Redis(self, self.host)
         redis.peers = [f"127.254.{n // 250}.{n % 250 + 1}" for n in range(1024)]
@@ -188,7 +236,8 @@ class Sync(SyncTest):
                 "value": [
                     {
                         "id": f"/subscriptions/1/s{n}",
-                        "name": f"s{n}",
+                        "name": "group" if n else "s0",
+                        "tags": {"Konsul-Service": f"s{n}"} if n else {},
                         "properties": {
                             "provisioningState": "Succeeded",
                             "ipAddress": {"ip": f"10.0.0.{n}", "ports": [{"port": 80}]},
@@ -300,6 +349,31 @@ class Export(SyncTest):
         server.api.request("PUT", "/v1/snapshot", snapshot)
         self.background(server, *command)
         wait_for("resync", "kv")
+
+    def test_a_consumer_that_drops_duplicates_follows_a_restore_and_a_new_prefix(self):
+        server, file = self.single(), pathlib.Path(self.file("changes", ""))
+        command = ("export-changes", f"-cursor={file}.cursor", "-table=kv", "-prefix=a", str(file))
+
+        def wait_for(**expected):
+            def copy():
+                events = {each["id"]: each for each in map(json.loads, file.read_text().split("\n")[:-1])}
+                return {each["subject"]: base64.b64decode(each["data"]["Value"])
+                        for each in events.values() if each["type"] == "io.konsul.kv.put"}
+            wait_until(f"the copy {expected}", lambda: copy() == expected)
+        server.put("a", "1")
+        server.put("b", "1")
+        snapshot = server.api.request("GET", "/v1/snapshot").body
+        exporter = self.background(server, *command)
+        wait_for(a=b"1")
+        for _ in range(2):
+            server.put("a", "2")
+            wait_for(a=b"2")
+            server.api.request("PUT", "/v1/snapshot", snapshot)
+            wait_for(a=b"1")
+        exporter.terminate()
+        exporter.wait()
+        self.background(server, *command, "-prefix=b")
+        wait_for(a=b"1", b=b"1")
 
     def test_a_file_continues_after_half_a_line(self):
         server, file = self.single(), pathlib.Path(self.file("changes", '{"cut'))

@@ -43,7 +43,7 @@ c("servicediscovery").register_instance(ServiceId=service, InstanceId="i", Attri
     "AWS_INSTANCE_IPV4": "10.0.0.1", "AWS_INSTANCE_PORT": "80"})
 """
 CLOUD_MAP_PORTS = """
-result = {each["Name"]: [one["Attributes"]["AWS_INSTANCE_PORT"]
+result = {each["Name"]: [one["Attributes"].get("AWS_INSTANCE_PORT")
                          for one in c("servicediscovery").list_instances(ServiceId=each["Id"])["Instances"]]
           for each in c("servicediscovery").list_services()["Services"]}
 """
@@ -119,6 +119,10 @@ class Aws(test_sync.SyncTest):
         server.api.request("PUT", "/v1/agent/check/fail/service:a")
         self.sync(server, "to-aws-cloudmap", namespace)
         self.assertEqual(self.boto(CLOUD_MAP_PORTS), {"theirs": ["80"], "db": []})
+        # AWS refuses port 0 (consul-aws issue 8), though Moto does not.
+        self.local(server.api, "b", {"TTL": "1h", "Interval": None, "Status": "passing"}, Tags=["cloudmap"])
+        self.sync(server, "to-aws-cloudmap", namespace)
+        self.assertEqual(self.boto(CLOUD_MAP_PORTS)["db"], [None])
 
     def test_iam_login(self):
         key = self.boto(USER)

@@ -275,35 +275,47 @@ absl::StatusOr<Instances> ListRds(Amazon& amazon) {
 // The attributes of the healthy instances with the tag, by service and Cloud Map instance ID.
 using Exported = std::map<std::string, std::map<std::string, json::object>>;
 
-absl::StatusOr<Exported> ListForExport(Round& round) {
-  const std::string tag = round.parsed.Get("tag", "cloudmap");
-  KONSUL_ASSIGN_OR_RETURN(
-      const http::Response reply,
-      round.api.Call("GET", "/v1/catalog/services",
-                     {{"consistent", ""}, {"filter", JsonString(tag) + " in ServiceTags"}}));
+// Fails if ACLs hide anything, since it would be removed from Cloud Map.
+absl::StatusOr<json::value> ReadUnfiltered(Api& api, const std::string& path,
+                                           std::vector<http::QueryParameter> query) {
+  query.push_back({"consistent", ""});
+  KONSUL_ASSIGN_OR_RETURN(const http::Response reply, api.Call("GET", path, std::move(query)));
   if (reply.headers.Has("X-Consul-Results-Filtered-By-ACLs")) {
     return absl::PermissionDeniedError("the token cannot read all services and nodes");
   }
-  KONSUL_ASSIGN_OR_RETURN(const json::object names, ParseObject(reply.body));
+  return record::ParseJson(reply.body);
+}
+
+absl::StatusOr<Exported> ListForExport(Round& round) {
+  const std::string tag = round.parsed.Get("tag", "cloudmap");
+  KONSUL_ASSIGN_OR_RETURN(const json::value names,
+                          ReadUnfiltered(round.api, "/v1/catalog/services",
+                                         {{"filter", JsonString(tag) + " in ServiceTags"}}));
+  if (!names.is_object()) return NotUnderstood();
   Exported exported;
   round.instances = 0;
-  for (const auto& member : names) {
+  for (const auto& member : names.get_object()) {
     const std::string name(member.key());
-    KONSUL_ASSIGN_OR_RETURN(const auto entries, ReadList(round.api, "/v1/health/service/" + name,
-                                                         {{"passing", ""}, {"tag", tag}}));
-    for (const json::value& entry : entries) {
+    KONSUL_ASSIGN_OR_RETURN(
+        const auto entries,
+        ReadUnfiltered(round.api, "/v1/health/service/" + name, {{"passing", ""}, {"tag", tag}}));
+    if (!entries.is_array()) return NotUnderstood();
+    for (const json::value& entry : entries.get_array()) {
       const JsonView node = JsonView(entry)["Node"], service = JsonView(entry)["Service"];
       if (service["Meta"]["external-source"].Text() == "aws-cloudmap") continue;
       const std::string host = service["Address"].Text(node["Address"].Text());
       const size_t bytes = env::AddressBytes(host).value_or("").size();
       const std::string key = node["Node"].Text() + "/" + service["ID"].Text();
-      exported[name][absl::StrCat(round.owner, "-", absl::Hex(HashContent(key)))] = {
-          {bytes == 4    ? "AWS_INSTANCE_IPV4"
-           : bytes == 16 ? "AWS_INSTANCE_IPV6"
-                         : "AWS_INSTANCE_CNAME",
-           host},
-          {"AWS_INSTANCE_PORT", absl::StrCat(service["Port"].Unsigned())},
-          {kOwnerMeta, round.owner}};
+      json::object& values =
+          exported[name][absl::StrCat(round.owner, "-", absl::Hex(HashContent(key)))];
+      values = {{bytes == 4    ? "AWS_INSTANCE_IPV4"
+                 : bytes == 16 ? "AWS_INSTANCE_IPV6"
+                               : "AWS_INSTANCE_CNAME",
+                 host},
+                {kOwnerMeta, round.owner}};
+      // Cloud Map refuses port 0.
+      if (const uint64_t port = service["Port"].Unsigned())
+        values["AWS_INSTANCE_PORT"] = absl::StrCat(port);
       ++round.instances;
     }
   }

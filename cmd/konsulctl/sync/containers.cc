@@ -1,6 +1,7 @@
 // The sources Docker, Google Cloud Run and Azure Container Instances.
 #include <boost/json.hpp>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
@@ -23,8 +24,12 @@ namespace {
 using record::JsonView;
 
 // The lowest TCP port, or that of the label. With `address`, it must be published there.
-std::optional<env::Endpoint> AddressOf(JsonView container, const std::string& address) {
-  const auto wanted = static_cast<uint64_t>(container["Labels"]["konsul.port"].Count());
+absl::StatusOr<env::Endpoint> AddressOf(JsonView container, const std::string& address) {
+  uint64_t wanted = 0;
+  if (!absl::SimpleAtoi(container["Labels"]["konsul.port"].Text("0"), &wanted) ||
+      wanted > UINT16_MAX) {
+    return absl::InvalidArgumentError("the label konsul.port must be a port number");
+  }
   JsonView chosen;
   for (const JsonView port : container["Ports"].List()) {
     const uint64_t number = port["PrivatePort"].Unsigned();
@@ -40,16 +45,20 @@ std::optional<env::Endpoint> AddressOf(JsonView container, const std::string& ad
   const auto at = [](std::string host, uint64_t port) {
     return env::Endpoint{std::move(host), static_cast<uint16_t>(port)};
   };
+  if (container["HostConfig"]["NetworkMode"].Text() == "host") {
+    if (!address.empty() && wanted != 0) return at(address, wanted);
+    return absl::NotFoundError("host networking needs -address and the label konsul.port");
+  }
   if (!address.empty()) {
-    if (container["HostConfig"]["NetworkMode"].Text() == "host") return at(address, wanted);
-    return chosen ? std::optional(at(address, chosen["PublicPort"].Unsigned())) : std::nullopt;
+    if (chosen) return at(address, chosen["PublicPort"].Unsigned());
+    return absl::NotFoundError("its port is not published at " + address);
   }
   for (const auto& [name, network] : container["NetworkSettings"]["Networks"].Members()) {
     if (network["IPAddress"].IsEmpty() || container["Labels"]["konsul.network"].Text(name) != name)
       continue;
     return at(network["IPAddress"].Text(), chosen ? chosen["PrivatePort"].Unsigned() : wanted);
   }
-  return std::nullopt;
+  return absl::NotFoundError("it has no address; check the label konsul.network");
 }
 
 absl::StatusOr<boost::json::value> CallDocker(const cloud::Web& web, absl::string_view daemon,
@@ -89,20 +98,22 @@ absl::StatusOr<Outcome> RunDocker(Api& api, client::Host& host, const flags::Par
           const std::string service = each["Labels"]["konsul.service"].Text();
           const std::string name(absl::StripPrefix(each.At("/Names/0").Text(), "/"));
           if (service.empty()) continue;
-          const std::optional<env::Endpoint> address = AddressOf(each, parsed.Get("address"));
-          if (!address) {
-            round.Warn(absl::StrCat("skipping container ", name, ": no address or published port"));
+          const absl::StatusOr<env::Endpoint> address = AddressOf(each, parsed.Get("address"));
+          if (!address.ok()) {
+            round.Warn(absl::StrCat("skipping container ", name, ": ", address.status().message()));
             continue;
           }
           const std::string state = each["Status"].Text();
-          instances.push_back(
-              {name,
-               service,
-               *address,
-               each["State"].Text() == "running" && !absl::StrContains(state, "(unhealthy)") &&
-                   !absl::StrContains(state, "starting)"),
-               absl::StrSplit(each["Labels"]["konsul.tags"].TextView(), ',', absl::SkipEmpty()),
-               {{"container", name}, {"image", each["Image"].Text()}}});
+          instances.push_back({name,
+                               service,
+                               *address,
+                               each["State"].Text() == "running" &&
+                                   !absl::StrContains(state, "(unhealthy)") &&
+                                   !absl::StrContains(state, "starting)"),
+                               absl::StrSplit(each["Labels"]["konsul.tags"].TextView(), ',',
+                                              absl::SkipWhitespace()),
+                               {{"container", name}, {"image", each["Image"].Text()}}});
+          for (std::string& tag : instances.back().tags) absl::StripAsciiWhitespace(&tag);
         }
         return instances;
       });
@@ -160,7 +171,7 @@ absl::StatusOr<Outcome> RunAzure(Api& api, client::Host& host, const flags::Pars
         if (address["ip"].IsEmpty()) continue;
         instances.push_back(
             {each["id"].Text(),
-             each["tags"]["konsul-service"].Text(LabelOf(each["name"].Text())),
+             each["tags"].Option("konsul-service").Text(LabelOf(each["name"].Text())),
              {address["ip"].Text(), static_cast<uint16_t>(address.At("/ports/0/port").Unsigned())},
              each["properties"]["provisioningState"].Text() == "Succeeded",
              {},

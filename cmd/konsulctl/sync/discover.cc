@@ -15,6 +15,7 @@
 #include "cmd/konsulctl/snapshot_text.h"
 #include "cmd/konsulctl/sync/reconcile.h"
 #include "cmd/konsulctl/sync/sync.h"
+#include "core/agent/check_options.h"
 #include "core/agent/definition.h"
 #include "core/agent/native.h"
 #include "core/agent/protocols/connection.h"
@@ -126,20 +127,18 @@ struct Crawler {
 
 // The Definition of the members' checks, for the address in the URL.
 absl::StatusOr<json::object> DefinitionOf(const flags::Parsed& parsed) {
-  const std::map<std::string, const char*> kSchemes = {
-      {"postgresql", "PostgreSQL"}, {"postgres", "PostgreSQL"},
-      {"mysql", "MySQL"},           {"mariadb", "MariaDB"},
-      {"redis", "Redis"},           {"mongodb", "MongoDB"},
-      {"kafka", "Kafka"},           {"elasticsearch", "Elasticsearch"},
-      {"rabbitmq", "RabbitMQ"},     {"nats", "NATS"}};
+  std::map<absl::string_view, std::string> members;
+  for (const agent::NativeSystem& each : agent::NativeSystems())
+    members.emplace(each.type, each.member);
+  members["postgres"] = members.at("postgresql");
   const std::pair<std::string, std::string> url =
       absl::StrSplit(parsed.positional[0], absl::MaxSplits("://", 1));
-  if (!kSchemes.contains(url.first) || url.second.empty()) {
+  if (!members.contains(url.first) || url.second.empty()) {
     return absl::InvalidArgumentError(
         "URL must be SYSTEM://HOST[:PORT] with postgresql, mysql, mariadb, redis, mongodb, kafka, "
         "elasticsearch, rabbitmq or nats");
   }
-  json::object check = {{kSchemes.at(url.first), std::string(absl::StripSuffix(url.second, "/"))},
+  json::object check = {{members.at(url.first), std::string(absl::StripSuffix(url.second, "/"))},
                         {"Interval", parsed.Get("check-interval", "5s")}};
   for (const auto& [flag, member] :
        {std::pair("username", "Username"), std::pair("password-file", "PasswordFile"),
@@ -165,9 +164,7 @@ absl::StatusOr<Outcome> RunDiscover(Api& api, client::Host& host, const flags::P
   const std::string member(check.System()->member);
   const auto list = [&](Round& round) -> absl::StatusOr<Instances> {
     KONSUL_ASSIGN_OR_RETURN(const std::string password, agent::ReadPassword(ReadFile, check));
-    KONSUL_ASSIGN_OR_RETURN(
-        const json::array checks,
-        ReadList(api, "/v1/health/state/any", {{"node-meta", kOwnerMeta + (":" + round.owner)}}));
+    KONSUL_ASSIGN_OR_RETURN(const json::array checks, ReadOwned(round, "/v1/health/state/any"));
     crawler.known.clear();
     for (const json::value& each : checks) {
       const auto address = env::Endpoint::Parse(JsonView(each)["Definition"][member].Text());

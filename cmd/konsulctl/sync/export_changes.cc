@@ -22,6 +22,7 @@
 #include "core/base/status.h"
 #include "core/env/backoff.h"
 #include "core/fiber/mutex.h"
+#include "core/http/uri.h"
 #include "core/record/json_reader.h"
 #include "core/record/json_view.h"
 
@@ -50,6 +51,13 @@ struct Exporter {
     for (const std::string& value : ValuesOf(parsed, table == "kv" ? "prefix" : "service")) {
       question.query.push_back({table == "kv" ? "prefix" : "service", value});
     }
+    // The keys of an added prefix were never exported.
+    const std::string selection = http::BuildTarget("", question.query);
+    if (!JsonView(cursor, table).IsEmpty() &&
+        JsonView(cursor, table + "-selection").Text() != selection) {
+      return Resync(table);
+    }
+    cursor[table + "-selection"] = selection;
     question.query.push_back({"index", absl::StrCat(JsonView(cursor, table).Unsigned())});
     KONSUL_ASSIGN_OR_RETURN(http::Response reply, server.Begin(std::move(question)));
     if (reply.status == 410) return Resync(table);
@@ -84,7 +92,8 @@ struct Exporter {
       for (const JsonView item : JsonView(data)[kind == "state" ? "Pairs" : "Changes"].List()) {
         if (table != "kv") {
           const std::string status = item["Status"].Text();
-          events.push_back(Event(item["CheckID"].IsEmpty() ? "service." + status : "check.changed",
+          events.push_back(Event(table,
+                                 item["CheckID"].IsEmpty() ? "service." + status : "check.changed",
                                  item["ServiceName"].Text(item["Node"].Text()),
                                  item["Index"].Unsigned(), item.Object()));
           continue;
@@ -98,18 +107,20 @@ struct Exporter {
         const bool deleted = item["Op"].Text() == "delete";
         pair.erase("Op");
         if (!deleted && secrets->Hides(key)) pair["Value"] = nullptr, pair["Hidden"] = "secret";
-        events.push_back(Event(deleted ? "kv.deleted" : "kv.put", key,
+        events.push_back(Event(table, deleted ? "kv.deleted" : "kv.put", key,
                                Number(pair, deleted ? "Index" : "ModifyIndex"), pair));
       }
     }
     return Deliver(table, events, index);
   }
 
-  // The same change has the same ID, whichever server sends it.
-  CloudEvent Event(const std::string& type, const std::string& subject, uint64_t index,
-                   const json::object& data) const {
+  // The same change has the same ID, whichever server sends it. A resync changes the IDs, or else a
+  // consumer would drop the keys that a restore has reverted as duplicates.
+  CloudEvent Event(const std::string& table, const std::string& type, const std::string& subject,
+                   uint64_t index, const json::object& data) const {
+    const uint64_t resyncs = JsonView(cursor, table + "-resyncs").Unsigned();
     const std::string id = absl::StrCat(
-        index, "-", absl::Hex(HashContent(absl::StrCat(source, type, serialize(data)))));
+        index, "-", absl::Hex(HashContent(absl::StrCat(source, type, serialize(data)), resyncs)));
     return {id,
             serialize(json::object{{"specversion", "1.0"},
                                    {"id", id},
@@ -140,9 +151,11 @@ struct Exporter {
   // Tells the consumer that changes are missing, and starts again without a cursor.
   absl::Status Resync(const std::string& table) {
     const uint64_t index = JsonView(cursor, table).Unsigned();
-    KONSUL_RETURN_IF_ERROR(Deliver(table, {Event("resync", table, index, {{"After", index}})}, 0));
+    KONSUL_RETURN_IF_ERROR(
+        Deliver(table, {Event(table, "resync", table, index, {{"After", index}})}, 0));
+    cursor[table + "-resyncs"] = JsonView(cursor, table + "-resyncs").Unsigned() + 1;
     KONSUL_RETURN_IF_ERROR(Save(table, 0));
-    return absl::UnavailableError(absl::StrCat("the changes after index ", index, " have expired"));
+    return absl::UnavailableError(absl::StrCat("cannot resume after index ", index, "; resyncing"));
   }
 
   Api& api;
@@ -166,10 +179,11 @@ absl::StatusOr<Outcome> RunExport(Api& api, client::Host& host, const flags::Par
   KONSUL_ASSIGN_OR_RETURN(const auto reply, api.Call("GET", "/v1/catalog/datacenters"));
   KONSUL_ASSIGN_OR_RETURN(const auto datacenters, ParseStrings(reply.body));
   if (datacenters.empty()) return NotUnderstood();
+  KONSUL_ASSIGN_OR_RETURN(const std::string name_space, EffectiveNamespace(api));
   const Api::Options& options = api.options();
   const std::string source =
       absl::StrCat("/konsul/", options.datacenter.empty() ? datacenters[0] : options.datacenter,
-                   "/", options.name_space.empty() ? "default" : options.name_space);
+                   "/", name_space);
   json::object cursor = {{"source", source}};
   if (std::error_code ignored; std::filesystem::exists(path, ignored)) {
     KONSUL_ASSIGN_OR_RETURN(const std::string text, ReadFile(path));

@@ -112,6 +112,15 @@ struct Loop {
 
 }  // namespace
 
+absl::StatusOr<std::string> EffectiveNamespace(Api& api) {
+  const std::string& given = api.options().name_space;
+  if (given == "*") return absl::InvalidArgumentError("-namespace must name one namespace");
+  if (!given.empty()) return absl::AsciiStrToLower(given);
+  KONSUL_ASSIGN_OR_RETURN(const http::Response reply,
+                          api.Call("GET", "/v1/health/checks/konsul-sync", {{"stale", ""}}));
+  return std::string(reply.headers.Get("X-Consul-Namespace").value_or("default"));
+}
+
 std::string LabelOf(absl::string_view text) {
   std::string label;
   for (const char c : text) {
@@ -173,15 +182,14 @@ absl::StatusOr<Outcome> RunRounds(Api& api, client::Host& host, const flags::Par
     return absl::InvalidArgumentError(
         "-interval and -metrics-addr need -follow; -dry-run and -purge exclude it");
   }
-  const std::string& name_space = api.options().name_space;
-  const uint64_t hash = HashContent(
-      source, name_space.empty() || name_space == "default" ? 0 : HashContent(name_space));
+  KONSUL_ASSIGN_OR_RETURN(const std::string name_space, EffectiveNamespace(api));
+  const uint64_t hash = HashContent(source, name_space == "default" ? 0 : HashContent(name_space));
   const std::string owner = parsed.Get("owner", absl::StrFormat("%s-%08x", kind, hash >> 32));
   if (owner.empty() || owner.size() > 32 || owner != LabelOf(owner)) {
     return absl::InvalidArgumentError(
         "-owner must be 1 to 32 lower-case letters, digits and hyphens");
   }
-  Loop loop = {{api, host, parsed, owner, parsed.GetBool("dry-run")}, run, *interval};
+  Loop loop = {{api, host, parsed, owner, name_space, parsed.GetBool("dry-run")}, run, *interval};
   http::Server metrics(env, {.connections_max = 16}, [&](const http::Request&) {
     return http::Response::Text(200, loop.Metrics());
   });

@@ -25,7 +25,7 @@ struct Round {
   Api& api;
   client::Host& host;
   const flags::Parsed& parsed;
-  const std::string owner;
+  const std::string owner, name_space;
   const bool dry_run;
   std::string lock_key = {}, session = {};  // empty without a lock
   Instant deadline = Instant::Past();
@@ -41,6 +41,9 @@ std::vector<flags::Flag> WithLoopFlags(std::vector<flags::Flag> own);
 absl::StatusOr<Outcome> RunRounds(Api& api, client::Host& host, const flags::Parsed& parsed,
                                   absl::string_view kind, absl::string_view source,
                                   absl::FunctionRef<absl::Status(Round&)> run);
+
+// The namespace of the requests: that of -namespace, or else of the token. Suspends.
+absl::StatusOr<std::string> EffectiveNamespace(Api& api);
 
 // Lower-case letters, digits and inner hyphens, for DNS labels.
 std::string LabelOf(absl::string_view text);

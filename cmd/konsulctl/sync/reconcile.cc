@@ -24,9 +24,8 @@ namespace {
 namespace json = boost::json;
 using record::JsonView;
 
-// Of the registration, so that an unchanged one is recognised without reading its service.
-constexpr char kDigestMeta[] = "konsul-sync-digest";
-// The health according to the source, and the external check.
+// The health according to the source, and the external check. Their Notes hold digests of the
+// registration and of the definition, so that unchanged ones need no further reads.
 constexpr char kSourceCheck[] = "sync:source", kProbeCheck[] = "sync:check";
 
 struct Stored {
@@ -60,22 +59,37 @@ json::value Operation(const char* kind, const char* verb, const std::string& nod
   return json::object{{kind, std::move(operation)}};
 }
 
-absl::Status Commit(Round& round, json::array operations) {
-  if (round.dry_run) return absl::OkStatus();
-  if (!round.session.empty()) {
+// Fenced by the lock if that is in the same namespace.
+absl::Status Commit(Round& round, const std::string& name_space, json::array operations) {
+  const bool fenced = !round.session.empty() && name_space == round.name_space;
+  if (round.dry_run || (operations.empty() && !fenced)) return absl::OkStatus();
+  if (fenced) {
     const json::object fence = {
         {"Verb", "check-session"}, {"Key", round.lock_key}, {"Session", round.session}};
     operations.insert(operations.begin(), json::object{{"KV", fence}});
   }
-  KONSUL_ASSIGN_OR_RETURN(const http::Response reply,
-                          round.api.Send({"PUT", "/v1/txn", {}, serialize(operations)}));
+  KONSUL_ASSIGN_OR_RETURN(
+      const http::Response reply,
+      round.api.Send({"PUT", "/v1/txn", {{"ns", name_space}}, serialize(operations)}));
   if (reply.status == 200) return absl::OkStatus();
+  // The round goes on, since its removals may free the quota.
+  if (reply.body.starts_with("Quota exceeded")) return absl::FailedPreconditionError(reply.body);
   if (reply.status != 409) return UnexpectedReply(reply);
   const json::value body = ParseObject(reply.body).value_or(json::object());
   const JsonView error = JsonView(body).At("/Errors/0");
-  const bool lost = !round.session.empty() && error["OpIndex"].Unsigned() == 0;
+  const bool lost = fenced && error["OpIndex"].Unsigned() == 0;
   return absl::Status(lost ? absl::StatusCode::kAborted : absl::StatusCode::kFailedPrecondition,
                       error["What"].Text(reply.body));
+}
+
+// The first operation changes a node, which only a transaction in `default` can do.
+absl::Status CommitWithNode(Round& round, json::array operations) {
+  if (round.name_space != "default") {
+    KONSUL_RETURN_IF_ERROR(Commit(round, round.name_space, {}));  // checks the lock
+    KONSUL_RETURN_IF_ERROR(Commit(round, "default", json::array(1, operations.front())));
+    operations.erase(operations.begin());
+  }
+  return Commit(round, round.name_space, std::move(operations));
 }
 
 absl::Status Put(Round& round, absl::string_view kind, const std::string& name,
@@ -92,7 +106,7 @@ absl::Status Put(Round& round, absl::string_view kind, const std::string& name,
   const std::string digest =
       absl::StrCat(absl::Hex(HashContent(serialize(service) + serialize(check))));
   const char* const status = instance.healthy ? "passing" : "critical";
-  if (stored.node["Meta"][kDigestMeta].Text() == digest &&
+  if (stored.source_check["Notes"].Text() == digest &&
       stored.source_check["Status"].Text() == status && check.empty() == !stored.probe_check) {
     return absl::OkStatus();
   }
@@ -103,18 +117,19 @@ absl::Status Put(Round& round, absl::string_view kind, const std::string& name,
   if (keeps_check && !role.empty() && agent::RoleIn(JsonView(service, "Tags").Texts()).empty()) {
     service["Tags"].as_array().emplace_back(role);
   }
-  json::array operations = {Operation("Node", "cas", name,
-                                      {{"Address", instance.address.host},
-                                       {"Meta", json::object{{agent::kExternalNodeMeta, "true"},
-                                                             {kOwnerMeta, round.owner},
-                                                             {kDigestMeta, digest}}},
-                                       {"ModifyIndex", stored.node["ModifyIndex"].Unsigned()}}),
-                            Operation("Service", "set", name, std::move(service)),
-                            Operation("Check", "set", name,
-                                      {{"CheckID", kSourceCheck},
-                                       {"Name", absl::StrCat("State in ", kind)},
-                                       {"ServiceID", name},
-                                       {"Status", status}})};
+  json::array operations = {
+      Operation(
+          "Node", "cas", name,
+          {{"Address", instance.address.host},
+           {"Meta", json::object{{agent::kExternalNodeMeta, "true"}, {kOwnerMeta, round.owner}}},
+           {"ModifyIndex", stored.node["ModifyIndex"].Unsigned()}}),
+      Operation("Service", "set", name, std::move(service)),
+      Operation("Check", "set", name,
+                {{"CheckID", kSourceCheck},
+                 {"Name", absl::StrCat("State in ", kind)},
+                 {"ServiceID", name},
+                 {"Notes", digest},
+                 {"Status", status}})};
   if (!keeps_check) {
     operations.push_back(Operation("Check", check.empty() ? "delete" : "set", name,
                                    {{"CheckID", kProbeCheck},
@@ -124,26 +139,41 @@ absl::Status Put(Round& round, absl::string_view kind, const std::string& name,
                                     {"Output", "Waiting for an agent with external_checks"},
                                     {"Definition", check}}));
   }
-  KONSUL_RETURN_IF_ERROR(Commit(round, std::move(operations)));
-  round.Note(stored.node ? "update" : "create", service_name, instance.address.ToString());
+  KONSUL_RETURN_IF_ERROR(CommitWithNode(round, std::move(operations)));
+  round.Note(stored.source_check ? "update" : "create", service_name, instance.address.ToString());
   return absl::OkStatus();
+}
+
+// Removing a node removes its services in all namespaces, also those that ACLs hide.
+absl::StatusOr<bool> HasOtherServices(Round& round, const std::string& node) {
+  KONSUL_ASSIGN_OR_RETURN(const http::Response all, round.api.Call("GET", "/v1/namespaces"));
+  KONSUL_ASSIGN_OR_RETURN(const json::array spaces, ParseArray(all.body));
+  for (const json::value& space : spaces) {
+    const std::string name_space = JsonView(space)["Name"].Text();
+    KONSUL_ASSIGN_OR_RETURN(
+        const http::Response reply,
+        round.api.Call("GET", "/v1/catalog/node-services/" + node, {{"ns", name_space}}));
+    if (reply.headers.Has("X-Consul-Results-Filtered-By-ACLs")) return true;
+    const json::value listed = ParseObject(reply.body).value_or(json::object());
+    for (const JsonView service : JsonView(listed)["Services"].List()) {
+      if (name_space != round.name_space || service["ID"].Text() != node) return true;
+    }
+  }
+  return false;
 }
 
 // A node stays if others have put a service or check on it.
 absl::Status Remove(Round& round, const std::string& name, const Stored& stored, bool is_shared) {
-  KONSUL_ASSIGN_OR_RETURN(const http::Response reply,
-                          round.api.Call("GET", "/v1/catalog/node-services/" + name));
-  const json::value listed = ParseObject(reply.body).value_or(json::object());
-  for (const JsonView service : JsonView(listed)["Services"].List()) {
-    is_shared = is_shared || service["ID"].Text() != name;
+  if (!is_shared) {
+    KONSUL_ASSIGN_OR_RETURN(is_shared, HasOtherServices(round, name));
   }
   if (is_shared && !stored.source_check) return absl::OkStatus();
-  KONSUL_RETURN_IF_ERROR(Commit(
-      round,
-      {is_shared ? Operation("Service", "delete", name,
-                             {{"ID", name}, {"Service", stored.source_check["ServiceName"].Text()}})
-                 : Operation("Node", "delete-cas", name,
-                             {{"ModifyIndex", stored.node["ModifyIndex"].Unsigned()}})}));
+  const json::object service = {{"ID", name},
+                                {"Service", stored.source_check["ServiceName"].Text()}};
+  const json::object node = {{"ModifyIndex", stored.node["ModifyIndex"].Unsigned()}};
+  KONSUL_RETURN_IF_ERROR(
+      is_shared ? Commit(round, round.name_space, {Operation("Service", "delete", name, service)})
+                : CommitWithNode(round, {Operation("Node", "delete-cas", name, node)}));
   round.Note("delete", stored.source_check["ServiceName"].Text(name),
              stored.node["Address"].Text());
   return absl::OkStatus();
@@ -152,9 +182,8 @@ absl::Status Remove(Round& round, const std::string& name, const Stored& stored,
 absl::Status Reconcile(Round& round, absl::string_view kind,
                        absl::FunctionRef<absl::StatusOr<Instances>(Round&)> list) {
   // Before the listing: what another sync registers meanwhile is then not removed.
-  const http::QueryParameter owned = {"node-meta", absl::StrCat(kOwnerMeta, ":", round.owner)};
-  KONSUL_ASSIGN_OR_RETURN(const auto nodes, ReadList(round.api, "/v1/catalog/nodes", {owned}));
-  KONSUL_ASSIGN_OR_RETURN(const auto checks, ReadList(round.api, "/v1/health/state/any", {owned}));
+  KONSUL_ASSIGN_OR_RETURN(const auto nodes, ReadOwned(round, "/v1/catalog/nodes"));
+  KONSUL_ASSIGN_OR_RETURN(const auto checks, ReadOwned(round, "/v1/health/state/any"));
   KONSUL_ASSIGN_OR_RETURN(const Instances instances,
                           round.parsed.GetBool("purge") ? Instances() : list(round));
   round.instances = instances.size();
@@ -192,12 +221,13 @@ absl::Status Reconcile(Round& round, absl::string_view kind,
 
 }  // namespace
 
-absl::StatusOr<json::array> ReadList(Api& api, const std::string& path,
-                                     std::vector<http::QueryParameter> query) {
-  query.push_back({"consistent", ""});
-  KONSUL_ASSIGN_OR_RETURN(const http::Response reply, api.Call("GET", path, std::move(query)));
-  if (reply.headers.Has("X-Consul-Results-Filtered-By-ACLs")) {
-    return absl::PermissionDeniedError("the token cannot read all of " + path);
+absl::StatusOr<json::array> ReadOwned(const Round& round, const std::string& path) {
+  KONSUL_ASSIGN_OR_RETURN(const http::Response reply,
+                          round.api.Call("GET", path,
+                                         {{"node-meta", absl::StrCat(kOwnerMeta, ":", round.owner)},
+                                          {"consistent", ""}}));
+  if (round.parsed.GetBool("purge") && reply.headers.Has("X-Consul-Results-Filtered-By-ACLs")) {
+    round.Warn("ACLs hide part of " + path + "; hidden instances are not purged");
   }
   return ParseArray(reply.body);
 }

@@ -39,9 +39,8 @@ absl::StatusOr<Outcome> Import(Api& api, client::Host& host, const flags::Parsed
                                absl::string_view kind, absl::string_view source,
                                absl::FunctionRef<absl::StatusOr<Instances>(Round&)> list);
 
-// The list at `path` of the catalog, read consistently. Suspends.
-absl::StatusOr<boost::json::array> ReadList(Api& api, const std::string& path,
-                                            std::vector<http::QueryParameter> query);
+// The part of the list at `path` that is on this sync's nodes and visible to its token. Suspends.
+absl::StatusOr<boost::json::array> ReadOwned(const Round& round, const std::string& path);
 
 }  // namespace konsul::ctl::sync
 
