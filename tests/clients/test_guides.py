@@ -41,6 +41,25 @@ RUN = f"{ROOT}/cmd/dev-cluster.sh {BIN} >cluster.log & try 0 'grep Ctrl-C cluste
 SERVER = ("server() { konsul agent -server -bootstrap-expect=1 -raft-multiplier=5 -datacenter=dc$1 -node=s$1 "
           "-bind=127.0.0.$1 -client=127.0.0.$1 -data-dir=s$1 -pid-file=s$1.pid -retry-join-wan=127.0.0.1 "
           '"${@:2}" 2>>s$1.log & }\n')
+# The addresses and folders of other machines, inside the test's namespaces.
+MACHINES = """
+for host in 0.1 0.4 1.1 1.7; do ip address add 10.0.$host/32 dev lo; done
+for top in etc opt var/lib; do
+  mkdir -p $top/{upper,work}
+  mount -t overlay -o lowerdir=/$top,upperdir=$PWD/$top/upper,workdir=$PWD/$top/work none /$top || exit 1
+done
+"""
+CONSUL = """
+mkdir -p /etc/consul.d
+echo '{"data_dir": "/opt/consul", "bind_addr": "10.0.0.1", "client_addr": "10.0.0.1", "server": true,
+       "bootstrap_expect": 1, "node_name": "old", "disable_update_check": true}' >/etc/consul.d/agent.json
+echo '{"service": {"name": "web", "port": 80}}' >/etc/consul.d/web.json
+consul agent -config-dir=/etc/consul.d >consul.log &
+konsul agent -server -bootstrap-expect=1 -node=new -bind=10.0.1.1 -data-dir=new 2>agent.log &
+for words in 'kv put a 1' 'services register -name=api' 'snapshot save consul.snap'; do
+  CONSUL_HTTP_ADDR=10.0.0.1:8500 try 0 "consul $words"
+done
+"""
 
 
 def commands(text):
@@ -69,7 +88,7 @@ def script_of(command):
 @dataclasses.dataclass
 class Page:
     given: str = ""  # what the page assumes
-    steps: dict = dataclasses.field(default_factory=dict)  # {part of a command: script in its place}
+    steps: dict = dataclasses.field(default_factory=dict)  # {part of a command: its script, or "start"}
     omitted: str = "$^"  # commands with placeholders, or for other machines
     files: dict = dataclasses.field(default_factory=dict)  # {name: the block that the reader saves}
     # For the second run: {part of a command that creates something once: pattern of its refusal}
@@ -97,6 +116,10 @@ PAGES = {
     "guides/dns": Page(DEV, omitted=r" \.\.\. "),
     "guides/external-checks": Page(),
     "guides/database-failover": Page(),
+    "guides/agents": Page(MACHINES + """
+        konsul agent -server -bootstrap-expect=1 -node=s1 -bind=10.0.0.1 -client=10.0.0.1 -data-dir=s1 &""",
+                          steps={"konsul agent": "start"}),
+    "guides/from-consul": Page(MACHINES + CONSUL, steps={"konsul agent": "start", "-follow": "start"}),
     "guides/segments": Page(DEV + "; konsulctl catalog nodes", omitted=r"\.\.\.|sudo", steps={
         "segment check": "try 1 'konsulctl segment check db web'"}),
     "guides/leader-election": Page(DEV, omitted="index=42", steps={
@@ -158,8 +181,6 @@ ELSEWHERE = {
     "operations/backup": "cluster/test_operations_page.py",
     "operations/upgrade": "cluster/test_operations_page.py",
     "operations/install": "packages/test_packages.py",
-    "guides/agents": "cluster/test_agents.py",
-    "guides/from-consul": "conformance/test_move.py",
     "guides/kubernetes": "operator",
     "guides/single-sign-on": "clients/test_keycloak.py",
 }
@@ -176,6 +197,8 @@ class Guides(unittest.TestCase):
         lines = []
         for command in commands(text):
             step = next((step for part, step in page.steps.items() if part in command), "@")
+            if step == "start":
+                step = in_background(command.partition(" # ")[0])
             run = next((f"refused {shlex.quote(refusal)} {shlex.quote(command)}"
                         for part, refusal in once.items() if part in command), script_of(command))
             if step and not re.search(page.omitted, command):

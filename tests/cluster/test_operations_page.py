@@ -1,4 +1,4 @@
-"""Runs the sh blocks of cluster.md, backup.md and upgrade.md in docs/operations on one cluster.
+"""Runs the sh blocks of cluster.md, backup.md and upgrade.md in docs/operations twice on one cluster.
 
 A command that fails is repeated for a while, as a person does who waits for a server to be ready.
 `# exit code N` behind a command says that it has to end with that. The page's addresses are
@@ -24,12 +24,23 @@ def page(name):
         return file.read()
 
 
+# The pages end with n2, n7 and n8, and begin by starting n1, n2 and n3.
+BEFORE_SECOND_RUN = "kill $(cat n2.pid)\nrm -r n3 n2.before-recovery n1.log n2.log\n"
+AFTER_SECOND_START = """konsulctl operator raft list-peers | grep -cE '(follower|leader) +true' | grep -x 5
+konsulctl cluster leave n7
+konsulctl cluster leave n8
+kill $(cat n7.pid) $(cat n8.pid)
+rm -r n7 n8
+"""
+
+
 def commands():
     """[(line, exit code)] of the pages, in order."""
     # The backup and upgrade examples need n1, n2 and n6 at their original addresses.
     before, after = page("cluster.md").split("## Change server addresses\n")
     text = before + page("backup.md") + page("upgrade.md") + after
     blocks = re.findall(r"^```sh\n(.*?)^```", text, re.DOTALL | re.MULTILINE)
+    blocks += [BEFORE_SECOND_RUN, blocks[0], AFTER_SECOND_START, *blocks[1:]]
     for line in "".join(blocks).splitlines():
         command, _, code = line.partition(" # exit code ")
         yield command, int(code or 0)
@@ -112,7 +123,7 @@ class OperationsPage(unittest.TestCase):
             # Nobody types so fast that a server has no time to end.
             wait_until("servers to end", lambda: not [p for p in ending if exists(p)])
             count += 1
-        self.assertGreater(count, 40, "the page has lost its commands")
+        self.assertGreater(count, 80, "the page has lost its commands")
         # In the end, what was written in the beginning is there, by way of all that happened.
         last = self.run_once("konsulctl kv get greeting")
         self.assertEqual(last.stdout, "hello\n")
