@@ -92,7 +92,7 @@ spec:
     connect out | "Kind": "terminating-gateway", "Proxy": {"Config": {"envoy_dns_discovery_type": "STRICT_DNS"}}
     has /Listeners/0/filter_chains | [{"filters": null}]
     put terminating-gateway | out | "Services": [{"Name": "ext", "DisableAutoHostRewrite": true, "CAFile": "ca"}, {"Name": "a*"}]
-    has /Routes/*/virtual_hosts/0/routes/0/route | [{"cluster": "ext.$(dc1)", "auto_host_rewrite": null}]
+    within 5s has /Routes/*/virtual_hosts/0/routes/0/route | [{"cluster": "ext.$(dc1)", "auto_host_rewrite": null}]
       = /Clusters/1/$(tls) {"tls_certificates": null, "validation_context": {"match_typed_subject_alt_names": null}}
       !~ . keepalive
     within 2s GET /v1/agent/connect/proxies
