@@ -16,8 +16,10 @@ if [ $$ -ne 1 ] || [ -z "${GUEST_BUILD:-}" ]; then
   [ -x "$uml/usr/bin/linux.uml" ] || { echo "Run .ci/install-tools netem first" >&2; exit 2; }
   scratch=$(mktemp -d)
   trap 'rm -rf "$scratch"' EXIT
+  g++ -O2 -shared -fPIC "$root/tests/netem/xstate.cc" -o "$uml/xstate.so" || exit
   # The kernel signals its whole process group when it ends; `timeout` gives it one of its own.
-  timeout -k 5 900 "$uml/usr/bin/linux.uml" quiet mem=1G rootfstype=hostfs rootflags=/ ro con=null \
+  LD_PRELOAD=$uml/xstate.so \
+    timeout -k 5 900 "$uml/usr/bin/linux.uml" quiet mem=1G rootfstype=hostfs rootflags=/ ro con=null \
     con0=null,fd:1 uml_dir="$scratch" init="\"$self\"" TERM=dumb \
     GUEST_BUILD="\"$(realpath "$1")\"" GUEST_EXPERIMENTS="\"${*:2}\"" </dev/null 2>&1 |
     tr -d '\r' | tee "$scratch/log" | sed '/^[0-9]* passed, /,$d'
