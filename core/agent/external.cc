@@ -232,7 +232,8 @@ void ExternalChecks::Withdraw(const Key& key, Entry& entry) {
 void ExternalChecks::Schedule(const Key& key, Job& job, Instant due) {
   KONSUL_CHECK(job.due == Instant::Never());
   job.due = due;
-  if (due_.emplace(due, key).first == due_.begin()) changed_.WakeAll();
+  const auto added = due_.emplace(due, key).first;
+  if (added == due_.begin()) changed_.WakeAll();
 }
 
 void ExternalChecks::RunJob(const Key& key) {
