@@ -31,7 +31,9 @@ class Client : private Draws {
       }
     }
     // Otherwise a segment would restrict it, too.
-    if (e_.context().experiment.Get("segmentReaders") > 0) rules += R"( operator = "write")";
+    const chaos::Experiment& experiment = e_.context().experiment;
+    if (experiment.Get("segmentReaders") + experiment.Get("objectModel") > 0)
+      rules += R"( operator = "write")";
     limited_.secret = e_.NewToken(rules);
   }
 
