@@ -159,7 +159,8 @@ Answer RunAdmitted(const Endpoint& endpoint, Call& call, Ticket& ticket) {
   }
   // Each part of `?ns=*` uses keys or services, but only one counts as a request.
   if (call.node.metering != nullptr && (!ticket.metered || ticket.all_namespaces)) {
-    const Limiter* payer = ticket.metered ? nullptr : ticket.limiters.payer.get();
+    const bool repeated = call.request.forwarded && call.request.headers.Has(kRepeatedHeader);
+    const Limiter* payer = ticket.metered || repeated ? nullptr : ticket.limiters.payer.get();
     ticket.metered |= answer.ok();
     call.node.metering->Count(endpoint, call, answer.ok() ? answer->status : 0, payer,
                               stream == nullptr ? nullptr : &stream->items);

@@ -15,6 +15,9 @@ namespace konsul::api {
 
 struct Limiter;
 
+// On a forwarded read that another server may have billed already.
+inline constexpr absl::string_view kRepeatedHeader = "Konsul-Repeated";
+
 class Metering {
  public:
   // The hash of a key, folder, service or token.

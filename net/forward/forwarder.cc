@@ -8,6 +8,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/api/blocking.h"
+#include "core/api/metering.h"
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
 #include "core/base/mutation.h"
@@ -55,7 +56,7 @@ std::string TargetOf(const http::Request& request, Duration waited, bool hurries
 
 // The request as it goes on. What a browser says of a page has been judged here, where the client
 // was; the server cannot.
-http::Request Passed(const http::Request& request, std::string target) {
+http::Request Passed(const http::Request& request, std::string target, bool repeated) {
   http::Request out;
   out.method = request.method;
   out.target = std::move(target);
@@ -66,6 +67,8 @@ http::Request Passed(const http::Request& request, std::string target) {
   for (const char* name : {"Origin", "Referer", "Accept-Language", "Sec-Fetch-Site"}) {
     out.headers.Remove(name);
   }
+  if (!request.forwarded) out.headers.Remove(api::kRepeatedHeader);
+  if (repeated) out.headers.Set(api::kRepeatedHeader, "true");
   out.body = request.body;
   out.upload = request.upload;
   return out;
@@ -212,9 +215,10 @@ std::optional<http::Response> Forwarder::Advance(const http::Request& request, F
 absl::Status Forwarder::Begin(const http::Request& request, Forwarding& state) {
   state.connection = link_.current();
   if (state.connection == nullptr) return absl::OkStatus();
+  const bool repeated = state.losses > 0 || (state.hurries && OnlyReads(request));
   const Duration waited = env_.clock.Now() - state.began;
-  absl::StatusOr<std::unique_ptr<http2::Call>> call =
-      state.connection->client.Begin(Passed(request, TargetOf(request, waited, state.hurries)));
+  absl::StatusOr<std::unique_ptr<http2::Call>> call = state.connection->client.Begin(
+      Passed(request, TargetOf(request, waited, state.hurries), repeated));
   KONSUL_RETURN_IF_ERROR(call.status());
   state.call = *std::move(call);
   return request.upload == nullptr ? absl::OkStatus()
