@@ -204,6 +204,16 @@ api::Endpoints InternalEndpoints() {
   return all;
 }
 
+// Lets client agents and other datacenters move to a server that can serve their reads.
+http::Handler ReportingLag(const server::Server& server, http::Handler next) {
+  return [&server, next = std::move(next)](const http::Request& request) {
+    http::Response response = next(request);
+    if (request.path == forward::kLookPath && server.IsLagging())
+      response.headers.Set(forward::kLaggingHeader, "true");
+    return response;
+  };
+}
+
 struct ServerPorts {
   std::unique_ptr<env::Listener> rpc;
   ClientPorts clients;
@@ -287,7 +297,7 @@ class ServerApi {
   const net_api::Routes routes_{node_, features::AllEndpoints()};
   const Descriptors descriptors_ = ShareOut(options_.descriptors, options_.max_agents);
   Frontend frontend_;
-  const http::Handler for_clients_ = frontend_.Logged();
+  const http::Handler for_clients_ = ReportingLag(server_, frontend_.Logged());
   const net_api::Router internal_{node_, InternalEndpoints()};
   http2::Server newcomers_, agents_;
 };

@@ -111,6 +111,8 @@ class Server : public Consensus, public Operator, public TransportHandler {
   virtual void Configure(const SnapshotOptions& snapshots) = 0;
 
   virtual raft::Status raft_status() const = 0;
+  // Whether a read has timed out waiting for the state, which is still older than that timeout.
+  virtual bool IsLagging() const = 0;
 
   // Where the gossip of the other members of the cluster is reached, of those that this server is
   // connected with.

@@ -59,7 +59,10 @@ absl::StatusOr<ReadPoint> ServerImpl::ReadBarrier(Consistency consistency, Insta
     if (!index.ok()) index = (lease ? default_reads_ : consistent_reads_).Confirm(deadline);
     if (index.ok()) {
       const absl::Status applied = applier_.AwaitApplied(*index, deadline);
-      if (absl::IsDeadlineExceeded(applied)) return NotReady();
+      if (absl::IsDeadlineExceeded(applied)) {
+        not_ready_at_ = env_.clock.Now();
+        return NotReady();
+      }
       KONSUL_RETURN_IF_ERROR(applied);
       state_age_.Note({*index, asked}, applier_.applied());
       break;

@@ -289,7 +289,7 @@ bool ServerLink::FindLed() {
       (*other)->client.Close();
       continue;
     }
-    env_.logger.Warn(Subsystem(options_), "the server knows no leader, another one does",
+    env_.logger.Warn(Subsystem(options_), "the server knows no leader or lags; using another one",
                      {{"server", lonely->tunnel.server.name}});
     Take(*std::move(other));
     lonely->client.EndWaiting();
@@ -306,7 +306,7 @@ absl::StatusOr<bool> ServerLink::KnowsLeader(Connection& connection) {
   restored_ = std::string(answer.headers.Get(kRestoredHeader).value_or(""));
   if (!absl::SimpleAtoi(answer.headers.Get(kEpochHeader).value_or(""), &credentials_epoch_))
     credentials_epoch_ = 0;
-  return answer.body != R"("")";
+  return answer.body != R"("")" && !answer.headers.Has(kLaggingHeader);
 }
 
 void ServerLink::AskForServers(Connection& connection) {

@@ -24,6 +24,8 @@ inline constexpr char kLookPath[] = "/v1/status/leader";
 inline constexpr char kRestoredHeader[] = "Konsul-Restored";
 // Likewise, in a -secure cluster: the epoch of the credentials.
 inline constexpr char kEpochHeader[] = "Konsul-Credentials";
+// Present while the server is too far behind its leader to serve reads.
+inline constexpr char kLaggingHeader[] = "Konsul-Lagging";
 // How many times longer an agent of a large pool may stay silent.
 inline constexpr int kLargePoolSlowdown = 3;
 
@@ -133,6 +135,7 @@ class ServerLink {
   void DrawAgain();
   // Goes to a server that knows a leader. False: there is none that can be reached.
   bool FindLed();
+  // False also if the server lags.
   absl::StatusOr<bool> KnowsLeader(Connection& connection);
   // Asks the server where all of them are.
   void AskForServers(Connection& connection);
