@@ -83,6 +83,11 @@ void ConfigureFederation(const Context& context, node::Options& options, bool se
   auto& replication = options.wan.replication;
   replication.page_rows = OneOf<uint64_t>({2, 5, 16, replication.page_rows}, random);
   replication.page_bytes = OneOf<uint64_t>({512, replication.page_bytes}, random);
+  // These change ACL rows faster than a tiny page per round trip, so no stream could keep up.
+  if (context.experiment.Get("tokenUsers") + context.experiment.Get("roleUsers") > 0) {
+    replication.page_rows = std::max<uint64_t>(replication.page_rows, 16);
+    replication.page_bytes = std::max<uint64_t>(replication.page_bytes, 16 << 10);
+  }
   replication.deletions_kept = OneOf<uint64_t>({2, replication.deletions_kept}, random);
   if (random.Chance(1, 3)) replication.verify_interval = context.experiment.duration / 6;
 }
