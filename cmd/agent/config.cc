@@ -23,6 +23,7 @@
 #include "cmd/agent/secure.h"
 #include "cmd/agent/security_settings.h"
 #include "cmd/agent/settings.h"
+#include "cmd/agent/telemetry_settings.h"
 #include "cmd/agent/ui_settings.h"
 #include "cmd/flags/nearest.h"
 #include "core/base/status.h"
@@ -166,7 +167,10 @@ absl::Status Take(const std::string& source, FileItems items,
     const bool is_list = setting.flag.kind == flags::Kind::kList;
     if (!is_list && values.size() != 1) {
       const std::string problem = absl::StrCat(origin, ": one value is expected, not a list");
-      if (!IsUiKey(key) && !IsMeshKey(key)) return absl::InvalidArgumentError(problem);
+      // Released versions ignore the statsd keys, and so start with any value.
+      const bool is_statsd = key.starts_with("telemetry.") && !key.starts_with("telemetry.otlp.");
+      if (!IsUiKey(key) && !IsMeshKey(key) && !is_statsd)
+        return absl::InvalidArgumentError(problem);
       sources.warnings.push_back(UiWarning(problem));
       continue;
     }
@@ -375,6 +379,8 @@ absl::StatusOr<Config> LoadConfig(const flags::Parsed& flags, const Environment&
         absl::StrCat(one.origin, ": ", absl::StripPrefix(added.message(), record::kDecodeFailed)));
   }
   ReportEmptySecurity(emptied, config, wrong);
+  if (const absl::Status read = ReadTelemetry(environment, machine_name, config); !read.ok())
+    wrong.emplace_back(read.message());
   if (!wrong.empty()) return absl::InvalidArgumentError(absl::StrJoin(wrong, "\n"));
 
   if (const auto intro = environment("CONSUL_INTRO_TOKEN"); intro && !intro->empty())

@@ -28,6 +28,7 @@
 #include "core/dns/options.h"
 #include "core/env/network.h"
 #include "core/record/field.h"
+#include "core/telemetry/options.h"
 #include "net/api/policy.h"
 #include "storage/crypt/key.h"
 
@@ -84,6 +85,9 @@ struct Config {
   std::string redundancy_zone_tag;
   bool read_replica = false;
   Duration prometheus_retention_time{};  // not 0: metrics under Consul's names, too
+  std::map<std::string, std::vector<std::string>> telemetry_keys;  // below `telemetry`, as given
+  uint64_t telemetry_max_services = 0;
+  telemetry::Options telemetry;
   LogLevel log_level = LogLevel::kInfo;
   bool log_json = false;
   std::string log_file;  // beside standard error; with the next three as in log_file.h

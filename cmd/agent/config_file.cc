@@ -45,7 +45,8 @@ constexpr absl::string_view kDashboards = "ui_config.dashboard_url_templates";
 // Its keys are the user's own.
 bool IsMap(absl::string_view key) {
   return key == "node_meta" || key == "dns_config.service_ttl" ||
-         key == "http_config.response_headers" || key == "tagged_addresses" || key == kDashboards;
+         key == "http_config.response_headers" || key == "tagged_addresses" || key == kDashboards ||
+         key == "telemetry.otlp.headers" || key == "telemetry.otlp.resource_attributes";
 }
 
 absl::Status FlattenMap(const json::object& map, absl::string_view key, FileItems& items) {

@@ -213,7 +213,7 @@ acl { enabled = false default_policy = "allow" }
 ports { grpc = -1 http = 8600 }
 connect { enabled = true }
 ui_config { enabled = true metrics_provider = "prometheus" }
-telemetry { statsd_address = "127.0.0.1:8125" prometheus_retention_time = "60s" }
+telemetry { circonus_api_app = "consul" prometheus_retention_time = "60s" }
 )");
   const auto config = Load({"-data-dir=D", "-bind=127.0.0.1", "-config-file", file, "-config-file",
                             File("a.json", R"({"segments": null})"), "-retry-join=10.0.0.4"});
@@ -225,9 +225,9 @@ telemetry { statsd_address = "127.0.0.1:8125" prometheus_retention_time = "60s" 
                           env::Endpoint{"10.0.0.4", 8300}));
   EXPECT_TRUE(Load({"-dev", "-config-file", File("empty.json", "\n")}).ok());
   ASSERT_THAT(config->warnings, SizeIs(2));
-  EXPECT_EQ(config->warnings[0], "telemetry.statsd_address (config file " + file +
-                                     ", line 10) has no effect: metrics are not sent to "
-                                     "anybody; /v1/agent/metrics?format=prometheus has them");
+  EXPECT_EQ(config->warnings[0], "telemetry.circonus_api_app (config file " + file +
+                                     ", line 10) has no effect: Circonus is not "
+                                     "supported; use telemetry.otlp or statsd");
 }
 
 TEST_F(ConfigTest, UiConfigOverridesTheOlderKeysAndDev) {

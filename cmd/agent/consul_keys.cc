@@ -21,8 +21,7 @@ struct Keys {
 };
 
 constexpr absl::string_view kNoMesh = "the service mesh has no such setting";
-constexpr absl::string_view kNoPush =
-    "metrics are not sent to anybody; /v1/agent/metrics?format=prometheus has them";
+constexpr absl::string_view kNoPush = "Circonus is not supported; use telemetry.otlp or statsd";
 constexpr absl::string_view kEnterprise = "only Consul Enterprise has this";
 constexpr absl::string_view kFixed = "this is not adjustable";
 
@@ -102,17 +101,15 @@ constexpr Keys kKeys[] = {
     {"", "serf_lan_allowed_cidrs", "", "a key (`encrypt`) keeps strangers out"},
     {"", "server_rejoin_age_max", "", "a server may come back at any time"},
     {"telemetry",
-     "disable_hostname enable_host_metrics "
+     "retry_failed_connection enable_host_metrics "
      "disable_compat_1.9 disable_per_tenancy_usage_metrics",
      "*", ""},
-    {"telemetry", "filter_default metrics_prefix prefix_filter retry_failed_connection", "",
-     "/v1/agent/metrics has all of them, and their names stay"},
     {"telemetry",
      "circonus_api_app circonus_api_token circonus_api_url circonus_broker_id "
      "circonus_broker_select_tag circonus_check_display_name "
      "circonus_check_force_metric_activation circonus_check_id circonus_check_instance_id "
      "circonus_check_search_tag circonus_check_tags circonus_submission_interval "
-     "circonus_submission_url dogstatsd_addr dogstatsd_tags statsd_address statsite_address",
+     "circonus_submission_url",
      "", kNoPush},
     {"tls", "grpc.use_auto_cert", "*", ""},
     {"tls", "grpc.*", "false", kNoMesh},

@@ -198,8 +198,7 @@ checks:
     {"metrics to others", "json", R"({"telemetry": {"dogstatsd_addr": "127.0.0.1:8125",
   "dogstatsd_tags": ["env:prod"], "statsite_address": "127.0.0.1:2180", "metrics_prefix": "consul",
   "prefix_filter": ["+consul.raft.apply"], "filter_default": true}})",
-     "telemetry.dogstatsd_addr telemetry.dogstatsd_tags telemetry.filter_default "
-     "telemetry.metrics_prefix telemetry.prefix_filter telemetry.statsite_address"},
+     ""},
     {"several datacenters", "hcl", R"(
 datacenter = "dc2"
 primary_datacenter = "dc1"

@@ -11,6 +11,7 @@
 #include "cmd/agent/http_settings.h"
 #include "cmd/agent/mesh_settings.h"
 #include "cmd/agent/security_settings.h"
+#include "cmd/agent/telemetry_settings.h"
 #include "cmd/agent/ui_settings.h"
 #include "core/api/node.h"
 #include "net/reactor/io_threads.h"
@@ -314,6 +315,7 @@ const std::vector<Setting>& Settings() {
     for (Setting& each : SecuritySettings()) all.push_back(std::move(each));
     for (Setting& each : MeshSettings()) all.push_back(std::move(each));
     for (Setting& each : EncryptionSettings()) all.push_back(std::move(each));
+    for (Setting& each : TelemetrySettings()) all.push_back(std::move(each));
     return all;
   }();
   return settings;

@@ -92,6 +92,7 @@ node::Options NodeOptions(const Config& config, const env::Env& env) {
   node::Options options;
   AddSecurityOptions(config, options);
   options.settings.Set(config.encryption_keys);
+  options.settings.Set(config.telemetry);
   options.name = config.node_name;
   options.node_id = config.node_id;
   options.watches = config.watches;

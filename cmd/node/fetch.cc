@@ -1,5 +1,6 @@
 #include "cmd/node/fetch.h"
 
+#include "core/agent/url.h"
 #include "core/base/status.h"
 #include "net/http/client.h"
 #include "net/http2/health.h"
@@ -30,6 +31,23 @@ agent::Fetch FetchWith(const env::Env& env) {
     if (response.body.size() > body_max) response.body.resize(body_max);
     return response;
   };
+}
+
+absl::StatusOr<http::Response> FetchUrl(const env::Env& env, env::Tls* tls, const std::string& text,
+                                        const std::string& ca_pem, http::Request request,
+                                        size_t body_max, Duration timeout) {
+  KONSUL_ASSIGN_OR_RETURN(const agent::Url url, agent::Url::Parse(text));
+  std::unique_ptr<env::Network> secure;
+  if (url.is_secure) {
+    if (tls == nullptr) return absl::UnimplementedError("this node has no TLS client");
+    const env::Tls::Peer peer{.name = url.endpoint.host, .protocol = "http/1.1"};
+    secure =
+        ca_pem.empty() ? tls->Over(env.network, peer) : tls->OverWith(env.network, peer, ca_pem);
+  }
+  request.target = url.target;
+  request.headers.Set("Host", url.host);
+  return FetchWith(env)(secure == nullptr ? env.network : *secure, url.endpoint, request, body_max,
+                        env.After(timeout));
 }
 
 agent::AskGrpc AskGrpcWith(const env::Env& env) {

@@ -11,6 +11,12 @@ agent::Fetch FetchWith(const env::Env& env);
 agent::AskGrpc AskGrpcWith(const env::Env& env);
 agent::Ping PingWith(const env::Env& env);
 
+// Sends `request` to the URL in `text`. Suspends. Redirects are not followed: the request may carry
+// credentials.
+absl::StatusOr<http::Response> FetchUrl(const env::Env& env, env::Tls* tls, const std::string& text,
+                                        const std::string& ca_pem, http::Request request,
+                                        size_t body_max, Duration timeout);
+
 }  // namespace konsul::node
 
 #endif  // KONSUL_CMD_NODE_FETCH_H_

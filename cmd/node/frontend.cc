@@ -17,6 +17,7 @@
 #include "core/base/status.h"
 #include "core/cluster/metric_sampler.h"
 #include "core/http/shares.h"
+#include "core/telemetry/requests.h"
 #include "net/api/browser.h"
 #include "net/wan/translate.h"
 
@@ -127,9 +128,10 @@ http::Handler Translating(api::Node& node, http::Handler next) {
 }
 
 http::Handler Measuring(api::Node& node, http::Handler next) {
-  return [&node, next = std::move(next)](const http::Request& request) {
-    return cluster::Measured(node, request, next);
-  };
+  return Chain(node.Get<telemetry::Requests>(),
+               [&node, next = std::move(next)](const http::Request& request) {
+                 return cluster::Measured(node, request, next);
+               });
 }
 
 }  // namespace
@@ -188,6 +190,10 @@ Frontend::Frontend(api::Runtimes& runtimes, const Options& options, const net_ap
       http_(node_.env, HttpOptions(node_, options, router, descriptors_max, &http2_), serve_),
       fibers_(node_.env.scheduler) {
   node_.Get<api::Mesh>().ask = api_;
+  node_.Get<telemetry::Requests>().route = [&router](const http::Request& request) {
+    const api::Endpoint* endpoint = router.Find(request);
+    return endpoint == nullptr ? absl::string_view() : endpoint->path;
+  };
   node_.http_load = [this] { return load(); };
   node_.dns_load = [this] { return dns_ ? dns_->load() : api::DnsLoad(); };
   node_.metrics.push_back(this);
@@ -290,6 +296,7 @@ void Frontend::Close() {
   fibers_.Join();
   watches_.clear();
   external_.reset();
+  node_.dns_load = [load = node_.dns_load()] { return load; };  // for the last export
   dns_.reset();
   if (grpc_) grpc_->Close();
 }

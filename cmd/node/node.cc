@@ -36,6 +36,7 @@
 #include "core/server/node_uuid.h"
 #include "core/state/change_log.h"
 #include "core/state/watch_index.h"
+#include "core/telemetry/requests.h"
 #include "net/api/routes.h"
 #include "net/forward/server_link.h"
 #include "net/http/server.h"
@@ -483,6 +484,7 @@ absl::Status RunOnce(const env::Env& env, const Options& options, Succession& ne
   api::Runtimes runtimes(
       node, SettingsOf(node, options, {.store_bytes = [&] { return storage.TableBytes(); }}));
   features::CreateRuntimes(runtimes);
+  if (auto* tracer = node.Get<telemetry::Requests>().tracer) server->TraceWith(*tracer);
   agent::ServerCatalog catalog(node);
   Federation federation(node, options, pool.get(), std::move(ports.wan));
   KONSUL_RETURN_IF_ERROR(runtimes.Reload(runtimes.settings()));

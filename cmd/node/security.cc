@@ -7,7 +7,6 @@
 #include "absl/strings/strip.h"
 #include "cmd/node/auto_config.h"
 #include "cmd/node/fetch.h"
-#include "core/agent/url.h"
 #include "core/base/status.h"
 #include "net/forward/server_link.h"
 #include "net/wan/dialer.h"
@@ -35,22 +34,9 @@ class TlsListener final : public env::Listener {
   const std::unique_ptr<env::Listener> below_;
 };
 
-// Redirects are not followed: the request may carry credentials.
 acl::Fetch FetchFromProvider(const env::Env& env, env::Tls* tls) {
-  return [env, tls](const std::string& text, const std::string& ca_pem,
-                    http::Request request) -> absl::StatusOr<http::Response> {
-    KONSUL_ASSIGN_OR_RETURN(const agent::Url url, agent::Url::Parse(text));
-    std::unique_ptr<env::Network> secure;
-    if (url.is_secure) {
-      if (tls == nullptr) return absl::UnimplementedError("this node has no TLS client");
-      const env::Tls::Peer peer{.name = url.endpoint.host, .protocol = "http/1.1"};
-      secure =
-          ca_pem.empty() ? tls->Over(env.network, peer) : tls->OverWith(env.network, peer, ca_pem);
-    }
-    request.target = url.target;
-    request.headers.Set("Host", url.host);
-    return FetchWith(env)(secure == nullptr ? env.network : *secure, url.endpoint, request,
-                          kFetchBytesMax, env.After(kFetchTimeout));
+  return [env, tls](const std::string& url, const std::string& ca_pem, http::Request request) {
+    return FetchUrl(env, tls, url, ca_pem, std::move(request), kFetchBytesMax, kFetchTimeout);
   };
 }
 

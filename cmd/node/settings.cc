@@ -17,6 +17,7 @@
 #include "core/mesh/ca/runtime.h"
 #include "core/mesh/config/entry.h"
 #include "core/mesh/config/store.h"
+#include "core/telemetry/options.h"
 
 namespace konsul::node {
 namespace {
@@ -51,6 +52,11 @@ api::RuntimeSettings SettingsOf(api::Node& node, const Options& options, RoleMea
   settings.Set(options.mesh);
   settings.Set(CaContextOf(node, options));
   settings.Set(cluster::MetricSources{std::move(means.store_bytes), options.sample_memory});
+  const auto post = [&node, tls = options.tls](const telemetry::Destination& to,
+                                               http::Request request) {
+    return FetchUrl(node.env, tls, to.url, to.ca_pem, std::move(request), 64 << 10, to.timeout);
+  };
+  settings.Set(telemetry::Means{post, options.names});
   return settings;
 }
 

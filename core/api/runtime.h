@@ -12,6 +12,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
+#include "core/base/histogram.h"
 #include "core/base/time.h"
 #include "core/fiber/scheduler.h"
 
@@ -23,6 +24,7 @@ struct Reading {
   std::vector<std::pair<std::string, std::string>> labels;
   double value = 0;
   bool counter = false;  // implied by a name that ends in "_total"; otherwise a gauge
+  const Histogram* histogram = nullptr;  // instead of `value`
 };
 
 // An element of Node::metrics.

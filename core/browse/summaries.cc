@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/api/runtimes.h"
+#include "core/base/status.h"
 #include "core/browse/feature.h"
 
 namespace konsul::browse {
@@ -26,6 +27,27 @@ void Summaries::Note(state::Table table, std::vector<std::string> keys) {
   if (!loaded_) return;
   if (changes_.size() + keys.size() > kChangesMax) return Invalidate();
   for (std::string& key : keys) changes_.push_back({table, std::move(key)});
+}
+
+absl::Status Summaries::Update(const api::FrozenTables& tables) {
+  const std::vector<Model::Change> changes = std::exchange(changes_, {});
+  absl::Status status =
+      std::exchange(loaded_, true) ? model_.Update(tables, changes) : model_.Load(tables);
+  if (!status.ok()) Invalidate();
+  return status;
+}
+
+absl::Status Summaries::ForEachService(
+    absl::FunctionRef<void(const std::string&, const Model::Service&)> visit) {
+  KONSUL_RETURN_IF_ERROR(mutex_.Lock(node_.ReadDeadline()));
+  const fiber::MutexLock lock(mutex_);
+  const api::FrozenTables tables(node_.long_reads, node_.store);
+  KONSUL_RETURN_IF_ERROR(Update(tables));
+  for (const auto& [name, service] : model_.services) {
+    KONSUL_RETURN_IF_ERROR(tables.Work(kEntryWork));
+    visit(name, service);
+  }
+  return absl::OkStatus();
 }
 
 void Summaries::Invalidate() {

@@ -18,7 +18,7 @@
 namespace konsul::browse {
 
 // A runtime of servers and namespaces. It is not keyed by segment, so filtered reads lack it.
-// Fibers of the node's scheduler only. Nothing suspends; View (view.h) reads the model.
+// Fibers of the node's scheduler only. Requests read the model through View (view.h).
 class Summaries final : public api::Runtime {
  public:
   // Changed keys that no request has applied yet. With more, the next request reloads the model.
@@ -32,11 +32,18 @@ class Summaries final : public api::Runtime {
   // At least the index at which a lock was last acquired or released, which no table records.
   Index LocksIndex();
 
+  // Visits the services by name, regardless of ACLs. Suspends, and returns the errors of
+  // api::FrozenTables.
+  absl::Status ForEachService(
+      absl::FunctionRef<void(const std::string&, const Model::Service&)> visit);
+
  private:
   friend class View;
 
   void Note(state::Table table, std::vector<std::string> keys);
   void Invalidate();
+  // With the mutex held, and no suspension since `tables` were opened. Suspends.
+  absl::Status Update(const api::FrozenTables& tables);
 
   api::Node& node_;
   fiber::Mutex mutex_;  // guards model_

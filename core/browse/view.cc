@@ -67,15 +67,9 @@ absl::Status View::Open(api::Query query) {
 }
 
 absl::Status View::Refresh(api::Query query) {
-  // Nothing suspends between these three statements, so the changes lead exactly to the tables.
+  // Nothing suspends between these statements, so the changes lead exactly to the tables.
   tables_ = std::make_unique<api::FrozenTables>(call_.node.long_reads, call_.node.store);
-  const std::vector<Model::Change> changes = std::exchange(summaries_->changes_, {});
-  const bool loaded = std::exchange(summaries_->loaded_, true);
-  const absl::Status status = loaded ? model_->Update(*tables_, changes) : model_->Load(*tables_);
-  if (!status.ok()) {
-    summaries_->Invalidate();
-    return status;
-  }
+  KONSUL_RETURN_IF_ERROR(summaries_->Update(*tables_));
   // The tables may have advanced while this request waited for the mutex.
   state::WatchSet unwatched(false);
   KONSUL_ASSIGN_OR_RETURN(call_.data_index, query(*tables_, unwatched));

@@ -320,7 +320,10 @@ Answer AgentMetrics(Call& call) {
     Response response;
     response.headers.Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
     response.body = PrometheusText(metrics);
-    if (as_consul) response.body += PrometheusText(ConsulMetrics(metrics, call.node));
+    if (!as_consul) return response;
+    std::vector<Metric> translated = ConsulMetrics(metrics, call.node);
+    for (Metric& each : translated) std::ranges::replace(each.name, '.', '_');
+    response.body += PrometheusText(translated);
     return response;
   }
   return api::JsonReply(call.request, [&](JsonWriter& json) {

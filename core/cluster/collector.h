@@ -35,13 +35,25 @@ class Collector {
       if (metrics_.empty() || metrics_.back().name != each.name) {
         const bool counter = each.counter || absl::EndsWith(each.name, "_total");
         Add(std::string(each.name), std::string(each.help),
-            counter ? MetricType::kCounter : MetricType::kGauge, {});
+            each.histogram != nullptr ? MetricType::kHistogram
+            : counter                 ? MetricType::kCounter
+                                      : MetricType::kGauge,
+            {});
       }
-      metrics_.back().samples.push_back({.labels = std::move(each.labels), .value = each.value});
+      Sample sample =
+          each.histogram != nullptr ? SampleOf(*each.histogram) : Sample{.value = each.value};
+      sample.labels = std::move(each.labels);
+      metrics_.back().samples.push_back(std::move(sample));
     }
   }
   void Summaries(std::string name, std::string help, std::vector<Sample> samples) {
     Add(std::move(name), std::move(help), MetricType::kSummary, std::move(samples));
+  }
+  void Counters(std::string name, std::string help, std::vector<Sample> samples) {
+    Add(std::move(name), std::move(help), MetricType::kCounter, std::move(samples));
+  }
+  void Durations(std::string name, std::string help, const Histogram& histogram) {
+    Add(std::move(name), std::move(help), MetricType::kHistogram, {SampleOf(histogram)});
   }
   // NAME_seconds, and NAME_max_seconds for the longest.
   void Timing(const std::string& name, const std::string& what, const server::Timing& timing) {

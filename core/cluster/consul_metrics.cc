@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/string_view.h"
@@ -21,7 +22,8 @@ struct Translation {
 
   absl::string_view consul;
   absl::string_view ours;
-  absl::string_view label = {};  // the samples that count have this value of any label; empty: all
+  absl::string_view label =
+      {};  // the samples that count have one of these label values; empty: all
   MetricType type = MetricType::kGauge;
   Take take = Take::kSum;
 };
@@ -31,37 +33,54 @@ constexpr auto kSummary = MetricType::kSummary;
 constexpr auto kTimes = Translation::Take::kTimes;
 
 constexpr Translation kTranslations[] = {
-    {"autopilot_failure_tolerance", "konsul_cluster_failure_tolerance"},
-    {"autopilot_healthy", "konsul_cluster_healthy"},
-    {"catalog_deregister", "konsul_write_time_seconds", "deregistration", kSummary, kTimes},
-    {"catalog_register", "konsul_write_time_seconds", "registration", kSummary, kTimes},
-    {"kvs_apply", "konsul_write_time_seconds", "kv", kSummary, kTimes},
-    {"memberlist_health_score", "konsul_gossip_health_score"},
-    {"members_clients", "konsul_gossip_members", "client"},
-    {"members_servers", "konsul_gossip_members", "server"},
-    {"raft_applied_index", "konsul_raft_applied_index"},
-    {"raft_apply", "konsul_write_time_seconds", "", kCounter, Translation::Take::kCount},
-    {"raft_boltdb_storeLogs", "konsul_raft_sync_time_seconds", "", kSummary, kTimes},
-    {"raft_commitTime", "konsul_raft_commit_time_seconds", "", kSummary, kTimes},
-    {"raft_fsm_apply", "konsul_raft_apply_time_seconds", "", kSummary, kTimes},
-    {"raft_last_index", "konsul_raft_last_index"},
-    {"raft_leader_lastContact", "konsul_raft_follower_silence_seconds", "", kSummary, kTimes},
-    {"raft_peers", "konsul_raft_members"},
-    {"raft_snapshot_persist", "konsul_raft_snapshot_time_seconds", "", kSummary, kTimes},
-    {"raft_state_candidate", "konsul_raft_elections_total", "", kCounter},
-    {"raft_state_leader", "konsul_raft_leaderships_total", "", kCounter},
-    {"rpc_queries_blocking", "konsul_blocking_queries"},
-    {"rpc_query", "konsul_reads_total", "", kCounter},
-    {"runtime_num_goroutines", "konsul_fibers"},
-    {"runtime_sys_bytes", "process_resident_memory_bytes"},
-    {"server_isLeader", "konsul_raft_state", "leader"},
-    {"session_apply", "konsul_write_time_seconds", "session", kSummary, kTimes},
-    {"session_renew", "konsul_write_time_seconds", "session-renewal", kSummary, kTimes},
-    {"state_kv_entries", "konsul_state_entries", "keys"},
-    {"state_nodes", "konsul_state_entries", "nodes"},
-    {"state_service_instances", "konsul_state_entries", "service-instances"},
-    {"state_services", "konsul_state_entries", "services"},
-    {"txn_apply", "konsul_write_time_seconds", "txn", kSummary, kTimes},
+    {"autopilot.failure_tolerance", "konsul_cluster_failure_tolerance"},
+    {"autopilot.healthy", "konsul_cluster_healthy"},
+    {"catalog.deregister", "konsul_write_time_seconds", "deregistration", kSummary, kTimes},
+    {"catalog.register", "konsul_write_time_seconds", "registration", kSummary, kTimes},
+    {"kvs.apply", "konsul_write_time_seconds", "kv", kSummary, kTimes},
+    {"memberlist.degraded.probe", "konsul_gossip_degraded_probes_total", "", kCounter},
+    {"memberlist.health.score", "konsul_gossip_health_score"},
+    {"memberlist.msg.alive", "konsul_gossip_events_total", "joined updated refuted", kCounter},
+    {"memberlist.msg.dead", "konsul_gossip_events_total", "failed left", kCounter},
+    {"memberlist.msg.suspect", "konsul_gossip_events_total", "suspected", kCounter},
+    {"memberlist.probeNode", "konsul_gossip_probe_duration_seconds", "", kSummary, kTimes},
+    {"memberlist.pushPullNode", "konsul_gossip_exchange_duration_seconds", "", kSummary, kTimes},
+    {"memberlist.tcp.accept", "konsul_gossip_connections_total", "accepted", kCounter},
+    {"memberlist.tcp.connect", "konsul_gossip_connections_total", "dialed", kCounter},
+    {"memberlist.tcp.sent", "konsul_gossip_bytes_total", "tcp-sent", kCounter},
+    {"memberlist.udp.received", "konsul_gossip_bytes_total", "udp-received", kCounter},
+    {"memberlist.udp.sent", "konsul_gossip_bytes_total", "udp-sent", kCounter},
+    {"members.clients", "konsul_gossip_members", "client"},
+    {"members.servers", "konsul_gossip_members", "server"},
+    {"raft.applied_index", "konsul_raft_applied_index"},
+    {"raft.apply", "konsul_write_time_seconds", "", kCounter, Translation::Take::kCount},
+    {"raft.boltdb.storeLogs", "konsul_raft_sync_time_seconds", "", kSummary, kTimes},
+    {"raft.commitTime", "konsul_raft_commit_time_seconds", "", kSummary, kTimes},
+    {"raft.fsm.apply", "konsul_raft_apply_time_seconds", "", kSummary, kTimes},
+    {"raft.last_index", "konsul_raft_last_index"},
+    {"raft.leader.dispatchLog", "konsul_raft_sync_time_seconds", "", kSummary, kTimes},
+    {"raft.leader.lastContact", "konsul_raft_follower_silence_seconds", "", kSummary, kTimes},
+    {"raft.peers", "konsul_raft_members"},
+    {"raft.snapshot.persist", "konsul_raft_snapshot_time_seconds", "", kSummary, kTimes},
+    {"raft.state.candidate", "konsul_raft_elections_total", "", kCounter},
+    {"raft.state.leader", "konsul_raft_leaderships_total", "", kCounter},
+    {"rpc.queries_blocking", "konsul_blocking_queries"},
+    {"rpc.query", "konsul_reads_total", "", kCounter},
+    {"runtime.num_goroutines", "konsul_fibers"},
+    {"runtime.sys_bytes", "process_resident_memory_bytes"},
+    {"serf.member.failed", "konsul_gossip_events_total", "failed", kCounter},
+    {"serf.member.flap", "konsul_gossip_events_total", "flapped", kCounter},
+    {"serf.member.join", "konsul_gossip_events_total", "joined", kCounter},
+    {"serf.member.left", "konsul_gossip_events_total", "left", kCounter},
+    {"serf.member.update", "konsul_gossip_events_total", "updated", kCounter},
+    {"server.isLeader", "konsul_raft_state", "leader"},
+    {"session.apply", "konsul_write_time_seconds", "session", kSummary, kTimes},
+    {"session.renew", "konsul_write_time_seconds", "session-renewal", kSummary, kTimes},
+    {"state.kv_entries", "konsul_state_entries", "keys"},
+    {"state.nodes", "konsul_state_entries", "nodes"},
+    {"state.service_instances", "konsul_state_entries", "service-instances"},
+    {"state.services", "konsul_state_entries", "services"},
+    {"txn.apply", "konsul_write_time_seconds", "txn", kSummary, kTimes},
 };
 
 Sample InMillis(Sample sample) {
@@ -71,14 +90,16 @@ Sample InMillis(Sample sample) {
 }
 
 Metric Translate(const Translation& translation, const Metric& ours) {
-  Metric metric{.name = absl::StrCat("consul_", translation.consul),
+  Metric metric{.name = absl::StrCat("consul.", translation.consul),
                 .help = absl::StrCat(ours.help, " Ours: ", ours.name, "."),
                 .type = translation.type};
   Sample sum;
   for (const Sample& sample : ours.samples) {
     if (!translation.label.empty() &&
-        std::none_of(sample.labels.begin(), sample.labels.end(),
-                     [&](const auto& label) { return label.second == translation.label; })) {
+        std::none_of(sample.labels.begin(), sample.labels.end(), [&](const auto& label) {
+          return absl::StrContains(absl::StrCat(" ", translation.label, " "),
+                                   absl::StrCat(" ", label.second, " "));
+        })) {
       continue;
     }
     if (translation.take == kTimes) {
@@ -102,7 +123,7 @@ std::string PathLabel(absl::string_view path) {
 }
 
 Metric AnswerTimes(const api::Node& node) {
-  Metric metric{.name = "consul_api_http",
+  Metric metric{.name = "consul.api.http",
                 .help = "Time to answer a request, without the time that a read waited.",
                 .type = kSummary};
   for (const auto& [endpoint, answers] : node.answers) {
@@ -124,7 +145,7 @@ std::vector<Metric> ConsulMetrics(const std::vector<Metric>& metrics, const api:
     if (ours != metrics.end()) all.push_back(Translate(translation, *ours));
   }
   all.push_back(AnswerTimes(node));
-  all.push_back({.name = "consul_version",
+  all.push_back({.name = "consul.version",
                  .help = "1, with the version that runs.",
                  .samples = {{.labels = {{"version", node.options.version}, {"pre_release", ""}},
                               .value = 1}}});

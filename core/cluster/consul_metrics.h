@@ -13,6 +13,7 @@
 namespace konsul::cluster {
 
 // Made from our own, which `metrics` are: what those do not say is not told of.
+// The names have dots, as in statsd.
 std::vector<Metric> ConsulMetrics(const std::vector<Metric>& metrics, const api::Node& node);
 
 }  // namespace konsul::cluster

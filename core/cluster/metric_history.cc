@@ -19,16 +19,17 @@ constexpr double kNone = std::numeric_limits<double>::quiet_NaN();
 constexpr MetricPoint kGap = {kNone, kNone, kNone, kNone, kNone, kNone, kNone,
                               kNone, kNone, kNone, kNone, kNone, kNone};
 
+}  // namespace
+
 bool IsRead(const http::Request& request) {
   return request.method == "GET" || request.method == "HEAD" || request.method == "OPTIONS";
 }
 
 bool MayBlock(const http::Request& request) {
   const auto index = request.Query("index").value_or("");
-  return IsRead(request) && index.find_first_not_of('0') != absl::string_view::npos;
+  return IsRead(request) &&
+         (index.find_first_not_of('0') != absl::string_view::npos || request.HasQuery("hash"));
 }
-
-}  // namespace
 
 void MetricHistory::Histogram::Add(Duration taken) {
   const auto micros = static_cast<double>(std::max<int64_t>(1, ToMicros(taken)));

@@ -18,6 +18,9 @@
 
 namespace konsul::cluster {
 
+bool IsRead(const http::Request& request);
+bool MayBlock(const http::Request& request);
+
 // One sample of every series. NaN stands for no value.
 struct MetricPoint {
   double write_latency_p50, write_latency_p99, request_latency_p50, request_latency_p99;

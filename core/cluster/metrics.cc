@@ -79,6 +79,12 @@ void AddLog(const ServerStats& stats, Collector& out) {
              stats.commit_time);
   out.Timing("konsul_raft_apply_time", "Time to apply one batch of entries", stats.apply_time);
   out.Timing("konsul_raft_sync_time", "Time to make one batch of the log durable", stats.sync_time);
+  out.Durations("konsul_raft_commit_duration_seconds",
+                "Time from proposal to commit, on the leader.", stats.commit_time.histogram);
+  out.Durations("konsul_raft_apply_duration_seconds", "Time to apply a batch.",
+                stats.apply_time.histogram);
+  out.Durations("konsul_raft_sync_duration_seconds", "Time to sync a batch.",
+                stats.sync_time.histogram);
 }
 
 // By state::CommandKind.
@@ -230,6 +236,30 @@ void AddGossip(const gossip::Gossip& gossip, Collector& out) {
               gossip.counters().refutations);
 }
 
+void AddGossipTraffic(const gossip::Pool& pool, Collector& out) {
+  const gossip::Traffic& traffic = pool.traffic;
+  const gossip::Counters& counters = pool.gossip().counters();
+  const auto of = [](absl::string_view kind, uint64_t count) {
+    return Sample{.labels = {{"kind", std::string(kind)}}, .value = static_cast<double>(count)};
+  };
+  out.Counters("konsul_gossip_bytes_total", "Gossip traffic.",
+               {of("udp-sent", traffic.udp_sent), of("udp-received", traffic.udp_received),
+                of("tcp-sent", traffic.tcp_sent)});
+  out.Counters("konsul_gossip_connections_total", "TCP connections for gossip.",
+               {of("accepted", traffic.accepted), of("dialed", traffic.dialed)});
+  std::vector<Sample> events = {of("flapped", counters.flaps)};
+  using enum gossip::Event::Kind;
+  for (const auto kind : {kJoined, kUpdated, kSuspected, kRefuted, kFailed, kLeft})
+    events.push_back(of(gossip::EventName(kind), traffic.events[static_cast<size_t>(kind)]));
+  out.Counters("konsul_gossip_events_total", "Changes of members.", std::move(events));
+  out.Counter("konsul_gossip_degraded_probes_total",
+              "Probes sent while the health score was above 0.", counters.degraded_probes);
+  out.Durations("konsul_gossip_probe_duration_seconds", "Time of a successful probe.",
+                counters.probe_time);
+  out.Durations("konsul_gossip_exchange_duration_seconds", "Time of a full state exchange.",
+                traffic.exchange_time);
+}
+
 void AddHttp(const api::HttpLoad& http, bool server, Collector& out) {
   if (server) {
     out.Gauge("konsul_connected_agents", "Agents that are no servers, and ask this one.",
@@ -284,8 +314,19 @@ void AddAnswers(const api::Node& node, Collector& out) {
 
 }  // namespace
 
+Sample SampleOf(const Histogram& histogram) {
+  Sample sample{.buckets = {histogram.buckets.begin(), histogram.buckets.end()}};
+  for (const Histogram::Bucket& bucket : sample.buckets) {
+    sample.count += bucket.count;
+    sample.value += bucket.seconds;
+  }
+  return sample;
+}
+
 Sample SampleOf(const server::Timing& timing, Instant now) {
-  Sample sample{.value = ToSeconds(timing.sum), .count = timing.count};
+  Sample sample{.value = ToSeconds(timing.sum),
+                .count = timing.count,
+                .buckets = SampleOf(timing.histogram).buckets};
   for (const double share : {0.5, 0.9, 0.99}) {
     const std::optional<Duration> time = timing.recent.Quantile(share, now);
     if (time) sample.quantiles.emplace_back(share, ToSeconds(*time));
@@ -326,6 +367,7 @@ absl::StatusOr<std::vector<Metric>> Metrics(api::Node& node) {
   out.Gauge("konsul_fibers", "Things that this process does at a time.",
             static_cast<double>(node.env.scheduler.fiber_count()));
   if (node.pool != nullptr) AddGossip(node.pool->gossip(), out);
+  if (node.pool != nullptr) AddGossipTraffic(*node.pool, out);
   AddHttp(node.http_load(), node.options.server, out);
   AddDns(node.dns_load(), out);
   if (node.agent != nullptr && !node.agent->namespaces().empty()) {

@@ -15,19 +15,22 @@ namespace konsul::cluster {
 
 enum class MetricType {
   kGauge,
-  kCounter,  // of events since the start
-  kSummary,  // of durations since the start, in seconds
+  kCounter,    // of events since the start
+  kSummary,    // of durations since the start, in seconds
+  kHistogram,  // the same, with buckets instead of quantiles
 };
 
 struct Sample {
   std::vector<std::pair<std::string, std::string>> labels;
-  double value = 0;    // kSummary: the sum
-  uint64_t count = 0;  // kSummary only
+  double value = 0;    // of durations: the sum
+  uint64_t count = 0;  // of durations
   // {0.99, X}: of those of the last seconds, 99 % took X or less. kSummary only, and only if there
   // were any.
   std::vector<std::pair<double, double>> quantiles;
+  std::vector<Histogram::Bucket> buckets = {};  // kSummary and kHistogram
 };
 
+Sample SampleOf(const Histogram& histogram);
 Sample SampleOf(const server::Timing& timing, Instant now);
 
 struct Metric {

@@ -15,6 +15,8 @@ absl::string_view TypeName(MetricType type) {
       return "counter";
     case MetricType::kSummary:
       return "summary";
+    case MetricType::kHistogram:
+      return "histogram";
   }
   return "untyped";
 }
@@ -29,6 +31,17 @@ std::string LabelText(const Labels& labels) {
                     "\"");
   }
   return text.empty() ? text : absl::StrCat(text, "}");
+}
+
+void AppendBuckets(const std::string& name, const Sample& sample, std::string& out) {
+  Labels labels = sample.labels;
+  std::string& bound = labels.emplace_back("le", "").second;
+  uint64_t count = 0;
+  for (size_t i = 0; i < sample.buckets.size(); ++i) {
+    bound = i < Histogram::kBounds.size() ? absl::StrCat(ToSeconds(Histogram::kBounds[i])) : "+Inf";
+    count += sample.buckets[i].count;
+    absl::StrAppend(&out, name, "_bucket", LabelText(labels), " ", count, "\n");
+  }
 }
 
 void WriteLabels(const Sample& sample, record::JsonWriter& json) {
@@ -71,7 +84,8 @@ void WriteAll(absl::string_view key, const std::vector<Metric>& metrics, MetricT
   json.Key(key);
   json.BeginArray();
   for (const Metric& metric : metrics) {
-    if (metric.type != type) continue;
+    if ((metric.type == MetricType::kHistogram ? MetricType::kSummary : metric.type) != type)
+      continue;
     for (const Sample& sample : metric.samples) {
       json.BeginObject();
       json.Add("Name", metric.name);
@@ -100,7 +114,8 @@ std::string PrometheusText(const std::vector<Metric>& metrics) {
         absl::StrAppend(&out, metric.name, LabelText(with_quantile), " ",
                         record::FormatDecimal(value), "\n");
       }
-      if (metric.type == MetricType::kSummary) {
+      if (metric.type == MetricType::kHistogram) AppendBuckets(metric.name, sample, out);
+      if (metric.type == MetricType::kSummary || metric.type == MetricType::kHistogram) {
         absl::StrAppend(&out, metric.name, "_sum", labels, " ", record::FormatDecimal(sample.value),
                         "\n", metric.name, "_count", labels, " ", sample.count, "\n");
       } else {

@@ -14,11 +14,14 @@
 #include "core/federation/feature.h"
 #include "core/secure/feature.h"
 #include "core/snapshot/feature.h"
+#include "core/telemetry/feature.h"
 
 namespace konsul::features {
 
-using All = registry::Features<federation::Feature, browse::Feature>::With<
-    snapshot::Feature, cluster::Feature, agent::Feature, eureka::Feature, secure::Feature>;
+using All =
+    registry::Features<federation::Feature,
+                       browse::Feature>::With<snapshot::Feature, cluster::Feature, agent::Feature,
+                                              eureka::Feature, secure::Feature, telemetry::Feature>;
 
 inline constexpr size_t kCommandCount = std::tuple_size_v<All::Commands>;
 

@@ -79,6 +79,7 @@ void Gossip::Core::LearnAlive(const News& news) {
   Member& member = entry->member;
   const bool changed = *member.profile != *news.profile;
   const State before = member.state;
+  if (before == State::kFailed && now < member.since + 1min) ++counters.flaps;
   member.profile = news.profile;
   member.incarnation = news.incarnation;
   if (before != State::kAlive) {

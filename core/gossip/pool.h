@@ -50,6 +50,14 @@ struct KeyAnswer {
   std::vector<std::string> keys;  // the one in use first
 };
 
+// Since the start.
+struct Traffic {
+  uint64_t udp_sent = 0, udp_received = 0, tcp_sent = 0;  // bytes
+  uint64_t accepted = 0, dialed = 0;
+  uint64_t events[static_cast<size_t>(Event::Kind::kNameRegained) + 1] = {};
+  Histogram exchange_time;
+};
+
 // Owned by the composition root. Fibers of the node's scheduler only; what suspends says so.
 class Pool {
  public:
@@ -76,6 +84,7 @@ class Pool {
   virtual absl::Status Update(Profile profile) = 0;
   // Refuses every KeyRequest, so that a key which is being retired cannot fetch its successor.
   bool keys_locked = false;
+  Traffic traffic;
 };
 
 }  // namespace konsul::gossip

@@ -20,6 +20,7 @@ void Gossip::Core::StartProbe() {
                 .indirect_due = now + options.probe_timeout * Slowness(),
                 .ends = probe_due};
   ++counters.probes;
+  if (Slowness() > 1) ++counters.degraded_probes;
   const Ping ping{probe->seq, member.profile->name};
   if (!options.buddy_system || !target->suspicion) return Send(member.profile->address, ping);
   // The buddy system (Lifeguard IV-C): whoever is suspected hears of it first.
@@ -67,6 +68,7 @@ void Gossip::Core::ProbeFailed() {
 void Gossip::Core::HandleAck(const Ack& ack) {
   if (probe && probe->seq == ack.seq) {
     if (ack.coordinate && probe->indirect_due != Instant::Never()) NoteRoundTrip(*ack.coordinate);
+    counters.probe_time.Add(now - probe->sent);
     probe.reset();
     ChangeHealth(-1);
   } else if (conflict && conflict->seq == ack.seq) {

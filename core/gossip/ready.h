@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/histogram.h"
 #include "core/base/time.h"
 #include "core/gossip/types.h"
 
@@ -74,6 +75,9 @@ struct Counters {
   uint64_t stalls = 0;           // times that this process did not run when it should have
   uint64_t refused_members = 0;  // beyond Options::members_max
   uint64_t name_conflicts = 0;   // packets and states in which two nodes claimed one name
+  uint64_t degraded_probes = 0;
+  uint64_t flaps = 0;  // members that were back within a minute of their failure
+  Histogram probe_time;
 };
 
 }  // namespace konsul::gossip

@@ -15,6 +15,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "core/base/time.h"
+#include "core/base/trace_context.h"
 #include "core/env/network.h"
 #include "core/fiber/continuation.h"
 
@@ -91,6 +92,7 @@ struct Parked {
   std::string request_id;
   Instant received;
   Duration worked{};
+  TraceContext trace;  // as in Request
 };
 
 // A request's body that is read while it arrives, for handlers whose server does not gather it
@@ -137,6 +139,8 @@ struct Request {
   mutable std::string name_space = {};
   // What the handler left when it was given this request before; null the first time.
   std::shared_ptr<Parked> parked;
+  // Set for the handler: the span of this request, or empty if the node does not trace.
+  mutable TraceContext trace = {};
 
   // The value of the first parameter with this key (case matters).
   std::optional<absl::string_view> Query(absl::string_view key) const;

@@ -14,6 +14,7 @@
 
 #include "absl/strings/string_view.h"
 #include "core/base/ids.h"
+#include "core/base/trace_context.h"
 
 namespace konsul::raft {
 
@@ -87,6 +88,8 @@ struct AppendRequest {
   // The receiver had acknowledged everything up to here, has lost some of it, and does not have it
   // back yet. 0/0: it has not.
   LogPosition lost;
+  // Of sampled writes, by ascending position in `entries`. Consensus ignores them.
+  std::vector<std::pair<size_t, TraceContext>> traces = {};
 };
 struct AppendReply {
   bool success = false;

@@ -116,6 +116,7 @@ absl::Status Applier::ApplySome(size_t most, size_t rows_per_turn) {
     }));
     applied_ = machine_.applied();
     apply_time_.Add(begin, clock_.Now());
+    if (on_applied) on_applied(begin);
     if (observer_ != nullptr) observer_->OnApplied(node_, applied_, machine_.digest());
     for (const std::string& result : results) {
       bytes_applied_ += batch[done].payload->size();

@@ -65,6 +65,9 @@ class Applier {
   // Suspends until more was applied than `seen` said.
   absl::Status AwaitMore(Index seen);
 
+  // Called after each transaction with its start; never suspends. May be null.
+  std::function<void(Instant)> on_applied;
+
  private:
   // On the stack of a waiting fiber.
   struct Waiter {

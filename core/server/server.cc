@@ -29,7 +29,10 @@ ServerImpl::ServerImpl(const env::Env& env, Options options, Storage storage)
       log_writer_(
           env.scheduler, env.clock, env.logger, storage_.log,
           [this](raft::Message message) { transport_->Send(std::move(message)); },
-          [this](Index index, Term term) { driver_.Persisted(index, term); }),
+          [this](Index index, Term term) {
+            if (traces_) traces_->Reached(EntryTraces::Stage::kSync, index);
+            driver_.Persisted(index, term);
+          }),
       applier_(env.scheduler, env.clock, env.logger, storage_.state, storage_.snapshots,
                options_.id, options_.observer),
       consistent_reads_(env.scheduler, [this] { return ReadRound(/*lease=*/false); }),
@@ -80,6 +83,14 @@ void ServerImpl::Start(Transport& transport, fiber::Group& group) {
   run("digest-check", [this] { return RunDigestCheck(); });
 }
 
+void ServerImpl::TraceWith(trace::Tracer& tracer) {
+  tracer_ = &tracer;
+  traces_.emplace(tracer);
+  applier_.on_applied = [this](Instant begin) {
+    traces_->Reached(EntryTraces::Stage::kApply, applier_.applied(), begin);
+  };
+}
+
 absl::Status ServerImpl::WaitForFailure() {
   while (failure_.ok()) KONSUL_RETURN_IF_ERROR(failed_.Wait());
   return failure_;
@@ -104,6 +115,11 @@ void ServerImpl::PrepareToStop() {
 
 // Hands out the work that consensus wants done, in a safe order.
 void ServerImpl::Dispatch(raft::Ready ready) {
+  if (traces_) {
+    traces_->Appended(ready.entries, env_.clock.Now());
+    traces_->Reached(EntryTraces::Stage::kCommit, raft_status().commit);
+    for (raft::Message& message : ready.messages) traces_->Sending(message);
+  }
   for (raft::Message& message : ready.messages) {
     if (!IsOutdated(message.to)) transport_->Send(std::move(message));
   }

@@ -38,6 +38,10 @@
 #include "core/server/voters.h"
 #include "core/state/state_machine.h"
 
+namespace konsul::trace {
+class Tracer;
+}
+
 namespace konsul::server {
 
 struct Options {
@@ -82,6 +86,9 @@ class Server : public Consensus, public Operator, public TransportHandler {
   // Starts the server's fibers in `group`. The transport must be ready to send. Cancel and join the
   // group before the server or the transport is destroyed.
   virtual void Start(Transport& transport, fiber::Group& group) = 0;
+
+  // Before Start. `tracer` outlives the server's fibers and all requests.
+  virtual void TraceWith(trace::Tracer& tracer) = 0;
 
   // Not OK once the server can no longer keep its promises (the log cannot be synced). It then
   // answers nothing any more; the process should end with the text. Suspends until that happens, or

@@ -25,6 +25,7 @@
 #include "core/server/commit_timer.h"
 #include "core/server/digest_check.h"
 #include "core/server/disk_reserve.h"
+#include "core/server/entry_traces.h"
 #include "core/server/known_peers.h"
 #include "core/server/log_writer.h"
 #include "core/server/membership_driver.h"
@@ -48,6 +49,7 @@ class ServerImpl final : public Server {
   ServerImpl(const env::Env& env, Options options, Storage storage);
 
   void Start(Transport& transport, fiber::Group& group) override;
+  void TraceWith(trace::Tracer& tracer) override;
   absl::Status WaitForFailure() override;
   absl::Status WaitForDivergence() override;
   void PrepareToStop() override;
@@ -161,6 +163,7 @@ class ServerImpl final : public Server {
   absl::StatusOr<raft::Raft::Proposed> Propose(const std::string& command);
   absl::StatusOr<ExecuteReply> Forward(NodeId leader, const std::string& command, Instant deadline);
   absl::StatusOr<ExecuteReply> ExecuteHere(const std::string& command, Instant deadline);
+  absl::StatusOr<ReadPoint> AwaitReadable(Consistency consistency, Instant deadline);
   absl::StatusOr<Index> ConfirmHere(Instant deadline);
   absl::StatusOr<Index> ReadRound(bool lease);
   absl::StatusOr<AdminReply> Admin(AdminRequest request, Instant deadline);
@@ -201,6 +204,8 @@ class ServerImpl final : public Server {
   // This server is in a configuration that stays uncommitted, so maybe no other server has it.
   bool membership_in_doubt_ = false;
   CommitTimer commit_timer_;
+  trace::Tracer* tracer_ = nullptr;
+  std::optional<EntryTraces> traces_;
   std::map<uint8_t, Timing> write_times_;
   uint64_t rejected_proposals_ = 0;
   uint64_t refused_messages_ = 0;  // that no member can have sent

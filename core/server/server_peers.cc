@@ -189,6 +189,7 @@ void ServerImpl::OnRaftMessage(raft::Message message) {
   const NodeId from = message.from;
   if (const auto address = known_peers_.OnMessage(from, env_.clock.Now())) Dial(from, *address);
   const NodeId before = raft_status().leader;
+  if (traces_) traces_->Received(message);
   driver_.Step(std::move(message));
   if (from != raft_status().leader) return;
   // Judge the old leader's silence now, before the new leader's contact replaces it.

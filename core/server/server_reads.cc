@@ -42,6 +42,11 @@ void ServerImpl::UpdateStateAge() {
 }
 
 absl::StatusOr<ReadPoint> ServerImpl::ReadBarrier(Consistency consistency, Instant deadline) {
+  return trace::Within(tracer_, "raft.read_barrier", trace::Span::Kind::kInternal,
+                       [&](TraceContext) { return AwaitReadable(consistency, deadline); });
+}
+
+absl::StatusOr<ReadPoint> ServerImpl::AwaitReadable(Consistency consistency, Instant deadline) {
   UpdateStateAge();
   // After a start the tables may lack most of what there is: those of a new server, or those that
   // begin with a snapshot. Until they were complete once, nobody is answered from them as they are.

@@ -55,7 +55,9 @@ absl::StatusOr<ExecuteReply> ServerImpl::Forward(NodeId leader, const std::strin
   const uint64_t call =
       observer == nullptr ? 0 : observer->OnCall({PeerCall::Kind::kWrite, options_.id, leader});
   absl::StatusOr<ExecuteReply> reply =
-      transport_->Execute(leader, ExecuteRequest{command}, deadline);
+      trace::Within(tracer_, "raft.forward", trace::Span::Kind::kClient, [&](TraceContext span) {
+        return transport_->Execute(leader, ExecuteRequest{command, span}, deadline);
+      });
   if (observer != nullptr) observer->OnAnswer(call, reply.status(), 0);
   return reply;
 }
@@ -81,7 +83,12 @@ absl::StatusOr<ExecuteReply> ServerImpl::ExecuteHere(const std::string& command,
   if (absl::IsResourceExhausted(proposed.status())) ++rejected_proposals_;
   if (!proposed.ok()) return proposed.status();
   commit_timer_.Proposed(*proposed, env_.clock.Now());
-  KONSUL_ASSIGN_OR_RETURN(std::string result, applier_.AwaitResult(*proposed, deadline));
+  const auto await = [&](TraceContext span) {
+    if (traces_) traces_->Proposed(proposed->index, proposed->term, span);
+    return applier_.AwaitResult(*proposed, deadline);
+  };
+  KONSUL_ASSIGN_OR_RETURN(std::string result, trace::Within(tracer_, "raft.write",
+                                                            trace::Span::Kind::kInternal, await));
   write_times_[state::CommandKind(command)].Add(begin, env_.clock.Now());
   return ExecuteReply{proposed->index, std::move(result)};
 }
@@ -89,6 +96,7 @@ absl::StatusOr<ExecuteReply> ServerImpl::ExecuteHere(const std::string& command,
 absl::StatusOr<ExecuteReply> ServerImpl::OnExecute(ExecuteRequest request, Instant deadline) {
   // The entry that this becomes: its client may read from that follower next.
   driver_.ExpediteCommit(raft_status().last_index + 1);
+  const trace::Scope scope(tracer_, request.trace);
   return ExecuteHere(request.command, deadline);
 }
 

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <optional>
 
+#include "core/base/histogram.h"
 #include "core/base/time.h"
 
 namespace konsul::server {
@@ -40,6 +41,7 @@ struct Timing {
   Duration sum{};
   Duration max{};  // never falls
   RecentTimes recent;
+  Histogram histogram;
 
   void Add(Instant begin, Instant end) {
     const Duration taken = end - begin;
@@ -47,12 +49,14 @@ struct Timing {
     sum += taken;
     max = std::max(max, taken);
     recent.Add(end, taken);
+    histogram.Add(taken);
   }
   void Add(const Timing& other) {
     count += other.count;
     sum += other.sum;
     max = std::max(max, other.max);
     recent.Add(other.recent);
+    histogram.Add(other.histogram);
   }
 };
 

@@ -49,6 +49,7 @@ struct Introduction {
 // A command for the leader to replicate, and its result once applied there.
 struct ExecuteRequest {
   std::string command;
+  TraceContext trace = {};
 };
 struct ExecuteReply {
   Index index;

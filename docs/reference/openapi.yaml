@@ -2454,7 +2454,7 @@ paths:
               schema: {$ref: '#/components/schemas/Metrics'}
               examples:
                 json:
-                  value: {"Timestamp":"2017-08-08 02:55:10 +0000 UTC","Gauges":[{"Name":"konsul_raft_state","Value":0,"Labels":{"state":"follower"}},{"Name":"konsul_raft_state","Value":0,"Labels":{"state":"pre-candidate"}},{"Name":"konsul_raft_state","Value":0,"Labels":{"state":"candidate"}},{"Name":"konsul_raft_state","Value":1,"Labels":{"state":"leader"}},{"Name":"konsul_raft_term","Value":3,"Labels":{}},{"Name":"konsul_feature_level","Value":0,"Labels":{}},{"Name":"konsul_state_digest_mismatches","Value":0,"Labels":{}},{"Name":"konsul_raft_leader_last_contact_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_members","Value":3,"Labels":{"voter":"true"}},{"Name":"konsul_raft_members","Value":0,"Labels":{"voter":"false"}},{"Name":"konsul_raft_replication_lag_entries","Value":0,"Labels":{"peer":"0000000000000002","node":"n2"}},{"Name":"konsul_raft_replication_lag_entries","Value":0,"Labels":{"peer":"0000000000000003","node":"n3"}},{"Name":"konsul_raft_peer_last_contact_seconds","Value":0.0015,"Labels":{"peer":"0000000000000002","node":"n2"}},{"Name":"konsul_raft_peer_last_contact_seconds","Value":0.0015,"Labels":{"peer":"0000000000000003","node":"n3"}},{"Name":"konsul_cluster_healthy","Value":1,"Labels":{}},{"Name":"konsul_cluster_failure_tolerance","Value":1,"Labels":{}},{"Name":"konsul_raft_last_index","Value":120,"Labels":{}},{"Name":"konsul_raft_commit_index","Value":119,"Labels":{}},{"Name":"konsul_raft_applied_index","Value":119,"Labels":{}},{"Name":"konsul_raft_durable_index","Value":120,"Labels":{}},{"Name":"konsul_raft_log_base_index","Value":0,"Labels":{}},{"Name":"konsul_raft_uncommitted_bytes","Value":0,"Labels":{}},{"Name":"konsul_raft_follower_silence_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_commit_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_apply_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_sync_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_snapshot_index","Value":0,"Labels":{}},{"Name":"konsul_raft_snapshot_size_bytes","Value":0,"Labels":{}},{"Name":"konsul_raft_snapshot_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_state_entries","Value":4,"Labels":{"kind":"keys"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"sessions"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"nodes"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"services"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"service-instances"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"checks"}},{"Name":"konsul_blocking_queries","Value":0,"Labels":{}},{"Name":"konsul_build_info","Value":1,"Labels":{"version":""}},{"Name":"konsul_fibers","Value":1,"Labels":{}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"alive","role":"client"}},{"Name":"konsul_gossip_members","Value":2,"Labels":{"status":"alive","role":"server"}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"failed","role":"client"}},{"Name":"konsul_gossip_members","Value":1,"Labels":{"status":"failed","role":"server"}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"left","role":"client"}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"left","role":"server"}},{"Name":"konsul_gossip_health_score","Value":0,"Labels":{}},{"Name":"konsul_connected_agents","Value":4,"Labels":{}},{"Name":"konsul_http_connections","Value":3,"Labels":{}},{"Name":"konsul_http_parked_connections","Value":2,"Labels":{}},{"Name":"konsul_http_request_bytes","Value":0,"Labels":{}},{"Name":"konsul_dns_names","Value":0,"Labels":{}},{"Name":"konsul_config_entries","Value":0,"Labels":{}},{"Name":"konsul_http_reply_bytes","Value":0,"Labels":{}},{"Name":"konsul_long_reads","Value":0,"Labels":{}}],"Points":[],"Counters":[{"Name":"konsul_raft_leader_changes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_elections_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_leaderships_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_log_entries_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_rejected_proposals_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_refused_messages_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_snapshot_sent_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_snapshot_installed_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_followers_gone_back_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_reads_total","Count":18,"Sum":18,"Min":1,"Max":1,"Mean":1,"Stddev":0,"Labels":{}},{"Name":"konsul_gossip_failed_probes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_gossip_refutations_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_accepted_connections_total","Count":5,"Sum":5,"Min":1,"Max":1,"Mean":1,"Stddev":0,"Labels":{}},{"Name":"konsul_http_refused_connections_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_requests_total","Count":7,"Sum":7,"Min":1,"Max":1,"Mean":1,"Stddev":0,"Labels":{}},{"Name":"konsul_http_malformed_requests_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_timed_out_requests_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_dns_questions_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_dns_dropped_questions_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_dns_shortened_answers_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_refused_replies_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}}],"Samples":[{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"deregistration"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"kv"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"registration"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"session"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"session-renewal"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"txn"}},{"Name":"konsul_raft_follower_silence_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_commit_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_apply_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_sync_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_snapshot_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_api_answer_time_seconds","Count":2,"Sum":0.003,"Mean":0.0015,"Labels":{"endpoint":"kvGet"}}]}
+                  value: {"Timestamp":"2017-08-08 02:55:10 +0000 UTC","Gauges":[{"Name":"konsul_raft_state","Value":0,"Labels":{"state":"follower"}},{"Name":"konsul_raft_state","Value":0,"Labels":{"state":"pre-candidate"}},{"Name":"konsul_raft_state","Value":0,"Labels":{"state":"candidate"}},{"Name":"konsul_raft_state","Value":1,"Labels":{"state":"leader"}},{"Name":"konsul_raft_term","Value":3,"Labels":{}},{"Name":"konsul_feature_level","Value":0,"Labels":{}},{"Name":"konsul_state_digest_mismatches","Value":0,"Labels":{}},{"Name":"konsul_raft_leader_last_contact_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_members","Value":3,"Labels":{"voter":"true"}},{"Name":"konsul_raft_members","Value":0,"Labels":{"voter":"false"}},{"Name":"konsul_raft_replication_lag_entries","Value":0,"Labels":{"peer":"0000000000000002","node":"n2"}},{"Name":"konsul_raft_replication_lag_entries","Value":0,"Labels":{"peer":"0000000000000003","node":"n3"}},{"Name":"konsul_raft_peer_last_contact_seconds","Value":0.0015,"Labels":{"peer":"0000000000000002","node":"n2"}},{"Name":"konsul_raft_peer_last_contact_seconds","Value":0.0015,"Labels":{"peer":"0000000000000003","node":"n3"}},{"Name":"konsul_cluster_healthy","Value":1,"Labels":{}},{"Name":"konsul_cluster_failure_tolerance","Value":1,"Labels":{}},{"Name":"konsul_raft_last_index","Value":120,"Labels":{}},{"Name":"konsul_raft_commit_index","Value":119,"Labels":{}},{"Name":"konsul_raft_applied_index","Value":119,"Labels":{}},{"Name":"konsul_raft_durable_index","Value":120,"Labels":{}},{"Name":"konsul_raft_log_base_index","Value":0,"Labels":{}},{"Name":"konsul_raft_uncommitted_bytes","Value":0,"Labels":{}},{"Name":"konsul_raft_follower_silence_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_commit_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_apply_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_sync_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_snapshot_index","Value":0,"Labels":{}},{"Name":"konsul_raft_snapshot_size_bytes","Value":0,"Labels":{}},{"Name":"konsul_raft_snapshot_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_state_entries","Value":4,"Labels":{"kind":"keys"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"sessions"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"nodes"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"services"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"service-instances"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"checks"}},{"Name":"konsul_blocking_queries","Value":0,"Labels":{}},{"Name":"konsul_build_info","Value":1,"Labels":{"version":""}},{"Name":"konsul_fibers","Value":1,"Labels":{}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"alive","role":"client"}},{"Name":"konsul_gossip_members","Value":2,"Labels":{"status":"alive","role":"server"}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"failed","role":"client"}},{"Name":"konsul_gossip_members","Value":1,"Labels":{"status":"failed","role":"server"}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"left","role":"client"}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"left","role":"server"}},{"Name":"konsul_gossip_health_score","Value":0,"Labels":{}},{"Name":"konsul_connected_agents","Value":4,"Labels":{}},{"Name":"konsul_http_connections","Value":3,"Labels":{}},{"Name":"konsul_http_parked_connections","Value":2,"Labels":{}},{"Name":"konsul_http_request_bytes","Value":0,"Labels":{}},{"Name":"konsul_dns_names","Value":0,"Labels":{}},{"Name":"konsul_config_entries","Value":0,"Labels":{}},{"Name":"konsul_http_reply_bytes","Value":0,"Labels":{}},{"Name":"konsul_long_reads","Value":0,"Labels":{}}],"Points":[],"Counters":[{"Name":"konsul_raft_leader_changes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_elections_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_leaderships_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_log_entries_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_rejected_proposals_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_refused_messages_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_snapshot_sent_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_snapshot_installed_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_followers_gone_back_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_reads_total","Count":18,"Sum":18,"Min":1,"Max":1,"Mean":1,"Stddev":0,"Labels":{}},{"Name":"konsul_gossip_failed_probes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_gossip_refutations_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_gossip_bytes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"udp-sent"}},{"Name":"konsul_gossip_bytes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"udp-received"}},{"Name":"konsul_gossip_bytes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"tcp-sent"}},{"Name":"konsul_gossip_connections_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"accepted"}},{"Name":"konsul_gossip_connections_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"dialed"}},{"Name":"konsul_gossip_events_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"flapped"}},{"Name":"konsul_gossip_events_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"joined"}},{"Name":"konsul_gossip_events_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"updated"}},{"Name":"konsul_gossip_events_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"suspected"}},{"Name":"konsul_gossip_events_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"refuted"}},{"Name":"konsul_gossip_events_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"failed"}},{"Name":"konsul_gossip_events_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"left"}},{"Name":"konsul_gossip_degraded_probes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_accepted_connections_total","Count":5,"Sum":5,"Min":1,"Max":1,"Mean":1,"Stddev":0,"Labels":{}},{"Name":"konsul_http_refused_connections_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_requests_total","Count":7,"Sum":7,"Min":1,"Max":1,"Mean":1,"Stddev":0,"Labels":{}},{"Name":"konsul_http_malformed_requests_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_timed_out_requests_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_dns_questions_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_dns_dropped_questions_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_dns_shortened_answers_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_responses_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"read","code":"200"}},{"Name":"konsul_http_responses_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"read","code":"500"}},{"Name":"konsul_http_responses_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"write","code":"200"}},{"Name":"konsul_http_responses_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"write","code":"500"}},{"Name":"konsul_http_responses_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"blocking","code":"200"}},{"Name":"konsul_http_responses_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"blocking","code":"500"}},{"Name":"konsul_http_refused_replies_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}}],"Samples":[{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"deregistration"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"kv"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"registration"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"session"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"session-renewal"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"txn"}},{"Name":"konsul_raft_follower_silence_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_commit_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_apply_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_sync_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_commit_duration_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_apply_duration_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_sync_duration_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_snapshot_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_gossip_probe_duration_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_gossip_exchange_duration_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_http_request_duration_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"read"}},{"Name":"konsul_http_request_duration_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"write"}},{"Name":"konsul_api_answer_time_seconds","Count":2,"Sum":0.003,"Mean":0.0015,"Labels":{"endpoint":"kvGet"}}]}
             text/plain:
               schema: {type: string}
               examples:
@@ -2574,6 +2574,69 @@ paths:
                     # HELP konsul_raft_sync_time_max_seconds Time to make one batch of the log durable: the longest since the start.
                     # TYPE konsul_raft_sync_time_max_seconds gauge
                     konsul_raft_sync_time_max_seconds 0
+                    # HELP konsul_raft_commit_duration_seconds Time from proposal to commit, on the leader.
+                    # TYPE konsul_raft_commit_duration_seconds histogram
+                    konsul_raft_commit_duration_seconds_bucket{le="0.0001"} 0
+                    konsul_raft_commit_duration_seconds_bucket{le="0.00025"} 0
+                    konsul_raft_commit_duration_seconds_bucket{le="0.0005"} 0
+                    konsul_raft_commit_duration_seconds_bucket{le="0.001"} 0
+                    konsul_raft_commit_duration_seconds_bucket{le="0.0025"} 0
+                    konsul_raft_commit_duration_seconds_bucket{le="0.005"} 0
+                    konsul_raft_commit_duration_seconds_bucket{le="0.01"} 0
+                    konsul_raft_commit_duration_seconds_bucket{le="0.025"} 0
+                    konsul_raft_commit_duration_seconds_bucket{le="0.05"} 0
+                    konsul_raft_commit_duration_seconds_bucket{le="0.1"} 0
+                    konsul_raft_commit_duration_seconds_bucket{le="0.25"} 0
+                    konsul_raft_commit_duration_seconds_bucket{le="0.5"} 0
+                    konsul_raft_commit_duration_seconds_bucket{le="1"} 0
+                    konsul_raft_commit_duration_seconds_bucket{le="2.5"} 0
+                    konsul_raft_commit_duration_seconds_bucket{le="5"} 0
+                    konsul_raft_commit_duration_seconds_bucket{le="10"} 0
+                    konsul_raft_commit_duration_seconds_bucket{le="+Inf"} 0
+                    konsul_raft_commit_duration_seconds_sum 0
+                    konsul_raft_commit_duration_seconds_count 0
+                    # HELP konsul_raft_apply_duration_seconds Time to apply a batch.
+                    # TYPE konsul_raft_apply_duration_seconds histogram
+                    konsul_raft_apply_duration_seconds_bucket{le="0.0001"} 0
+                    konsul_raft_apply_duration_seconds_bucket{le="0.00025"} 0
+                    konsul_raft_apply_duration_seconds_bucket{le="0.0005"} 0
+                    konsul_raft_apply_duration_seconds_bucket{le="0.001"} 0
+                    konsul_raft_apply_duration_seconds_bucket{le="0.0025"} 0
+                    konsul_raft_apply_duration_seconds_bucket{le="0.005"} 0
+                    konsul_raft_apply_duration_seconds_bucket{le="0.01"} 0
+                    konsul_raft_apply_duration_seconds_bucket{le="0.025"} 0
+                    konsul_raft_apply_duration_seconds_bucket{le="0.05"} 0
+                    konsul_raft_apply_duration_seconds_bucket{le="0.1"} 0
+                    konsul_raft_apply_duration_seconds_bucket{le="0.25"} 0
+                    konsul_raft_apply_duration_seconds_bucket{le="0.5"} 0
+                    konsul_raft_apply_duration_seconds_bucket{le="1"} 0
+                    konsul_raft_apply_duration_seconds_bucket{le="2.5"} 0
+                    konsul_raft_apply_duration_seconds_bucket{le="5"} 0
+                    konsul_raft_apply_duration_seconds_bucket{le="10"} 0
+                    konsul_raft_apply_duration_seconds_bucket{le="+Inf"} 0
+                    konsul_raft_apply_duration_seconds_sum 0
+                    konsul_raft_apply_duration_seconds_count 0
+                    # HELP konsul_raft_sync_duration_seconds Time to sync a batch.
+                    # TYPE konsul_raft_sync_duration_seconds histogram
+                    konsul_raft_sync_duration_seconds_bucket{le="0.0001"} 0
+                    konsul_raft_sync_duration_seconds_bucket{le="0.00025"} 0
+                    konsul_raft_sync_duration_seconds_bucket{le="0.0005"} 0
+                    konsul_raft_sync_duration_seconds_bucket{le="0.001"} 0
+                    konsul_raft_sync_duration_seconds_bucket{le="0.0025"} 0
+                    konsul_raft_sync_duration_seconds_bucket{le="0.005"} 0
+                    konsul_raft_sync_duration_seconds_bucket{le="0.01"} 0
+                    konsul_raft_sync_duration_seconds_bucket{le="0.025"} 0
+                    konsul_raft_sync_duration_seconds_bucket{le="0.05"} 0
+                    konsul_raft_sync_duration_seconds_bucket{le="0.1"} 0
+                    konsul_raft_sync_duration_seconds_bucket{le="0.25"} 0
+                    konsul_raft_sync_duration_seconds_bucket{le="0.5"} 0
+                    konsul_raft_sync_duration_seconds_bucket{le="1"} 0
+                    konsul_raft_sync_duration_seconds_bucket{le="2.5"} 0
+                    konsul_raft_sync_duration_seconds_bucket{le="5"} 0
+                    konsul_raft_sync_duration_seconds_bucket{le="10"} 0
+                    konsul_raft_sync_duration_seconds_bucket{le="+Inf"} 0
+                    konsul_raft_sync_duration_seconds_sum 0
+                    konsul_raft_sync_duration_seconds_count 0
                     # HELP konsul_raft_snapshot_index The last entry that the latest snapshot covers.
                     # TYPE konsul_raft_snapshot_index gauge
                     konsul_raft_snapshot_index 0
@@ -2633,6 +2696,69 @@ paths:
                     # HELP konsul_gossip_refutations_total Times that others took this member for failed, and it objected.
                     # TYPE konsul_gossip_refutations_total counter
                     konsul_gossip_refutations_total 0
+                    # HELP konsul_gossip_bytes_total Gossip traffic.
+                    # TYPE konsul_gossip_bytes_total counter
+                    konsul_gossip_bytes_total{kind="udp-sent"} 0
+                    konsul_gossip_bytes_total{kind="udp-received"} 0
+                    konsul_gossip_bytes_total{kind="tcp-sent"} 0
+                    # HELP konsul_gossip_connections_total TCP connections for gossip.
+                    # TYPE konsul_gossip_connections_total counter
+                    konsul_gossip_connections_total{kind="accepted"} 0
+                    konsul_gossip_connections_total{kind="dialed"} 0
+                    # HELP konsul_gossip_events_total Changes of members.
+                    # TYPE konsul_gossip_events_total counter
+                    konsul_gossip_events_total{kind="flapped"} 0
+                    konsul_gossip_events_total{kind="joined"} 0
+                    konsul_gossip_events_total{kind="updated"} 0
+                    konsul_gossip_events_total{kind="suspected"} 0
+                    konsul_gossip_events_total{kind="refuted"} 0
+                    konsul_gossip_events_total{kind="failed"} 0
+                    konsul_gossip_events_total{kind="left"} 0
+                    # HELP konsul_gossip_degraded_probes_total Probes sent while the health score was above 0.
+                    # TYPE konsul_gossip_degraded_probes_total counter
+                    konsul_gossip_degraded_probes_total 0
+                    # HELP konsul_gossip_probe_duration_seconds Time of a successful probe.
+                    # TYPE konsul_gossip_probe_duration_seconds histogram
+                    konsul_gossip_probe_duration_seconds_bucket{le="0.0001"} 0
+                    konsul_gossip_probe_duration_seconds_bucket{le="0.00025"} 0
+                    konsul_gossip_probe_duration_seconds_bucket{le="0.0005"} 0
+                    konsul_gossip_probe_duration_seconds_bucket{le="0.001"} 0
+                    konsul_gossip_probe_duration_seconds_bucket{le="0.0025"} 0
+                    konsul_gossip_probe_duration_seconds_bucket{le="0.005"} 0
+                    konsul_gossip_probe_duration_seconds_bucket{le="0.01"} 0
+                    konsul_gossip_probe_duration_seconds_bucket{le="0.025"} 0
+                    konsul_gossip_probe_duration_seconds_bucket{le="0.05"} 0
+                    konsul_gossip_probe_duration_seconds_bucket{le="0.1"} 0
+                    konsul_gossip_probe_duration_seconds_bucket{le="0.25"} 0
+                    konsul_gossip_probe_duration_seconds_bucket{le="0.5"} 0
+                    konsul_gossip_probe_duration_seconds_bucket{le="1"} 0
+                    konsul_gossip_probe_duration_seconds_bucket{le="2.5"} 0
+                    konsul_gossip_probe_duration_seconds_bucket{le="5"} 0
+                    konsul_gossip_probe_duration_seconds_bucket{le="10"} 0
+                    konsul_gossip_probe_duration_seconds_bucket{le="+Inf"} 0
+                    konsul_gossip_probe_duration_seconds_sum 0
+                    konsul_gossip_probe_duration_seconds_count 0
+                    # HELP konsul_gossip_exchange_duration_seconds Time of a full state exchange.
+                    # TYPE konsul_gossip_exchange_duration_seconds histogram
+                    konsul_gossip_exchange_duration_seconds_bucket{le="0.0001"} 0
+                    konsul_gossip_exchange_duration_seconds_bucket{le="0.00025"} 0
+                    konsul_gossip_exchange_duration_seconds_bucket{le="0.0005"} 0
+                    konsul_gossip_exchange_duration_seconds_bucket{le="0.001"} 0
+                    konsul_gossip_exchange_duration_seconds_bucket{le="0.0025"} 0
+                    konsul_gossip_exchange_duration_seconds_bucket{le="0.005"} 0
+                    konsul_gossip_exchange_duration_seconds_bucket{le="0.01"} 0
+                    konsul_gossip_exchange_duration_seconds_bucket{le="0.025"} 0
+                    konsul_gossip_exchange_duration_seconds_bucket{le="0.05"} 0
+                    konsul_gossip_exchange_duration_seconds_bucket{le="0.1"} 0
+                    konsul_gossip_exchange_duration_seconds_bucket{le="0.25"} 0
+                    konsul_gossip_exchange_duration_seconds_bucket{le="0.5"} 0
+                    konsul_gossip_exchange_duration_seconds_bucket{le="1"} 0
+                    konsul_gossip_exchange_duration_seconds_bucket{le="2.5"} 0
+                    konsul_gossip_exchange_duration_seconds_bucket{le="5"} 0
+                    konsul_gossip_exchange_duration_seconds_bucket{le="10"} 0
+                    konsul_gossip_exchange_duration_seconds_bucket{le="+Inf"} 0
+                    konsul_gossip_exchange_duration_seconds_sum 0
+                    konsul_gossip_exchange_duration_seconds_count 0
                     # HELP konsul_connected_agents Agents that are no servers, and ask this one.
                     # TYPE konsul_connected_agents gauge
                     konsul_connected_agents 4
@@ -2675,6 +2801,54 @@ paths:
                     # HELP konsul_config_entries Config entries that are stored.
                     # TYPE konsul_config_entries gauge
                     konsul_config_entries 0
+                    # HELP konsul_http_responses_total API responses, by kind of request and status.
+                    # TYPE konsul_http_responses_total counter
+                    konsul_http_responses_total{kind="read",code="200"} 0
+                    konsul_http_responses_total{kind="read",code="500"} 0
+                    konsul_http_responses_total{kind="write",code="200"} 0
+                    konsul_http_responses_total{kind="write",code="500"} 0
+                    konsul_http_responses_total{kind="blocking",code="200"} 0
+                    konsul_http_responses_total{kind="blocking",code="500"} 0
+                    # HELP konsul_http_request_duration_seconds Latency of API requests, except blocking queries.
+                    # TYPE konsul_http_request_duration_seconds histogram
+                    konsul_http_request_duration_seconds_bucket{kind="read",le="0.0001"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="read",le="0.00025"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="read",le="0.0005"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="read",le="0.001"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="read",le="0.0025"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="read",le="0.005"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="read",le="0.01"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="read",le="0.025"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="read",le="0.05"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="read",le="0.1"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="read",le="0.25"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="read",le="0.5"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="read",le="1"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="read",le="2.5"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="read",le="5"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="read",le="10"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="read",le="+Inf"} 0
+                    konsul_http_request_duration_seconds_sum{kind="read"} 0
+                    konsul_http_request_duration_seconds_count{kind="read"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="write",le="0.0001"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="write",le="0.00025"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="write",le="0.0005"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="write",le="0.001"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="write",le="0.0025"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="write",le="0.005"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="write",le="0.01"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="write",le="0.025"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="write",le="0.05"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="write",le="0.1"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="write",le="0.25"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="write",le="0.5"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="write",le="1"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="write",le="2.5"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="write",le="5"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="write",le="10"} 0
+                    konsul_http_request_duration_seconds_bucket{kind="write",le="+Inf"} 0
+                    konsul_http_request_duration_seconds_sum{kind="write"} 0
+                    konsul_http_request_duration_seconds_count{kind="write"} 0
                     # HELP konsul_http_reply_bytes Memory for answers that clients have not taken yet.
                     # TYPE konsul_http_reply_bytes gauge
                     konsul_http_reply_bytes 0

@@ -316,7 +316,10 @@ TEST_F(OperatorTest, PrometheusTextIsWellFormed) {
       EXPECT_FALSE(type.empty()) << line;
       std::string expected = family;
       const absl::string_view name = line.substr(0, line.find_first_of("{ "));
-      if (type == "summary" && !absl::StrContains(line, "quantile=")) {
+      if (type == "histogram" && absl::StrContains(line, "le=")) {
+        expected += "_bucket";
+      } else if (type == "histogram" ||
+                 (type == "summary" && !absl::StrContains(line, "quantile="))) {
         expected += absl::EndsWith(name, "_sum") ? "_sum" : "_count";
       }
       EXPECT_EQ(name, expected);

@@ -69,6 +69,7 @@ http::Request Passed(const http::Request& request, std::string target, bool repe
   }
   if (!request.forwarded) out.headers.Remove(api::kRepeatedHeader);
   if (repeated) out.headers.Set(api::kRepeatedHeader, "true");
+  if (!request.trace.empty()) out.headers.Set(TraceContext::kHeader, request.trace.ToString());
   out.body = request.body;
   out.upload = request.upload;
   return out;

@@ -89,8 +89,10 @@ std::string Driver::PingName(const std::string& member) const {
 void Driver::Dispatch(Ready ready, env::DatagramSocket& socket, fiber::Group& fibers) {
   for (Outgoing& each : ready.packets) {
     if (auto* ping = std::get_if<Ping>(&each.packet.body)) ping->name = PingName(ping->name);
+    const std::string sealed = keyring_.Seal(Encode(each.packet));
+    traffic.udp_sent += sealed.size();
     // What cannot be sent is lost, as any packet may be.
-    (void)socket.Send(each.to, keyring_.Seal(Encode(each.packet)));
+    (void)socket.Send(each.to, sealed);
   }
   for (const env::Endpoint& with : ready.exchanges) {
     if (outbound_ >= kOutboundMax) break;
@@ -110,6 +112,7 @@ void Driver::Dispatch(Ready ready, env::DatagramSocket& socket, fiber::Group& fi
 }
 
 void Driver::Note(const Event& event) {
+  ++traffic.events[static_cast<size_t>(event.kind)];
   const Profile& profile = *event.member.profile;
   const std::string text = absl::StrCat("member ", EventName(event.kind));
   const std::initializer_list<LogField> fields = {
@@ -151,6 +154,7 @@ void Driver::ReceivePackets(env::DatagramSocket& socket) {
   while (true) {
     absl::StatusOr<env::Datagram> datagram = socket.Receive(Instant::Never());
     if (!datagram.ok()) return;
+    traffic.udp_received += datagram->data.size();
     const env::Endpoint from = datagram->from;
     const absl::Status status = HandlePacket(*std::move(datagram));
     if (!status.ok()) NoteUnreadable(from, status);
@@ -238,6 +242,8 @@ void Driver::Answer(std::unique_ptr<env::Stream> stream) {
   if (absl::IsPermissionDenied(status) || absl::IsInvalidArgument(status)) {
     NoteUnreadable(link.peer(), status);
   }
+  ++traffic.accepted;
+  traffic.tcp_sent += link.bytes_sent;
   link.Finish();
   inbound_.remove(&link);
 }
@@ -301,12 +307,16 @@ absl::Status Driver::Exchange(const env::Endpoint& with) {
                           env_.network.Dial(with, env_.After(options_.dial)));
   Link link(std::move(stream), keyring_, env_.After(options_.conversation), pause_);
   const size_t most = options_.protocol.members_max;
+  ++traffic.dialed;
+  const Instant begin = Now();
   // Whoever refuses does not read it all; what it says counts more than that sending failed.
   (void)link.SendMarks(gossip_.Marks(pause_));
   KONSUL_ASSIGN_OR_RETURN(const std::vector<uint64_t> theirs, link.ReceiveMarks(most));
   (void)link.SendState(gossip_.StateBeyond(Now(), theirs, pause_));
   KONSUL_ASSIGN_OR_RETURN(std::vector<News> state, link.ReceiveState(most));
   const std::string cluster = ClusterOf(gossip_.self());
+  traffic.tcp_sent += link.bytes_sent;
+  traffic.exchange_time.Add(Now() - begin);
   KONSUL_RETURN_IF_ERROR(CheckState(state));
   Merge(std::move(state), cluster);
   return absl::OkStatus();

@@ -32,6 +32,7 @@ absl::Status Link::Say(const absl::Status& status) const {
 absl::Status Link::SendFrame(absl::string_view payload) {
   Writer frame;
   frame.Fixed(payload.size(), kLengthBytes);
+  bytes_sent += kLengthBytes + payload.size();
   return Say(stream_->Write(absl::StrCat(frame.Take(), payload), deadline_));
 }
 

@@ -53,6 +53,8 @@ class Link {
   void Close() { stream_->Close(); }
   const env::Endpoint& peer() const { return stream_->peer(); }
 
+  uint64_t bytes_sent = 0;
+
  private:
   absl::Status SendFrame(absl::string_view payload);
   absl::StatusOr<std::string> ReadExactly(size_t bytes);

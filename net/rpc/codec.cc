@@ -30,7 +30,8 @@ struct BodyEncoder {
   }
   Encoded operator()(const server::ExecuteRequest& m) const {
     const auto command = EncodeBytes(fbb, m.command);
-    return {wire::Body::ExecuteRequest, wire::CreateExecuteRequest(fbb, command).Union()};
+    const auto trace = m.trace.empty() ? 0 : fbb.CreateString(m.trace.ToString());
+    return {wire::Body::ExecuteRequest, wire::CreateExecuteRequest(fbb, command, trace).Union()};
   }
   Encoded operator()(const server::ExecuteReply& m) const {
     const auto result = EncodeBytes(fbb, m.result);
@@ -106,8 +107,11 @@ absl::StatusOr<Body> DecodeBody(const wire::Envelope& m) {
       return DecodeIntroduction(*m.body_as_Introduction());
     case wire::Body::RaftMessage:
       return AsBody(DecodeRaft(*m.body_as_RaftMessage()));
-    case wire::Body::ExecuteRequest:
-      return Body(server::ExecuteRequest{DecodeBytes(m.body_as_ExecuteRequest()->command())});
+    case wire::Body::ExecuteRequest: {
+      const auto& b = *m.body_as_ExecuteRequest();
+      return Body(server::ExecuteRequest{DecodeBytes(b.command()),
+                                         TraceContext::Parse(DecodeString(b.traceparent()))});
+    }
     case wire::Body::ExecuteReply: {
       const auto& b = *m.body_as_ExecuteReply();
       return Body(server::ExecuteReply{Index(b.index()), DecodeBytes(b.result())});

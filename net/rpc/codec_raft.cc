@@ -19,10 +19,14 @@ struct Encoded {
 Encoded EncodeAppend(FlatBufferBuilder& fbb, const raft::AppendRequest& m) {
   std::vector<Offset<wire::Entry>> entries;
   entries.reserve(m.entries.size());
+  auto traced = m.traces.begin();
   for (const raft::Entry& entry : m.entries) {
+    Offset<flatbuffers::String> trace;
+    if (traced != m.traces.end() && traced->first == entries.size())
+      trace = fbb.CreateString((traced++)->second.ToString());
     const auto payload = EncodeBytes(fbb, *entry.payload);
     entries.push_back(wire::CreateEntry(fbb, entry.index.value, entry.term.value,
-                                        static_cast<uint8_t>(entry.kind), payload));
+                                        static_cast<uint8_t>(entry.kind), payload, trace));
   }
   const auto vector = fbb.CreateVector(entries);
   return {wire::RaftBody::AppendRequest,
@@ -97,6 +101,9 @@ absl::StatusOr<raft::AppendRequest> DecodeAppend(const wire::AppendRequest& m, T
     if (!entry.ok()) return entry.status();
     previous = entry->index;
     previous_term = entry->term;
+    if (e->traceparent() != nullptr)
+      append.traces.emplace_back(append.entries.size(),
+                                 TraceContext::Parse(e->traceparent()->str()));
     append.entries.push_back(*std::move(entry));
   }
   if (previous_term > leader_term && !append.entries.empty()) {

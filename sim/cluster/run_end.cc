@@ -104,6 +104,11 @@ checkers::ResourceLimits LimitsOf(const chaos::Experiment& experiment, const Tun
     limits.fibers["external-check"] = kDatabases;
     limits.connections += kDatabases;
   }
+  if (experiment.Get("otlp") > 0) {
+    limits.fibers["otlp"] = 2;
+    limits.fibers["service-metrics"] = 1;
+    limits.connections += 2 * (servers + dc.agents);
+  }
   const bool secure = experiment.Get("rotations") != 0;
   if (secure || workloads::FederationItem(experiment) != nullptr)
     AllowFederation(experiment, servers, limits);

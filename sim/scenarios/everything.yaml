@@ -61,6 +61,7 @@ spec:
     - {name: zones, type: zone}
     - {name: reloads, type: reload}
     - {name: audit, type: audit}
+    - {name: telemetry, type: telemetry}
     - {name: https, type: https}
   operator: {rate: 1/s, mix: {transfer: 2, snapshot: 3, add: 2, remove: 2, leave: 1, readmit: 1, replace: 4}}
   faults:

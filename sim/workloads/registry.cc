@@ -60,6 +60,7 @@ WorkloadType ApplyModel();
 WorkloadType RoutingModel();
 WorkloadType DnsModel();
 WorkloadType ExternalChecks();
+WorkloadType Telemetry();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
@@ -88,7 +89,8 @@ const std::vector<WorkloadType>& WorkloadTypes() {
                                     ViewModel(),       ObjectModel(),
                                     WanGateways(),     IdempotentWrites(),
                                     ApplyModel(),      RoutingModel(),
-                                    DnsModel(),        ExternalChecks()};
+                                    DnsModel(),        ExternalChecks(),
+                                    Telemetry()};
   return *all;
 }
 

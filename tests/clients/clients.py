@@ -89,7 +89,7 @@ class ClientTest(ClusterTest):
 def block_of(guide, heading):
     """The first block under that heading of a page of docs/guides."""
     with open(os.path.join(HERE, "../../docs/guides", guide), encoding="utf-8") as page:
-        return re.search(rf"^#+ {heading}\n.*?^```\w*\n(.*?)^```", page.read(), re.M | re.S).group(1)
+        return re.search(rf"^#+ {heading}\n.*?^```[\w ]*\n(.*?)^```", page.read(), re.M | re.S).group(1)
 
 
 def counted(pattern, text):
