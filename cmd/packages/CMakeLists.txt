@@ -7,7 +7,7 @@ install(FILES konsul.hcl DESTINATION /etc/konsul.d COMPONENT service)
 # Written by dist.py.
 install(FILES ${CMAKE_BINARY_DIR}/sbom.cdx.json ${CMAKE_BINARY_DIR}/third-party-licenses.txt
         DESTINATION share/doc/konsul OPTIONAL)
-install(FILES dashboards/alerts.yaml dashboards/grafana.json DESTINATION share/konsul)
+install(DIRECTORY dashboards/ DESTINATION share/konsul)
 install(FILES ${CMAKE_SOURCE_DIR}/LICENSE DESTINATION share/doc/konsul RENAME copyright)
 # The program describes itself.
 install(CODE "
