@@ -1,5 +1,8 @@
 #include "core/telemetry/statsd.h"
 
+#include <bit>
+#include <cmath>
+
 #include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
@@ -35,14 +38,16 @@ std::vector<std::string> ValuesOf(const cluster::Metric& metric, const cluster::
   if (metric.type == cluster::MetricType::kGauge) return {absl::StrFormat("%f|g", sample.value)};
   const cluster::Sample delta = deltas.Take(metric.name, sample).sample;
   if (metric.type == cluster::MetricType::kCounter) return {absl::StrFormat("%.0f|c", delta.value)};
-  // The mean of each bucket, weighted by a sample rate, preserves the count and the sum. Receivers
-  // truncate the inverse of the rate, so it is a little too low.
+  // The mean of each bucket, weighted by sample rates, preserves the count and the sum. The rates
+  // are powers of two: with an inexact inverse, receivers miscount, and the Collector can crash.
   std::vector<std::string> values;
   for (const Histogram::Bucket& bucket : delta.buckets) {
-    if (bucket.count == 0) continue;
-    const auto count = static_cast<double>(bucket.count);
-    values.push_back(absl::StrFormat("%f|ms", 1000 * bucket.seconds / count));
-    if (bucket.count > 1) absl::StrAppendFormat(&values.back(), "|@%.18f", (1 - 1e-9) / count);
+    for (uint64_t left = bucket.count; left != 0; left &= left - 1) {
+      const int bit = std::countr_zero(left);
+      values.push_back(
+          absl::StrFormat("%f|ms", 1000 * bucket.seconds / static_cast<double>(bucket.count)));
+      if (bit > 0) absl::StrAppendFormat(&values.back(), "|@%.*f", bit, std::ldexp(1, -bit));
+    }
   }
   return values;
 }

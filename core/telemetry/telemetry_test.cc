@@ -50,8 +50,8 @@ TEST(Statsd, NamesTagsAndFilters) {
                               .filter = {{"p.b", false}, {"p.b.t", true}}};
   Deltas deltas(WallTime{});
   EXPECT_THAT(StatsdPackets(options, kStatsd, metrics, deltas).at(0),
-              testing::MatchesRegex("p.h.a.size.x_y_:2.0+[|]g\np.b.time:4.0+[|]ms[|]@0.4999999[0-9]"
-                                    "+\np.b.time:20000.0+[|]ms\n"));
+              testing::MatchesRegex(
+                  "p.h.a.size.x_y_:2.0+[|]g\np.b.time:4.0+[|]ms[|]@0.5\np.b.time:20000.0+[|]ms\n"));
   EXPECT_EQ(StatsdPackets(options, kDogStatsd, metrics, deltas).at(0),
             "p.a.size:2.000000|g|#env:a,k:x_y_\n");
   const auto packets = StatsdPackets(options, kStatsd, std::vector(1000, metrics[0]), deltas);

@@ -183,6 +183,7 @@ ELSEWHERE = {
     "operations/install": "packages/test_packages.py",
     "guides/kubernetes": "operator",
     "guides/single-sign-on": "clients/test_keycloak.py",
+    "guides/telemetry": "clients/test_telemetry.py",
 }
 
 

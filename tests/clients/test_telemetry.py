@@ -11,6 +11,7 @@ import socket
 import ssl
 import subprocess
 import threading
+import time
 import unittest
 
 from clients import ClientTest, block_of
@@ -323,6 +324,7 @@ class Telemetry(ClientTest):
         )
         for _ in range(500):
             server.put("k", b"v")
+            time.sleep(0.005)  # over many intervals, with different counts
         wait_until(
             "the timers",
             lambda: (
