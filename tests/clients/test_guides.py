@@ -16,10 +16,9 @@ import unittest
 
 import clients  # noqa: F401  (it extends the path)
 from harness import BIN
+from printed import commands
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-PROGRAM = re.compile(
-    r"(konsul|konsulctl|konsul-sim|curl|dig|jq|export|unset|kill|sleep|make|ninja|cat|echo) ")
 PRELUDE = """
 set -o pipefail
 ip link set lo up
@@ -60,22 +59,6 @@ for words in 'kv put a 1' 'services register -name=api' 'snapshot save consul.sn
   CONSUL_HTTP_ADDR=10.0.0.1:8500 try 0 "consul $words"
 done
 """
-
-
-def commands(text):
-    """Of `sh` blocks, of indented blocks, and after `$ ` in other blocks."""
-    found, fence = [], None
-    for line in text.replace("\\\n", " ").splitlines():
-        bare = line.strip()
-        if bare.startswith("```"):
-            fence = bare[3:] if fence is None else None
-        elif fence == "sh" and found and found[-1].partition(" # ")[0].count("'") % 2:
-            found[-1] += "\n" + line
-        elif fence == "sh" or (fence is None and line.startswith("    ") and PROGRAM.match(bare)):
-            found.append(bare)
-        elif fence is not None and bare.startswith("$ "):
-            found.append(bare[2:])
-    return found
 
 
 def script_of(command):
@@ -180,9 +163,9 @@ ELSEWHERE = {
     "operations/cluster": "cluster/test_operations_page.py",
     "operations/backup": "cluster/test_operations_page.py",
     "operations/upgrade": "cluster/test_operations_page.py",
-    "operations/install": "packages/test_packages.py",
-    "guides/kubernetes": "operator",
-    "guides/single-sign-on": "clients/test_keycloak.py",
+    "operations/install": "packages/test_packages.py",  # and operator/test_plain_chart.py
+    "guides/kubernetes": "operator/test_guide.py",
+    "guides/single-sign-on": "clients/test_sso_guide.py",
     "guides/telemetry": "clients/test_telemetry.py",
 }
 

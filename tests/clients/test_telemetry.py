@@ -16,6 +16,7 @@ import unittest
 
 from clients import ClientTest, block_of
 from harness import Api, fresh_subnet, wait_until
+from printed import DOCS, commands
 
 PRIVATE = "5ec4e700-0000-4000-8000-000000000001"
 FAST = {"OTEL_METRIC_EXPORT_INTERVAL": "300", "OTEL_BSP_SCHEDULE_DELAY": "100"}
@@ -304,6 +305,31 @@ class Telemetry(ClientTest):
             self.assertLess(sum(len(points(m)) for m in metrics if m["request"] == request), 15_000)
         self.assertNotIn("x" * 4096, self.file.read_text())
         self.assertNotRegex(server.log(), "API_KEY|export failed")
+
+    def test_every_example_of_the_guide_exports_before_and_after_a_restart(self):
+        text = (DOCS / "guides/telemetry.md").read_text().replace("localhost", self.host)
+        local = self.gateway(lambda *_: 200)
+        text = re.sub(r"https://[\w.-]+", local.pop("OTEL_EXPORTER_OTLP_ENDPOINT"), text)
+        examples = re.findall(r"^```(sh|hcl).*\n((?s:.*?))^```", text, re.M)
+        variables = [line for kind, block in examples if kind == "sh" for line in block.splitlines()]
+        self.assertEqual(commands(text, re.compile(".")), [v for v in variables if v.startswith("OTEL_")])
+        self.assertTrue(variables)
+        server = self.single(
+            "-raft-multiplier=1", '-hcl=telemetry { statsd_interval = "200ms" }', start=False
+        )
+
+        def exported_key_counts():
+            otlp = [p for p in self.series("konsul_state_entries") if "keys" in attributes(p).values()]
+            return {p["asDouble"] for p in otlp + self.series("consul.state.kv_entries")}
+
+        for keys, (kind, block) in enumerate(examples * 2, 1):
+            env = dict(line.split("=", 1) for line in block.split() if kind == "sh")
+            server.start([f"-hcl={block}"] * (kind == "hcl"), env={**os.environ, **FAST, **local, **env})
+            # The number of keys distinguishes this run's metrics from earlier ones.
+            wait_until("a write", lambda n=keys: server.api.request("PUT", f"/v1/kv/{n}", "v").status == 200)
+            wait_until(block, lambda n=keys: n in exported_key_counts())
+            self.assertEqual(server.stop(), 0)
+        self.assertNotIn("export failed", server.log())
 
     def test_datadog(self):
         self.check_vendor("Datadog", "dd-api-key", "API_KEY")

@@ -112,6 +112,8 @@ class Kube:
         self.env = {**os.environ, "KUBECONFIG": f"{self.directory}/kubeconfig", "HOME": str(self.directory)}
         self.start_control_plane()
         self.kubelet = kubelet.Kubelet(self, self.directory, self.images())
+        if values is None:  # The test installs the operator.
+            return
         self.namespace(NAMESPACE)
         self.namespace(SYSTEM)
         self.values = self.directory / "values.json"

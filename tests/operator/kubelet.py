@@ -91,10 +91,13 @@ class Container:
         return ["chroot", f"--userspec={context['runAsUser']}:{context['runAsGroup']}", f"--groups={groups}",
                 str(root), "env", "-i", *(f"{k}={v}" for k, v in self.env.items()), *command]
 
+    def inside(self, *command):
+        pid = str(self.process.pid)
+        return ["nsenter", "-n", "-t", pid, *self.as_user(f"/proc/{pid}/root", command)]
+
     def execute(self, *command, timeout=30):
         """Like `kubectl exec`."""
-        pid = str(self.process.pid)
-        return subprocess.run(["nsenter", "-n", "-t", pid, *self.as_user(f"/proc/{pid}/root", command)],
+        return subprocess.run(self.inside(*command),
                               capture_output=True, text=True, timeout=timeout, check=False)
 
     def probe(self, kind):

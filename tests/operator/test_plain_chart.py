@@ -1,11 +1,13 @@
 """The chart without the operator forms a -secure cluster, and keeps it through lost pods and volumes."""
 
 import http.client
+import re
 import socket
 import ssl
 
 import kube
 from kube import wait
+from pages import NAME_IN_USE, open_page
 
 CHART = kube.ROOT / "cmd/packages/helm"
 
@@ -16,7 +18,7 @@ class PlainChart(kube.Case):
                              f"config={kube.SLOW}", *(f"--set={each}" for each in settings))
 
     def pods(self, release="safe"):
-        return sorted((p for p in self.kube.kubelet.running(f"{release}-") if p.name[-1].isdigit()),
+        return sorted((p for p in self.kube.kubelet.running("") if re.fullmatch(rf"{release}-\d", p.name)),
                       key=lambda pod: pod.name)
 
     def wait_servers(self, count, replaced=(), release="safe"):
@@ -74,6 +76,38 @@ class PlainChart(kube.Case):
         k.kubectl("delete", "--wait=false", "pods", "-l", "app.kubernetes.io/instance=safe")
         self.wait_servers(5, five)
         self.assertEqual(wait(lambda: self.request("GET", "/v1/kv/kept?raw"), "a read"), "yes")
+
+    def test_installation_page(self):
+        """Its three alternative releases. tests/packages/test_packages.py has the page's first part."""
+        text, reader = open_page(self.kube, "operations/install.md")
+        _, plain, keys, secure = re.split("\n## Kubernetes\n|\nPut extra settings|\n### Secure Helm", text)
+
+        def task(name):
+            for command in re.findall("`(.*?)`", re.search(rf"^\| {name} \|.*", text, re.M)[0]):
+                reader.run(command)
+
+        def ready(count=3):
+            self.wait_servers(count, release="konsul")
+
+        def scale_up():
+            task("Scale up")
+            ready(5)
+
+        def first_server():
+            wait(lambda: any(pod.main[0].started for pod in self.pods("konsul")), "the first server")
+
+        def update_mounts():
+            for pod in self.pods("konsul"):
+                pod.refresh()
+
+        for section, once, before, after in (
+            (plain, {}, {"helm test": ready}, {}),
+            (keys, {"create secret": "already exists"}, {"leave konsul-4": scale_up},
+             {"helm install": ready, "delete pvc": ready}),
+            (secure, {}, {"umask": first_server, "rollout status": update_mounts}, {}),
+        ):
+            reader.follow_twice(section, (), {"helm install": NAME_IN_USE, **once}, before, after)
+            task("Uninstall and delete data")
 
     def test_existing_data_is_not_secured(self):
         k, secure = self.kube, ("open", "servers=1", "secure=true")

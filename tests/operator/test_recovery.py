@@ -85,32 +85,6 @@ class Servers(Base):
         wait(evict, "an allowed eviction")
         self.assertEqual([peer["Voter"] for peer in konsul.peers()], [True] * 3)
 
-    def test_recovery_from_one_server(self):
-        k, konsul = self.kube, self.create("lost")
-        konsul.request("PUT", "/v1/kv/kept", b"yes")
-        wait(lambda: konsul.request("GET", "/v1/kv/kept?stale", host="lost-server-1.lost-server.konsul.svc"),
-             "replication")
-        k.kubectl("delete", "--wait=false", "pvc/data-lost-server-0", "pvc/data-lost-server-2",
-                  "pod/lost-server-0", "pod/lost-server-2")
-        self.wait_reason("QuorumLost")
-
-        k.kubectl("annotate", "konsulcluster/lost", "konsul.io/paused=true")
-        self.wait_reason("Paused")
-        k.kubectl("patch", "statefulset/lost-server", "-p", '{"spec":{"template":{"spec":{"containers":'
-                  '[{"name":"konsul","command":["sh","-c","exec sleep 1800"]}]}}}}')
-        old = self.pods()
-        k.kubectl("delete", "--wait=false", "pods", "-l",
-                  "konsul.io/cluster=lost,app.kubernetes.io/component=server")
-        wait(lambda: [pod not in old and bool(pod.main[0].running()) for pod in self.pods()] == [True] * 3,
-             "idle pods")
-        recover = ("konsul", "recover", "-data-dir=/konsul/data", "-yes-i-know-that-this-can-lose-writes")
-        wait(lambda: not self.pods()[1].main[0].execute(*recover).returncode, "konsul recover", 30)
-        k.kubectl("delete", "--wait=false", "pvc/data-lost-server-0", "pvc/data-lost-server-2")
-        k.kubectl("annotate", "konsulcluster/lost", "konsul.io/paused-")
-        k.wait_ready("konsulclusters", "lost")
-        self.assertEqual(konsul.request("GET", "/v1/kv/kept?raw"), "yes")
-        self.assertEqual([peer["Voter"] for peer in konsul.peers()], [True] * 3)
-
 
 class AgentsAndSecrets(Base):
     def edit_secret(self, key, value):

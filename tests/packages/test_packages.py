@@ -17,11 +17,31 @@ import tempfile
 import time
 import urllib.request
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "cluster"))
+
+from printed import DOCS, Reader  # noqa: E402  (the path comes first)
+
 BUILD = os.path.abspath(sys.argv[1])
 KIND = sys.argv[2]
 SKIPPED = 77
 DEADLINE = 60.0
 API = "http://127.0.0.1:8500/v1"
+# tests/operator/test_plain_chart.py has the rest of the page.
+PAGE = (DOCS / "operations/install.md").read_text().partition("\n## Kubernetes\n")[0]
+RUNTIME = "needs a container runtime; test_container.py builds and runs the image with buildah"
+NOT_RUN = {
+    "make install                  # into /usr/local; PREFIX and DESTDIR change that": "compiles Konsul",
+    "make install UI=OFF           # or cmake -DKONSUL_UI=OFF": "compiles Konsul",
+    "make dist": "compiles Konsul; the phase runs it once, before this test",
+    "editor /etc/konsul.d/konsul.hcl": "interactive",
+    "systemctl enable --now konsul": "needs systemd; Service runs the unit's ExecStart",
+    "podman build -f cmd/packages/container/Containerfile -t konsul .": RUNTIME,
+    "podman run -p 127.0.0.1:8500:8500 konsul": RUNTIME,
+    "podman network create konsul": RUNTIME,
+    "podman run --network konsul --name konsul-0 -v konsul-0:/konsul/data konsul agent -server "
+    "-node=konsul-0 -bootstrap-expect=3 -retry-join=konsul-0 -retry-join=konsul-1 "
+    "-retry-join=konsul-2": RUNTIME,
+}
 
 
 def run(*words, **more):
@@ -99,8 +119,19 @@ def ask(method, path, body=None):
             time.sleep(0.1)
 
 
+def install_as_printed(deb):
+    os.makedirs("/checkout/out/dist")
+    shutil.copy(f"/{deb}", "/checkout/out/dist")
+    # There is no network, so apt must not know of newer versions than the installed ones.
+    run("mount", "-t", "tmpfs", "lists", "/var/lib/apt/lists")
+    not_run = dict(NOT_RUN)
+    if "bookworm" not in pathlib.Path("/etc/os-release").read_text():
+        not_run["apt install libldap-2.5-0 libxmlsec1-openssl    # Debian 12"] = "needs Debian 12"
+    Reader(cwd="/checkout").follow_twice(PAGE, not_run)
+
+
 def test(first, second):
-    install(first)
+    (install_as_printed if KIND == "DEB" else install)(first)
     run("konsul", "validate", "/etc/konsul.d")
     assert "leader-kill" in run("konsulctl", "chaos", "list")
     with Service():
