@@ -64,7 +64,7 @@ bench-programs: optimised
 # KONSUL_BIN=DIR measures the programs in DIR instead of building them.
 bench: $(if $(KONSUL_BIN),,bench-programs)
 	@$(PACKAGES) --bench
-	@exec python3 tests/bench/run.py $(ARGS)
+	@KONSUL_BIN=$(or $(KONSUL_BIN),$(CURDIR)/build/release/bin) exec python3 tests/bench/run.py $(ARGS)
 
 test:
 	@exec tests/run-all.sh quick

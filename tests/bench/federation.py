@@ -5,7 +5,7 @@
   read      duration of a read with ?dc=, in round trips
   catch-up  bytes that a restarted mirror exchanges for the same changes, by store size
 
-Programs come from $KONSUL_BIN or build/release/bin; data goes to $TMPDIR.
+Programs come from $KONSUL_BIN; set it to build/release/bin. Data goes to $TMPDIR.
 """
 
 import argparse

@@ -3,7 +3,7 @@
 
 Each request reads a key that only the fifth role of the token's chain allows. Times include the
 HTTP round trip of this Python client. Exits 1 if a p99 is not below 2 ms.
-Programs come from $KONSUL_BIN or build/release/bin; data goes to $TMPDIR.
+Programs come from $KONSUL_BIN; set it to build/release/bin. Data goes to $TMPDIR.
 """
 
 import argparse

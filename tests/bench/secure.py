@@ -5,7 +5,7 @@
   handshakes  elections during simultaneous HTTPS handshakes with the leader
   encryption  write throughput with and without encryption at rest; without TLS and ACLs
 
-Needs wrk. Programs come from $KONSUL_BIN or build/release/bin; data goes to $TMPDIR.
+Needs wrk. Programs come from $KONSUL_BIN; set it to build/release/bin. Data goes to $TMPDIR.
 """
 
 import argparse

@@ -39,7 +39,9 @@ def measure(options: argparse.Namespace) -> report.Outcome:
                             "sample_ratio": 0.01,
                         }
                     }
-                },
+                }
+                if not options.control
+                else {},
             ),
         ]
         for site in sites:
@@ -66,7 +68,7 @@ def measure(options: argparse.Namespace) -> report.Outcome:
             lines.append(
                 f"{method} is {costs[method]:.1f}% slower (quartiles {low:.1f}, {high:.1f}): {verdicts[-1]}"
             )
-    if Collector.spans < 0.009 * traced:
+    if not options.control and Collector.spans < 0.009 * traced:
         raise Failed(f"only {Collector.spans} of {traced} requests were traced")
     return report.Outcome(lines, costs, verdicts)
 
@@ -81,4 +83,5 @@ def main(arguments: list[str]) -> int:
         default=20,
         help="pairs of 2 s runs; default: 20",
     )
+    parser.add_argument("--control", action="store_true", help="trace in neither cluster, to see the noise")
     return report.conclude(measure, parser.parse_args(arguments))
