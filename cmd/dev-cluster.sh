@@ -43,16 +43,23 @@ END
     -data-dir="$data/$1/data" -pid-file="$data/$1/pid" >>"$data/$1/log" 2>&1 &
 }
 
-# Says its name to whoever asks by HTTP.
+# Says its name to whoever asks by HTTP. Fails if the key NAME/workers is not a positive number.
 start_program() {
-  perl -MIO::Socket::INET -e '
-    my ($name, $at) = @ARGV;
+  perl -MIO::Select -MIO::Socket::INET -e '
+    my ($name, $at, $agent) = @ARGV;
+    $SIG{PIPE} = "IGNORE";
+    sub workers {
+      my $kv = IO::Socket::INET->new($agent) or return 1;
+      print $kv "GET /v1/kv/$name/workers?raw&stale HTTP/1.0\r\n\r\n";
+      IO::Select->new($kv)->can_read(0.3) && join("", <$kv>) =~ /^\S+ 200 .*?\r\n\r\n(.*)/s ? "$1" : 1;
+    }
     my $socket = IO::Socket::INET->new(LocalAddr => $at, Listen => 16, ReuseAddr => 1) or die $@;
     while (my $client = $socket->accept) {
       while (defined(my $line = <$client>)) { last if $line =~ /^\r?$/ }
-      print $client "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\nI am $name.\n";
+      my ($status, $text) = workers() > 0 ? ("200 OK", "I am $name.") : ("503 Unavailable", "No workers.");
+      print $client "HTTP/1.1 $status\r\nConnection: close\r\n\r\n$text\n";
       close $client;
-    }' "$1" "$2:$program_port" >>"$data/$1/log" 2>&1 &
+    }' "$1" "$2:$program_port" "$2:$http_port" >>"$data/$1/log" 2>&1 &
   echo $! >"$data/$1/pid"
 }
 
@@ -73,6 +80,7 @@ check_ports "$http_port $server_port $program_port" "${addresses[@]:0:5}"
 trap on_signal INT TERM HUP
 for i in "${!names[@]}"; do start "$i"; done
 wait_for_leader
+curl -s -m 5 -o /dev/null -X PUT "http://127.0.0.1:$http_port/v1/history/rules?prefix=web/"
 
 cat <<EOF
 
@@ -89,6 +97,8 @@ Try, in another terminal:
   curl 'http://127.0.0.1:$http_port/v1/health/service/web?passing&pretty'
   kill \$(cat $data/web/pid)          (web dies: ask again; after 10 seconds it comes back)
   $bin/konsulctl explain service web
+  $bin/konsulctl kv put web/workers 0    (this breaks web)
+  $bin/konsulctl timeline web            (the cause, and the command that undoes it)
   $bin/konsulctl members
   curl http://127.0.0.4:$http_port/v1/agent/services    (what the agent a1 looks after)
   curl -X PUT -d 'hello' http://127.0.0.4:$http_port/v1/kv/greeting

@@ -10,6 +10,7 @@
 #include "cmd/konsulctl/connect/proxy.h"
 #include "cmd/konsulctl/connect/status.h"
 #include "cmd/konsulctl/credentials.h"
+#include "cmd/konsulctl/incidents.h"
 #include "cmd/konsulctl/intention.h"
 #include "cmd/konsulctl/kv_schema.h"
 #include "cmd/konsulctl/kv_secret.h"
@@ -97,6 +98,8 @@ std::vector<Command> Commands() {
   add(QuotaCommands());
   add(IntentionCommands());
   add(SegmentCommands());
+  add({TimelineCommand()});
+  add(AlertCommands());
   add(ConfigCommands());
   add(ConnectCaCommands());
   add({ConnectProxyCommand(), ConnectEnvoyCommand()});

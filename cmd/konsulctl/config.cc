@@ -25,6 +25,7 @@
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/input.h"
 #include "cmd/konsulctl/json.h"
+#include "cmd/konsulctl/listing.h"
 #include "core/base/status.h"
 #include "core/hcl/hcl.h"
 #include "core/http/message.h"
@@ -72,15 +73,6 @@ absl::StatusOr<File> ReadEntry(const std::string& path) {
   return file;
 }
 
-// Unlike Api::Call, it takes 404 for an error.
-absl::StatusOr<std::string> Request(Api& api, absl::string_view method, const std::string& path,
-                                    Query query, std::string body = "") {
-  KONSUL_ASSIGN_OR_RETURN(http::Response reply,
-                          api.Call(method, path, std::move(query), std::move(body)));
-  if (reply.status != 200) return UnexpectedReply(reply);
-  return std::move(reply.body);
-}
-
 Result Change(Api& api, const Parsed& parsed, const File& file, bool remove) {
   if (parsed.Has("modify-index") && !parsed.GetBool("cas")) {
     return absl::InvalidArgumentError("-modify-index needs -cas");
@@ -92,8 +84,8 @@ Result Change(Api& api, const Parsed& parsed, const File& file, bool remove) {
   const Query query = parsed.GetBool("cas") ? Query{{"cas", index}} : Query();
   const std::string name = absl::StrCat(file.kind, "/", file.name);
   KONSUL_ASSIGN_OR_RETURN(const std::string body,
-                          remove ? Request(api, "DELETE", "/v1/config/" + name, query)
-                                 : Request(api, "PUT", "/v1/config", query, file.json));
+                          remove ? RequestBody(api, "DELETE", "/v1/config/" + name, query)
+                                 : RequestBody(api, "PUT", "/v1/config", query, file.json));
   const char* done = remove ? "deleted" : "written";
   if (absl::StartsWith(body, "false")) {
     return Outcome::Failed(absl::StrCat("Config entry not ", done, ": ", name,
@@ -124,8 +116,9 @@ Result Read(Api& api, const Parsed& parsed) {
   if (kind.empty() || name.empty())
     return absl::InvalidArgumentError("-kind and -name are required");
   KONSUL_ASSIGN_OR_RETURN(const Query query, WithMode(parsed, {{"pretty", ""}}));
-  KONSUL_ASSIGN_OR_RETURN(std::string body,
-                          Request(api, "GET", absl::StrCat("/v1/config/", kind, "/", name), query));
+  KONSUL_ASSIGN_OR_RETURN(
+      std::string body,
+      RequestBody(api, "GET", absl::StrCat("/v1/config/", kind, "/", name), query));
   return Outcome::Ok(std::move(body));
 }
 
@@ -133,7 +126,8 @@ Result List(Api& api, const Parsed& parsed) {
   const std::string kind = parsed.Get("kind");
   KONSUL_ASSIGN_OR_RETURN(Query query, WithMode(parsed, {}));
   if (parsed.Has("filter")) query.push_back({"filter", parsed.Get("filter")});
-  KONSUL_ASSIGN_OR_RETURN(const std::string body, Request(api, "GET", "/v1/config/" + kind, query));
+  KONSUL_ASSIGN_OR_RETURN(const std::string body,
+                          RequestBody(api, "GET", "/v1/config/" + kind, query));
   if (WantsJson(parsed)) return Outcome::Ok(body + "\n");
   KONSUL_ASSIGN_OR_RETURN(const boost::json::array entries, ParseArray(body));
   std::string out;
@@ -143,6 +137,44 @@ Result List(Api& api, const Parsed& parsed) {
     absl::StrAppend(&out, Text(each.get_object(), "Name"), "\n");
   }
   return Outcome::Ok(std::move(out));
+}
+
+absl::StatusOr<std::string> HistoryPath(const Parsed& parsed) {
+  if (parsed.Get("kind").empty() || parsed.Get("name").empty())
+    return absl::InvalidArgumentError("-kind and -name are required");
+  return absl::StrCat("/v1/config-history/", parsed.Get("kind"), "/", parsed.Get("name"));
+}
+
+Result EntryHistory(Api& api, const Parsed& parsed) {
+  KONSUL_ASSIGN_OR_RETURN(const std::string path, HistoryPath(parsed));
+  return ShowListing(api, parsed, path, {{"limit", "1000"}}, {"Index", "Time", "Summary", "Detail"},
+                     "No changes are recorded.");
+}
+
+// An ordinary write, so it is validated, authorized and forwarded like any other.
+Result RollBackEntry(Api& api, const Parsed& parsed) {
+  KONSUL_ASSIGN_OR_RETURN(const std::string path, HistoryPath(parsed));
+  KONSUL_ASSIGN_OR_RETURN(const std::string index, NumberOf(parsed, "before"));
+  Query query = {{"limit", "1"}};
+  if (parsed.Has("before")) query.push_back({"at", index});
+  KONSUL_ASSIGN_OR_RETURN(const std::string body, RequestBody(api, "GET", path, query));
+  KONSUL_ASSIGN_OR_RETURN(const boost::json::value changes, ParseArray(body));
+  const record::JsonView change = record::JsonView(changes).At("/0");
+  if (!change || (parsed.Has("before") && OneLine(change["Index"]) != index))
+    return Outcome::Failed("No such change is recorded; see konsulctl config history");
+  boost::json::object entry = change["Before"].Object();
+  // Only the API for intentions with IDs accepts this member.
+  if (auto* sources = entry.if_contains("Sources"); sources != nullptr && sources->is_array()) {
+    for (boost::json::value& each : sources->get_array()) {
+      if (each.is_object()) each.get_object().erase("LegacyMeta");
+    }
+  }
+  const File file = {boost::json::serialize(entry), parsed.Get("kind"), parsed.Get("name")};
+  if (parsed.GetBool("yes")) return Change(api, parsed, file, entry.empty());
+  return Outcome{
+      (entry.empty() ? "null" : file.json) + "\n",
+      absl::StrCat("Nothing was changed. To ", entry.empty() ? "delete the" : "write this",
+                   " entry, use -before=", OneLine(change["Index"]), " -yes")};
 }
 
 }  // namespace
@@ -169,6 +201,19 @@ std::vector<Command> ConfigCommands() {
        WithReadFlags(
            {kind, {"filter", Kind::kString, "EXPRESSION", "List only matching entries."}}),
        0, 0, List},
+      {"config history", "", "List the changes of a config entry, newest first.",
+       WithReadFlags({kind, name}), 0, 0, EntryHistory},
+      {"config rollback",
+       "",
+       "Restore a config entry as it was before a change.\n\nWithout -yes, it shows that entry and "
+       "exits with 1.",
+       {kind,
+        name,
+        {"before", Kind::kString, "INDEX", "Index of the change. Default: the last one."},
+        {"yes", Kind::kBool, "", "Make the change."}},
+       0,
+       0,
+       RollBackEntry},
       {"config delete",
        "",
        "Delete a config entry.",

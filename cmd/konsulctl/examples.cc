@@ -155,6 +155,19 @@ credentials rotate ca
 federation token -ttl=10m
 federation join @federation.token
 federation remove dc2
+timeline -since=1h web
+alert list -all
+alert rule list
+alert rule write -type=healthy-instances -service=web -threshold=2 web-capacity
+alert rule delete web-capacity
+alert silence list
+alert silence write -service=web -duration=2h migration
+alert silence delete migration
+alert destination list
+alert destination write -type=alertmanager -url=http://10.0.0.9:9093 main
+alert destination delete main
+config history -kind=service-defaults -name=web
+config rollback -kind=service-defaults -name=web -before=120 -yes
 segment list
 segment read dmz
 segment write -cidr=10.1.0.0/16 dmz

@@ -15,6 +15,7 @@
 #include "cmd/konsulctl/command.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/json.h"
+#include "cmd/konsulctl/listing.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
 #include "core/record/json_view.h"
@@ -26,20 +27,10 @@ using flags::Kind;
 using flags::Parsed;
 using Result = absl::StatusOr<Outcome>;
 
-// Unlike Api::Call, it takes 404 for an error.
-absl::StatusOr<std::string> Request(Api& api, absl::string_view method, const std::string& path,
-                                    std::vector<http::QueryParameter> query,
-                                    std::string body = "") {
-  KONSUL_ASSIGN_OR_RETURN(http::Response reply,
-                          api.Call(method, path, std::move(query), std::move(body)));
-  if (reply.status != 200) return UnexpectedReply(reply);
-  return std::move(reply.body);
-}
-
 absl::StatusOr<std::string> Get(Api& api, const Parsed& parsed, const std::string& path,
                                 std::vector<http::QueryParameter> query = {}) {
   KONSUL_ASSIGN_OR_RETURN(query, WithMode(parsed, std::move(query)));
-  return Request(api, "GET", path, std::move(query));
+  return RequestBody(api, "GET", path, std::move(query));
 }
 
 std::string Joined(const boost::json::object& object, const char* key) {
@@ -85,12 +76,12 @@ Result Write(Api& api, const Parsed& parsed) {
   const std::string body =
       absl::StrCat(R"({"Description":)", JsonString(parsed.Get("description")), R"(,"CIDRs":)",
                    list("cidr"), R"(,"Discover":)", list("discover"), "}");
-  KONSUL_RETURN_IF_ERROR(Request(api, "PUT", PathOf(parsed), {}, body).status());
+  KONSUL_RETURN_IF_ERROR(RequestBody(api, "PUT", PathOf(parsed), {}, body).status());
   return Outcome::Ok(absl::StrCat("Wrote segment ", parsed.positional[0], "\n"));
 }
 
 Result Delete(Api& api, const Parsed& parsed) {
-  KONSUL_RETURN_IF_ERROR(Request(api, "DELETE", PathOf(parsed), {}).status());
+  KONSUL_RETURN_IF_ERROR(RequestBody(api, "DELETE", PathOf(parsed), {}).status());
   return Outcome::Ok(absl::StrCat("Deleted segment ", parsed.positional[0], "\n"));
 }
 

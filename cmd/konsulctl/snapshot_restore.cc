@@ -71,7 +71,8 @@ std::string DiffText(const object& diff, uint64_t lines) {
   std::vector<std::vector<std::string>> rows = {{"", "Added", "Changed", "Removed", "Unchanged"}};
   for (const char* kind :
        {"Keys", "Sessions", "Nodes", "Checks", "Services", "Queries", "Policies", "Roles",
-        "AuthMethods", "BindingRules", "Tokens", "HistoryRules", "Versions", "KVSchemas"}) {
+        "AuthMethods", "BindingRules", "Tokens", "HistoryRules", "Versions", "KVSchemas",
+        "AlertRules", "Silences", "AlertDestinations"}) {
     const boost::json::value* value = diff.if_contains(kind);
     if (value == nullptr || !value->is_object()) continue;
     const object& counts = value->get_object();

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/agent/feature.h"
+#include "core/alert/feature.h"
 #include "core/browse/feature.h"
 #include "core/cluster/feature.h"
 #include "core/eureka/feature.h"
@@ -18,10 +19,9 @@
 
 namespace konsul::features {
 
-using All =
-    registry::Features<federation::Feature,
-                       browse::Feature>::With<snapshot::Feature, cluster::Feature, agent::Feature,
-                                              eureka::Feature, secure::Feature, telemetry::Feature>;
+using All = registry::Features<federation::Feature, browse::Feature>::With<
+    snapshot::Feature, cluster::Feature, agent::Feature, eureka::Feature, secure::Feature,
+    telemetry::Feature, alert::Feature>;
 
 inline constexpr size_t kCommandCount = std::tuple_size_v<All::Commands>;
 

@@ -26,6 +26,8 @@ tags:
   - {name: kv, description: Key/value store; docs/reference/api/kv.md.}
   - {name: history, description: KV history and rollback; docs/reference/api/history.md.}
   - {name: schema, description: JSON Schemas of KV prefixes; docs/reference/api/schemas.md.}
+  - {name: timeline, description: Changes and likely causes; docs/reference/api/timeline.md.}
+  - {name: alert, description: Alerts and notifications; docs/reference/api/alerts.md.}
   - {name: txn, description: Atomic transactions; docs/reference/api/txn.md.}
   - {name: snapshot, description: Backup and restore; docs/reference/api/snapshot.md.}
   - {name: session, description: Sessions for locks; docs/reference/api/session.md.}
@@ -1002,7 +1004,7 @@ paths:
               examples:
                 would-change:
                   value:
-                    {"SnapshotIndex":19,"Keys":{"Added":0,"Changed":0,"Removed":1,"Unchanged":0},"Sessions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Nodes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Checks":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Services":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Queries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Policies":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Roles":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AuthMethods":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"BindingRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Tokens":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"HistoryRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Versions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Namespaces":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Assignments":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Users":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Segments":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"TokenQuotas":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Usage":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"UsageSettings":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"ConfigEntries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"CARoots":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"CAConfigurations":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"KVSchemas":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"LocksLost":0,"Changes":[{"Change":"removed","Kind":"key","Key":"since"}]}
+                    {"SnapshotIndex":19,"Keys":{"Added":0,"Changed":0,"Removed":1,"Unchanged":0},"Sessions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Nodes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Checks":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Services":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Queries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Policies":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Roles":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AuthMethods":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"BindingRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Tokens":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"HistoryRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Versions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Namespaces":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Assignments":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Users":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Segments":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"TokenQuotas":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Usage":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"UsageSettings":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"ConfigEntries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"CARoots":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"CAConfigurations":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"KVSchemas":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AlertRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Silences":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AlertDestinations":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"LocksLost":0,"Changes":[{"Change":"removed","Kind":"key","Key":"since"}]}
         '400':
           description: The body is not an archive.
           content:
@@ -2454,7 +2456,7 @@ paths:
               schema: {$ref: '#/components/schemas/Metrics'}
               examples:
                 json:
-                  value: {"Timestamp":"2017-08-08 02:55:10 +0000 UTC","Gauges":[{"Name":"konsul_raft_state","Value":0,"Labels":{"state":"follower"}},{"Name":"konsul_raft_state","Value":0,"Labels":{"state":"pre-candidate"}},{"Name":"konsul_raft_state","Value":0,"Labels":{"state":"candidate"}},{"Name":"konsul_raft_state","Value":1,"Labels":{"state":"leader"}},{"Name":"konsul_raft_term","Value":3,"Labels":{}},{"Name":"konsul_feature_level","Value":0,"Labels":{}},{"Name":"konsul_state_digest_mismatches","Value":0,"Labels":{}},{"Name":"konsul_raft_leader_last_contact_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_members","Value":3,"Labels":{"voter":"true"}},{"Name":"konsul_raft_members","Value":0,"Labels":{"voter":"false"}},{"Name":"konsul_raft_replication_lag_entries","Value":0,"Labels":{"peer":"0000000000000002","node":"n2"}},{"Name":"konsul_raft_replication_lag_entries","Value":0,"Labels":{"peer":"0000000000000003","node":"n3"}},{"Name":"konsul_raft_peer_last_contact_seconds","Value":0.0015,"Labels":{"peer":"0000000000000002","node":"n2"}},{"Name":"konsul_raft_peer_last_contact_seconds","Value":0.0015,"Labels":{"peer":"0000000000000003","node":"n3"}},{"Name":"konsul_cluster_healthy","Value":1,"Labels":{}},{"Name":"konsul_cluster_failure_tolerance","Value":1,"Labels":{}},{"Name":"konsul_raft_last_index","Value":120,"Labels":{}},{"Name":"konsul_raft_commit_index","Value":119,"Labels":{}},{"Name":"konsul_raft_applied_index","Value":119,"Labels":{}},{"Name":"konsul_raft_durable_index","Value":120,"Labels":{}},{"Name":"konsul_raft_log_base_index","Value":0,"Labels":{}},{"Name":"konsul_raft_uncommitted_bytes","Value":0,"Labels":{}},{"Name":"konsul_raft_follower_silence_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_commit_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_apply_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_sync_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_snapshot_index","Value":0,"Labels":{}},{"Name":"konsul_raft_snapshot_size_bytes","Value":0,"Labels":{}},{"Name":"konsul_raft_snapshot_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_state_entries","Value":4,"Labels":{"kind":"keys"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"sessions"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"nodes"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"services"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"service-instances"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"checks"}},{"Name":"konsul_blocking_queries","Value":0,"Labels":{}},{"Name":"konsul_build_info","Value":1,"Labels":{"version":""}},{"Name":"konsul_fibers","Value":1,"Labels":{}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"alive","role":"client"}},{"Name":"konsul_gossip_members","Value":2,"Labels":{"status":"alive","role":"server"}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"failed","role":"client"}},{"Name":"konsul_gossip_members","Value":1,"Labels":{"status":"failed","role":"server"}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"left","role":"client"}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"left","role":"server"}},{"Name":"konsul_gossip_health_score","Value":0,"Labels":{}},{"Name":"konsul_connected_agents","Value":4,"Labels":{}},{"Name":"konsul_http_connections","Value":3,"Labels":{}},{"Name":"konsul_http_parked_connections","Value":2,"Labels":{}},{"Name":"konsul_http_request_bytes","Value":0,"Labels":{}},{"Name":"konsul_dns_names","Value":0,"Labels":{}},{"Name":"konsul_config_entries","Value":0,"Labels":{}},{"Name":"konsul_http_reply_bytes","Value":0,"Labels":{}},{"Name":"konsul_long_reads","Value":0,"Labels":{}}],"Points":[],"Counters":[{"Name":"konsul_raft_leader_changes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_elections_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_leaderships_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_log_entries_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_rejected_proposals_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_refused_messages_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_snapshot_sent_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_snapshot_installed_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_followers_gone_back_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_reads_total","Count":18,"Sum":18,"Min":1,"Max":1,"Mean":1,"Stddev":0,"Labels":{}},{"Name":"konsul_gossip_failed_probes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_gossip_refutations_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_gossip_bytes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"udp-sent"}},{"Name":"konsul_gossip_bytes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"udp-received"}},{"Name":"konsul_gossip_bytes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"tcp-sent"}},{"Name":"konsul_gossip_connections_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"accepted"}},{"Name":"konsul_gossip_connections_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"dialed"}},{"Name":"konsul_gossip_events_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"flapped"}},{"Name":"konsul_gossip_events_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"joined"}},{"Name":"konsul_gossip_events_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"updated"}},{"Name":"konsul_gossip_events_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"suspected"}},{"Name":"konsul_gossip_events_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"refuted"}},{"Name":"konsul_gossip_events_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"failed"}},{"Name":"konsul_gossip_events_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"left"}},{"Name":"konsul_gossip_degraded_probes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_accepted_connections_total","Count":5,"Sum":5,"Min":1,"Max":1,"Mean":1,"Stddev":0,"Labels":{}},{"Name":"konsul_http_refused_connections_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_requests_total","Count":7,"Sum":7,"Min":1,"Max":1,"Mean":1,"Stddev":0,"Labels":{}},{"Name":"konsul_http_malformed_requests_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_timed_out_requests_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_dns_questions_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_dns_dropped_questions_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_dns_shortened_answers_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_responses_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"read","code":"200"}},{"Name":"konsul_http_responses_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"read","code":"500"}},{"Name":"konsul_http_responses_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"write","code":"200"}},{"Name":"konsul_http_responses_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"write","code":"500"}},{"Name":"konsul_http_responses_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"blocking","code":"200"}},{"Name":"konsul_http_responses_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"blocking","code":"500"}},{"Name":"konsul_http_refused_replies_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}}],"Samples":[{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"deregistration"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"kv"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"registration"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"session"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"session-renewal"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"txn"}},{"Name":"konsul_raft_follower_silence_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_commit_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_apply_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_sync_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_commit_duration_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_apply_duration_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_sync_duration_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_snapshot_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_gossip_probe_duration_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_gossip_exchange_duration_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_http_request_duration_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"read"}},{"Name":"konsul_http_request_duration_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"write"}},{"Name":"konsul_api_answer_time_seconds","Count":2,"Sum":0.003,"Mean":0.0015,"Labels":{"endpoint":"kvGet"}}]}
+                  value: {"Timestamp":"2017-08-08 02:55:10 +0000 UTC","Gauges":[{"Name":"konsul_raft_state","Value":0,"Labels":{"state":"follower"}},{"Name":"konsul_raft_state","Value":0,"Labels":{"state":"pre-candidate"}},{"Name":"konsul_raft_state","Value":0,"Labels":{"state":"candidate"}},{"Name":"konsul_raft_state","Value":1,"Labels":{"state":"leader"}},{"Name":"konsul_raft_term","Value":3,"Labels":{}},{"Name":"konsul_feature_level","Value":0,"Labels":{}},{"Name":"konsul_state_digest_mismatches","Value":0,"Labels":{}},{"Name":"konsul_raft_leader_last_contact_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_members","Value":3,"Labels":{"voter":"true"}},{"Name":"konsul_raft_members","Value":0,"Labels":{"voter":"false"}},{"Name":"konsul_raft_replication_lag_entries","Value":0,"Labels":{"peer":"0000000000000002","node":"n2"}},{"Name":"konsul_raft_replication_lag_entries","Value":0,"Labels":{"peer":"0000000000000003","node":"n3"}},{"Name":"konsul_raft_peer_last_contact_seconds","Value":0.0015,"Labels":{"peer":"0000000000000002","node":"n2"}},{"Name":"konsul_raft_peer_last_contact_seconds","Value":0.0015,"Labels":{"peer":"0000000000000003","node":"n3"}},{"Name":"konsul_cluster_healthy","Value":1,"Labels":{}},{"Name":"konsul_cluster_failure_tolerance","Value":1,"Labels":{}},{"Name":"konsul_raft_last_index","Value":120,"Labels":{}},{"Name":"konsul_raft_commit_index","Value":119,"Labels":{}},{"Name":"konsul_raft_applied_index","Value":119,"Labels":{}},{"Name":"konsul_raft_durable_index","Value":120,"Labels":{}},{"Name":"konsul_raft_log_base_index","Value":0,"Labels":{}},{"Name":"konsul_raft_uncommitted_bytes","Value":0,"Labels":{}},{"Name":"konsul_raft_follower_silence_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_commit_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_apply_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_sync_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_raft_snapshot_index","Value":0,"Labels":{}},{"Name":"konsul_raft_snapshot_size_bytes","Value":0,"Labels":{}},{"Name":"konsul_raft_snapshot_time_max_seconds","Value":0,"Labels":{}},{"Name":"konsul_state_entries","Value":4,"Labels":{"kind":"keys"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"sessions"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"nodes"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"services"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"service-instances"}},{"Name":"konsul_state_entries","Value":0,"Labels":{"kind":"checks"}},{"Name":"konsul_blocking_queries","Value":0,"Labels":{}},{"Name":"konsul_build_info","Value":1,"Labels":{"version":""}},{"Name":"konsul_fibers","Value":1,"Labels":{}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"alive","role":"client"}},{"Name":"konsul_gossip_members","Value":2,"Labels":{"status":"alive","role":"server"}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"failed","role":"client"}},{"Name":"konsul_gossip_members","Value":1,"Labels":{"status":"failed","role":"server"}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"left","role":"client"}},{"Name":"konsul_gossip_members","Value":0,"Labels":{"status":"left","role":"server"}},{"Name":"konsul_gossip_health_score","Value":0,"Labels":{}},{"Name":"konsul_connected_agents","Value":4,"Labels":{}},{"Name":"konsul_http_connections","Value":3,"Labels":{}},{"Name":"konsul_http_parked_connections","Value":2,"Labels":{}},{"Name":"konsul_http_request_bytes","Value":0,"Labels":{}},{"Name":"konsul_dns_names","Value":0,"Labels":{}},{"Name":"konsul_config_entries","Value":0,"Labels":{}},{"Name":"konsul_alerts_firing","Value":0,"Labels":{}},{"Name":"konsul_alerts_omitted","Value":0,"Labels":{}},{"Name":"konsul_http_reply_bytes","Value":0,"Labels":{}},{"Name":"konsul_long_reads","Value":0,"Labels":{}}],"Points":[],"Counters":[{"Name":"konsul_raft_leader_changes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_elections_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_leaderships_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_log_entries_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_rejected_proposals_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_refused_messages_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_snapshot_sent_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_snapshot_installed_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_raft_followers_gone_back_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_reads_total","Count":18,"Sum":18,"Min":1,"Max":1,"Mean":1,"Stddev":0,"Labels":{}},{"Name":"konsul_gossip_failed_probes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_gossip_refutations_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_gossip_bytes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"udp-sent"}},{"Name":"konsul_gossip_bytes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"udp-received"}},{"Name":"konsul_gossip_bytes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"tcp-sent"}},{"Name":"konsul_gossip_connections_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"accepted"}},{"Name":"konsul_gossip_connections_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"dialed"}},{"Name":"konsul_gossip_events_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"flapped"}},{"Name":"konsul_gossip_events_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"joined"}},{"Name":"konsul_gossip_events_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"updated"}},{"Name":"konsul_gossip_events_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"suspected"}},{"Name":"konsul_gossip_events_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"refuted"}},{"Name":"konsul_gossip_events_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"failed"}},{"Name":"konsul_gossip_events_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"left"}},{"Name":"konsul_gossip_degraded_probes_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_accepted_connections_total","Count":5,"Sum":5,"Min":1,"Max":1,"Mean":1,"Stddev":0,"Labels":{}},{"Name":"konsul_http_refused_connections_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_requests_total","Count":7,"Sum":7,"Min":1,"Max":1,"Mean":1,"Stddev":0,"Labels":{}},{"Name":"konsul_http_malformed_requests_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_timed_out_requests_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_dns_questions_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_dns_dropped_questions_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_dns_shortened_answers_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_http_responses_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"read","code":"200"}},{"Name":"konsul_http_responses_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"read","code":"500"}},{"Name":"konsul_http_responses_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"write","code":"200"}},{"Name":"konsul_http_responses_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"write","code":"500"}},{"Name":"konsul_http_responses_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"blocking","code":"200"}},{"Name":"konsul_http_responses_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"kind":"blocking","code":"500"}},{"Name":"konsul_alerts_dropped_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}},{"Name":"konsul_alert_notifications_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"result":"sent"}},{"Name":"konsul_alert_notifications_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{"result":"failed"}},{"Name":"konsul_http_refused_replies_total","Count":0,"Sum":0,"Min":0,"Max":0,"Mean":0,"Stddev":0,"Labels":{}}],"Samples":[{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"deregistration"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"kv"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"registration"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"session"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"session-renewal"}},{"Name":"konsul_write_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"txn"}},{"Name":"konsul_raft_follower_silence_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_commit_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_apply_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_sync_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_commit_duration_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_apply_duration_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_sync_duration_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_raft_snapshot_time_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_gossip_probe_duration_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_gossip_exchange_duration_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{}},{"Name":"konsul_http_request_duration_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"read"}},{"Name":"konsul_http_request_duration_seconds","Count":0,"Sum":0,"Mean":0,"Labels":{"kind":"write"}},{"Name":"konsul_api_answer_time_seconds","Count":2,"Sum":0.003,"Mean":0.0015,"Labels":{"endpoint":"kvGet"}}]}
             text/plain:
               schema: {type: string}
               examples:
@@ -2849,6 +2851,19 @@ paths:
                     konsul_http_request_duration_seconds_bucket{kind="write",le="+Inf"} 0
                     konsul_http_request_duration_seconds_sum{kind="write"} 0
                     konsul_http_request_duration_seconds_count{kind="write"} 0
+                    # HELP konsul_alerts_firing Firing alerts; on the leader.
+                    # TYPE konsul_alerts_firing gauge
+                    konsul_alerts_firing 0
+                    # HELP konsul_alerts_omitted Violations beyond the limits on alerts; on the leader.
+                    # TYPE konsul_alerts_omitted gauge
+                    konsul_alerts_omitted 0
+                    # HELP konsul_alerts_dropped_total Resolved alerts that were deleted before delivery.
+                    # TYPE konsul_alerts_dropped_total counter
+                    konsul_alerts_dropped_total 0
+                    # HELP konsul_alert_notifications_total Requests to alert destinations.
+                    # TYPE konsul_alert_notifications_total counter
+                    konsul_alert_notifications_total{result="sent"} 0
+                    konsul_alert_notifications_total{result="failed"} 0
                     # HELP konsul_http_reply_bytes Memory for answers that clients have not taken yet.
                     # TYPE konsul_http_reply_bytes gauge
                     konsul_http_reply_bytes 0
@@ -5382,6 +5397,357 @@ paths:
         default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 2810, name: segmentDelete, target: '/v1/segment/web', status: 200}
+
+  /v1/timeline/{service}:
+    parameters:
+      - {name: service, in: path, required: true, description: The name of the service., schema: {type: string}, example: web}
+    get:
+      tags: [timeline]
+      operationId: timelineRead
+      summary: 'List the changes around a service, and rank the causes of its last failure.'
+      x-permission: service:read
+      parameters:
+        - {name: since, in: query, description: 'How far to look back; 24h by default.', schema: {type: string}, example: 1h}
+        - {name: limit, in: query, description: 'The number of changes; 100 by default.', schema: {type: integer, minimum: 1, maximum: 1000}, example: 10}
+        - {name: at, in: query, description: 'Rank the changes up to this index, or `now`.', schema: {type: string}, example: now}
+        - {name: kind, in: query, description: 'List only changes of this kind.', schema: {type: string}, example: kv}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The result.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Timeline'}
+              examples: {timelineRead: {value: {"Service":"web","Instances":0,"Healthy":0,"Dependencies":[],"Prefixes":["config/web/","service/web/","web/"],"Failure":{"Index":26,"Time":"2017-08-08T02:55:10Z","Summary":"web on w1 was deregistered","Detail":"","Ongoing":true},"Causes":[{"Index":26,"Time":"2017-08-08T02:55:10Z","Kind":"registration","Service":"web","Summary":"web on w1 was deregistered","Detail":"","Undo":"","Hint":"","Why":"under 1s before the failure"},{"Index":15,"Time":"","Kind":"event","Service":"web","Summary":"event deploy was fired","Detail":"","Undo":"","Hint":"","Why":"some time before the failure"}],"Changes":[{"Index":26,"Time":"2017-08-08T02:55:10Z","Kind":"registration","Service":"web","Summary":"web on w1 was deregistered","Detail":"","Undo":"","Hint":""}],"Truncated":true}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4000, name: timelineRead, target: '/v1/timeline/web?limit=1', status: 200}
+
+  /v1/config-history/{entry}:
+    parameters:
+      - {name: entry, in: path, required: true, description: KIND/NAME., schema: {type: string}, example: service-defaults/web}
+    get:
+      tags: [timeline]
+      operationId: configHistory
+      summary: 'List the changes of a config entry, newest first.'
+      x-permission: per-kind
+      parameters:
+        - {name: limit, in: query, description: 'The number of changes; 100 by default.', schema: {type: integer, minimum: 1, maximum: 1000}, example: 10}
+        - {name: at, in: query, description: 'Leave out changes after this index.', schema: {type: integer, format: uint64, minimum: 0}, example: 100}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The result.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {type: object, required: [Index, Time, Summary, Detail, Before], properties: {Time: {type: string}, Summary: {type: string}, Detail: {type: string}, Index: {type: integer, format: uint64}, Before: {type: [object, 'null']}}}}
+              examples: {configHistory: {value: []}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4001, name: configHistory, target: '/v1/config-history/service-defaults/web', status: 200}
+
+  /v1/alerts:
+    get:
+      tags: [alert]
+      operationId: alertList
+      summary: List firing alerts.
+      x-permission: service:read
+      parameters:
+        - {name: all, in: query, description: 'Include alerts that were resolved in the last day.', schema: {type: boolean}, example: true}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The result.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Alert'}}
+              examples: {alertList: {value: []}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4002, name: alertList, target: '/v1/alerts', status: 200}
+
+  /v1/alert/rules:
+    get:
+      tags: [alert]
+      operationId: alertRuleList
+      summary: List alert rules.
+      x-permission: service:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The result.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/AlertRule'}}
+              examples: {alertRuleList: {value: [{"Name":"certificate-expiring","Type":"certificate-expiry","Service":"","Threshold":7,"For":"1m","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"destination-failing","Type":"destination","Service":"","Threshold":3,"For":"0s","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"multiple-primaries","Type":"multiple-primaries","Service":"","Threshold":2,"For":"30s","Severity":"critical","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"replica-lag","Type":"replica-lag","Service":"","Threshold":1,"For":"1m","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"replication-lag","Type":"replication-lag","Service":"","Threshold":60,"For":"1m","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"server-down","Type":"healthy-percent","Service":"consul","Threshold":100,"For":"2m","Severity":"critical","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"service-down","Type":"healthy-instances","Service":"","Threshold":1,"For":"30s","Severity":"critical","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"service-flapping","Type":"flapping","Service":"","Threshold":5,"For":"30s","Severity":"warning","Description":"","Disabled":false,"CreateIndex":0,"ModifyIndex":0},{"Name":"web-capacity","Type":"healthy-instances","Service":"web","Threshold":2,"For":"30s","Severity":"critical","Description":"","Disabled":false,"CreateIndex":50,"ModifyIndex":50}]}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4011, name: alertRuleList, target: '/v1/alert/rules', status: 200}
+
+  /v1/alert/rule/{name}:
+    parameters:
+      - {name: name, in: path, required: true, description: The name of the rule., schema: {type: string}, example: web-capacity}
+    get:
+      tags: [alert]
+      operationId: alertRuleRead
+      summary: Read an alert rule.
+      x-permission: service:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The result.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AlertRule'}
+              examples: {alertRuleRead: {value: {"Name":"web-capacity","Type":"healthy-instances","Service":"web","Threshold":2,"For":"30s","Severity":"critical","Description":"","Disabled":false,"CreateIndex":50,"ModifyIndex":50}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404':
+          description: The rule is not defined.
+          content:
+            text/plain:
+              schema: {type: string}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4012, name: alertRuleRead, target: '/v1/alert/rule/web-capacity', status: 200}
+    put:
+      tags: [alert]
+      operationId: alertRuleWrite
+      summary: Create or replace an alert rule.
+      x-permission: service:write
+      parameters:
+        - {name: cas, in: query, description: 'The required ModifyIndex; 0 if the object must not be stored yet.', schema: {type: integer, format: uint64, minimum: 0}, example: 0}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/AlertRule'}
+            examples: {alertRuleWrite: {value: {"Type":"healthy-instances","Service":"web","Threshold":2}}}
+      responses:
+        '200':
+          description: False if `cas` did not match.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples: {alertRuleWrite: {value: true}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4010, name: alertRuleWrite, target: '/v1/alert/rule/web-capacity', status: 200}
+    delete:
+      tags: [alert]
+      operationId: alertRuleDelete
+      summary: Delete an alert rule.
+      x-permission: service:write
+      parameters:
+        - {name: cas, in: query, description: 'The required ModifyIndex; 0 if the object must not be stored yet.', schema: {type: integer, format: uint64, minimum: 0}, example: 0}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+      responses:
+        '200':
+          description: False if `cas` did not match.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples: {alertRuleDelete: {value: true}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4013, name: alertRuleDelete, target: '/v1/alert/rule/web-capacity', status: 200}
+
+  /v1/alert/silences:
+    get:
+      tags: [alert]
+      operationId: alertSilenceList
+      summary: List active silences.
+      x-permission: service:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The result.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/AlertSilence'}}
+              examples: {alertSilenceList: {value: [{"Name":"migration","Rule":"","Service":"web","Comment":"","EndsAt":"2017-08-08T04:55:10Z","CreateIndex":52,"ModifyIndex":52}]}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4021, name: alertSilenceList, target: '/v1/alert/silences', status: 200}
+
+  /v1/alert/silence/{name}:
+    parameters:
+      - {name: name, in: path, required: true, description: The name of the silence., schema: {type: string}, example: migration}
+    put:
+      tags: [alert]
+      operationId: alertSilenceWrite
+      summary: Create or replace a silence.
+      x-permission: service:write
+      parameters:
+        - {name: cas, in: query, description: 'The required ModifyIndex; 0 if the object must not be stored yet.', schema: {type: integer, format: uint64, minimum: 0}, example: 0}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+      requestBody:
+        content:
+          application/json:
+            schema: {type: object, required: [Duration], properties: {Rule: {type: string}, Service: {type: string}, Comment: {type: string}, Duration: {type: string}}}
+            examples: {alertSilenceWrite: {value: {"Service":"web","Duration":"2h"}}}
+      responses:
+        '200':
+          description: False if `cas` did not match.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples: {alertSilenceWrite: {value: true}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4020, name: alertSilenceWrite, target: '/v1/alert/silence/migration', status: 200}
+    delete:
+      tags: [alert]
+      operationId: alertSilenceDelete
+      summary: Delete a silence.
+      x-permission: service:write
+      parameters:
+        - {name: cas, in: query, description: 'The required ModifyIndex; 0 if the object must not be stored yet.', schema: {type: integer, format: uint64, minimum: 0}, example: 0}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+      responses:
+        '200':
+          description: False if `cas` did not match.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples: {alertSilenceDelete: {value: true}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4023, name: alertSilenceDelete, target: '/v1/alert/silence/migration', status: 200}
+
+  /v1/alert/destinations:
+    get:
+      tags: [alert]
+      operationId: alertDestinationList
+      summary: List alert destinations.
+      x-permission: operator:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The result.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/AlertDestination'}}
+              examples: {alertDestinationList: {value: [{"Name":"main","Type":"alertmanager","Host":"127.0.0.1:9093","Namespaces":[],"Services":[],"MinSeverity":"warning","GroupWait":"5s","Heartbeat":"0s","Pending":0,"Error":"","CreateIndex":54,"ModifyIndex":54}]}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4031, name: alertDestinationList, target: '/v1/alert/destinations', status: 200}
+
+  /v1/alert/destination/{name}:
+    parameters:
+      - {name: name, in: path, required: true, description: The name of the destination., schema: {type: string}, example: main}
+    put:
+      tags: [alert]
+      operationId: alertDestinationWrite
+      summary: Create or replace an alert destination.
+      x-permission: operator:write
+      parameters:
+        - {name: cas, in: query, description: 'The required ModifyIndex; 0 if the object must not be stored yet.', schema: {type: integer, format: uint64, minimum: 0}, example: 0}
+        - $ref: '#/components/parameters/dc'
+      requestBody:
+        content:
+          application/json:
+            schema: {type: object, required: [Type, URL], properties: {Type: {type: string}, URL: {type: string}, Secret: {type: string}, CACert: {type: string}, MinSeverity: {type: string}, GroupWait: {type: string}, Heartbeat: {type: string}, Namespaces: {type: array, items: {type: string}}, Services: {type: array, items: {type: string}}}}
+            examples: {alertDestinationWrite: {value: {"Type":"alertmanager","URL":"http://127.0.0.1:9093"}}}
+      responses:
+        '200':
+          description: False if `cas` did not match.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples: {alertDestinationWrite: {value: true}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4030, name: alertDestinationWrite, target: '/v1/alert/destination/main', status: 200}
+    delete:
+      tags: [alert]
+      operationId: alertDestinationDelete
+      summary: Delete an alert destination.
+      x-permission: operator:write
+      parameters:
+        - {name: cas, in: query, description: 'The required ModifyIndex; 0 if the object must not be stored yet.', schema: {type: integer, format: uint64, minimum: 0}, example: 0}
+        - $ref: '#/components/parameters/dc'
+      responses:
+        '200':
+          description: False if `cas` did not match.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples: {alertDestinationDelete: {value: true}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4033, name: alertDestinationDelete, target: '/v1/alert/destination/main', status: 200}
 
   /v1/segments/check:
     get:
@@ -8088,6 +8454,9 @@ components:
         CARoots: {$ref: '#/components/schemas/SnapshotCounts'}
         CAConfigurations: {$ref: '#/components/schemas/SnapshotCounts'}
         KVSchemas: {$ref: '#/components/schemas/SnapshotCounts'}
+        AlertRules: {$ref: '#/components/schemas/SnapshotCounts'}
+        Silences: {$ref: '#/components/schemas/SnapshotCounts'}
+        AlertDestinations: {$ref: '#/components/schemas/SnapshotCounts'}
         LocksLost: {type: integer}
         Changes:
           type: array
@@ -8654,6 +9023,59 @@ components:
         AggregatedStatus: {type: string}
         Service: {type: object, properties: {Kind: {type: string}, ID: {type: string}, Service: {type: string}, Tags: {type: array, items: {type: string}}, Meta: {type: object, additionalProperties: {type: string}}, Port: {type: integer}, Ports: {type: array, items: {type: object, properties: {Name: {type: string}, Port: {type: integer}, Default: {type: boolean}}}}, Address: {type: string}, SocketPath: {type: string}, TaggedAddresses: {type: object, additionalProperties: {type: object, properties: {Address: {type: string}, Port: {type: integer}}}}, Weights: {type: object, properties: {Passing: {type: integer}, Warning: {type: integer}}}, EnableTagOverride: {type: boolean}, ContentHash: {type: string}, Proxy: {type: object, additionalProperties: {}}, Connect: {type: object, properties: {Native: {type: boolean}}}, Datacenter: {type: string}, Locality: {type: object, additionalProperties: {}}}}
         Checks: {type: array, items: {type: object, properties: {Node: {type: string}, CheckID: {type: string}, Name: {type: string}, Status: {type: string}, Notes: {type: string}, Output: {type: string}, ServiceID: {type: string}, ServiceName: {type: string}, ServiceTags: {type: array, items: {type: string}}, Type: {type: string}, Interval: {type: string}, Timeout: {type: string}, ExposedPort: {type: integer}, Definition: {type: object, additionalProperties: {}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}}
+    Alert:
+      type: object
+      properties:
+        ID: {type: string}
+        Rule: {type: string}
+        Type: {type: string}
+        Namespace: {type: string}
+        Service: {type: string}
+        Subject: {type: string}
+        Severity: {type: string}
+        Status: {type: string, description: '`firing` or `resolved`.'}
+        Summary: {type: string}
+        StartsAt: {type: string}
+        EndsAt: {type: string}
+        Silenced: {type: boolean}
+    AlertDestination:
+      type: object
+      properties:
+        Name: {type: string}
+        Type: {type: string}
+        Host: {type: string}
+        Namespaces: {type: array, items: {type: string}}
+        Services: {type: array, items: {type: string}}
+        MinSeverity: {type: string}
+        GroupWait: {type: string}
+        Heartbeat: {type: string}
+        Pending: {type: integer, format: uint64, description: Alerts that await delivery.}
+        Error: {type: string}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
+    AlertRule:
+      type: object
+      properties:
+        Name: {type: string}
+        Type: {type: string}
+        Service: {type: string}
+        Threshold: {type: integer, format: uint64}
+        For: {type: string}
+        Severity: {type: string}
+        Description: {type: string}
+        Disabled: {type: boolean}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
+    AlertSilence:
+      type: object
+      properties:
+        Name: {type: string}
+        Rule: {type: string}
+        Service: {type: string}
+        Comment: {type: string}
+        EndsAt: {type: string}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
     AutopilotConfiguration:
       type: object
       properties:
@@ -9105,6 +9527,18 @@ components:
         Version: {type: integer}
         LTime: {type: integer, format: uint64}
         Time: {type: string, description: RFC 3339; empty below feature level 4.}
+    Timeline:
+      type: object
+      properties:
+        Service: {type: string}
+        Instances: {type: integer, format: uint64}
+        Healthy: {type: integer, format: uint64}
+        Dependencies: {type: array, items: {type: string}}
+        Prefixes: {type: array, items: {type: string}}
+        Failure: {type: object, properties: {Index: {type: integer, format: uint64}, Time: {type: string}, Summary: {type: string}, Detail: {type: string}, Ongoing: {type: boolean}}}
+        Causes: {type: array, items: {type: object, properties: {Index: {type: integer, format: uint64}, Time: {type: string}, Kind: {type: string}, Service: {type: string}, Summary: {type: string}, Detail: {type: string}, Undo: {type: string}, Hint: {type: string}, Why: {type: string}}}, description: Most likely first.}
+        Changes: {type: array, items: {type: object, properties: {Index: {type: integer, format: uint64}, Time: {type: string}, Kind: {type: string}, Service: {type: string}, Summary: {type: string}, Detail: {type: string}, Undo: {type: string}, Hint: {type: string}, Why: {type: string}}}, description: In log order.}
+        Truncated: {type: boolean}
     TokenLimits:
       type: object
       properties:

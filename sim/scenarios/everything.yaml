@@ -46,6 +46,8 @@ spec:
     - {name: names, type: dns-model}
     - {name: secrets, type: secret-model}
     - {name: external, type: external-check}
+    - {name: alerts, type: alert}
+    - {name: incidents, type: incident}
     # Alternatives: a seed takes at most one of them.
     - {name: federation, type: federation, keys: 3, rate: 10/s}
     - {name: global, type: federation, keys: 3, rate: 10/s, globalTokens: true}

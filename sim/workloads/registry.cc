@@ -61,6 +61,8 @@ WorkloadType RoutingModel();
 WorkloadType DnsModel();
 WorkloadType ExternalChecks();
 WorkloadType Telemetry();
+WorkloadType Alerts();
+WorkloadType Incidents();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
@@ -90,7 +92,8 @@ const std::vector<WorkloadType>& WorkloadTypes() {
                                     WanGateways(),     IdempotentWrites(),
                                     ApplyModel(),      RoutingModel(),
                                     DnsModel(),        ExternalChecks(),
-                                    Telemetry()};
+                                    Telemetry(),       Alerts(),
+                                    Incidents()};
   return *all;
 }
 

@@ -92,6 +92,10 @@ PAGES = {
                    "grep data: last",
         "kill $(cat run/web": "try 0 'kill $(cat run/web/pid)'",
         "explain service": "konsulctl explain service web; [ $? -le 1 ]"}),
+    "guides/incidents": Page(RUN + "; try 0 'konsulctl timeline web | grep \"1 of 1\"'", steps={
+        "undo=": "try 0 'konsulctl timeline web | grep Failing'; @",
+        "eval ": "@; try 0 'konsulctl timeline web | grep Recovered'",
+        "alert list": "try 0 'konsulctl alert list | grep web-capacity'"}),
     "guides/kv-history": Page(DEV),
     "guides/schemas": Page(DEV),
     "guides/graphql": Page(RUN),

@@ -333,6 +333,21 @@ ROWS = [
         Row("intentionExplain", "GET /v1/connect/intentions/explain?source=a&destination=$x-svc", "Causes"),
         Row("agentConnectAuthorize", "POST /v1/agent/connect/authorize "
             '{"Target":"$x-svc","ClientCertURI":"spiffe://a.consul/ns/default/dc/dc1/svc/a"}', "Authorized"),
+        Row("timelineRead", "GET /v1/timeline/$x-svc", "$x-node"),
+        Row("configHistory", "GET /v1/config-history/service-defaults/$x-svc", "$x-meta",
+            needs="service:read"),
+        Row("alertList", "GET /v1/alerts", needs="any token"),
+        Row("alertRuleWrite", 'PUT /v1/alert/rule/$x-rule {"Type":"flapping","Service":"$x-svc"}'),
+        Row("alertRuleRead", "GET /v1/alert/rule/$x-rule", "flapping"),
+        filtered("alertRuleList", "GET /v1/alert/rules", "$x-rule"),
+        Row("alertRuleDelete", "DELETE /v1/alert/rule/$x-rule?cas=1"),
+        Row("alertSilenceWrite", 'PUT /v1/alert/silence/$x-mute {"Duration":"1h","Service":"$x-svc"}'),
+        filtered("alertSilenceList", "GET /v1/alert/silences", "$x-mute"),
+        Row("alertSilenceDelete", "DELETE /v1/alert/silence/$x-mute?cas=1"),
+        Row("alertDestinationWrite",
+            'PUT /v1/alert/destination/d?cas=1 {"Type":"slack","URL":"http://chat.invalid"}'),
+        Row("alertDestinationList", "GET /v1/alert/destinations"),
+        Row("alertDestinationDelete", "DELETE /v1/alert/destination/d"),
         Row("segmentWrite", 'PUT /v1/segment/default {"Discover":["*"]}'),
         Row("segmentRead", "GET /v1/segment/none", "not defined", allowed=404),
         Row("segmentDelete", "DELETE /v1/segment/default"),
@@ -516,6 +531,8 @@ class Fixture:
                 root.put("/v1/internal/connect/rejections", {
                     "Node": f"{node}-node", "ProxyID": f"{service}-svc", "Service": f"{service}-svc",
                     "Rejections": [{"Type": "LDS", "Message": f"{x}-error"}]})
+            root.put(f"/v1/alert/rule/{x}-rule", {"Type": "flapping", "Service": f"{x}-svc"})
+            root.put(f"/v1/alert/silence/{x}-mute", {"Duration": "1h", "Service": f"{x}-svc"})
             root.put("/v1/config", {"Kind": "service-defaults", "Name": f"{x}-svc",
                                     "Meta": {"m": f"{x}-meta"}})
             root.put("/v1/catalog/register", {"Node": "app-node", "SkipNodeUpdate": True, "Service": {

@@ -148,6 +148,17 @@ class Exporter {
     });
   }
 
+  absl::Status AlertRules(const Scope& scope) {
+    KONSUL_ASSIGN_OR_RETURN(const auto rules, cluster_.List(scope, "/v1/alert/rules"));
+    for (const json::object& rule : rules) {
+      if (Number(rule, "ModifyIndex") == 0) continue;  // built in
+      json::object spec = {{"name", Text(rule, "Name")}};
+      for (const auto& [member, field] : kRuleFields) spec[field] = At(rule, member);
+      KONSUL_RETURN_IF_ERROR(Add("alerts", "AlertRule", scope, Text(rule, "Name"), spec));
+    }
+    return absl::OkStatus();
+  }
+
   absl::Status Services(const Scope& scope) {
     KONSUL_ASSIGN_OR_RETURN(const auto nodes, cluster_.List(scope, "/v1/catalog/nodes",
                                                             {{"node-meta", "external-node:true"}}));
@@ -306,6 +317,7 @@ absl::StatusOr<Outcome> RunExport(Api& api, const flags::Parsed& parsed) {
     KONSUL_RETURN_IF_ERROR(exporter.Keys(scope, parsed.Get("prefix"), parsed.GetBool("reveal")));
     if (parsed.Has("prefix")) continue;
     KONSUL_RETURN_IF_ERROR(exporter.Services(scope));
+    KONSUL_RETURN_IF_ERROR(exporter.AlertRules(scope));
     KONSUL_RETURN_IF_ERROR(exporter.Policies(scope));
     if (name == kDefault) KONSUL_RETURN_IF_ERROR(exporter.Globals(scope));
   }

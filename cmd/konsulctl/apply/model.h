@@ -23,9 +23,9 @@ inline constexpr char kApiVersion[] = "konsul.io/v1alpha1";
 inline constexpr char kDefault[] = "default";        // the namespace
 inline constexpr char kOwners[] = "konsul/owners/";  // the prefix of all bookkeeping keys
 
-enum class Type { kPolicy, kNamespace, kSchema, kKey, kService, kConfig };
-inline constexpr const char* kTypeNames[] = {"policy", "namespace", "schema",
-                                             "key",    "service",   "config"};
+enum class Type { kPolicy, kNamespace, kSchema, kKey, kService, kConfig, kAlertRule };
+inline constexpr const char* kTypeNames[] = {"policy",  "namespace", "schema",    "key",
+                                             "service", "config",    "alert-rule"};
 inline const char* NameOf(Type type) { return kTypeNames[static_cast<int>(type)]; }
 // Whether objects of this type replicate from the primary datacenter.
 inline bool IsGlobal(Type type) {
@@ -43,6 +43,12 @@ inline constexpr std::pair<const char*, const char*> kQuotas[] = {
     {"Keys", "keys"},         {"Bytes", "bytes"},     {"Instances", "instances"},
     {"Sessions", "sessions"}, {"Watches", "watches"}, {"RequestsPerSecond", "requestsPerSecond"},
     {"Burst", "burst"}};
+
+// The same of an alert rule.
+inline constexpr std::pair<const char*, const char*> kRuleFields[] = {
+    {"Type", "type"},        {"Service", "service"},   {"Threshold", "threshold"},
+    {"For", "for"},          {"Severity", "severity"}, {"Description", "description"},
+    {"Disabled", "disabled"}};
 
 struct Scope {
   std::string datacenter, name_space;

@@ -10,11 +10,13 @@
 #include "cmd/konsulctl/apply/source.h"
 #include "cmd/konsulctl/json.h"
 #include "core/acl/policy/rules.h"
+#include "core/alert/store/records.h"
 #include "core/api/namespaces.h"
 #include "core/base/status.h"
 #include "core/catalog/service.h"
 #include "core/jsonschema/schema.h"
 #include "core/mesh/config/schema.h"
+#include "core/record/json.h"
 
 namespace konsul::ctl::apply {
 namespace {
@@ -54,6 +56,7 @@ class Expander {
     if (kind == "ACLPolicy") Policy();
     if (kind == "Namespace") Namespace();
     if (kind == "KVSchema") Schema();
+    if (kind == "AlertRule") AlertRule();
     if (kind == "ConfigEntry" || kind == "ServiceIntentions") Entry(kind == "ServiceIntentions");
   }
 
@@ -204,6 +207,21 @@ class Expander {
     json::object value;
     value["Schema"] = schema;
     Add(Type::kSchema, Text(spec_, "prefix"), std::move(value), "/spec/prefix");
+  }
+
+  void AlertRule() {
+    json::object value;
+    for (const auto& [member, field] : kRuleFields) value[member] = At(spec_, field);
+    const auto rule = alert::Rule::Parse(name_, value, scope_.name_space == kDefault);
+    if (!rule.ok()) {
+      const absl::string_view why = rule.status().message(), field = why.substr(0, why.find(':'));
+      return Refuse(field == "Name" ? NamePointer() : FieldNamedBy(field), why);
+    }
+    record::JsonWriter text(false);
+    record::WriteJson(*rule, text);
+    const json::object complete = json::parse(text.Take()).as_object();
+    for (const auto& [member, field] : kRuleFields) value[member] = At(complete, member);
+    Add(Type::kAlertRule, name_, std::move(value), NamePointer());
   }
 
   void Entry(bool intentions) {

@@ -31,6 +31,8 @@ int Rank(const Change& change) {
       return stays ? 4 : 91;
     case Type::kService:
       return stays ? 5 : 90;
+    case Type::kAlertRule:
+      return stays ? 6 : 89;
     case Type::kConfig:
       break;
   }
@@ -153,6 +155,11 @@ class Writer {
         request.query = {{"cas", index}};
         request.body = json::serialize(body);
         break;
+      case Type::kAlertRule:
+        request.path = "/v1/alert/rule/" + id.name;
+        request.query = {{"cas", index}};
+        request.body = json::serialize(body);
+        break;
       case Type::kPolicy:
         request.path = raw.empty() ? "/v1/acl/policy" : "/v1/acl/policy/" + Text(raw, "ID");
         if (change.value && !raw.empty()) request.query = {{"if-hash", Text(raw, "Hash")}};
@@ -230,10 +237,11 @@ class Writer {
         const uint64_t count = Number(usage.get_object(), what);
         if (count > 0) return absl::StrCat(what, ": ", count, " in ", scope.datacenter);
       }
-      for (const std::string path :
-           {"schemas", "acl/tokens", "acl/roles", "acl/auth-methods", "acl/policies"}) {
+      for (const std::string path : {"schemas", "acl/tokens", "acl/roles", "acl/auth-methods",
+                                     "acl/policies", "alert/rules"}) {
         KONSUL_ASSIGN_OR_RETURN(const auto list, cluster_.List(scope, "/v1/" + path));
         for (const json::object& object : list) {
+          if (path == "alert/rules" && Number(object, "ModifyIndex") == 0) continue;
           if (path != "acl/policies" || !IsBuiltinPolicy(Text(object, "Name"))) {
             return absl::StrCat(path, " in ", scope.datacenter);
           }

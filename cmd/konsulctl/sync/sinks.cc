@@ -1,7 +1,6 @@
 #include "cmd/konsulctl/sync/sinks.h"
 
 #include <fcntl.h>
-#include <openssl/hmac.h>
 #include <re2/re2.h>
 #include <unistd.h>
 
@@ -18,6 +17,7 @@
 #include "cmd/konsulctl/input.h"
 #include "cmd/konsulctl/output_file.h"
 #include "core/agent/url.h"
+#include "core/agent/webhook.h"
 #include "core/base/status.h"
 #include "core/env/connected_network.h"
 
@@ -68,21 +68,11 @@ absl::Status SendEach(const Events& events,
   return absl::OkStatus();
 }
 
-// Signs as https://www.standardwebhooks.com specifies.
 absl::Status Post(const cloud::Web& web, const agent::Url& url, const std::string& key,
                   const CloudEvent& event) {
-  const std::string time = absl::StrCat(web.env.clock.WallNow().ns / 1'000'000'000);
-  const std::string text = absl::StrCat(event.id, ".", time, ".", event.json);
-  unsigned char mac[EVP_MAX_MD_SIZE];
-  unsigned size = 0;
-  HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()),
-       reinterpret_cast<const unsigned char*>(text.data()), text.size(), mac, &size);
   http::Request request = http::Request::Make("POST", url.target, event.json);
   request.headers.Set("Content-Type", "application/cloudevents+json; charset=utf-8");
-  request.headers.Set("webhook-id", event.id);
-  request.headers.Set("webhook-timestamp", time);
-  request.headers.Set("webhook-signature",
-                      "v1," + absl::Base64Escape({reinterpret_cast<char*>(mac), size}));
+  agent::SignWebhook(key, event.id, web.env.clock.WallNow(), request);
   if (!url.credentials.empty()) {
     request.headers.Set("Authorization", "Basic " + absl::Base64Escape(url.credentials));
   }

@@ -3,6 +3,7 @@
 #define KONSUL_CORE_FEATURES_REGISTRY_REGISTRY_H_
 
 #include "core/acl/feature.h"
+#include "core/alert/store/feature.h"
 #include "core/catalog/feature.h"
 #include "core/event/feature.h"
 #include "core/idempotency/feature.h"
@@ -18,6 +19,7 @@
 #include "core/tenancy/namespaces/feature.h"
 #include "core/tenancy/quota/feature.h"
 #include "core/tenancy/segment/feature.h"
+#include "core/timeline/feature.h"
 #include "core/txn/feature.h"
 
 namespace konsul::registry {
@@ -25,11 +27,12 @@ namespace konsul::registry {
 // Federation reads this list, so neither it nor a feature that builds on it can be included here.
 // core/features/features.h fills in their places.
 template <typename Federation = api::Feature, typename Browse = api::Feature>
-using Features = api::FeatureList<kv::Feature, txn::Feature, session::Feature, event::Feature,
-                                  catalog::Feature, query::Feature, acl::Feature, Federation,
-                                  history::Feature, Browse, namespaces::Feature, segment::Feature,
-                                  quota::Feature, xds::Feature, ca::Feature, mesh::Feature,
-                                  intention::Feature, schema::Feature, idempotency::Feature>;
+using Features =
+    api::FeatureList<kv::Feature, txn::Feature, session::Feature, event::Feature, catalog::Feature,
+                     query::Feature, acl::Feature, Federation, history::Feature, Browse,
+                     namespaces::Feature, segment::Feature, quota::Feature, xds::Feature,
+                     ca::Feature, mesh::Feature, intention::Feature, schema::Feature,
+                     idempotency::Feature, timeline::Feature, alert::StoreFeature>;
 
 }  // namespace konsul::registry
 

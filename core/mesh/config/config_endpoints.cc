@@ -59,25 +59,6 @@ absl::Status AsConsul(const absl::Status& status) {
   return absl::FailedPreconditionError(status.message());
 }
 
-bool MayRead(const policy::Authorizer& rights, absl::string_view kind, absl::string_view name) {
-  if (kind == kProxyDefaults || kind == kMeshKind) return true;
-  if (kind != kServiceIntentions) return rights.Reads(Resource::kService, name);
-  // The wildcard applies to every service, so reading the intentions of any one is enough.
-  return name == "*" ? !policy::DeniesPrefix(rights, Resource::kIntention, "")
-                     : rights.Reads(Resource::kIntention, name);
-}
-
-absl::Status AuthorizeRead(const api::Caller& caller, absl::string_view kind,
-                           absl::string_view name) {
-  if (kind == kProxyDefaults || kind == kMeshKind) return absl::OkStatus();
-  if (name == "*" && caller.identity != nullptr &&
-      MayRead(caller.identity->authorizer, kind, name)) {
-    return absl::OkStatus();
-  }
-  return caller.Require(kind == kServiceIntentions ? Resource::kIntention : Resource::kService,
-                        name, Access::kRead);
-}
-
 // Traffic may be sent only to services that the caller can read.
 absl::Status AuthorizeTargets(const api::Caller& caller, const Place& place) {
   if (const Place service = place["Service"]; !service.text().empty()) {
@@ -190,6 +171,25 @@ Answer Get(Call& call) {
 }
 
 }  // namespace
+
+bool MayRead(const policy::Authorizer& rights, absl::string_view kind, absl::string_view name) {
+  if (kind == kProxyDefaults || kind == kMeshKind) return true;
+  if (kind != kServiceIntentions) return rights.Reads(Resource::kService, name);
+  // The wildcard applies to every service, so reading the intentions of any one is enough.
+  return name == "*" ? !policy::DeniesPrefix(rights, Resource::kIntention, "")
+                     : rights.Reads(Resource::kIntention, name);
+}
+
+absl::Status AuthorizeRead(const api::Caller& caller, absl::string_view kind,
+                           absl::string_view name) {
+  if (kind == kProxyDefaults || kind == kMeshKind) return absl::OkStatus();
+  if (name == "*" && caller.identity != nullptr &&
+      MayRead(caller.identity->authorizer, kind, name)) {
+    return absl::OkStatus();
+  }
+  return caller.Require(kind == kServiceIntentions ? Resource::kIntention : Resource::kService,
+                        name, Access::kRead);
+}
 
 absl::Status CheckTenancy(const http::Request& request) {
   const auto check = [](absl::string_view what, std::optional<absl::string_view> value,

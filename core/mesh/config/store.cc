@@ -199,6 +199,8 @@ absl::StatusOr<bool> EditEntries(
       if (before.reads().size() <= kReadsMax) {
         write->reads.assign(before.reads().begin(), before.reads().end());
       }
+      if (state::LevelOf(txn) >= state::kLevelZones)
+        write->asked = Duration(node.env.clock.WallNow().ns);
       write->digest = DigestOf(txn, write->reads);
       return changed;
     };

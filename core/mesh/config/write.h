@@ -23,6 +23,7 @@ struct Write {
   uint64_t changed = 0;            // the table's last change at the time of the validation
   std::vector<std::string> reads;  // keys, and prefixes: empty, or ending with a zero byte
   std::string digest;              // of their rows
+  Duration asked = {};             // state::Effects::asked, from state::kLevelZones
 
   static constexpr uint8_t kCommand = 40;
   static constexpr uint64_t kLevel = state::kLevelMesh;
@@ -33,7 +34,7 @@ struct Write {
     using record::Hidden;
     return record::List(Hidden(&Write::entry, 0), Hidden(&Write::remove, 1),
                         Hidden(&Write::changed, 2), Hidden(&Write::reads, 3),
-                        Hidden(&Write::digest, 4));
+                        Hidden(&Write::digest, 4), Hidden(&Write::asked, 5));
   }
   friend bool operator==(const Write&, const Write&) = default;
 };

@@ -519,6 +519,67 @@ type AgentVersion struct {
 	SHA          string `json:"SHA"`
 }
 
+// Alert defines model for Alert.
+type Alert struct {
+	EndsAt    string `json:"EndsAt,omitzero"`
+	ID        string `json:"ID,omitzero"`
+	Namespace string `json:"Namespace,omitzero"`
+	Rule      string `json:"Rule,omitzero"`
+	Service   string `json:"Service,omitzero"`
+	Severity  string `json:"Severity,omitzero"`
+	Silenced  bool   `json:"Silenced,omitzero"`
+	StartsAt  string `json:"StartsAt,omitzero"`
+
+	// Status `firing` or `resolved`.
+	Status  string `json:"Status,omitzero"`
+	Subject string `json:"Subject,omitzero"`
+	Summary string `json:"Summary,omitzero"`
+	Type    string `json:"Type,omitzero"`
+}
+
+// AlertDestination defines model for AlertDestination.
+type AlertDestination struct {
+	CreateIndex uint64   `json:"CreateIndex,omitzero"`
+	Error       string   `json:"Error,omitzero"`
+	GroupWait   string   `json:"GroupWait,omitzero"`
+	Heartbeat   string   `json:"Heartbeat,omitzero"`
+	Host        string   `json:"Host,omitzero"`
+	MinSeverity string   `json:"MinSeverity,omitzero"`
+	ModifyIndex uint64   `json:"ModifyIndex,omitzero"`
+	Name        string   `json:"Name,omitzero"`
+	Namespaces  []string `json:"Namespaces,omitzero"`
+
+	// Pending Alerts that await delivery.
+	Pending  uint64   `json:"Pending,omitzero"`
+	Services []string `json:"Services,omitzero"`
+	Type     string   `json:"Type,omitzero"`
+}
+
+// AlertRule defines model for AlertRule.
+type AlertRule struct {
+	CreateIndex uint64 `json:"CreateIndex,omitzero"`
+	Description string `json:"Description,omitzero"`
+	Disabled    bool   `json:"Disabled,omitzero"`
+	For         string `json:"For,omitzero"`
+	ModifyIndex uint64 `json:"ModifyIndex,omitzero"`
+	Name        string `json:"Name,omitzero"`
+	Service     string `json:"Service,omitzero"`
+	Severity    string `json:"Severity,omitzero"`
+	Threshold   uint64 `json:"Threshold,omitzero"`
+	Type        string `json:"Type,omitzero"`
+}
+
+// AlertSilence defines model for AlertSilence.
+type AlertSilence struct {
+	Comment     string `json:"Comment,omitzero"`
+	CreateIndex uint64 `json:"CreateIndex,omitzero"`
+	EndsAt      string `json:"EndsAt,omitzero"`
+	ModifyIndex uint64 `json:"ModifyIndex,omitzero"`
+	Name        string `json:"Name,omitzero"`
+	Rule        string `json:"Rule,omitzero"`
+	Service     string `json:"Service,omitzero"`
+}
+
 // AutopilotConfiguration defines model for AutopilotConfiguration.
 type AutopilotConfiguration struct {
 	// CleanupDeadServers Demote and eventually remove failed servers.
@@ -1891,12 +1952,14 @@ type SnapshotCounts struct {
 
 // SnapshotDiff defines model for SnapshotDiff.
 type SnapshotDiff struct {
-	Assignments      SnapshotCounts `json:"Assignments,omitzero"`
-	AuthMethods      SnapshotCounts `json:"AuthMethods,omitzero"`
-	BindingRules     SnapshotCounts `json:"BindingRules,omitzero"`
-	CAConfigurations SnapshotCounts `json:"CAConfigurations,omitzero"`
-	CARoots          SnapshotCounts `json:"CARoots,omitzero"`
-	Changes          []struct {
+	AlertDestinations SnapshotCounts `json:"AlertDestinations,omitzero"`
+	AlertRules        SnapshotCounts `json:"AlertRules,omitzero"`
+	Assignments       SnapshotCounts `json:"Assignments,omitzero"`
+	AuthMethods       SnapshotCounts `json:"AuthMethods,omitzero"`
+	BindingRules      SnapshotCounts `json:"BindingRules,omitzero"`
+	CAConfigurations  SnapshotCounts `json:"CAConfigurations,omitzero"`
+	CARoots           SnapshotCounts `json:"CARoots,omitzero"`
+	Changes           []struct {
 		Change SnapshotDiffChangesChange `json:"Change"`
 		Key    string                    `json:"Key"`
 
@@ -1917,6 +1980,7 @@ type SnapshotDiff struct {
 	Segments      SnapshotCounts `json:"Segments,omitzero"`
 	Services      SnapshotCounts `json:"Services,omitzero"`
 	Sessions      SnapshotCounts `json:"Sessions"`
+	Silences      SnapshotCounts `json:"Silences,omitzero"`
 	SnapshotIndex uint64         `json:"SnapshotIndex"`
 	TokenQuotas   SnapshotCounts `json:"TokenQuotas,omitzero"`
 	Tokens        SnapshotCounts `json:"Tokens,omitzero"`
@@ -1950,6 +2014,48 @@ type TimedEvent struct {
 	// Time RFC 3339; empty below feature level 4.
 	Time    string `json:"Time,omitzero"`
 	Version int    `json:"Version,omitzero"`
+}
+
+// Timeline defines model for Timeline.
+type Timeline struct {
+	// Causes Most likely first.
+	Causes []struct {
+		Detail  string `json:"Detail,omitzero"`
+		Hint    string `json:"Hint,omitzero"`
+		Index   uint64 `json:"Index,omitzero"`
+		Kind    string `json:"Kind,omitzero"`
+		Service string `json:"Service,omitzero"`
+		Summary string `json:"Summary,omitzero"`
+		Time    string `json:"Time,omitzero"`
+		Undo    string `json:"Undo,omitzero"`
+		Why     string `json:"Why,omitzero"`
+	} `json:"Causes,omitzero"`
+
+	// Changes In log order.
+	Changes []struct {
+		Detail  string `json:"Detail,omitzero"`
+		Hint    string `json:"Hint,omitzero"`
+		Index   uint64 `json:"Index,omitzero"`
+		Kind    string `json:"Kind,omitzero"`
+		Service string `json:"Service,omitzero"`
+		Summary string `json:"Summary,omitzero"`
+		Time    string `json:"Time,omitzero"`
+		Undo    string `json:"Undo,omitzero"`
+		Why     string `json:"Why,omitzero"`
+	} `json:"Changes,omitzero"`
+	Dependencies []string `json:"Dependencies,omitzero"`
+	Failure      struct {
+		Detail  string `json:"Detail,omitzero"`
+		Index   uint64 `json:"Index,omitzero"`
+		Ongoing bool   `json:"Ongoing,omitzero"`
+		Summary string `json:"Summary,omitzero"`
+		Time    string `json:"Time,omitzero"`
+	} `json:"Failure,omitzero"`
+	Healthy   uint64   `json:"Healthy,omitzero"`
+	Instances uint64   `json:"Instances,omitzero"`
+	Prefixes  []string `json:"Prefixes,omitzero"`
+	Service   string   `json:"Service,omitzero"`
+	Truncated bool     `json:"Truncated,omitzero"`
 }
 
 // Timing defines model for Timing.

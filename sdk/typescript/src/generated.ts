@@ -196,6 +196,9 @@ export interface components {
             CARoots?: components["schemas"]["SnapshotCounts"];
             CAConfigurations?: components["schemas"]["SnapshotCounts"];
             KVSchemas?: components["schemas"]["SnapshotCounts"];
+            AlertRules?: components["schemas"]["SnapshotCounts"];
+            Silences?: components["schemas"]["SnapshotCounts"];
+            AlertDestinations?: components["schemas"]["SnapshotCounts"];
             LocksLost: number;
             Changes: {
                 /**  */
@@ -961,6 +964,67 @@ export interface components {
                 /** Format: uint64 */
                 ModifyIndex?: bigint;
             }[];
+        };
+        Alert: {
+            ID?: string;
+            Rule?: string;
+            Type?: string;
+            Namespace?: string;
+            Service?: string;
+            Subject?: string;
+            Severity?: string;
+            /** `firing` or `resolved`. */
+            Status?: string;
+            Summary?: string;
+            StartsAt?: string;
+            EndsAt?: string;
+            Silenced?: boolean;
+        };
+        AlertDestination: {
+            Name?: string;
+            Type?: string;
+            Host?: string;
+            Namespaces?: string[];
+            Services?: string[];
+            MinSeverity?: string;
+            GroupWait?: string;
+            Heartbeat?: string;
+            /**
+             * Format: uint64
+             * Alerts that await delivery.
+             */
+            Pending?: bigint;
+            Error?: string;
+            /** Format: uint64 */
+            CreateIndex?: bigint;
+            /** Format: uint64 */
+            ModifyIndex?: bigint;
+        };
+        AlertRule: {
+            Name?: string;
+            Type?: string;
+            Service?: string;
+            /** Format: uint64 */
+            Threshold?: bigint;
+            For?: string;
+            Severity?: string;
+            Description?: string;
+            Disabled?: boolean;
+            /** Format: uint64 */
+            CreateIndex?: bigint;
+            /** Format: uint64 */
+            ModifyIndex?: bigint;
+        };
+        AlertSilence: {
+            Name?: string;
+            Rule?: string;
+            Service?: string;
+            Comment?: string;
+            EndsAt?: string;
+            /** Format: uint64 */
+            CreateIndex?: bigint;
+            /** Format: uint64 */
+            ModifyIndex?: bigint;
         };
         AutopilotConfiguration: {
             /** Demote and eventually remove failed servers. */
@@ -1911,6 +1975,50 @@ export interface components {
             /** RFC 3339; empty below feature level 4. */
             Time?: string;
         };
+        Timeline: {
+            Service?: string;
+            /** Format: uint64 */
+            Instances?: bigint;
+            /** Format: uint64 */
+            Healthy?: bigint;
+            Dependencies?: string[];
+            Prefixes?: string[];
+            Failure?: {
+                /** Format: uint64 */
+                Index?: bigint;
+                Time?: string;
+                Summary?: string;
+                Detail?: string;
+                Ongoing?: boolean;
+            };
+            /** Most likely first. */
+            Causes?: {
+                /** Format: uint64 */
+                Index?: bigint;
+                Time?: string;
+                Kind?: string;
+                Service?: string;
+                Summary?: string;
+                Detail?: string;
+                Undo?: string;
+                Hint?: string;
+                Why?: string;
+            }[];
+            /** In log order. */
+            Changes?: {
+                /** Format: uint64 */
+                Index?: bigint;
+                Time?: string;
+                Kind?: string;
+                Service?: string;
+                Summary?: string;
+                Detail?: string;
+                Undo?: string;
+                Hint?: string;
+                Why?: string;
+            }[];
+            Truncated?: boolean;
+        };
         TokenLimits: {
             /** Format: uint64 */
             Watches?: bigint;
@@ -1958,6 +2066,9 @@ export const schemaShapes: Record<string, Shape> = {
     "AclToken": {"CreateIndex":true,"ModifyIndex":true},
     "AclUser": {"CreateIndex":true,"ModifyIndex":true},
     "AgentServiceHealth": {"Checks":{"CreateIndex":true,"ModifyIndex":true}},
+    "AlertDestination": {"Pending":true,"CreateIndex":true,"ModifyIndex":true},
+    "AlertRule": {"Threshold":true,"CreateIndex":true,"ModifyIndex":true},
+    "AlertSilence": {"CreateIndex":true,"ModifyIndex":true},
     "AutopilotConfiguration": {"MaxTrailingLogs":true,"MinQuorum":true,"CreateIndex":true,"ModifyIndex":true},
     "BrowseGraph": {"Impacted":true},
     "BrowseInstance": {"Node":{"CreateIndex":true,"ModifyIndex":true},"Service":{"CreateIndex":true,"ModifyIndex":true},"Checks":{"CreateIndex":true,"ModifyIndex":true}},
@@ -1992,6 +2103,7 @@ export const schemaShapes: Record<string, Shape> = {
     "ServiceNode": {"CreateIndex":true,"ModifyIndex":true},
     "Session": {"LockDelay":true,"CreateIndex":true,"ModifyIndex":true},
     "TimedEvent": {"LTime":true},
+    "Timeline": {"Instances":true,"Healthy":true,"Failure":{"Index":true},"Causes":{"Index":true},"Changes":{"Index":true}},
     "TokenLimits": {"Watches":true,"RequestsPerSecond":true,"Burst":true},
 };
 export const responseShapes: Record<string, Shape> = {
@@ -2013,6 +2125,7 @@ export const responseShapes: Record<string, Shape> = {
     "GET /v1/browse/dependencies": "BrowseGraph",
     "PUT /v1/operator/dr/promote": "DrStatus",
     "GET /v1/connect/rejections": "ProxyReport",
+    "GET /v1/alert/destinations": "AlertDestination",
     "GET /v1/connect/intentions": "Intention",
     "PUT /v1/operator/dr/demote": "DrStatus",
     "GET /v1/acl/binding-rule/{id}": "AclBindingRule",
@@ -2038,6 +2151,7 @@ export const responseShapes: Record<string, Shape> = {
     "GET /v1/health/ingress/{service}": "Instance",
     "GET /v1/health/explain/{service}": {"Instances":"Explanation"},
     "POST /v1/connect/ca/sign": {"CreateIndex":true,"ModifyIndex":true},
+    "GET /v1/config-history/{entry}": {"Index":true},
     "GET /v1/browse/services": {"Items":"BrowseService"},
     "GET /v1/browse/kv-usage": "BrowseKvUsage",
     "GET /v1/browse/sessions": {"Items":"BrowseSession"},
@@ -2049,6 +2163,7 @@ export const responseShapes: Record<string, Shape> = {
     "PUT /v1/session/renew/{id}": "Session",
     "GET /v1/health/checks/{service}": "Check",
     "GET /v1/cluster/status": "ClusterStatus",
+    "GET /v1/alert/silences": "AlertSilence",
     "GET /v1/query/{query}/execute": {"Nodes":"Instance"},
     "GET /v1/query/{query}/explain": {"Query":"PreparedQuery"},
     "GET /v1/browse/summary": "BrowseSummary",
@@ -2080,6 +2195,8 @@ export const responseShapes: Record<string, Shape> = {
     "GET /v1/browse/roles": {"Items":"AclRole"},
     "GET /v1/acl/policies": "AclPolicy",
     "PUT /v1/event/fire/{name}": "Event",
+    "GET /v1/alert/rules": "AlertRule",
+    "GET /v1/alert/rule/{name}": "AlertRule",
     "GET /v1/acl/policy/{id}": "AclPolicy",
     "PUT /v1/acl/policy/{id}": "AclPolicy",
     "GET /v1/operator/dr": "DrStatus",
@@ -2094,6 +2211,7 @@ export const responseShapes: Record<string, Shape> = {
     "GET /v1/acl/tokens": "AclToken",
     "GET /v1/search/kv": {"Items":"KvMatch"},
     "PUT /v1/namespace": "Namespace",
+    "GET /v1/timeline/{service}": "Timeline",
     "GET /v1/browse/kv": {"Items":"BrowseKey"},
     "GET /v1/acl/role/{id}": "AclRole",
     "PUT /v1/acl/role/{id}": "AclRole",

@@ -182,6 +182,9 @@ class SnapshotDiff(TypedDict):
     CARoots: NotRequired[SnapshotCounts]
     CAConfigurations: NotRequired[SnapshotCounts]
     KVSchemas: NotRequired[SnapshotCounts]
+    AlertRules: NotRequired[SnapshotCounts]
+    Silences: NotRequired[SnapshotCounts]
+    AlertDestinations: NotRequired[SnapshotCounts]
     LocksLost: int
     Changes: list[SnapshotDiffChange]
 
@@ -910,6 +913,61 @@ class AgentServiceHealth(TypedDict):
     AggregatedStatus: NotRequired[str]
     Service: NotRequired[AgentServiceHealthService]
     Checks: NotRequired[list[AgentServiceHealthCheck]]
+
+
+class Alert(TypedDict):
+    ID: NotRequired[str]
+    Rule: NotRequired[str]
+    Type: NotRequired[str]
+    Namespace: NotRequired[str]
+    Service: NotRequired[str]
+    Subject: NotRequired[str]
+    Severity: NotRequired[str]
+    Status: NotRequired[str]
+    """`firing` or `resolved`."""
+    Summary: NotRequired[str]
+    StartsAt: NotRequired[str]
+    EndsAt: NotRequired[str]
+    Silenced: NotRequired[bool]
+
+
+class AlertDestination(TypedDict):
+    Name: NotRequired[str]
+    Type: NotRequired[str]
+    Host: NotRequired[str]
+    Namespaces: NotRequired[list[str]]
+    Services: NotRequired[list[str]]
+    MinSeverity: NotRequired[str]
+    GroupWait: NotRequired[str]
+    Heartbeat: NotRequired[str]
+    Pending: NotRequired[int]
+    """Alerts that await delivery."""
+    Error: NotRequired[str]
+    CreateIndex: NotRequired[int]
+    ModifyIndex: NotRequired[int]
+
+
+class AlertRule(TypedDict):
+    Name: NotRequired[str]
+    Type: NotRequired[str]
+    Service: NotRequired[str]
+    Threshold: NotRequired[int]
+    For: NotRequired[str]
+    Severity: NotRequired[str]
+    Description: NotRequired[str]
+    Disabled: NotRequired[bool]
+    CreateIndex: NotRequired[int]
+    ModifyIndex: NotRequired[int]
+
+
+class AlertSilence(TypedDict):
+    Name: NotRequired[str]
+    Rule: NotRequired[str]
+    Service: NotRequired[str]
+    Comment: NotRequired[str]
+    EndsAt: NotRequired[str]
+    CreateIndex: NotRequired[int]
+    ModifyIndex: NotRequired[int]
 
 
 class AutopilotConfiguration(TypedDict):
@@ -1779,6 +1837,52 @@ class TimedEvent(TypedDict):
     LTime: NotRequired[int]
     Time: NotRequired[str]
     """RFC 3339; empty below feature level 4."""
+
+
+class TimelineFailure(TypedDict):
+    Index: NotRequired[int]
+    Time: NotRequired[str]
+    Summary: NotRequired[str]
+    Detail: NotRequired[str]
+    Ongoing: NotRequired[bool]
+
+
+class TimelineCaus(TypedDict):
+    Index: NotRequired[int]
+    Time: NotRequired[str]
+    Kind: NotRequired[str]
+    Service: NotRequired[str]
+    Summary: NotRequired[str]
+    Detail: NotRequired[str]
+    Undo: NotRequired[str]
+    Hint: NotRequired[str]
+    Why: NotRequired[str]
+
+
+class TimelineChange(TypedDict):
+    Index: NotRequired[int]
+    Time: NotRequired[str]
+    Kind: NotRequired[str]
+    Service: NotRequired[str]
+    Summary: NotRequired[str]
+    Detail: NotRequired[str]
+    Undo: NotRequired[str]
+    Hint: NotRequired[str]
+    Why: NotRequired[str]
+
+
+class Timeline(TypedDict):
+    Service: NotRequired[str]
+    Instances: NotRequired[int]
+    Healthy: NotRequired[int]
+    Dependencies: NotRequired[list[str]]
+    Prefixes: NotRequired[list[str]]
+    Failure: NotRequired[TimelineFailure]
+    Causes: NotRequired[list[TimelineCaus]]
+    """Most likely first."""
+    Changes: NotRequired[list[TimelineChange]]
+    """In log order."""
+    Truncated: NotRequired[bool]
 
 
 class TokenLimits(TypedDict):

@@ -1,0 +1,45 @@
+#include "cmd/konsulctl/listing.h"
+
+#include <algorithm>
+
+#include "absl/strings/ascii.h"
+#include "cmd/konsulctl/common_flags.h"
+#include "cmd/konsulctl/json.h"
+#include "cmd/konsulctl/table.h"
+#include "core/base/status.h"
+
+namespace konsul::ctl {
+
+absl::StatusOr<std::string> RequestBody(Api& api, absl::string_view method, const std::string& path,
+                                        std::vector<http::QueryParameter> query, std::string body) {
+  KONSUL_ASSIGN_OR_RETURN(http::Response reply,
+                          api.Call(method, path, std::move(query), std::move(body)));
+  if (reply.status != 200) return UnexpectedReply(reply);
+  return std::move(reply.body);
+}
+
+std::string OneLine(record::JsonView value) {
+  if (!value.Value().is_string()) return boost::json::serialize(value.Value());
+  std::string text(absl::StripAsciiWhitespace(value.TextView()));
+  std::ranges::replace_if(text, &absl::ascii_isspace, ' ');
+  return text.empty() ? "-" : text;
+}
+
+absl::StatusOr<Outcome> ShowListing(Api& api, const flags::Parsed& parsed, const std::string& path,
+                                    std::vector<http::QueryParameter> query,
+                                    const std::vector<std::string>& columns,
+                                    const char* otherwise) {
+  KONSUL_ASSIGN_OR_RETURN(query, WithMode(parsed, std::move(query)));
+  KONSUL_ASSIGN_OR_RETURN(const std::string body, RequestBody(api, "GET", path, std::move(query)));
+  if (WantsJson(parsed)) return Outcome::Ok(body + "\n");
+  KONSUL_ASSIGN_OR_RETURN(const boost::json::array items, ParseArray(body));
+  std::vector<std::vector<std::string>> rows = {columns};
+  for (const boost::json::value& item : items) {
+    rows.emplace_back();
+    for (const std::string& column : columns)
+      rows.back().push_back(OneLine(record::JsonView(item)[column]));
+  }
+  return Outcome::Ok(items.empty() ? std::string(otherwise) + "\n" : Table(rows));
+}
+
+}  // namespace konsul::ctl

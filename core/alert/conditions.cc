@@ -1,0 +1,226 @@
+#include "core/alert/conditions.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "absl/strings/str_cat.h"
+#include "core/alert/store/feature.h"
+#include "core/api/execute.h"
+#include "core/base/status.h"
+#include "core/browse/summaries.h"
+#include "core/catalog/history.h"
+#include "core/catalog/instances.h"
+#include "core/state/keys.h"
+#include "core/state/rows.h"
+#include "core/state/scope.h"
+#include "core/tenancy/tenant/namespace.h"
+
+namespace konsul::alert {
+namespace {
+
+using state::Table;
+using Measurements = std::vector<Measurement>;
+
+constexpr Duration kFlappingWindow = 10min;
+constexpr double kSecondsPerDay = 86'400;
+
+std::vector<api::Reading> ReadingsOf(const api::Node& node) {
+  std::vector<api::Reading> readings;
+  for (api::MetricSource* source : node.metrics) source->AppendMetrics(readings);
+  return readings;
+}
+
+Duration WallNow(const api::Node& node) { return Duration(node.env.clock.WallNow().ns); }
+
+// For each service, the failures of the check that failed most often.
+absl::Status CountFailures(const state::ReadTxn& tables, Duration since, Measurements& out) {
+  KONSUL_ASSIGN_OR_RETURN(const catalog::RecentChanges recent, catalog::FindRecent(tables, since));
+  std::map<std::string, double> checks, services;
+  absl::Status status;
+  tables.Scan(Table::kHistory, recent.first, [&](absl::string_view, absl::string_view bytes) {
+    const auto row = record::Decode<catalog::HealthChange>(bytes);
+    status = row.status();
+    if (!row.ok() || row->time < since || row->status != catalog::kCritical ||
+        row->service.empty() || row->check.starts_with(std::string(catalog::kServiceMaintenance)))
+      return row.ok();
+    if (const double failures = ++checks[state::CheckKey(row->node, row->check)]; failures > 1) {
+      double& most = services[state::ServiceNameKey(row->service)];
+      most = std::max(most, failures);
+    }
+    return true;
+  });
+  for (const auto& [name, failures] : services)
+    out.push_back({Type::kFlapping, name, failures, name});
+  return status;
+}
+
+absl::Status MeasureQuotas(const state::ReadTxn& tables, const std::string& name,
+                           Measurements& out) {
+  KONSUL_ASSIGN_OR_RETURN(const auto space, tenant::Find(tables, name));
+  if (!space) return absl::OkStatus();
+  const state::Usage usage = state::Usage::Of(tables);
+  const auto add = [&](const char* quota, uint64_t used, uint64_t limit) {
+    if (limit == 0) return;
+    out.push_back({Type::kQuota, quota,
+                   100 * static_cast<double>(used) / static_cast<double>(limit),
+                   absl::StrCat(limit, " ", quota)});
+  };
+  add("keys", usage.Rows(Table::kKv), space->quota.keys);
+  add("bytes", usage.bytes, space->quota.bytes);
+  add("instances", usage.Rows(Table::kServices), space->quota.instances);
+  add("sessions", usage.Rows(Table::kSessions), space->quota.sessions);
+  return absl::OkStatus();
+}
+
+absl::Status MeasureCluster(api::Node& node, Measurements& out) {
+  for (const api::Reading& each : ReadingsOf(node)) {
+    if (each.name == "konsul_replication_lag_seconds") {
+      const std::string flow =
+          absl::StrCat(each.labels.at(0).second, " from ", each.labels.at(1).second);
+      out.push_back({Type::kReplicationLag, flow, each.value, flow});
+    }
+    for (const std::string part : {"root", "intermediate"}) {
+      if (each.name == "konsul_mesh_ca_" + part + "_expiry_seconds")
+        out.push_back({Type::kCertificate, "mesh " + part, each.value / kSecondsPerDay,
+                       "the mesh's " + part + " CA"});
+    }
+  }
+  KONSUL_ASSIGN_OR_RETURN(const auto members, node.cluster.Members(true, node.ReadDeadline()));
+  std::string removed;
+  node.store.Read()->ScanPrefix(Table::kMeta, ReportCertificate::kPrefix, [&](auto key, auto row) {
+    const std::string server(key.substr(ReportCertificate::kPrefix.size()));
+    const double left =
+        static_cast<double>(state::DecodeU64(row).value_or(0)) - ToSeconds(WallNow(node));
+    if (std::ranges::any_of(members.peers,
+                            [&](const auto& peer) { return peer.member.name == server; })) {
+      out.push_back({Type::kCertificate, server, left / kSecondsPerDay, "server " + server});
+    } else {
+      removed = server;
+    }
+    return true;
+  });
+  return removed.empty() ? absl::OkStatus()
+                         : api::ExecuteAsServer(node, ReportCertificate{removed}).status();
+}
+
+// Both return the summary, or nothing unless the rule is violated. A summary is stored again when
+// it changes, so it has no value that changes all the time.
+std::string Violation(const Rule& rule, const Measurement& measured) {
+  const auto threshold = static_cast<double>(rule.threshold);
+  if (measured.type == Type::kCertificate) {
+    if (measured.value >= threshold) return "";
+    return absl::StrCat("The certificate of ", measured.name,
+                        measured.value <= 0 ? " has expired"
+                        : measured.value <= 1
+                            ? " expires within a day"
+                            : absl::StrCat(" expires within ", std::ceil(measured.value), " days"));
+  }
+  if (measured.value < threshold) return "";
+  if (measured.type == Type::kQuota)
+    return absl::StrCat("At least ", rule.threshold, "% of the quota of ", measured.name,
+                        " is used");
+  if (measured.type == Type::kReplicationLag)
+    return absl::StrCat("Replication of ", measured.name, " is at least ", rule.threshold,
+                        "s behind");
+  return absl::StrCat("A check of ", measured.name, " failed at least ", rule.threshold,
+                      " times in 10 minutes");
+}
+
+std::string Violation(const Rule& rule, Type type, const std::string& name,
+                      const browse::Model::Service& service) {
+  if (type == Type::kPrimaries)
+    return service.primaries < rule.threshold
+               ? ""
+               : absl::StrCat(name, " has ", service.primaries, " primaries");
+  const uint64_t all = service.instances.size();
+  if (type == Type::kReplicaLag) {
+    // A database check keeps the tag while the replica responds.
+    const auto lagging =
+        static_cast<uint64_t>(std::ranges::count_if(service.unhealthy, [](const auto& each) {
+          return each.second->own.status != browse::Status::kPassing &&
+                 !each.second->health().maintenance &&
+                 std::ranges::count(each.second->labels->first.tags, "replica") > 0;
+        }));
+    return lagging < rule.threshold
+               ? ""
+               : absl::StrCat(name, " has lagging or stopped replicas: ", lagging, " of ", all,
+                              " instances");
+  }
+  const uint64_t critical = service.counts[static_cast<size_t>(browse::Status::kCritical)];
+  const uint64_t needed = type == Type::kHealthyInstances
+                              ? rule.threshold
+                              : std::max<uint64_t>((all * rule.threshold + 99) / 100, 1);
+  // Maintenance alone is no reason for an alert.
+  if (all - critical >= needed || (critical == service.maintenance && all >= needed)) return "";
+  return absl::StrCat(name, " has ", all - critical, " of ", all, " instances healthy, and needs ",
+                      needed);
+}
+
+}  // namespace
+
+absl::StatusOr<std::vector<Measurement>> Measure(api::Node& space) {
+  Measurements out;
+  if (space.scope == 0) KONSUL_RETURN_IF_ERROR(MeasureCluster(space, out));
+  const api::FrozenTables tables(space.long_reads, space.store);
+  KONSUL_RETURN_IF_ERROR(CountFailures(tables, WallNow(space) - kFlappingWindow, out));
+  if (space.scope != 0) KONSUL_RETURN_IF_ERROR(MeasureQuotas(tables, space.name_space, out));
+  KONSUL_RETURN_IF_ERROR(tables.status());
+  return out;
+}
+
+absl::Status Evaluate(api::Node& space, const std::vector<Rule>& rules,
+                      const std::vector<Measurement>& measurements, Found found) {
+  struct OfServices {
+    const Rule& rule;
+    Type type;
+    bool matched = false;
+  };
+  const auto report = [&](const Rule& rule, const std::string& subject, std::string summary) {
+    if (!summary.empty()) found(rule, subject, std::move(summary));
+  };
+  std::vector<OfServices> of_services;
+  for (const Rule& rule : rules) {
+    const Type type = TypeNamed(rule.type);
+    if (type < Type::kQuota && type != Type::kFlapping) of_services.push_back({rule, type});
+    for (const Measurement& each : measurements) {
+      if (each.type == type && Matches(rule.service, each.subject))
+        report(rule, each.subject, Violation(rule, each));
+    }
+    KONSUL_RETURN_IF_ERROR(space.long_reads.Work(8 * measurements.size()));
+  }
+  // The model of the catalog is not loaded until it is read.
+  if (of_services.empty()) return absl::OkStatus();
+  KONSUL_RETURN_IF_ERROR(space.Get<browse::Summaries>().ForEachService(
+      [&](const std::string& name, const auto& service) {
+        for (OfServices& each : of_services) {
+          if (!Matches(each.rule.service, name)) continue;
+          each.matched = true;
+          report(each.rule, name, Violation(each.rule, each.type, name, service));
+        }
+      }));
+  for (const OfServices& each : of_services) {
+    const std::string name = state::ServiceNameKey(each.rule.service);
+    if (!each.matched && !name.empty() && !name.ends_with('*'))
+      report(each.rule, name, Violation(each.rule, each.type, name, {}));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status ReportOwnCertificate(api::Node& node) {
+  ReportCertificate report{node.options.name};
+  for (const api::Reading& each : ReadingsOf(node)) {
+    if (each.name == "konsul_tls_certificate_expiry_seconds" &&
+        each.value < kCertificateDaysMax * kSecondsPerDay)
+      report.expires = static_cast<uint64_t>(std::max(ToSeconds(WallNow(node)) + each.value, 0.0));
+  }
+  KONSUL_ASSIGN_OR_RETURN(
+      const uint64_t stored,
+      state::ReadMetaU64(*node.store.Read(),
+                         absl::StrCat(ReportCertificate::kPrefix, report.server)));
+  // The metric is relative to another reading of the clock.
+  if (std::max(stored, report.expires) - std::min(stored, report.expires) < 60)
+    return absl::OkStatus();
+  return api::ExecuteAsServer(node, report).status();
+}
+
+}  // namespace konsul::alert

@@ -1,0 +1,40 @@
+// What the types of rules look at. Fibers of the node's scheduler only. Functions suspend, and
+// return the errors of api::FrozenTables and server::Consensus.
+#ifndef KONSUL_CORE_ALERT_CONDITIONS_H_
+#define KONSUL_CORE_ALERT_CONDITIONS_H_
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "core/alert/store/records.h"
+#include "core/api/node.h"
+
+namespace konsul::alert {
+
+// How often the costlier measurements are repeated.
+inline constexpr Duration kMeasureInterval = 10s;
+
+struct Measurement {
+  Type type;
+  std::string subject;
+  double value;      // in the unit of the type's threshold
+  std::string name;  // of the subject, for summaries
+};
+
+// Flapping, quotas, replication lag and certificates in one namespace.
+absl::StatusOr<std::vector<Measurement>> Measure(api::Node& space);
+
+// Calls `found`, which must not suspend, for each subject that violates one of the namespace's
+// rules.
+using Found = absl::FunctionRef<void(const Rule&, const std::string& subject, std::string summary)>;
+absl::Status Evaluate(api::Node& space, const std::vector<Rule>& rules,
+                      const std::vector<Measurement>& measurements, Found found);
+
+// On every server. Writes only if the certificate has changed and a rule could be about it.
+absl::Status ReportOwnCertificate(api::Node& node);
+
+}  // namespace konsul::alert
+
+#endif  // KONSUL_CORE_ALERT_CONDITIONS_H_

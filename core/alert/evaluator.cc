@@ -1,0 +1,333 @@
+// The leader's loop. An alert is stored before it is sent, and each delivery after it was
+// acknowledged, so the next leader sends what is missing
+// (docs/internals/decisions/0050-alerts-and-timeline.md).
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+
+#include "absl/strings/str_cat.h"
+#include "core/alert/conditions.h"
+#include "core/alert/feature.h"
+#include "core/alert/sender.h"
+#include "core/alert/store/feature.h"
+#include "core/api/execute.h"
+#include "core/api/namespaces.h"
+#include "core/api/runtimes.h"
+#include "core/base/status.h"
+#include "core/record/text.h"
+#include "core/state/rows.h"
+#include "core/timeline/timeline.h"
+
+namespace konsul::alert {
+namespace {
+
+constexpr size_t kInDefaultMax = 5000, kInNamespaceMax = 1000;  // violations
+constexpr size_t kDiagnosesMax = 16;                            // in one round
+constexpr size_t kUpdateRowsMax = 64, kCausesSent = 3, kUndoBytesMax = 1024;
+constexpr Duration kResolvedKept = 24h;
+
+// At most one alert with the same identity fires.
+std::string IdentityOf(const Alert& alert) {
+  return absl::StrCat(alert.name_space, "/", alert.rule, "/", alert.type, "/", alert.severity, "/",
+                      alert.subject);
+}
+
+// Lives for one term as leader.
+class Evaluator {
+ public:
+  Evaluator(api::Node& node, Term term) : node_(node), runtime_(node.Get<Runtime>()), term_(term) {}
+  ~Evaluator() { runtime_.firing = runtime_.omitted = 0; }
+  Evaluator(const Evaluator&) = delete;
+  Evaluator& operator=(const Evaluator&) = delete;
+
+  bool Leads() const {
+    const server::ServerStats stats = node_.cluster.Stats();
+    return stats.role == raft::Role::kLeader && stats.term == term_;
+  }
+  // Until the next round: a large catalog gets about 2% of the time.
+  Duration pause() const { return std::clamp<Duration>(50 * cost_, 1s, kMeasureInterval); }
+
+  absl::Status Round() {
+    // A new leader may not have applied everything yet.
+    if (base_ == 0) KONSUL_RETURN_IF_ERROR(Confirm());
+    KONSUL_RETURN_IF_ERROR(Load());
+    const Instant began = node_.env.clock.Now();
+    now_ = record::FormatRfc3339(node_.env.clock.WallNow());
+    KONSUL_RETURN_IF_ERROR(ObserveAll());
+    cost_ = node_.env.clock.Now() - began;
+    KONSUL_RETURN_IF_ERROR(Reconcile());
+    for (auto& [name, sender] : senders_)
+      KONSUL_RETURN_IF_ERROR(sender.Dispatch(alerts_, [this] { return Confirm(); }));
+    return absl::OkStatus();
+  }
+
+ private:
+  struct Condition {
+    Alert alert;
+    Instant since;
+    uint64_t round = 0;  // in which it last held
+    bool due = false;    // it has held for the rule's For
+  };
+
+  // A deposed leader neither writes nor sends what it concluded from outdated tables.
+  absl::Status Confirm() const {
+    KONSUL_RETURN_IF_ERROR(
+        node_.consensus.ReadBarrier(server::Consistency::kConsistent, node_.ReadDeadline())
+            .status());
+    return Leads() ? absl::OkStatus() : absl::AbortedError("leadership lost");
+  }
+
+  absl::Status Load() {
+    const api::FrozenTables tables(node_.long_reads, node_.store);
+    KONSUL_ASSIGN_OR_RETURN(const auto destinations, state::ListRows<Destination>(tables));
+    KONSUL_ASSIGN_OR_RETURN(const Index changed, state::LastChange(tables, Alert::kTable));
+    if (std::exchange(base_, 0) != changed.value) {
+      alerts_.clear();
+      firing_.clear();
+      KONSUL_RETURN_IF_ERROR(state::ScanRows<Alert>(tables, "", [&](Alert row) {
+        if (row.fires()) firing_.insert(IdentityOf(row));
+        return alerts_.emplace(std::string(row.id), std::move(row)).second;
+      }));
+    }
+    KONSUL_RETURN_IF_ERROR(tables.status());
+    base_ = changed.value;
+    std::erase_if(senders_, [&](const auto& each) {
+      return std::ranges::count(destinations.rows, each.second.to()) == 0;
+    });
+    for (const Destination& each : destinations.rows) senders_.try_emplace(each.name, node_, each);
+    return absl::OkStatus();
+  }
+
+  absl::Status ObserveAll() {
+    ++round_;
+    omitted_ = 0;
+    if (node_.env.clock.Now() >= remeasure_) {
+      measured_.clear();
+      remeasure_ = node_.env.After(kMeasureInterval);
+    }
+    KONSUL_RETURN_IF_ERROR(Observe(node_));
+    for (const std::string& name : node_.namespaces->Names()) {
+      if (const auto space = node_.namespaces->Find(name)) KONSUL_RETURN_IF_ERROR(Observe(*space));
+    }
+    std::erase_if(conditions_, [&](const auto& each) { return each.second.round != round_; });
+    return absl::OkStatus();
+  }
+
+  absl::Status Observe(api::Node& space) {
+    KONSUL_ASSIGN_OR_RETURN(auto rules, ListRules(*space.store.Read(), space.scope == 0));
+    std::erase_if(rules, [](const Rule& rule) { return rule.disabled; });
+    KONSUL_ASSIGN_OR_RETURN(const auto silences, state::ListRows<Silence>(*space.store.Read()));
+    if (!measured_.contains(space.scope)) {
+      KONSUL_ASSIGN_OR_RETURN(auto measurements, Measure(space));
+      measured_[space.scope] = std::move(measurements);
+    }
+    const Instant now = node_.env.clock.Now();
+    // '0' follows '/'.
+    auto count =
+        static_cast<size_t>(std::distance(conditions_.lower_bound(space.name_space + "/"),
+                                          conditions_.lower_bound(space.name_space + "0")));
+    const auto note = [&](const Rule& rule, const std::string& subject, std::string summary,
+                          bool may_begin = true) {
+      Alert alert{.rule = rule.name,
+                  .type = rule.type,
+                  .name_space = space.name_space,
+                  .service = TypeNamed(rule.type) < Type::kQuota ? subject : "",
+                  .subject = subject,
+                  .severity = rule.severity,
+                  .summary = std::move(summary),
+                  .description = rule.description};
+      const std::string identity = IdentityOf(alert);
+      const bool fits = conditions_.contains(identity) ||
+                        (++count <= (space.scope == 0 ? kInDefaultMax : kInNamespaceMax) &&
+                         conditions_.size() < Alert::kRowsMax);
+      if (!firing_.contains(identity) && (!fits || !may_begin)) {
+        omitted_ += may_begin ? 1 : 0;
+        return;
+      }
+      alert.silenced = std::ranges::any_of(silences.rows, [&](const Silence& each) {
+        return now_ < each.ends && Matches(each.rule, alert.rule) &&
+               Matches(each.service, alert.service);
+      });
+      Condition& condition =
+          conditions_.try_emplace(identity, Condition{.since = now}).first->second;
+      condition = {std::move(alert), condition.since, round_,
+                   now - condition.since >= record::ParseDuration(rule.hold)};
+    };
+    for (const Rule& rule : rules) {
+      if (TypeNamed(rule.type) != Type::kDestination) continue;
+      for (const auto& [name, sender] : senders_) {
+        // Until a new leader has tried a destination, its alert keeps firing with the same summary.
+        const std::optional<absl::Status>& result = sender.result();
+        if (result && result->ok()) continue;
+        note(rule, name,
+             result ? absl::StrCat("Notifications to ", name,
+                                   " fail: ", result->message().substr(0, 512))
+                    : "",
+             sender.failures() >= rule.threshold);
+      }
+    }
+    return Evaluate(space, rules, measured_[space.scope], note);
+  }
+
+  // Attaches the likely causes. An alert fires without them rather than not at all.
+  void Diagnose(Alert& alert) const {
+    const std::shared_ptr<api::Node> held = node_.namespaces->Find(alert.name_space);
+    if (held == nullptr && alert.name_space != node_.name_space) return;
+    const api::Node& space = held == nullptr ? node_ : *held;
+    const api::FrozenTables tables(space.long_reads, space.store);
+    auto found = timeline::Read(space, tables, {}, {.service = alert.service, .limit = 0});
+    if (found.ok() && found->failure.ongoing) {
+      alert.output = found->failure.detail;
+    } else {
+      found =
+          timeline::Read(space, tables, {},
+                         {.service = alert.service, .limit = 0, .at = timeline::Question::kNow});
+    }
+    if (!found.ok()) return;
+    for (const timeline::Change& cause : absl::MakeSpan(found->causes).subspan(0, kCausesSent)) {
+      std::string& text =
+          alert.causes.emplace_back(absl::StrCat(cause.summary, " (", cause.why, ")"));
+      if (!cause.hint.empty()) absl::StrAppend(&text, ". ", cause.hint);
+      if (!cause.undo.empty() && cause.undo.size() <= kUndoBytesMax)
+        absl::StrAppend(&text, ". Undo: ", cause.undo);
+    }
+  }
+
+  // Brings one alert up to date. Returns whether it has changed.
+  bool Advance(Alert& alert, const std::map<std::string, record::Texts>& delivered) {
+    size_t changes =
+        std::erase_if(alert.routed, [&](const auto& name) { return !senders_.contains(name); });
+    changes += std::erase_if(alert.pending, [&](const std::string& name) {
+      const auto of = delivered.find(name);
+      return of == delivered.end() ||
+             (of->second.contains(alert.id) && of->second.at(alert.id) == alert.status);
+    });
+    if (!alert.fires()) return changes > 0;
+    const auto condition = conditions_.find(IdentityOf(alert));
+    if (condition == conditions_.end()) {
+      firing_.erase(IdentityOf(alert));
+      alert.status = kResolved;
+      alert.ends = std::max(now_, alert.starts);
+      alert.pending = alert.routed;
+      return true;
+    }
+    const Alert& seen = condition->second.alert;
+    if (!seen.summary.empty() && std::exchange(alert.summary, seen.summary) != seen.summary)
+      ++changes;
+    if (std::exchange(alert.silenced, seen.silenced) != seen.silenced) ++changes;
+    for (const auto& [name, sender] : senders_) {
+      if (alert.silenced || std::ranges::count(alert.routed, name) > 0 || !sender.Wants(alert))
+        continue;
+      alert.routed.push_back(name);
+      alert.pending.push_back(name);
+      ++changes;
+    }
+    return changes > 0;
+  }
+
+  // Adds the alerts that are due, and returns their IDs.
+  absl::StatusOr<std::set<std::string>> Fire(uint64_t base) {
+    std::set<std::string> ids;
+    for (const auto& [identity, condition] : conditions_) {
+      KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(0));
+      if (!condition.due || firing_.size() >= Alert::kRowsMax || !firing_.insert(identity).second)
+        continue;
+      // Only one Update with this base succeeds.
+      const std::string id =
+          absl::StrCat(absl::Hex(base, absl::kZeroPad14), absl::Hex(ids.size(), absl::kZeroPad4));
+      Alert& alert = alerts_[id] = condition.alert;
+      alert.id = id;
+      alert.starts = now_;
+      if (!alert.service.empty() && ids.size() < kDiagnosesMax) Diagnose(alert);
+      ids.insert(id);
+    }
+    return ids;
+  }
+
+  // Changes the alerts in memory, then in the log. After an error they are loaded again.
+  absl::Status Reconcile() {
+    Update update{std::exchange(base_, 0)};
+    KONSUL_ASSIGN_OR_RETURN(std::set<std::string> changed, Fire(update.base));
+    std::map<std::string, record::Texts> delivered;
+    for (const auto& [name, sender] : senders_) delivered[name] = sender.delivered;
+    for (auto& [id, alert] : alerts_) {
+      KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(16 * senders_.size()));
+      if (Advance(alert, delivered)) changed.insert(id);
+    }
+    const std::string old =
+        record::FormatRfc3339({node_.env.clock.WallNow().ns - kResolvedKept.count()});
+    for (const bool undelivered : {false, true}) {
+      for (auto each = alerts_.begin(); each != alerts_.end();) {
+        const Alert& alert = each->second;
+        const bool goes = !alert.fires() && alert.pending.empty() != undelivered &&
+                          (alerts_.size() > Alert::kRowsMax || (!undelivered && alert.ends < old));
+        if (goes) changed.insert(alert.id);
+        if (goes && undelivered) ++runtime_.dropped;
+        each = goes ? alerts_.erase(each) : std::next(each);
+      }
+    }
+    KONSUL_CHECK(firing_.size() <= alerts_.size() && firing_.size() <= conditions_.size());
+    if (!changed.empty()) KONSUL_RETURN_IF_ERROR(Confirm());
+    for (const std::string& id : changed) {
+      alerts_.contains(id) ? update.stored.push_back(alerts_[id]) : update.deleted.push_back(id);
+      if (update.stored.size() + update.deleted.size() < kUpdateRowsMax && id != *changed.rbegin())
+        continue;
+      KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, api::ExecuteAsServer(node_, update));
+      if (!outcome.success) return absl::AbortedError("the alerts have changed");
+      update = {outcome.index.value};
+    }
+    base_ = update.base;
+    for (auto& [name, sender] : senders_) {
+      for (const auto& [id, status] : delivered[name]) sender.delivered.erase(id);
+    }
+    runtime_.firing = static_cast<double>(firing_.size());
+    runtime_.omitted = omitted_;
+    return absl::OkStatus();
+  }
+
+  api::Node& node_;
+  Runtime& runtime_;
+  const Term term_;
+  uint64_t base_ = 0;                    // the table's index that the next two reflect; 0: none
+  std::map<std::string, Alert> alerts_;  // by ID
+  std::set<std::string> firing_;         // identities
+  std::map<std::string, Condition> conditions_;            // by identity
+  std::map<uint64_t, std::vector<Measurement>> measured_;  // by namespace ID
+  Instant remeasure_ = Instant::Past();
+  uint64_t round_ = 0;
+  double omitted_ = 0;
+  std::string now_;
+  Duration cost_{};
+  std::map<std::string, Sender> senders_;
+};
+
+}  // namespace
+
+void AddRuntimes(api::Runtimes& runtimes) {
+  runtimes.Add<Runtime>(runtimes.settings().Get<telemetry::Means>());
+}
+
+void RunAlerts(const api::TaskContext& context) {
+  api::Node& node = context.node;
+  std::optional<Evaluator> evaluator;
+  Instant report = node.env.After(kMeasureInterval);
+  absl::Status logged;
+  while (node.env.Sleep(evaluator ? evaluator->pause() : 1s).ok()) {
+    if (evaluator && !evaluator->Leads()) evaluator.reset();
+    const server::ServerStats stats = node.cluster.Stats();
+    if (stats.level < Alert::kLevel || stats.removed || node.consensus.LeaderAddress().empty())
+      continue;
+    if (!evaluator && stats.role == raft::Role::kLeader) evaluator.emplace(node, stats.term);
+    absl::Status status = evaluator ? evaluator->Round() : absl::OkStatus();
+    if (node.env.clock.Now() >= report) {
+      status.Update(ReportOwnCertificate(node));
+      report = node.env.After(1min);
+    }
+    if (!status.ok() && status != logged && !absl::IsAborted(status) && !absl::IsCancelled(status))
+      node.env.logger.Warn("alerts", "evaluation failed", {{"error", status.message()}});
+    logged = status;
+  }
+}
+
+}  // namespace konsul::alert
