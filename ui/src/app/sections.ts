@@ -1,6 +1,7 @@
 import {
   Activity,
   ArrowRightLeft,
+  Bell,
   Blocks,
   Boxes,
   Braces,
@@ -64,6 +65,7 @@ export const GROUPS: Record<string, Section[]> = {
     section('usage', 'Usage', Coins, 'u', () => import('../pages/usage')),
   ],
   Operations: [
+    section('alerts', 'Alerts', Bell, 'r', () => import('../pages/alerts')),
     section('metrics', 'Metrics', Activity, 'm', () => import('../pages/metrics')),
     section('federation', 'Federation', Globe, 'f', () => import('../pages/federation')),
     section('chaos', 'Chaos results', FlaskConical, 'c', () => import('../pages/chaos')),

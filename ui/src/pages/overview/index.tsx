@@ -1,6 +1,7 @@
 import { Boxes, Layers, Server, type LucideIcon } from 'lucide-preact';
 import { PageHeader, Stat } from '../../components';
 import { href, plural, useAgent, useDc, useLive, useToken } from '../../lib';
+import { FiringAlerts } from '../alerts/Firing';
 import { ReadOnlyNotice } from '../federation/ReadOnlyNotice';
 import { Counts } from '../services/parts';
 import { LeaderStat, Servers, ToleranceStat, useAutopilot, usePeers } from './Cluster';
@@ -43,6 +44,7 @@ export default function Overview() {
     <>
       <PageHeader title="Overview" description={headline(summary.data, useDc())} />
       <ReadOnlyNotice />
+      <FiringAlerts />
       <FailingServices totals={summary.data?.Services} />
       <FailingNodes totals={summary.data?.Nodes} />
       <div class="stats">

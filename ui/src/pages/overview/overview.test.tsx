@@ -24,6 +24,7 @@ const peer = (n: number, fields: object) => ({
 });
 
 const HEALTHY = {
+  '/v1/alerts': [],
   '/v1/browse/summary': summary(),
   '/v1/browse/services': page([]),
   '/v1/browse/nodes': page([]),

@@ -19,6 +19,9 @@ import { dashboardUrl, serviceTone, type Service } from './model';
 import { Counts } from './parts';
 
 const Dependencies = lazy(() => import('../dependencies/Dependencies'));
+const Timeline = lazy(() => import('./Timeline'));
+
+type Tab = 'instances' | 'dependencies' | 'timeline';
 
 function Description({ service }: { service: Service }) {
   const { Name, Instances, Passing, Maintenance, Kind } = service;
@@ -35,7 +38,7 @@ function Description({ service }: { service: Service }) {
   );
 }
 
-export function ServicePage({ name, tab }: { name: string; tab: 'instances' | 'dependencies' }) {
+export function ServicePage({ name, tab }: { name: string; tab: Tab }) {
   const found = usePaged<Service>(apiPath('/v1/browse/services', { name }), { limit: 1 });
   const service = found.data?.[0];
   const primaries = service?.Primaries ?? 0;
@@ -48,6 +51,7 @@ export function ServicePage({ name, tab }: { name: string; tab: 'instances' | 'd
       count: service?.Instances,
     },
     { id: 'dependencies', label: 'Dependencies', href: href(['services', name, 'dependencies']) },
+    { id: 'timeline', label: 'Timeline', href: href(['services', name, 'timeline']) },
   ];
   const missing = (
     <Empty icon={SearchX} title="Service not found">
@@ -79,6 +83,8 @@ export function ServicePage({ name, tab }: { name: string; tab: 'instances' | 'd
       <Tabs label="Service" current={tab} tabs={tabs} />
       {tab === 'dependencies' ? (
         <Dependencies service={name} />
+      ) : tab === 'timeline' ? (
+        <Timeline service={name} />
       ) : found.data?.length === 0 ? (
         <Card flush>
           <Async resource={found} empty={missing}>

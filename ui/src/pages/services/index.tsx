@@ -10,6 +10,7 @@ export default function Services() {
   if (name === undefined) return <ServiceList />;
   if (name === '' || node === '' || id === '') return <NotFound />;
   if (node === undefined) {
+    if (tab === 'timeline') return <ServicePage key={name} name={name} tab={tab} />;
     const graph = tab === 'dependencies' || tab === 'topology';
     return <ServicePage key={name} name={name} tab={graph ? 'dependencies' : 'instances'} />;
   }
