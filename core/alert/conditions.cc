@@ -150,8 +150,8 @@ std::string Violation(const Rule& rule, Type type, const std::string& name,
   const uint64_t needed = type == Type::kHealthyInstances
                               ? rule.threshold
                               : std::max<uint64_t>((all * rule.threshold + 99) / 100, 1);
-  // Maintenance alone is no reason for an alert.
-  if (all - critical >= needed || (critical == service.maintenance && all >= needed)) return "";
+  if (all - critical >= needed) return "";
+  if (critical == service.maintenance && all >= needed) return kInMaintenance;
   return absl::StrCat(name, " has ", all - critical, " of ", all, " instances healthy, and needs ",
                       needed);
 }

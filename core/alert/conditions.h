@@ -26,6 +26,9 @@ struct Measurement {
 // Flapping, quotas, replication lag and certificates in one namespace.
 absl::StatusOr<std::vector<Measurement>> Measure(api::Node& space);
 
+// The summary of a violation that is due only to maintenance, and raises no alert.
+inline constexpr char kInMaintenance[] = "is in maintenance";
+
 // Calls `found`, which must not suspend, for each subject that violates one of the namespace's
 // rules.
 using Found = absl::FunctionRef<void(const Rule&, const std::string& subject, std::string summary)>;

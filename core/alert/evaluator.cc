@@ -102,6 +102,7 @@ class Evaluator {
   absl::Status ObserveAll() {
     ++round_;
     omitted_ = 0;
+    in_maintenance_.clear();
     if (node_.env.clock.Now() >= remeasure_) {
       measured_.clear();
       remeasure_ = node_.env.After(kMeasureInterval);
@@ -138,6 +139,10 @@ class Evaluator {
                   .summary = std::move(summary),
                   .description = rule.description};
       const std::string identity = IdentityOf(alert);
+      if (alert.summary == kInMaintenance) {
+        if (firing_.contains(identity)) in_maintenance_.insert(identity);
+        return;
+      }
       const bool fits = conditions_.contains(identity) ||
                         (++count <= (space.scope == 0 ? kInDefaultMax : kInNamespaceMax) &&
                          conditions_.size() < Alert::kRowsMax);
@@ -194,6 +199,19 @@ class Evaluator {
     }
   }
 
+  // An alert also ends when its service has not recovered, and must say so.
+  std::string FinalSummary(const Alert& alert) const {
+    if (in_maintenance_.contains(IdentityOf(alert)))
+      return absl::StrCat(alert.service, " has not recovered, but ", kInMaintenance);
+    const std::shared_ptr<api::Node> held = node_.namespaces->Find(alert.name_space);
+    const api::Node* space = alert.name_space == node_.name_space ? &node_ : held.get();
+    if (!alert.service.empty() &&
+        (space == nullptr ||
+         !space->store.Read()->Get(state::Table::kServiceChanges, alert.service)))
+      return alert.service + " has not recovered: it has no registered instances";
+    return alert.summary;
+  }
+
   // Brings one alert up to date. Returns whether it has changed.
   bool Advance(Alert& alert, const std::map<std::string, record::Texts>& delivered) {
     size_t changes =
@@ -208,6 +226,7 @@ class Evaluator {
     if (condition == conditions_.end()) {
       firing_.erase(IdentityOf(alert));
       alert.status = kResolved;
+      alert.summary = FinalSummary(alert);
       alert.ends = std::max(now_, alert.starts);
       alert.pending = alert.routed;
       return true;
@@ -294,6 +313,7 @@ class Evaluator {
   std::set<std::string> firing_;         // identities
   std::map<std::string, Condition> conditions_;            // by identity
   std::map<uint64_t, std::vector<Measurement>> measured_;  // by namespace ID
+  std::set<std::string> in_maintenance_;  // identities that this round resolves for that reason
   Instant remeasure_ = Instant::Past();
   uint64_t round_ = 0;
   double omitted_ = 0;

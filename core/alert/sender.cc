@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
+#include "core/agent/url.h"
 #include "core/alert/message.h"
 #include "core/base/status.h"
 #include "core/record/text.h"
@@ -95,13 +97,17 @@ absl::Status Sender::Deliver(const std::vector<std::vector<Alert>>& messages) {
     // Slack accepts one message a second.
     if (to_.type == kSlack && &alerts != messages.data())
       KONSUL_RETURN_IF_ERROR(node_.env.Sleep(1s));
-    KONSUL_ASSIGN_OR_RETURN(const http::Response response,
-                            runtime.means.post({.url = to_.url, .ca_pem = to_.ca_pem},
-                                               MessageFor(to_, alerts, node_.options.datacenter,
-                                                          node_.env.clock.WallNow())));
-    // Without the body, which may repeat the secret URL.
-    if (response.status / 100 != 2)
-      return absl::UnavailableError(absl::StrCat("HTTP status ", response.status));
+    const auto response = runtime.means.post(
+        {.url = to_.url, .ca_pem = to_.ca_pem},
+        MessageFor(to_, alerts, node_.options.datacenter, node_.env.clock.WallNow()));
+    // Errors have neither the URL's path, which may be a secret, nor a body that may repeat it.
+    if (!response.ok()) {
+      const std::string target = agent::Url::Parse(to_.url).value_or(agent::Url()).target;
+      return {response.status().code(),
+              absl::StrReplaceAll(response.status().message(), {{target, "/..."}})};
+    }
+    if (response->status / 100 != 2)
+      return absl::UnavailableError(absl::StrCat("HTTP status ", response->status));
     ++runtime.sent;
     backoff_.Reset();
     for (const Alert& each : alerts) delivered[each.id] = each.status;

@@ -38,14 +38,13 @@ class Ranker {
   // The last outages among the first `count` changes that belong together, oldest first. Those
   // that have not ended take precedence.
   std::vector<Outage> LastBurst(const Members::value_type& member, size_t count) const {
-    std::vector<Outage> all = Outages(member, count);
-    if (std::ranges::count(all, kOpen, &Outage::end) > 0)
-      std::erase_if(all, [](const Outage& each) { return each.end != kOpen; });
-    auto first = all.empty() ? all.end() : all.end() - 1;
-    while (first != all.begin() && first[-1].end > first->begin &&
-           times_[first->begin] - times_[first[-1].begin] <= kBurstGap)
-      --first;
-    return {first, all.end()};
+    const std::vector<Outage> all = Outages(member, count);
+    auto each = std::ranges::find(all.rbegin(), all.rend(), kOpen, &Outage::end);
+    std::vector<Outage> burst;
+    for (each = each == all.rend() ? all.rbegin() : each; each != all.rend(); ++each) {
+      if (burst.empty() || LeadsTo(*each, burst.back().begin)) burst.push_back(*each);
+    }
+    return {burst.rbegin(), burst.rend()};
   }
 
   // Of the changes up to position `point`, which may be the end.
@@ -100,25 +99,37 @@ class Ranker {
     size_t at, repeats = 0;
   };
 
+  bool LeadsTo(const Outage& earlier, size_t later) const {
+    if (earlier.end > later && times_[later] - times_[earlier.begin] <= kBurstGap) return true;
+    // The checks of a node that returns are critical until they have run again.
+    return earlier.end != kOpen && changes_[earlier.begin]->instance.ends_with('\0') &&
+           changes_[later]->instance.starts_with(changes_[earlier.begin]->instance) &&
+           std::chrono::abs(times_[later] - times_[earlier.end]) <= 2s;
+  }
+
   bool IsLate(size_t at) const {
     return at > onset_ && changes_[at]->index > changes_[onset_]->index;
   }
 
   std::vector<Outage> Outages(const Members::value_type& member, size_t count) const {
     std::vector<Outage> all;
-    std::map<absl::string_view, size_t> open;        // by check
-    std::map<absl::string_view, uint64_t> arrivals;  // by instance
+    std::map<absl::string_view, size_t> open;  // by check
+    std::map<absl::string_view, size_t> last;  // the last change of each instance and check
     std::set<size_t> startups;
     for (size_t i = 0; i < count && tables_.Work(8).ok(); ++i) {
       const Change& change = *changes_[i];
       if (change.effect == Effect::kNone ||
           (change.service != member.first && !member.second.nodes.contains(change.instance)))
         continue;
-      if (change.effect == Effect::kArrives) {
-        arrivals[change.instance] = change.index;
-      } else if (change.effect == Effect::kFails) {
+      const size_t previous = std::exchange(last[change.object], i);
+      if (change.effect == Effect::kArrives) continue;
+      if (change.effect == Effect::kFails) {
         if (open.try_emplace(change.object, all.size()).second) all.push_back({i});
-        if (arrivals[change.instance] == change.index) startups.insert(i);
+        // Schedulers register an instance and its checks in separate requests.
+        const auto arrival = last.find(change.instance + '\0');
+        if (change.kind == "health" && arrival != last.end() && previous <= arrival->second &&
+            times_[i] - times_[arrival->second] <= kBurstGap)
+          startups.insert(i);
       } else {
         // An instance's object is a prefix of those of its checks.
         for (auto each = open.lower_bound(change.object);
@@ -158,7 +169,8 @@ class Ranker {
     if (change.time == Duration::zero()) score *= 0.5;
     const Duration age = std::max(times_[onset_] - times_[candidate.at], Duration::zero());
     // What changes all the time rarely breaks anything.
-    return score / (1 + ToSeconds(age) / 60) * 4 / static_cast<double>(3 + candidate.repeats);
+    return score / (1 + ToSeconds(age) / 60) * 4 /
+           static_cast<double>(2 + std::max<size_t>(candidate.repeats, 2));
   }
 
   // The keys of a transaction are one cause, and so is the same change of several instances.
@@ -211,18 +223,20 @@ absl::Status RankCauses(const api::FrozenTables& tables, const std::vector<const
   KONSUL_CHECK(self != members.end() && self->second.distance == 0);
   Ranker ranker(tables, changes, now);
   std::vector<Outage> burst = ranker.LastBurst(*self, changes.size());
-  // The loss of the last instance is the failure, unless that instance had already failed.
-  for (size_t i = changes.size(); out.instances == 0 && i-- > 0;) {
-    if (changes[i]->effect != Effect::kLeaves || changes[i]->service != out.service) continue;
-    if (std::ranges::none_of(burst,
-                             [i](const Outage& each) { return each.begin < i && each.end >= i; }))
-      burst = {{i}};
+  // The loss of the last instance is the failure, unless a check was critical then or later.
+  const auto is_open = [&] { return std::ranges::count(burst, kOpen, &Outage::end) > 0; };
+  for (size_t i = changes.size(), instances = out.instances, back = kOpen; i-- > 0;) {
+    if (changes[i]->service != out.service) continue;
+    if (changes[i]->effect == Effect::kArrives && --instances == 0) back = i;
+    if (changes[i]->effect != Effect::kLeaves || instances++ != 0) continue;
+    if (std::ranges::none_of(burst, [i](const Outage& each) { return each.end >= i; }))
+      burst = {{i, back}};
     break;
   }
   if (!burst.empty()) {
     const Change& first = *changes[burst[0].begin];
     out.failure = {first.index, FormatTime(first.time), first.summary, first.detail,
-                   out.instances == 0 || (burst[0].end == kOpen && out.healthy < out.instances)};
+                   out.instances == 0 || (is_open() && out.healthy < out.instances)};
   }
   if (at == Question::kNow) {
     out.causes = ranker.Rank(members, changes.size(), {});

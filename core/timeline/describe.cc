@@ -206,7 +206,7 @@ absl::StatusOr<Change> Describer::OfService(const Revision& revision,
   if (!revision.previous_version.empty())
     out.hint = absl::StrCat("Deploy version ", revision.previous_version, " again");
   out.object = "version " + after.name;
-  out.weight = 1;
+  out.weight = revision.previous_version.empty() ? 0.5 : 1;
   return out;
 }
 

@@ -160,6 +160,17 @@ class Collector {
     });
   }
 
+  // The history lacks a reason for maintenance, and the output of a check that started critical.
+  Change Describe(const catalog::HealthChange& row) const {
+    Change change = describer_.OfHealth(row);
+    if (change.effect != Change::Effect::kFails || !change.detail.empty()) return change;
+    const auto check = catalog::FindCheck(tables_, row.node, row.check).value_or(std::nullopt);
+    if (check && check->since == row.time && check->service_name == row.service)
+      change.detail = (change.kind == "health" ? check->output : check->notes)
+                          .substr(0, catalog::kHistoryOutputMax);
+    return change;
+  }
+
   absl::Status AddHealth() {
     room_ = catalog::kHistoryMax;
     KONSUL_ASSIGN_OR_RETURN(const catalog::RecentChanges recent,
@@ -178,7 +189,7 @@ class Collector {
         if (member->second.nodes.insert(node).second || left_.contains({member->first, node}))
           left_[{member->first, node}] = row->index;
       }
-      return Add(describer_.OfHealth(*row), member->first);
+      return Add(Describe(*row), member->first);
     });
     for (const catalog::HealthChange& row : of_nodes) {
       KONSUL_RETURN_IF_ERROR(tables_.Work(8 * members_.size()));
@@ -189,10 +200,10 @@ class Collector {
                (left == left_.end() || row.index <= left->second);
       };
       if (runs(out_.service)) {
-        Add(describer_.OfHealth(row), out_.service);
+        Add(Describe(row), out_.service);
       } else if (const auto other = std::ranges::find_if(out_.dependencies, runs);
                  other != out_.dependencies.end()) {
-        Add(describer_.OfHealth(row), *other);
+        Add(Describe(row), *other);
       }
     }
     return status;

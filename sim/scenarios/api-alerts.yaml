@@ -110,11 +110,15 @@ spec:
     mock POST /slack 200
     firing
     received POST /slack
-      ~ . RESOLVED: web has
+      ~ . RESOLVED: web has not recovered: it has no registered instances
     received POST /api/v2/alerts
       ~ . KonsulHeartbeat
       ~ . destination-failing
       == /0/Headers/authorization Bearer t
+    PUT $(a)/destination/am {"Type":"slack","URL":"http://$(mock):1/s3cret ü?s3cret=$(times 2000 | x)","Heartbeat":"1s"}
+    within 30s GET /v1/alerts
+      ~ . Notifications to am fail
+      !~ . s3cret
     DELETE $(a)/destination/am
 
     # A silence delays notifications. Maintenance raises no alert, and hides no other failure.
@@ -135,6 +139,9 @@ spec:
     GET $(a)/silences
       == . []
     DELETE $(a)/silence/work
+    PUT /v1/catalog/register {"Node":"h3","Address":"192.0.2.1","Check":{"Name":"_node_maintenance"}}
+    within 20s received POST /slack
+      ~ . db has not recovered, but is in maintenance
     PUT $(a)/rule/service-down {"Disabled":true}
 
     # The other types. A named service may be missing.

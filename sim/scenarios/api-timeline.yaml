@@ -94,7 +94,7 @@ spec:
       == /Dependencies []
       == @X-Consul-Results-Filtered-By-ACLs true
       ~ . app/later
-      !~ . app/it|plain/a|h2|db|reload|cache
+      !~ . app/it|plain/a|h2|\bdb\b|reload|cache
     for path $(t)/db | $(h)
       GET $(path)
         < 403
@@ -112,15 +112,37 @@ spec:
       = /Changes [{"Hint":""},{"Summary":"version 2 of web was deployed, first on h3","Hint":"Deploy version 1 again"}]
 
     # Maintenance, and the loss of the last instance. Its former node no longer matters.
-    PUT /v1/catalog/register {"Node":"h2","Address":"192.0.2.1","Check":{"Name":"_service_maintenance:db","ServiceID":"db"}}
+    PUT /v1/catalog/register {"Node":"h2","Address":"192.0.2.1","Check":{"Name":"_service_maintenance:db","ServiceID":"db","Notes":"patching"}}
     GET $(t)/db
-      = /Causes/0 {"Undo":"konsulctl maint -disable -service=db","Hint":"Run this on node h2"}
+      = /Causes/0 {"Detail":"patching","Undo":"konsulctl maint -disable -service=db","Hint":"Run this on node h2"}
     PUT /v1/catalog/deregister {"Node":"h2","CheckID":"_service_maintenance:db"}
     PUT /v1/catalog/deregister {"Node":"h2","ServiceID":"db"}
     PUT /v1/catalog/register {"Node":"h2","Address":"192.0.2.1","Check":{"Name":"disk"}}
     GET $(t)/db
       = /Failure {"Summary":"db on h2 was deregistered","Ongoing":true}
       !~ . disk
+
+    # A check that is registered after its instance, a gap without instances, and a node that returns.
+    var h5 /v1/catalog/register {"Node":"h5","Address":"192.0.2.1"
+    PUT $(h5),"Service":{"Service":"job"}}
+    PUT $(h5),"Check":{"Name":"job","ServiceID":"job"}}
+    instance h5 | job | critical
+    GET $(t)/job
+      ~ /Failure/Detail @all
+    instance h5 | job | passing
+    GET $(t)/job
+      == /Failure/Index 0
+    PUT /v1/catalog/deregister {"Node":"h5","ServiceID":"job"}
+    instance h5 | job | passing
+    GET $(t)/job
+      = /Failure {"Summary":"job on h5 was deregistered","Ongoing":false}
+    PUT $(h5),"Check":{"Name":"alive"}}
+    sleep 3s
+    PUT $(h5),"Check":{"Name":"alive","Status":"passing"}}
+    instance h5 | job | critical
+    GET $(t)/job
+      == /Failure/Ongoing true
+      == /Causes/0/Summary node h5: check alive is critical
 
     # A namespace has its own timeline, with at most 2 MiB of revisions.
     PUT /v1/namespace {"Name":"team"}
