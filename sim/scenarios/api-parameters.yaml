@@ -104,6 +104,13 @@ spec:
     receive stream
       ~ . access-changed
 
+    # Restarted servers rejoin the WAN pool in the background.
+    for server n1 | n2 | n3
+      on $(server)
+      within 60s GET /v1/status/leader?dc=dc2
+    end
+    on nodes
+
     # Results from another datacenter have WAN addresses, where those are set.
     GET /v1/catalog/datacenters
       == . ["dc1","dc2"]

@@ -327,6 +327,7 @@ class Sync(LdapTest):
         self.slapd.apply(*map(user, names))
         with concurrent.futures.ThreadPoolExecutor(4) as pool:
             self.assertEqual({reply.status for reply in pool.map(self.login, names)}, {200})
+        self.sync()  # A new leader's own first sync could otherwise take some of the changes.
         self.slapd.apply(group("new", *map(user_dn, names[::2])))
         self.configure(URLs=[f"ldaps://{self.slapd.host}:1", self.slapd.ldaps])
         result = self.sync()
