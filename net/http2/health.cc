@@ -63,11 +63,11 @@ absl::Status Ask(const env::Env& env, Client& client, absl::string_view service,
     request.headers.Add("grpc-timeout", absl::StrCat(std::min<int64_t>(left, 99'999'999), "m"));
   }
   KONSUL_ASSIGN_OR_RETURN(const std::unique_ptr<Call> call, client.Begin(request));
-  while (!call->complete()) {
+  while (!call->complete() && call->arrived() <= kAnswerMax) {
     KONSUL_RETURN_IF_ERROR(call->status());
-    if (call->arrived() > kAnswerMax) return absl::InvalidArgumentError("the answer is too long");
     KONSUL_RETURN_IF_ERROR(call->changed().Wait(deadline));
   }
+  if (call->arrived() > kAnswerMax) return absl::InvalidArgumentError("the answer is too long");
   const http::Response head = call->head();
   // An answer without a message has all in its head.
   const http::Headers& end = call->trailers().Has("grpc-status") ? call->trailers() : head.headers;
