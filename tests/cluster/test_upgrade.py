@@ -236,8 +236,9 @@ class Upgrade(ClusterTest):
             check_restored(old)
         else:
             # A server of a lower level refuses it, and does not restore only a part.
-            self.assertIn("level" if self.earlier_level else "with a newer Konsul",
+            self.assertIn("a newer Konsul may read it" if self.earlier_level else "with a newer Konsul",
                           earlier_ctl("restore", old).stderr)
+            self.assertIsNone(old.get("large/0"))
 
     def refuse_each_other(self, cluster):
         """The first versions had no agents, and another protocol: that is told, and does no harm."""
