@@ -40,7 +40,8 @@ class AlertWorkload final : public Workload {
     client_.Start([this](env::Env env) {
       if (!Define(env).ok()) return;
       while (!context_.stop && env.Sleep(700ms).ok()) {
-        SetHealth(env, env.random.Below(kServices), env.random.Chance(1, 2)).IgnoreError();
+        const uint64_t service = env.random.Below(kServices);
+        SetHealth(env, service, env.random.Chance(1, 2)).IgnoreError();
         Note(Insist(env, "GET", "/v1/alerts?all&stale").value_or(nullptr), listed_);
       }
     });
