@@ -13,6 +13,7 @@
 #include "core/catalog/reader.h"
 #include "core/event/recipients.h"
 #include "core/kv/history/reader.h"
+#include "core/mesh/config/entry.h"
 #include "core/mesh/config/fields.h"
 #include "core/mesh/config/request.h"
 #include "core/record/json_reader.h"
