@@ -17,6 +17,7 @@ def measure(_: argparse.Namespace) -> report.Outcome:
         site = Datacenter(stack)
         leader = site.leader()
         pid, client = leader.process.pid, stack.enter_context(site.client(leader))
+        follower = next(each for each in site.servers if each is not leader).process.pid
         dataset.load(site, dataset.nodes(100))
         dataset.load(site, dataset.instances((i % 100, f"s{i}") for i in range(SERVICES)))
         lines, rows = [], {}
@@ -33,10 +34,12 @@ def measure(_: argparse.Namespace) -> report.Outcome:
                 "cpu": 100 * (cpu_seconds([pid]) - cpu) / SECONDS,
                 "heap": memory_bytes(pid, "RssAnon") / 2**20,
                 "mapped": memory_bytes(pid, "RssFile") / 2**20,
+                "follower": memory_bytes(follower, "RssAnon") / 2**20,
                 "p99": sorted(times)[len(times) * 99 // 100],
             }
             text = (
-                "{cpu:.1f}% of a core, {heap:.0f} MiB heap, {mapped:.0f} MiB mapped, write p99 {p99:.1f} ms"
+                "{cpu:.1f}% of a core, {heap:.0f} MiB heap (a follower: {follower:.0f}), "
+                "{mapped:.0f} MiB mapped, write p99 {p99:.1f} ms"
             )
             lines.append(f"Interval {interval}: {text.format(**row)}")
         if (

@@ -94,7 +94,7 @@ void Detector::Season<kHours>::Learn(uint64_t hour, double mean) {
     change = std::copysign(std::min(std::abs(change), 4 * error), change);
   }
   if (counts[slot] < 4) ++counts[slot];
-  means[slot] += change / counts[slot];
+  means[slot] = static_cast<float>(std::clamp(means[slot] + change / counts[slot], -1e38, 1e38));
 }
 
 template <size_t kHours>
@@ -102,7 +102,7 @@ std::optional<Detector::Range> Detector::Season<kHours>::Expected(uint64_t time)
   const size_t slot = time / 3600 % kHours;
   if (counts[slot] == 0) return std::nullopt;
   const size_t nearest = (slot + (time % 3600 < 1800 ? kHours - 1 : 1)) % kHours;
-  const double other = means[counts[nearest] > 0 ? nearest : slot];
+  const float other = means[counts[nearest] > 0 ? nearest : slot];
   return Range{std::min(means[slot], other), std::max(means[slot], other)};
 }
 
@@ -284,7 +284,8 @@ Finding Detector::Explain(Feature feature, bool up) const {
 uint64_t Detector::samples() const { return samples_; }
 bool Detector::learning() const { return model_.count < kLearningSamples; }
 
-static_assert(std::is_trivially_copyable_v<Detector> && sizeof(Detector) <= 3072);
+// LMDB gives a row of over 2 KiB a page of its own.
+static_assert(std::is_trivially_copyable_v<Detector> && sizeof(Detector) <= 1900);
 
 std::string Detector::Save() const { return {reinterpret_cast<const char*>(this), sizeof(*this)}; }
 

@@ -70,7 +70,7 @@ class Detector {
     void Learn(uint64_t hour, double mean);
     std::optional<Range> Expected(uint64_t time) const;
 
-    std::array<double, kHours> means{};
+    std::array<float, kHours> means{};
     std::array<uint8_t, kHours> counts{};
     double error = 0;
     uint64_t errors = 0;
@@ -92,7 +92,7 @@ class Detector {
   Finding Explain(Feature feature, bool up) const;
 
   // Save copies these bytes: there is no padding, and every bit pattern is safe to use.
-  uint64_t version_ = 1;  // increment when a member changes
+  uint64_t version_ = 2;  // increment when a member changes
   uint64_t samples_ = 0, time_ = 0;
   double last_ = 0, spacing_ = 0;
   uint64_t is_counter_ = 0, since_fall_ = 0, rises_ = 0;
