@@ -202,6 +202,7 @@ std::string Violation(const Rule& rule, Type type, const std::string& name,
 absl::StatusOr<std::vector<Measurement>> Measure(api::Node& space) {
   Measurements out;
   if (space.scope == 0) KONSUL_RETURN_IF_ERROR(MeasureCluster(space, out));
+  KONSUL_RETURN_IF_ERROR(space.long_reads.AwaitTurn());
   const api::FrozenTables tables(space.long_reads, space.store);
   KONSUL_RETURN_IF_ERROR(CountFailures(tables, WallNow(space) - kFlappingWindow, out));
   KONSUL_RETURN_IF_ERROR(MeasureAnomalies(tables, out));

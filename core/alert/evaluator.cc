@@ -119,6 +119,7 @@ class Evaluator {
   }
 
   absl::Status Observe(api::Node& space) {
+    KONSUL_RETURN_IF_ERROR(space.long_reads.AwaitTurn());
     std::optional<api::FrozenTables> tables(std::in_place, space.long_reads, space.store);
     KONSUL_ASSIGN_OR_RETURN(auto rules, ListRules(*tables, space.scope == 0));
     std::erase_if(rules, [](const Rule& rule) { return rule.disabled; });
@@ -267,7 +268,11 @@ class Evaluator {
       Alert& alert = alerts_[id] = condition.alert;
       alert.id = id;
       alert.starts = now_;
-      if (!alert.service.empty() && !IsNotice(alert) && ids.size() < kDiagnosesMax) Diagnose(alert);
+      if (!alert.service.empty() && !IsNotice(alert) && ids.size() < kDiagnosesMax) {
+        // A timeline has many empty scans, which Work does not count.
+        KONSUL_RETURN_IF_ERROR(node_.env.scheduler.YieldInBackground());
+        Diagnose(alert);
+      }
       ids.insert(id);
     }
     return ids;

@@ -85,6 +85,7 @@ Monitor::~Monitor() {
 }
 
 absl::Status Monitor::Load() {
+  KONSUL_RETURN_IF_ERROR(node_.long_reads.AwaitTurn());
   const api::FrozenTables tables(node_.long_reads, node_.store);
   KONSUL_RETURN_IF_ERROR(state::ScanRows<Series>(tables, kSeriesRow, [&](const Series& row) {
     const std::string key = SeriesKey(row.service, row.metric);
