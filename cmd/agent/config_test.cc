@@ -67,6 +67,14 @@ TEST_F(ConfigTest, DevNeedsNothingElse) {
   EXPECT_EQ(config->ServerAddress().ToString(), "127.0.0.1:8300");
 }
 
+TEST_F(ConfigTest, RestartCommandsHaveALimit) {
+  std::string text = "restart_commands:\n";
+  for (int i = 0; i < 256; ++i) absl::StrAppend(&text, "- s", i, "=true\n");
+  EXPECT_EQ(Error({"-dev", "-config-file", File("a.yaml", text)}), "");
+  EXPECT_THAT(Error({"-dev", "-config-file", File("a.yaml", text + "- more=true\n")}),
+              HasSubstr("at most 256 commands"));
+}
+
 TEST_F(ConfigTest, TheCommandLineOfAServer) {
   auto config =
       Load({"-server", "-node=n2", "-bind=127.0.0.2", "-client=127.0.0.2", "-bootstrap-expect=3",

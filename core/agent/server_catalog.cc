@@ -207,7 +207,9 @@ absl::Status ServerCatalog::Report(const Latencies& latencies, Instant) {
   for (const auto& [id, took] : latencies.instances) {
     KONSUL_ASSIGN_OR_RETURN(const auto service, catalog::FindService(tables, latencies.node, id));
     anomaly::Tally* tally = anomaly::Tally::Of(node);
-    if (service && tally != nullptr && tally->latencies.size() < anomaly::Tally::kInstancesMax)
+    if (service && tally != nullptr &&
+        (tally->latencies.size() < anomaly::Tally::kInstancesMax ||
+         tally->latencies.contains(service->Key())))
       tally->latencies[service->Key()] = {state::ServiceNameKey(service->name),
                                           std::clamp<Duration>(took, 0s, 1h), node.env.clock.Now()};
   }

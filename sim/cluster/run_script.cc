@@ -20,6 +20,7 @@ void Act(sim::World& world, Cluster& cluster, Injector& injector, const std::str
   if (action == Action::kPowerOff) return injector.Stop(name, Kind::kPowerLoss);
   if (action == Action::kStart) return injector.Start(name);
   if (action == Action::kStop) return injector.Terminate(name, kScriptLimit, Kind::kKill);
+  if (action == Action::kSkipDay) return cluster.HostOf(name).clock().SkipCalendar(24h);
   const sim::HostId own = cluster.HostOf(name).id();
   const auto change = action == Action::kIsolate ? &sim::Network::CutBoth : &sim::Network::HealBoth;
   for (const script::Node& each : cluster.Nodes()) {

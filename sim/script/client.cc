@@ -15,8 +15,9 @@ namespace {
 
 constexpr Duration kRequestTimeout = 1min, kReadyTimeout = 1min;
 constexpr std::pair<const char*, Action> kActions[] = {
-    {"kill", Action::kKill},   {"power-off", Action::kPowerOff}, {"stop", Action::kStop},
-    {"start", Action::kStart}, {"isolate", Action::kIsolate},    {"heal", Action::kHeal}};
+    {"kill", Action::kKill},       {"power-off", Action::kPowerOff}, {"stop", Action::kStop},
+    {"start", Action::kStart},     {"isolate", Action::kIsolate},    {"heal", Action::kHeal},
+    {"skip-day", Action::kSkipDay}};
 
 absl::StatusOr<Result> Done(const absl::Status& status) {
   KONSUL_RETURN_IF_ERROR(status);

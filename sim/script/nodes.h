@@ -10,7 +10,7 @@
 
 namespace konsul::script {
 
-enum class Action { kKill, kPowerOff, kStop, kStart, kIsolate, kHeal };
+enum class Action { kKill, kPowerOff, kStop, kStart, kIsolate, kHeal, kSkipDay };
 
 struct Node {
   std::string name, ip, datacenter;

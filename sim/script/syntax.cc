@@ -17,7 +17,7 @@ namespace {
 constexpr char kBlocks[] = " define for repeat ", kDetails[] = " > < = == <> ~ !~ len range let ";
 constexpr char kCommands[] =
     " as close dig disturb echo h2 heal isolate kill mock on open power-off ready receive received"
-    " send set sleep start stop token var xds ";
+    " send set skip-day sleep start stop token var xds ";
 
 bool IsAmong(absl::string_view words, absl::string_view word) {
   return absl::StrContains(words, absl::StrCat(" ", word, " "));

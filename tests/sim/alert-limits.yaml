@@ -53,3 +53,12 @@ spec:
     GET /v1/alerts?ns=*&all
       len . 10000
       !~ . "team"
+
+    # Revisions are shown for 30 days, also if no later one evicts them.
+    repeat 30
+      GET /v1/config-history/service-defaults/web
+        len . 1
+      skip-day all
+    end
+    GET /v1/config-history/service-defaults/web
+      == . []

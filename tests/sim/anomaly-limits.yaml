@@ -76,3 +76,54 @@ spec:
     services 1 | team
     begin s1-1 | 409 | automation is stopped
     begin s1-1 | 409 | has expired | 11m
+
+    # A report has the first 2,500 services by name: not those of s5 to s9.
+    PUT /v1/catalog/deregister {"Node":"h","CheckID":"down"}
+    PUT /v1/anomaly/watch/all {"Interval":"5s"}
+    sleep 20s
+    repeat 30
+      var group $(i)
+      repeat 100
+        GET /v1/health/service/s$(group)-$(i)
+      end
+    end
+    sleep 4m
+    GET /v1/anomaly/history/s1-1?metric=lookups
+      ~ /Recent/Values [1-9]
+    GET /v1/anomaly/history/s9-99?metric=lookups
+      !~ /Recent/Values [1-9]
+    DELETE /v1/anomaly/watch/all
+    PUT /v1/catalog/deregister {"Node":"h"}
+    repeat 256
+      DELETE /v1/remediation/policy/p$(i)
+    end
+
+    # An agent reports the latency of its first 1,000 instances.
+    mock GET / 200
+    define checked
+      PUT /v1/agent/service/register {"Name":"$(1)","ID":"$(1)$(2)","Check":{"HTTP":"http://$(mock)/","Interval":"1m"}}
+    end
+    repeat 999
+      checked a | $(i)
+    end
+    checked z1
+    checked z2
+    PUT /v1/anomaly/watch/z {"Service":"z*"}
+    within 6m GET /v1/anomaly/history/z1?metric=latency
+    sleep 3m
+    GET /v1/anomaly/history/z2?metric=latency
+      < 404
+
+    # A series is deleted after a week without a sample.
+    repeat 999
+      PUT /v1/agent/service/deregister/a$(i)
+    end
+    PUT /v1/agent/service/deregister/z1
+    sleep 4h
+    for status 200 | 200 | 200 | 200 | 200 | 200 | 404
+      skip-day n1
+      sleep 2m
+      GET /v1/anomaly/history/z1?metric=healthy
+        < $(status)
+    end
+    GET /v1/anomaly/history/z2?metric=healthy
