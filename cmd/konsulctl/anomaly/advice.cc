@@ -32,7 +32,8 @@ class UsageAdvisor {
     name_space_ = idle["Namespace"].Text(
         api_.options().name_space.empty() ? "default" : api_.options().name_space);
     if (idle && !idle["Observed"].IsTrue())
-      Skip("idle services", "usage has not been observed for " + time + " yet; try a shorter -for");
+      Skip("idle services",
+           "usage has not been observed for " + time + " yet; it is recorded every 5 minutes");
     for (const JsonView each : idle.At("/Services/Items").List()) {
       idle_.insert(absl::AsciiStrToLower(each["Name"].Text()));
       Add("idle", each["Name"].Text(),
@@ -203,6 +204,8 @@ absl::StatusOr<Outcome> AdviseOnUsage(Api& api, const flags::Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const std::string body,
                           RequestBody(api, "GET", "/v1/usage/settings", {}));
   KONSUL_ASSIGN_OR_RETURN(const boost::json::object settings, ParseObject(body));
+  // A missing namespace is one error, not one for each topic.
+  KONSUL_RETURN_IF_ERROR(RequestBody(api, "GET", "/v1/catalog/services", {}).status());
   UsageAdvisor advisor(api, settings);
   advisor.Idle(time);
   advisor.Replicas();

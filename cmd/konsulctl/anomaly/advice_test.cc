@@ -59,5 +59,10 @@ TEST_F(UsageAdviceTest, ReportsMissingHistoryPricesAndPermissions) {
     EXPECT_THAT(out, Not(HasSubstr(part)));
 }
 
+TEST_F(UsageAdviceTest, GivesNoReportWithoutACatalog) {
+  bodies.erase("/v1/catalog/services");
+  EXPECT_EQ(Advice(), "");
+}
+
 }  // namespace
 }  // namespace konsul::ctl
