@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "core/anomaly/feature.h"
@@ -74,11 +74,7 @@ absl::Status SendReport(api::Node& node, const std::vector<Watch>& watches, Dura
 class Sampler {
  public:
   Sampler(api::Node& node, Term term_in)
-      : term(term_in),
-        node_(node),
-        monitor_(node_),
-
-        queries_(node_.env.scheduler) {}
+      : term(term_in), node_(node), monitor_(node_), queries_(node_.env.scheduler) {}
 
   absl::Status Round(const std::vector<Watch>& watches, uint64_t now) {
     if (last_ == 0) KONSUL_RETURN_IF_ERROR(monitor_.Load());
@@ -234,7 +230,7 @@ class Sampler {
                               state::FindRow<catalog::Service>(tables, service.first));
       std::string prefixes = instance ? instance->meta[timeline::kPrefixesMeta] : "";
       if (prefixes.empty())
-        prefixes = absl::StrCat(name, "/,config/", name, "/,service/", name, "/");
+        prefixes = absl::StrJoin(timeline::DefaultPrefixes(instance ? instance->name : name), ",");
       double writes = 0;
       for (const auto each : absl::StrSplit(prefixes, ',', absl::SkipWhitespace())) {
         const std::string prefix(absl::StripPrefix(absl::StripAsciiWhitespace(each), "/"));

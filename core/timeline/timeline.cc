@@ -132,6 +132,7 @@ class Collector {
   absl::Status Visit(const std::string& name) {
     Member& member = members_[name];
     bool has_prefixes = false;
+    std::string registered = name;  // keys are case-sensitive, unlike service names
     const auto own = [&](absl::string_view spelled) {
       const std::string prefix(absl::StripPrefix(absl::StripAsciiWhitespace(spelled), "/"));
       has_prefixes = true;
@@ -139,6 +140,7 @@ class Collector {
         prefixes_.try_emplace(prefix, name);
     };
     KONSUL_RETURN_IF_ERROR(ForEachInstance(name, [&](catalog::Service& instance) {
+      if (member.nodes.empty()) registered = instance.name;
       member.nodes.insert(state::NodePrefix(instance.node));
       for (const auto each : absl::StrSplit(instance.meta[catalog::kDependsOn], ','))
         Depend(each, member.distance + 1);
@@ -148,7 +150,7 @@ class Collector {
       return member.distance == 0 ? Count(instance) : absl::OkStatus();
     }));
     if (!has_prefixes) {
-      for (const char* parent : {"", "config/", "service/"}) own(absl::StrCat(parent, name, "/"));
+      for (const std::string& each : DefaultPrefixes(registered)) own(each);
     }
     return ForEachInstance(name + "-sidecar-proxy", [&](const catalog::Service& sidecar) {
       const boost::json::value proxy = record::ParseJson(sidecar.proxy).value_or(nullptr);
@@ -428,6 +430,16 @@ class Collector {
 };
 
 }  // namespace
+
+std::vector<std::string> DefaultPrefixes(const std::string& service) {
+  std::vector<std::string> all;
+  for (const char* parent : {"", "config/", "service/"}) {
+    all.push_back(absl::StrCat(parent, service, "/"));
+    if (std::string lower = absl::AsciiStrToLower(all.back()); lower != all.back())
+      all.push_back(std::move(lower));
+  }
+  return all;
+}
 
 absl::StatusOr<Timeline> Read(const api::Node& node, const api::FrozenTables& tables,
                               const api::Caller& caller, const Question& question) {

@@ -17,6 +17,9 @@ namespace konsul::timeline {
 inline constexpr char kPrefixesMeta[] = "kv-prefixes";
 inline constexpr size_t kServicesMax = 64, kPrefixesMax = 256, kShownMax = 1000;
 inline constexpr size_t kPerSourceMax = 4096;  // of revisions, events and key changes
+
+// Those of a service without kPrefixesMeta, for its name as registered and in lower case.
+std::vector<std::string> DefaultPrefixes(const std::string& service);
 inline constexpr size_t kKeysScannedMax = 200'000;
 inline constexpr Duration kCauseAgeMax = 1h;
 

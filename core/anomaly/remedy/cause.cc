@@ -18,6 +18,7 @@ using absl::FailedPreconditionError;
 using timeline::Change;
 
 constexpr Duration kBatchGap = 2s;   // between the writes of one script
+constexpr Duration kBatchMax = 10s;  // from its first write to its last
 constexpr size_t kBusyChanges = 10;  // of a key in an hour
 
 // The service's own recent changes of some kinds, in log order.
@@ -130,8 +131,18 @@ struct RollbackChooser {
     return absl::OkStatus();
   }
 
-  // All keys of a command or none. They must belong to the service, and be new to the run.
-  absl::Status AddKeys(uint64_t index) const {
+  // Whether it replaced the value of an unlocked key, and is that key's last change. Applications
+  // create, delete and lock keys for their own data.
+  bool IsLastUpdate(const history::Version& version, uint64_t index) const {
+    const auto reader = history::Reader::Open(tables, {version.key}, [](auto) { return true; });
+    if (!reader.ok() || version.before.empty()) return false;
+    const auto now = reader->EntryAt(version.key, history::Point::Now()).value_or(std::nullopt);
+    return now && now->modify_index == index && now->session.empty();
+  }
+
+  // All keys of a command or none. They must belong to the service, and be new to the run. After
+  // the first command, only `safe` updates are added.
+  absl::Status AddKeys(uint64_t index, bool safe = true) const {
     KONSUL_ASSIGN_OR_RETURN(const auto rules, history::ListRules(tables));
     std::vector<std::string> keys = run.keys;
     bool own = true;
@@ -142,6 +153,7 @@ struct RollbackChooser {
                   std::ranges::any_of(
                       found.prefixes,
                       [&](const auto& prefix) { return each.key.starts_with(prefix); });
+            safe = safe && (run.keys.empty() || IsLastUpdate(each, index));
             keys.push_back(each.key);
             return own;
           }));
@@ -152,6 +164,7 @@ struct RollbackChooser {
     if (keys == run.keys)
       return FailedPreconditionError(
           "the changed key has no history; see konsulctl kv history-rule");
+    if (!safe) return absl::OkStatus();
     run.keys = std::move(keys);
     run.base = index - 1;
     return absl::OkStatus();
@@ -163,8 +176,9 @@ struct RollbackChooser {
     for (size_t i = changes.size(); i-- > 0;) {
       const Change& each = changes[i];
       if (each.kind != "kv" || each.index > run.base) continue;
-      if (std::exchange(time, each.time) - each.time > kBatchGap || !CheckSafe(each).ok() ||
-          !AddKeys(each.index).ok())
+      if (std::exchange(time, each.time) - each.time > kBatchGap ||
+          last.time - time > std::min(kBatchMax, within) || !Worked(each) ||
+          !AddKeys(each.index, CheckSafe(each).ok()).ok())
         break;
     }
     return absl::OkStatus();

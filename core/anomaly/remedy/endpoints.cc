@@ -35,15 +35,27 @@ std::string ByWhom(const Call& call) {
   return call.caller.identity == nullptr ? "" : " by token " + call.caller.identity->accessor;
 }
 
+bool HasMetric(const state::ReadTxn& tables, const std::string& metric) {
+  if (std::ranges::count(anomaly::kOwnMetrics, metric) > 0) return true;
+  const auto watch = state::FindRow<anomaly::Watch>(tables, metric).value_or(std::nullopt);
+  return watch && !watch->query.empty();
+}
+
 Answer ListPolicies(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const auto tables, alert::FreezeTable(call, Policy::kTable));
   KONSUL_ASSIGN_OR_RETURN(auto list, state::ListRows<Policy>(*tables));
   std::erase_if(list.rows, [&](const Policy& each) { return !alert::Shows(call, each.service); });
   KONSUL_ASSIGN_OR_RETURN(const std::string mass,
                           list.rows.empty() ? "" : WhyMassFailure(call.node.root));
+  KONSUL_ASSIGN_OR_RETURN(const auto rules, alert::ListRules(*tables, call.node.scope == 0));
   for (Policy& each : list.rows) {
     each.blocked = WhyBlocked(*tables, each, WallTimeOf(call.node));
     if (each.blocked.empty()) each.blocked = mass;
+    if (!each.metric.empty() && !HasMetric(*tables, each.metric))
+      each.blocked = "the watch of its metric does not exist";
+    if (const auto rule = std::ranges::find(rules, each.rule, &alert::Rule::name);
+        rule == rules.end() || rule->disabled)
+      each.blocked = "its alert rule is deleted or disabled";
     if (call.caller.identity != nullptr &&
         (each.token.empty() ? !each.dry_run : !tables->Get(acl::Token::kTable, each.token)))
       each.blocked = "its token does not exist";
@@ -75,10 +87,7 @@ Answer PutPolicy(Call& call) {
         "Rule: name an alert rule about health or anomalies; see konsulctl alert rule list");
   if (!policy.metric.empty() && type != alert::Type::kAnomaly)
     return InvalidArgumentError("Metric: use it only with a rule of the type anomaly");
-  KONSUL_ASSIGN_OR_RETURN(const auto watch, alert::FindObject<anomaly::Watch>(call, policy.metric));
-  if (type == alert::Type::kAnomaly &&
-      std::ranges::count(anomaly::kOwnMetrics, policy.metric) == 0 &&
-      (!watch || watch->query.empty()))
+  if (type == alert::Type::kAnomaly && !HasMetric(*call.node.store.Read(), policy.metric))
     return InvalidArgumentError(
         "Metric: use healthy, latency, lookups, writes, or the name of a query's watch");
   for (const Step& step : policy.steps) {

@@ -22,7 +22,7 @@ spec:
     define policy
       var s $(1)
       PUT /v1/catalog/deregister {"Node":"h1"}
-      PUT $(r)/policy/$(s) {"Service":"$(s)","DryRun":false,"Steps":[$(2)]$(3)}
+      PUT $(r)/policy/$(replace $(s) | C | c) {"Service":"$(s)","DryRun":false,"Steps":[$(2)]$(3)}
       put a good
     end
     var undo {"Action":"rollback"},{"Action":"verify","For":"10s"}
@@ -86,6 +86,37 @@ spec:
     instance h1 | passing
     ends succeeded | batch/b | good
 
+    # The service's own data is neither rolled back nor an obstacle.
+    healthy data
+    for key done | leader | status | color | early
+      put $(key) old
+    end
+    PUT /v1/session/create
+      let session /ID
+    sleep 3s
+    put early new
+    repeat 11
+      sleep 1s
+      put job$(i) new
+    end
+    put a bad
+    DELETE /v1/kv/data/done
+    put leader?acquire=$(session) new
+    put status ok
+    put color red
+    instance h1 | critical
+    put status down
+    value good
+    instance h1 | passing
+    ends succeeded | "Keys":."data/color","data/a"] | good
+
+    healthy Capital
+    put a bad
+    instance h1 | critical
+    value good
+    instance h1 | passing
+    ends succeeded | Capital/a | good
+
     # Alerts that resolve late.
     define flap
       repeat 5
@@ -124,6 +155,10 @@ spec:
     spike unrelated | 500
     ends failed | was undone | bad
     DELETE /v1/anomaly/watch/load
+    PUT /v1/alert/rule/service-flapping {"Disabled":true}
+    GET $(r)/policies
+      ~ . watch of its metric does not exist
+      ~ . rule is deleted or disabled
 
     # An approval comes after the instance has recovered.
     PUT /v1/alert/rule/degraded {"Type":"healthy-percent","Threshold":100,"For":"0s"}
