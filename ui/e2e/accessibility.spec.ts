@@ -38,6 +38,8 @@ const PAGES: [path: string, text: string, link?: string | RegExp][] = [
   ['events', 'shop-deploy'],
   ['alerts', 'Built in'],
   ['anomalies', 'No services are watched'],
+  ['remediation', 'Newest first'],
+  ['capacity', 'No services are watched'],
   ['metrics', 'Throughput'],
   ['federation', 'is not federated'],
   ['acls/tokens', 'shop-reader'],
