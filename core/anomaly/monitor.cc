@@ -168,8 +168,8 @@ void Monitor::Judge(Live& live, double value, uint64_t now, const std::string& i
   const Series& series = live.unsent;
   const std::optional<Finding> finding = live.detector.Add(static_cast<int64_t>(now), value);
   if (!finding || !Matters(series, *finding, value)) {
+    if (finding && live.open == nullptr) live.detector.Dismiss();
     if (live.open == nullptr) return;
-
     const float rounded = Track::Of(1, 0, value).Values()[0];
     live.normal = live.open->Excess(rounded) > 0 ? 0 : live.normal + 1;
     if (live.normal >= 3 && now >= live.open->time + kOpenSecondsMin) End(live, now);
@@ -223,10 +223,16 @@ absl::Status Monitor::Send(size_t least) {
     Samples command{.series = std::exchange(tracks_, {})};
     take(rows_, command.rows);
     take(anomalies_, command.anomalies);
-    // A deposed leader would forward it.
-    if (node_.cluster.Stats().role != raft::Role::kLeader)
-      return absl::CancelledError("leadership lost");
-    KONSUL_RETURN_IF_ERROR(api::ExecuteAsServer(node_, command).status());
+    // An error discards the samples, and an overload may be the anomaly in them.
+    for (const Instant end = node_.env.After(1min);;) {
+      // A deposed leader would forward it.
+      if (node_.cluster.Stats().role != raft::Role::kLeader)
+        return absl::CancelledError("leadership lost");
+      absl::Status status = api::ExecuteAsServer(node_, command).status();
+      if (status.ok()) break;
+      if (!absl::IsResourceExhausted(status) || node_.env.clock.Now() > end) return status;
+      KONSUL_RETURN_IF_ERROR(node_.env.Sleep(50ms));
+    }
   }
   return absl::OkStatus();
 }

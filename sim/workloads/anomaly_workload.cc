@@ -22,7 +22,10 @@ class AnomalyWorkload final : public InsistentWorkload {
     context_.Checks(kAnomalyOracle);
     client_.Start([this](env::Env env) {
       instances_ = 1 + env.random.Below(4);
-      metric_ = std::array{"healthy", "lookups", "writes"}[env.random.Below(3)];
+      // Writes are counted from the change log, which the stream workload cuts to a few entries.
+      const bool streams =
+          context_.experiment.Get("streamers") + context_.experiment.Get("serviceStreamers") > 0;
+      metric_ = std::array{"healthy", "lookups", "writes"}[env.random.Below(streams ? 2 : 3)];
       Define(env).IgnoreError();
     });
   }
@@ -95,7 +98,10 @@ class AnomalyWorkload final : public InsistentWorkload {
                               Insist(env, "GET", "/v1/" + path + "service=sampled"));
       if (holds(body)) break;
       if (env.clock.Now() >= end) {
-        context_.findings.Report(kAnomalyOracle, otherwise + ": " + ToText(body));
+        const auto samples = Insist(env, "GET", "/v1/anomaly/history/sampled?metric=" + metric_);
+        context_.findings.Report(kAnomalyOracle,
+                                 absl::StrCat(otherwise, ": ", ToText(body), "; the series is ",
+                                              ToText(samples.value_or(nullptr))));
         break;
       }
       KONSUL_RETURN_IF_ERROR(env.Sleep(2s));

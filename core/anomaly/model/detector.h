@@ -25,6 +25,8 @@ class Detector {
  public:
   // `time` is in seconds since the Unix epoch. A value that is not finite is a gap.
   std::optional<Finding> Add(int64_t time, double value);
+  // Ends the quiet period, after a finding that the caller does not report.
+  void Dismiss() { model_.quiet_until = 0; }
   uint64_t samples() const;
   bool learning() const;
 
