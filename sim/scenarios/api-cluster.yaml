@@ -257,3 +257,12 @@ spec:
     end
     start servers
     ready
+
+    # Servers have an agent's endpoints too.
+    on servers
+    GET /v1/agent/version
+      == /BuildDate 1970-01-01T00:00:01Z
+    GET /v1/agent/host
+      == /Host/platform konsul-sim
+    GET /v1/agent/connect/proxies
+      == . []
