@@ -7,7 +7,7 @@ add_library(cmd_konsulctl STATIC ${sources})
 konsul_compile(cmd_konsulctl)
 target_link_libraries(cmd_konsulctl PUBLIC cmd_client cmd_cloud cmd_flags net_http core_archive cmd_addresses core_agent_watch core_hcl core_template
                       core_mesh_envoy core_mesh_defaults core_snapshot storage_snapshot core_state net_proxy net_tls Boost::json re2
-                      core_anomaly_model core_anomaly_store core_catalog core_jsonschema core_mesh_ca core_mesh_config core_acl_policy core_yaml cmd_keys pugixml::pugixml)
+                      core_anomaly_model core_anomaly_store core_catalog core_edge_store core_jsonschema core_mesh_ca core_mesh_config core_acl_policy core_yaml cmd_keys pugixml::pugixml)
 # The published schema of `konsulctl apply`, as a string literal.
 set(schema_file ${CMAKE_SOURCE_DIR}/docs/reference/resources.schema.json)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${schema_file})

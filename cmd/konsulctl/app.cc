@@ -104,9 +104,9 @@ int RunCommand(const Command& command, const Words& args, const Variables& varia
 constexpr absl::string_view kNotThereYet[] = {"exec", "partition", "peering", "troubleshoot"};
 constexpr absl::string_view kOfKonsul[] = {"agent", "recover", "validate"};
 // They end or lose something: no other word may become the advice to do that.
-constexpr absl::string_view kNeverAdvised[] = {"delete", "deregister", "destroy",     "force-leave",
-                                               "leave",  "logout",     "remove-peer", "restore",
-                                               "remove", "promote",    "demote",      "accept"};
+constexpr absl::string_view kNeverAdvised[] = {
+    "delete",  "deregister", "destroy", "force-leave", "leave",  "logout", "remove-peer",
+    "restore", "remove",     "promote", "demote",      "accept", "revoke"};
 
 bool IsIn(absl::Span<const absl::string_view> words, absl::string_view word) {
   return std::find(words.begin(), words.end(), word) != words.end();

@@ -11,6 +11,7 @@
 #include "cmd/konsulctl/connect/proxy.h"
 #include "cmd/konsulctl/connect/status.h"
 #include "cmd/konsulctl/credentials.h"
+#include "cmd/konsulctl/edge/commands.h"
 #include "cmd/konsulctl/incidents.h"
 #include "cmd/konsulctl/intention.h"
 #include "cmd/konsulctl/kv_schema.h"
@@ -111,6 +112,7 @@ std::vector<Command> Commands() {
   add(AlertCommands());
   add(AnomalyCommands());
   add(RemediationCommands());
+  add(EdgeCommands());
   add(ConfigCommands());
   add(ConnectCaCommands());
   add({ConnectProxyCommand(), ConnectEnvoyCommand()});

@@ -20,6 +20,7 @@ constexpr Destructive kDestructive[] = {
     {"kv delete", "recurse", "deletes all keys with this prefix"},
     {"kv schema delete", "", "deletes the schema with all its versions"},
     {"anomaly watch delete", "", "also deletes the history of its series"},
+    {"edge delete", "", "also deletes the edge node's devices"},
     {"namespace delete", "", "deletes the namespace with all its data, in every datacenter"},
     {"snapshot restore", "", "replaces stored data with that of the snapshot"},
     {"leave", "", "removes the agent from the cluster and stops it"},

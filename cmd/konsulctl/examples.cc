@@ -188,6 +188,29 @@ remediation policy list
 remediation policy set -service=web -step=rollback -step=verify:2m undo-web
 remediation policy delete undo-web
 remediation policy reset undo-web
+edge list
+edge show shop-1
+edge set -prefix=config/ -shared-prefix=shops/1/ -service=web shop-1
+edge delete shop-1
+edge token -server=https://konsul.example:8501 -ca-file=ca.pem shop-1
+edge revoke shop-1
+edge conflicts
+device list -node=shop-1
+device show shop-1.fridge
+device set -type=sensor -desired=@state.json shop-1.fridge
+device delete shop-1.fridge
+device token shop-1.fridge
+device revoke shop-1.fridge
+device type list
+device type show sensor
+device type set -publish='sensors/{device}/#' sensor
+device type delete sensor
+device type token sensor
+device type revoke sensor
+rollout list
+rollout show sensor
+rollout set -version=1.1 -url=https://files.example/1.1.bin -sha256=HEX sensor
+rollout delete sensor
 config history -kind=service-defaults -name=web
 config rollback -kind=service-defaults -name=web -before=120 -yes
 segment list

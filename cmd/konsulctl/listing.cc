@@ -31,9 +31,10 @@ std::string OneLine(record::JsonView value) {
 std::string ObjectTable(const boost::json::array& items, const std::vector<std::string>& columns) {
   std::vector<std::vector<std::string>> rows = {columns};
   for (const boost::json::value& item : items) {
+    const record::JsonView object(item);
     rows.emplace_back();
     for (const std::string& column : columns)
-      rows.back().push_back(OneLine(record::JsonView(item)[column]));
+      rows.back().push_back(OneLine(object[column] ? object[column] : object["Status"][column]));
   }
   return Table(rows);
 }

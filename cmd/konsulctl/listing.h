@@ -19,7 +19,7 @@ absl::StatusOr<std::string> RequestBody(Api& api, absl::string_view method, cons
 // A value as one line, whatever text it has.
 std::string OneLine(record::JsonView value);
 
-// These members of each object in a list.
+// These members of each object in a list, or else of its Status.
 std::string ObjectTable(const boost::json::array& items, const std::vector<std::string>& columns);
 
 // The table of the list at `path`, or `otherwise` for an empty one.

@@ -71,6 +71,7 @@ constexpr std::pair<const char*, const char*> kTopics[] = {
     {"Members", "members join leave force-leave reload monitor debug keyring keygen rtt"},
     {"Servers", "status info cluster operator snapshot backup migrate"},
     {"Datacenters", "federation replication dr"},
+    {"Edge nodes and devices", "edge device rollout"},
     {"Teams", "namespace quota usage"},
     {"Network segments", "segment"},
     {"Security", "acl login logout credentials tls audit"},

@@ -70,12 +70,25 @@ def acl_object(name, kind, plural, create, update):
     ]
 
 
+def edge_object(operation, kind, name, body):
+    rows = [
+        filtered(f"{operation}List", f"GET /v1/edge/{kind}s", name),
+        Row(f"{operation}Read", f"GET /v1/edge/{kind}/{name}", "ModifyIndex"),
+        Row(f"{operation}Write", f"PUT /v1/edge/{kind}/{name} {body}"),
+        Row(f"{operation}Delete", f"DELETE /v1/edge/{kind}/{name}?cas=1"),
+        Row(f"{operation}TokenCreate", f'POST /v1/edge/{kind}-token/{name} {{"Servers":["http://$host"]}}'),
+        Row(f"{operation}TokenDelete", f"DELETE /v1/edge/{kind}-token/{name}"),
+    ]
+    return rows[:4] if kind == "rollout" else rows
+
+
 INSTANCE = ('{"instance":{"instanceId":"$x-id","app":"$x-java","hostName":"$x-host","ipAddr":"127.0.0.9",'
             '"status":"UP","vipAddress":"$x-vip","secureVipAddress":"$x-vip",'
             '"leaseInfo":{"durationInSecs":3600}}}')
 BINDING = '{"AuthMethod":"method","BindType":"service","BindName":"other"}'
 QUESTION = '{"Resource":"key","Segment":"k","Access":"read"}'
 HEALING = '"Service":"$x-absent","Steps":[{"Action":"verify"}]'
+FIRMWARE = json.dumps({"Version": "1", "URL": "http://files.invalid/1", "SHA256": "0" * 64})
 NO_ID = "99999999-9999-4999-8999-999999999999"
 
 # Reads run first. Allowed writes run last and in this order, so each may use what an earlier one left.
@@ -374,6 +387,14 @@ ROWS = [
         Row("remediationRestartReport", "PUT /v1/remediation/restart/$x-svc", allowed=400),
         Row("remediationStop", "PUT /v1/remediation/stop"),
         Row("remediationResume", "PUT /v1/remediation/resume"),
+        *edge_object("edgeNode", "node", "$x-node", "{}"),
+        *edge_object("deviceType", "type", "$x-type", "{}"),
+        *edge_object("device", "device", "$x-node.$x-type", '{"Type":"$x-type"}'),
+        *edge_object("rollout", "rollout", "$x-type", FIRMWARE),
+        filtered("edgeConflictList", "GET /v1/edge/conflicts", ""),
+        # No ACL token stands in for an enrollment token.
+        Row("edgePoll", "GET /v1/edge/sync/$x-node", "unknown or revoked", allowed=403),
+        Row("edgeExchange", "POST /v1/edge/sync/$x-node", "unknown or revoked", allowed=403),
         Row("segmentWrite", 'PUT /v1/segment/default {"Discover":["*"]}'),
         Row("segmentRead", "GET /v1/segment/none", "not defined", allowed=404),
         Row("segmentDelete", "DELETE /v1/segment/default"),
@@ -486,6 +507,7 @@ class Fixture:
                        acl="read", operator="read", keyring="read")
         writer = rules(**{f"{kind}_prefix": {"app": "write"} for kind in NAMED if kind != "service"})
         writer += '\nservice_prefix "app" { policy = "write" intentions = "write" }'
+        writer += '\nservice_prefix "device-app" { policy = "write" }'
         self.secrets = {
             "management": ROOT, "read-only": root.token(reader)["SecretID"],
             "prefix": root.token(writer)["SecretID"], "none": "", "unknown": NO_ID,
@@ -502,6 +524,7 @@ class Fixture:
             for x in ("app", "hush"):
                 root.put(f"/v1/history/rules?prefix={x}/", {})
                 root.put(f"/v1/schema?prefix={x}/typed/", {})
+                self._add_edge(x)
             self.names["space"] = root.put("/v1/namespace", {"Name": "hush-space"})["Name"]
             self.names["history"] = root.get("/v1/history/rules")[-1]["OldestIndex"]
         for x in ("app", "hush"):
@@ -542,6 +565,13 @@ class Fixture:
                                 "Connect": {"Native": True}},
                     "Check": {"Name": f"{service}-check", "ServiceID": f"{service}-svc",
                               "Status": "passing", "Output": f"{x}-output"}})
+
+    def _add_edge(self, x):
+        self.root.put(f"/v1/edge/node/{x}-node", {})
+        self.root.put(f"/v1/edge/type/{x}-type", {})
+        self.root.put(f"/v1/edge/device/{x}-node.{x}-type", {"Type": f"{x}-type"})
+        self.root.put(f"/v1/edge/rollout/{x}-type", FIRMWARE)
+        wait_until("the device in the catalog", lambda: self.root.get(f"/v1/health/checks/device-{x}-type"))
 
     def _add_data(self, x, is_consul):
         root = self.root

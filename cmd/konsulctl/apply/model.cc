@@ -201,19 +201,24 @@ const PlainKind* PlainKindOf(Type type) {
 }
 
 json::object PlainFields(const json::object& object, bool for_file) {
-  constexpr absl::string_view kUnmanaged[] = {"name",        "namespace",      "cluster",
-                                              "datacenter",  "deletionpolicy", "createindex",
-                                              "modifyindex", "error",          "blocked"};
+  constexpr absl::string_view kUnmanaged[] = {
+      "name",        "namespace",   "cluster", "datacenter", "deletionpolicy",
+      "createindex", "modifyindex", "error",   "blocked",    "status"};
   json::object fields;
   for (const auto& member : object) {
     std::string name(member.key());
     if (absl::c_linear_search(kUnmanaged, absl::AsciiStrToLower(name))) continue;
     const auto initial = static_cast<unsigned char>(name[0]);
     name[0] = for_file ? absl::ascii_tolower(initial) : absl::ascii_toupper(initial);
+    for (const char* acronym : {"URL", "SHA256"}) {
+      if (absl::EqualsIgnoreCase(name, acronym))
+        name = for_file ? absl::AsciiStrToLower(acronym) : acronym;
+    }
     json::value& value = fields[name] = member.value();
     if (!value.is_array()) continue;
-    for (json::value& step : value.get_array())
-      step = PlainFields(record::JsonView(step).Object(), for_file);
+    for (json::value& step : value.get_array()) {
+      if (step.is_object()) step = PlainFields(step.get_object(), for_file);
+    }
   }
   return fields;
 }

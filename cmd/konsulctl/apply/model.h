@@ -32,11 +32,25 @@ enum class Type {
   kConfig,
   kAlertRule,
   kWatch,
-  kRemedy
+  kRemedy,
+  kEdgeNode,
+  kDeviceType,
+  kDevice,
+  kFirmware
 };
-inline constexpr const char* kTypeNames[] = {"policy",     "namespace",     "schema",
-                                             "key",        "service",       "config",
-                                             "alert-rule", "anomaly-watch", "remediation-policy"};
+inline constexpr const char* kTypeNames[] = {"policy",
+                                             "namespace",
+                                             "schema",
+                                             "key",
+                                             "service",
+                                             "config",
+                                             "alert-rule",
+                                             "anomaly-watch",
+                                             "remediation-policy",
+                                             "edge-node",
+                                             "device-type",
+                                             "device",
+                                             "firmware-rollout"};
 inline const char* NameOf(Type type) { return kTypeNames[static_cast<int>(type)]; }
 // Whether objects of this type replicate from the primary datacenter.
 inline bool IsGlobal(Type type) {
@@ -64,7 +78,11 @@ inline constexpr PlainKind kPlainKinds[] = {
     {Type::kAlertRule, "AlertRule", "alerts", "/v1/alert/rules", "/v1/alert/rule/"},
     {Type::kWatch, "AnomalyWatch", "anomalies", "/v1/anomaly/watches", "/v1/anomaly/watch/"},
     {Type::kRemedy, "RemediationPolicy", "remediation", "/v1/remediation/policies",
-     "/v1/remediation/policy/"}};
+     "/v1/remediation/policy/"},
+    {Type::kEdgeNode, "EdgeNode", "edge", "/v1/edge/nodes", "/v1/edge/node/"},
+    {Type::kDeviceType, "DeviceType", "edge", "/v1/edge/types", "/v1/edge/type/"},
+    {Type::kDevice, "Device", "devices", "/v1/edge/devices", "/v1/edge/device/"},
+    {Type::kFirmware, "FirmwareRollout", "edge", "/v1/edge/rollouts", "/v1/edge/rollout/"}};
 const PlainKind* PlainKindOf(Type type);  // or null
 // The managed members of such an object or spec, named as in a file or as in the API.
 json::object PlainFields(const json::object& object, bool for_file = false);

@@ -15,6 +15,7 @@
 #include "core/api/namespaces.h"
 #include "core/base/status.h"
 #include "core/catalog/service.h"
+#include "core/edge/store/records.h"
 #include "core/jsonschema/schema.h"
 #include "core/mesh/config/schema.h"
 #include "core/record/json.h"
@@ -62,6 +63,10 @@ class Expander {
             alert::Rule::Parse(name_, PlainFields(spec_), scope_.name_space == kDefault));
     if (kind == "AnomalyWatch") Plain(Type::kWatch, ParseRow<anomaly::Watch>());
     if (kind == "RemediationPolicy") Plain(Type::kRemedy, ParseRow<remedy::Policy>());
+    if (kind == "EdgeNode") Plain(Type::kEdgeNode, ParseRow<edge::Site>());
+    if (kind == "DeviceType") Plain(Type::kDeviceType, ParseRow<edge::DeviceType>());
+    if (kind == "Device") Plain(Type::kDevice, ParseRow<edge::Device>());
+    if (kind == "FirmwareRollout") Plain(Type::kFirmware, ParseRow<edge::Rollout>());
     if (kind == "ConfigEntry" || kind == "ServiceIntentions") Entry(kind == "ServiceIntentions");
   }
 

@@ -106,7 +106,8 @@ bool IsForeign(const json::object& root, const Lines& kinds) {
   if (version == "v1" && kind == "Namespace") return !root.contains("spec");
   return !version.empty() && !kind.empty() && !absl::StrContains(version, "konsul") &&
          flags::Nearest(version, {kApiVersion}, 3).empty() &&
-         flags::Nearest(kind, kinds, 2).empty();
+         (kind == "Service" ||  // two letters from Device
+          flags::Nearest(kind, kinds, 2).empty());
 }
 
 // Whether a resource of ours is somewhere inside it, as in a template of another tool.

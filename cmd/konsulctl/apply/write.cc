@@ -33,9 +33,14 @@ int Rank(const Change& change) {
       return stays ? 5 : 90;
     case Type::kAlertRule:
     case Type::kWatch:
+    case Type::kEdgeNode:
+    case Type::kDeviceType:
       return stays ? 6 : 89;
     case Type::kRemedy:
+    case Type::kDevice:
       return stays ? 7 : 88;
+    case Type::kFirmware:
+      return stays ? 8 : 87;
     case Type::kConfig:
       break;
   }
@@ -107,6 +112,7 @@ class Writer {
       return Stale();
     }
     if (change.Writes() && !now[0].obstacle.empty()) return Stale();
+    if (id.type == Type::kEdgeNode && !change.value) KONSUL_RETURN_IF_ERROR(RequireNoDevices(id));
     const Change fresh = {id, std::move(now[0]), change.value, change.record};
     if (!fresh.record.empty() && fresh.record != fresh.live.record) {
       KONSUL_RETURN_IF_ERROR(cluster_.Commit(id.scope, RecordOperation(fresh)));
@@ -119,6 +125,16 @@ class Writer {
     if (id.type == Type::kService && !fresh.value) KONSUL_RETURN_IF_ERROR(RemoveEmptyNode(id));
     return fresh.record.empty() ? cluster_.Commit(id.scope, RecordOperation(fresh))
                                 : absl::OkStatus();
+  }
+
+  // Deleting an edge node would delete the devices that are retained or have registered themselves.
+  absl::Status RequireNoDevices(const Id& id) {
+    KONSUL_ASSIGN_OR_RETURN(const auto devices,
+                            cluster_.List(id.scope, "/v1/edge/devices", {{"node", id.name}}));
+    if (devices.empty()) return absl::OkStatus();
+    return absl::FailedPreconditionError(
+        absl::StrCat("it still has the device ", Text(devices[0], "Name"),
+                     "; `konsulctl edge delete` deletes a node with all its devices"));
   }
 
   // After a failed write, so that an object that someone else created is not pruned later. If
@@ -161,6 +177,10 @@ class Writer {
       case Type::kAlertRule:
       case Type::kWatch:
       case Type::kRemedy:
+      case Type::kEdgeNode:
+      case Type::kDeviceType:
+      case Type::kDevice:
+      case Type::kFirmware:
         request.path = PlainKindOf(id.type)->path + id.name;
         request.query = {{"cas", index}};
         request.body = json::serialize(body);
@@ -244,7 +264,7 @@ class Writer {
       }
       for (const std::string path :
            {"schemas", "acl/tokens", "acl/roles", "acl/auth-methods", "acl/policies", "alert/rules",
-            "anomaly/watches", "remediation/policies"}) {
+            "anomaly/watches", "remediation/policies", "edge/nodes", "edge/types"}) {
         KONSUL_ASSIGN_OR_RETURN(const auto list, cluster_.List(scope, "/v1/" + path));
         for (const json::object& object : list) {
           if (path == "alert/rules" && Number(object, "ModifyIndex") == 0) continue;
