@@ -13,14 +13,20 @@ interface ListProps<T> {
   select?: (rows: T[]) => T[];
   description?: ComponentChildren;
   actions?: ComponentChildren;
+  /** Follows the text of an empty list. */
+  hint?: ComponentChildren;
 }
 
 /** A card with a paged table, for a route that returns all of its rows at once. */
-export function List<T>({ of, columns, rowKey, select, ...card }: ListProps<T>) {
+export function List<T>({ of, columns, rowKey, select, hint, ...card }: ListProps<T>) {
   const { title } = card;
   const data = of.data && select ? select(of.data) : of.data;
   const paged = useLocalPages(data ?? []);
-  const empty = <p class="card-body muted">No {title.toLowerCase()} to show.</p>;
+  const empty = (
+    <p class="card-body muted">
+      No {title.toLowerCase()} to show. {hint}
+    </p>
+  );
   return (
     <Card {...card} flush>
       <Async resource={{ ...of, data }} empty={empty}>
