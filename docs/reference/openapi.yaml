@@ -30,6 +30,7 @@ tags:
   - {name: alert, description: Alerts and notifications; docs/reference/api/alerts.md.}
   - {name: anomaly, description: Anomalies and capacity; docs/reference/api/anomalies.md.}
   - {name: remediation, description: Remediation; docs/reference/api/remediation.md.}
+  - {name: edge, description: Edge nodes and devices; docs/reference/api/edge.md.}
   - {name: txn, description: Atomic transactions; docs/reference/api/txn.md.}
   - {name: snapshot, description: Backup and restore; docs/reference/api/snapshot.md.}
   - {name: session, description: Sessions for locks; docs/reference/api/session.md.}
@@ -1006,7 +1007,7 @@ paths:
               examples:
                 would-change:
                   value:
-                    {"SnapshotIndex":19,"Keys":{"Added":0,"Changed":0,"Removed":1,"Unchanged":0},"Sessions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Nodes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Checks":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Services":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Queries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Policies":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Roles":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AuthMethods":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"BindingRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Tokens":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"HistoryRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Versions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Namespaces":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Assignments":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Users":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Segments":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"TokenQuotas":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Usage":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"UsageSettings":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"ConfigEntries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"CARoots":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"CAConfigurations":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"KVSchemas":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AlertRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Silences":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AlertDestinations":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AnomalyWatches":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"RemediationPolicies":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"RemediationRuns":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"LocksLost":0,"Changes":[{"Change":"removed","Kind":"key","Key":"since"}]}
+                    {"SnapshotIndex":19,"Keys":{"Added":0,"Changed":0,"Removed":1,"Unchanged":0},"Sessions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Nodes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Checks":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Services":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Queries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Policies":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Roles":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AuthMethods":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"BindingRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Tokens":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"HistoryRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Versions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Namespaces":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Assignments":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Users":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Segments":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"TokenQuotas":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Usage":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"UsageSettings":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"ConfigEntries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"CARoots":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"CAConfigurations":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"KVSchemas":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AlertRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Silences":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AlertDestinations":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AnomalyWatches":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"RemediationPolicies":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"RemediationRuns":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"EdgeNodes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"DeviceTypes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Devices":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Rollouts":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"LocksLost":0,"Changes":[{"Change":"removed","Kind":"key","Key":"since"}]}
         '400':
           description: The body is not an archive.
           content:
@@ -8904,6 +8905,664 @@ paths:
         default: {$ref: '#/components/responses/Error'}
       x-untried: tests/cluster/test_credentials.py
 
+  /v1/edge/nodes:
+    get:
+      tags: [edge]
+      operationId: edgeNodeList
+      summary: List edge nodes.
+      x-permission: node:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The result.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/EdgeNode'}}
+              examples: {edgeNodeList: {value: [{"Name":"shop","Prefixes":["config/"],"SharedPrefixes":[],"Services":["web"],"Heartbeat":"30s","Meta":{},"Status":{"Online":false,"LastContact":"","Address":"","Version":"","Error":"","PendingWrites":0,"QueuedBytes":0},"CreateIndex":69,"ModifyIndex":69}]}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4302, name: edgeNodeList, target: '/v1/edge/nodes', status: 200}
+
+  /v1/edge/node/{name}:
+    parameters:
+      - {name: name, in: path, required: true, description: 'The edge node.', schema: {type: string}, example: shop}
+    get:
+      tags: [edge]
+      operationId: edgeNodeRead
+      summary: Read an edge node.
+      x-permission: node:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The result.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/EdgeNode'}
+              examples: {edgeNodeRead: {value: {"Name":"shop","Prefixes":["config/"],"SharedPrefixes":[],"Services":["web"],"Heartbeat":"30s","Meta":{},"Status":{"Online":false,"LastContact":"","Address":"","Version":"","Error":"","PendingWrites":0,"QueuedBytes":0},"CreateIndex":69,"ModifyIndex":69}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404': {description: It does not exist., content: {text/plain: {schema: {type: string}}}}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4301, name: edgeNodeRead, target: '/v1/edge/node/shop', status: 200}
+    put:
+      tags: [edge]
+      operationId: edgeNodeWrite
+      summary: Create or replace an edge node.
+      x-permission: acl:write
+      parameters:
+        - {name: cas, in: query, description: 'The required ModifyIndex; 0 if the object must not be stored yet.', schema: {type: integer, format: uint64, minimum: 0}, example: 0}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/EdgeNode'}
+            examples: {edgeNodeWrite: {value: {"Prefixes":["config/"],"Services":["web"]}}}
+      responses:
+        '200':
+          description: False if another change came first.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples: {edgeNodeWrite: {value: true}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4300, name: edgeNodeWrite, target: '/v1/edge/node/shop', status: 200}
+    delete:
+      tags: [edge]
+      operationId: edgeNodeDelete
+      summary: Delete an edge node and its devices.
+      x-permission: acl:write
+      parameters:
+        - {name: cas, in: query, description: 'The required ModifyIndex; 0 if the object must not be stored yet.', schema: {type: integer, format: uint64, minimum: 0}, example: 0}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+      responses:
+        '200':
+          description: False if another change came first.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples: {edgeNodeDelete: {value: true}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4353, name: edgeNodeDelete, target: '/v1/edge/node/shop', status: 200}
+
+  /v1/edge/node-token/{name}:
+    parameters:
+      - {name: name, in: path, required: true, description: 'The edge node.', schema: {type: string}, example: shop}
+    post:
+      tags: [edge]
+      operationId: edgeNodeTokenCreate
+      summary: Replace an edge node's enrollment token.
+      x-permission: acl:write
+      parameters:
+        - {name: cas, in: query, description: 'The required ModifyIndex; 409 if it differs.', schema: {type: integer, format: uint64, minimum: 0}, example: 1}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+      requestBody:
+        content:
+          application/json:
+            schema: {type: object, required: [Servers], properties: {Servers: {type: array, minItems: 1, maxItems: 16, items: {type: string}}, CACert: {type: string}}}
+            examples: {edgeNodeTokenCreate: {value: {"Servers":["https://konsul.example:8501"]}}}
+      responses:
+        '200':
+          description: The token, which is shown only once.
+          content:
+            application/json:
+              schema: {type: object, required: [Token], properties: {Token: {type: string}}}
+              examples: {edgeNodeTokenCreate: {value: {"Token":"konsul-edge.GAAAAAAAEgAkAAQACAAMABAAFAAAABgAEgAAACAAAAAoAAAAMAAAADQAAABcAAAAAAwHjGO_2BQAAAAABAAAAHNob3AAAAAABwAAAGRlZmF1bHQAAwAAAGRjMQAkAAAAYjE0OTM0ZTQtZjc0Ny00YWQ1LWExZjMtZTlkOTMwNjkxMGY0AAAAAAEAAAAEAAAAGwAAAGh0dHBzOi8va29uc3VsLmV4YW1wbGU6ODUwMQA"}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404': {description: It does not exist., content: {text/plain: {schema: {type: string}}}}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4303, name: edgeNodeTokenCreate, target: '/v1/edge/node-token/shop', status: 200}
+    delete:
+      tags: [edge]
+      operationId: edgeNodeTokenDelete
+      summary: Revoke an edge node.
+      x-permission: acl:write
+      parameters:
+        - {name: cas, in: query, description: 'The required ModifyIndex; 409 if it differs.', schema: {type: integer, format: uint64, minimum: 0}, example: 1}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+      responses:
+        '200':
+          description: The token is revoked.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples: {edgeNodeTokenDelete: {value: true}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404': {description: It does not exist., content: {text/plain: {schema: {type: string}}}}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4304, name: edgeNodeTokenDelete, target: '/v1/edge/node-token/shop', status: 200}
+
+  /v1/edge/types:
+    get:
+      tags: [edge]
+      operationId: deviceTypeList
+      summary: List device types.
+      x-permission: service:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The result.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/DeviceType'}}
+              examples: {deviceTypeList: {value: [{"Name":"sensor","Publish":["readings/{device}"],"Subscribe":[],"CreateIndex":72,"ModifyIndex":72}]}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4312, name: deviceTypeList, target: '/v1/edge/types', status: 200}
+
+  /v1/edge/type/{name}:
+    parameters:
+      - {name: name, in: path, required: true, description: 'The device type.', schema: {type: string}, example: sensor}
+    get:
+      tags: [edge]
+      operationId: deviceTypeRead
+      summary: Read a device type.
+      x-permission: service:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The result.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/DeviceType'}
+              examples: {deviceTypeRead: {value: {"Name":"sensor","Publish":["readings/{device}"],"Subscribe":[],"CreateIndex":72,"ModifyIndex":72}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404': {description: It does not exist., content: {text/plain: {schema: {type: string}}}}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4311, name: deviceTypeRead, target: '/v1/edge/type/sensor', status: 200}
+    put:
+      tags: [edge]
+      operationId: deviceTypeWrite
+      summary: Create or replace a device type.
+      x-permission: acl:write
+      parameters:
+        - {name: cas, in: query, description: 'The required ModifyIndex; 0 if the object must not be stored yet.', schema: {type: integer, format: uint64, minimum: 0}, example: 0}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/DeviceType'}
+            examples: {deviceTypeWrite: {value: {"Publish":["readings/{device}"]}}}
+      responses:
+        '200':
+          description: False if another change came first.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples: {deviceTypeWrite: {value: true}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4310, name: deviceTypeWrite, target: '/v1/edge/type/sensor', status: 200}
+    delete:
+      tags: [edge]
+      operationId: deviceTypeDelete
+      summary: Delete a device type.
+      x-permission: acl:write
+      parameters:
+        - {name: cas, in: query, description: 'The required ModifyIndex; 0 if the object must not be stored yet.', schema: {type: integer, format: uint64, minimum: 0}, example: 0}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+      responses:
+        '200':
+          description: False if another change came first.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples: {deviceTypeDelete: {value: true}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4352, name: deviceTypeDelete, target: '/v1/edge/type/sensor', status: 200}
+
+  /v1/edge/type-token/{name}:
+    parameters:
+      - {name: name, in: path, required: true, description: 'The device type.', schema: {type: string}, example: sensor}
+    post:
+      tags: [edge]
+      operationId: deviceTypeTokenCreate
+      summary: Replace a device type's registration token.
+      x-permission: acl:write
+      parameters:
+        - {name: cas, in: query, description: 'The required ModifyIndex; 409 if it differs.', schema: {type: integer, format: uint64, minimum: 0}, example: 1}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+      responses:
+        '200':
+          description: The token, which is shown only once.
+          content:
+            application/json:
+              schema: {type: object, required: [Token], properties: {Token: {type: string}}}
+              examples: {deviceTypeTokenCreate: {value: {"Token":"7732f8b6-aba2-4f1d-8e85-fed706d20053"}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404': {description: It does not exist., content: {text/plain: {schema: {type: string}}}}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4313, name: deviceTypeTokenCreate, target: '/v1/edge/type-token/sensor', status: 200}
+    delete:
+      tags: [edge]
+      operationId: deviceTypeTokenDelete
+      summary: Revoke a device type's registration token.
+      x-permission: acl:write
+      parameters:
+        - {name: cas, in: query, description: 'The required ModifyIndex; 409 if it differs.', schema: {type: integer, format: uint64, minimum: 0}, example: 1}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+      responses:
+        '200':
+          description: The token is revoked.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples: {deviceTypeTokenDelete: {value: true}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404': {description: It does not exist., content: {text/plain: {schema: {type: string}}}}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4314, name: deviceTypeTokenDelete, target: '/v1/edge/type-token/sensor', status: 200}
+
+  /v1/edge/devices:
+    get:
+      tags: [edge]
+      operationId: deviceList
+      summary: List devices.
+      x-permission: service:read
+      parameters:
+        - {name: node, in: query, description: 'Only the devices of this edge node.', schema: {type: string}, example: shop}
+        - {name: type, in: query, description: 'Only the devices of this type.', schema: {type: string}, example: sensor}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The result.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Device'}}
+              examples: {deviceList: {value: [{"Name":"shop.s1","Type":"sensor","Meta":{},"Desired":{"interval":60},"Disabled":false,"Status":{"Connected":false,"Reported":{},"Firmware":"","Update":"","UpdateDetail":""},"CreateIndex":75,"ModifyIndex":75}]}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4322, name: deviceList, target: '/v1/edge/devices', status: 200}
+
+  /v1/edge/device/{name}:
+    parameters:
+      - {name: name, in: path, required: true, description: 'The device, as NODE.ID.', schema: {type: string}, example: shop.s1}
+    get:
+      tags: [edge]
+      operationId: deviceRead
+      summary: Read a device.
+      x-permission: service:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The result.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Device'}
+              examples: {deviceRead: {value: {"Name":"shop.s1","Type":"sensor","Meta":{},"Desired":{"interval":60},"Disabled":false,"Status":{"Connected":false,"Reported":{},"Firmware":"","Update":"","UpdateDetail":""},"CreateIndex":75,"ModifyIndex":75}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404': {description: It does not exist., content: {text/plain: {schema: {type: string}}}}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4321, name: deviceRead, target: '/v1/edge/device/shop.s1', status: 200}
+    put:
+      tags: [edge]
+      operationId: deviceWrite
+      summary: Create or replace a device.
+      x-permission: service:write
+      parameters:
+        - {name: cas, in: query, description: 'The required ModifyIndex; 0 if the object must not be stored yet.', schema: {type: integer, format: uint64, minimum: 0}, example: 0}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Device'}
+            examples: {deviceWrite: {value: {"Type":"sensor","Desired":{"interval":60}}}}
+      responses:
+        '200':
+          description: False if another change came first.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples: {deviceWrite: {value: true}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4320, name: deviceWrite, target: '/v1/edge/device/shop.s1', status: 200}
+    delete:
+      tags: [edge]
+      operationId: deviceDelete
+      summary: Delete a device.
+      x-permission: service:write
+      parameters:
+        - {name: cas, in: query, description: 'The required ModifyIndex; 0 if the object must not be stored yet.', schema: {type: integer, format: uint64, minimum: 0}, example: 0}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+      responses:
+        '200':
+          description: False if another change came first.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples: {deviceDelete: {value: true}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4351, name: deviceDelete, target: '/v1/edge/device/shop.s1', status: 200}
+
+  /v1/edge/device-token/{name}:
+    parameters:
+      - {name: name, in: path, required: true, description: 'The device, as NODE.ID.', schema: {type: string}, example: shop.s1}
+    post:
+      tags: [edge]
+      operationId: deviceTokenCreate
+      summary: Replace a device's token.
+      x-permission: service:write
+      parameters:
+        - {name: cas, in: query, description: 'The required ModifyIndex; 409 if it differs.', schema: {type: integer, format: uint64, minimum: 0}, example: 1}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+      responses:
+        '200':
+          description: The token, which is shown only once.
+          content:
+            application/json:
+              schema: {type: object, required: [Token], properties: {Token: {type: string}}}
+              examples: {deviceTokenCreate: {value: {"Token":"8a56d803-0a5d-4b9c-a6b7-efac2bf00fb9"}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404': {description: It does not exist., content: {text/plain: {schema: {type: string}}}}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4323, name: deviceTokenCreate, target: '/v1/edge/device-token/shop.s1', status: 200}
+    delete:
+      tags: [edge]
+      operationId: deviceTokenDelete
+      summary: Revoke a device's token.
+      x-permission: service:write
+      parameters:
+        - {name: cas, in: query, description: 'The required ModifyIndex; 409 if it differs.', schema: {type: integer, format: uint64, minimum: 0}, example: 1}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+      responses:
+        '200':
+          description: The token is revoked.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples: {deviceTokenDelete: {value: true}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404': {description: It does not exist., content: {text/plain: {schema: {type: string}}}}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4324, name: deviceTokenDelete, target: '/v1/edge/device-token/shop.s1', status: 200}
+
+  /v1/edge/rollouts:
+    get:
+      tags: [edge]
+      operationId: rolloutList
+      summary: List firmware rollouts.
+      x-permission: service:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The result.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Rollout'}}
+              examples: {rolloutList: {value: [{"Name":"sensor","Version":"1.1","URL":"https://firmware.example/sensor-1.1.bin","SHA256":"0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef","Waves":["1","10%","100%"],"ErrorPercent":10,"CompletionPercent":90,"Paused":false,"Status":{"State":"running","Wave":1,"Devices":1,"Released":1,"Succeeded":0,"Failed":0},"CreateIndex":78,"ModifyIndex":78}]}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4332, name: rolloutList, target: '/v1/edge/rollouts', status: 200}
+
+  /v1/edge/rollout/{name}:
+    parameters:
+      - {name: name, in: path, required: true, description: 'The device type.', schema: {type: string}, example: sensor}
+    get:
+      tags: [edge]
+      operationId: rolloutRead
+      summary: Read a device type's firmware rollout.
+      x-permission: service:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The result.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Rollout'}
+              examples: {rolloutRead: {value: {"Name":"sensor","Version":"1.1","URL":"https://firmware.example/sensor-1.1.bin","SHA256":"0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef","Waves":["1","10%","100%"],"ErrorPercent":10,"CompletionPercent":90,"Paused":false,"Status":{"State":"running","Wave":1,"Devices":1,"Released":1,"Succeeded":0,"Failed":0},"CreateIndex":78,"ModifyIndex":78}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404': {description: It does not exist., content: {text/plain: {schema: {type: string}}}}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4331, name: rolloutRead, target: '/v1/edge/rollout/sensor', status: 200}
+    put:
+      tags: [edge]
+      operationId: rolloutWrite
+      summary: Start or change a firmware rollout.
+      x-permission: service:write
+      parameters:
+        - {name: retry, in: query, description: 'Start again from the first wave.', schema: {type: boolean}, example: true}
+        - {name: cas, in: query, description: 'The required ModifyIndex; 0 if the object must not be stored yet.', schema: {type: integer, format: uint64, minimum: 0}, example: 0}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Rollout'}
+            examples: {rolloutWrite: {value: {"Version":"1.1","URL":"https://firmware.example/sensor-1.1.bin","SHA256":"0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"}}}
+      responses:
+        '200':
+          description: False if another change came first.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples: {rolloutWrite: {value: true}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4330, name: rolloutWrite, target: '/v1/edge/rollout/sensor', status: 200}
+    delete:
+      tags: [edge]
+      operationId: rolloutDelete
+      summary: Delete a firmware rollout.
+      x-permission: service:write
+      parameters:
+        - {name: cas, in: query, description: 'The required ModifyIndex; 0 if the object must not be stored yet.', schema: {type: integer, format: uint64, minimum: 0}, example: 0}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+      responses:
+        '200':
+          description: False if another change came first.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples: {rolloutDelete: {value: true}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4350, name: rolloutDelete, target: '/v1/edge/rollout/sensor', status: 200}
+
+  /v1/edge/conflicts:
+    get:
+      tags: [edge]
+      operationId: edgeConflictList
+      summary: List the writes that have lost below shared prefixes.
+      x-permission: key:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The result.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/EdgeConflict'}}
+              examples: {edgeConflictList: {value: []}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4340, name: edgeConflictList, target: '/v1/edge/conflicts', status: 200}
+
+  /v1/edge/sync/{name}:
+    parameters:
+      - {name: name, in: path, required: true, description: 'The edge node.', schema: {type: string}, example: shop}
+    get:
+      tags: [edge]
+      operationId: edgePoll
+      summary: 'Wait for changes, as an edge node.'
+      x-permission: anyone
+      description: A binary protocol that only edge nodes use; docs/internals/edge.md.
+      parameters:
+        - {name: space, in: query, description: 'The namespace of the edge node.', schema: {type: string}, example: default}
+        - {name: hash, in: query, description: 'The hash of the data that the node stores.', schema: {type: integer, format: uint64, minimum: 0}, example: 0}
+        - {name: wait, in: query, description: 'The longest wait for a change.', schema: {type: string}, example: 1s}
+        - $ref: '#/components/parameters/dc'
+      responses:
+        '200':
+          description: The result.
+          content: {application/octet-stream: {schema: {type: string, format: binary}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '403':
+          description: The edge node is not authorized.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples: {edgePoll: {value: "Permission denied: the edge node's token is unknown or revoked"}}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4341, name: edgePoll, target: '/v1/edge/sync/shop', status: 403}
+    post:
+      tags: [edge]
+      operationId: edgeExchange
+      summary: 'Fetch or report changes, as an edge node.'
+      x-permission: anyone
+      description: A binary protocol that only edge nodes use; docs/internals/edge.md.
+      parameters:
+        - {name: space, in: query, description: 'The namespace of the edge node.', schema: {type: string}, example: default}
+        - $ref: '#/components/parameters/dc'
+      requestBody:
+        content: {application/octet-stream: {schema: {type: string, format: binary}}}
+      responses:
+        '200':
+          description: The result.
+          content: {application/octet-stream: {schema: {type: string, format: binary}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '403':
+          description: The edge node is not authorized.
+          content:
+            text/plain:
+              schema: {type: string}
+              examples: {edgeExchange: {value: "Permission denied: the edge node's token is unknown or revoked"}}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4342, name: edgeExchange, target: '/v1/edge/sync/shop', status: 403}
+
 components:
   securitySchemes:
     token: {type: apiKey, in: header, name: X-Consul-Token, description: The secret ID of an ACL token.}
@@ -9214,6 +9873,10 @@ components:
         AlertDestinations: {$ref: '#/components/schemas/SnapshotCounts'}
         AnomalyWatches: {$ref: '#/components/schemas/SnapshotCounts'}
         RemediationPolicies: {$ref: '#/components/schemas/SnapshotCounts'}
+        EdgeNodes: {$ref: '#/components/schemas/SnapshotCounts'}
+        DeviceTypes: {$ref: '#/components/schemas/SnapshotCounts'}
+        Devices: {$ref: '#/components/schemas/SnapshotCounts'}
+        Rollouts: {$ref: '#/components/schemas/SnapshotCounts'}
         RemediationRuns: {$ref: '#/components/schemas/SnapshotCounts'}
         LocksLost: {type: integer}
         Changes:
@@ -10055,6 +10718,49 @@ components:
         Registered: {type: boolean, description: 'False: a dependency without instances.'}
         DependsOn: {type: array, items: {type: string}}
         Cycle: {type: string, description: Shared by all services in a dependency cycle.}
+    Device:
+      type: object
+      properties:
+        Name: {type: string}
+        Type: {type: string}
+        Meta: {type: object, additionalProperties: {type: string}}
+        Desired: {type: object, additionalProperties: {}}
+        Disabled: {type: boolean}
+        Status: {type: object, properties: {Connected: {type: boolean}, Reported: {type: object, additionalProperties: {}}, Firmware: {type: string}, Update: {type: string}, UpdateDetail: {type: string}}}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
+    DeviceType:
+      type: object
+      properties:
+        Name: {type: string}
+        Publish: {type: array, items: {type: string}}
+        Subscribe: {type: array, items: {type: string}}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
+    EdgeConflict:
+      type: object
+      properties:
+        ID: {type: integer, format: uint64}
+        Key: {type: string}
+        Value: {type: [string, 'null'], contentEncoding: base64}
+        Size: {type: integer, format: uint64}
+        Flags: {type: integer, format: uint64}
+        Deleted: {type: boolean}
+        Node: {type: string, description: Empty for a write in the cluster.}
+        Time: {type: string}
+        Reason: {type: string}
+    EdgeNode:
+      type: object
+      properties:
+        Name: {type: string}
+        Prefixes: {type: array, items: {type: string}}
+        SharedPrefixes: {type: array, items: {type: string}}
+        Services: {type: array, items: {type: string}}
+        Heartbeat: {type: string}
+        Meta: {type: object, additionalProperties: {type: string}}
+        Status: {type: object, properties: {Online: {type: boolean}, LastContact: {type: string}, Address: {type: string}, Version: {type: string}, Error: {type: string}, PendingWrites: {type: integer, format: uint64}, QueuedBytes: {type: integer, format: uint64}}}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
     Event:
       type: object
       properties:
@@ -10264,6 +10970,20 @@ components:
         Mode: {type: string}
         Writer: {type: string}
         Datacenters: {type: array, items: {type: string}}
+    Rollout:
+      type: object
+      properties:
+        Name: {type: string}
+        Version: {type: string}
+        URL: {type: string}
+        SHA256: {type: string}
+        Waves: {type: array, items: {type: string}}
+        ErrorPercent: {type: integer, format: uint64}
+        CompletionPercent: {type: integer, format: uint64}
+        Paused: {type: boolean}
+        Status: {type: object, properties: {State: {type: string}, Wave: {type: integer, format: uint64}, Devices: {type: integer, format: uint64}, Released: {type: integer, format: uint64}, Succeeded: {type: integer, format: uint64}, Failed: {type: integer, format: uint64}}}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
     Segment:
       type: object
       properties:

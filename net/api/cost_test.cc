@@ -71,6 +71,7 @@ const std::map<std::string, std::string> kExempt = {
      "quotaRead quotaTokenList quotaTokenRead quotaTokenUpdate quotaTokenDelete usageRead "
      "usageSettings usageConfigure usageBudgetList usageBudgetSet usageBudgetDelete"},
     {"checks every key, token and service name of the namespace", "usageIdle"},
+    {"a binary protocol, which covers all that an edge node stores", "edgePoll edgeExchange"},
     {"carries other requests and streams", "webSocket"},
 };
 

@@ -322,7 +322,8 @@ TEST_F(OpenApiTest, ParametersAreAccepted) {
     return false;
   };
   for (const Operation& operation : api_.operations()) {
-    if (operation.tried.empty()) continue;
+    // Only an enrolled edge node can make a successful sync request.
+    if (operation.tried.empty() || operation.route() == "/v1/edge/sync/") continue;
     for (const YAML::Node& parameter : operation.parameters) {
       const std::string name = At(parameter, {"name"}).Scalar();
       if (At(parameter, {"in"}).Scalar() != "query") continue;

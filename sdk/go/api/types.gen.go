@@ -1166,6 +1166,33 @@ type DeregisterRequest struct {
 	ServiceID  string `json:"ServiceID,omitzero"`
 }
 
+// Device defines model for Device.
+type Device struct {
+	CreateIndex uint64            `json:"CreateIndex,omitzero"`
+	Desired     map[string]any    `json:"Desired,omitzero"`
+	Disabled    bool              `json:"Disabled,omitzero"`
+	Meta        map[string]string `json:"Meta,omitzero"`
+	ModifyIndex uint64            `json:"ModifyIndex,omitzero"`
+	Name        string            `json:"Name,omitzero"`
+	Status      struct {
+		Connected    bool           `json:"Connected,omitzero"`
+		Firmware     string         `json:"Firmware,omitzero"`
+		Reported     map[string]any `json:"Reported,omitzero"`
+		Update       string         `json:"Update,omitzero"`
+		UpdateDetail string         `json:"UpdateDetail,omitzero"`
+	} `json:"Status,omitzero"`
+	Type string `json:"Type,omitzero"`
+}
+
+// DeviceType defines model for DeviceType.
+type DeviceType struct {
+	CreateIndex uint64   `json:"CreateIndex,omitzero"`
+	ModifyIndex uint64   `json:"ModifyIndex,omitzero"`
+	Name        string   `json:"Name,omitzero"`
+	Publish     []string `json:"Publish,omitzero"`
+	Subscribe   []string `json:"Subscribe,omitzero"`
+}
+
 // DrPair defines model for DrPair.
 type DrPair struct {
 	// Automatic Fail over without an operator; needs a Witness.
@@ -1201,6 +1228,42 @@ type DrStatusRole string
 
 // Duration A string such as "10s" or "1m30s", or nanoseconds.
 type Duration = any
+
+// EdgeConflict defines model for EdgeConflict.
+type EdgeConflict struct {
+	Deleted bool   `json:"Deleted,omitzero"`
+	Flags   uint64 `json:"Flags,omitzero"`
+	ID      uint64 `json:"ID,omitzero"`
+	Key     string `json:"Key,omitzero"`
+
+	// Node Empty for a write in the cluster.
+	Node   string `json:"Node,omitzero"`
+	Reason string `json:"Reason,omitzero"`
+	Size   uint64 `json:"Size,omitzero"`
+	Time   string `json:"Time,omitzero"`
+	Value  []byte `json:"Value,omitzero"`
+}
+
+// EdgeNode defines model for EdgeNode.
+type EdgeNode struct {
+	CreateIndex    uint64            `json:"CreateIndex,omitzero"`
+	Heartbeat      string            `json:"Heartbeat,omitzero"`
+	Meta           map[string]string `json:"Meta,omitzero"`
+	ModifyIndex    uint64            `json:"ModifyIndex,omitzero"`
+	Name           string            `json:"Name,omitzero"`
+	Prefixes       []string          `json:"Prefixes,omitzero"`
+	Services       []string          `json:"Services,omitzero"`
+	SharedPrefixes []string          `json:"SharedPrefixes,omitzero"`
+	Status         struct {
+		Address       string `json:"Address,omitzero"`
+		Error         string `json:"Error,omitzero"`
+		LastContact   string `json:"LastContact,omitzero"`
+		Online        bool   `json:"Online,omitzero"`
+		PendingWrites uint64 `json:"PendingWrites,omitzero"`
+		QueuedBytes   uint64 `json:"QueuedBytes,omitzero"`
+		Version       string `json:"Version,omitzero"`
+	} `json:"Status,omitzero"`
+}
 
 // Event defines model for Event.
 type Event struct {
@@ -1916,6 +1979,28 @@ type ReplicationVerification struct {
 	Stream  string `json:"Stream,omitzero"`
 }
 
+// Rollout defines model for Rollout.
+type Rollout struct {
+	CompletionPercent uint64 `json:"CompletionPercent,omitzero"`
+	CreateIndex       uint64 `json:"CreateIndex,omitzero"`
+	ErrorPercent      uint64 `json:"ErrorPercent,omitzero"`
+	ModifyIndex       uint64 `json:"ModifyIndex,omitzero"`
+	Name              string `json:"Name,omitzero"`
+	Paused            bool   `json:"Paused,omitzero"`
+	SHA256            string `json:"SHA256,omitzero"`
+	Status            struct {
+		Devices   uint64 `json:"Devices,omitzero"`
+		Failed    uint64 `json:"Failed,omitzero"`
+		Released  uint64 `json:"Released,omitzero"`
+		State     string `json:"State,omitzero"`
+		Succeeded uint64 `json:"Succeeded,omitzero"`
+		Wave      uint64 `json:"Wave,omitzero"`
+	} `json:"Status,omitzero"`
+	URL     string   `json:"URL,omitzero"`
+	Version string   `json:"Version,omitzero"`
+	Waves   []string `json:"Waves,omitzero"`
+}
+
 // Segment defines model for Segment.
 type Segment struct {
 	// CIDRs Networks whose clients and nodes belong to it.
@@ -2113,6 +2198,9 @@ type SnapshotDiff struct {
 	} `json:"Changes"`
 	Checks              SnapshotCounts `json:"Checks"`
 	ConfigEntries       SnapshotCounts `json:"ConfigEntries,omitzero"`
+	DeviceTypes         SnapshotCounts `json:"DeviceTypes,omitzero"`
+	Devices             SnapshotCounts `json:"Devices,omitzero"`
+	EdgeNodes           SnapshotCounts `json:"EdgeNodes,omitzero"`
 	HistoryRules        SnapshotCounts `json:"HistoryRules,omitzero"`
 	KVSchemas           SnapshotCounts `json:"KVSchemas,omitzero"`
 	Keys                SnapshotCounts `json:"Keys"`
@@ -2124,6 +2212,7 @@ type SnapshotDiff struct {
 	RemediationPolicies SnapshotCounts `json:"RemediationPolicies,omitzero"`
 	RemediationRuns     SnapshotCounts `json:"RemediationRuns,omitzero"`
 	Roles               SnapshotCounts `json:"Roles,omitzero"`
+	Rollouts            SnapshotCounts `json:"Rollouts,omitzero"`
 	Segments            SnapshotCounts `json:"Segments,omitzero"`
 	Services            SnapshotCounts `json:"Services,omitzero"`
 	Sessions            SnapshotCounts `json:"Sessions"`

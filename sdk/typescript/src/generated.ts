@@ -256,6 +256,10 @@ export interface components {
             AlertDestinations?: components["schemas"]["SnapshotCounts"];
             AnomalyWatches?: components["schemas"]["SnapshotCounts"];
             RemediationPolicies?: components["schemas"]["SnapshotCounts"];
+            EdgeNodes?: components["schemas"]["SnapshotCounts"];
+            DeviceTypes?: components["schemas"]["SnapshotCounts"];
+            Devices?: components["schemas"]["SnapshotCounts"];
+            Rollouts?: components["schemas"]["SnapshotCounts"];
             RemediationRuns?: components["schemas"]["SnapshotCounts"];
             LocksLost: number;
             Changes: {
@@ -1512,6 +1516,79 @@ export interface components {
             /** Shared by all services in a dependency cycle. */
             Cycle?: string;
         };
+        Device: {
+            Name?: string;
+            Type?: string;
+            Meta?: {
+                [key: string]: string;
+            };
+            Desired?: {
+                [key: string]: unknown;
+            };
+            Disabled?: boolean;
+            Status?: {
+                Connected?: boolean;
+                Reported?: {
+                    [key: string]: unknown;
+                };
+                Firmware?: string;
+                Update?: string;
+                UpdateDetail?: string;
+            };
+            /** Format: uint64 */
+            CreateIndex?: bigint;
+            /** Format: uint64 */
+            ModifyIndex?: bigint;
+        };
+        DeviceType: {
+            Name?: string;
+            Publish?: string[];
+            Subscribe?: string[];
+            /** Format: uint64 */
+            CreateIndex?: bigint;
+            /** Format: uint64 */
+            ModifyIndex?: bigint;
+        };
+        EdgeConflict: {
+            /** Format: uint64 */
+            ID?: bigint;
+            Key?: string;
+            Value?: string | null;
+            /** Format: uint64 */
+            Size?: bigint;
+            /** Format: uint64 */
+            Flags?: bigint;
+            Deleted?: boolean;
+            /** Empty for a write in the cluster. */
+            Node?: string;
+            Time?: string;
+            Reason?: string;
+        };
+        EdgeNode: {
+            Name?: string;
+            Prefixes?: string[];
+            SharedPrefixes?: string[];
+            Services?: string[];
+            Heartbeat?: string;
+            Meta?: {
+                [key: string]: string;
+            };
+            Status?: {
+                Online?: boolean;
+                LastContact?: string;
+                Address?: string;
+                Version?: string;
+                Error?: string;
+                /** Format: uint64 */
+                PendingWrites?: bigint;
+                /** Format: uint64 */
+                QueuedBytes?: bigint;
+            };
+            /** Format: uint64 */
+            CreateIndex?: bigint;
+            /** Format: uint64 */
+            ModifyIndex?: bigint;
+        };
         Event: {
             ID?: string;
             Name?: string;
@@ -1979,6 +2056,35 @@ export interface components {
             Writer?: string;
             Datacenters?: string[];
         };
+        Rollout: {
+            Name?: string;
+            Version?: string;
+            URL?: string;
+            SHA256?: string;
+            Waves?: string[];
+            /** Format: uint64 */
+            ErrorPercent?: bigint;
+            /** Format: uint64 */
+            CompletionPercent?: bigint;
+            Paused?: boolean;
+            Status?: {
+                State?: string;
+                /** Format: uint64 */
+                Wave?: bigint;
+                /** Format: uint64 */
+                Devices?: bigint;
+                /** Format: uint64 */
+                Released?: bigint;
+                /** Format: uint64 */
+                Succeeded?: bigint;
+                /** Format: uint64 */
+                Failed?: bigint;
+            };
+            /** Format: uint64 */
+            CreateIndex?: bigint;
+            /** Format: uint64 */
+            ModifyIndex?: bigint;
+        };
         Segment: {
             Name?: string;
             Description?: string;
@@ -2239,6 +2345,10 @@ export const schemaShapes: Record<string, Shape> = {
     "CARoot": {"SerialNumber":true,"PrivateKeyBits":true,"CreateIndex":true,"ModifyIndex":true},
     "Check": {"CreateIndex":true,"ModifyIndex":true},
     "CheckDefinition": {"TTL":true,"Interval":true,"Timeout":true,"DeregisterCriticalServiceAfter":true,"OutputMaxSize":true,"MaxLag":true},
+    "Device": {"CreateIndex":true,"ModifyIndex":true},
+    "DeviceType": {"CreateIndex":true,"ModifyIndex":true},
+    "EdgeConflict": {"ID":true,"Size":true,"Flags":true},
+    "EdgeNode": {"Status":{"PendingWrites":true,"QueuedBytes":true},"CreateIndex":true,"ModifyIndex":true},
     "Event": {"LTime":true},
     "Explanation": {"History":{"Index":true}},
     "HistoryChange": {"Index":true,"Size":true},
@@ -2257,6 +2367,7 @@ export const schemaShapes: Record<string, Shape> = {
     "RemediationRun": {"ID":true,"Steps":{"Weight":true},"Change":true,"Events":{"Step":true,"Index":true},"CreateIndex":true,"ModifyIndex":true},
     "ReplicationConflict": {"ID":true,"Flags":true,"Index":true},
     "ReplicationRole": {"Epoch":true,"ReplicatedIndex":true},
+    "Rollout": {"ErrorPercent":true,"CompletionPercent":true,"Status":{"Wave":true,"Devices":true,"Released":true,"Succeeded":true,"Failed":true},"CreateIndex":true,"ModifyIndex":true},
     "Segment": {"CreateIndex":true,"ModifyIndex":true},
     "Service": {"CreateIndex":true,"ModifyIndex":true},
     "ServiceNode": {"CreateIndex":true,"ModifyIndex":true},
@@ -2340,6 +2451,7 @@ export const responseShapes: Record<string, Shape> = {
     "GET /v1/acl/role/name/{name}": "AclRole",
     "PUT /v1/acl/assignment": "AclAssignment",
     "GET /v1/acl/token/self": "AclToken",
+    "GET /v1/edge/conflicts": "EdgeConflict",
     "PUT /v1/schema/check/{key}": "KvSchemaVerdict",
     "GET /v1/history/rules": "HistoryRule",
     "GET /v1/session/info/{id}": "Session",
@@ -2352,6 +2464,8 @@ export const responseShapes: Record<string, Shape> = {
     "GET /v1/cluster/stats": "ClusterStats",
     "GET /v1/browse/tokens": {"Items":"AclToken"},
     "PUT /v1/acl/bootstrap": "AclToken",
+    "GET /v1/edge/rollouts": "Rollout",
+    "GET /v1/edge/rollout/{name}": "Rollout",
     "GET /v1/history/diff": {"Items":{"Before":"KvEntry","After":"KvEntry"}},
     "GET /v1/session/list": "Session",
     "GET /v1/health/kind/{kind}": "Instance",
@@ -2364,6 +2478,8 @@ export const responseShapes: Record<string, Shape> = {
     "GET /v1/browse/locks": {"Items":"BrowseLock"},
     "GET /v1/browse/roles": {"Items":"AclRole"},
     "GET /v1/acl/policies": "AclPolicy",
+    "GET /v1/edge/devices": "Device",
+    "GET /v1/edge/device/{name}": "Device",
     "PUT /v1/event/fire/{name}": "Event",
     "GET /v1/alert/rules": "AlertRule",
     "GET /v1/alert/rule/{name}": "AlertRule",
@@ -2379,6 +2495,10 @@ export const responseShapes: Record<string, Shape> = {
     "GET /v1/acl/token/{id}": "AclToken",
     "PUT /v1/acl/token/{id}": "AclToken",
     "GET /v1/acl/tokens": "AclToken",
+    "GET /v1/edge/nodes": "EdgeNode",
+    "GET /v1/edge/node/{name}": "EdgeNode",
+    "GET /v1/edge/types": "DeviceType",
+    "GET /v1/edge/type/{name}": "DeviceType",
     "GET /v1/search/kv": {"Items":"KvMatch"},
     "PUT /v1/namespace": "Namespace",
     "GET /v1/timeline/{service}": "Timeline",

@@ -247,6 +247,10 @@ class SnapshotDiff(TypedDict):
     AlertDestinations: NotRequired[SnapshotCounts]
     AnomalyWatches: NotRequired[SnapshotCounts]
     RemediationPolicies: NotRequired[SnapshotCounts]
+    EdgeNodes: NotRequired[SnapshotCounts]
+    DeviceTypes: NotRequired[SnapshotCounts]
+    Devices: NotRequired[SnapshotCounts]
+    Rollouts: NotRequired[SnapshotCounts]
     RemediationRuns: NotRequired[SnapshotCounts]
     LocksLost: int
     Changes: list[SnapshotDiffChange]
@@ -1419,6 +1423,68 @@ class Dependent(TypedDict):
     """Shared by all services in a dependency cycle."""
 
 
+class DeviceStatus(TypedDict):
+    Connected: NotRequired[bool]
+    Reported: NotRequired[dict[str, Any]]
+    Firmware: NotRequired[str]
+    Update: NotRequired[str]
+    UpdateDetail: NotRequired[str]
+
+
+class Device(TypedDict):
+    Name: NotRequired[str]
+    Type: NotRequired[str]
+    Meta: NotRequired[dict[str, str]]
+    Desired: NotRequired[dict[str, Any]]
+    Disabled: NotRequired[bool]
+    Status: NotRequired[DeviceStatus]
+    CreateIndex: NotRequired[int]
+    ModifyIndex: NotRequired[int]
+
+
+class DeviceType(TypedDict):
+    Name: NotRequired[str]
+    Publish: NotRequired[list[str]]
+    Subscribe: NotRequired[list[str]]
+    CreateIndex: NotRequired[int]
+    ModifyIndex: NotRequired[int]
+
+
+class EdgeConflict(TypedDict):
+    ID: NotRequired[int]
+    Key: NotRequired[str]
+    Value: NotRequired[str | None]
+    Size: NotRequired[int]
+    Flags: NotRequired[int]
+    Deleted: NotRequired[bool]
+    Node: NotRequired[str]
+    """Empty for a write in the cluster."""
+    Time: NotRequired[str]
+    Reason: NotRequired[str]
+
+
+class EdgeNodeStatus(TypedDict):
+    Online: NotRequired[bool]
+    LastContact: NotRequired[str]
+    Address: NotRequired[str]
+    Version: NotRequired[str]
+    Error: NotRequired[str]
+    PendingWrites: NotRequired[int]
+    QueuedBytes: NotRequired[int]
+
+
+class EdgeNode(TypedDict):
+    Name: NotRequired[str]
+    Prefixes: NotRequired[list[str]]
+    SharedPrefixes: NotRequired[list[str]]
+    Services: NotRequired[list[str]]
+    Heartbeat: NotRequired[str]
+    Meta: NotRequired[dict[str, str]]
+    Status: NotRequired[EdgeNodeStatus]
+    CreateIndex: NotRequired[int]
+    ModifyIndex: NotRequired[int]
+
+
 class Event(TypedDict):
     ID: NotRequired[str]
     Name: NotRequired[str]
@@ -1850,6 +1916,29 @@ class ReplicationRule(TypedDict):
     Mode: NotRequired[str]
     Writer: NotRequired[str]
     Datacenters: NotRequired[list[str]]
+
+
+class RolloutStatus(TypedDict):
+    State: NotRequired[str]
+    Wave: NotRequired[int]
+    Devices: NotRequired[int]
+    Released: NotRequired[int]
+    Succeeded: NotRequired[int]
+    Failed: NotRequired[int]
+
+
+class Rollout(TypedDict):
+    Name: NotRequired[str]
+    Version: NotRequired[str]
+    URL: NotRequired[str]
+    SHA256: NotRequired[str]
+    Waves: NotRequired[list[str]]
+    ErrorPercent: NotRequired[int]
+    CompletionPercent: NotRequired[int]
+    Paused: NotRequired[bool]
+    Status: NotRequired[RolloutStatus]
+    CreateIndex: NotRequired[int]
+    ModifyIndex: NotRequired[int]
 
 
 class Segment(TypedDict):
