@@ -88,7 +88,11 @@ std::string DiffText(const object& diff, uint64_t lines) {
                            "AlertDestinations",
                            "AnomalyWatches",
                            "RemediationPolicies",
-                           "RemediationRuns"}) {
+                           "RemediationRuns",
+                           "EdgeNodes",
+                           "DeviceTypes",
+                           "Devices",
+                           "Rollouts"}) {
     const boost::json::value* value = diff.if_contains(kind);
     if (value == nullptr || !value->is_object()) continue;
     const object& counts = value->get_object();

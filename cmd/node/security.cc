@@ -8,6 +8,7 @@
 #include "cmd/node/auto_config.h"
 #include "cmd/node/fetch.h"
 #include "core/base/status.h"
+#include "core/env/tls_listener.h"
 #include "net/forward/server_link.h"
 #include "net/wan/dialer.h"
 
@@ -16,23 +17,6 @@ namespace {
 
 constexpr Duration kFetchTimeout = 10s;
 constexpr size_t kFetchBytesMax = 1 << 20;
-
-class TlsListener final : public env::Listener {
- public:
-  TlsListener(env::NodeTls& tls, std::unique_ptr<env::Listener> below)
-      : tls_(tls), below_(std::move(below)) {}
-
-  absl::StatusOr<std::unique_ptr<env::Stream>> Accept(Instant deadline) override {
-    KONSUL_ASSIGN_OR_RETURN(std::unique_ptr<env::Stream> stream, below_->Accept(deadline));
-    return tls_.Accept(env::NodeTls::Port::kHttps, std::move(stream));
-  }
-  void Close() override { below_->Close(); }
-  const env::Endpoint& local() const override { return below_->local(); }
-
- private:
-  env::NodeTls& tls_;
-  const std::unique_ptr<env::Listener> below_;
-};
 
 acl::Fetch FetchFromProvider(const env::Env& env, env::Tls* tls) {
   return [env, tls](const std::string& url, const std::string& ca_pem, http::Request request) {
@@ -97,7 +81,7 @@ secure::Courier CourierOf(const env::Env& env, const Options& options) {
 }
 
 std::unique_ptr<env::Listener> WithTls(env::NodeTls& tls, std::unique_ptr<env::Listener> listener) {
-  return std::make_unique<TlsListener>(tls, std::move(listener));
+  return std::make_unique<env::TlsListener>(tls, std::move(listener));
 }
 
 http::Response WithToken(const std::string& token, const http::Request& request,

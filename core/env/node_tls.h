@@ -26,6 +26,7 @@ class SecureStream : public Stream {
   virtual absl::Status Handshake(Instant deadline) = 0;
   // After it: the DNS names of the peer's verified certificate. Nothing when it showed none.
   virtual const std::optional<std::vector<std::string>>& peer_names() const = 0;
+  virtual std::string PeerCommonName() const { return ""; }  // likewise
   // Of an RPC connection: whether the CA that verified it has lost its trust since.
   virtual bool IsDistrusted() const = 0;
 };

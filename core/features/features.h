@@ -12,6 +12,7 @@
 #include "core/anomaly/remedy/feature.h"
 #include "core/browse/feature.h"
 #include "core/cluster/feature.h"
+#include "core/edge/feature.h"
 #include "core/eureka/feature.h"
 #include "core/features/registry/registry.h"
 #include "core/federation/feature.h"
@@ -23,7 +24,7 @@ namespace konsul::features {
 
 using All = registry::Features<federation::Feature, browse::Feature>::With<
     snapshot::Feature, cluster::Feature, agent::Feature, eureka::Feature, secure::Feature,
-    telemetry::Feature, alert::Feature, anomaly::Feature, remedy::Feature>;
+    telemetry::Feature, alert::Feature, anomaly::Feature, remedy::Feature, edge::Feature>;
 
 inline constexpr size_t kCommandCount = std::tuple_size_v<All::Commands>;
 

@@ -51,7 +51,7 @@ constexpr size_t kDigestsKept = 65'536;
 // A range deletion runs no triggers, so every trigger on kKv needs a condition here.
 absl::StatusOr<bool> RecordsDeletions(const state::ReadTxn& txn, absl::string_view prefix) {
   KONSUL_ASSIGN_OR_RETURN(const bool versioned, history::RecordsUnder(txn, prefix));
-  if (versioned) return true;
+  if (versioned || edge::SharesUnder(txn, prefix)) return true;
   return federation::ReplicatesUnder(txn, prefix);
 }
 

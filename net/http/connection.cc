@@ -259,12 +259,13 @@ Connection::Next Connection::Reply(const Response& response) {
   ResponseFraming framing;
   framing.head_request = parser_.request().method == "HEAD";
   const bool streams = response.stream != nullptr;
-  framing.chunked = streams && parser_.minor_version() > 0;
+  const bool sized = streams && response.headers.Has("Content-Length");
+  framing.chunked = streams && !sized && parser_.minor_version() > 0;
   framing.until_close = streams && !framing.chunked;
   // When the handler did not read the whole body, the next request cannot be told from the rest of
   // it.
   framing.close = !parser_.keep_alive() || response.close || server_.stopping_ ||
-                  framing.until_close || parser_.streaming();
+                  (framing.until_close && !sized) || parser_.streaming();
   framing.keep_alive_10 = parser_.minor_version() == 0;
   framing.date = server_.Date();
   AppendResponse(response, framing, writer_.pending());

@@ -117,6 +117,14 @@ class Node::Secured final : public env::SecureStream {
     return shaken_.emplace(Explained(status));
   }
   const std::optional<std::vector<std::string>>& peer_names() const override { return names_; }
+  std::string PeerCommonName() const override {
+    char name[256];
+    const int size = names_ ? X509_NAME_get_text_by_NID(
+                                  X509_get_subject_name(SSL_get0_peer_certificate(session_)),
+                                  NID_commonName, name, sizeof(name))
+                            : 0;
+    return std::string(name, std::max(size, 0));
+  }
   bool IsDistrusted() const override { return names_ && !IsAnchoredIn(node_.rpc_in_); }
 
   absl::StatusOr<size_t> Read(absl::Span<char> buffer, Instant deadline) override {

@@ -6,6 +6,7 @@
 #include "core/alert/store/feature.h"
 #include "core/anomaly/store/feature.h"
 #include "core/catalog/feature.h"
+#include "core/edge/store/feature.h"
 #include "core/event/feature.h"
 #include "core/idempotency/feature.h"
 #include "core/kv/feature.h"
@@ -28,11 +29,13 @@ namespace konsul::registry {
 // Federation reads this list, so neither it nor a feature that builds on it can be included here.
 // core/features/features.h fills in their places.
 template <typename Federation = api::Feature, typename Browse = api::Feature>
-using Features = api::FeatureList<
-    kv::Feature, txn::Feature, session::Feature, event::Feature, catalog::Feature, query::Feature,
-    acl::Feature, Federation, history::Feature, Browse, namespaces::Feature, segment::Feature,
-    quota::Feature, xds::Feature, ca::Feature, mesh::Feature, intention::Feature, schema::Feature,
-    idempotency::Feature, timeline::Feature, alert::StoreFeature, anomaly::StoreFeature>;
+using Features =
+    api::FeatureList<kv::Feature, txn::Feature, session::Feature, event::Feature, catalog::Feature,
+                     query::Feature, acl::Feature, Federation, history::Feature, Browse,
+                     namespaces::Feature, segment::Feature, quota::Feature, xds::Feature,
+                     ca::Feature, mesh::Feature, intention::Feature, schema::Feature,
+                     idempotency::Feature, timeline::Feature, alert::StoreFeature,
+                     anomaly::StoreFeature, edge::StoreFeature>;
 
 }  // namespace konsul::registry
 

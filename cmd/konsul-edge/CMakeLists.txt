@@ -1,0 +1,5 @@
+add_executable(konsul-edge main.cc settings.cc ../konsul/service_manager.cc)
+konsul_compile(konsul-edge)
+target_link_libraries(konsul-edge PRIVATE cmd_edge cmd_flags cmd_agent net_reactor net_tls)
+target_compile_definitions(konsul-edge PRIVATE KONSUL_VERSION="${PROJECT_VERSION}")
+set_target_properties(konsul-edge PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)

@@ -1,0 +1,310 @@
+// The leader task of one namespace. It has no timer while there are no edge nodes.
+#include <map>
+#include <set>
+
+#include "absl/strings/str_split.h"
+#include "core/api/execute.h"
+#include "core/catalog/reader.h"
+#include "core/edge/feature.h"
+#include "core/state/keys.h"
+#include "core/state/rows.h"
+#include "core/state/scope.h"
+#include "core/tenancy/tenant/namespace.h"
+
+namespace konsul::edge {
+namespace {
+
+constexpr char kCatalogSuffix[] = ".edge", kUplinkCheck[] = "edge-uplink";
+constexpr int kMissedHeartbeats = 3;
+constexpr size_t kInstancesPerCommand = 128;
+
+catalog::Check MakeCheck(const std::string& node, std::string id, const char* name,
+                         bool connected) {
+  return {.node = node,
+          .id = std::move(id),
+          .name = name,
+          .status = std::string(connected ? catalog::kPassing : catalog::kCritical),
+          .output = connected ? "Connected" : "Not connected",
+          .type = "edge"};
+}
+
+class Supervisor {
+ public:
+  explicit Supervisor(const api::TaskContext& context)
+      : node_(context.node), changed_(node_.env.scheduler) {
+    Follow(context.watches, Site::kTable, [this](const std::string& key) { sites_.insert(key); });
+    Follow(context.watches, Device::kTable,
+           [this](const std::string& key) { devices_.insert(key); });
+    Follow(context.watches, kStateTable, [this](const std::string& key) {
+      if (key.starts_with(kSiteRow)) sites_.insert(key.substr(1));
+      if (key.starts_with(kDeviceRow)) devices_.insert(key.substr(1));
+    });
+    if (node_.scope != 0) return;
+    Follow(context.watches, state::Table::kNodes,
+           [this](const std::string& key) { mirrored_ |= key.ends_with(kCatalogSuffix); });
+  }
+
+  void Run() {
+    while (!node_.env.scheduler.cancelled()) {
+      if (node_.scope == 0 && std::exchange(replaced_, false))
+        mirrored_ |= !ListMirrors().value_or(Mirrors(1)).empty();
+      if (!IsNeeded()) {
+        leadership_ = 0;
+        if (node_.scope != 0 || !replaced_) changed_.Wait().IgnoreError();
+        continue;
+      }
+      const Instant begin = node_.env.clock.Now();
+      const absl::Status status = Step();
+      if (!status.ok()) {
+        leadership_ = 0;
+        sites_.clear();
+        devices_.clear();
+      }
+      const Duration took = node_.env.clock.Now() - begin;
+      node_.env.Sleep(std::clamp<Duration>(2 * took, 250ms, 5s)).IgnoreError();
+    }
+  }
+
+ private:
+  using Mirrors = std::vector<std::string>;
+  struct Heard {
+    uint64_t serial = 0;
+    Instant until;
+  };
+
+  void Follow(state::WatchIndex& watches, state::Table table,
+              const std::function<void(const std::string&)>& note) {
+    following_.push_back(watches.Follow(
+        table,
+        [this, note](const std::vector<std::string>& keys) {
+          std::ranges::for_each(keys, note);
+          if (mirrored_ || !sites_.empty()) changed_.WakeAll();
+        },
+        [this] {
+          leadership_ = 0;
+          replaced_ = true;
+          changed_.WakeAll();
+        }));
+  }
+
+  bool IsNeeded() const {
+    bool any = mirrored_ || !sites_.empty();
+    node_.store.Read()->Scan(Site::kTable, "", [&](auto, auto) { return !(any = true); });
+    return any;
+  }
+
+  absl::Status CheckLeader() const {
+    return node_.cluster.Stats().role == raft::Role::kLeader ? absl::OkStatus()
+                                                             : absl::AbortedError("not the leader");
+  }
+
+  // A refusal, as by a quota, must not hold up the other nodes. The periodic pass tries again.
+  absl::Status Execute(api::Node& node, auto command) {
+    KONSUL_RETURN_IF_ERROR(CheckLeader());
+    if constexpr (requires { command.asked; })
+      command.asked = Duration(node.env.clock.WallNow().ns);
+    absl::Status status = api::ExecuteAsServer(node, command).status();
+    if (!absl::IsFailedPrecondition(status) && !absl::IsResourceExhausted(status) &&
+        !absl::IsPermissionDenied(status))
+      return status;
+    if (std::exchange(refusal_, status) != status)
+      node.env.logger.Warn("edge", "cannot update the catalog or a rollout",
+                           {{"namespace", node_.name_space}, {"error", status.message()}});
+    return absl::OkStatus();
+  }
+
+  absl::Status Step() {
+    KONSUL_RETURN_IF_ERROR(CheckLeader());
+    const Instant now = node_.env.clock.Now();
+    const uint64_t leadership = node_.cluster.Stats().leaderships;
+    if (std::exchange(leadership_, leadership) != leadership) {
+      heard_.clear();
+      full_pass_at_ = sweep_at_ = now;
+      KONSUL_RETURN_IF_ERROR(
+          node_.consensus.ReadBarrier(server::Consistency::kDefault, node_.ReadDeadline())
+              .status());
+    }
+    if (now >= full_pass_at_) KONSUL_RETURN_IF_ERROR(NoteAll());
+    if (now >= sweep_at_ && node_.scope == 0) KONSUL_RETURN_IF_ERROR(Sweep());
+    for (const auto& [name, heard] : heard_) {
+      if (heard.until <= now) sites_.insert(name);
+    }
+    for (const std::string& name : std::exchange(sites_, {}))
+      KONSUL_RETURN_IF_ERROR(UpdateSite(name));
+    if (devices_.empty()) return absl::OkStatus();
+    catalog::Register batch;
+    for (const std::string& name : std::exchange(devices_, {}))
+      KONSUL_RETURN_IF_ERROR(UpdateDevice(name, batch));
+    KONSUL_RETURN_IF_ERROR(Flush(batch));
+    return UpdateRollouts();
+  }
+
+  absl::Status NoteAll() {
+    full_pass_at_ = node_.env.After(5min);
+    const api::FrozenTables tables(node_.long_reads, node_.store);
+    tables.Scan(Site::kTable, "", [&](absl::string_view key, auto) {
+      const std::string site(key);
+      sites_.insert(site);
+      return state::ScanRows<catalog::Service>(
+                 tables, state::NodePrefix(CatalogNameOf(node_.name_space, site)),
+                 [&](const auto& each) {
+                   if (each.name.starts_with(ServiceOf(""))) devices_.insert(site + "." + each.id);
+                   return true;
+                 })
+          .ok();
+    });
+    tables.Scan(Device::kTable, "",
+                [&](absl::string_view key, auto) { return devices_.emplace(key), true; });
+    return tables.status();
+  }
+
+  // The catalog nodes that stand for edge nodes of any namespace.
+  absl::StatusOr<Mirrors> ListMirrors() const {
+    Mirrors names;
+    const api::FrozenTables tables(node_.long_reads, node_.store);
+    tables.Scan(state::Table::kNodes, "", [&](absl::string_view key, auto) {
+      if (absl::EndsWith(key, kCatalogSuffix) && IsMirror(tables, key)) names.emplace_back(key);
+      return true;
+    });
+    KONSUL_RETURN_IF_ERROR(tables.status());
+    return names;
+  }
+
+  static bool IsMirror(const state::ReadTxn& tables, absl::string_view node) {
+    return tables.Get(state::Table::kChecks, state::CheckKey(node, kUplinkCheck)).has_value();
+  }
+
+  // Whether an agent or a client has registered a node with this name.
+  bool IsForeign(const std::string& name) const {
+    const auto tables = node_.root.store.Read();
+    return tables->Get(state::Table::kNodes, name) && !IsMirror(*tables, name);
+  }
+
+  // For deleted namespaces, and deletions that an earlier leader did not finish.
+  absl::Status Sweep() {
+    sweep_at_ = node_.env.After(30s);
+    KONSUL_ASSIGN_OR_RETURN(const Mirrors names, ListMirrors());
+    for (const std::string& name : names) {
+      KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(4096));
+      const std::vector<std::string> parts = absl::StrSplit(name, '.');
+      auto tables = node_.store.Read();
+      KONSUL_ASSIGN_OR_RETURN(const auto space, tenant::Find(*tables, parts[1]));
+      if (parts[0].empty() ||
+          (parts.size() == 2
+               ? tables->Get(Site::kTable, parts[0]).has_value()
+               : space && state::ScopedTables(*tables, space->id).Get(Site::kTable, parts[0])))
+        continue;
+      tables.reset();
+      KONSUL_RETURN_IF_ERROR(Execute(node_, catalog::Deregister{name}));
+    }
+    return absl::OkStatus();
+  }
+
+  absl::Status UpdateSite(const std::string& name) {
+    KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(4096));
+    const std::string mirror = CatalogNameOf(node_.name_space, name);
+    KONSUL_ASSIGN_OR_RETURN(const auto site, state::FindRow<Site>(*node_.store.Read(), name));
+    KONSUL_ASSIGN_OR_RETURN(SiteStatus status,
+                            StatusOf(*node_.store.Read(), site.value_or(Site())));
+    if (!status.online) {
+      heard_.erase(name);
+    } else if (!heard_.contains(name) || heard_[name].serial != status.serial) {
+      heard_[name] = {status.serial, node_.env.After(kMissedHeartbeats * site->Heartbeat())};
+    } else if (heard_[name].until <= node_.env.clock.Now()) {
+      status.online = false;
+      return Execute(node_, Contact{name, status});
+    }
+    if (IsForeign(mirror)) return absl::OkStatus();
+    KONSUL_ASSIGN_OR_RETURN(const auto node, catalog::FindNode(*node_.root.store.Read(), mirror));
+    if (!site) return node ? Execute(node_.root, catalog::Deregister{mirror}) : absl::OkStatus();
+    KONSUL_ASSIGN_OR_RETURN(const auto check,
+                            catalog::FindCheck(*node_.root.store.Read(), mirror, kUplinkCheck));
+    const catalog::Register wanted{
+        .node = {.name = mirror,
+                 .address = status.address.empty() ? "0.0.0.0" : status.address,
+                 .datacenter = node_.options.datacenter},
+        .checks = {MakeCheck(mirror, kUplinkCheck, "Edge uplink", status.online)}};
+    if (node && check && node->address == wanted.node.address &&
+        check->status == wanted.checks[0].status)
+      return absl::OkStatus();
+    return Execute(node_.root, wanted);
+  }
+
+  absl::Status UpdateDevice(const std::string& name, catalog::Register& batch) {
+    KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(4096));
+    const Device named{name};
+    const std::string mirror = CatalogNameOf(node_.name_space, named.site()), id = named.id();
+    if (batch.node.name != mirror || batch.services.size() == kInstancesPerCommand)
+      KONSUL_RETURN_IF_ERROR(Flush(batch));
+    if (!IsMirror(*node_.root.store.Read(), mirror)) {
+      if (sites_.contains(named.site())) devices_.insert(name);
+      return absl::OkStatus();
+    }
+    KONSUL_ASSIGN_OR_RETURN(const auto device, state::FindRow<Device>(*node_.store.Read(), name));
+    KONSUL_ASSIGN_OR_RETURN(const auto service,
+                            catalog::FindService(*node_.store.Read(), mirror, id));
+    if (!device)
+      return service && service->id == id
+                 ? Execute(node_, catalog::Deregister{.node = mirror, .service = id})
+                 : absl::OkStatus();
+    KONSUL_ASSIGN_OR_RETURN(const auto status,
+                            ReadState<DeviceStatus>(*node_.store.Read(), kDeviceRow + name));
+    catalog::Check wanted = MakeCheck(mirror, "device:" + absl::AsciiStrToLower(id),
+                                      "MQTT connection", status.connected);
+    wanted.service_id = id;
+    KONSUL_ASSIGN_OR_RETURN(const auto check,
+                            catalog::FindCheck(*node_.store.Read(), mirror, wanted.id));
+    if (service && check && service->name == ServiceOf(device->type) &&
+        service->meta == device->meta && check->status == wanted.status)
+      return absl::OkStatus();
+    batch.node.name = mirror;
+    batch.services.push_back({.node = mirror,
+                              .id = id,
+                              .name = ServiceOf(device->type),
+                              .meta = device->meta,
+                              .weights = {1, 1}});
+    batch.checks.push_back(std::move(wanted));
+    return absl::OkStatus();
+  }
+
+  absl::Status Flush(catalog::Register& batch) {
+    batch.skip_node = true;
+    return batch.services.empty() ? absl::OkStatus() : Execute(node_, std::exchange(batch, {}));
+  }
+
+  absl::Status UpdateRollouts() {
+    const api::FrozenTables tables(node_.long_reads, node_.store);
+    KONSUL_ASSIGN_OR_RETURN(const auto stored, state::ListRows<Rollout>(tables));
+    std::vector<Rollout> next = stored.rows;
+    KONSUL_RETURN_IF_ERROR(Evaluate(tables, absl::MakeSpan(next)));
+    KONSUL_RETURN_IF_ERROR(tables.status());
+    for (size_t i = 0; i < next.size(); ++i) {
+      if (next[i].progress != stored.rows[i].progress)
+        KONSUL_RETURN_IF_ERROR(Execute(node_, Change::To(next[i])));
+    }
+    return absl::OkStatus();
+  }
+
+  api::Node& node_;
+  fiber::WaitList changed_;
+  std::set<std::string> sites_, devices_;  // that have changed
+  std::map<std::string, Heard> heard_;     // of the nodes that are online
+  uint64_t leadership_ = 0;                // in which these are complete
+  Instant full_pass_at_, sweep_at_;
+  bool mirrored_ = false;  // the catalog may have edge nodes
+  bool replaced_ = true;
+  absl::Status refusal_;  // logged last
+  std::vector<state::WatchIndex::Following> following_;
+};
+
+}  // namespace
+
+absl::StatusOr<SiteStatus> StatusOf(const state::ReadTxn& tables, const Site& site) {
+  KONSUL_ASSIGN_OR_RETURN(auto status, ReadState<SiteStatus>(tables, kSiteRow + site.name));
+  status.online &= status.key == site.key;
+  return status;
+}
+
+void RunSupervisor(const api::TaskContext& context) { Supervisor(context).Run(); }
+
+}  // namespace konsul::edge
