@@ -45,8 +45,10 @@ absl::Status Replica::Load() {
   if (const journal::Value row = journal_.Get(kSettingsRow)) {
     KONSUL_ASSIGN_OR_RETURN(site_, record::Decode<Site>(*row));
   }
-  // A machine without a battery starts in the past.
-  time_ = std::max(Duration(env_.clock.WallNow().ns) + clock_.offset, clock_.latest);
+  // A clock that was behind may have been set since, and one without a battery starts in the past.
+  const Duration wall(env_.clock.WallNow().ns);
+  const bool was_set = clock_.offset > 48h && wall >= clock_.latest;
+  time_ = std::max(was_set ? wall : wall + clock_.offset, clock_.latest);
   time_at_ = env_.clock.Now();
   absl::Status status = tombstones_.Load(*tables_.Read());
   journal_.Scan(kWriteRow, [&](auto, const journal::Value& value) {
@@ -63,9 +65,7 @@ absl::Status Replica::Load() {
 
 void Replica::SaveClock() {
   clock_.latest = Now();
-  // A large offset belongs to a clock that was never set, and may be right after the next boot.
-  const Duration offset = clock_.latest - Duration(env_.clock.WallNow().ns);
-  clock_.offset = offset > 48h ? 0s : offset;
+  clock_.offset = clock_.latest - Duration(env_.clock.WallNow().ns);
   journal_.Put(kClockRow, record::Encode(clock_));
 }
 

@@ -50,6 +50,8 @@ spec:
     - {name: incidents, type: incident}
     - {name: anomalies, type: anomaly}
     - {name: remediation, type: remediation}
+    - {name: mqtt, type: mqtt}
+    - {name: edge, type: edge}
     # Alternatives: a seed takes at most one of them.
     - {name: federation, type: federation, keys: 3, rate: 10/s}
     - {name: global, type: federation, keys: 3, rate: 10/s, globalTokens: true}

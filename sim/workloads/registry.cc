@@ -65,6 +65,8 @@ WorkloadType Alerts();
 WorkloadType Incidents();
 WorkloadType Anomalies();
 WorkloadType Remediation();
+WorkloadType Mqtt();
+WorkloadType EdgeNodes();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
@@ -96,7 +98,8 @@ const std::vector<WorkloadType>& WorkloadTypes() {
                                     DnsModel(),        ExternalChecks(),
                                     Telemetry(),       Alerts(),
                                     Incidents(),       Anomalies(),
-                                    Remediation()};
+                                    Remediation(),     Mqtt(),
+                                    EdgeNodes()};
   return *all;
 }
 
