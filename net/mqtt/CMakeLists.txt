@@ -1,0 +1,1 @@
+konsul_library(TEST_DEPS net/http_support)
