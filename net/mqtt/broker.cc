@@ -273,6 +273,7 @@ Reason Broker::Subscribe(Session& session, const std::string& filter,
       !(subscription.options & (is_new ? kNoRetained : kNoRetained | kRetainedIfNew))) {
     if (filter.starts_with(kReserved)) {
       policy_.ListReserved(prefix, [&](const std::string& topic, absl::string_view payload) {
+        ++scanned_;
         if (!payload.empty() && !sessions_.retained().contains(topic) && edge::IsTopic(topic) &&
             edge::Covers(filter, topic))
           sessions_.Retain(
@@ -282,6 +283,7 @@ Reason Broker::Subscribe(Session& session, const std::string& filter,
     }
     for (auto it = sessions_.retained().lower_bound(prefix);
          it != sessions_.retained().end() && absl::StartsWith(it->first, prefix); ++it) {
+      ++scanned_;
       if (!edge::Covers(filter, it->first)) continue;
       Extend(retained.emplace_back(Delivery{.retain = true, .message = it->second}), subscription,
              it->second->qos);

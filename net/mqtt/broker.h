@@ -102,6 +102,7 @@ class Broker {
   Sessions sessions_;
   Stats stats_;
   uint64_t routed_ = 0;
+  size_t scanned_ = 0;  // retained messages, since a subscriber last yielded
   Instant log_at_ = Instant::Past();
   std::vector<std::string> buffers_;  // for reading; idle connections have none
   fiber::Group fibers_;

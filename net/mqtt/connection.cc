@@ -3,6 +3,7 @@
 #include "absl/strings/escaping.h"
 #include "core/base/check.h"
 #include "core/base/fixed.h"
+#include "core/edge/store/topic.h"
 #include "core/fiber/continuation.h"
 
 namespace konsul::mqtt {
@@ -12,6 +13,7 @@ constexpr Duration kConnectTimeout = 20s;
 constexpr Duration kLinger = 2s;  // closing with unread input would discard the reason code
 constexpr size_t kConnectBytesMax = 128 << 10, kReadBytes = 16 << 10, kBuffersKept = 8;
 constexpr size_t kBatchBytes = 64 << 10, kOutputBytesMax = 4 << 20, kWaitingBytesMax = 256 << 10;
+constexpr size_t kScansPerSlice = 10'000;
 constexpr uint32_t kReceiveMax = 1024, kAliasesMax = 16;
 constexpr uint16_t kBridgeKeepAlive = 60;
 
@@ -87,7 +89,9 @@ void Connection::RunBridge(Broker& broker, Session& session, env::Network& netwo
     const Instant stable = env.After(2s);
     while (!link->closed_ && !env.scheduler.cancelled()) {
       if (link->session_ != nullptr) note("");
-      if (!link->changed_.Wait(env.After(kBridgeKeepAlive * 500ms)).ok())
+      // Pings must not keep alive a link that acknowledges nothing: only a new one may resend.
+      if (!link->changed_.Wait(env.After(kBridgeKeepAlive * 500ms)).ok() &&
+          session.in_flight.empty())
         link->Send({Type::kPingreq}, false);
     }
     if (error.empty() && env.clock.Now() > stable) backoff.Reset();
@@ -161,12 +165,12 @@ void Connection::Handle(Packet packet) {
   if (session_ == nullptr) {
     if (type != (bridge_ == nullptr ? Type::kConnect : Type::kConnack))
       return Close(kProtocolError);
-    if (bridge_ == nullptr) return HandleConnect(packet);
-    return packet.reason == kSuccess ? Adopt(*bridged_) : Close(packet.reason);
+    return bridge_ == nullptr ? HandleConnect(packet) : HandleConnack(packet);
   }
   if (type == Type::kPuback || type == Type::kPubrec || type == Type::kPubcomp)
     return HandleAcknowledgement(packet);
-  if (bridge_ != nullptr) return type == Type::kPingresp ? void() : Close(kProtocolError);
+  // An earlier client with the bridge's ID may have left subscriptions; ignore their messages.
+  if (bridge_ != nullptr) return;
   switch (type) {
     case Type::kPublish:
       return HandlePublish(std::move(packet));
@@ -201,6 +205,17 @@ void Connection::HandleConnect(const Packet& connect) {
                      {Property::kPacketBytesMax, kPacketBytesMax}};
   Send(connack, session->persistent || changes != broker_.journal_.changes());
   Adopt(*session);
+}
+
+void Connection::HandleConnack(const Packet& connack) {
+  if (connack.reason != kSuccess) return Close(connack.reason);
+  for (auto& [id, delivery] : bridged_->in_flight) {
+    // A broker may hold a message until its PUBREL, and so lose it with the session.
+    delivery.received &= connack.session_present;
+    if (!delivery.received) delivery.qos = std::min(delivery.qos, bridge_->qos);
+    broker_.sessions_.Save(*bridged_, delivery);
+  }
+  Adopt(*bridged_);
 }
 
 void Connection::Adopt(Session& session) {
@@ -277,12 +292,18 @@ void Connection::HandleFilters(const Packet& packet) {
   const bool subscribes = packet.type == Type::kSubscribe;
   Packet response{subscribes ? Type::kSuback : Type::kUnsuback, packet.id};
   for (const auto& [filter, options] : packet.filters) {
+    // Each filter may scan all retained messages, so yield to other connections.
+    if (broker_.scanned_ > kScansPerSlice) {
+      broker_.scanned_ = 0;
+      if (!env_.Sleep(1ms).ok() || closed_) return;
+    }
+    if (filter.size() <= edge::kFilterBytesMax && !edge::IsFilter(PlainFilter(filter)))
+      return Close(kMalformed);
     const Reason reason =
         subscribes                                         ? broker_.Subscribe(*session_, filter,
                                                                                {options, packet.Get(Property::kSubscriptionId).value_or(0)})
         : broker_.sessions_.Unsubscribe(*session_, filter) ? kSuccess
                                                            : kNoSubscription;
-    if (reason == kBadFilter && version_ != kV5) return Close(reason);
     if (subscribes || version_ == kV5)
       response.reasons.push_back(
           static_cast<char>(version_ == kV5 ? reason : std::min(reason, kUnspecified)));
@@ -356,7 +377,7 @@ void Connection::Pump() {
   }
 }
 
-bool Connection::SendDelivery(const Delivery& delivery, bool duplicate) {
+bool Connection::SendDelivery(const Delivery& delivery, bool duplicate, bool with_alias) {
   if (delivery.received) return Send({Type::kPubrel, delivery.id}, session_->persistent), true;
   const Message& message = *delivery.message;
   Packet packet{Type::kPublish,
@@ -377,9 +398,9 @@ bool Connection::SendDelivery(const Delivery& delivery, bool duplicate) {
   for (size_t at = 0; at + 4 <= delivery.subscription_ids.size(); at += 4)
     packet.Add(Property::kSubscriptionId, GetFixed32(&delivery.subscription_ids[at]));
   const auto alias = aliases_.find(packet.topic);
-  const bool new_alias = alias == aliases_.end() && aliases_.size() < aliases_max_;
+  const bool new_alias = with_alias && alias == aliases_.end() && aliases_.size() < aliases_max_;
   if (new_alias) packet.Add(Property::kAlias, aliases_.size() + 1);
-  if (alias != aliases_.end()) {
+  if (with_alias && alias != aliases_.end()) {
     packet.Add(Property::kAlias, alias->second);
     packet.topic.clear();
   }
@@ -389,6 +410,7 @@ bool Connection::SendDelivery(const Delivery& delivery, bool duplicate) {
        (session_->persistent && delivery.qos > 0) || delivery.qos == 2 || message.topic[0] == '$');
   if (output_.size() - before > packet_bytes_max_ || packet.topic.size() > UINT16_MAX) {
     output_.resize(before);
+    if (packet.Get(Property::kAlias)) return SendDelivery(delivery, duplicate, false);
     ++broker_.stats_.dropped;
     return false;
   }

@@ -40,6 +40,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void Consume(absl::string_view bytes);
   void Handle(Packet packet);
   void HandleConnect(const Packet& connect);
+  void HandleConnack(const Packet& connack);
   void Adopt(Session& session);
   void HandlePublish(Packet packet);
   void HandleAcknowledgement(const Packet& packet);
@@ -50,7 +51,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   bool IsReading() const;
 
   // False if the client takes no packet of that size.
-  bool SendDelivery(const Delivery& delivery, bool duplicate);
+  bool SendDelivery(const Delivery& delivery, bool duplicate, bool with_alias = true);
   void Send(const Packet& packet, bool after_sync);
   void Flush();
   void Write();
