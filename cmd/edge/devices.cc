@@ -12,6 +12,7 @@ namespace konsul::edge {
 namespace {
 
 constexpr char kObjectRow[] = "D", kStatusRow[] = "E", kUnregisteredRow[] = "U";
+constexpr char kInstallingRow[] = "F";
 constexpr char kDeviceTopics[] = "$konsul/device/";
 constexpr size_t kSecretBytesMin = 16;
 
@@ -82,6 +83,7 @@ absl::Status Devices::Store(const Item& item) {
   Registered(name);
   if (item.value.empty()) {
     journal_.Delete(kStatusRow + name);
+    journal_.Delete(kInstallingRow + name);
     broker->Disconnect(name, true);
     broker->Announce(TopicOf(name, "desired"), "");
     return absl::OkStatus();
@@ -133,9 +135,22 @@ void Devices::Registered(const std::string& id) {
 void Devices::SetStatus(const std::string& id, const DeviceStatus& status) {
   KONSUL_CHECK(status.IsValid(), "the servers would refuse this status");
   journal_.Put(kStatusRow + id, record::Encode(status));
-  if (std::exchange(devices_.at(id).device.status, status) == status) return;
+  Device& device = devices_.at(id).device;
+  if (status.update != kInstalling) {
+    journal_.Delete(kInstallingRow + id);
+  } else if (status.action != device.status.action) {
+    journal_.Put(kInstallingRow + id, record::Encode(RolloutOf(device)));
+  }
+  if (std::exchange(device.status, status) == status) return;
   changed_.insert(id);
   on_news();
+}
+
+Rollout Devices::RolloutOf(const Device& device) const {
+  if (const journal::Value row = journal_.Get(kInstallingRow + device.id()))
+    return record::Decode<Rollout>(*row).value_or(Rollout());
+  const auto found = rollouts_.find(device.type);
+  return found == rollouts_.end() ? Rollout() : found->second;
 }
 
 std::string Devices::TypeOf(absl::string_view id) const {

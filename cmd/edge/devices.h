@@ -48,6 +48,9 @@ class Devices final : public mqtt::Policy {
   // Null unless it is the token of an enabled device.
   const Device* Authenticate(absl::string_view id, absl::string_view password) const;
   void SetStatus(const std::string& id, const DeviceStatus& status);
+  // The rollout that it is installing, even if that has been replaced; else its type's, or one with
+  // action 0.
+  Rollout RolloutOf(const Device& device) const;
   std::string TypeOf(absl::string_view id) const;
 
   const ByName<Entry>& all() const { return devices_; }

@@ -48,6 +48,7 @@ std::string Firmware::error() const {
 }
 
 void Firmware::Run() {
+  std::map<std::pair<std::string, std::string>, fiber::Group> downloads;  // by SHA-256 and URL
   for (bool first = true; first || env_.Sleep(1s).ok(); first = false) {
     std::map<std::string, std::string> wanted;
     for (const auto& [id, entry] : devices_.all()) {
@@ -55,6 +56,10 @@ void Firmware::Run() {
           found != devices_.rollouts().end())
         wanted[found->second.sha256] = found->second.url;
     }
+    std::erase_if(downloads, [&](const auto& each) {
+      const auto& [sha256, url] = each.first;
+      return !wanted.contains(sha256) || wanted[sha256] != url;
+    });
     if (std::erase_if(slots_, [&](const auto& each) { return !wanted.contains(each.first); }) > 0 ||
         first) {
       for (const std::string& name :
@@ -62,20 +67,30 @@ void Firmware::Run() {
         if (!wanted.contains(name)) env_.disk.Remove(PathOf(name)).IgnoreError();
       }
     }
-    for (const auto& [sha256, url] : wanted) {
-      Slot& slot = slots_[sha256];
-      if (slot.file || (slot.url == url && env_.clock.Now() < slot.retry_at)) continue;
-      slot.url = url;
-      const absl::StatusOr<File> file = Obtain(sha256, url);
-      slot.error = std::string(file.status().message());
-      // Only a wrong file costs a whole download at each attempt.
-      slot.retry_at = env_.After(
-          std::min<Duration>(slot.backoff.Next(), absl::IsDataLoss(file.status()) ? 1h : 30s));
-      if (file.ok()) slot.file = *file;
-      if (!file.ok() && std::has_single_bit(slot.backoff.retries()))
-        env_.logger.Warn("firmware", "download failed; retrying",
-                         {{"sha256", sha256}, {"error", slot.error}});
+    for (const auto& each : wanted) {
+      if (const auto [download, added] = downloads.try_emplace(each, env_.scheduler); added)
+        download->second.Spawn("download", [this, each] { Fill(each.first, each.second); });
     }
+  }
+}
+
+void Firmware::Fill(const std::string& sha256, const std::string& url) {
+  Slot& slot = slots_[sha256];
+  for (slot.backoff.Reset(); !slot.file;) {
+    const absl::StatusOr<File> file = Obtain(sha256, url);
+    if (env_.scheduler.cancelled()) return;
+    slot.error = std::string(file.status().message());
+    if (file.ok()) {
+      slot.file = *file;
+      return;
+    }
+    // Only a wrong file costs a whole download at each attempt.
+    const Duration pause =
+        std::min<Duration>(slot.backoff.Next(), absl::IsDataLoss(file.status()) ? 1h : 30s);
+    if (std::has_single_bit(slot.backoff.retries()))
+      env_.logger.Warn("firmware", "download failed; retrying",
+                       {{"sha256", sha256}, {"error", slot.error}});
+    if (!env_.Sleep(pause).ok()) return;
   }
 }
 

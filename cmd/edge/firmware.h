@@ -35,11 +35,12 @@ class Firmware {
  private:
   struct Slot {
     std::optional<File> file;
-    std::string url, error;
+    std::string error;
     env::Backoff backoff{2s, 1h};
-    Instant retry_at = Instant::Past();
   };
 
+  // Retries until the slot has its file, or until it is cancelled.
+  void Fill(const std::string& sha256, const std::string& url);
   absl::StatusOr<File> Obtain(const std::string& sha256, const std::string& url);
   absl::StatusOr<std::optional<File>> Verify(env::File& file, const std::string& sha256);
   // Continues after what the file holds.

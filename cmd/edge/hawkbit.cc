@@ -67,6 +67,17 @@ Response Deployment(const std::string& base, const Rollout& rollout, const Firmw
         object{{"download", "forced"}, {"update", "forced"}, {"chunks", array(1, chunk)}}}});
 }
 
+// SWUpdate logs the cause of a failure first, and then closes with "No suitable .swu image found".
+std::string DetailOf(const DeviceStatus& status, const std::vector<std::string>& lines) {
+  std::string errors = status.detail.starts_with("ERROR") ? status.detail : "";
+  for (const std::string& line : lines) {
+    if (line.starts_with("ERROR") && !absl::StrContains(errors, line) &&
+        errors.size() < DeviceStatus::kTextBytesMax)
+      absl::StrAppend(&errors, errors.empty() ? "" : "; ", line);
+  }
+  return errors.empty() || status.update == kSucceeded ? absl::StrJoin(lines, "; ") : errors;
+}
+
 }  // namespace
 
 bool Hawkbit::Offers(const Rollout& rollout, const Device& device) const {
@@ -92,10 +103,14 @@ Response Hawkbit::Handle(const http::Request& request) {
       absl::ConsumePrefix(&token, "TargetToken ") ? devices_.Authenticate(path[3], token) : nullptr;
   if (device == nullptr)
     return Response::Text(401, "Send the device's token as Authorization: TargetToken TOKEN");
-  const auto found = devices_.rollouts().find(device->type);
-  const Rollout rollout = found == devices_.rollouts().end() ? Rollout() : found->second;
-  const Firmware::File* file = firmware_.Find(rollout.sha256);
-  const bool offered = file != nullptr && Offers(rollout, *device),
+  // SWUpdate confirms whichever action it is offered after its reboot, so a replaced one stays.
+  const Rollout rollout = devices_.RolloutOf(*device);
+  const auto current = devices_.rollouts().find(device->type);
+  const bool withdrawn =
+      current == devices_.rollouts().end() || current->second.sha256 != rollout.sha256;
+  const Firmware::File none;
+  const Firmware::File* file = withdrawn ? &none : firmware_.Find(rollout.sha256);
+  const bool offered = rollout.action != 0 && file != nullptr && Offers(rollout, *device),
              reads = request.method == "GET" || request.method == "HEAD";
   const std::string base =
       absl::StrCat(secure_ ? "https://" : "http://", request.headers.Get("Host").value_or(""), "/",
@@ -132,7 +147,7 @@ Response Hawkbit::Handle(const http::Request& request) {
   if (path.size() == 7 && path[6] == "feedback" && request.method == "POST")
     return Feedback(request, rollout, *device);
   if (!offered || !reads) return Response::Text(404, "No such action");
-  if (path.size() == 8 && path[4] == "softwaremodules")
+  if (path.size() == 8 && path[4] == "softwaremodules" && !withdrawn)
     return Download(request, Firmware::PathOf(rollout.sha256), file->size);
   if (path.size() != 6 || path[4] != "deploymentBase")
     return Response::Text(404, "No such resource");
@@ -154,8 +169,7 @@ Response Hawkbit::Feedback(const http::Request& request, const Rollout& rollout,
     return Response::Text(410, "The action is not active");
   status.update = result;
   if (status.update == kSucceeded) status.firmware = rollout.version;
-  status.detail =
-      absl::StrJoin(given["details"].Texts(), "; ").substr(0, DeviceStatus::kTextBytesMax);
+  status.detail = DetailOf(status, given["details"].Texts()).substr(0, DeviceStatus::kTextBytesMax);
   return Record(device, status);
 }
 

@@ -62,7 +62,11 @@ http::Response LocalApi::Handle(const http::Request& request) const {
       return Response::Text(503, absl::StrCat("The edge node's data is ", replica.Staleness() / 1s,
                                               "s old, which exceeds max_stale"));
   }
-  return routes_.Handle(request);
+  if (!request.HasQuery("delta")) return routes_.Handle(request);
+  // Deltas need a server's change log. Subscribers, such as DNS, also accept the whole list.
+  http::Request whole = request;
+  std::erase_if(whole.query, [](const auto& each) { return each.key == "delta"; });
+  return routes_.Handle(whole);
 }
 
 std::optional<http::Response> LocalApi::HandleOwn(const http::Request& request) const {

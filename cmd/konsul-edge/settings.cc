@@ -5,6 +5,7 @@
 #include "cmd/flags/read_file.h"
 #include "core/agent/url.h"
 #include "core/edge/store/topic.h"
+#include "core/env/cidr.h"
 
 namespace konsul::edge {
 namespace {
@@ -31,6 +32,7 @@ struct FlagReader {
     const absl::string_view content =
         absl::StripAsciiWhitespace(absl::StripPrefix(text, "\xEF\xBB\xBF"));
     Require(!content.empty(), flag, "the file is empty");
+    Require(!absl::StartsWith(content, "\xFF\xFE"), flag, "the file is UTF-16: save it as UTF-8");
     return std::string(content);
   }
   uint64_t Number(const char* flag, const char* fallback, uint64_t least, uint64_t most) {
@@ -154,7 +156,7 @@ const std::vector<flags::Flag>& Flags() {
       {"bridge-prefix", Kind::kString, "TEXT", "Precedes each topic upstream."},
       {"bridge-qos", Kind::kString, "N", "The highest QoS upstream: 1 or 2 (default)."},
       {"bridge-inflight", Kind::kString, "N", "Unacknowledged messages upstream. Default 20."},
-      {"bridge-client-id", Kind::kString, "ID", "Default konsul-edge-NODE."},
+      {"bridge-client-id", Kind::kString, "ID", "Default konsul-edge-NODE-RANDOM."},
       {"bridge-user", Kind::kString, "NAME", "The user name upstream."},
       {"bridge-password-file", Kind::kString, "FILE", "Its password."},
       {"bridge-ca-file", Kind::kString, "FILE",
@@ -195,6 +197,7 @@ absl::StatusOr<Settings> ReadSettings(flags::Parsed given) {
   node.ca_pem = in.File("ca-file");
   node.address =
       in.Take("advertise", env::Endpoint::Parse(in.given.Get("advertise", node.address), 1)).host;
+  in.Require(env::AddressBytes(node.address).has_value(), "advertise", "use an IP address");
   node.http = in.Address("http-addr", "127.0.0.1:8500");
   node.dns = in.Address("dns-addr", "127.0.0.1:8600");
   node.mqtt = in.Address("mqtt-addr", "127.0.0.1:1883");
