@@ -65,6 +65,18 @@ give_up() {
   exit 1
 }
 
+# start NAME COMMAND...; in the order of `names`.
+start() {
+  mkdir -p "$data/$1" || fail "Cannot make $data/$1."
+  "${@:2}" >>"$data/$1/log" 2>&1 &
+  echo $! >"$data/$1/pid"
+  pids+=($!)
+}
+
+check_processes() {
+  for i in "${!pids[@]}"; do kill -0 "${pids[i]}" 2>/dev/null || give_up "$i"; done
+}
+
 # Until every server knows one; its RPC address in quotes is then in $leader.
 wait_for_leader() {
   local host i

@@ -18,14 +18,6 @@ ctl=$bin/konsulctl
 # shellcheck source=cmd/dev-common.sh
 . "$(dirname "$0")/dev-common.sh"
 
-# start NAME COMMAND...; in the order of `names`.
-start() {
-  mkdir -p "$data/$1" || fail "Cannot make $data/$1."
-  "${@:2}" >>"$data/$1/log" 2>&1 &
-  echo $! >"$data/$1/pid"
-  pids+=($!)
-}
-
 # NAME ADDRESS [UPSTREAM]: an HTTP server that responds with its name and what its upstream says.
 # shellcheck disable=SC2016
 application='
@@ -58,10 +50,6 @@ service() {
         check: {tcp: "$2:21000", interval: 1s}
         proxy: {local_service_address: $2, upstreams: [$3]}
 END
-}
-
-check_processes() {
-  for i in "${!pids[@]}"; do kill -0 "${pids[i]}" 2>/dev/null || give_up "$i"; done
 }
 
 [ -x "$bin/konsul" ] || fail "There is no $bin/konsul; build it first (make run-mesh does)."

@@ -142,6 +142,14 @@ PAGES = {
     "guides/federation": Page(omitted="replication (promote|accept)",
                               once={'"NearestN"': "existing query name"}, steps={
         "members -wan": "try 0 'konsulctl members -wan | grep s2.dc2'"}),
+    "guides/edge": Page(omitted="^make", steps={
+        "kv get shop/price": "try 0 'at_shop kv get shop/price | grep 42'",
+        "kill ": "kill $(cat s1.pid) $edge; wait",
+        "konsulctl kv get sales": "try 0 'konsulctl kv get sales/today | grep 17'"}),
+    "guides/devices": Page("echo firmware >sensor.swu", omitted="^swupdate", steps={
+        "device show": "try 0 'konsulctl device show shop.t1 | grep Firmware.*1.0'",
+        "device list": "try 0 'konsulctl device list | grep t2'",
+        "rollout list": "try 0 'cmp sensor.swu shop/firmware/*'; @; grep running last"}),
     "guides/chaos": Page(files={"pause.yaml": "apiVersion: konsul.io",
                                 "network-delay.yaml": "apiVersion: chaos"},
                          omitted="^make|chaos (run (?!lite)|schedule)|-listen"),
