@@ -50,6 +50,10 @@ if(NOT CMAKE_BUILD_TYPE STREQUAL Debug)
     add_link_options(LINKER:--icf=safe,-z,keep-text-section-prefix)
   endif()
 endif()
+if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(aarch64|arm)")
+  # Replicas and simulations must compute what they compute on x86-64.
+  add_compile_options(-fsigned-char -ffp-contract=off)
+endif()
 # The warnings of an untested compiler must not stop a user's build.
 if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(Clang 19|GNU 12)")
   add_compile_options(-Werror)

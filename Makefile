@@ -1,12 +1,14 @@
 # The commands that people type. The build itself is CMake's (CMakePresets.json).
 .DEFAULT_GOAL := help
-.PHONY: help run run-federation run-mesh chaos bench bench-programs optimised test test-full build programs chaos-program dist install asan mutation format clean
+.PHONY: help run run-federation run-mesh run-edge chaos bench bench-programs optimised test test-full build programs chaos-program dist install asan mutation format clean
 PREFIX ?= /usr/local
 # UI=OFF builds without the web UI, and so without Node.js.
 UI = ON
 # The preset that `make run`, its variants and `make chaos` build: dev or release.
 BUILD = dev
 BIN = build/$(BUILD)/bin
+# The architectures that `make dist` builds besides this machine's.
+CROSS = $(if $(filter aarch64,$(shell uname -m)),,arm64) armhf
 PACKAGES = UI=$(UI) .ci/install-packages
 
 help:
@@ -14,12 +16,13 @@ help:
 	@echo "                BUILD=release optimises all code, not only the hot paths"
 	@echo "make run-federation  the same with two federated datacenters"
 	@echo "make run-mesh   the same with one server and two services in a service mesh"
+	@echo "make run-edge   the same with one server, an edge node and an MQTT device"
 	@echo "make chaos      run a chaos experiment in the simulator and on a real cluster"
 	@echo "make test       install dependencies, build, lint, and run the quick tests"
 	@echo "make test-full  run the phases that have not passed yet; PHASES='fuzz clients' selects some"
 	@echo "make bench      compare with Consul, etcd and Unbound, if installed; ARGS=--help lists options"
 	@echo "make build      build everything, optimised, into build/release"
-	@echo "make dist       build a tarball, a deb, an SBOM and checksums into out/dist"
+	@echo "make dist       build tarballs, debs, SBOMs and checksums into out/dist; CROSS= leaves out ARM"
 	@echo "make install    install konsul, konsul-identity, konsulctl and konsul-chaos below PREFIX ($(PREFIX))"
 	@echo "make asan       run unit tests, scenarios and a stress test under ASan and UBSan"
 	@echo "make mutation   test the tests with 100 generated bugs; ARGS='--seed 7' selects others"
@@ -50,6 +53,11 @@ run-federation: programs
 run-mesh: programs
 	@exec cmd/dev-mesh.sh $(BIN) run/mesh
 
+run-edge: programs
+	@$(PACKAGES) --edge
+	@cmake/build.sh build/$(BUILD) konsul-edge
+	@exec cmd/dev-edge.sh $(BIN) run/edge
+
 chaos: chaos-program
 	@exec $(BIN)/konsulctl chaos run $(or $(EXPERIMENT),leader-kill) -mode both
 
@@ -59,7 +67,7 @@ optimised:
 	@cmake/build.sh build/release konsul konsulctl
 
 bench-programs: optimised
-	@cmake/build.sh build/release konsul-bench
+	@cmake/build.sh build/release konsul-bench konsul-edge
 
 # KONSUL_BIN=DIR measures the programs in DIR instead of building them.
 bench: $(if $(KONSUL_BIN),,bench-programs)
@@ -77,11 +85,17 @@ build:
 	@cmake --preset release -DKONSUL_TESTS=ON -DKONSUL_UI=$(UI) >/dev/null
 	@cmake/build.sh build/release
 
-dist:
+dist: $(addprefix cross-,$(CROSS))
 	@$(PACKAGES) --dist
 	@cmake --preset dist -DKONSUL_UI=$(UI) >/dev/null
-	@cmake/build.sh build/dist konsul konsulctl konsul-chaos
-	@python3 cmd/packages/dist.py build/dist out/dist
+	@cmake/build.sh build/dist konsul konsulctl konsul-chaos konsul-edge
+	@python3 cmd/packages/dist.py build/dist out/dist $(addprefix build/dist-,$(CROSS))
+
+cross-%:
+	@$(PACKAGES) --dist
+	@cmake/sysroot.sh $*
+	@cmake --preset dist-$* $(if $(filter arm64,$*),-DKONSUL_UI=$(UI)) >/dev/null
+	@cmake/build.sh build/dist-$* konsul-edge $(if $(filter arm64,$*),konsul konsulctl konsul-chaos)
 
 # With shared libraries, which every distribution has.
 install: optimised

@@ -4,7 +4,8 @@
 # archives in OUTPUT.archives, for the SBOM. The libraries named in KONSUL_SHARED stay shared.
 set -euo pipefail
 
-compiler=$1
+compiler=("$1")
+for word; do [[ $word != --@(target|sysroot)=* ]] || compiler+=("$word"); done
 read -ra private <<<"$(pkg-config --static --libs-only-l re2 cjose jansson libssl)"
 shared="c m dl rt pthread ${KONSUL_SHARED:-}"
 command=() archives=() previous=
@@ -16,12 +17,12 @@ for word in "$@" "${private[@]}"; do
   name=${name/#-l/lib}
   name=${name%%.*}
   if [[ $word =~ ^-l|\.so(\.[0-9.]+)?$ && " $shared " != *" ${name#lib} "* ]]; then
-    word=$("$compiler" -print-file-name="$name.a")
+    word=$("${compiler[@]}" -print-file-name="$name.a")
     [ -f "$word" ] || { echo "$name.a is missing: install the static library" >&2; exit 1; }
     archives+=("$word")
   fi
   command+=("$word")
 done
-realpath "${archives[@]}" "$("$compiler" -print-file-name=libstdc++.a)" \
-  "$("$compiler" -print-libgcc-file-name)" | sort -u >"$output.archives"
+realpath "${archives[@]}" "$("${compiler[@]}" -print-file-name=libstdc++.a)" \
+  "$("${compiler[@]}" -print-libgcc-file-name)" | sort -u >"$output.archives"
 exec "${command[@]}" -static-libstdc++ -static-libgcc

@@ -44,7 +44,7 @@ build() {
 }
 
 # The phases beyond the quick ones test the optimised programs, which are those that ship.
-build_release() { build release konsul konsulctl konsul-chaos konsul-sim konsul-bench history-verdicts; }
+build_release() { build release konsul konsulctl konsul-chaos konsul-edge konsul-sim konsul-bench history-verdicts; }
 
 # The runtime looks only for the symbolizer of its own LLVM version, which is not installed.
 build_asan() {
@@ -223,6 +223,8 @@ phase_packages() {
   must .ci/install-tools packages
   must make --no-print-directory dist
   labelled packages
+  must cmake/build.sh build/dist-arm64 konsul-sim
+  counted arm64 python3 -B tests/sim/every_scenario.py build/release/bin/konsul-sim tests/sim/arm64-sim.sh
 }
 
 phase_search() {
@@ -244,7 +246,7 @@ phase_search() {
 
 phase_determinism() {
   build_release
-  build gcc konsul-sim konsul konsul-identity konsulctl konsul-chaos
+  build gcc konsul-sim konsul konsul-identity konsulctl konsul-chaos konsul-edge
   counted determinism tests/sim/determinism.sh "${KONSUL_DETERMINISM_SEEDS:-8}" build/{release,gcc}/bin/konsul-sim
   build_asan konsul-sim
   counted compilers python3 -B tests/sim/every_scenario.py build/{release,gcc,asan}/bin/konsul-sim

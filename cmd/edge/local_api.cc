@@ -62,11 +62,7 @@ http::Response LocalApi::Handle(const http::Request& request) const {
       return Response::Text(503, absl::StrCat("The edge node's data is ", replica.Staleness() / 1s,
                                               "s old, which exceeds max_stale"));
   }
-  if (!request.HasQuery("delta")) return routes_.Handle(request);
-  // Deltas need a server's change log. Subscribers, such as DNS, also accept the whole list.
-  http::Request whole = request;
-  std::erase_if(whole.query, [](const auto& each) { return each.key == "delta"; });
-  return routes_.Handle(whole);
+  return routes_.Handle(request);
 }
 
 std::optional<http::Response> LocalApi::HandleOwn(const http::Request& request) const {

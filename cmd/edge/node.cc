@@ -9,7 +9,7 @@
 #include "core/agent/server_catalog.h"
 #include "core/api/execute.h"
 #include "core/api/runtimes.h"
-#include "core/catalog/feature.h"
+#include "core/catalog/secondary_index.h"
 #include "core/env/tls_listener.h"
 #include "core/kv/entry.h"
 #include "core/server/no_server.h"
@@ -109,7 +109,7 @@ class EdgeNode {
       broker_.Announce(absl::StrCat(kKvTopics, key), entry.value);
     };
     node_.agent = &agent_;
-    catalog::AddRuntimes(runtimes_);
+    runtimes_.Add<catalog::SecondaryIndex>(watches_);  // not Views, which need a change log
     return absl::OkStatus();
   }
 
@@ -121,8 +121,10 @@ class EdgeNode {
       if (!filters.empty()) return fibers.Spawn(name, [consume, &session] { consume(session); });
       if (session.bytes == 0) broker_.End(session, mqtt::kAdministrative);
     };
+    // A new data directory must not inherit the packet IDs of an upstream session.
     if (bridge_.client_id.empty())
-      bridge_.client_id = absl::StrCat("konsul-edge-", absl::StripSuffix(name_, ".edge"));
+      bridge_.client_id = absl::StrCat("konsul-edge-", token_.node, "-",
+                                       HashOfSecret(*journal_.Get(kKeyRow)).substr(0, 8));
     start(kBridgeSession, bridge_.filters, bridge_.qos, [this](mqtt::Session& session) {
       mqtt::Connection::RunBridge(
           broker_, session,
@@ -175,6 +177,7 @@ class EdgeNode {
         uplink_.error(),
         uplink_.refusal(),
         firmware_.error(),
+        otlp_error_,
         bridge_error_.empty() ? "" : "bridge: " + bridge_error_,
         journal_.HasRoom() || journal_.saturated() ? "" : "the disk is full",
         lacks_port ? "a rollout needs -update-addr" : ""};
@@ -189,6 +192,9 @@ class EdgeNode {
                                    64 << 10, to.timeout);
     // Only a bad batch is dropped: a wrong URL or key must not empty the queue.
     const int status = response.ok() ? response->status : 200;
+    otlp_error_ = !response.ok()      ? "OTLP: the receiver is unreachable"
+                  : status / 100 == 2 ? ""
+                                      : absl::StrCat("OTLP: HTTP ", status);
     if (status / 100 == 2 || status == 400 || status == 413 || status == 429 || status == 503)
       return response;
     return absl::UnavailableError(absl::StrCat("HTTP ", status));
@@ -214,7 +220,7 @@ class EdgeNode {
                  token_,
                  *journal_.Get(kKeyRow)};
   mqtt::BridgeOptions bridge_ = options_.bridge;
-  std::string bridge_error_;
+  std::string bridge_error_, otlp_error_;
   mqtt::Broker broker_{env_, journal_, devices_, options_.broker};
   const telemetry::OtlpOptions otlp_options_{
       {options_.otlp}, {{"service.name", "konsul-edge"}, {"service.instance.id", name_}}};

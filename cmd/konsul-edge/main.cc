@@ -98,7 +98,13 @@ int Main(const std::vector<std::string>& arguments) {
               << "\n`konsul-edge -h` lists all flags.\n";
     return 2;
   }
-  reactor::RealWorld world({.signals = {SIGINT, SIGTERM, SIGHUP}});
+  // Blocked for good, so that a second signal during the shutdown does not change the exit code.
+  const std::vector<int> signals = {SIGINT, SIGTERM, SIGHUP};
+  sigset_t set;
+  sigemptyset(&set);
+  for (const int each : signals) sigaddset(&set, each);
+  pthread_sigmask(SIG_BLOCK, &set, nullptr);
+  reactor::RealWorld world({.signals = signals});
   const auto logger = agent::MakeLogger(world.clock(), settings->log);
   const absl::StatusOr<env::Env> env = world.MakeEnv(settings->data_dir, *logger);
   absl::Status status = env.status();

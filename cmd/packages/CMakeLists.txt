@@ -4,6 +4,12 @@ set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME programs)
 install(TARGETS konsul konsul-identity konsulctl konsul-chaos RUNTIME DESTINATION bin)
 install(FILES konsul.service DESTINATION lib/systemd/system COMPONENT service)
 install(FILES konsul.hcl DESTINATION /etc/konsul.d COMPONENT service)
+# The tarball of konsul-edge.
+install(TARGETS konsul-edge RUNTIME DESTINATION bin COMPONENT edge EXCLUDE_FROM_ALL)
+install(FILES konsul-edge.service DESTINATION lib/systemd/system COMPONENT edge EXCLUDE_FROM_ALL)
+install(FILES ${CMAKE_SOURCE_DIR}/LICENSE ${CMAKE_BINARY_DIR}/konsul-edge.doc/sbom.cdx.json
+              ${CMAKE_BINARY_DIR}/konsul-edge.doc/third-party-licenses.txt
+        DESTINATION share/doc/konsul-edge COMPONENT edge EXCLUDE_FROM_ALL OPTIONAL)
 # Written by dist.py.
 install(FILES ${CMAKE_BINARY_DIR}/sbom.cdx.json ${CMAKE_BINARY_DIR}/third-party-licenses.txt
         DESTINATION share/doc/konsul OPTIONAL)
@@ -19,7 +25,7 @@ install(CODE "
     list(GET each 0 words)
     list(GET each 1 file)
     separate_arguments(words)
-    execute_process(COMMAND $<TARGET_FILE:konsulctl> \${words} OUTPUT_VARIABLE text
+    execute_process(COMMAND ${CMAKE_CROSSCOMPILING_EMULATOR} $<TARGET_FILE:konsulctl> \${words} OUTPUT_VARIABLE text
                     COMMAND_ERROR_IS_FATAL ANY)
     file(WRITE \"\${to}/\${file}\" \"\${text}\")
   endforeach()")

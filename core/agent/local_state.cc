@@ -246,7 +246,7 @@ void LocalState::SetStatus(absl::string_view id, absl::string_view found, absl::
   const auto it = checks_.find(std::string(id));
   if (it == checks_.end()) return;
   const uint64_t wanted = it->second.definition.output_max;
-  const size_t most = wanted > 0 ? std::min(wanted, self_.output_max) : self_.output_max;
+  const size_t most = wanted > 0 ? std::min<uint64_t>(wanted, self_.output_max) : self_.output_max;
   if (output.size() > most) output.resize(most);
   std::deque<CheckResult>& results = it->second.results;
   const bool is_news = results.empty() && output != it->second.row.output;

@@ -242,7 +242,7 @@ absl::Status Monitor::Store(const std::vector<Watch>& watches, uint64_t now) {
   stored_ = now;
   // After a long downtime, a series first gets the chance of a sample.
   const bool settled = node_.env.clock.Now() - began_ > 4h;
-  size_t turns = std::max(kStoredPerRound, series_.size() * elapsed / kStoredWithin + 1);
+  size_t turns = std::max<size_t>(kStoredPerRound, series_.size() * elapsed / kStoredWithin + 1);
   for (auto each = series_.begin(); each != series_.end();) {
     auto& [key, live] = *each;
     KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(8 * watches.size()));

@@ -23,13 +23,10 @@ std::pair<Resource, std::string> ResourceOf(const api::Node& node, const Row& ro
   }
 }
 
-// Edge nodes and device types grant access to keys, so their endpoints need acl:write.
-template <typename Row>
-constexpr bool kGrantsAccess = std::is_same_v<Row, Site> || std::is_same_v<Row, DeviceType>;
-
+// Writing a node or a type grants access to keys, so their endpoints also need acl:write.
 template <typename Row>
 absl::Status Permit(const Call& call, const Row& row, Access access) {
-  if (kGrantsAccess<Row> && access == Access::kWrite) return absl::OkStatus();
+  if (std::is_same_v<Row, DeviceType> && access == Access::kWrite) return absl::OkStatus();
   const auto [resource, name] = ResourceOf(call.node, row);
   return call.caller.Require(resource, name, access);
 }

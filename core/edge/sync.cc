@@ -9,6 +9,7 @@
 #include "core/catalog/instances.h"
 #include "core/catalog/reader.h"
 #include "core/edge/feature.h"
+#include "core/federation/records.h"
 #include "core/kv/reader.h"
 #include "core/kv/schema/checker.h"
 #include "core/record/text.h"
@@ -51,6 +52,11 @@ absl::StatusOr<Site> Authenticate(const Call& call, const ReadTxn& txn, bool enr
   KONSUL_ASSIGN_OR_RETURN(const auto space, tenant::Find(txn, call.node.name_space));
   if (space && space->suspended)
     return absl::PermissionDeniedError("Permission denied: the namespace is suspended");
+  // It would refuse the node's writes, so the node should try its next server.
+  KONSUL_ASSIGN_OR_RETURN(const federation::Settings roles, federation::SettingsOf(txn));
+  if (roles.dr.Pairs(roles.self) && !roles.dr.IsLedBy(roles.self))
+    return absl::FailedPreconditionError("This datacenter is a standby: connect to " +
+                                         roles.dr.primary);
   return *std::move(site);
 }
 

@@ -15,7 +15,8 @@
 namespace konsul::jsonschema {
 namespace {
 
-static_assert(std::numeric_limits<long double>::digits >= 64);
+// Only konsul-edge is built for 32 bits, and it has no schemas.
+static_assert(std::numeric_limits<long double>::digits >= 64 || sizeof(void*) == 4);
 
 constexpr size_t kJsonDepthMax = 64;
 constexpr uint64_t kPaceWork = 4096;

@@ -143,7 +143,7 @@ api::Answer Run(api::Call& call, Resolved resolved, uint64_t failovers,
         return catalog::SubscriptionReply(reader, std::move(resolved.tables), service.service,
                                           version, *cursor, std::move(rows), selection.get());
       }
-      rows.keys = selection->Sample(near.empty() ? limit : UINT64_MAX, random.Fork("sample"));
+      rows.keys = selection->Sample(near.empty() ? limit : SIZE_MAX, random.Fork("sample"));
     }
   }
   // Clients take the first instance, and should not all take the same.

@@ -1,1 +1,1 @@
-konsul_library(DEPS Boost::json)
+konsul_library(DEPS Boost::json absl::int128)

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <iterator>
 
+#include "absl/numeric/int128.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/strip.h"
@@ -24,7 +25,7 @@ std::string WithFraction(uint64_t whole, uint64_t part, uint64_t unit) {
   return text;
 }
 
-__extension__ using Nanoseconds = unsigned __int128;
+using Nanoseconds = absl::uint128;
 
 // Takes digits from the front. Caps what is larger than any Duration, which is enough to refuse it.
 // The digits of a fraction are to be divided by `scale`; those far below a nanosecond are dropped.

@@ -133,8 +133,12 @@ void Broker::Expire(Session& session) {
 void Broker::End(Session& session, Reason reason) {
   if (session.is_internal() && !session.subscriptions.empty()) {
     if (session.connection != nullptr) session.connection->Close(reason);
-    for (const auto& [id, delivery] : std::exchange(session.in_flight, {}))
-      sessions_.Release(session, delivery);
+    for (auto& [id, delivery] : std::exchange(session.in_flight, {})) {
+      // Without a PUBREL, the upstream would take the next message with this ID for a duplicate.
+      delivery.received = delivery.discarded = true;
+      delivery.qos == 2 ? sessions_.Save(session, session.in_flight[id] = delivery)
+                        : sessions_.Release(session, delivery);
+    }
     return sessions_.ReleaseQueued(session, [](const Delivery&) { return true; });
   }
   session.expiry_seconds = 0;

@@ -211,7 +211,7 @@ void Connection::HandleConnack(const Packet& connack) {
   if (connack.reason != kSuccess) return Close(connack.reason);
   for (auto& [id, delivery] : bridged_->in_flight) {
     // A broker may hold a message until its PUBREL, and so lose it with the session.
-    delivery.received &= connack.session_present;
+    delivery.received &= connack.session_present || delivery.discarded;
     if (!delivery.received) delivery.qos = std::min(delivery.qos, bridge_->qos);
     broker_.sessions_.Save(*bridged_, delivery);
   }

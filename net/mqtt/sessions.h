@@ -55,12 +55,13 @@ struct Delivery {
   bool received = false;              // PUBREC has arrived
   uint64_t message_number = 0, number = 0;
   MessagePtr message = nullptr;
+  bool discarded = false;  // only its packet ID remains to be released
 
   static constexpr auto Fields() {
     using D = Delivery;
     return record::List(Hidden(&D::qos, 0), Hidden(&D::retain, 1), Hidden(&D::subscription_ids, 2),
                         Hidden(&D::share, 3), Hidden(&D::id, 4), Hidden(&D::received, 5),
-                        Hidden(&D::message_number, 6));
+                        Hidden(&D::message_number, 6), Hidden(&D::discarded, 7));
   }
 };
 

@@ -7,10 +7,10 @@ konsul_compile(tests_bench)
 target_link_libraries(tests_bench PUBLIC cmd_client cmd_flags net_http net_reactor net_rpc)
 
 add_executable(konsul-bench main.cc agents_command.cc bulk_command.cc catch_up_command.cc failover_command.cc
-               greedy_command.cc kv_command.cc load_command.cc services_command.cc
+               edge_commands.cc greedy_command.cc kv_command.cc load_command.cc services_command.cc
                siege_command.cc steady_command.cc verify_command.cc watch_command.cc)
 konsul_compile(konsul-bench)
-target_link_libraries(konsul-bench PRIVATE tests_bench net_forward net_gossip net_tls)
+target_link_libraries(konsul-bench PRIVATE tests_bench cmd_edge net_forward net_gossip net_tls)
 set_target_properties(konsul-bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
 add_executable(linearizability-bench linearizability_bench.cc)

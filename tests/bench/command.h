@@ -30,6 +30,8 @@ struct Command {
 };
 
 Command AgentsCommand();
+Command MqttCommand();
+Command EdgeCommand();
 Command KvCommand();
 Command LoadCommand();
 Command VerifyCommand();

@@ -27,7 +27,8 @@ from secured import HTTPS_PORT, MANAGEMENT, Authority, Client, configure, contex
 __all__ = ["HTTP_PORT", "Client", "Server", "fresh_subnet", "wait_until"]
 
 DNS_PORT = 8600
-INSTALL = {"konsul": "make build", "konsul-bench": "make build",
+INSTALL = {"konsul": "make build", "konsul-bench": "make build", "konsul-edge": "make build",
+           "mosquitto": "apt-get install mosquitto",
            "consul": ".ci/install-tools conformance, or set CONSUL",
            "baseline": "set BASELINE to the konsul program of another version",
            "etcd": "apt-get install etcd-server", "unbound": "apt-get install unbound",

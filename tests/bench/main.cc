@@ -16,7 +16,7 @@ namespace {
 std::vector<Command> Commands() {
   return {KvCommand(),      LoadCommand(),     VerifyCommand(), FailoverCommand(), SteadyCommand(),
           CatchUpCommand(), BurnCommand(),     WatchCommand(),  BulkCommand(),     SiegeCommand(),
-          GreedyCommand(),  ServicesCommand(), AgentsCommand()};
+          GreedyCommand(),  ServicesCommand(), AgentsCommand(), MqttCommand(),     EdgeCommand()};
 }
 
 std::string FirstLine(const std::string& text) { return text.substr(0, text.find('\n')); }

@@ -88,6 +88,12 @@ class ToScriptedBroker(MqttTest):
         self.assertEqual(self.accept(NEW_SESSION, manual=False).read(), "publish t 0 qos=1 id=1 dup")
         wait_until("an empty queue", lambda: self.node.status()["QueuedBytes"] == 0)
 
+    def test_a_discarded_message_releases_its_packet_id(self):
+        self.publish(self.node, [0], 2)
+        self.assertEqual(self.accept(NEW_SESSION).read(), "publish t 0 qos=2 id=1")
+        self.assertEqual(self.node.api.request("DELETE", "/v1/edge/session/$bridge").status, 200)
+        self.assertEqual(self.accept(NEW_SESSION).read(), "pubrel 1")
+
     def test_ignores_subscriptions_of_an_earlier_client(self):
         link = self.accept(OLD_SESSION, "publish command x qos=1", "pubrel 2", manual=False)
         sent = self.publish(self.node, range(5))

@@ -241,8 +241,9 @@ class Resources(EdgeTest):
                 self.write(document)
                 self.assert_refused(field)
 
-    def test_a_kubernetes_service_is_no_mistyped_device(self):
-        self.write("apiVersion: v1\nkind: Service\nmetadata: {name: a}\nspec: {}\n", keys(a="1"))
+    def test_services_and_devices_of_other_tools_are_skipped(self):
+        self.write("apiVersion: v1\nkind: Service\nmetadata: {name: a}\nspec: {}\n",
+                   "---\napiVersion: devices.example/v1\nkind: Device\nspec: {}\n", keys(a="1"))
         self.apply()
 
 

@@ -44,7 +44,7 @@ def check_resolves(root):
 
 def test(root):
     files = re.findall(r"(.*): OK", run("sha256sum", "--check", "SHA256SUMS", cwd=DIST))
-    tarball, deb, sbom = (DIST / name for name in files)
+    tarball, deb, sbom = (DIST / name for name in files[:3])
     names = {each["name"] for each in json.loads(sbom.read_text())["components"]}
     assert {"libssl-dev", "liblmdb-dev", "libspdlog-dev", "preact", "uplot"} <= names, names
     run("mmdebstrap", "--quiet", "--variant=minbase", "--include=ca-certificates,passwd", "trixie", root)

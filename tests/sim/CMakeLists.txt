@@ -8,6 +8,7 @@ if(KONSUL_TESTS AND TARGET konsul-sim)
   konsul_knows_source(regression_test.cc)
   target_compile_definitions(simulator_test PRIVATE KONSUL_SIM_BINARY="$<TARGET_FILE:konsul-sim>")
   # A program of its own, because it replaces operator new.
+  konsul_test(journal_test SRCS journal_test.cc DEPS sim storage/journal)
   konsul_test(operation_cost_test SRCS operation_cost_test.cc DEPS cmd/node sim net/http)
   if(KONSUL_SANITIZE)
     target_compile_definitions(operation_cost_test PRIVATE KONSUL_SANITIZED)

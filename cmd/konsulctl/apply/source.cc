@@ -100,14 +100,14 @@ class Converter {
 
 // A mistake in either apiVersion or kind must not make a resource pass for another tool's, because
 // its objects would then be pruned.
-bool IsForeign(const json::object& root, const Lines& kinds) {
+bool IsForeign(const json::object& root, Lines kinds) {
+  std::erase(kinds, "Device");  // other tools have one too, and Service resembles it
   const std::string version = Text(root, "apiVersion"), kind = Text(root, "kind");
   if (version == kApiVersion) return kind == "KonsulCluster";
   if (version == "v1" && kind == "Namespace") return !root.contains("spec");
   return !version.empty() && !kind.empty() && !absl::StrContains(version, "konsul") &&
          flags::Nearest(version, {kApiVersion}, 3).empty() &&
-         (kind == "Service" ||  // two letters from Device
-          flags::Nearest(kind, kinds, 2).empty());
+         flags::Nearest(kind, kinds, 2).empty();
 }
 
 // Whether a resource of ours is somewhere inside it, as in a template of another tool.

@@ -21,7 +21,7 @@ absl::Status AssessSamples(const state::ReadTxn& tables, const anomaly::Anomaly&
   const size_t fresh =
       track.step == 0
           ? 0
-          : std::min(
+          : std::min<uint64_t>(
                 values.size(),
                 track.last - std::min(track.last, static_cast<uint64_t>(acted / 1s) / track.step));
   if (fresh == 0 || std::isnan(values.back())) {
