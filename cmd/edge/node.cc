@@ -69,7 +69,9 @@ class EdgeNode {
     const catalog::Register self{
         .node = {.name = name_, .address = options_.address, .datacenter = token_.datacenter}};
     const absl::Status registered = api::ExecuteAsServer(node_, self).status();
-    KONSUL_RETURN_IF_ERROR(failure.ok() ? registered : failure);
+    KONSUL_RETURN_IF_ERROR(failure);
+    // It takes effect once a slow disk has synced it.
+    if (!absl::IsDeadlineExceeded(registered)) KONSUL_RETURN_IF_ERROR(registered);
     KONSUL_RETURN_IF_ERROR(agent_.Load(nullptr));
     StartConsumers(fibers);
     KONSUL_RETURN_IF_ERROR(OpenPorts(fibers));

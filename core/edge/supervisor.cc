@@ -6,6 +6,7 @@
 #include "core/api/execute.h"
 #include "core/catalog/reader.h"
 #include "core/edge/feature.h"
+#include "core/env/backoff.h"
 #include "core/state/keys.h"
 #include "core/state/rows.h"
 #include "core/state/scope.h"
@@ -16,6 +17,7 @@ namespace {
 
 constexpr char kCatalogSuffix[] = ".edge", kUplinkCheck[] = "edge-uplink";
 constexpr int kMissedHeartbeats = 3;
+constexpr Duration kFullPassInterval = 5min;
 constexpr size_t kInstancesPerCommand = 128;
 
 catalog::Check MakeCheck(const std::string& node, std::string id, const char* name,
@@ -39,6 +41,7 @@ class Supervisor {
       if (key.starts_with(kSiteRow)) sites_.insert(key.substr(1));
       if (key.starts_with(kDeviceRow)) devices_.insert(key.substr(1));
     });
+    Follow(context.watches, Rollout::kTable, [this](const auto&) { rollouts_changed_ = true; });
     if (node_.scope != 0) return;
     Follow(context.watches, state::Table::kNodes,
            [this](const std::string& key) { mirrored_ |= key.ends_with(kCatalogSuffix); });
@@ -98,7 +101,7 @@ class Supervisor {
                                                              : absl::AbortedError("not the leader");
   }
 
-  // A refusal, as by a quota, must not hold up the other nodes. The periodic pass tries again.
+  // A refusal, as by a quota, must not hold up the other nodes. The next full pass tries again.
   absl::Status Execute(api::Node& node, auto command) {
     KONSUL_RETURN_IF_ERROR(CheckLeader());
     if constexpr (requires { command.asked; })
@@ -107,6 +110,8 @@ class Supervisor {
     if (!absl::IsFailedPrecondition(status) && !absl::IsResourceExhausted(status) &&
         !absl::IsPermissionDenied(status))
       return status;
+    if (!std::exchange(refused_, true))
+      full_pass_at_ = std::min(full_pass_at_, node.env.After(retries_.Next()));
     if (std::exchange(refusal_, status) != status)
       node.env.logger.Warn("edge", "cannot update the catalog or a rollout",
                            {{"namespace", node_.name_space}, {"error", status.message()}});
@@ -131,7 +136,7 @@ class Supervisor {
     }
     for (const std::string& name : std::exchange(sites_, {}))
       KONSUL_RETURN_IF_ERROR(UpdateSite(name));
-    if (devices_.empty()) return absl::OkStatus();
+    if (!std::exchange(rollouts_changed_, false) && devices_.empty()) return absl::OkStatus();
     catalog::Register batch;
     for (const std::string& name : std::exchange(devices_, {}))
       KONSUL_RETURN_IF_ERROR(UpdateDevice(name, batch));
@@ -140,7 +145,8 @@ class Supervisor {
   }
 
   absl::Status NoteAll() {
-    full_pass_at_ = node_.env.After(5min);
+    full_pass_at_ = node_.env.After(kFullPassInterval);
+    if (!std::exchange(refused_, false)) retries_.Reset();
     const api::FrozenTables tables(node_.long_reads, node_.store);
     tables.Scan(Site::kTable, "", [&](absl::string_view key, auto) {
       const std::string site(key);
@@ -292,7 +298,9 @@ class Supervisor {
   uint64_t leadership_ = 0;                // in which these are complete
   Instant full_pass_at_, sweep_at_;
   bool mirrored_ = false;  // the catalog may have edge nodes
-  bool replaced_ = true;
+  bool replaced_ = true, rollouts_changed_ = false;
+  bool refused_ = false;  // a command, since the last full pass
+  env::Backoff retries_{1s, kFullPassInterval};
   absl::Status refusal_;  // logged last
   std::vector<state::WatchIndex::Following> following_;
 };

@@ -151,9 +151,7 @@ absl::Status Journal::Sync() {
 }
 
 absl::Status Journal::Run() {
-  while (true) {
-    // Lets the requests that have arrived share the sync.
-    KONSUL_RETURN_IF_ERROR(env_.scheduler.Yield());
+  while (!env_.scheduler.cancelled()) {
     CheckFreeSpace();
     RewriteOldest();
     if (pending_.empty()) {
@@ -162,6 +160,7 @@ absl::Status Journal::Run() {
       KONSUL_RETURN_IF_ERROR(Sync());
     }
   }
+  return absl::CancelledError();
 }
 
 }  // namespace konsul::journal
