@@ -1,4 +1,4 @@
-"""konsul-edge: its QoS 1 rate beside Mosquitto's, its memory with 1,000 devices, and 1,000 nodes on a server."""
+"""konsul-edge: QoS 1 rate beside Mosquitto's, memory with 1,000 devices, and 1,000 nodes on a server."""
 
 import argparse
 import contextlib

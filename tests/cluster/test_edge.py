@@ -268,6 +268,15 @@ class Sync(EdgeTest):
         self.wait_for("node/shop?ns=team", PendingWrites=0, Error="")
         self.assertEqual(self.dc.read("sales/b", "?ns=team"), b"2")
 
+    def test_a_refused_catalog_update_is_retried_soon(self):
+        self.in_namespace("-quota-instances=1")
+        self.cli("services register -namespace=team -name=db")
+        self.cli("device type set -namespace=team sensor")
+        self.cli("device set -namespace=team -type=sensor shop.t1")
+        wait_until("the refusal", lambda: "cannot update the catalog" in self.dc.node.log())
+        self.cli("namespace update team -quota-instances=2")
+        wait_until("the instance", lambda: self.dc.get("/v1/catalog/service/device-sensor?ns=team"))
+
     def test_a_snapshot_restore(self):
         self.dc.write("shop/a", b"saved")
         self.enroll()

@@ -16,12 +16,14 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 PUT_DIGEST = "Put(Table::kMeta, state::kMetaDigest, state::EncodeHash(digest.value()))"
 # Name: scenario, file, replacements.
 BUGS = {
-    "ack-before-sync": ("mqtt", "storage/journal/journal.cc", {"  while (true) {\n    const absl::Status status":
-        "++durable_; synced_.WakeAll(); while (true) { const absl::Status status", "durable_ + 1": "durable_"}),
+    "ack-before-sync": ("mqtt", "net/mqtt/connection.cc", {"packet.id, *reason}, after_sync)":
+                                                           "packet.id, *reason}, after_sync && false)"}),
+    "slow-start-fatal": ("mqtt", "cmd/edge/node.cc", {"if (!absl::IsDeadlineExceeded(registered))": ""}),
     "packet-id-forgotten": ("mqtt", "net/mqtt/sessions.cc", {"session->unreleased.insert(item);": ""}),
     "resent-backwards": ("mqtt", "net/mqtt/connection.cc", {"std::greater()": "std::less()"}),
     "edge-keeps-obsolete": ("edge", "cmd/edge/uplink.cc", {"removed.emplace(id);": "(void)id;"}),
     "edge-drops-writes": ("edge", "cmd/edge/replica.cc", {"on_write();": "if (!online) Dequeue(write.key);"}),
+    "edge-hides-conflicts": ("edge", "core/edge/store/merge.cc", {"!saw_present && differs": "false"}),
     "edge-revives-keys": ("edge", "core/edge/store/merge.cc", {"if (!wins)": "if (!wins && found)"}),
     "edge-ignores-waves": ("edge", "cmd/edge/hawkbit.cc", {"rollout.progress.halted ||": "",
         "> rollout.progress.cutoff": "== 0", "<= rollout.progress.failures_max": "< 9"}),

@@ -12,13 +12,18 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests/cluster"))
 
 from harness import Api, fresh_subnet, wait_until  # noqa: E402
-from test_dist import DIST, run  # noqa: E402
 
+DIST = ROOT / "out/dist"
 EMULATORS = {
     "x86_64": [],
-    "aarch64": ["qemu-aarch64", "-L", ROOT / "build/tools/sysroot-arm64"],
+    # qemu cannot map the 64 GiB that the tables reserve without a limit.
+    "aarch64": ["prlimit", f"--as={16 << 30}", "qemu-aarch64", "-L", ROOT / "build/tools/sysroot-arm64"],
     "armv7l": ["qemu-arm", "-L", ROOT / "build/tools/sysroot-armhf"],
 }
+
+
+def run(*words, **more):
+    return subprocess.check_output(words, text=True, **more)
 
 
 class Architectures(unittest.TestCase):
