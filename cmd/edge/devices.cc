@@ -1,7 +1,10 @@
 #include "cmd/edge/devices.h"
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
+#include "core/base/check.h"
+#include "core/base/status.h"
 #include "core/edge/store/topic.h"
 #include "core/kv/reader.h"
 #include "core/record/codec.h"

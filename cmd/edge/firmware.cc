@@ -4,6 +4,7 @@
 
 #include "absl/strings/escaping.h"
 #include "core/agent/url.h"
+#include "core/base/status.h"
 #include "net/http/client.h"
 
 namespace konsul::edge {

@@ -2,9 +2,13 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
+#include "core/base/status.h"
 #include "core/record/json_reader.h"
 #include "core/record/json_view.h"
 

@@ -2,6 +2,8 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "absl/strings/match.h"
+#include "absl/strings/strip.h"
 #include "core/agent/feature.h"
 #include "core/api/parameters.h"
 #include "core/catalog/feature.h"

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "core/record/json_reader.h"
+#include "core/record/json_view.h"
 #include "core/telemetry/otlp.h"
 
 namespace konsul::edge {

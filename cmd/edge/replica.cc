@@ -1,12 +1,15 @@
 #include "cmd/edge/replica.h"
 
+#include "core/base/check.h"
 #include "core/base/fixed.h"
+#include "core/base/status.h"
 #include "core/catalog/reader.h"
 #include "core/catalog/rules.h"
 #include "core/kv/rules.h"
 #include "core/record/codec_impl.h"
 #include "core/state/command.h"
 #include "core/state/keys.h"
+#include "core/state/level.h"
 #include "core/state/meta.h"
 
 extern template struct konsul::record::UnionCodec<konsul::catalog::Register>;

@@ -1,7 +1,9 @@
 #include "cmd/edge/uplink.h"
 
+#include "absl/strings/match.h"
 #include "core/agent/url.h"
 #include "core/base/fixed.h"
+#include "core/base/status.h"
 #include "core/env/backoff.h"
 #include "core/record/codec.h"
 #include "core/record/text.h"

@@ -3,6 +3,7 @@
 
 #include "cmd/konsul-edge/settings.h"
 #include "cmd/konsul/service_manager.h"
+#include "core/base/status.h"
 #include "core/env/named_network.h"
 #include "net/reactor/names.h"
 #include "net/reactor/real_world.h"

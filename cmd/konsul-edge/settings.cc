@@ -1,9 +1,13 @@
 #include "cmd/konsul-edge/settings.h"
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
 #include "cmd/flags/read_file.h"
 #include "core/agent/url.h"
+#include "core/base/status.h"
 #include "core/edge/store/topic.h"
 #include "core/env/cidr.h"
 

@@ -1,8 +1,13 @@
 // The operators' endpoints below /v1/edge/ (docs/reference/api/edge.md).
+#include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
 #include "core/agent/url.h"
 #include "core/alert/objects.h"
 #include "core/api/list.h"
+#include "core/base/status.h"
 #include "core/edge/feature.h"
+#include "core/record/codec.h"
+#include "core/record/json_reader.h"
 
 namespace konsul::edge {
 namespace {

@@ -3,6 +3,7 @@
 #include <map>
 
 #include "core/base/check.h"
+#include "core/base/status.h"
 #include "core/edge/feature.h"
 #include "core/state/rows.h"
 

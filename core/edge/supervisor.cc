@@ -2,8 +2,11 @@
 #include <map>
 #include <set>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_split.h"
 #include "core/api/execute.h"
+#include "core/base/status.h"
 #include "core/catalog/reader.h"
 #include "core/edge/feature.h"
 #include "core/env/backoff.h"

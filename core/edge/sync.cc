@@ -1,17 +1,20 @@
 // /v1/edge/sync/, which only edge nodes call (docs/internals/edge.md#sync).
 #include <set>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_split.h"
 #include "core/api/execute.h"
 #include "core/api/namespaces.h"
 #include "core/api/parameters.h"
 #include "core/base/fixed.h"
+#include "core/base/status.h"
 #include "core/catalog/instances.h"
 #include "core/catalog/reader.h"
 #include "core/edge/feature.h"
 #include "core/federation/records.h"
 #include "core/kv/reader.h"
 #include "core/kv/schema/checker.h"
+#include "core/record/codec.h"
 #include "core/record/text.h"
 #include "core/state/command.h"
 #include "core/state/keys.h"

@@ -1,6 +1,8 @@
 // The limits of edge nodes' bookkeeping, and cases of merging that the simulator does not reach.
 #include "core/edge/feature.h"
 #include "core/kv/reader.h"
+#include "core/record/codec.h"
+#include "core/state/level.h"
 #include "gmock/gmock.h"
 #include "tests/support/core/features/machine.h"
 

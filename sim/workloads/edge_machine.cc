@@ -1,5 +1,7 @@
 #include "sim/workloads/edge_machine.h"
 
+#include "core/base/check.h"
+#include "core/base/status.h"
 #include "sim/world.h"
 
 namespace konsul::workloads {

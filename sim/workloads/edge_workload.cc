@@ -5,6 +5,11 @@
 //   edge-deletion     a deleted key stays deleted
 //   edge-rollout      bad firmware reaches only the first wave, and good firmware all devices
 //   edge-revocation   nothing passes to or from a revoked node
+#include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
+#include "core/base/status.h"
+#include "core/record/json_view.h"
+#include "net/http/client.h"
 #include "net/http/server.h"
 #include "sim/workloads/edge_machine.h"
 #include "sim/workloads/insistent.h"

@@ -3,6 +3,8 @@
 //   mqtt-durability  acknowledged messages arrive, and sessions and retained messages survive
 //   mqtt-once        no QoS 2 message arrives twice
 //   mqtt-order       a publisher's messages first arrive in their order
+#include "core/base/check.h"
+#include "core/base/status.h"
 #include "sim/workloads/edge_machine.h"
 #include "sim/workloads/workload.h"
 

@@ -2,6 +2,7 @@
 #include <iostream>
 
 #include "cmd/edge/node.h"
+#include "core/base/status.h"
 #include "net/reactor/real_world.h"
 #include "tests/bench/bench_world.h"
 #include "tests/bench/command.h"

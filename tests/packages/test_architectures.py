@@ -96,13 +96,14 @@ class Architectures(unittest.TestCase):
         (self.directory / "token").write_text(ctl("edge", "token", "site"))
         flags = [f"-http-addr={host}:8500", f"-dns-addr={host}:8600", f"-mqtt-addr={host}:1883"]
         subscribe = ["mosquitto_sub", "-h", host, "-c", "-i", "s", "-q", "2", "-t", "t"]
-        previous = None
+        previous, api = None, Api(host)
+        self.addCleanup(api.close)
         for machine in ("armv7l", "aarch64", "x86_64", "armv7l"):
             node = self.start(
                 machine, "konsul-edge", "-data-dir=e", "-token-file=token", "-allow-anonymous", *flags
             )
             wait_until(
-                "a write", lambda value=machine: Api(host).request("PUT", "/v1/kv/a/b", value).status == 200
+                "a write", lambda value=machine: api.request("PUT", "/v1/kv/a/b", value).status == 200
             )
             wait_until("its upload", lambda value=machine: value in ctl("kv", "get", "a/b"))
             self.assertEqual(

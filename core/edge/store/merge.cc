@@ -1,4 +1,5 @@
 // Last writer wins below shared prefixes (docs/internals/edge.md#shared-prefixes).
+#include "core/base/status.h"
 #include "core/edge/store/feature.h"
 #include "core/kv/origin.h"
 #include "core/kv/reader.h"

@@ -1,5 +1,6 @@
 // The commands Change and Contact.
 #include "absl/strings/match.h"
+#include "core/base/status.h"
 #include "core/edge/store/feature.h"
 #include "core/record/codec_impl.h"
 #include "core/state/rows.h"

@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_replace.h"
+#include "absl/strings/strip.h"
 #include "core/alert/store/checks.h"
 #include "core/archive/sha256.h"
 #include "core/base/hash.h"
@@ -12,6 +14,8 @@
 #include "core/edge/store/topic.h"
 #include "core/record/codec_impl.h"
 #include "core/record/json_impl.h"
+#include "core/record/json_reader.h"
+#include "core/record/text.h"
 
 namespace konsul::edge {
 namespace {
