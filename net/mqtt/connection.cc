@@ -299,11 +299,9 @@ void Connection::HandleFilters(const Packet& packet) {
     }
     if (filter.size() <= edge::kFilterBytesMax && !edge::IsFilter(PlainFilter(filter)))
       return Close(kMalformed);
-    const Reason reason =
-        subscribes                                         ? broker_.Subscribe(*session_, filter,
-                                                                               {options, packet.Get(Property::kSubscriptionId).value_or(0)})
-        : broker_.sessions_.Unsubscribe(*session_, filter) ? kSuccess
-                                                           : kNoSubscription;
+    const uint32_t id = packet.Get(Property::kSubscriptionId).value_or(0);
+    Reason reason = subscribes ? broker_.Subscribe(*session_, filter, {options, id}) : kSuccess;
+    if (!subscribes && !broker_.sessions_.Unsubscribe(*session_, filter)) reason = kNoSubscription;
     if (subscribes || version_ == kV5)
       response.reasons.push_back(
           static_cast<char>(version_ == kV5 ? reason : std::min(reason, kUnspecified)));

@@ -120,9 +120,13 @@ spec:
       range elapsed 9000 10000
       let how @Closed
 
-    # The 257th connection closes the one that was idle longest.
-    repeat 256
+    # The 257th connection closes the one that was idle longest. The pauses fix the order of arrival.
+    repeat 3
       open c$(i) tcp 8600
+      sleep 200ms
+    end
+    repeat 253
+      open other$(i) tcp 8600
     end
     send c1 $(hex 00180001$(header)$(q))
     receive c2

@@ -56,7 +56,7 @@ class EdgeWorkload final : public InsistentWorkload {
   void Settle() override {
     clients_.Kill();
     for (EdgeMachine& each : nodes_) each.Heal();
-    // New tokens, since a restore or a delayed request may have replaced the first ones.
+    // New tokens, since a restore may have replaced the first ones.
     Step(&EdgeWorkload::SetUp);
     for (EdgeMachine& each : nodes_) each.PowerCycle();
     Step(&EdgeWorkload::CheckHistory);
@@ -139,24 +139,37 @@ class EdgeWorkload final : public InsistentWorkload {
     return absl::StrContains(Try(env, place, "GET", path).body, part);
   }
 
+  // With ?cas, so that an attempt that has timed out cannot replace the token of a later one.
+  std::string NewToken(const env::Env& env, const std::string& kind, const std::string& name,
+                       const Json& body = nullptr) {
+    std::string token;
+    while (token.empty() && env.Sleep(50ms).ok()) {
+      const Json object = Admin(env, "GET", absl::StrCat("edge/", kind, "/", name));
+      const std::string path =
+          absl::StrCat("edge/", kind, "-token/", name,
+                       "?cas=", record::JsonView(object)["ModifyIndex"].Unsigned());
+      token = TextAt(ParseJson(Try(env, kCluster, "POST", path, ToText(body)).body), "/Token");
+    }
+    return token;
+  }
+
   void SetUp(const env::Env& env) {
     while (space_ != "default" && Try(env, kCluster, "GET", "edge/nodes").status != 200 &&
            env.Sleep(100ms).ok())
       Send(env, context_.servers[random_.Below(context_.servers.size())],
            context_.Request("PUT", "/v1/namespace", R"({"Name": "edge-team"})"));
     Admin(env, "PUT", "edge/type/sensor", Make("{}"));
-    type_token_ = TextAt(Admin(env, "POST", "edge/type-token/sensor"), "/Token");
+    type_token_ = NewToken(env, "type", "sensor");
     for (EdgeMachine& each : nodes_) {
       JsonList servers;
       for (const env::Endpoint& server : context_.servers)
         servers.emplace_back("http://" + server.ToString());
-      Admin(
-          env, "PUT", "edge/node/" + each.host.name(),
-          Make(
-              R"({"SharedPrefixes": ["edge/"], "Services": ["device-sensor"], "Heartbeat": "2s"})"));
+      Admin(env, "PUT", "edge/node/" + each.host.name(),
+            Make(
+                R"({"SharedPrefixes": ["edge/"], "Services": ["device-sensor"],
+                     "Heartbeat": "2s"})"));
       const auto token = edge::EnrollmentToken::Parse(
-          TextAt(Admin(env, "POST", "edge/node-token/" + each.host.name(), {{"Servers", servers}}),
-                 "/Token"));
+          NewToken(env, "node", each.host.name(), {{"Servers", servers}}));
       if (token.ok()) each.options.token = *token;
     }
   }

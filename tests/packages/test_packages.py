@@ -35,6 +35,7 @@ NOT_RUN = {
     "make dist": "compiles Konsul; the phase runs it once, before this test",
     "editor /etc/konsul.d/konsul.hcl": "interactive",
     "systemctl enable --now konsul": "needs systemd; Service runs the unit's ExecStart",
+    "systemctl enable --now konsul-edge": "needs systemd",
     "podman build -f cmd/packages/container/Containerfile -t konsul .": RUNTIME,
     "podman run -p 127.0.0.1:8500:8500 konsul": RUNTIME,
     "podman network create konsul": RUNTIME,
@@ -122,12 +123,16 @@ def ask(method, path, body=None):
 def install_as_printed(deb):
     os.makedirs("/checkout/out/dist")
     shutil.copy(f"/{deb}", "/checkout/out/dist")
+    for each in DOCS.parent.glob("out/dist/konsul-edge-*"):
+        shutil.copy(each, "/checkout/out/dist")
+    pathlib.Path("/checkout/shop.token").touch()
     # There is no network, so apt must not know of newer versions than the installed ones.
     run("mount", "-t", "tmpfs", "lists", "/var/lib/apt/lists")
     not_run = dict(NOT_RUN)
     if "bookworm" not in pathlib.Path("/etc/os-release").read_text():
         not_run["apt install libldap-2.5-0 libxmlsec1-openssl    # Debian 12"] = "needs Debian 12"
     Reader(cwd="/checkout").follow_twice(PAGE, not_run)
+    assert run("/usr/local/bin/konsul-edge", "-version").startswith("Konsul")
 
 
 def test(first, second):
