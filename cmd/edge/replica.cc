@@ -133,6 +133,12 @@ state::OutcomeOr Replica::Dispatch(Effects& effects, absl::string_view command) 
   if (catalog::Deregister each; state::DecodeCommand(command, each)) return Apply(effects, each);
   if (kv::Put put; state::DecodeCommand(command, put)) {
     KONSUL_RETURN_IF_ERROR(Admit(put.key, put.cas.has_value(), put.value.size()));
+    // Otherwise the servers and the write queue set the limit.
+    if (standalone_ && (tables_.CountRows(Table::kKv) >= kItemsMax ||
+                        tables_.CountBytes(Table::kKv) >= kItemBytesMax))
+      return absl::ResourceExhaustedError(absl::StrCat("An edge node stores at most ", kItemsMax,
+                                                       " keys and ", kItemBytesMax >> 20,
+                                                       " MiB: delete some keys first"));
     Enqueue({std::string(put.key), std::string(put.value), put.flags});
     return Apply(effects, put);
   }

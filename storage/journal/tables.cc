@@ -81,11 +81,11 @@ Tables::Tables(Journal& journal, state::WatchIndex& watches)
 void Tables::Show(const Change& change) {
   std::shared_ptr<Rows>& rows = visible_[change.table];
   if (rows.use_count() != 1) rows = std::make_shared<Rows>(rows == nullptr ? Rows() : *rows);
-  if (change.value == nullptr) {
-    rows->erase(change.key);
-  } else {
-    (*rows)[change.key] = change.value;
-  }
+  if (const auto old = rows->extract(change.key))
+    bytes_[change.table] -= change.key.size() + old.mapped()->size();
+  if (change.value == nullptr) return;
+  rows->emplace(change.key, change.value);
+  bytes_[change.table] += change.key.size() + change.value->size();
 }
 
 void Tables::Publish() {

@@ -27,6 +27,8 @@ class Tables final : public state::TableStore {
   std::unique_ptr<state::ReadTxn> Read() override;
   std::unique_ptr<state::ReadTxn> Freeze() override { return Read(); }
   uint64_t CountRows(state::Table table) override;
+  // Of the keys and values that readers see.
+  uint64_t CountBytes(state::Table table) { return bytes_[table]; }
   std::unique_ptr<state::WriteTxn> Write() override;
   absl::StatusOr<std::unique_ptr<state::Replacement>> Replace() override {
     return absl::UnimplementedError("an edge node has no snapshots");
@@ -54,6 +56,7 @@ class Tables final : public state::TableStore {
   Journal& journal_;
   state::WatchIndex& watches_;
   Visible visible_;
+  std::map<state::Table, uint64_t> bytes_;
   std::deque<Change> hidden_;
 };
 

@@ -105,6 +105,18 @@ class Enrollment(EdgeTest):
 
 
 class Offline(EdgeTest):
+    def test_a_node_without_a_cluster_limits_its_keys(self):
+        def write(keys):
+            return [self.local.request("PUT", f"/v1/kv/{key}", bytes(512 << 10)).status for key in keys]
+
+        self.edge.args.append("-dev")
+        self.edge.start()
+        self.assertEqual(write([0, 0, *range(65)]), [200] * 66 + [429])
+        self.edge.restart()
+        self.assertIn(b"32 MiB", self.local.request("PUT", "/v1/kv/a", b"").body)
+        self.assertEqual(self.local.request("DELETE", "/v1/kv/0").status, 200)
+        self.assertEqual(write("ab"), [200, 429])
+
     def test_reads_after_a_restart(self):
         self.dc.write_all({"shop/a": b"1", "shop/gone": b"1", "shop/again": b"1"})
         self.dc.register("n7", "10.0.0.7", "db")
