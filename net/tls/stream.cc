@@ -1,6 +1,7 @@
 #include "net/tls/stream.h"
 
 #include <openssl/bio.h>
+#include <openssl/buffer.h>
 #include <openssl/err.h>
 
 #include <algorithm>
@@ -22,6 +23,12 @@ constexpr size_t kRecordOverheadMax = 64;  // with the AEAD ciphers
 // Looking is cheaper than clearing.
 void ForgetErrors() {
   if (ERR_peek_error() != 0) ERR_clear_error();
+}
+
+// A memory BIO keeps its largest size, and many connections never again need the handshake's.
+void ShrinkIfEmpty(BIO* bio) {
+  if (BIO_ctrl_pending(bio) > 0) return;
+  if (BUF_MEM* const empty = BUF_MEM_new()) BIO_ctrl(bio, BIO_C_SET_BUF_MEM, BIO_CLOSE, empty);
 }
 
 env::ThreadedStream* ThreadedOf(env::Stream& stream) {
@@ -105,7 +112,12 @@ absl::Status Stream::Handshake(Instant deadline, Pace* pace) {
   while (true) {
     KONSUL_ASSIGN_OR_RETURN(const Result result, HandshakeStep(deadline, pace));
     may_notify_ = result.error == SSL_ERROR_NONE;
-    if (may_notify_) return Flush(deadline);
+    if (may_notify_) {
+      KONSUL_RETURN_IF_ERROR(Flush(deadline));
+      const std::lock_guard lock(mutex_);
+      for (BIO* const bio : {in_, out_}) ShrinkIfEmpty(bio);
+      return absl::OkStatus();
+    }
     if (result.is_http)
       below_->WriteLast(
           "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n");
