@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import select
 import shutil
 import signal
 import subprocess
@@ -105,7 +106,12 @@ class Started(ChaosTest):
             self.start_long_run()
             runners = sorted(pid for pid, words in processes_using(self.directory).items() if "run" in words)
             self.assertEqual(len(runners), 3)
+            handles = [os.pidfd_open(pid) for pid in runners]
             os.kill(runners[position], signal.SIGKILL)
+            # A dying process loses its command line before it releases its lock on the results.
+            for handle in handles:
+                self.addCleanup(os.close, handle)
+                self.assertTrue(select.select([handle], [], [], 60)[0], "a runner did not exit")
             self.assert_nothing_is_left()
             subprocess.run([PROGRAM, "recover", self.results], check=True, capture_output=True)
             self.assertFalse((self.results / "data").exists())
