@@ -156,7 +156,7 @@ struct Request {
 };
 
 // What a handler answers. The server adds Content-Length, Date and Connection itself and leaves the
-// body away for HEAD, 204 and 304; a handler does not set these.
+// body away for HEAD, 204 and 304. A handler sets only Content-Length, for a stream of known size.
 struct Response {
   int status = 200;
   Headers headers;
