@@ -51,6 +51,10 @@ void RaftDriver::AllowElections() {
 }
 
 void RaftDriver::WakeIfNeeded() {
+  // A follower can lose its leader and hear from it again before NoteChanges runs. Requests that
+  // began to wait in between need a wake-up too.
+  const bool differs = raft_.status().leader != leader_;
+  if (std::exchange(leader_differs_, differs) && !differs) changed_.NotifyAll();
   // A hint may have brought the next deadline forward.
   if (raft_.HasReady() || NextDeadline() < waits_until_) wakes_.WakeOne();
 }
@@ -160,6 +164,7 @@ void RaftDriver::NoteChanges(const LeaderChanged& leader_changed) {
   }
   if (status.leader == leader_) return;
   const NodeId before = std::exchange(leader_, status.leader);
+  leader_differs_ = false;
   leader_changed(before);
   if (leader_ != NodeId()) ++leader_changes_;
   if (leader_ == status.id) {

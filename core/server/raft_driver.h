@@ -81,8 +81,9 @@ class RaftDriver {
   Observer* observer_;
   raft::Raft raft_;
   bool elections_held_ = false;
-  NodeId leader_;        // as last seen, to notice changes
-  Term last_candidacy_;  // the last term that this server was a candidate in
+  bool leader_differs_ = false;  // from leader_, after the last input
+  NodeId leader_;                // as last seen, to notice changes
+  Term last_candidacy_;          // the last term that this server was a candidate in
   uint64_t leader_changes_ = 0;
   uint64_t elections_ = 0;
   uint64_t leaderships_ = 0;
