@@ -1,6 +1,5 @@
 #include "sim/cluster/injector.h"
 
-#include <algorithm>
 #include <string>
 
 #include "absl/strings/str_cat.h"
@@ -216,9 +215,8 @@ void Injector::BeginIo(const chaos::Injection& injection, const std::string& nam
   sim::SimDisk& disk = cluster_.HostOf(name).disk();
   ServerHost* server = cluster_.ServerOf(name);
   if (injection.kind == Kind::kIoLatency) {
-    const int64_t usual = std::max<int64_t>(1, disk.options().sync.base.count());
-    disk.SetSyncSlowness(
-        static_cast<uint32_t>(std::min<int64_t>(1'000'000, 100 + io.delay.count() * 100 / usual)));
+    // Added, because a factor would stretch the tail to minutes, far beyond the fault's end.
+    disk.options().sync.base += io.delay;
     return;
   }
   if (injection.kind == Kind::kIoStall) return disk.SetStalled(StalledOpsOf(io));
@@ -262,7 +260,8 @@ void Injector::EndIo(const chaos::Injection& injection) {
   const auto action = BodyOf<chaos::IoChaos>(injection).action;
   for (const std::string& name : injection.targets) {
     sim::SimDisk& disk = cluster_.HostOf(name).disk();
-    if (action == chaos::IoChaos::Action::kLatency) disk.SetSyncSlowness(100);
+    if (action == chaos::IoChaos::Action::kLatency)
+      disk.options().sync.base -= BodyOf<chaos::IoChaos>(injection).delay;
     if (action == chaos::IoChaos::Action::kStall) disk.SetStalled(0);
     if (action == chaos::IoChaos::Action::kFill) MakeRoom(name);
   }
@@ -289,7 +288,6 @@ void Injector::HealEverything() {
     sim::Host& host = cluster_.HostOf(node.name);
     host.clock().Repair();
     host.disk().DisarmAll();
-    host.disk().SetSyncSlowness(100);
     host.disk().SetStalled(0);
     MakeRoom(node.name);
     if (host.paused()) host.Resume();

@@ -49,6 +49,7 @@ class Injector {
   // Not from fibers.
   void Apply(const chaos::Injection& injection);
   // Whatever is left: links, clocks, disks and processes are as at the beginning afterwards.
+  // Apply the ends from Director::Heal first: only they remove disk latency.
   void HealEverything();
   void Stop(const std::string& name, chaos::Injection::Kind how);
   // Asks the node to shut down, and stops it after `grace`; at once if it cannot be asked.
