@@ -6,6 +6,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "core/anomaly/capacity.h"
+#include "core/anomaly/task_loop.h"
 #include "core/api/execute.h"
 #include "core/base/hash.h"
 #include "core/record/text.h"
@@ -223,16 +224,12 @@ absl::Status Monitor::Send(size_t least) {
     Samples command{.series = std::exchange(tracks_, {})};
     take(rows_, command.rows);
     take(anomalies_, command.anomalies);
-    // An error discards the samples, and an overload may be the anomaly in them.
-    for (const Instant end = node_.env.After(1min);;) {
+    KONSUL_RETURN_IF_ERROR(RetryOverload(node_, [&] {
       // A deposed leader would forward it.
       if (node_.cluster.Stats().role != raft::Role::kLeader)
         return absl::CancelledError("leadership lost");
-      absl::Status status = api::ExecuteAsServer(node_, command).status();
-      if (status.ok()) break;
-      if (!absl::IsResourceExhausted(status) || node_.env.clock.Now() > end) return status;
-      KONSUL_RETURN_IF_ERROR(node_.env.Sleep(50ms));
-    }
+      return api::ExecuteAsServer(node_, command).status();
+    }));
   }
   return absl::OkStatus();
 }

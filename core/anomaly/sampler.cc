@@ -65,9 +65,8 @@ absl::Status SendReport(api::Node& node, const std::vector<Watch>& watches, Dura
   }
   const std::string key = kReportRow + report.server;
   if (report.services.empty() && !node.store.Read()->Get(kStateTable, key)) return absl::OkStatus();
-  return api::ExecuteAsServer(
-             node, Samples{{{key, report.services.empty() ? "" : record::Encode(report)}}})
-      .status();
+  const Samples command{{{key, report.services.empty() ? "" : record::Encode(report)}}};
+  return RetryOverload(node, [&] { return api::ExecuteAsServer(node, command).status(); });
 }
 
 // Lives for one term as leader.

@@ -1,6 +1,7 @@
 #include "core/anomaly/task_loop.h"
 
 #include "core/api/node.h"
+#include "core/base/status.h"
 
 namespace konsul::anomaly {
 
@@ -35,6 +36,14 @@ void RunTaskLoop(const api::TaskContext& context, const char* name,
     logged = status;
     if (used) node.env.Sleep(1010ms - WallTimeOf(node) % 1s).IgnoreError();
     if (!used && !stale) changed.Wait(Instant::Never()).IgnoreError();
+  }
+}
+
+absl::Status RetryOverload(const api::Node& node, absl::FunctionRef<absl::Status()> write) {
+  for (const Instant end = node.env.After(1min);;) {
+    absl::Status status = write();
+    if (!absl::IsResourceExhausted(status) || node.env.clock.Now() > end) return status;
+    KONSUL_RETURN_IF_ERROR(node.env.Sleep(50ms));
   }
 }
 

@@ -16,6 +16,10 @@ void RunTaskLoop(const api::TaskContext& context, const char* name,
                  const std::vector<state::Table>& tables, absl::FunctionRef<bool()> is_used,
                  absl::FunctionRef<absl::Status(Term term)> round);
 
+// Repeats `write` for up to a minute while the leader is overloaded: an error discards samples, and
+// the overload may be the anomaly in them. Returns the last result.
+absl::Status RetryOverload(const api::Node& node, absl::FunctionRef<absl::Status()> write);
+
 bool HasRows(const api::Node& node, state::Table table, absl::string_view prefix = "");
 inline Duration WallTimeOf(const api::Node& node) {
   return std::max(Duration(node.env.clock.WallNow().ns), Duration());
