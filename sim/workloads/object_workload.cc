@@ -103,7 +103,8 @@ void ReadStatus(Episode& e) {
                {"cluster/status", "cluster/peers", "cluster/stats", "agent/ui", "quota",
                 "coordinate/datacenters"},
                name, true);
-  e.Expect(At(e.Get("/v1/cluster/leader").json, "/Address"), e.Get("/v1/status/leader").json);
+  const Json leader = e.Get("/v1/cluster/leader").json;
+  e.Expect(At(leader, "/Address"), e.Get("/v1/status/leader").json);
   e.Write("PUT", "/v1/agent/join/" + servers[0].http.host);
   e.Write("PUT", "/v1/agent/force-leave/" + e.Name("nobody", 0), "", {500, "No node found"});
   // These depend on other workloads, so only their form is known.
