@@ -479,6 +479,11 @@ inline constexpr TableInfo kTables[] = {
      .scoped = true,
      .level = kLevelZones,
      .stream = Stream::kLocal},
+    {.table = Table{71},
+     .type = "VirtualAddress",
+     .changed = "mesh.addresses",
+     .level = kLevelZones,
+     .stream = Stream::kLocal},
 };
 inline constexpr int kTableCount = std::size(kTables);
 

@@ -14,6 +14,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
 #include "absl/strings/strip.h"
+#include "core/mesh/defaults/name.h"
 
 namespace konsul::ca {
 namespace {
@@ -51,8 +52,9 @@ std::optional<std::string> Decode(absl::string_view segment) {
 
 std::string ServiceUri(absl::string_view trust_domain, absl::string_view datacenter,
                        absl::string_view service) {
-  return absl::StrCat("spiffe://", trust_domain, "/ns/default/dc/", Encode(datacenter), "/svc/",
-                      Encode(service));
+  const mesh::Name name = mesh::Name::FromKey(service);
+  return absl::StrCat("spiffe://", trust_domain, "/ns/", Encode(name.space), "/dc/",
+                      Encode(datacenter), "/svc/", Encode(name.name));
 }
 
 std::string MeshGatewayUri(absl::string_view trust_domain, absl::string_view datacenter) {

@@ -9,8 +9,8 @@
 
 namespace konsul::ca {
 
-// spiffe://TRUST_DOMAIN/ns/default/dc/DATACENTER/svc/SERVICE. Characters that cannot appear in a
-// path segment, including "/", are percent-encoded.
+// spiffe://TRUST_DOMAIN/ns/NAMESPACE/dc/DATACENTER/svc/NAME for a key of mesh::Name. Characters
+// that cannot appear in a path segment, including "/", are percent-encoded.
 std::string ServiceUri(absl::string_view trust_domain, absl::string_view datacenter,
                        absl::string_view service);
 // spiffe://TRUST_DOMAIN/gateway/mesh/dc/DATACENTER

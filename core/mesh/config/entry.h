@@ -27,13 +27,19 @@ inline constexpr absl::string_view kServiceIntentions = "service-intentions";
 inline constexpr absl::string_view kMeshKind = "mesh";  // named "mesh"
 inline constexpr absl::string_view kIngressGateway = "ingress-gateway";
 inline constexpr absl::string_view kTerminatingGateway = "terminating-gateway";
+inline constexpr absl::string_view kExportedServices = "exported-services";  // named "default"
+inline constexpr absl::string_view kJwtProvider = "jwt-provider";
+inline constexpr absl::string_view kApiGateway = "api-gateway";
+inline constexpr absl::string_view kHttpRoute = "http-route";
+inline constexpr absl::string_view kTcpRoute = "tcp-route";
+inline constexpr absl::string_view kInlineCertificate = "inline-certificate";
 
 // The kind, a zero byte and the name in lower case.
 std::string EntryKey(absl::string_view kind, absl::string_view name);
 
 struct Entry {
   std::string kind;
-  std::string name;
+  std::string name;  // a key of mesh::Name, as are the names that `body` refers to (tenancy.h)
   // The other members, normalized, as the text of a JSON object: Consul's CamelCase names, right
   // types, durations as text such as "5s", and usually no empty members.
   std::string body;
@@ -45,8 +51,9 @@ struct Entry {
   static constexpr uint64_t kLevel = state::kLevelMesh;
   std::string Key() const { return EntryKey(kind, name); }
   absl::Status Validate() const;
-  // As GET /v1/config/KIND/NAME shows it.
+  // With keys for names. Shown is as GET /v1/config/KIND/NAME has it.
   boost::json::object Json() const;
+  boost::json::object Shown() const;
   static constexpr auto Fields() {
     using record::Field;
     return record::List(Field("Kind", &Entry::kind, 0), Field("Name", &Entry::name, 1),

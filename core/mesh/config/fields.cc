@@ -287,6 +287,12 @@ constexpr Field kLinkedService[] = {
     {"CertFile"},       {"KeyFile"}, {"SNI"},    {"DisableAutoHostRewrite", kBool}};
 constexpr Field kTerminatingFields[] = {Object("Services", kLinkedService, kList)};
 
+// exported-services.
+constexpr Field kConsumer[] = {{"Peer", kText, kLower}, kPartition, kSamenessGroup};
+constexpr Field kExported[] = {
+    {"Name", kService}, {"Namespace", kText, kLower}, Object("Consumers", kConsumer, kList)};
+constexpr Field kExportedFields[] = {Object("Services", kExported, kList)};
+
 constexpr KindFields kKinds[] = {{kMeshKind, kMeshFields},
                                  {kProxyDefaults, kProxyDefaultsFields},
                                  {kServiceDefaults, kServiceDefaultsFields},
@@ -295,7 +301,8 @@ constexpr KindFields kKinds[] = {{kMeshKind, kMeshFields},
                                  {kServiceRouter, kRouterFields},
                                  {kServiceIntentions, kIntentionsFields},
                                  {kIngressGateway, kIngressFields},
-                                 {kTerminatingGateway, kTerminatingFields}};
+                                 {kTerminatingGateway, kTerminatingFields},
+                                 {kExportedServices, kExportedFields}};
 
 void AddTypes(absl::Span<const Field> fields, std::vector<filter::Type::Member>& members) {
   using filter::Type;

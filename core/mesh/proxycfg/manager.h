@@ -26,6 +26,7 @@ struct Identity {
   bool proxyless = false;
   // Used instead of the registration, in the form of GET /v1/agent/service/ID. Usually null.
   Json service = nullptr;
+  std::string name_space = {};  // of `id`; empty: that of the token
 };
 
 class Proxy;

@@ -26,6 +26,8 @@ struct Instance {
   Address lan, wan;
   Health health = Health::kPassing;  // the worst of its own and its node's checks
   uint32_t weight = 1;               // for that health
+  std::string virtual_host = {};     // its tagged address "virtual", such as a Kubernetes ClusterIP
+  bool dialed_directly = false;      // transparent proxies may be asked for its own address
   friend bool operator==(const Instance&, const Instance&) = default;
 };
 using Instances = std::shared_ptr<const std::vector<Instance>>;  // by node and ID
@@ -36,6 +38,8 @@ struct Upstream {
   std::string id;
   // An element of Proxy.Upstreams, merged with the central configuration. For a service of an
   // ingress gateway it has DestinationName, LocalBindPort of the listener, and Hosts.
+  // A transparent proxy's upstream has no local address, but either VirtualIPs or the Destination
+  // of its service-defaults.
   Json definition;
   Json chain;  // the member Chain of /v1/discovery-chain; null for a prepared query
 };
@@ -49,8 +53,8 @@ struct Snapshot {
   Json roots;                  // GET /v1/agent/connect/ca/roots
   bool default_allow = false;  // whether a connection without a matching intention is allowed
 
-  // By service name: the proxy's destination, the gateway's own name, or the services of a
-  // terminating gateway.
+  // By key of mesh::Name, as all service names here: the proxy's destination, the gateway's own
+  // name, or the services of a terminating gateway.
   std::map<std::string, Json> leaves;      // GET /v1/agent/connect/ca/leaf/NAME
   std::map<std::string, Json> intentions;  // the list of /v1/connect/intentions/match, in its order
 
@@ -64,6 +68,8 @@ struct Snapshot {
   // By "KIND/NAME", those that exist: mesh/mesh, proxy-defaults/global, the gateway's own entry,
   // and the resolvers and defaults of the services behind a mesh or terminating gateway.
   // A terminating gateway also has its list of /v1/catalog/gateway-services, as "gateway-services".
+  // "service-config/NAME" is GET /v1/mesh/service-config of each service that it accepts
+  // connections for, and "mesh/peers" is GET /v1/mesh/peers, if it needs any.
   std::map<std::string, Json> entries;
   bool ipv6 = false;  // the node has an IPv6 address
 };
