@@ -24,7 +24,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   for (const mesh::Origin origin : {kConfig, kLegacy, kImport}) {
     const absl::StatusOr<mesh::Entry> entry = mesh::ParseEntry(*value, origin);
     if (!entry.ok() || !is_json) continue;
-    const absl::StatusOr<mesh::Entry> again = mesh::ParseEntry(entry->Json(), origin);
+    const absl::StatusOr<mesh::Entry> again = mesh::ParseEntry(entry->Shown(), origin);
     KONSUL_CHECK(again.ok(), again.status().message());
     // Opaque objects may hold fractions, which the JSON parser rounds.
     const bool opaque = absl::StrContains(entry->body, "\"Config\":") ||

@@ -156,6 +156,13 @@ absl::StatusOr<std::string> Pki::CrossSign(absl::string_view issuer, absl::strin
   return Issue(signer, all[0], NextId());
 }
 
+absl::Status Pki::CheckKey(absl::string_view bundle, absl::string_view key) {
+  KONSUL_ASSIGN_OR_RETURN(const auto all, Read(bundle));
+  KONSUL_ASSIGN_OR_RETURN(const Certificate held, ReadKey(kKey, key));
+  if (all[0].key_id == held.key_id) return absl::OkStatus();
+  return absl::InvalidArgumentError("the key does not match the certificate");
+}
+
 absl::StatusOr<Info> Pki::Inspect(absl::string_view bundle) {
   KONSUL_ASSIGN_OR_RETURN(const auto all, Read(bundle));
   return Info(all[0]);

@@ -63,11 +63,7 @@ absl::Status Define(const Defined& one, Config& config) {
                           ReadService(one.json, config.node_name, true, &warnings));
   Definitions* const all = DefinitionsFor(one, config);
   service.configured = true;
-  if (all != &config.definitions && !service.sidecar.empty()) {
-    service.sidecar.clear();
-    warnings.push_back(absl::StrCat("`sidecar_service` of ", service.service.name,
-                                    " is ignored: ", SidecarOutsideMesh().message()));
-  }
+
   for (const std::string& each : warnings)
     config.warnings.push_back(absl::StrCat(one.origin, ": ", each));
   for (CheckDefinition& check : service.checks) KONSUL_RETURN_IF_ERROR(Permit(check, config));

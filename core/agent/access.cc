@@ -36,13 +36,12 @@ absl::Status RequireWrite(api::Call& call, const Registration& registration) {
 
 // With the sidecar's own token, if it has one.
 absl::Status RequireSidecar(api::Call& call, const Registration& parent) {
-  if (call.caller.name_space != api::kDefaultNamespace) return SidecarOutsideMesh();
   KONSUL_ASSIGN_OR_RETURN(const Registration sidecar, SidecarOf(parent, 1));
   api::Call own = call;
   if (call.caller.identity != nullptr && sidecar.token != parent.token) {
-    KONSUL_ASSIGN_OR_RETURN(
-        own.caller.identity,
-        call.node.root.access->Resolve(sidecar.token, api::AccessControl::Freshness::kRefreshed));
+    KONSUL_ASSIGN_OR_RETURN(own.caller.identity, call.node.root.access->ResolveIn(
+                                                     call.caller.name_space, sidecar.token,
+                                                     api::AccessControl::Freshness::kRefreshed));
   }
   absl::Status status = RequireWrite(own, sidecar);
   call.caller.uses = std::move(own.caller.uses);

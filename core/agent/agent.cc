@@ -92,6 +92,12 @@ Agent::Agent(const env::Env& env, Self self, Catalog& catalog, Means means, Agen
         const fiber::MutexLock lock(root_.changing_);
         return files_.StorePresence(presence);
       }) {
+  state_.others = [this] {
+    std::vector<const LocalState*> all = {&root_.state_};
+    for (const auto& [name, agent] : root_.namespaces_) all.push_back(&agent->state_);
+    std::erase(all, &state_);
+    return all;
+  };
   if (root != nullptr) {
     syncer_.Follow(root->syncer_, [this] { return Retire(); });
   } else {

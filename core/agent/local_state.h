@@ -90,6 +90,10 @@ class LocalState {
     return self_.meta != meta;
   }
   // Ascending by id, in lower case.
+  // The states of the node's other namespaces, which share its ports. The agent sets it.
+  std::function<std::vector<const LocalState*>()> others = [] {
+    return std::vector<const LocalState*>();
+  };
   const std::map<std::string, catalog::Service>& services() const { return services_; }
   const std::map<std::string, LocalCheck>& checks() const { return checks_; }
   // Null when it is not there.

@@ -21,9 +21,11 @@
 #include "absl/strings/string_view.h"
 #include "absl/types/span.h"
 #include "core/agent/definition.h"
+#include "core/api/namespaces.h"
 #include "core/base/status.h"
 #include "core/catalog/service.h"
 #include "core/mesh/defaults/merge.h"
+#include "core/mesh/defaults/name.h"
 #include "core/record/json_reader.h"
 #include "core/record/json_view.h"
 
@@ -163,8 +165,7 @@ absl::Status RequireDefault(const json::object& block, absl::string_view name) {
   const std::string value = JsonView(block, name).Text();
   if (value.empty() || absl::EqualsIgnoreCase(value, "default")) return absl::OkStatus();
   return Invalid(name, " \"", value,
-                 "\" is not supported: the service mesh covers only the default "
-                 "namespace and partition, without peers");
+                 "\" is not supported: the service mesh has only the default partition");
 }
 
 absl::Status ValidateGatewayMode(const json::object& block) {
@@ -190,12 +191,15 @@ absl::Status CompleteUpstreams(json::array& upstreams, bool is_transparent) {
       return Invalid("unknown upstream destination type: \"", type, "\"");
     if (name.empty()) return Invalid("upstream destination name cannot be empty");
     if (name == "*") return Invalid("upstream destination name cannot be a wildcard");
-    for (const char* scope : {"DestinationNamespace", "DestinationPartition", "DestinationPeer"}) {
-      KONSUL_RETURN_IF_ERROR(RequireDefault(upstream, scope));
-    }
+    KONSUL_RETURN_IF_ERROR(RequireDefault(upstream, "DestinationPartition"));
+    const mesh::Name qualified = mesh::Name::OfUpstream(JsonView(each));
+    KONSUL_RETURN_IF_ERROR(api::ValidateNamespace(qualified.space));
+    if (!qualified.peer.empty() && (!datacenter.empty() || type != "service"))
+      return Invalid("upstream \"", name,
+                     "\" of a peer cannot be a prepared query or have a datacenter");
     KONSUL_RETURN_IF_ERROR(ValidateGatewayMode(upstream));
-    const std::string destination =
-        absl::StrCat(type, " \"", name, "\"", datacenter.empty() ? "" : " in ", datacenter);
+    const std::string destination = absl::StrCat(type, " \"", qualified.Text(), "\"",
+                                                 datacenter.empty() ? "" : " in ", datacenter);
     if (!destinations.insert(destination).second)
       return Invalid("upstreams cannot contain duplicates of ", destination);
     if (port == 0 && path.empty()) {
@@ -296,7 +300,7 @@ absl::StatusOr<json::object> CompleteSidecar(const json::value& written,
   }
   if (sidecar.contains("ID"))
     return Invalid("A SidecarService cannot specify an ID as this is managed by the agent");
-  KONSUL_RETURN_IF_ERROR(RequireDefault(sidecar, "Namespace"));
+
   KONSUL_RETURN_IF_ERROR(RequireDefault(sidecar, "Partition"));
   sidecar["ID"] = absl::StrCat(parent.id, kSidecarSuffix);
   sidecar.emplace("Name", absl::StrCat(parent.name, kSidecarSuffix));

@@ -28,9 +28,6 @@ absl::Status NormalizeProxy(catalog::Service& service);
 absl::Status ReadMesh(const boost::json::value& definition, Registration& registration,
                       std::vector<std::string>* warnings);
 
-// The error for a sidecar in another namespace.
-absl::Status SidecarOutsideMesh();
-
 // The sidecar of `parent`, which has one. `port` is used if its definition has none, and must not
 // be 0.
 absl::StatusOr<Registration> SidecarOf(const Registration& parent, uint16_t port);

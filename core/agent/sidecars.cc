@@ -110,7 +110,11 @@ bool SidecarNeedsPort(const Registration& parent) { return NeedsPort(DefinitionO
 
 absl::StatusOr<Registration> Agent::PlaceSidecar(const Registration& parent,
                                                  const Wanted* wanted) const {
-  if (&root_ != this) return SidecarOutsideMesh();
+  const std::string space = &root_ == this ? "default" : state_.self().name_space;
+  if (!absl::EqualsIgnoreCase(record::JsonView(DefinitionOf(parent), "Namespace").Text(space),
+                              space)) {
+    return absl::InvalidArgumentError("A SidecarService must be in the Namespace of its service");
+  }
   if (!SidecarNeedsPort(parent)) return SidecarOf(parent, 1);
   const std::string own = absl::AsciiStrToLower(absl::StrCat(parent.service.id, kSidecarSuffix));
   std::set<uint64_t> taken;
@@ -123,8 +127,8 @@ absl::StatusOr<Registration> Agent::PlaceSidecar(const Registration& parent,
     const bool goes = wanted != nullptr && state_.IsConfigured(key) && !wanted->contains(key);
     if (key != own && !goes) take(service);
   }
-  for (const auto& [name, agent] : namespaces_) {
-    for (const auto& [key, service] : agent->state_.services()) take(service);
+  for (const LocalState* other : state_.others()) {
+    for (const auto& [key, service] : other->services()) take(service);
   }
   if (wanted != nullptr) {
     for (const auto& [key, each] : *wanted) take(each.service);
@@ -175,11 +179,6 @@ void Agent::AddSidecars(const Definitions& definitions, Wanted& wanted) const {
   }
 }
 
-absl::Status SidecarOutsideMesh() {
-  return absl::InvalidArgumentError(
-      "Connect.SidecarService is supported only in the default namespace");
-}
-
 // `exposing_` keeps a proxy that names the service even if it may not expose it, because the
 // service can be registered later or renamed. The checks then have no exposed ports.
 void LocalState::Expose(const std::string& service_key) {
@@ -202,6 +201,9 @@ void LocalState::Expose(const std::string& service_key) {
   std::set<uint64_t> taken;
   if (has_proxy) {
     for (const auto& [id, check] : checks_) taken.insert(check.exposed_port);
+    for (const LocalState* other : others()) {
+      for (const auto& [id, check] : other->checks_) taken.insert(check.exposed_port);
+    }
   }
   for (const LocalCheck* each : ChecksOf(service_key)) {
     uint16_t& port = checks_.at(each->row.id).exposed_port;
@@ -216,8 +218,7 @@ void LocalState::Expose(const std::string& service_key) {
 }
 
 void LocalState::NoteProxy(const std::string& key, const catalog::Service* service) {
-  const std::string now =
-      service == nullptr || root_ != nullptr ? "" : absl::AsciiStrToLower(ExposedService(*service));
+  const std::string now = service == nullptr ? "" : absl::AsciiStrToLower(ExposedService(*service));
   for (const auto& [destination, proxy] : exposing_) {
     if (proxy != key || destination == now) continue;
     const std::string before = destination;

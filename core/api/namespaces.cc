@@ -76,10 +76,16 @@ absl::StatusOr<std::string> NamespaceOf(const Endpoint& endpoint, const http::Re
   absl::string_view given = request.Query("ns").value_or("");
   if (given.empty()) given = request.headers.Get(kNamespaceHeader).value_or("");
   std::string name = absl::AsciiStrToLower(given);
+  // The handler reads it: the entry with the intentions of all namespaces.
+  if (name == kAllNamespaces && absl::StartsWith(endpoint.path, "/v1/config") &&
+      (request.method == "PUT" || absl::EndsWith(request.path, "/service-intentions/*"))) {
+    name.clear();
+  }
   if (!request.body.empty() && HasJsonBody(endpoint) && MayNameOne(request.body)) {
     std::set<std::string> names;
     // The handler reports a malformed body.
     if (const auto body = record::ParseJson(request.body); body.ok()) Collect(*body, names);
+    if (endpoint.name == "configWrite") names.erase(std::string(kAllNamespaces));
     for (const std::string& each : names) KONSUL_RETURN_IF_ERROR(ValidateNamespace(each));
     if (names.size() > 1) {
       return absl::InvalidArgumentError(absl::StrCat("The request names the namespaces \"",

@@ -58,6 +58,8 @@ class Pki {
   virtual absl::StatusOr<std::string> CrossSign(absl::string_view issuer,
                                                 absl::string_view issuer_key,
                                                 absl::string_view subject) = 0;
+  // Whether `key` is the private key of the first certificate in `bundle`.
+  virtual absl::Status CheckKey(absl::string_view bundle, absl::string_view key) = 0;
   // Of the first certificate in `bundle`.
   virtual absl::StatusOr<Info> Inspect(absl::string_view bundle) = 0;
   // Whether the first certificate in `chain` leads, through any of the others, to one in `roots`,

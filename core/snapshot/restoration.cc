@@ -137,6 +137,7 @@ void Restoration::NoteDerived(const Row& row) {
 template <typename Row>
 absl::Status Restoration::MergeRows(Incoming& incoming, Emit emit, Yield yield) {
   const auto merge = [&](absl::string_view key, MaybeBytes now, MaybeBytes bytes) -> absl::Status {
+    if (now && requires { Row::kOutlivesRestore; }) bytes = now;
     if (!bytes) {
       Note(Row::kTable, key, true, false, false);
       return absl::OkStatus();

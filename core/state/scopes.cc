@@ -45,7 +45,7 @@ Scopes::Listeners* Scopes::Changing(uint64_t scope) {
 }
 
 void Scopes::Note(Table table, absl::string_view key, std::optional<absl::string_view> row) {
-  if (table == Table::kNodes || table == Table::kCoordinates) {
+  if (table == Table::kNodes || table == Table::kCoordinates || table == Table::kConfigEntries) {
     // The only shared tables that queries of a namespace depend on.
     for (const auto& [scope, listeners] : open_) {
       Enlist(listeners);

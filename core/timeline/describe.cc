@@ -173,7 +173,10 @@ absl::StatusOr<Change> Describer::OfEntry(const Revision& revision) const {
        {std::pair(&revision.before, &before), std::pair(&revision.after, &after)}) {
     if (row->empty()) continue;
     KONSUL_ASSIGN_OR_RETURN(entry, record::Decode<mesh::Entry>(*row));
-    *json = entry.Json();
+    *json = entry.Shown();
+    entry.name = std::string(json->at("Name").get_string());
+    // Details reach alert destinations.
+    for (const char* secret : {"PrivateKey", "JSONWebKeySet"}) json->get_object().erase(secret);
   }
   const std::string name = absl::StrCat(entry.kind, "/", entry.name);
   return Change{

@@ -77,7 +77,8 @@ api::Answer ShowEntryHistory(api::Call& call) {
   KONSUL_ASSIGN_OR_RETURN(size_t room, LimitOf(call.request));
   KONSUL_ASSIGN_OR_RETURN(const auto at, api::ParseNumber(call.request, "at"));
   KONSUL_ASSIGN_OR_RETURN(const auto tables, FreezeLatest(call));
-  const std::string subject = Subject(kOfEntry, mesh::EntryKey(path.first, path.second));
+  const std::string subject = Subject(
+      kOfEntry, mesh::EntryKey(path.first, mesh::EntryNameIn(call, path.first, path.second)));
   const Describer describer(call.node);
   const Duration oldest = Duration(call.node.env.clock.WallNow().ns) - kRetention;
   absl::Status status;
@@ -90,7 +91,7 @@ api::Answer ShowEntryHistory(api::Call& call) {
       boost::json::value before;
       if (!revision.before.empty()) {
         KONSUL_ASSIGN_OR_RETURN(const auto entry, record::Decode<mesh::Entry>(revision.before));
-        before = entry.Json();
+        before = entry.Shown();
       }
       json.BeginObject();
       json.Add("Index", change.index);
@@ -132,7 +133,7 @@ api::Endpoints MakeEndpoints() {
            .handler = &ShowEntryHistory,
            .reads = api::Reads::kConsistency,
            .parameters = {"limit", "at"},
-           .tenancy = api::Tenancy::kGlobal}};
+           .tenancy = api::Tenancy::kNamed}};
 }
 
 }  // namespace konsul::timeline

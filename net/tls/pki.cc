@@ -172,6 +172,14 @@ absl::StatusOr<std::string> Pki::CrossSign(absl::string_view issuer, absl::strin
   return SignBy(signer, copy.get(), {});
 }
 
+absl::Status Pki::CheckKey(absl::string_view bundle, absl::string_view key) {
+  KONSUL_ASSIGN_OR_RETURN(const Certificates all, ReadAll(bundle));
+  KONSUL_ASSIGN_OR_RETURN(const Key parsed, ReadKey(key));
+  if (X509_check_private_key(sk_X509_value(all.get(), 0), parsed.get()) == 1)
+    return absl::OkStatus();
+  return Invalid("the key does not match the certificate");
+}
+
 absl::StatusOr<Pki::Info> Pki::Inspect(absl::string_view bundle) {
   KONSUL_ASSIGN_OR_RETURN(const Certificate certificate, ReadFirst(bundle));
   X509* const x509 = certificate.get();

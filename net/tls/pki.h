@@ -26,6 +26,7 @@ class Pki final : public env::Pki {
                                    absl::string_view request, const Profile& profile) override;
   absl::StatusOr<std::string> CrossSign(absl::string_view issuer, absl::string_view issuer_key,
                                         absl::string_view subject) override;
+  absl::Status CheckKey(absl::string_view bundle, absl::string_view key) override;
   absl::StatusOr<Info> Inspect(absl::string_view bundle) override;
   absl::Status Verify(absl::string_view chain, absl::string_view roots, WallTime now) override;
   absl::StatusOr<std::string> ReadFile(const std::string& path) override;

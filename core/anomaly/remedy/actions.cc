@@ -98,7 +98,7 @@ absl::StatusOr<Restoration> RestoreEntry(const state::ReadTxn& tables, const api
     return absl::FailedPreconditionError(name + kChangedAgain);
   const std::vector<http::QueryParameter> cas = {{"cas", absl::StrCat(now.modify_index)}};
   if (to.kind.empty()) return Restoration{"DELETE", "/v1/config/" + name, "", cas};
-  return Restoration{"PUT", "/v1/config", json::serialize(to.Json()), cas};
+  return Restoration{"PUT", "/v1/config", json::serialize(to.Shown()), cas};
 }
 
 }  // namespace

@@ -20,6 +20,7 @@
 #include "core/base/time.h"
 #include "core/mesh/ca/records.h"
 #include "core/mesh/ca/runtime.h"
+#include "core/mesh/defaults/name.h"
 #include "core/record/json_view.h"
 
 namespace konsul::ca {
@@ -43,6 +44,10 @@ std::set<std::string> NamesOf(const boost::json::object& entry, const std::strin
   }
   for (const JsonView listener : JsonView(entry, "Listeners").List()) {
     for (const JsonView service : listener["Services"].List()) {
+      for (const std::string& each : {domain, std::string("consul")}) {
+        names.insert(absl::StrCat("*.ingress.", mesh::Name::FromKey(service["Name"].Text()).space,
+                                  ".ns.", each));
+      }
       for (const JsonView each : service["Hosts"].List()) {
         const std::string host = absl::AsciiStrToLower(each.Text());
         names.insert(host.substr(0, host.find(':')));
@@ -75,9 +80,9 @@ absl::Status Runtime::CheckNames(const api::Caller& caller, const std::string& s
     if (implied.contains(name)) continue;
     const absl::Status allowed = caller.Require(api::Resource::kMesh, "", api::Access::kWrite);
     if (allowed.ok()) continue;
-    return {allowed.code(),
-            absl::StrCat(allowed.message(), "; the DNS name ", each,
-                         " is not one of the ingress-gateway entry \"", service, "\"")};
+    return {allowed.code(), absl::StrCat(allowed.message(), "; the DNS name ", each,
+                                         " is not one of the ingress-gateway entry \"",
+                                         mesh::Name::FromKey(service).Text(), "\"")};
   }
   return absl::OkStatus();
 }

@@ -19,6 +19,7 @@
 #include "core/mesh/ca/records.h"
 #include "core/mesh/ca/runtime.h"
 #include "core/mesh/ca/trust_domain.h"
+#include "core/mesh/defaults/name.h"
 #include "core/record/codec.h"
 #include "core/record/json.h"
 #include "core/record/json_reader.h"
@@ -169,8 +170,11 @@ Answer Sign(Call& call) {
   if (dns_names.size() > kDnsNamesMax || !absl::c_all_of(dns_names, IsHostName)) {
     return absl::InvalidArgumentError("DNSNames must be at most 100 host names, without ports");
   }
-  KONSUL_ASSIGN_OR_RETURN(const Runtime::Leaf leaf,
-                          runtime->Sign(call.caller, request, service, std::move(dns_names)));
+  KONSUL_ASSIGN_OR_RETURN(
+      const Runtime::Leaf leaf,
+      runtime->Sign(call.caller, request,
+                    service.empty() ? "" : mesh::Name(service, call.caller.name_space).Key(),
+                    std::move(dns_names)));
   return api::JsonReply(call.request, [&](JsonWriter& json) {
     json.BeginObject();
     json.Add("SerialNumber", leaf.info.serial);
@@ -202,12 +206,11 @@ Answer ServeSecondary(Call& call) {
 
 absl::Status CheckTenancy(const http::Request& request) {
   for (const auto& value :
-       {request.Query("ns"), request.Query("partition"), request.Query("peer"),
-        request.Query("sameness-group"), request.headers.Get("X-Consul-Namespace"),
+       {request.Query("partition"), request.Query("peer"), request.Query("sameness-group"),
         request.headers.Get("X-Consul-Partition")}) {
     if (value && !value->empty() && *value != "default") {
       return absl::InvalidArgumentError(
-          "the service mesh supports only the default namespace and partition, and no peers");
+          "the mesh CA supports only the default partition, and no peers");
     }
   }
   return absl::OkStatus();
@@ -237,8 +240,13 @@ api::Endpoints MakeEndpoints() {
           {"PUT", "/v1/connect/ca/configuration", "caSetConfiguration",
            "Replace the mesh CA configuration, rotating the root if it changes.",
            api::kOperatorWrite, &SetConfiguration},
-          {"POST", "/v1/connect/ca/sign", "caSign", "Sign a leaf certificate for a service.",
-           api::kServiceWrite, &Sign}};
+          {.method = "POST",
+           .path = "/v1/connect/ca/sign",
+           .name = "caSign",
+           .about = "Sign a leaf certificate for a service.",
+           .needs = api::kServiceWrite,
+           .handler = &Sign,
+           .tenancy = api::Tenancy::kNamed}};
 }
 
 }  // namespace konsul::ca

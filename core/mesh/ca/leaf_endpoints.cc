@@ -27,6 +27,7 @@
 #include "core/mesh/ca/feature.h"
 #include "core/mesh/ca/leaves.h"
 #include "core/mesh/ca/local_leaves.h"
+#include "core/mesh/defaults/name.h"
 
 namespace konsul::ca {
 namespace {
@@ -96,7 +97,7 @@ Answer Leaf(Call& call) {
         absl::StrCat("The service name must have 1 to ", kServiceBytesMax, " bytes"));
   }
   Leaves::Subject subject;
-  subject.first = std::string(call.rest);
+  subject.first = mesh::Name(call.rest, call.caller.name_space).Key();
   for (const absl::string_view name : call.request.QueryAll("dns-name")) {
     subject.second.emplace(name);
     if (name.size() <= kDnsNameBytesMax && subject.second.size() <= kDnsNamesMax) continue;
@@ -131,7 +132,8 @@ api::Endpoints LeafEndpoints() {
        .about = "Read a service's leaf certificate and private key, which the agent renews.",
        .needs = api::kServiceWrite.OnPath(),
        .handler = &Leaf,
-       .parameters = {"dns-name", "index", "wait"}},
+       .parameters = {"dns-name", "index", "wait"},
+       .tenancy = api::Tenancy::kNamed},
   });
 }
 

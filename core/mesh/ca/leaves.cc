@@ -30,6 +30,7 @@
 #include "core/http/await.h"
 #include "core/http/message.h"
 #include "core/http/uri.h"
+#include "core/mesh/defaults/name.h"
 #include "core/record/json_reader.h"
 #include "core/record/json_view.h"
 #include "core/record/text.h"
@@ -280,7 +281,7 @@ void Leaves::Renew(Entry& entry) {
   if (is_new_error || entry.backoff.retries() % 64 == 0) {
     env_.logger.Warn(
         "ca", "cannot obtain a leaf certificate; retrying",
-        {{"service", entry.subject.first},
+        {{"service", mesh::Name::FromKey(entry.subject.first).Text()},
          {"error", response.body},
          {"expires", entry.root.empty() ? "" : record::FormatRfc3339(entry.expires_wall)}});
   }
@@ -298,12 +299,14 @@ http::Response Leaves::Sign(Entry& entry) {
     entry.key = *key;
     entry.request = *request;
   }
-  const auto& [service, names] = entry.subject;
+  const auto& [key, names] = entry.subject;
+  const mesh::Name service = mesh::Name::FromKey(key);
   http::Request request{
       .method = "POST",
       .path = "/v1/connect/ca/sign",
+      .query = {{"ns", service.space}},
       .body = json::serialize(json::object{{"CSR", entry.request},
-                                           {"Service", service},
+                                           {"Service", service.name},
                                            {"DNSNames", json::array(names.begin(), names.end())}})};
   http::Response response;
   // The token of the latest caller may have been deleted with it. Callers change the list

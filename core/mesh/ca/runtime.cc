@@ -22,6 +22,7 @@
 #include "core/mesh/ca/local_leaves.h"
 #include "core/mesh/ca/spiffe.h"
 #include "core/mesh/ca/trust_domain.h"
+#include "core/mesh/defaults/name.h"
 #include "core/raft/types.h"
 #include "core/record/codec.h"
 #include "core/record/text.h"
@@ -344,7 +345,7 @@ absl::StatusOr<Runtime::Leaf> Runtime::Sign(const api::Caller& caller, const std
   const std::string domain = leaf.root.cluster + ".consul";
   const std::string& datacenter = node_.options.datacenter;
   const WallTime end = {leaf.issued.ns + provider->config.leaf_ttl.count()};
-  const env::Pki::Profile profile{.common_name = CommonNameOf(service),
+  const env::Pki::Profile profile{.common_name = CommonNameOf(mesh::Name::FromKey(service).name),
                                   .uri = service.empty() ? MeshGatewayUri(domain, datacenter)
                                                          : ServiceUri(domain, datacenter, service),
                                   .dns_names = std::move(dns_names),

@@ -24,7 +24,9 @@
 #include "core/mesh/config/chain_parts.h"
 #include "core/mesh/config/entry.h"
 #include "core/mesh/config/place.h"
+#include "core/mesh/config/tenancy.h"
 #include "core/mesh/defaults/merge.h"
+#include "core/mesh/defaults/name.h"
 #include "core/record/json_view.h"
 #include "core/record/text.h"
 
@@ -36,19 +38,29 @@ using central::SetIfAny;
 using record::JsonView;
 
 constexpr Duration kDefaultConnectTimeout = 5s;
-constexpr char kTenancy[] = ".default.default";  // namespace and partition
+
+// NAME.NAMESPACE.PARTITION of a key.
+std::string Dotted(const std::string& service) {
+  const Name name = Name::FromKey(service);
+  return absl::StrCat(name.name, ".", name.space, ".default");
+}
 
 struct Target {
   std::string service, subset, datacenter;
 
-  std::string Qualified() const { return subset.empty() ? service : subset + "." + service; }
-  std::string Id() const { return absl::StrCat(Qualified(), kTenancy, ".", datacenter); }
+  Name name() const { return Name::FromKey(service); }
+  std::string Prefix() const { return subset.empty() ? "" : subset + "."; }
+  std::string Id() const {
+    const std::string peer = name().peer;
+    return absl::StrCat(Prefix(), Dotted(service), ".",
+                        peer.empty() ? datacenter : "external." + peer);
+  }
   // With the members of a redirect, failover, route destination or split.
   Target With(const json::object& change) const {
     Target next = *this;
-    if (std::string name = JsonView(change, "Service").Text(); !name.empty() && name != service) {
-      next = {std::move(name), "", datacenter};
-    }
+    Name other = Name::FromKey(JsonView(change, "Service").Text(service));
+    if (other.name.empty()) other.name = name().name;
+    if (other.Key() != service) next = {other.Key(), "", datacenter};
     next.subset = JsonView(change, "ServiceSubset").Text(next.subset);
     next.datacenter = JsonView(change, "Datacenter").Text(next.datacenter);
     return next;
@@ -105,7 +117,11 @@ class Compiler {
       const bool used = key == start || !node.contains("Splits") || routed_.contains(key);
       if (used) Members(chain, "Nodes")[key] = std::move(node);
     }
-    for (auto& [id, target] : targets_) Members(chain, "Targets")[id] = std::move(target);
+    for (auto& [id, target] : targets_) {
+      UnfoldName(target, "Service", false);
+      Members(chain, "Targets")[id] = std::move(target);
+    }
+    UnfoldName(chain, "ServiceName", false);
     return chain;
   }
 
@@ -147,6 +163,7 @@ class Compiler {
   }
 
   absl::Status NoteProtocol(const std::string& service) {
+    if (!Name::FromKey(service).peer.empty()) return absl::OkStatus();  // the peer configures it
     KONSUL_ASSIGN_OR_RETURN(const std::string protocol, ProtocolOf(entries_, service));
     if (protocol_.empty()) first_service_ = service;
     if (protocol_.empty()) protocol_ = protocol;
@@ -162,7 +179,7 @@ class Compiler {
     KONSUL_ASSIGN_OR_RETURN(const json::object* router, FindL7(kServiceRouter, own.service));
     if (router->empty()) return Next(own, "");
     KONSUL_RETURN_IF_ERROR(NoteProtocol(own.service));
-    const std::string name = own.service + kTenancy;
+    const std::string name = Dotted(own.service);
     path_.push_back("router:" + name);
     json::array routes = JsonView(*router, "Routes").Array();
     routes.push_back(json::object{
@@ -175,6 +192,9 @@ class Compiler {
       KONSUL_ASSIGN_OR_RETURN(const std::string next,
                               Next(own.With(JsonView(route)["Destination"].Object()), from));
       routed_.insert(next);
+      if (JsonView(route)["Destination"].Value().is_object()) {
+        UnfoldName(route.at("Destination").get_object(), "Service", false);
+      }
       route = json::object{{"Definition", route}, {"NextNode", next}};
       KONSUL_RETURN_IF_ERROR(Charge(route.get_object()));
     }
@@ -190,7 +210,7 @@ class Compiler {
   }
 
   absl::StatusOr<std::string> Splitter(const Target& own, const json::object& splitter) {
-    const std::string name = own.service + kTenancy, key = "splitter:" + name;
+    const std::string name = Dotted(own.service), key = "splitter:" + name;
     const bool cycle = absl::c_linear_search(path_, key);
     if (nodes_.contains(key)) return key;
     path_.push_back(key);
@@ -217,6 +237,7 @@ class Compiler {
       }
       if (!node.contains("Resolver")) continue;
       json::object split = {{"Definition", definition}};
+      UnfoldName(split["Definition"].get_object(), "Service", false);
       SetIfAny(split, "Weight", JsonView(definition, "Weight").Value());
       split["NextNode"] = next;
       KONSUL_RETURN_IF_ERROR(Charge(split));
@@ -336,20 +357,27 @@ class Compiler {
     } else {
       KONSUL_RETURN_IF_ERROR(CheckExternal(target.service, resolver));
     }
-    const std::string name = absl::StrCat(target.Qualified(), ".default.", target.datacenter,
-                                          ".internal.", request_.trust_domain);
+    const Name own = target.name();
+    const std::string name =
+        absl::StrCat(target.Prefix(), own.name, ".", own.space, ".",
+                     own.peer.empty() ? target.datacenter + ".internal." : own.peer + ".external.",
+                     request_.trust_domain);
     json::object& shown = targets_[id];
     shown = {{"ID", id}, {"Service", target.service}};
     SetIfAny(shown, "ServiceSubset", json::string(target.subset));
     shown["Namespace"] = "default";
     shown["Partition"] = "default";
-    shown["Datacenter"] = target.datacenter;
+    if (own.peer.empty()) shown["Datacenter"] = target.datacenter;
     shown["MeshGateway"] = std::move(gateway);
     shown["Subset"] = JsonView(subsets, target.subset).Object();
     shown["ConnectTimeout"] = record::FormatDuration(timeout);
     SetIfAny(shown, "External", !external.empty());
-    shown["SNI"] = external.empty() ? name : external;
+    if (own.peer.empty()) shown["SNI"] = external.empty() ? name : external;
     shown["Name"] = name;
+    for (const auto& [linked, by] : request_.foreign_gateways) {
+      if (!linked.Covers(own) || (linked.name == "*" && shown.contains("Gateway"))) continue;
+      shown["Gateway"] = json::object{{"Name", by.name}, {"Namespace", by.space}};
+    }
     return Charge(shown);
   }
 

@@ -7,12 +7,14 @@
 #include <boost/json/object.hpp>
 #include <cstddef>
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "core/base/time.h"
 #include "core/mesh/config/entry.h"
+#include "core/mesh/defaults/name.h"
 
 namespace konsul::mesh {
 
@@ -26,6 +28,8 @@ struct ChainRequest {
   // An upstream's overrides; empty or 0: none.
   std::string protocol = {}, mesh_gateway = {};
   Duration connect_timeout = {};
+  // Services, which may be wildcards, with a terminating gateway in another namespace than theirs.
+  std::vector<std::pair<Name, Name>> foreign_gateways = {};
 };
 
 // The member Chain of GET /v1/discovery-chain.

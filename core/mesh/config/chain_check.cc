@@ -14,10 +14,12 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "core/base/status.h"
+#include "core/mesh/config/api_gateway.h"
 #include "core/mesh/config/chain.h"
 #include "core/mesh/config/chain_parts.h"
 #include "core/mesh/config/entry.h"
 #include "core/mesh/config/place.h"
+#include "core/mesh/defaults/name.h"
 #include "core/record/json_view.h"
 
 namespace konsul::mesh {
@@ -37,7 +39,10 @@ bool Add(Names& names, const std::string& name) {
 std::set<std::string> ReferencesOf(const json::object& entry) {
   std::set<std::string> services;
   const auto add = [&](const json::object& part) {
-    services.insert(absl::AsciiStrToLower(JsonView(part, "Service").Text()));
+    if (!part.contains("Service")) return;
+    Name name = Name::FromKey(JsonView(part, "Service").Text());
+    if (name.name.empty()) name.name = Name::FromKey(JsonView(entry, "Name").Text()).name;
+    services.insert(absl::AsciiStrToLower(name.Key()));
   };
   for (const JsonView route : JsonView(entry, "Routes").List()) {
     add(route["Destination"].Object());
@@ -50,7 +55,7 @@ std::set<std::string> ReferencesOf(const json::object& entry) {
       add(each.Object());
     }
   }
-  services.erase("");
+
   return services;
 }
 
@@ -92,7 +97,13 @@ absl::Status CheckIntentions(Entries& entries, const json::object& intentions) {
   const bool l7 = absl::c_any_of(
       JsonView(intentions, "Sources").Array(),
       [](const json::value& source) { return !JsonView(source)["Permissions"].Array().empty(); });
-  if (!l7 || service == "*") return absl::OkStatus();
+  if ((!l7 && !intentions.contains("JWT")) || service == "*") return absl::OkStatus();
+  json::object providers;
+  KONSUL_ASSIGN_OR_RETURN(const std::string missing, AddProviders(entries, intentions, providers));
+  if (!missing.empty()) {
+    return absl::FailedPreconditionError(absl::StrCat(
+        NameOf(kServiceIntentions, service), " needs the entry ", NameOf(kJwtProvider, missing)));
+  }
   KONSUL_ASSIGN_OR_RETURN(const ChainOutline chain, OutlineOf(entries, service));
   if (IsHttp(chain.protocol)) return absl::OkStatus();
   return absl::FailedPreconditionError(
@@ -108,7 +119,7 @@ absl::Status CheckIngress(Entries& entries, const json::object& gateway, const N
     const std::string protocol = listener["Protocol"].Text();
     for (const JsonView each : listener["Services"].List()) {
       const std::string service = each["Name"].Text();
-      if (service == "*") continue;
+      if (Name::FromKey(service).name == "*") continue;
       if (affected != nullptr && !affected->contains(absl::AsciiStrToLower(service))) continue;
       KONSUL_ASSIGN_OR_RETURN(const ChainOutline chain, OutlineOf(entries, service));
       if (chain.protocol == protocol || (!strict && protocol == "tcp" && !chain.routes)) continue;
@@ -122,13 +133,15 @@ absl::Status CheckIngress(Entries& entries, const json::object& gateway, const N
 }
 
 absl::Status CheckGateway(Entries& entries, absl::string_view kind, const json::object& gateway) {
-  const absl::string_view other = kind == kIngressGateway ? kTerminatingGateway : kIngressGateway;
   const std::string name = JsonView(gateway, "Name").Text();
-  KONSUL_ASSIGN_OR_RETURN(const json::object* clash, entries.Find(other, name));
-  if (clash == nullptr) return CheckIngress(entries, gateway, nullptr, true);
-  return absl::FailedPreconditionError(
-      absl::StrCat("cannot create a ", InQuotes(kind), " config entry with name ", InQuotes(name),
-                   ", a ", InQuotes(other), " config entry with that name already exists"));
+  for (const absl::string_view other : {kIngressGateway, kTerminatingGateway, kApiGateway}) {
+    KONSUL_ASSIGN_OR_RETURN(const json::object* clash, entries.Find(other, name));
+    if (clash == nullptr || other == kind) continue;
+    return absl::FailedPreconditionError(
+        absl::StrCat("cannot create a ", InQuotes(kind), " config entry with name ", InQuotes(name),
+                     ", a ", InQuotes(other), " config entry with that name already exists"));
+  }
+  return CheckIngress(entries, gateway, nullptr, true);
 }
 
 absl::Status CheckAll(Entries& entries) {
@@ -150,14 +163,15 @@ absl::Status CheckAll(Entries& entries) {
 }  // namespace
 
 absl::Status CheckChains(Entries& after, absl::string_view kind, absl::string_view name) {
-  if (kind == kMeshKind) return absl::OkStatus();
-  if (kind == kProxyDefaults) return CheckAll(after);
-  if (kind == kServiceIntentions || kind == kIngressGateway || kind == kTerminatingGateway) {
+  if (kind == kProxyDefaults || kind == kJwtProvider) return CheckAll(after);
+  if (kind == kServiceIntentions || absl::EndsWith(kind, "-gateway")) {
     KONSUL_ASSIGN_OR_RETURN(const json::object* entry, after.Find(kind, name));
     if (entry == nullptr) return absl::OkStatus();
     return kind == kServiceIntentions ? CheckIntentions(after, *entry)
                                       : CheckGateway(after, kind, *entry);
   }
+  // Routes report their problems as status conditions.
+  if (!absl::StartsWith(kind, "service-")) return absl::OkStatus();
   // The service's own chain first, because its error is the most relevant.
   KONSUL_RETURN_IF_ERROR(OutlineOf(after, name).status());
   Names affected;

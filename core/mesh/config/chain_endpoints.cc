@@ -1,4 +1,5 @@
-// /v1/discovery-chain and /v1/mesh/service-config (docs/reference/api/discovery-chain.md).
+// /v1/discovery-chain, /v1/mesh/service-config and /v1/mesh/api-gateway
+// (docs/reference/api/discovery-chain.md).
 #include <algorithm>
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
@@ -21,17 +22,21 @@
 #include "core/base/time.h"
 #include "core/http/message.h"
 #include "core/mesh/ca/trust_domain.h"
+#include "core/mesh/config/api_gateway.h"
 #include "core/mesh/config/chain.h"
 #include "core/mesh/config/entry_watch.h"
 #include "core/mesh/config/feature.h"
 #include "core/mesh/config/request.h"
 #include "core/mesh/config/service_config.h"
 #include "core/mesh/config/store.h"
+#include "core/mesh/config/tenancy.h"
 #include "core/mesh/defaults/merge.h"
+#include "core/mesh/defaults/name.h"
 #include "core/record/json_reader.h"
 #include "core/record/json_view.h"
 #include "core/record/text.h"
 #include "core/state/meta.h"
+#include "core/state/rows.h"
 #include "core/state/table.h"
 #include "core/state/table_store.h"
 #include "core/state/watch_index.h"
@@ -114,11 +119,39 @@ api::Answer Respond(api::Call& call, const json::value& value) {
   return response;
 }
 
+// /v1/health/connect lists one namespace, so chains name the gateways in others. Returns the index
+// of what it has read. Reads nothing in a cluster without namespaces.
+absl::StatusOr<Index> FindForeignGateways(const state::ReadTxn& txn, state::WatchSet& watches,
+                                          ChainRequest& request) {
+  request.foreign_gateways.clear();
+  const std::string prefix = EntryKey(kTerminatingGateway, "");
+  watches.Prefix(Entry::kTable, prefix);
+  bool any = false;
+  txn.ScanPrefix(state::Table::kNamespaces, "", [&](absl::string_view name, absl::string_view) {
+    any = name != api::kDefaultNamespace;
+    return !any;
+  });
+  if (!any) return Index();
+  KONSUL_ASSIGN_OR_RETURN(Index index, state::LastRemoval(txn, Entry::kTable));
+  KONSUL_RETURN_IF_ERROR(state::ScanRows<Entry>(txn, prefix, [&](const Entry& entry) {
+    index = std::max(index, Index(entry.modify_index));
+    if (!HasQualifiedNames(entry)) return true;
+    const json::object json = entry.Json();
+    const Name gateway = Name::FromKey(entry.name);
+    for (const JsonView each : JsonView(json, "Services").List()) {
+      const Name linked = Name::FromKey(each["Name"].Text());
+      if (linked.space != gateway.space) request.foreign_gateways.emplace_back(linked, gateway);
+    }
+    return true;
+  }));
+  return index;
+}
+
 api::Answer ReadChain(api::Call& call) {
   if (call.rest.empty()) return absl::InvalidArgumentError("Missing chain name");
   KONSUL_RETURN_IF_ERROR(CheckTenancy(call.request));
   KONSUL_ASSIGN_OR_RETURN(ChainRequest request, OverridesOf(call));
-  request.service = std::string(call.rest);
+  request.service = KeyIn(call, call.rest);
   request.datacenter = std::string(call.request.Query("compile-dc").value_or(""));
   if (request.datacenter.empty()) request.datacenter = call.node.options.datacenter;
   KONSUL_RETURN_IF_ERROR(ca::EnsureInitialized(call.node.root));
@@ -131,11 +164,13 @@ api::Answer ReadChain(api::Call& call) {
     if (request.trust_domain.empty()) {
       return absl::UnavailableError("The mesh CA is not initialized yet; try again");
     }
+    KONSUL_ASSIGN_OR_RETURN(const Index gateways,
+                            FindForeignGateways(*call.node.store.Read(), watches, request));
     const EntryWatch watched(call.node, txn, watches);
     KONSUL_ASSIGN_OR_RETURN(const Index roots, state::LastChange(watched, state::Table::kCaRoots));
     StoredEntries entries(watched);
     KONSUL_ASSIGN_OR_RETURN(response["Chain"], CompileChain(entries, request));
-    return std::max(roots, entries.index());
+    return std::max({roots, gateways, entries.index()});
   };
   KONSUL_RETURN_IF_ERROR(api::Freeze(call, query).status());
   return Respond(call, std::move(response));
@@ -144,7 +179,8 @@ api::Answer ReadChain(api::Call& call) {
 api::Answer ReadServiceConfig(api::Call& call) {
   if (call.rest.empty()) return absl::InvalidArgumentError("Missing service name");
   KONSUL_RETURN_IF_ERROR(CheckTenancy(call.request));
-  central::Subject subject{std::string(call.rest)};
+  central::Subject subject{.service = KeyIn(call, call.rest),
+                           .inferred = call.request.HasQuery("inferred")};
   for (const absl::string_view name : call.request.QueryAll("upstream")) {
     subject.upstreams.emplace(name);
   }
@@ -154,10 +190,27 @@ api::Answer ReadServiceConfig(api::Call& call) {
     const EntryWatch watched(call.node, txn, watches);
     StoredEntries entries(watched);
     KONSUL_ASSIGN_OR_RETURN(config, ResolveConfig(entries, subject));
+    if (!subject.inferred &&
+        call.caller.Allows(api::Resource::kService, call.rest, api::Access::kWrite)) {
+      KONSUL_RETURN_IF_ERROR(AddInboundConfig(entries, subject.service, config));
+    }
     return entries.index();
   };
   KONSUL_RETURN_IF_ERROR(api::Freeze(call, query).status());
   return Respond(call, std::move(config));
+}
+
+api::Answer ReadApiGateway(api::Call& call) {
+  if (call.rest.empty()) return absl::InvalidArgumentError("Missing gateway name");
+  json::object gateway;
+  const auto query = [&](const state::ReadTxn& txn,
+                         state::WatchSet& watches) -> absl::StatusOr<Index> {
+    StoredEntries entries(txn, &watches);
+    KONSUL_ASSIGN_OR_RETURN(gateway, BindGateway(entries, KeyIn(call, call.rest)));
+    return entries.index();
+  };
+  KONSUL_RETURN_IF_ERROR(api::Freeze(call, query).status());
+  return Respond(call, std::move(gateway));
 }
 
 }  // namespace
@@ -188,7 +241,14 @@ api::Endpoints ChainEndpoints() {
        .needs = api::kServiceRead.OnPath(),
        .handler = &ReadServiceConfig,
        .reads = api::Reads::kBlocking,
-       .parameters = {"upstream"}},
+       .parameters = {"upstream", "inferred"}},
+      {.method = "GET",
+       .path = "/v1/mesh/api-gateway/{gateway}",
+       .name = "meshApiGateway",
+       .about = "Read an API gateway's listeners with their routes, certificates and keys.",
+       .needs = api::kServiceWrite.OnPath(),
+       .handler = &ReadApiGateway,
+       .reads = api::Reads::kBlocking},
   };
 }
 

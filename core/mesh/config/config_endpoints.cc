@@ -1,4 +1,4 @@
-// /v1/config (docs/reference/config-entries.md), and the helpers of request.h.
+// /v1/config (docs/reference/config-entries.md).
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 #include <memory>
@@ -13,20 +13,22 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
 #include "core/acl/policy/authorizer.h"
-#include "core/acl/policy/denial.h"
 #include "core/api/caller.h"
 #include "core/api/endpoint.h"
 #include "core/api/list.h"
 #include "core/api/long_reads.h"
+#include "core/api/mesh.h"
 #include "core/api/parameters.h"
 #include "core/api/permission.h"
 #include "core/api/reply.h"
 #include "core/base/ids.h"
 #include "core/base/status.h"
 #include "core/catalog/kept.h"
+#include "core/env/pki.h"
 #include "core/filter/filter.h"
 #include "core/filter/type.h"
 #include "core/http/message.h"
+#include "core/mesh/config/api_gateway.h"
 #include "core/mesh/config/entry.h"
 #include "core/mesh/config/feature.h"
 #include "core/mesh/config/fields.h"
@@ -34,6 +36,7 @@
 #include "core/mesh/config/request.h"
 #include "core/mesh/config/schema.h"
 #include "core/mesh/config/store.h"
+#include "core/mesh/defaults/name.h"
 #include "core/record/codec.h"
 #include "core/record/json_reader.h"
 #include "core/record/json_writer.h"
@@ -60,42 +63,63 @@ absl::Status AsConsul(const absl::Status& status) {
 }
 
 // Traffic may be sent only to services that the caller can read.
-absl::Status AuthorizeTargets(const api::Caller& caller, const Place& place) {
+absl::Status AuthorizeTargets(Rights& rights, const std::string& own, const Place& place) {
   if (const Place service = place["Service"]; !service.text().empty()) {
-    KONSUL_RETURN_IF_ERROR(caller.Require(Resource::kService, service.text(), Access::kRead));
+    Name name = Name::FromKey(service.text());
+    if (name.name.empty()) name.name = own;
+    KONSUL_RETURN_IF_ERROR(rights.Require(Resource::kService, name.Key(), Access::kRead));
   }
   for (const char* key : {"Destination", "Redirect"}) {
-    if (place[key]) KONSUL_RETURN_IF_ERROR(AuthorizeTargets(caller, place[key]));
+    if (place[key]) KONSUL_RETURN_IF_ERROR(AuthorizeTargets(rights, own, place[key]));
   }
   for (const char* key : {"Routes", "Splits", "Failover", "Targets"}) {
     for (const Place& each : place[key].items()) {
-      KONSUL_RETURN_IF_ERROR(AuthorizeTargets(caller, each));
+      KONSUL_RETURN_IF_ERROR(AuthorizeTargets(rights, own, each));
     }
   }
   return absl::OkStatus();
 }
 
-absl::Status AuthorizeWrite(const api::Caller& caller, const Entry& entry) {
-  if (!caller.is_checked()) return absl::OkStatus();
+absl::Status AuthorizeWrite(const Call& call, const Entry& entry) {
+  if (!call.caller.is_checked()) return absl::OkStatus();
+  Rights rights(call);
   if (entry.kind == kServiceIntentions) {
-    return entry.name == "*" ? caller.RequirePrefix(Resource::kIntention, "", Access::kWrite)
-                             : caller.Require(Resource::kIntention, entry.name, Access::kWrite);
+    return rights.Require(Resource::kIntention, entry.name, Access::kWrite);
   }
   if (!absl::StartsWith(entry.kind, "service-")) {
-    return caller.Require(Resource::kMesh, "", Access::kWrite);
+    return call.caller.Require(Resource::kMesh, "", Access::kWrite);
   }
-  KONSUL_RETURN_IF_ERROR(caller.Require(Resource::kService, entry.name, Access::kWrite));
+  KONSUL_RETURN_IF_ERROR(rights.Require(Resource::kService, entry.name, Access::kWrite));
   const boost::json::value json = entry.Json();
-  return AuthorizeTargets(caller, Place(&json));
+  return AuthorizeTargets(rights, Name::FromKey(entry.name).name, Place(&json));
+}
+
+// Envoy would reject it, and keep the gateway's other certificates from being renewed.
+absl::Status CheckCertificate(const Call& call, const Entry& entry) {
+  const auto* mesh = call.node.Find<api::Mesh>();
+  if (entry.kind != kInlineCertificate || mesh == nullptr || mesh->options.pki == nullptr)
+    return absl::OkStatus();
+  const boost::json::value json = entry.Json();
+  const absl::string_view certificate = Place(&json)["Certificate"].text();
+  KONSUL_ASSIGN_OR_RETURN(const env::Pki::Info info, mesh->options.pki->Inspect(certificate));
+  if (!(info.key.type == "rsa" && info.key.bits >= 2048) &&
+      !(info.key.type == "ec" && info.key.bits >= 256)) {
+    return absl::InvalidArgumentError(
+        "use an RSA key of at least 2048 bits, or an EC key of at least 256");
+  }
+  return mesh->options.pki->CheckKey(certificate, Place(&json)["PrivateKey"].text());
 }
 
 Answer Put(Call& call) {
   KONSUL_RETURN_IF_ERROR(CheckTenancy(call.request));
   KONSUL_ASSIGN_OR_RETURN(const auto cas, api::ParseNumber(call.request, "cas"));
   KONSUL_ASSIGN_OR_RETURN(const boost::json::value body, record::ParseJson(call.request.body));
-  absl::StatusOr<Entry> entry = ParseEntry(body);
+  absl::StatusOr<Entry> entry = ParseEntry(
+      body, Origin::kConfig, Name::FromKey(EntryNameIn(call, kServiceIntentions, "*")).space);
   KONSUL_RETURN_IF_ERROR(AsConsul(entry.status()));
-  KONSUL_RETURN_IF_ERROR(AuthorizeWrite(call.caller, *entry));
+  KONSUL_RETURN_IF_ERROR(AuthorizeWrite(call, *entry));
+  KONSUL_RETURN_IF_ERROR(AsConsul(
+      Annotate(CheckCertificate(call, *entry), "inline-certificate " + InQuotes(entry->name))));
   KONSUL_ASSIGN_OR_RETURN(const bool written,
                           WriteEntry(call.node, {*std::move(entry), false, cas}));
   return api::BoolReply(call.request, written);
@@ -108,9 +132,9 @@ Answer Delete(Call& call) {
     return absl::NotFoundError("Must provide both a kind and name to delete");
   KONSUL_RETURN_IF_ERROR(CheckKind(path.first));
   KONSUL_ASSIGN_OR_RETURN(const auto cas, api::ParseNumber(call.request, "cas"));
-  const Entry entry = {std::string(path.first), std::string(path.second), "{}"};
+  const Entry entry = {std::string(path.first), EntryNameIn(call, path.first, path.second), "{}"};
   KONSUL_RETURN_IF_ERROR(entry.Validate());
-  KONSUL_RETURN_IF_ERROR(AuthorizeWrite(call.caller, entry));
+  KONSUL_RETURN_IF_ERROR(AuthorizeWrite(call, entry));
   KONSUL_ASSIGN_OR_RETURN(const bool deleted, WriteEntry(call.node, {entry, true, cas}));
   return cas ? api::BoolReply(call.request, deleted)
              : ValueReply(call.request, boost::json::object());
@@ -129,24 +153,31 @@ Answer List(Call& call, absl::string_view kind) {
   }
   const std::string prefix = kind.empty() ? "" : EntryKey(kind, "");
   const auto query = [&](const state::ReadTxn& txn, state::WatchSet& watches) {
-    watches.Prefix(Entry::kTable, prefix);
+    watches.Prefix(Entry::kTable, HasStatus(kind) ? "" : prefix);
     return state::LastChange(txn, Entry::kTable);
   };
   KONSUL_ASSIGN_OR_RETURN(auto tables, api::Freeze(call, query));
+  // The intentions of all namespaces are listed in the default one.
+  const auto listed = [space = std::string(call.caller.name_space)](absl::string_view key) {
+    const Name name = Name::FromKey(key.substr(key.find('\0') + 1));
+    return space == (name.space == "*" ? "default" : name.space);
+  };
   // The filter points to `type`.
-  const auto write = [type, filter](const api::FrozenTables& frozen, absl::string_view,
-                                    absl::string_view row,
-                                    record::JsonWriter& json) -> absl::Status {
+  const auto write = [type, filter, listed](const api::FrozenTables& frozen, absl::string_view key,
+                                            absl::string_view row,
+                                            record::JsonWriter& json) -> absl::Status {
+    if (!listed(key)) return absl::OkStatus();
     KONSUL_RETURN_IF_ERROR(frozen.Work(filter ? filter->steps() * row.size() : 0));
     KONSUL_ASSIGN_OR_RETURN(const Entry entry, record::Decode<Entry>(row));
-    const boost::json::value value = entry.Json();
+    StoredEntries entries(frozen);
+    KONSUL_ASSIGN_OR_RETURN(const boost::json::value value, WithStatus(entries, entry));
     if (!filter || filter->Keeps(value)) catalog::CopyJson(value, json);
     return absl::OkStatus();
   };
-  const auto visible = [](const policy::Authorizer& rights, absl::string_view key,
-                          absl::string_view) -> absl::StatusOr<bool> {
+  const auto visible = [listed](const policy::Authorizer& rights, absl::string_view key,
+                                absl::string_view) -> absl::StatusOr<bool> {
     const KindAndName parts = absl::StrSplit(key, absl::ByChar('\0'));
-    return MayRead(rights, parts.first, parts.second);
+    return !listed(key) || MayRead(rights, parts.first, Name::FromKey(parts.second).name);
   };
   return api::ListReply(call, std::move(tables), {Entry::kTable, prefix, write, visible});
 }
@@ -157,62 +188,24 @@ Answer Get(Call& call) {
   if (!call.rest.empty()) KONSUL_RETURN_IF_ERROR(AsConsul(CheckKind(path.first)));
   if (!absl::StrContains(call.rest, '/')) return List(call, path.first);
   KONSUL_RETURN_IF_ERROR(AuthorizeRead(call.caller, path.first, path.second));
-  const std::string key = EntryKey(path.first, path.second);
-  std::optional<Entry> entry;
+  const std::string key = EntryKey(path.first, EntryNameIn(call, path.first, path.second));
+  boost::json::value shown;
   KONSUL_RETURN_IF_ERROR(api::Read(
       call, [&](const state::ReadTxn& txn, state::WatchSet& watches) -> absl::StatusOr<Index> {
         watches.Key(Entry::kTable, key);
-        KONSUL_ASSIGN_OR_RETURN(entry, state::FindRow<Entry>(txn, key));
-        return entry ? Index(entry->modify_index) : state::LastRemoval(txn, Entry::kTable);
+        StoredEntries entries(txn, HasStatus(path.first) ? &watches : nullptr);
+        KONSUL_ASSIGN_OR_RETURN(const auto entry, state::FindRow<Entry>(txn, key));
+        shown = nullptr;
+        if (!entry) return state::LastRemoval(txn, Entry::kTable);
+        KONSUL_ASSIGN_OR_RETURN(shown, WithStatus(entries, *entry));
+        return std::max(Index(entry->modify_index), entries.index());
       }));
-  if (entry) return ValueReply(call.request, entry->Json());
+  if (!shown.is_null()) return ValueReply(call.request, shown);
   return http::Response::Text(404, absl::StrCat("Config entry not found for ", InQuotes(path.first),
                                                 " / ", InQuotes(path.second)));
 }
 
 }  // namespace
-
-bool MayRead(const policy::Authorizer& rights, absl::string_view kind, absl::string_view name) {
-  if (kind == kProxyDefaults || kind == kMeshKind) return true;
-  if (kind != kServiceIntentions) return rights.Reads(Resource::kService, name);
-  // The wildcard applies to every service, so reading the intentions of any one is enough.
-  return name == "*" ? !policy::DeniesPrefix(rights, Resource::kIntention, "")
-                     : rights.Reads(Resource::kIntention, name);
-}
-
-absl::Status AuthorizeRead(const api::Caller& caller, absl::string_view kind,
-                           absl::string_view name) {
-  if (kind == kProxyDefaults || kind == kMeshKind) return absl::OkStatus();
-  if (name == "*" && caller.identity != nullptr &&
-      MayRead(caller.identity->authorizer, kind, name)) {
-    return absl::OkStatus();
-  }
-  return caller.Require(kind == kServiceIntentions ? Resource::kIntention : Resource::kService,
-                        name, Access::kRead);
-}
-
-absl::Status CheckTenancy(const http::Request& request) {
-  const auto check = [](absl::string_view what, std::optional<absl::string_view> value,
-                        bool has_default) {
-    if (!value || value->empty() || (has_default && absl::EqualsIgnoreCase(*value, "default"))) {
-      return absl::OkStatus();
-    }
-    return absl::InvalidArgumentError(absl::StrCat(
-        what, " ", InQuotes(*value), " is not supported: the mesh has ",
-        has_default ? "only the default namespace and partition" : "no peers or sameness groups"));
-  };
-  absl::Status status = check("Namespace", request.Query("ns"), true);
-  status.Update(check("Namespace", request.headers.Get("X-Consul-Namespace"), true));
-  status.Update(check("Partition", request.Query("partition"), true));
-  status.Update(check("Partition", request.headers.Get("X-Consul-Partition"), true));
-  status.Update(check("Peer", request.Query("peer"), false));
-  status.Update(check("Sameness group", request.Query("sameness-group"), false));
-  return status;
-}
-
-http::Response ValueReply(const http::Request& request, const boost::json::value& value) {
-  return api::JsonReply(request, [&](record::JsonWriter& json) { catalog::CopyJson(value, json); });
-}
 
 api::Endpoints ConfigEndpoints() {
   // Not kService, which would subject reads to the network segments of the catalog.

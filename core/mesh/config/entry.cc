@@ -13,6 +13,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "core/mesh/config/schema.h"
+#include "core/mesh/config/tenancy.h"
 #include "core/record/codec.h"
 #include "core/record/codec_impl.h"
 #include "core/state/table_store.h"
@@ -56,6 +57,12 @@ boost::json::object Entry::Json() const {
   }
   json["CreateIndex"] = create_index;
   json["ModifyIndex"] = modify_index;
+  return json;
+}
+
+boost::json::object Entry::Shown() const {
+  boost::json::object json = Json();
+  if (HasQualifiedNames(*this)) UnfoldNames(json);
   return json;
 }
 

@@ -7,6 +7,7 @@
 
 #include "core/api/endpoint.h"
 #include "core/api/feature.h"
+#include "core/mesh/config/addresses.h"
 #include "core/mesh/config/entry.h"
 #include "core/mesh/config/write.h"
 
@@ -16,13 +17,18 @@ api::Endpoints ConfigEndpoints();
 api::Endpoints ChainEndpoints();
 api::Endpoints GatewayEndpoints();
 api::Endpoints InstanceEndpoints();
+
 void AddRuntimes(api::Runtimes& runtimes);
 
+inline constexpr state::Trigger kNamespaceEntries = {state::Table::kNamespaces, &DeleteEntriesOf};
+
 struct Feature : api::Feature {
-  using Commands = std::tuple<Write>;
-  using Records = std::tuple<Entry>;
+  using Commands = std::tuple<Write, AssignAddresses>;
+  using Records = std::tuple<Entry, VirtualAddress>;
   static constexpr std::array kEndpoints = {&ConfigEndpoints, &ChainEndpoints, &GatewayEndpoints,
                                             &InstanceEndpoints};
+  static constexpr std::array kTriggers = {&kNamespaceEntries};
+  static constexpr api::Tenancy kTenancy = api::Tenancy::kNamed;
   static constexpr api::RuntimeDeclaration kRuntime = {api::kOnServers, &AddRuntimes};
 };
 

@@ -23,8 +23,8 @@ constexpr Field Choice(absl::string_view name, absl::string_view words, uint8_t 
   return {name, kChoice, flags, words};
 }
 
-constexpr Field kNamespace = {"Namespace", kTenant}, kPartition = {"Partition", kTenant};
-constexpr Field kPeer = {"Peer", kForeign}, kSamenessGroup = {"SamenessGroup", kForeign};
+constexpr Field kNamespace = {"Namespace", kSpace, kLower}, kPartition = {"Partition", kTenant};
+constexpr Field kPeer = {"Peer", kText, kLower}, kSamenessGroup = {"SamenessGroup", kForeign};
 constexpr Field kTargetService = {"Service", kService}, kTargetSubset = {"ServiceSubset"};
 constexpr Field kProtocol = Choice("Protocol", "tcp http http2 grpc", kLower);
 constexpr Field kMethods =
@@ -92,25 +92,29 @@ constexpr Field kUpstream[] = {{"Name", kService},
 constexpr Field kUpstreamConfig[] = {Object("Overrides", kUpstream, kList),
                                      Object("Defaults", kUpstream)};
 constexpr Field kDestination[] = {{"Addresses", kText, kList}, {"Port", kPort}};
-constexpr Field kServiceDefaultsFields[] = {
-    kProtocol,
-    kProxyMode,
-    Object("TransparentProxy", kTransparentProxy, kAlways),
-    kMutualTlsMode,
-    Object("MeshGateway", kMeshGateway, kAlways),
-    Object("Expose", kExpose, kAlways),
-    {"ExternalSNI"},
-    Object("UpstreamConfig", kUpstreamConfig),
-    Object("Destination", kDestination),
-    {"MaxInboundConnections", kNumber},
-    {"LocalConnectTimeoutMs", kNumber},
-    {"LocalRequestTimeoutMs", kNumber},
-    {"MaxRequestHeadersKB", kNumber},
-    Choice("BalanceInboundConnections", "exact_balance"),
-    {"RateLimits", kRefused, 0, "proxies cannot enforce rate limits"},
-    Object("EnvoyExtensions", kExtension, kList),
-    // Clients of Consul 1.10.0 send it.
-    {"Connect", kRefused, 0, "use UpstreamConfig"}};
+constexpr Field kRate = {"RequestsPerSecond", kNumber}, kBurst = {"RequestsMaxBurst", kNumber};
+constexpr Field kRouteRate[] = {
+    {"PathExact", kPath}, {"PathPrefix", kPath}, {"PathRegex", kRegex}, kRate, kBurst};
+constexpr Field kInstanceRate[] = {kRate, kBurst, Object("Routes", kRouteRate, kList)};
+constexpr Field kRateLimits[] = {Object("InstanceLevel", kInstanceRate, kOmitEmpty)};
+constexpr Field kServiceDefaultsFields[] = {kProtocol,
+                                            kProxyMode,
+                                            Object("TransparentProxy", kTransparentProxy, kAlways),
+                                            kMutualTlsMode,
+                                            Object("MeshGateway", kMeshGateway, kAlways),
+                                            Object("Expose", kExpose, kAlways),
+                                            {"ExternalSNI"},
+                                            Object("UpstreamConfig", kUpstreamConfig),
+                                            Object("Destination", kDestination),
+                                            {"MaxInboundConnections", kNumber},
+                                            {"LocalConnectTimeoutMs", kNumber},
+                                            {"LocalRequestTimeoutMs", kNumber},
+                                            {"MaxRequestHeadersKB", kNumber},
+                                            Choice("BalanceInboundConnections", "exact_balance"),
+                                            Object("RateLimits", kRateLimits, kOmitEmpty),
+                                            Object("EnvoyExtensions", kExtension, kList),
+                                            // Clients of Consul 1.10.0 send it.
+                                            {"Connect", kRefused, 0, "use UpstreamConfig"}};
 
 // service-resolver.
 constexpr Field kSubset[] = {{"Filter", kProse}, {"OnlyPassing", kBool}};
@@ -169,29 +173,33 @@ constexpr Field kRouteHttp[] = {{"PathExact", kPath},
                                 Object("QueryParam", kRouteQuery, kList),
                                 kMethods};
 constexpr Field kRouteMatch[] = {Object("HTTP", kRouteHttp)};
-constexpr Field kRouteDestination[] = {
-    kTargetService,
-    kTargetSubset,
-    kNamespace,
-    kPartition,
-    {"PrefixRewrite"},
-    {"RequestTimeout", kTimeout},
-    {"IdleTimeout", kTimeout},
-    {"NumRetries", kNumber},
-    {"RetryOnConnectFailure", kBool},
+constexpr Field kRetryOn =
     Choice("RetryOn",
            "5xx gateway-error reset connect-failure envoy-ratelimited retriable-4xx refused-stream "
            "cancelled deadline-exceeded internal resource-exhausted unavailable",
-           kList),
-    {"RetryOnStatusCodes", kNumber, kList},
-    kRequestHeaders,
-    kResponseHeaders};
+           kList);
+constexpr Field kRouteDestination[] = {kTargetService,
+                                       kTargetSubset,
+                                       kNamespace,
+                                       kPartition,
+                                       {"PrefixRewrite"},
+                                       {"RequestTimeout", kTimeout},
+                                       {"IdleTimeout", kTimeout},
+                                       {"NumRetries", kNumber},
+                                       {"RetryOnConnectFailure", kBool},
+                                       kRetryOn,
+                                       {"RetryOnStatusCodes", kNumber, kList},
+                                       kRequestHeaders,
+                                       kResponseHeaders};
 constexpr Field kRoute[] = {Object("Match", kRouteMatch), Object("Destination", kRouteDestination)};
 constexpr Field kRouterFields[] = {Object("Routes", kRoute, kList)};
 
 // service-intentions.
 constexpr Field kAction = Choice("Action", "allow deny");
-constexpr Field kJwt = {"JWT", kRefused, 0, "proxies cannot verify JSON Web Tokens"};
+constexpr Field kClaim[] = {{"Path", kText, kList}, {"Value"}};
+constexpr Field kJwtUse[] = {{"Name", kService}, Object("VerifyClaims", kClaim, kList)};
+constexpr Field kJwtUses[] = {Object("Providers", kJwtUse, kList)};
+constexpr Field kJwt = Object("JWT", kJwtUses, kOmitEmpty);
 constexpr Field kPermissionHeader[] = {
     {"Name"},     {"Present", kBool}, {"Exact"},         {"Prefix"},           {"Suffix"},
     {"Contains"}, {"Regex", kRegex},  {"Invert", kBool}, {"IgnoreCase", kBool}};
@@ -288,21 +296,128 @@ constexpr Field kLinkedService[] = {
 constexpr Field kTerminatingFields[] = {Object("Services", kLinkedService, kList)};
 
 // exported-services.
-constexpr Field kConsumer[] = {{"Peer", kText, kLower}, kPartition, kSamenessGroup};
+constexpr Field kConsumer[] = {
+    kPeer, {"PeerName", kRefused, 0, "use Peer"}, kPartition, kSamenessGroup};
 constexpr Field kExported[] = {
     {"Name", kService}, {"Namespace", kText, kLower}, Object("Consumers", kConsumer, kList)};
 constexpr Field kExportedFields[] = {Object("Services", kExported, kList)};
 
-constexpr KindFields kKinds[] = {{kMeshKind, kMeshFields},
-                                 {kProxyDefaults, kProxyDefaultsFields},
-                                 {kServiceDefaults, kServiceDefaultsFields},
-                                 {kServiceResolver, kResolverFields},
-                                 {kServiceSplitter, kSplitterFields},
-                                 {kServiceRouter, kRouterFields},
-                                 {kServiceIntentions, kIntentionsFields},
-                                 {kIngressGateway, kIngressFields},
-                                 {kTerminatingGateway, kTerminatingFields},
-                                 {kExportedServices, kExportedFields}};
+// jwt-provider.
+constexpr Field kLocalKeys[] = {{"JWKS", kProse}, {"Filename"}};
+constexpr Field kBackOff[] = {{"BaseInterval", kNanoseconds}, {"MaxInterval", kNanoseconds}};
+constexpr Field kKeysRetry[] = {{"NumRetries", kNumber}, Object("RetryPolicyBackOff", kBackOff)};
+constexpr Field kTrustedCa[] = {
+    {"Filename"}, {"EnvironmentVariable"}, {"InlineString", kProse}, {"InlineBytes"}};
+constexpr Field kKeysTls[] = {Object("TrustedCA", kTrustedCa),
+                              {"CaCertificateProviderInstance", kRefused, 0, "use TrustedCA"}};
+constexpr Field kKeysCluster[] = {Choice("DiscoveryType", "STRICT_DNS LOGICAL_DNS STATIC"),
+                                  Object("TLSCertificates", kKeysTls),
+                                  {"ConnectTimeout", kNanoseconds}};
+constexpr Field kRemoteKeys[] = {{"URI"},
+                                 {"RequestTimeoutMs", kNumber},
+                                 {"CacheDuration", kNanoseconds},
+                                 {"FetchAsynchronously", kBool},
+                                 {"UseSNI", kBool},
+                                 Object("RetryPolicy", kKeysRetry),
+                                 Object("JWKSCluster", kKeysCluster)};
+constexpr Field kKeySet[] = {Object("Local", kLocalKeys, kOmitEmpty),
+                             Object("Remote", kRemoteKeys, kOmitEmpty)};
+constexpr Field kNamed[] = {{"Name"}};
+constexpr Field kTokenHeader[] = {{"Name", kHeaderName}, {"ValuePrefix"}, {"Forward", kBool}};
+constexpr Field kLocation[] = {Object("Header", kTokenHeader), Object("QueryParam", kNamed),
+                               Object("Cookie", kNamed)};
+constexpr Field kForwarding[] = {{"HeaderName", kHeaderName}, {"PadForwardPayloadHeader", kBool}};
+constexpr Field kTokenCache[] = {{"Size", kNumber}};
+constexpr Field kProviderFields[] = {
+    Object("JSONWebKeySet", kKeySet),  {"Issuer"},
+    {"Audiences", kText, kList},       Object("Locations", kLocation, kList),
+    Object("Forwarding", kForwarding), {"ClockSkewSeconds", kNumber},
+    Object("CacheConfig", kTokenCache)};
+
+// api-gateway, its certificates and its routes.
+constexpr Field kStatus = {"Status", kIgnored};
+constexpr Field kExtAuthz = {"ExtAuthz", kRefused, 0, "proxies run no extensions"};
+constexpr Field kListenerOnly = {"TLS", kRefused, 0, "set TLS on the gateway's listener"};
+constexpr Field kCertificateFields[] = {{"Certificate", kProse}, {"PrivateKey", kProse}};
+constexpr Field kCertificateUse[] = {Choice("Kind", kInlineCertificate),
+                                     {"Name", kService},
+                                     {"SectionName", kRefused, 0, "certificates have no sections"},
+                                     kNamespace,
+                                     kPartition};
+constexpr Field kApiTls[] = {Object("Certificates", kCertificateUse, kList),
+                             {"SDS", kRefused, 0, "use an inline-certificate"},
+                             Choice("MinVersion", kTlsVersions),
+                             Choice("MaxVersion", kTlsVersions),
+                             kCipherSuites};
+constexpr Field kPolicy[] = {kJwt};
+constexpr Field kApiListener[] = {{"Name"},
+                                  {"Hostname", kText, kLower},
+                                  {"Port", kPort},
+                                  Choice("Protocol", "http tcp", kLower),
+                                  Object("TLS", kApiTls, kOmitEmpty),
+                                  Object("Override", kPolicy, kOmitEmpty),
+                                  Object("Default", kPolicy, kOmitEmpty),
+                                  {"MaxRequestHeadersKB", kNumber}};
+constexpr Field kApiGatewayFields[] = {Object("Listeners", kApiListener, kList),
+                                       Object("Defaults", kLimits), kListenerOnly, kExtAuthz,
+                                       kStatus};
+constexpr Field kParent[] = {
+    Choice("Kind", kApiGateway), {"Name", kService}, {"SectionName"}, kNamespace, kPartition};
+constexpr Field kParents = Object("Parents", kParent, kList);
+constexpr Field kTcpService[] = {
+    {"Name", kService}, kNamespace, kPartition, kListenerOnly, Object("Limits", kLimits)};
+constexpr Field kTcpRouteFields[] = {kParents, Object("Services", kTcpService, kList), kStatus};
+constexpr Field kHeaderMatch[] = {Choice("Match", "exact prefix present regex suffix", kLower),
+                                  {"Name"},
+                                  {"Value"},
+                                  {"Invert", kBool}};
+constexpr Field kPathMatch[] = {Choice("Match", "exact prefix regex", kLower), {"Value"}};
+constexpr Field kQueryMatch[] = {
+    Choice("Match", "exact present regex", kLower), {"Name"}, {"Value"}};
+constexpr Field kMatch[] = {
+    Object("Headers", kHeaderMatch, kList), Choice("Method", kMethods.note, kUpper),
+    Object("Path", kPathMatch, kOmitEmpty), Object("Query", kQueryMatch, kList)};
+constexpr Field kRewrite[] = {{"Path"}};
+constexpr Field kRetryFilter[] = {{"NumRetries", kNumber},
+                                  kRetryOn,
+                                  {"RetryOnStatusCodes", kNumber, kList},
+                                  {"RetryOnConnectFailure", kBool}};
+constexpr Field kTimeoutFilter[] = {{"RequestTimeout", kNanoseconds},
+                                    {"IdleTimeout", kNanoseconds}};
+constexpr Field kHeaderFilters[] = {Object("Headers", kHeaderChanges, kList)};
+constexpr Field kRequestFilters[] = {kHeaderFilters[0],
+                                     Object("URLRewrite", kRewrite),
+                                     Object("RetryFilter", kRetryFilter),
+                                     Object("TimeoutFilter", kTimeoutFilter),
+                                     kJwt,
+                                     kExtAuthz,
+                                     {"ExtProc", kRefused, 0, kExtAuthz.note}};
+constexpr Field kFilters = Object("Filters", kRequestFilters, kOmitEmpty);
+constexpr Field kResponseFilters = Object("ResponseFilters", kHeaderFilters, kOmitEmpty);
+constexpr Field kHttpService[] = {
+    {"Name", kService}, kNamespace,       kPartition,    {"Weight", kNumber},
+    kFilters,           kResponseFilters, kListenerOnly, Object("Limits", kLimits)};
+constexpr Field kRule[] = {Object("Matches", kMatch, kList), kFilters, kResponseFilters,
+                           Object("Services", kHttpService, kList)};
+constexpr Field kHttpRouteFields[] = {
+    kParents, {"Hostnames", kText, kList | kLower}, Object("Rules", kRule, kList), kStatus};
+
+constexpr KindFields kKinds[] = {
+    {kMeshKind, kMeshFields, true},
+    {kProxyDefaults, kProxyDefaultsFields, true},
+    {kJwtProvider, kProviderFields, true, state::kLevelZones},
+    {kServiceDefaults, kServiceDefaultsFields},
+    {kServiceResolver, kResolverFields},
+    {kServiceSplitter, kSplitterFields},
+    {kServiceRouter, kRouterFields},
+    {kServiceIntentions, kIntentionsFields},
+    {kIngressGateway, kIngressFields},
+    {kTerminatingGateway, kTerminatingFields},
+    {kInlineCertificate, kCertificateFields, false, state::kLevelZones},
+    {kApiGateway, kApiGatewayFields, false, state::kLevelZones},
+    {kHttpRoute, kHttpRouteFields, false, state::kLevelZones},
+    {kTcpRoute, kTcpRouteFields, false, state::kLevelZones},
+    {kExportedServices, kExportedFields, true, state::kLevelZones}};
 
 void AddTypes(absl::Span<const Field> fields, std::vector<filter::Type::Member>& members) {
   using filter::Type;

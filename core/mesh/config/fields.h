@@ -7,6 +7,7 @@
 #include "absl/strings/string_view.h"
 #include "absl/types/span.h"
 #include "core/filter/type.h"
+#include "core/state/level.h"
 
 namespace konsul::mesh {
 
@@ -19,6 +20,7 @@ struct Field {
     kPath,        // starts with a slash
     kRegex,       // RE2
     kHeaderName,  // of a header that a proxy may change
+    kSpace,       // a namespace or "*"; stored as part of a name (tenancy.h)
     kBool,
     kPort,
     kNumber,       // 0 to 2^32 - 1
@@ -30,7 +32,7 @@ struct Field {
     kOpaque,       // an object with any members
     // These are never stored.
     kTenant,   // must be empty or "default"
-    kForeign,  // names a peer; must be empty
+    kForeign,  // names a sameness group; must be empty
     kRefused,  // must be empty, for the reason in `note`
     kIgnored,
   };
@@ -41,6 +43,7 @@ struct Field {
     kKeepZero = 8,  // an explicit zero differs from a missing value
     kLower = 16,
     kUpper = 32,
+    kOmitEmpty = 64,  // an object that means nothing without members
   };
 
   absl::string_view name;
@@ -53,6 +56,8 @@ struct Field {
 struct KindFields {
   absl::string_view kind;
   absl::Span<const Field> fields;  // without CommonFields
+  bool cluster_wide = false;       // it belongs to no namespace
+  uint64_t level = state::kLevelMesh;
 };
 
 // Ordered so that an entry usually depends only on entries of earlier kinds.

@@ -30,13 +30,16 @@
 #include "core/catalog/scans.h"
 #include "core/catalog/service.h"
 #include "core/http/message.h"
+#include "core/mesh/config/api_gateway.h"
 #include "core/mesh/config/entry.h"
 #include "core/mesh/config/entry_watch.h"
 #include "core/mesh/config/feature.h"
 #include "core/mesh/config/gateways.h"
 #include "core/mesh/config/request.h"
 #include "core/mesh/config/store.h"
+#include "core/mesh/config/tenancy.h"
 #include "core/mesh/defaults/merge.h"
+#include "core/mesh/defaults/name.h"
 #include "core/record/codec.h"
 #include "core/record/json_view.h"
 #include "core/record/json_writer.h"
@@ -58,12 +61,6 @@ constexpr size_t kNameWork = api::LongReads::kRowBytes;
 
 // Service names by their lower case.
 using Names = std::map<std::string, std::string>;
-
-// What wildcards can cover at one moment.
-struct Candidates {
-  std::unique_ptr<FrozenTables> tables;
-  Names in_mesh, plain;  // disjoint
-};
 
 // The index of `query` must include that of kServices.
 absl::StatusOr<Candidates> FindCandidates(api::Call& call, api::Query query) {
@@ -87,7 +84,7 @@ absl::StatusOr<Candidates> FindCandidates(api::Call& call, api::Query query) {
   for (const auto& group : snapshot.result->groups) {
     for (const auto& [text, count] : group->counts) {
       KONSUL_RETURN_IF_ERROR(found.tables->Work(kNameWork));
-      const std::string name = text.substr(1), key = absl::AsciiStrToLower(name);
+      const std::string name = KeyIn(call, text.substr(1)), key = absl::AsciiStrToLower(name);
       if (found.in_mesh.contains(key)) continue;
       (text[0] == kInMesh ? found.in_mesh : found.plain).emplace(key, name);
     }
@@ -95,7 +92,9 @@ absl::StatusOr<Candidates> FindCandidates(api::Call& call, api::Query query) {
   return found;
 }
 
-bool IsWildcard(const json::value& service) { return JsonView(service)["Name"].Text() == "*"; }
+bool IsWildcard(const json::value& service) {
+  return Name::FromKey(JsonView(service)["Name"].Text()).name == "*";
+}
 
 // The listeners of an ingress gateway, or a terminating gateway itself: each has Services.
 std::vector<const json::object*> OwnersOf(const json::object& gateway) {
@@ -110,7 +109,7 @@ absl::StatusOr<json::object> FindGateway(Entries& entries, absl::string_view nam
     KONSUL_ASSIGN_OR_RETURN(const json::object* gateway, entries.Find(kind, name));
     if (gateway != nullptr) return *gateway;
   }
-  return json::object();
+  return BindGateway(entries, name);
 }
 
 // A service behind a gateway. The pointers lead into the gateway's entry.
@@ -126,7 +125,9 @@ absl::Status TooLarge() {
                                             " bytes; use fewer wildcards"));
 }
 
-absl::StatusOr<Links> LinksOf(const json::object& gateway, const Candidates& candidates) {
+// `any` is the wildcard of the namespace of `candidates`.
+absl::StatusOr<Links> LinksOf(const json::object& gateway, const Candidates& candidates,
+                              const std::string& any) {
   constexpr size_t kLinkBytesMin = 128;
   StoredEntries entries(*candidates.tables);
   Names protocols;
@@ -143,6 +144,7 @@ absl::StatusOr<Links> LinksOf(const json::object& gateway, const Candidates& can
         links.insert_or_assign(key_of(name), Link{name, owner, &each});
         continue;
       }
+      if (JsonView(each)["Name"].Text() != any) continue;
       for (const auto& [key, name] : listener ? candidates.in_mesh : candidates.plain) {
         KONSUL_RETURN_IF_ERROR(candidates.tables->Work(kNameWork));
         if (listener && !protocols.contains(key)) {
@@ -161,6 +163,7 @@ json::object Show(const json::object& gateway, const Link& link) {
   json::object row = {{"Gateway", json::object{{"Name", JsonView(gateway, "Name").Value()}}},
                       {"Service", json::object{{"Name", link.service}}},
                       {"GatewayKind", JsonView(gateway, "Kind").Value()}};
+  for (const char* name : {"Gateway", "Service"}) UnfoldName(row[name].get_object(), "Name", false);
   for (const char* name : {"Port", "Protocol"}) {
     central::SetIfAny(row, name, JsonView(*link.owner, name).Value());
   }
@@ -176,13 +179,17 @@ json::object Show(const json::object& gateway, const Link& link) {
 api::Answer GatewayServices(api::Call& call) {
   if (call.rest.empty()) return absl::InvalidArgumentError("Missing gateway name");
   KONSUL_RETURN_IF_ERROR(CheckTenancy(call.request));
+  const std::string name =
+      Name(call.rest, call.request.Query("gateway-ns").value_or(call.caller.name_space)).Key();
+  Rights rights(call);
+  KONSUL_RETURN_IF_ERROR(rights.Require(api::Resource::kService, name, api::Access::kRead));
   json::object gateway;
   bool wildcard = false;  // stays set, because FindCandidates runs the query again
   const auto query = [&](const state::ReadTxn& txn,
                          state::WatchSet& watches) -> absl::StatusOr<Index> {
     const EntryWatch watched(call.node, txn, watches, {Entry::kTable, Table::kServices});
     StoredEntries entries(watched);
-    KONSUL_ASSIGN_OR_RETURN(gateway, FindGateway(entries, call.rest));
+    KONSUL_ASSIGN_OR_RETURN(gateway, FindGateway(entries, name));
     for (const json::object* owner : OwnersOf(gateway)) {
       wildcard |= absl::c_any_of(JsonView(*owner, "Services").Array(), &IsWildcard);
     }
@@ -198,14 +205,14 @@ api::Answer GatewayServices(api::Call& call) {
     candidates.tables.reset();
     KONSUL_ASSIGN_OR_RETURN(candidates, FindCandidates(call, query));
   }
-  KONSUL_ASSIGN_OR_RETURN(const Links links, LinksOf(gateway, candidates));
+  KONSUL_ASSIGN_OR_RETURN(const Links links, LinksOf(gateway, candidates, KeyIn(call, "*")));
   record::JsonWriter out(call.request.HasQuery("pretty"));
   out.BeginArray();
   for (const auto& [key, link] : links) {
     const size_t before = out.size();
-    if (call.caller.Sees(api::Resource::kService, link.service)) {
-      catalog::CopyJson(Show(gateway, link), out);
-    }
+    const bool visible = rights.Allows(api::Resource::kService, link.service, api::Access::kRead);
+    call.caller.filtered |= !visible;
+    if (visible) catalog::CopyJson(Show(gateway, link), out);
     if (out.size() > kResponseBytesMax) return TooLarge();
     KONSUL_RETURN_IF_ERROR(candidates.tables->Work(kNameWork + out.size() - before));
   }
@@ -216,26 +223,11 @@ api::Answer GatewayServices(api::Call& call) {
 
 api::Answer MeshServices(api::Call& call) {
   KONSUL_RETURN_IF_ERROR(CheckTenancy(call.request));
-  const auto query = [](const state::ReadTxn& txn, state::WatchSet& watches) {
-    return catalog::WatchTables(txn, watches, {Table::kServices, Entry::kTable});
-  };
-  KONSUL_ASSIGN_OR_RETURN(Candidates found, FindCandidates(call, query));
-  Names& names = found.in_mesh;
-  KONSUL_RETURN_IF_ERROR(
-      StoredEntries(*found.tables).ForEach(kTerminatingGateway, [&](const json::object& gateway) {
-        for (const JsonView each : JsonView(gateway, "Services").List()) {
-          const std::string name = each["Name"].Text();
-          if (name == "*") {
-            names.merge(found.plain);
-          } else {
-            names.emplace(absl::AsciiStrToLower(name), name);
-          }
-        }
-        return absl::OkStatus();
-      }));
+  KONSUL_ASSIGN_OR_RETURN(const Candidates found, FindMeshServices(call));
   record::JsonWriter out(call.request.HasQuery("pretty"));
   out.BeginArray();
-  for (const auto& [key, name] : names) {
+  for (const auto& each : found.in_mesh) {
+    const std::string name = Name::FromKey(each.second).name;
     KONSUL_RETURN_IF_ERROR(found.tables->Work(kNameWork));
     if (call.caller.Sees(api::Resource::kService, name)) out.String(name);
   }
@@ -246,6 +238,27 @@ api::Answer MeshServices(api::Call& call) {
 
 }  // namespace
 
+absl::StatusOr<Candidates> FindMeshServices(api::Call& call) {
+  const auto query = [](const state::ReadTxn& txn, state::WatchSet& watches) {
+    return catalog::WatchTables(txn, watches, {Table::kServices, Entry::kTable});
+  };
+  KONSUL_ASSIGN_OR_RETURN(Candidates found, FindCandidates(call, query));
+  KONSUL_RETURN_IF_ERROR(
+      StoredEntries(*found.tables).ForEach(kTerminatingGateway, [&](const json::object& gateway) {
+        for (const JsonView each : JsonView(gateway, "Services").List()) {
+          const std::string key = each["Name"].Text();
+          if (Name::FromKey(key).space != call.caller.name_space) continue;
+          if (IsWildcard(each.Value())) {
+            found.in_mesh.merge(found.plain);
+          } else {
+            found.in_mesh.emplace(absl::AsciiStrToLower(key), key);
+          }
+        }
+        return absl::OkStatus();
+      }));
+  return found;
+}
+
 api::Endpoints GatewayEndpoints() {
   return {
       {.method = "GET",
@@ -254,14 +267,17 @@ api::Endpoints GatewayEndpoints() {
        .about = "List the services of an ingress or terminating gateway.",
        .needs = api::kServiceRead.OnPath(),
        .handler = &GatewayServices,
-       .reads = api::Reads::kBlocking},
+       .reads = api::Reads::kBlocking,
+       .parameters = {"gateway-ns"},
+       .tenancy = api::Tenancy::kScoped},
       {.method = "GET",
        .path = "/v1/mesh/services",
        .name = "meshServices",
        .about = "List the names of the services in the mesh.",
        .needs = api::kServiceRead.Rows(),
        .handler = &MeshServices,
-       .reads = api::Reads::kBlocking},
+       .reads = api::Reads::kBlocking,
+       .tenancy = api::Tenancy::kScoped},
   };
 }
 

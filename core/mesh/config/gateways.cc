@@ -29,6 +29,7 @@
 #include "core/mesh/config/chain_parts.h"
 #include "core/mesh/config/entry.h"
 #include "core/mesh/config/store.h"
+#include "core/mesh/defaults/name.h"
 #include "core/record/codec.h"
 #include "core/record/json_view.h"
 #include "core/record/json_writer.h"
@@ -159,12 +160,14 @@ absl::StatusOr<InstanceList> ListConnected(api::Call& call, const std::string& s
   const FrozenTables& tables = *list.tables;
   const Predicate connected = [service](const Service& each) { return IsConnected(each, service); };
   std::set<std::string> gateways, wildcards;
-  if (call.node.scope == 0 && service != "*") {
+  const Name own(service, call.node.name_space), any("*", own.space);
+  if (service != "*") {
     KONSUL_RETURN_IF_ERROR(
         StoredEntries(tables).ForEach(kTerminatingGateway, [&](const json::object& gateway) {
-          const std::string name = state::ServiceNameKey(JsonView(gateway, "Name").Text());
-          if (Lists(gateway, service)) gateways.insert(name);
-          if (Lists(gateway, "*")) wildcards.insert(name);
+          const Name name = Name::FromKey(JsonView(gateway, "Name").Text());
+          if (name.space != own.space) return absl::OkStatus();
+          if (Lists(gateway, own.Key())) gateways.insert(state::ServiceNameKey(name.name));
+          if (Lists(gateway, any.Key())) wildcards.insert(state::ServiceNameKey(name.name));
           return absl::OkStatus();
         }));
   }
@@ -196,14 +199,18 @@ absl::StatusOr<InstanceList> ListIngress(api::Call& call, const std::string& ser
                             return IsConnected(each, service);
                           }));
   StoredEntries entries(*list.tables);
-  KONSUL_ASSIGN_OR_RETURN(const std::string protocol, WildcardProtocolOf(entries, service));
+  const Name own(service, call.node.name_space), any("*", own.space);
+  KONSUL_ASSIGN_OR_RETURN(const std::string protocol, WildcardProtocolOf(entries, own.Key()));
   std::set<std::string> gateways;
   KONSUL_RETURN_IF_ERROR(entries.ForEach(kIngressGateway, [&](const json::object& gateway) {
+    const Name name = Name::FromKey(JsonView(gateway, "Name").Text());
+    if (name.space != own.space) return absl::OkStatus();
     for (const JsonView each : JsonView(gateway, "Listeners").List()) {
       const json::object& listener = each.Object();
-      if ((service != "*" && Lists(listener, service)) ||
-          (in_mesh && JsonView(listener, "Protocol").Text() == protocol && Lists(listener, "*"))) {
-        gateways.insert(state::ServiceNameKey(JsonView(gateway, "Name").Text()));
+      if ((service != "*" && Lists(listener, own.Key())) ||
+          (in_mesh && JsonView(listener, "Protocol").Text() == protocol &&
+           Lists(listener, any.Key()))) {
+        gateways.insert(state::ServiceNameKey(name.name));
       }
     }
     return absl::OkStatus();

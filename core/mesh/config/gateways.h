@@ -2,6 +2,7 @@
 #ifndef KONSUL_CORE_MESH_CONFIG_GATEWAYS_H_
 #define KONSUL_CORE_MESH_CONFIG_GATEWAYS_H_
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -10,6 +11,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
+#include "core/api/blocking.h"
 #include "core/api/endpoint.h"
 #include "core/api/list.h"
 #include "core/api/long_reads.h"
@@ -36,7 +38,7 @@ using InstanceQuery = absl::FunctionRef<absl::StatusOr<Index>(
 // and the config entries.
 //
 // The service's proxies and native instances, and the terminating gateways that are linked to it.
-// Only services of the default namespace have gateways.
+// All are in the namespace of the call's node.
 absl::StatusOr<InstanceList> ListConnected(api::Call& call, const std::string& service,
                                            InstanceQuery query, catalog::WriteInstance write);
 // The ingress gateways that expose the service.
@@ -45,6 +47,15 @@ absl::StatusOr<InstanceList> ListIngress(api::Call& call, const std::string& ser
 // All proxies or gateways of one kind.
 absl::StatusOr<InstanceList> ListKind(api::Call& call, const std::string& kind, InstanceQuery query,
                                       catalog::WriteInstance write);
+
+// What wildcards can cover in one namespace at one moment: keys of mesh::Name by their lower case.
+struct Candidates {
+  std::unique_ptr<api::FrozenTables> tables;
+  std::map<std::string, std::string> in_mesh, plain;  // disjoint
+};
+// Runs a blocking query for the catalog and all entries. `in_mesh` includes the services behind
+// terminating gateways.
+absl::StatusOr<Candidates> FindMeshServices(api::Call& call);
 
 // The wildcard of a terminating gateway covers a service that has such an instance, and none that
 // is in the mesh. Never suspends.

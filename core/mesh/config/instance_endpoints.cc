@@ -46,11 +46,12 @@ namespace json = boost::json;
 
 constexpr absl::string_view kMerge = "merge-central-config";
 
-catalog::WriteInstance Merging(catalog::WriteInstance write) {
-  return [write = std::move(write)](const api::FrozenTables& tables, catalog::Node node,
-                                    catalog::Service instance,
-                                    record::JsonWriter& out) -> absl::Status {
-    json::object service = {{"Kind", instance.kind}, {"Service", instance.name}};
+catalog::WriteInstance Merging(catalog::WriteInstance write, const std::string& space) {
+  return [space, write = std::move(write)](const api::FrozenTables& tables, catalog::Node node,
+                                           catalog::Service instance,
+                                           record::JsonWriter& out) -> absl::Status {
+    json::object service = {
+        {"Kind", instance.kind}, {"Service", instance.name}, {"Namespace", space}};
     service["Proxy"] = record::ParseJson(instance.proxy).value_or(json::value());
     if (const central::Subject subject = central::SubjectOf(service); !subject.service.empty()) {
       StoredEntries entries(tables);
@@ -90,8 +91,8 @@ api::Answer Respond(api::Call& call, decltype(&ListConnected) list, absl::string
   KONSUL_ASSIGN_OR_RETURN(catalog::WriteInstance write, health
                                                             ? catalog::HealthWriter(call.request)
                                                             : catalog::CatalogWriter(call.request));
-  if (call.node.scope == 0 && call.request.HasQuery(kMerge)) {
-    write = Merging(std::move(write));
+  if (call.request.HasQuery(kMerge)) {
+    write = Merging(std::move(write), call.node.name_space);
     kind = "";
   }
   InstanceWatch watch(call, health, kind);
@@ -124,11 +125,11 @@ api::Answer HealthIngress(api::Call& call) {
 }
 
 api::Answer HealthKind(api::Call& call) {
-  KONSUL_RETURN_IF_ERROR(CheckTenancy(call.request));
   if (call.rest != catalog::kConnectProxy && call.rest != "mesh-gateway" &&
-      call.rest != kIngressGateway && call.rest != kTerminatingGateway) {
+      call.rest != kIngressGateway && call.rest != kTerminatingGateway &&
+      call.rest != kApiGateway) {
     return absl::InvalidArgumentError(
-        "The service kind must be connect-proxy, mesh-gateway, ingress-gateway or "
+        "The service kind must be connect-proxy, mesh-gateway, api-gateway, ingress-gateway or "
         "terminating-gateway");
   }
   return Respond(call, &ListKind, call.rest, true);
@@ -170,7 +171,8 @@ api::Endpoints InstanceEndpoints() {
        .handler = &HealthIngress,
        .reads = api::Reads::kBlocking,
        .parameters = health,
-       .records = {instance}},
+       .records = {instance},
+       .tenancy = api::Tenancy::kScoped},
       {.method = "GET",
        .path = "/v1/health/kind/{kind}",
        .name = "healthKind",
@@ -179,7 +181,8 @@ api::Endpoints InstanceEndpoints() {
        .handler = &HealthKind,
        .reads = api::Reads::kBlocking,
        .parameters = health,
-       .records = {instance}},
+       .records = {instance},
+       .tenancy = api::Tenancy::kScoped},
   };
 }
 

@@ -22,6 +22,7 @@
 #include "core/catalog/service.h"
 #include "core/http/message.h"
 #include "core/mesh/config/entry.h"
+#include "core/mesh/defaults/name.h"
 #include "core/record/codec.h"
 #include "core/state/keys.h"
 #include "core/state/meta.h"
@@ -72,7 +73,7 @@ absl::StatusOr<std::string> InstanceWatch::WatchServices(const state::ReadTxn& t
   // Its own instances decide whether the wildcard of a gateway covers it.
   names.insert(state::ServiceNameKey(call_.rest));
   size_t bytes = 0;
-  const std::string prefix = EntryKey(kTerminatingGateway, "");
+  const std::string prefix = EntryKey(kTerminatingGateway, Name("", call_.node.name_space).Key());
   txn.ScanPrefix(Entry::kTable, prefix, [&](absl::string_view key, absl::string_view value) {
     names.emplace(key.substr(prefix.size()));
     bytes += api::LongReads::kRowBytes + value.size();
@@ -107,16 +108,15 @@ absl::StatusOr<Index> InstanceWatch::Evaluate(const state::ReadTxn& paced, state
                                               const Keys& keys) {
   std::vector<Table> tables = {Table::kServices, Table::kNodes};
   if (health_) tables.push_back(Table::kChecks);
-  const bool has_entries = call_.node.scope == 0;
-  if (has_entries) watches.Prefix(Entry::kTable, kind_.empty() ? "" : EntryKey(kind_, ""));
+  watches.Prefix(Entry::kTable, kind_.empty() ? "" : EntryKey(kind_, ""));
   const auto read_index = [&](const state::ReadTxn& txn, state::WatchSet& named) -> absl::Status {
     KONSUL_ASSIGN_OR_RETURN(index_, catalog::WatchTables(txn, named, tables));
-    if (!has_entries) return absl::OkStatus();
+
     KONSUL_ASSIGN_OR_RETURN(const Index entries, state::LastChange(txn, Entry::kTable));
     index_ = std::max(index_, entries);
     return absl::OkStatus();
   };
-  if (has_entries && keys && call_.read.blocking != nullptr && !api::IsRestricted(call_.caller)) {
+  if (keys && call_.read.blocking != nullptr && !api::IsRestricted(call_.caller)) {
     // The same moment as `paced`, but all watches can be named before anything suspends.
     const std::unique_ptr<state::ReadTxn> txn = call_.node.store.Read();
     state::WatchSet unused(false);

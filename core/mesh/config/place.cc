@@ -10,6 +10,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
+#include "core/mesh/defaults/name.h"
 #include "core/record/json_view.h"
 
 namespace konsul::mesh {
@@ -53,7 +54,8 @@ absl::Status Place::Invalid(absl::string_view problem) const {
   return absl::InvalidArgumentError(absl::StrCat(path_, path_.empty() ? "" : " ", problem));
 }
 
-std::string InQuotes(absl::string_view text) {
+std::string InQuotes(absl::string_view key) {
+  const std::string text = Name::FromKey(key).Text();
   constexpr size_t kShownMax = 300;
   return absl::StrCat("\"", absl::Utf8SafeCEscape(text.substr(0, kShownMax)),
                       text.size() > kShownMax ? "...\"" : "\"");

@@ -40,8 +40,8 @@ class Place {
   std::string path_, key_;
 };
 
-// In quotes, escaped, and shortened if it is long.
-std::string InQuotes(absl::string_view text);
+// In quotes, escaped, and shortened if it is long. A key of mesh::Name is shown as its text.
+std::string InQuotes(absl::string_view key);
 
 }  // namespace konsul::mesh
 

@@ -25,13 +25,8 @@
 #include "core/mesh/config/entry.h"
 #include "core/mesh/config/place.h"
 #include "core/mesh/config/schema.h"
+#include "core/mesh/defaults/name.h"
 #include "core/record/json.h"
-
-// Refuses the entry if `condition` holds.
-#define KONSUL_REFUSE_IF(condition, place, ...)                       \
-  do {                                                                \
-    if (condition) return (place).Invalid(absl::StrCat(__VA_ARGS__)); \
-  } while (false)
 
 namespace konsul::mesh {
 namespace {
@@ -43,19 +38,8 @@ constexpr size_t kMetaPairsMax = 64, kMetaKeyMax = 128, kMetaValueMax = 512, kSu
 constexpr size_t kFilterStepsMax = 20'000;                         // of all subsets
 constexpr double kRingSizeMax = 8 << 20, kRingSizeDefault = 1024;  // Envoy's
 
-bool ConsistsOf(absl::string_view text, absl::string_view punctuation) {
-  return !text.empty() && absl::c_all_of(text, [&](char c) {
-    return absl::ascii_isalnum(static_cast<unsigned char>(c)) || absl::StrContains(punctuation, c);
-  });
-}
-
-// Names of services and hosts ignore case.
-Status CheckOnce(std::set<std::string>& seen, const Place& place) {
-  KONSUL_REFUSE_IF(place.text().empty(), place, "is required");
-  KONSUL_REFUSE_IF(!seen.insert(absl::AsciiStrToLower(place.text())).second, place, "defines ",
-                   InQuotes(place.text()), " more than once");
-  return OkStatus();
-}
+// Without its namespace and peer.
+std::string Bare(const Place& name) { return Name::FromKey(name.text()).name; }
 
 Status CheckMeta(const Place& meta) {
   KONSUL_REFUSE_IF(meta.size() > kMetaPairsMax, meta, "exceeds maximum element count ",
@@ -74,15 +58,8 @@ bool ChangesHeaders(const Place& owner) {
 }
 
 Status CheckHeaderChanges(const Place& owner) {
-  for (const char* direction : {"RequestHeaders", "ResponseHeaders"}) {
-    for (const char* verb : {"Add", "Set"}) {
-      for (const Place& each : owner[direction][verb].items()) {
-        KONSUL_REFUSE_IF(!IsChangeableHeader(each.key()), each,
-                         "is not a header that a proxy can change");
-      }
-    }
-  }
-  return OkStatus();
+  KONSUL_RETURN_IF_ERROR(CheckHeaderNames(owner["RequestHeaders"]));
+  return CheckHeaderNames(owner["ResponseHeaders"]);
 }
 
 Status CheckPassiveHealth(const Place& owner) {
@@ -100,6 +77,38 @@ Status CheckTls(const Place& tls) {
                    ", which is less than its TLSMinVersion of ", min);
   KONSUL_REFUSE_IF(min == "TLSv1_3" && tls["CipherSuites"], tls["CipherSuites"],
                    "only applies to TLS 1.2 or earlier, but TLSMinVersion is TLSv1_3");
+  return OkStatus();
+}
+
+Status CheckRates(const Place& rates) {
+  KONSUL_REFUSE_IF(rates["RequestsMaxBurst"] && !rates["RequestsPerSecond"], rates,
+                   "needs RequestsPerSecond for its RequestsMaxBurst");
+  for (const Place& each : rates["Routes"].items()) {
+    KONSUL_REFUSE_IF(each.Count({"PathExact", "PathPrefix", "PathRegex"}) != 1, each,
+                     "needs one of PathExact, PathPrefix and PathRegex");
+    KONSUL_REFUSE_IF(!each["RequestsPerSecond"], each["RequestsPerSecond"], "is required");
+  }
+  return OkStatus();
+}
+
+Status CheckPeerTarget(const Place& target) {
+  KONSUL_REFUSE_IF(!Name::FromKey(target["Service"].text()).peer.empty() &&
+                       target.Count({"ServiceSubset", "Datacenter"}) > 0,
+                   target["Peer"], "cannot be set with ServiceSubset or Datacenter");
+  return OkStatus();
+}
+
+Status CheckExports(const Place& entry) {
+  KONSUL_REFUSE_IF(entry["Name"].text() != "default", entry["Name"], "must be \"default\"");
+  for (const Place& each : entry["Services"].items()) {
+    KONSUL_REFUSE_IF(each.Count({"Name", "Consumers"}) < 2, each, "needs a Name and Consumers");
+    KONSUL_REFUSE_IF(each["Namespace"].text() == "*" && each["Name"].text() != "*", each,
+                     "needs the Name * for the Namespace *");
+    for (const Place& consumer : each["Consumers"].items()) {
+      KONSUL_REFUSE_IF(!ConsistsOf(consumer["Peer"].text(), "-"), consumer["Peer"],
+                       "must be the name of a peer");
+    }
+  }
   return OkStatus();
 }
 
@@ -128,7 +137,7 @@ Status CheckDefaults(const Place& entry, Origin origin) {
   std::set<std::string> names, addresses;
   for (const Place& each : entry["UpstreamConfig"]["Overrides"].items()) {
     KONSUL_RETURN_IF_ERROR(CheckOnce(names, each["Name"]));
-    KONSUL_REFUSE_IF(each["Name"].text() == "*", each["Name"], "cannot be a wildcard");
+    KONSUL_REFUSE_IF(Bare(each["Name"]) == "*", each["Name"], "cannot be a wildcard");
     KONSUL_RETURN_IF_ERROR(CheckPassiveHealth(each));
   }
   KONSUL_REFUSE_IF(destination && destination.Count({"Addresses", "Port"}) < 2, destination,
@@ -137,7 +146,7 @@ Status CheckDefaults(const Place& entry, Origin origin) {
     KONSUL_RETURN_IF_ERROR(CheckOnce(addresses, each));
     KONSUL_REFUSE_IF(!ConsistsOf(each.text(), "-_.:"), each, "must be a host name or IP address");
   }
-  return OkStatus();
+  return CheckRates(entry["RateLimits"]["InstanceLevel"]);
 }
 
 Status CheckLoadBalancer(const Place& balancer) {
@@ -194,6 +203,7 @@ Status CheckResolver(const Place& entry, Origin origin) {
   KONSUL_REFUSE_IF(redirect["ServiceSubset"] && !redirect["Service"], redirect["ServiceSubset"],
                    "defined without Redirect.Service");
   KONSUL_RETURN_IF_ERROR(check_subset(redirect["Service"], redirect["ServiceSubset"]));
+  KONSUL_RETURN_IF_ERROR(CheckPeerTarget(redirect));
   for (const Place& each : entry["Failover"].items()) {
     KONSUL_REFUSE_IF(each.key() != "*" && !subsets[each.key()], each, "is not a valid subset");
     const int fields = each.Count({"Service", "ServiceSubset", "Datacenters"});
@@ -201,6 +211,7 @@ Status CheckResolver(const Place& entry, Origin origin) {
                      "needs either Targets, or any of Service, ServiceSubset and Datacenters");
     KONSUL_RETURN_IF_ERROR(check_subset(each["Service"], each["ServiceSubset"]));
     for (const Place& target : each["Targets"].items()) {
+      KONSUL_RETURN_IF_ERROR(CheckPeerTarget(target));
       KONSUL_RETURN_IF_ERROR(check_subset(target["Service"], target["ServiceSubset"]));
     }
   }
@@ -261,14 +272,17 @@ Status CheckRouter(const Place& entry) {
 }
 
 Status CheckWildcard(const Place& name) {
-  KONSUL_REFUSE_IF(name.text() != "*" && absl::StrContains(name.text(), '*'), name,
+  KONSUL_REFUSE_IF(Bare(name) != "*" && absl::StrContains(Bare(name), '*'), name,
                    "is invalid: wildcard character '*' cannot be used with partial values");
   return OkStatus();
 }
 
 Status CheckIntentions(const Place& entry, Origin origin) {
   KONSUL_RETURN_IF_ERROR(CheckWildcard(entry["Name"]));
-  KONSUL_REFUSE_IF(!entry["Sources"], entry, "At least one source is required");
+  KONSUL_RETURN_IF_ERROR(CheckJwt(entry));
+  KONSUL_REFUSE_IF(entry["JWT"] && Bare(entry["Name"]) == "*", entry["JWT"],
+                   "cannot be specified on intentions with wildcarded destinations");
+  KONSUL_REFUSE_IF(!entry["Sources"] && !entry["JWT"], entry, "At least one source is required");
   std::set<std::string> seen;
   for (const Place& source : entry["Sources"].items()) {
     const Place action = source["Action"], permissions = source["Permissions"];
@@ -284,12 +298,13 @@ Status CheckIntentions(const Place& entry, Origin origin) {
     KONSUL_REFUSE_IF(!action && (!permissions || origin == Origin::kLegacy), action,
                      "must be set to 'allow' or 'deny'");
     KONSUL_REFUSE_IF(action && permissions, action, "must be omitted if Permissions are specified");
-    KONSUL_REFUSE_IF(permissions && entry["Name"].text() == "*", permissions,
+    KONSUL_REFUSE_IF(permissions && Bare(entry["Name"]) == "*", permissions,
                      "cannot be specified on intentions with wildcarded destinations");
     for (const Place& each : permissions.items()) {
       KONSUL_REFUSE_IF(!each["Action"], each["Action"], "must be set to 'allow' or 'deny'");
       KONSUL_REFUSE_IF(each["HTTP"].size() == 0, each["HTTP"], "should not be empty");
       KONSUL_RETURN_IF_ERROR(CheckHttpMatch(each["HTTP"]));
+      KONSUL_RETURN_IF_ERROR(CheckJwt(each));
     }
   }
   return OkStatus();
@@ -317,7 +332,7 @@ Status CheckListener(const Place& listener, const Place& gateway_tls) {
   std::set<std::string> names, hosts;
   for (const Place& service : services.items()) {
     KONSUL_RETURN_IF_ERROR(CheckOnce(names, service["Name"]));
-    const bool wildcard = service["Name"].text() == "*";
+    const bool wildcard = Bare(service["Name"]) == "*";
     KONSUL_REFUSE_IF(
         tcp && (wildcard || service["Hosts"] || ChangesHeaders(service)), service,
         "has a wildcard, hosts or headers, which needs the Protocol http, http2 or grpc");
@@ -366,6 +381,29 @@ Status CheckTerminating(const Place& entry) {
 
 }  // namespace
 
+bool ConsistsOf(absl::string_view text, absl::string_view punctuation) {
+  return !text.empty() && absl::c_all_of(text, [&](char c) {
+    return absl::ascii_isalnum(static_cast<unsigned char>(c)) || absl::StrContains(punctuation, c);
+  });
+}
+
+Status CheckOnce(std::set<std::string>& seen, const Place& place) {
+  KONSUL_REFUSE_IF(Bare(place).empty(), place, "is required");
+  KONSUL_REFUSE_IF(!seen.insert(absl::AsciiStrToLower(place.text())).second, place, "defines ",
+                   InQuotes(place.text()), " more than once");
+  return OkStatus();
+}
+
+Status CheckHeaderNames(const Place& changes) {
+  for (const char* verb : {"Add", "Set"}) {
+    for (const Place& each : changes[verb].items()) {
+      KONSUL_REFUSE_IF(!IsChangeableHeader(each.key()), each,
+                       "is not a header that a proxy can change");
+    }
+  }
+  return OkStatus();
+}
+
 bool IsChangeableHeader(absl::string_view name) {
   return ConsistsOf(name, "!#$%&'*+-.^_`|~") && !absl::EqualsIgnoreCase(name, "host");
 }
@@ -373,11 +411,11 @@ bool IsChangeableHeader(absl::string_view name) {
 Status CheckRules(const boost::json::value& value, Origin origin) {
   const Place entry(&value), name = entry["Name"];
   const absl::string_view kind = entry["Kind"].text();
-  KONSUL_REFUSE_IF(name.text().empty(), name, "is required");
+  KONSUL_REFUSE_IF(Bare(name).empty(), name, "is required");
   KONSUL_REFUSE_IF(kind == kProxyDefaults && name.text() != "global", name, "must be \"global\"");
   KONSUL_REFUSE_IF(kind == kMeshKind && name.text() != "mesh", name, "must be \"mesh\"");
-  KONSUL_REFUSE_IF(kind == kServiceDefaults && name.text() == "*" && origin != Origin::kImport,
-                   name, "must be the name of a service, and not a wildcard");
+  KONSUL_REFUSE_IF(kind == kServiceDefaults && Bare(name) == "*" && origin != Origin::kImport, name,
+                   "must be the name of a service, and not a wildcard");
   KONSUL_RETURN_IF_ERROR(CheckMeta(entry["Meta"]));
   if (kind == kProxyDefaults || kind == kServiceDefaults) return CheckDefaults(entry, origin);
   if (kind == kServiceResolver) return CheckResolver(entry, origin);
@@ -386,6 +424,12 @@ Status CheckRules(const boost::json::value& value, Origin origin) {
   if (kind == kServiceIntentions) return CheckIntentions(entry, origin);
   if (kind == kIngressGateway) return CheckIngress(entry);
   if (kind == kTerminatingGateway) return CheckTerminating(entry);
+  if (kind == kExportedServices) return CheckExports(entry);
+  if (kind == kJwtProvider) return CheckJwtProvider(entry);
+  if (kind == kApiGateway) return CheckApiGateway(entry);
+  if (kind == kHttpRoute || kind == kTcpRoute) return CheckRoute(entry);
+  KONSUL_REFUSE_IF(kind == kInlineCertificate && entry.Count({"Certificate", "PrivateKey"}) < 2,
+                   entry, "needs a Certificate and a PrivateKey");
   KONSUL_RETURN_IF_ERROR(CheckTls(entry["TLS"]["Incoming"]));
   return CheckTls(entry["TLS"]["Outgoing"]);
 }

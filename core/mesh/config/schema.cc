@@ -35,6 +35,8 @@
 #include "core/mesh/config/fields.h"
 #include "core/mesh/config/place.h"
 #include "core/mesh/config/rules.h"
+#include "core/mesh/config/tenancy.h"
+#include "core/mesh/defaults/name.h"
 #include "core/record/json_writer.h"
 #include "core/record/text.h"
 
@@ -231,11 +233,11 @@ class Decoder {
     if (!text) return Undecodable(path, " must be a single value, not a list or an object");
     if (field.type == kTenant || field.type == kForeign) {
       if (text->empty() || (field.type == kTenant && *text == "default")) return json::value();
-      if (imports_) return absl::UnimplementedError("it names a peer, namespace or partition");
+      if (imports_) return absl::UnimplementedError("it names a sameness group or partition");
       return Undecodable(
-          path, absl::StrCat(" ", InQuotes(*text), " is not supported: the mesh has ",
-                             field.type == kTenant ? "only the default namespace and partition"
-                                                   : "no peers or sameness groups"));
+          path, absl::StrCat(
+                    " ", InQuotes(*text), " is not supported: the mesh has ",
+                    field.type == kTenant ? "only the default partition" : "no sameness groups"));
     }
     if (field.type == kBool) {
       bool flag = false;
@@ -293,26 +295,26 @@ class Decoder {
   size_t items_ = 0, regex_steps_ = 0;
 };
 
-// As Consul: exact destinations come before `*`, and within these, exact sources do.
-void NormalizeSources(json::array& sources, bool any_destination, Origin origin) {
-  json::array exact, wildcards;
+void NormalizeSources(json::array& sources, const std::string& destination, Origin origin) {
   for (json::value& each : sources) {
-    const bool any_source = Place(&each)["Name"].text() == "*";
+    const int precedence = PrecedenceOf(Place(&each)["Name"].text(), destination);
     json::object& source = each.get_object();
-    source["Precedence"] = (any_destination ? 6 : 9) - (any_source ? 1 : 0);
+    source["Precedence"] = precedence;
     source["Type"] = "consul";
     if (origin == Origin::kConfig) {
       for (const char* key : {"LegacyID", "LegacyCreateTime", "LegacyUpdateTime"}) {
         source.stable_erase(key);
       }
     }
-    (any_source ? wildcards : exact).push_back(std::move(each));
   }
-  for (json::value& each : wildcards) exact.push_back(std::move(each));
-  sources = std::move(exact);
+  std::stable_sort(sources.begin(), sources.end(), [](const json::value& a, const json::value& b) {
+    return a.at("Precedence").get_int64() > b.at("Precedence").get_int64();
+  });
 }
 
-absl::StatusOr<std::string> BodyOf(const Entry& entry, const json::value& value, Origin origin) {
+// Also replaces the name of `entry` by its key.
+absl::StatusOr<std::string> BodyOf(Entry& entry, const json::value& value, Origin origin,
+                                   absl::string_view space) {
   std::vector<Field> fields(CommonFields().begin(), CommonFields().end());
   const absl::Span<const Field> own = FindKind(entry.kind)->fields;
   // Meta follows the fields of the kind.
@@ -320,14 +322,18 @@ absl::StatusOr<std::string> BodyOf(const Entry& entry, const json::value& value,
   KONSUL_ASSIGN_OR_RETURN(json::value decoded, Decoder(origin).Object(fields, value, ""));
   json::object& object = decoded.get_object();
   object["Name"] = entry.name;
-  if (json::value* listeners = object.if_contains("Listeners")) {
+  if (FindKind(entry.kind)->cluster_wide) space = "";
+  KONSUL_RETURN_IF_ERROR(FoldNames(object, record::JsonView(object, "Namespace").Text(space)));
+  entry.name = record::JsonView(object, "Name").Text();
+  if (json::value* listeners = object.if_contains("Listeners");
+      listeners != nullptr && entry.kind == kIngressGateway) {
     for (json::value& each : listeners->get_array()) {
       if (json::value& protocol = each.get_object()["Protocol"]; IsZero(protocol)) protocol = "tcp";
     }
   }
   KONSUL_RETURN_IF_ERROR(CheckRules(decoded, origin));
   if (json::value* sources = object.if_contains("Sources")) {
-    NormalizeSources(sources->get_array(), entry.name == "*", origin);
+    NormalizeSources(sources->get_array(), entry.name, origin);
   }
   object.stable_erase("Kind");
   object.stable_erase("Name");
@@ -337,6 +343,11 @@ absl::StatusOr<std::string> BodyOf(const Entry& entry, const json::value& value,
 }
 
 }  // namespace
+
+int PrecedenceOf(absl::string_view source, absl::string_view destination) {
+  const auto wildcards = [](const Name& name) { return (name.name == "*") + (name.space == "*"); };
+  return 9 - 3 * wildcards(Name::FromKey(destination)) - wildcards(Name::FromKey(source));
+}
 
 absl::Status CheckKind(absl::string_view kind) {
   if (FindKind(kind) != nullptr) return absl::OkStatus();
@@ -349,7 +360,7 @@ absl::Status CheckKind(absl::string_view kind) {
   return absl::InvalidArgumentError(message);
 }
 
-absl::StatusOr<Entry> ParseEntry(const json::value& value, Origin origin) {
+absl::StatusOr<Entry> ParseEntry(const json::value& value, Origin origin, absl::string_view space) {
   if (!value.is_object()) return Undecodable("a config entry", " must be a JSON object");
   Entry entry;
   for (const auto& member : value.get_object()) {
@@ -365,7 +376,8 @@ absl::StatusOr<Entry> ParseEntry(const json::value& value, Origin origin) {
   }
   if (entry.name.empty() && entry.kind == kProxyDefaults) entry.name = "global";
   if (entry.name.empty() && entry.kind == kMeshKind) entry.name = "mesh";
-  absl::StatusOr<std::string> body = BodyOf(entry, value, origin);
+  if (entry.name.empty() && entry.kind == kExportedServices) entry.name = "default";
+  absl::StatusOr<std::string> body = BodyOf(entry, value, origin, space);
   absl::Status status = body.status();
   if (body.ok()) {
     entry.body = *std::move(body);

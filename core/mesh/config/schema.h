@@ -25,16 +25,20 @@ enum class Origin {
   // Intentions by ID: every source needs a LegacyID, and none may have Permissions.
   kLegacy,
   // A snapshot of Consul: legacy fields are kept, and unknown keys are dropped. A reference to
-  // a peer, another namespace or another partition is Unimplemented.
+  // a sameness group or another partition is Unimplemented.
   kImport,
 };
+
+// From 9, for two exact names, down to 1, for "*/*" on both sides. Both are keys.
+int PrecedenceOf(absl::string_view source, absl::string_view destination);
 
 // OK for the kinds of entry.h.
 absl::Status CheckKind(absl::string_view kind);
 
 // Normalizes and validates one entry by itself. Keys may be in any case, with or without
-// underscores. The indexes of the result are 0.
-absl::StatusOr<Entry> ParseEntry(const boost::json::value& entry, Origin origin = Origin::kConfig);
+// underscores. The indexes of the result are 0. `space` is for an entry without a Namespace.
+absl::StatusOr<Entry> ParseEntry(const boost::json::value& entry, Origin origin = Origin::kConfig,
+                                 absl::string_view space = "");
 
 }  // namespace konsul::mesh
 

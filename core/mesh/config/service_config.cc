@@ -17,8 +17,10 @@
 #include "absl/strings/string_view.h"
 #include "core/base/status.h"
 #include "core/base/time.h"
+#include "core/mesh/config/api_gateway.h"
 #include "core/mesh/config/entry.h"
 #include "core/mesh/defaults/merge.h"
+#include "core/mesh/defaults/name.h"
 #include "core/record/json_view.h"
 #include "core/record/text.h"
 
@@ -87,8 +89,13 @@ absl::StatusOr<json::object> ResolveUpstreams(Entries& entries, const central::S
   AddUpstreamConfig(JsonView(settings, "Defaults").Object(), "mesh_gateway", wildcard);
   all["*"] = std::move(wildcard);
   size_t bytes = 0;
-  for (const std::string& name : subject.upstreams) {
+  std::set<std::string> names = subject.upstreams;
+  if (subject.inferred) {
+    for (const auto& each : overrides) names.insert(each.first);
+  }
+  for (const std::string& name : names) {
     json::object config = base;
+    if (!Name::FromKey(name).peer.empty()) config.erase("protocol");
     KONSUL_ASSIGN_OR_RETURN(const json::object* own, entries.Find(kServiceDefaults, name));
     if (own != nullptr) SetIfAny(config, "protocol", JsonView(*own, "Protocol").Value());
     AddUpstreamConfig(JsonView(settings, "Defaults").Object(), "mesh_gateway", config);
@@ -133,17 +140,38 @@ absl::StatusOr<json::object> ResolveConfig(Entries& entries, const central::Subj
     }
     resolved[name] = std::move(merged);
   }
-  for (const char* name : {"Mode", "MutualTLSMode", "AccessLogs"}) {
+  for (const char* name : {"Mode", "MutualTLSMode", "AccessLogs", "RateLimits"}) {
     SetIfAny(resolved, name, JsonView(*global, name).Value());
     SetIfAny(resolved, name, JsonView(*own, name).Value());
   }
   json::object base;
-  SetIfAny(base, "protocol", JsonView(*global, "Config")["protocol"].Value());
+  if (!subject.inferred)
+    SetIfAny(base, "protocol", JsonView(*global, "Config")["protocol"].Value());
   SetIfAny(base, "mesh_gateway", JsonView(resolved, "MeshGateway").Value());
   KONSUL_ASSIGN_OR_RETURN(
       resolved["UpstreamConfigs"],
       ResolveUpstreams(entries, subject, base, JsonView(*own, "UpstreamConfig").Object()));
   return resolved;
+}
+
+absl::Status AddInboundConfig(Entries& entries, const std::string& service, json::object& config) {
+  KONSUL_ASSIGN_OR_RETURN(const json::object* intentions,
+                          entries.Find(kServiceIntentions, service));
+  if (intentions != nullptr) {
+    json::object providers;
+    KONSUL_RETURN_IF_ERROR(AddProviders(entries, *intentions, providers).status());
+    SetIfAny(config, "JWT", JsonView(*intentions, "JWT").Value());
+    SetIfAny(config, "JWTProviders", std::move(providers));
+  }
+  KONSUL_ASSIGN_OR_RETURN(const json::object* exports, entries.Find(kExportedServices, "default"));
+  if (exports == nullptr) return absl::OkStatus();
+  std::set<std::string> peers;
+  for (const JsonView each : JsonView(*exports, "Services").List()) {
+    if (!Name::Of(each).Covers(Name::FromKey(service))) continue;
+    for (const JsonView consumer : each["Consumers"].List()) peers.insert(consumer["Peer"].Text());
+  }
+  SetIfAny(config, "ExportedTo", json::array(peers.begin(), peers.end()));
+  return absl::OkStatus();
 }
 
 }  // namespace konsul::mesh

@@ -18,6 +18,7 @@
 #include "core/api/blocking.h"
 #include "core/api/execute.h"
 #include "core/api/long_reads.h"
+#include "core/api/namespaces.h"
 #include "core/api/node.h"
 #include "core/base/hash.h"
 #include "core/base/ids.h"
@@ -28,9 +29,12 @@
 #include "core/mesh/config/entry.h"
 #include "core/mesh/config/entry_watch.h"
 #include "core/mesh/config/place.h"
+#include "core/mesh/config/tenancy.h"
 #include "core/mesh/config/write.h"
+#include "core/mesh/defaults/name.h"
 #include "core/record/codec.h"
 #include "core/record/codec_impl.h"
+#include "core/record/json_view.h"
 #include "core/server/consensus.h"
 #include "core/state/effects.h"
 #include "core/state/meta.h"
@@ -96,6 +100,23 @@ class Changed final : public Entries {
   const object json_;
 };
 
+// An entry that is permissive already may stay so.
+absl::Status CheckPermissive(Entries& before, const Entry& entry) {
+  const auto is_set = [](const object* json, const char* member, const boost::json::value& value) {
+    return json != nullptr && record::JsonView(*json, member).Value() == value;
+  };
+  const object after = entry.Json();
+  if (!is_set(&after, "MutualTLSMode", "permissive")) return absl::OkStatus();
+  KONSUL_ASSIGN_OR_RETURN(const object* present, before.Find(entry.kind, entry.name));
+  KONSUL_ASSIGN_OR_RETURN(const object* mesh, before.Find(kMeshKind, "mesh"));
+  if (is_set(present, "MutualTLSMode", "permissive") ||
+      is_set(mesh, "AllowEnablingPermissiveMutualTLS", true))
+    return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      "cannot set MutualTLSMode=permissive because AllowEnablingPermissiveMutualTLS=false in the "
+      "mesh config entry");
+}
+
 // False if Change::cas does not match.
 absl::StatusOr<bool> Check(StoredEntries& before, const Change& change) {
   const Entry& entry = change.entry;
@@ -104,6 +125,7 @@ absl::StatusOr<bool> Check(StoredEntries& before, const Change& change) {
     const uint64_t index = present != nullptr ? present->at("ModifyIndex").get_uint64() : 0;
     if (index != *change.cas || (change.remove && present == nullptr)) return false;
   }
+  KONSUL_RETURN_IF_ERROR(CheckPermissive(before, entry));
   Changed after(before, change);
   const absl::Status valid = CheckChains(after, entry.kind, entry.name);
   if (!absl::IsFailedPrecondition(valid)) return valid.ok() ? absl::StatusOr<bool>(true) : valid;
@@ -173,8 +195,29 @@ state::OutcomeOr Apply(state::Effects& effects, const Write& write) {
   if (const absl::Status valid = write.entry.Validate(); !valid.ok()) {
     return state::Outcome::Refused(std::string(valid.message()));
   }
+  if (const Name name = Name::FromKey(write.entry.name);
+      !name.in_default() && name.space != "*" &&
+      !effects.read().Get(state::Table::kNamespaces, name.space)) {
+    return state::Outcome::Refused(std::string(api::NoSuchNamespace(name.space).message()));
+  }
   KONSUL_RETURN_IF_ERROR(state::StoreRow(effects, write.entry, before));
   return state::Outcome::Done();
+}
+
+absl::Status DeleteEntriesOf(state::Effects& effects, absl::string_view space,
+                             std::optional<absl::string_view> row) {
+  const Name all("", space);
+  if (row || all.in_default() || state::LevelOf(effects.read()) < state::kLevelZones)
+    return absl::OkStatus();
+  // Not by Kinds(), which differs between versions.
+  std::vector<std::string> keys;
+  const std::string infix = EntryKey("", all.Key());
+  effects.read().ScanPrefix(Entry::kTable, "", [&](absl::string_view key, absl::string_view) {
+    if (absl::StrContains(key, infix)) keys.emplace_back(key);
+    return true;
+  });
+  for (const std::string& key : keys) KONSUL_RETURN_IF_ERROR(effects.Delete(Entry::kTable, key));
+  return absl::OkStatus();
 }
 
 absl::StatusOr<bool> EditEntries(
@@ -208,6 +251,7 @@ absl::StatusOr<bool> EditEntries(
     KONSUL_RETURN_IF_ERROR(
         api::Freeze(node, {server::Consistency::kConsistent}, meta, prepare).status());
     if (!write) return matches;
+    KONSUL_RETURN_IF_ERROR(api::RequireLevel(node, LevelOf(write->entry)));
     KONSUL_ASSIGN_OR_RETURN(const state::Outcome outcome, api::ExecuteAsServer(node, *write));
     if (outcome.success) return true;
     if (node.env.clock.Now() >= deadline) {

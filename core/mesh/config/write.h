@@ -40,6 +40,9 @@ struct Write {
 };
 
 state::OutcomeOr Apply(state::Effects& effects, const Write& write);
+// A trigger: deleting a namespace deletes its entries.
+absl::Status DeleteEntriesOf(state::Effects& effects, absl::string_view space,
+                             std::optional<absl::string_view> row);
 
 }  // namespace konsul::mesh
 

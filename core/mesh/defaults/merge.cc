@@ -12,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/http/message.h"
 #include "core/http/uri.h"
+#include "core/mesh/defaults/name.h"
 #include "core/record/json_view.h"
 
 namespace konsul::central {
@@ -25,6 +26,13 @@ constexpr double kTimeoutMsMax = 1e12;  // fits a Duration
 bool IsService(const json::object& upstream) {
   const std::string type = JsonView(upstream, "DestinationType").Text();
   return type.empty() || type == "service";
+}
+
+// An upstream without a namespace is in that of its proxy.
+mesh::Name DestinationOf(const json::object& upstream, const std::string& space) {
+  return {JsonView(upstream, "DestinationName").Text(),
+          JsonView(upstream, "DestinationNamespace").Text(space),
+          JsonView(upstream, "DestinationPeer").Text()};
 }
 
 // For most options, 0 and false select the default. For these they turn something off.
@@ -50,7 +58,8 @@ void Fill(json::object& object, const json::object& defaults) {
 // `own_mode` is the mesh gateway mode in the proxy's registration.
 void MergeUpstream(const json::object& configs, const std::string& own_mode,
                    json::object& upstream) {
-  const std::string name = JsonView(upstream, "DestinationName").Text();
+  std::string name = DestinationOf(upstream, "").Key();
+  if (!configs.contains(name)) absl::AsciiStrToLower(&name);
   json::object config = JsonView(configs, configs.contains(name) ? name : "*").Object();
   // The proxy's own mode ranks above the central defaults, but below a central override.
   std::string mode = JsonView(config, "mesh_gateway_override")["Mode"].Text();
@@ -75,12 +84,15 @@ double NumberOf(const json::value& value) {
 
 Subject SubjectOf(const json::object& service) {
   const std::string kind = JsonView(service, "Kind").Text();
-  if (kind != "connect-proxy") return {kind.empty() ? "" : JsonView(service, "Service").Text()};
+  if (kind.empty()) return {};
+  const std::string space = JsonView(service, "Namespace").Text();
   const JsonView proxy(service, "Proxy");
-  Subject subject{proxy["DestinationServiceName"].Text()};
+  if (kind != "connect-proxy")
+    return {mesh::Name(JsonView(service, "Service").Text(), space).Key()};
+  Subject subject{mesh::Name(proxy["DestinationServiceName"].Text(), space).Key()};
   for (const JsonView each : proxy["Upstreams"].List()) {
-    std::string name = each["DestinationName"].Text();
-    if (IsService(each.Object()) && !name.empty()) subject.upstreams.insert(std::move(name));
+    const mesh::Name name = DestinationOf(each.Object(), space);
+    if (IsService(each.Object()) && !name.name.empty()) subject.upstreams.insert(name.Key());
   }
   return subject;
 }
@@ -91,7 +103,7 @@ std::string ConfigTarget(const json::object& service) {
   std::vector<http::QueryParameter> query;
   query.reserve(subject.upstreams.size());
   for (const std::string& name : subject.upstreams) query.push_back({"upstream", name});
-  return http::BuildTarget("/v1/mesh/service-config/" + subject.service, query);
+  return mesh::Name::FromKey(subject.service).Target("/v1/mesh/service-config/", query);
 }
 
 void Merge(const json::object& config, json::object& service) {
@@ -99,7 +111,11 @@ void Merge(const json::object& config, json::object& service) {
   if (json::value* list = proxy.if_contains("Upstreams"); list != nullptr && list->is_array()) {
     const std::string own_mode = GatewayModeOf(proxy);
     for (json::value& each : list->get_array()) {
-      if (!each.is_object() || !IsService(each.get_object())) continue;
+      if (!each.is_object()) continue;
+      const mesh::Name name =
+          DestinationOf(each.get_object(), JsonView(service, "Namespace").Text());
+      if (!name.in_default()) each.get_object()["DestinationNamespace"] = name.space;
+      if (!IsService(each.get_object())) continue;
       MergeUpstream(JsonView(config, "UpstreamConfigs").Object(), own_mode, each.get_object());
     }
   }
@@ -126,8 +142,7 @@ std::string ChainTarget(const json::object& upstream) {
   if (timeout >= 1 && timeout <= kTimeoutMsMax) {
     add("override-connect-timeout", absl::StrCat(static_cast<int64_t>(timeout), "ms"));
   }
-  return http::BuildTarget("/v1/discovery-chain/" + JsonView(upstream, "DestinationName").Text(),
-                           query);
+  return DestinationOf(upstream, "").Target("/v1/discovery-chain/", query);
 }
 
 std::string GatewayModeOf(const json::object& object) {

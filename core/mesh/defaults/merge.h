@@ -13,10 +13,12 @@
 
 namespace konsul::central {
 
-// The services whose defaults apply to a registration.
+// The services whose defaults apply to a registration, as keys of mesh::Name.
 struct Subject {
   std::string service;  // a proxy's destination or a gateway's name; empty for anything else
   std::set<std::string> upstreams = {};
+  // For upstreams that are not known in advance: all overrides, and no default protocol.
+  bool inferred = false;
 };
 Subject SubjectOf(const boost::json::object& service);
 

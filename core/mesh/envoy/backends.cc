@@ -48,26 +48,27 @@ Backend TargetBackend(const Context& context, JsonView chain, const std::string&
                       bool failover) {
   const proxycfg::Snapshot& snapshot = context.snapshot;
   const JsonView target = chain["Targets"][id];
+  const proxycfg::Path path = proxycfg::PathTo(snapshot, target);
   Backend backend{.source = {.cluster = TargetCluster(chain, target),
                              .instances = Find(snapshot.instances, id),
                              .failover = failover,
                              .grpc = context.kind == Context::Kind::kProxyless},
-                  .sni = target["SNI"].Text(),
-                  .service = target["Service"].Text(),
-                  .datacenter = target["Datacenter"].Text(snapshot.datacenter),
-                  .connect_timeout = target["ConnectTimeout"].Time()};
+                  .sni = path.sni,
+                  .service = path.service,
+                  .datacenter = path.datacenter,
+                  .connect_timeout = target["ConnectTimeout"].Time(),
+                  .peer = path.peer,
+                  .trust_domain = path.trust_domain};
   Assignment& source = backend.source;
-  source.wan = backend.datacenter != snapshot.datacenter;
-  const std::string mode = target["MeshGateway"]["Mode"].Text();
+  source.wan = path.wan || !path.gateways.empty();
   // Gateways route by server name, which a proxyless client cannot set.
-  if (source.wan && !source.grpc && (mode == "local" || mode == "remote")) {
+  if (!path.gateways.empty() && !source.grpc) {
     source.unhealthy =
         source.instances == nullptr
             ? failover
             : std::none_of(source.instances->begin(), source.instances->end(), IsHealthy);
-    source.wan = mode == "remote";
-    source.instances =
-        Find(snapshot.gateways, source.wan ? backend.datacenter : snapshot.datacenter);
+    source.wan = path.wan;
+    source.instances = Find(snapshot.gateways, path.gateways);
   }
   // An unreachable datacenter must not keep the other targets warming.
   if (failover && source.instances == nullptr) {
@@ -92,10 +93,24 @@ void AddUpstream(const Context& context, const proxycfg::Upstream& upstream,
                     .wan = datacenter != local,
                     .grpc = context.kind == Context::Kind::kProxyless},
          .sni = name,
-         .service = definition["ResolvedService"].Text(definition["DestinationName"].Text()),
+         .service =
+             mesh::Name(definition["ResolvedService"].Text(definition["DestinationName"].Text()),
+                        definition["DestinationNamespace"].Text())
+                 .Key(),
          .datacenter = datacenter,
          .upstream = &upstream,
          .connect_timeout = definition["Config"].Option("connect_timeout_ms").Count() * 1ms});
+    return;
+  }
+  if (const JsonView addresses = JsonView(*upstream.definition)["Destination"]["Addresses"]) {
+    const std::string target =
+        chain["Nodes"][chain["StartNode"].Text()]["Resolver"]["Target"].Text();
+    for (size_t i = 0; i < addresses.Array().size() && !target.empty(); ++i) {
+      Backend& backend = backends.emplace_back(TargetBackend(context, chain, target, false));
+      backend.upstream = &upstream;
+      backend.sni.insert(0, DestinationPrefix(i));
+      backend.source.cluster.insert(0, DestinationPrefix(i));
+    }
     return;
   }
   for (const auto& [key, node] : chain["Nodes"].Members()) {
@@ -131,11 +146,35 @@ Backend GatewayBackend(const Context& context, const std::string& service, const
       .connect_timeout = resolver["ConnectTimeout"].Time()};
 }
 
+void AddLinked(const Context& context, const std::string& service,
+               const std::set<std::string>& taken, std::vector<Backend>& backends) {
+  const mesh::Name own = mesh::Name::FromKey(service);
+  backends.push_back(GatewayBackend(context, service, service));
+  const auto add = [&](const std::string& prefix) {
+    const std::string key = mesh::Name(prefix + own.name, own.space).Key();
+    if (taken.contains(absl::AsciiStrToLower(key))) return false;  // a service has its server name
+    backends.push_back(GatewayBackend(context, service, key));
+    return true;
+  };
+  for (const auto& subset : context.Entry("service-resolver", service)["Subsets"].Members())
+    add(subset.first + ".");
+  const JsonView destination = context.Entry("service-defaults", service)["Destination"];
+  size_t index = 0;
+  for (const std::string& host : destination["Addresses"].Texts()) {
+    if (!add(DestinationPrefix(index++))) continue;
+    const Instance::Address address{host, static_cast<uint16_t>(destination["Port"].Count())};
+    backends.back().source.instances =
+        std::make_shared<std::vector<Instance>>(1, Instance{address, address});
+  }
+}
+
 // Whether the clusters stay the same: they depend on the keys, and contain the host names.
+// Listeners contain the claimed addresses.
 bool SameClusters(const InstanceMap& a, const InstanceMap& b) {
   return std::equal(a.begin(), a.end(), b.begin(), b.end(), [](const auto& x, const auto& y) {
     return x.first == y.first &&
-           (x.second == y.second || (!HasHostNames(x.second) && !HasHostNames(y.second)));
+           (x.second == y.second || (!HasHostNames(x.second) && !HasHostNames(y.second) &&
+                                     ClaimsOf(x.second) == ClaimsOf(y.second)));
   });
 }
 
@@ -148,7 +187,8 @@ std::string ClusterName(const Context& context, const proxycfg::Upstream& upstre
                          chain["Targets"][chain["Nodes"][node]["Resolver"]["Target"].Text()]);
   }
   const JsonView definition(upstream.definition.get());
-  return absl::StrCat(definition["DestinationName"].Text(), ".default.",
+  return absl::StrCat(definition["DestinationName"].Text(), ".",
+                      definition["DestinationNamespace"].Text("default"), ".",
                       definition["Datacenter"].Text(context.snapshot.datacenter), ".query.",
                       context.trust_domain);
 }
@@ -158,35 +198,50 @@ std::vector<Backend> Backends(const Context& context) {
   std::vector<Backend> backends;
   if (context.kind == Context::Kind::kMeshGateway) {
     for (const auto& [key, instances] : snapshot.instances) {
-      const std::string parent = key.substr(key.find('.') + 1);
+      const mesh::Name own = mesh::Name::FromKey(key);
+      const size_t dot = own.name.find('.');
+      const std::string parent = mesh::Name(own.name.substr(dot + 1), own.space).Key();
       const JsonView subsets = context.Entry("service-resolver", parent)["Subsets"];
       const bool subset = !context.Entry("service-resolver", key) &&
-                          subsets.Object().contains(key.substr(0, key.find('.')));
+                          subsets.Object().contains(own.name.substr(0, dot));
       backends.push_back(GatewayBackend(context, subset ? parent : key, key));
     }
     for (const auto& [datacenter, gateways] : snapshot.gateways) {
       if (datacenter == snapshot.datacenter) continue;
-      const std::string name =
-          absl::AsciiStrToLower(absl::StrCat(datacenter, ".internal.", context.trust_domain));
+      const std::string name = GatewayCluster(context, datacenter);
       backends.push_back({.source = {.cluster = name, .instances = gateways, .wan = true}});
     }
   } else if (context.kind == Context::Kind::kTerminatingGateway) {
     std::set<std::string> taken;
     for (const auto& [service, leaf] : snapshot.leaves)
       taken.insert(absl::AsciiStrToLower(service));
-    for (const auto& [service, leaf] : snapshot.leaves) {
-      backends.push_back(GatewayBackend(context, service, service));
-      for (const auto& subset : context.Entry("service-resolver", service)["Subsets"].Members()) {
-        const std::string key = subset.first + "." + service;
-        if (!taken.contains(absl::AsciiStrToLower(key))) {  // or a service has its server name
-          backends.push_back(GatewayBackend(context, service, key));
-        }
-      }
-    }
+    for (const auto& [service, leaf] : snapshot.leaves)
+      AddLinked(context, service, taken, backends);
   } else {
     for (const auto& upstream : snapshot.upstreams) AddUpstream(context, upstream, backends);
   }
   return backends;
+}
+
+std::string DestinationPrefix(size_t index) { return absl::StrCat("destination.", index, "."); }
+
+std::string GatewayCluster(const Context& context, const std::string& key) {
+  std::string name = absl::StrCat(key, ".internal.", context.trust_domain);
+  for (const JsonView peer : context.Entry("mesh", "peers").List()) {
+    if (key != proxycfg::GatewaysKey(peer["Name"].Text())) continue;
+    name = absl::StrCat(peer["Datacenter"].Text(), ".internal.", peer["TrustDomain"].Text());
+  }
+  return absl::AsciiStrToLower(name);
+}
+
+std::map<std::string, bool> ClaimsOf(const Instances& instances) {
+  std::map<std::string, bool> claims;
+  if (instances == nullptr) return claims;
+  for (const Instance& each : *instances) {
+    if (!each.virtual_host.empty()) claims.emplace(each.virtual_host, false);
+    if (each.dialed_directly) claims.emplace(each.lan.host, true);
+  }
+  return claims;
 }
 
 bool IsHostName(const std::string& host) {

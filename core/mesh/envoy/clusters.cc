@@ -138,7 +138,8 @@ Message BackendCluster(const Context& context, const Backend& backend) {
   if (context.kind == Kind::kTerminatingGateway) {
     // From the list that links the service. The config entry may be older or newer than that.
     for (const JsonView row : context.Entry("gateway-services", context.identity).List()) {
-      if (row["Service"]["Name"].Text() == backend.service && !row["CAFile"].Text().empty()) {
+      if (mesh::Name::Of(row["Service"]).Key() == backend.service &&
+          !row["CAFile"].Text().empty()) {
         cluster.Set("transport_socket", OriginatedTls(row));
       }
     }
@@ -206,6 +207,10 @@ void AddBackendClusters(Context& context) {
                                        std::move(members)));
     context.Add(context.out.clusters, std::move(cluster));
   }
+}
+
+Message OriginalCluster(const std::string& name) {
+  return Cluster(name, 0s).Set("type", "ORIGINAL_DST").Set("lb_policy", "CLUSTER_PROVIDED");
 }
 
 void AddLocalCluster(Context& context, const std::string& name, Message address,

@@ -62,9 +62,11 @@ void AddMeshGateway(Context& context) {
   for (const auto& each : context.snapshot.gateways) {
     datacenters.insert(absl::AsciiStrToLower(each.first));
   }
+  std::set<std::string> seen;
   std::vector<Message> chains;
   for (const std::string& datacenter : datacenters) {
-    const std::string cluster = absl::StrCat(datacenter, ".internal.", context.trust_domain);
+    const std::string cluster = GatewayCluster(context, datacenter);
+    if (!seen.insert(cluster).second) continue;
     Message chain;
     chain.Add("filter_chain_match.server_names", "*." + cluster);
     // The server name selects the cluster. The suffix keeps callers away from the clusters of the
@@ -85,9 +87,10 @@ void AddTerminatingGateway(Context& context) {
   std::set<std::string> seen;
   for (const Backend& backend : Backends(context)) {
     const std::string& sni = backend.source.cluster;
+    const mesh::Name name = mesh::Name::FromKey(backend.service);
     if (absl::StrContains(sni, '*') || !seen.insert(sni).second) {
       context.out.problems.push_back(absl::StrCat(
-          "service \"", backend.service, "\" is left out: its server name ", sni, " is ambiguous"));
+          "service \"", name.Text(), "\" is left out: its server name ", sni, " is ambiguous"));
       continue;
     }
     Message action("cluster", sni);
@@ -97,7 +100,7 @@ void AddTerminatingGateway(Context& context) {
     }
     SetHashPolicies(backend.resolver["LoadBalancer"], action);
     chains.push_back(InboundChain(context, backend.service, ProtocolOf(context, backend.service),
-                                  absl::StrCat("upstream.", backend.service, ".default.default.",
+                                  absl::StrCat("upstream.", name.name, ".", name.space, ".default.",
                                                context.snapshot.datacenter),
                                   "inbound/" + sni, std::move(action))
                          .Add("filter_chain_match.server_names", sni));
@@ -106,11 +109,12 @@ void AddTerminatingGateway(Context& context) {
 }
 
 // The element with this name, or else the wildcard.
-JsonView Named(JsonView services, const std::string& name) {
+JsonView Named(JsonView services, const mesh::Name& name) {
   JsonView wildcard;
   for (const JsonView service : services.List()) {
-    if (absl::EqualsIgnoreCase(service["Name"].Text(), name)) return service;
-    if (service["Name"].Text() == "*") wildcard = service;
+    if (!mesh::Name::Of(service).Covers(name)) continue;
+    if (service["Name"].Text() != "*") return service;
+    wildcard = service;
   }
   return wildcard;
 }
@@ -122,7 +126,9 @@ std::vector<std::string> Domains(JsonView definition, int64_t port, std::set<std
     if (taken.insert(absl::AsciiStrToLower(domain)).second) domains.push_back(domain);
   };
   const std::vector<JsonView> hosts = definition["Hosts"].List();
-  if (hosts.empty()) add(definition["DestinationName"].Text() + ".ingress.*");
+  const mesh::Name name = mesh::Name::OfUpstream(definition);
+  if (hosts.empty())
+    add(absl::StrCat(name.name, ".ingress.", name.in_default() ? "" : name.space + ".", "*"));
   for (const JsonView each : hosts) {
     const std::string host = each.Text();
     add(host);
@@ -176,10 +182,9 @@ std::vector<Message> IngressChains(Context& context, JsonView entry, JsonView li
   return chains;
 }
 
-void AddIngressGateway(Context& context) {
+void AddIngressGateway(Context& context, const std::set<std::string>& hosts) {
   const JsonView entry = context.Entry("ingress-gateway", context.identity);
-  std::set<std::string> hosts;
-  for (const auto& each : BindAddresses(context)) hosts.insert(each.first.host);
+
   for (const JsonView from : entry["Listeners"].List()) {
     const std::vector<Message> chains = IngressChains(context, entry, from);
     if (chains.empty()) continue;
@@ -199,7 +204,8 @@ void AddIngressGateway(Context& context) {
 }  // namespace
 
 JsonView LinkedService(const Context& context, const std::string& service) {
-  return Named(context.Entry("terminating-gateway", context.identity)["Services"], service);
+  return Named(context.Entry("terminating-gateway", context.identity)["Services"],
+               mesh::Name::FromKey(service));
 }
 
 JsonView IngressService(const Context& context, const proxycfg::Upstream& upstream) {
@@ -207,14 +213,17 @@ JsonView IngressService(const Context& context, const proxycfg::Upstream& upstre
   for (const JsonView listener :
        context.Entry("ingress-gateway", context.identity)["Listeners"].List()) {
     if (listener["Port"].Count() != definition["LocalBindPort"].Count()) continue;
-    return Named(listener["Services"], definition["DestinationName"].Text());
+    return Named(listener["Services"], mesh::Name::OfUpstream(definition));
   }
   return {};
 }
 
 void AddGatewayListeners(Context& context) {
   if (context.kind == Context::Kind::kMeshGateway) AddMeshGateway(context);
-  if (context.kind == Context::Kind::kIngressGateway) AddIngressGateway(context);
+  std::set<std::string> hosts;
+  for (const auto& each : BindAddresses(context)) hosts.insert(each.first.host);
+  if (context.kind == Context::Kind::kIngressGateway) AddIngressGateway(context, hosts);
+  if (context.kind == Context::Kind::kApiGateway) AddApiGateway(context, hosts);
   if (context.kind == Context::Kind::kTerminatingGateway) AddTerminatingGateway(context);
 }
 

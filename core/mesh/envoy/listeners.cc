@@ -18,6 +18,8 @@ namespace json = boost::json;
 
 constexpr const char* kManager = "filters.network.http_connection_manager.v3.HttpConnectionManager";
 
+constexpr const char* kRateLimit = "filters.http.local_ratelimit.v3.LocalRateLimit";
+
 void AddAccessLog(const Context& context, Message& to, bool listener = false) {
   const JsonView logs = context.proxy["AccessLogs"];
   if (!logs["Enabled"].Bool() || (listener && logs["DisableListenerLogs"].Bool())) return;
@@ -46,18 +48,18 @@ Message NetworkRbac(const Context& context, const std::string& service) {
       Message("stat_prefix", "connect_authz").Set("rules", Rbac(context, service, false)));
 }
 
-Message HttpRbac(Message rules) {
-  return Extension("filters.http.rbac", "filters.http.rbac.v3.RBAC", {"rules", std::move(rules)});
-}
-
-// Without this, "/x/../admin" would pass an intention that denies "/admin".
-void Normalize(const Context& context, Message& manager) {
-  const JsonView from = context.Entry("mesh", "mesh")["HTTP"]["Incoming"]["RequestNormalization"];
-  manager.Set("normalize_path", !from["InsecureDisablePathNormalization"].Bool())
-      .SetText("path_with_escaped_slashes_action", from["PathWithEscapedSlashesAction"])
-      .SetText("common_http_protocol_options.headers_with_underscores_action",
-               from["HeadersWithUnderscoresAction"]);
-  if (from["MergeSlashes"].Bool()) manager.Set("merge_slashes", true);
+// Each route or virtual host that has a limit gets a token bucket of its own.
+void SetRateLimit(JsonView limit, Message& to) {
+  const JsonView rate = limit["RequestsPerSecond"], burst = limit["RequestsMaxBurst"];
+  if (!rate) return;
+  Message config("stat_prefix", "local_ratelimit");
+  config.SetCount("token_bucket.max_tokens", burst ? burst : rate)
+      .SetCount("token_bucket.tokens_per_fill", rate)
+      .Set("token_bucket.fill_interval", Duration(1s))
+      .Set("filter_enabled.default_value.numerator", 100)
+      .Set("filter_enforced.default_value.numerator", 100);
+  to.Put("typed_per_filter_config", "envoy.filters.http.local_ratelimit",
+         Any(kRateLimit, std::move(config)));
 }
 
 // Proto3 JSON has two spellings for each field. Renames the members, but nothing inside them.
@@ -132,11 +134,11 @@ Message TcpProxy(const Context& context, const std::string& stats, const std::st
 }
 
 Message HttpManager(const Context& context, const std::string& stats, const std::string& protocol,
-                    const std::string& route, std::optional<Message> first) {
+                    const std::string& route, std::vector<Message> first) {
   Message manager("stat_prefix", stats);
   manager.Set("rds.route_config_name", route).Set("rds.config_source", Ads());
   if (context.kind != Context::Kind::kProxyless) {
-    if (first) manager.Add("http_filters", *std::move(first));
+    for (Message& filter : first) manager.Add("http_filters", std::move(filter));
     if (protocol == "grpc") {
       manager
           .Add("http_filters",
@@ -165,6 +167,24 @@ Message HttpFilter(Message manager) {
   return Extension("filters.network.http_connection_manager", kManager, std::move(manager));
 }
 
+Message HttpRbac(Message rules) {
+  return Extension("filters.http.rbac", "filters.http.rbac.v3.RBAC", {"rules", std::move(rules)});
+}
+
+void SetRbac(Message rules, Message& to) {
+  to.Put("typed_per_filter_config", "envoy.filters.http.rbac",
+         Any("filters.http.rbac.v3.RBACPerRoute", {"rbac.rules", std::move(rules)}));
+}
+
+void Normalize(const Context& context, Message& manager) {
+  const JsonView from = context.Entry("mesh", "mesh")["HTTP"]["Incoming"]["RequestNormalization"];
+  manager.Set("normalize_path", !from["InsecureDisablePathNormalization"].Bool())
+      .SetText("path_with_escaped_slashes_action", from["PathWithEscapedSlashesAction"])
+      .SetText("common_http_protocol_options.headers_with_underscores_action",
+               from["HeadersWithUnderscoresAction"]);
+  if (from["MergeSlashes"].Bool()) manager.Set("merge_slashes", true);
+}
+
 Message TlsInspector() {
   return Extension("filters.listener.tls_inspector",
                    "filters.listener.tls_inspector.v3.TlsInspector");
@@ -177,8 +197,10 @@ void AddRoute(Context& context, const std::string& name, Message host) {
 
 std::string StatsPrefix(const Context& context, const proxycfg::Upstream& upstream) {
   const JsonView definition(upstream.definition.get());
-  return absl::StrCat("upstream.", definition["DestinationName"].Text(), ".default.default.",
-                      definition["Datacenter"].Text(context.snapshot.datacenter));
+  return absl::StrCat("upstream.", definition["DestinationName"].Text(), ".",
+                      definition["DestinationNamespace"].Text("default"), ".default.",
+                      definition["DestinationPeer"].Text(
+                          definition["Datacenter"].Text(context.snapshot.datacenter)));
 }
 
 Message UpstreamTcpProxy(const Context& context, const proxycfg::Upstream& upstream) {
@@ -186,6 +208,14 @@ Message UpstreamTcpProxy(const Context& context, const proxycfg::Upstream& upstr
   const std::string start = chain["StartNode"].Text();
   return TcpProxy(context, StatsPrefix(context, upstream), ClusterName(context, upstream, start),
                   chain["Nodes"][start]["LoadBalancer"]);
+}
+
+Message UpstreamFilter(Context& context, const proxycfg::Upstream& upstream) {
+  const std::string protocol = ProtocolOf(upstream);
+  if (!IsHttp(protocol)) return UpstreamTcpProxy(context, upstream);
+  if (!context.out.routes.contains(upstream.id))
+    AddRoute(context, upstream.id, VirtualHost(context, upstream));
+  return HttpFilter(HttpManager(context, StatsPrefix(context, upstream), protocol, upstream.id));
 }
 
 Message InboundChain(Context& context, const std::string& service, const std::string& protocol,
@@ -199,7 +229,10 @@ Message InboundChain(Context& context, const std::string& service, const std::st
             "filters.network.connection_limit.v3.ConnectionLimit",
             Message("stat_prefix", "inbound_connection_limit").SetCount("max_connections", limit)));
   }
+  const JsonView central = context.Entry("service-config", service),
+                 limits = central["RateLimits"]["InstanceLevel"];
   if (!IsHttp(protocol)) {
+    if (limits) context.out.problems.emplace_back("RateLimits need an HTTP protocol");
     Message proxy = TcpProxy(context, stats, JsonView(action.json.if_contains("cluster")).Text());
     if (const JsonView idle{action.json.if_contains("idle_timeout")}) {
       proxy.SetText("typed_config.idle_timeout", idle);
@@ -209,11 +242,23 @@ Message InboundChain(Context& context, const std::string& service, const std::st
   // The filter denies everything, and the route overrides it. Unlike a listener, a route changes
   // without draining, and applies to the next request on every open connection.
   Message host;
-  host.Add("routes", Message("match.prefix", "/").Set("route", std::move(action)))
-      .Put("typed_per_filter_config", "envoy.filters.http.rbac",
-           Any("filters.http.rbac.v3.RBACPerRoute", {"rbac.rules", Rbac(context, service, true)}));
+  for (const JsonView each : limits["Routes"].List()) {
+    Message limited = Message("match", RouteMatch(each)).Set("route", action);
+    SetRateLimit(each, limited);
+    host.Add("routes", std::move(limited));
+  }
+  host.Add("routes", Message("match.prefix", "/").Set("route", std::move(action)));
+  SetRbac(Rbac(context, service, true), host);
+  SetRateLimit(limits, host);
   AddRoute(context, route, std::move(host));
-  Message manager = HttpManager(context, stats, protocol, route, HttpRbac({"action", "ALLOW"}));
+  std::vector<Message> filters;
+  if (central["JWTProviders"]) filters.push_back(JwtFilter(context, central["JWTProviders"]));
+  filters.push_back(HttpRbac({"action", "ALLOW"}));
+  if (limits) {  // last, so that denied callers use up no tokens
+    filters.push_back(
+        Extension("filters.http.local_ratelimit", kRateLimit, {"stat_prefix", "local_ratelimit"}));
+  }
+  Message manager = HttpManager(context, stats, protocol, route, std::move(filters));
   Normalize(context, manager);
   if (!context.Entry("mesh", "mesh")["HTTP"]["SanitizeXForwardedClientCert"].Bool()) {
     manager.Set("forward_client_cert_details", "APPEND_FORWARD");

@@ -4,21 +4,32 @@
 #define KONSUL_CORE_MESH_ENVOY_PARTS_H_
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "absl/strings/string_view.h"
 #include "core/base/time.h"
+#include "core/mesh/defaults/name.h"
 #include "core/mesh/envoy/message.h"
 #include "core/mesh/envoy/resources.h"
 #include "core/mesh/proxycfg/snapshot.h"
+#include "core/mesh/proxycfg/trust.h"
 
 namespace konsul::envoy {
 
 // One snapshot, which outlives it, and the resources generated so far.
 struct Context {
-  enum class Kind { kSidecar, kMeshGateway, kIngressGateway, kTerminatingGateway, kProxyless };
+  enum class Kind {
+    kSidecar,
+    kMeshGateway,
+    kIngressGateway,
+    kTerminatingGateway,
+    kApiGateway,
+    kProxyless
+  };
 
   explicit Context(const proxycfg::Snapshot& snapshot);
   JsonView Entry(absl::string_view entry_kind, absl::string_view name) const;
@@ -32,7 +43,7 @@ struct Context {
   const proxycfg::Snapshot& snapshot;
   JsonView service, proxy, config;  // the registration, its Proxy, and its Proxy.Config
   Kind kind = Kind::kProxyless;
-  std::string identity;  // the service whose certificate the proxy presents
+  std::string identity;  // the key of the service whose certificate the proxy presents
   std::string trust_domain;
   Config out;
 };
@@ -47,13 +58,21 @@ struct Backend {
   const proxycfg::Upstream* upstream = nullptr;  // null behind a mesh or terminating gateway
   JsonView resolver;                             // a chain's node, or the service-resolver entry
   Duration connect_timeout = 0s;
-  std::string aggregate;  // the failover cluster that it belongs to, if any
+  std::string aggregate;     // the failover cluster that it belongs to, if any
+  JsonView peer;             // the element of /v1/mesh/peers that it belongs to, if any
+  std::string trust_domain;  // empty: the local one
 };
 // In the order of failover. A name may occur twice; the first counts.
 std::vector<Backend> Backends(const Context& context);
 // The cluster for the resolver node with this key, or for a prepared query.
 std::string ClusterName(const Context& context, const proxycfg::Upstream& upstream,
                         absl::string_view node);
+// Starts the server name and the cluster for the address at `index` of a Destination.
+std::string DestinationPrefix(size_t index);
+// The cluster of a mesh gateway for a key of Snapshot::gateways; also the suffix of server names.
+std::string GatewayCluster(const Context& context, const std::string& key);
+// The addresses that instances ask transparent proxies to take: true if they are dialed directly.
+std::map<std::string, bool> ClaimsOf(const proxycfg::Instances& instances);
 bool IsHostName(const std::string& host);
 bool HasHostNames(const proxycfg::Instances& instances);
 Message Endpoint(Message address);
@@ -63,6 +82,8 @@ Message LoadAssignment(const Assignment& assignment, bool host_names);
 // clusters.cc
 
 void AddBackendClusters(Context& context);
+// A cluster that connects to the address that the application dialed.
+Message OriginalCluster(const std::string& name);
 // A plaintext cluster with one address.
 void AddLocalCluster(Context& context, const std::string& name, Message address,
                      const std::string& protocol);
@@ -86,6 +107,24 @@ Message OriginatedTls(JsonView linked);
 std::optional<Message> IngressTls(const Context& context, const std::vector<JsonView>& blocks,
                                   const std::string& protocol);
 
+// For the TLS blocks of an API gateway's listeners on one port. Adds their secrets.
+Message InlineTls(Context& context, const std::vector<JsonView>& blocks,
+                  const std::string& protocol);
+
+// jwt.cc
+// The HTTP filter that verifies the tokens of these jwt-provider entries, and rejects no request.
+Message JwtFilter(Context& context, JsonView providers);
+// The RBAC permission for a verified token of any of these elements of JWT.Providers; at least one.
+Message JwtPermission(const std::vector<JsonView>& providers);
+
+// transparent.cc
+void AddOutboundListener(Context& context);
+// In permissive mode, lets plaintext for the service's own port through the public listener.
+void AddPermissiveChain(const Context& context, Message& listener);
+
+// api_gateway.cc
+void AddApiGateway(Context& context, const std::set<std::string>& hosts);
+
 // rbac.cc
 
 // The envoy.config.rbac.v3.RBAC for connections to `service`, or with `http` for requests.
@@ -103,6 +142,10 @@ Message HeaderMatcher(JsonView header);
 Message MethodMatcher(JsonView methods);
 // A virtual host with the routes of the upstream's chain, without name and domains.
 Message VirtualHost(Context& context, const proxycfg::Upstream& upstream);
+// The route for an element of a router's Routes that leads to the chain's node `next`.
+Message Route(Context& context, const proxycfg::Upstream& upstream, JsonView definition,
+              const std::string& next);
+Message RouteMatch(JsonView http);
 // Applies RequestHeaders and ResponseHeaders of `from` to a route, split or virtual host.
 void ChangeHeaders(Context& context, JsonView from, Message& to);
 void SetHashPolicies(JsonView load_balancer, Message& action);
@@ -116,14 +159,21 @@ Message TcpProxy(const Context& context, const std::string& stats, const std::st
                  JsonView load_balancer = {});
 // An HttpConnectionManager that gets `route` by RDS, with `first` before its other HTTP filters.
 Message HttpManager(const Context& context, const std::string& stats, const std::string& protocol,
-                    const std::string& route, std::optional<Message> first = std::nullopt);
+                    const std::string& route, std::vector<Message> first = {});
 Message HttpFilter(Message manager);
+Message HttpRbac(Message rules);
+// Replaces the rules of HttpRbac for a route or virtual host.
+void SetRbac(Message rules, Message& to);
+// Without this, "/x/../admin" would pass a rule that denies "/admin".
+void Normalize(const Context& context, Message& manager);
 Message TlsInspector();
 // Adds a route configuration with one virtual host for all domains.
 void AddRoute(Context& context, const std::string& name, Message host);
 std::string StatsPrefix(const Context& context, const proxycfg::Upstream& upstream);
 // The filter that sends connections to an upstream over TCP.
 Message UpstreamTcpProxy(const Context& context, const proxycfg::Upstream& upstream);
+// The same for any protocol. Adds the route.
+Message UpstreamFilter(Context& context, const proxycfg::Upstream& upstream);
 // A filter chain that terminates mutual TLS as `service`, enforces its intentions, and forwards to
 // the cluster of `action`, a RouteAction.
 Message InboundChain(Context& context, const std::string& service, const std::string& protocol,

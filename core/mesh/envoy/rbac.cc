@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/types/span.h"
@@ -41,13 +42,74 @@ std::string UriName(const std::string& service) {
   return absl::AsciiStrToLower(uri.substr(uri.rfind('/') + 1));
 }
 
-// The service in any datacenter of the trust domain; "*" is every service.
-Message Principal(const Context& context, const std::string& source) {
-  const std::string name =
-      source == "*" ? "[^/]+" : absl::StrCat("(?i:", RE2::QuoteMeta(UriName(source)), ")");
-  return {"authenticated.principal_name.safe_regex.regex",
-          absl::StrCat("^spiffe://", RE2::QuoteMeta(context.trust_domain),
-                       "/ns/default/dc/[^/]+/svc/", name, "$")};
+struct Rule {
+  mesh::Name source;
+  JsonView intention;  // none for the default policy
+  bool allow = false;  // whatever the request
+};
+
+// The callers of one trust domain: the local one, or that of a peer to which the service is
+// exported.
+struct Domain {
+  std::string name;
+  std::vector<Rule> rules;  // by precedence, without those that an earlier one hides
+};
+
+std::vector<Domain> DomainsOf(const Context& context, const std::string& service) {
+  const auto found = context.snapshot.intentions.find(service);
+  if (found == context.snapshot.intentions.end()) return {};
+  std::vector<JsonView> peers = proxycfg::CallingPeers(context.snapshot, service);
+  peers.insert(peers.begin(), JsonView());
+  std::vector<Domain> domains;
+  for (const JsonView peer : peers) {
+    Domain& domain =
+        domains.emplace_back(Domain{peer["TrustDomain"].Text(context.trust_domain), {}});
+    std::set<std::pair<std::string, std::string>> seen;
+    for (const JsonView intention : JsonView(found->second.get()).List()) {
+      const mesh::Name source = mesh::Name::OfSource(intention);
+      if (source.peer != peer["Name"].Text() || seen.contains({"*", "*"}) ||
+          seen.contains({source.space, "*"}) ||
+          !seen.emplace(source.space, absl::AsciiStrToLower(source.name)).second)
+        continue;
+      domain.rules.push_back({source, intention, intention["Action"].Text() == "allow"});
+    }
+    if (!seen.contains({"*", "*"}))
+      domain.rules.push_back({{"*", "*", peer["Name"].Text()}, {}, context.snapshot.default_allow});
+  }
+  return domains;
+}
+
+// For SPIFFE IDs in any datacenter. `space` and `name` are expressions.
+std::string Pattern(const Domain& domain, const std::string& space, const std::string& name) {
+  return absl::StrCat("^spiffe://", RE2::QuoteMeta(domain.name), "/ns/", space, "/dc/[^/]+/svc/",
+                      name, "$");
+}
+
+std::string Pattern(const Domain& domain, const mesh::Name& source) {
+  return Pattern(domain, source.space == "*" ? "[^/]+" : RE2::QuoteMeta(source.space),
+                 source.name == "*"
+                     ? "[^/]+"
+                     : absl::StrCat("(?i:", RE2::QuoteMeta(UriName(source.name)), ")"));
+}
+
+// The callers for which `rule`, an element of `domain`, decides.
+Message Principal(const std::vector<Domain>& all, const Domain& domain, const Rule& rule) {
+  constexpr const char* kRegex = "authenticated.principal_name.safe_regex.regex";
+  std::vector<Message> except;
+  for (const Rule* each = domain.rules.data(); each != &rule && rule.source.name == "*"; ++each) {
+    if (rule.source.Covers(each->source))
+      except.emplace_back(kRegex, Pattern(domain, each->source));
+  }
+  // A principal matches any name of a certificate, and a peer's CA could add names that are not its
+  // own.
+  for (const Domain& peer : absl::MakeConstSpan(all).subspan(1)) {
+    if (&peer != &domain)
+      except.emplace_back("authenticated.principal_name.prefix",
+                          absl::StrCat("spiffe://", peer.name, "/"));
+  }
+  Message own(kRegex, Pattern(domain, rule.source));
+  if (except.empty()) return own;
+  return Join("and_ids", {std::move(own), Message("not_id", Join("or_ids", std::move(except)))});
 }
 
 Message Match(JsonView http) {
@@ -80,6 +142,21 @@ std::optional<Message> Allowed(absl::Span<const Permission> permissions) {
                  {*std::move(right), Message("not_rule", Join("or_rules", std::move(denied)))});
   }
   return left ? Join("or_rules", {*std::move(left), *std::move(right)}) : right;
+}
+
+std::optional<Message> AllowedRequests(JsonView intention, bool by_default) {
+  std::vector<Permission> permissions;
+  for (const JsonView each : intention["Permissions"].List()) {
+    const bool allow = each["Action"].Text() == "allow";
+    permissions.push_back({allow, Match(each["HTTP"])});
+    if (!each["JWT"]) continue;
+    permissions.back().match =
+        Join("and_rules", {Match(each["HTTP"]), JwtPermission(each["JWT"]["Providers"].List())});
+    // A request without the token must not fall through to a wider permission.
+    if (allow) permissions.push_back({false, Match(each["HTTP"])});
+  }
+  permissions.push_back({by_default, Message("any", true)});
+  return Allowed(permissions);
 }
 
 // An expression for every text but `names`. RE2 has no negation, so it follows their trie, which
@@ -117,70 +194,73 @@ std::string AllBut(const std::set<std::string>& names) {
 }  // namespace
 
 std::vector<Message> AdmittedPeers(const Context& context, const std::string& service) {
-  const auto found = context.snapshot.intentions.find(service);
-  const JsonView list(found == context.snapshot.intentions.end() ? nullptr : found->second.get());
-  bool others = list && context.snapshot.default_allow;
-  std::set<std::string> allowed, denied;
-  size_t bytes = 0;
-  for (const JsonView intention : list.List()) {
-    const bool allow = intention["Action"].Text() == "allow";
-    if (intention["SourceName"].Text() == "*") {
-      others = allow;
-      break;
-    }
-    const std::string name = UriName(intention["SourceName"].Text());
-    if (allowed.contains(name) || denied.contains(name)) continue;
-    (allow ? allowed : denied).insert(name);
-    if (!allow) bytes += name.size() > kDeniedNameMax ? kDeniedBytesMax + 1 : name.size();
-  }
-  if (others && (denied.empty() || bytes > kDeniedBytesMax)) return {};
-  if (others) return {Message("safe_regex.regex", absl::StrCat("(?i).*/svc/", AllBut(denied)))};
-  if (allowed.empty()) return {Message("exact", "nobody")};
   std::vector<Message> matchers;
-  for (const std::string& name : allowed) {
-    matchers.push_back(Message("suffix", "/svc/" + name).Set("ignore_case", true));
+  const auto admit = [&](const std::string& pattern) {
+    matchers.emplace_back("safe_regex.regex", pattern);
+  };
+  bool restricts = !context.snapshot.intentions.contains(service);
+  for (const Domain& domain : DomainsOf(context, service)) {
+    std::map<std::string, std::set<std::string>> denied;  // by namespace
+    std::map<std::string, bool> others;                   // likewise
+    size_t bytes = 0;
+    for (const auto& [source, intention, allow] : domain.rules) {
+      restricts |= !allow;
+      if (source.name == "*") {
+        others[source.space] = allow;
+      } else if (allow) {
+        admit(Pattern(domain, source));
+      } else {
+        const size_t size = denied[source.space].insert(UriName(source.name)).first->size();
+        bytes += size > kDeniedNameMax ? kDeniedBytesMax + 1 : size;
+      }
+    }
+    const bool elsewhere = others.extract("*").mapped();
+    for (const auto& each : denied) others.emplace(each.first, elsewhere);
+    std::set<std::string> spaces;
+    for (const auto& each : others) bytes += spaces.insert(each.first).first->size();
+    if (bytes > kDeniedBytesMax) {
+      denied.clear();
+      spaces.clear();
+    }
+    for (const auto& [space, allow] : others) {
+      if (allow)
+        admit(Pattern(domain, RE2::QuoteMeta(space), "(?i:" + AllBut(denied[space]) + ")"));
+    }
+    if (elsewhere) admit(Pattern(domain, AllBut(spaces), "[^/]+"));
   }
+  if (!restricts) return {};
+  if (matchers.empty()) matchers.emplace_back("exact", "nobody");
   return matchers;
 }
 
 Message Rbac(const Context& context, const std::string& service, bool http) {
   Message rules("action", "ALLOW");
-  const auto found = context.snapshot.intentions.find(service);
-  if (found == context.snapshot.intentions.end()) return rules;
-
   const Message any("any", true);
-  std::set<std::string> seen;
-  std::vector<Message> named;  // the sources that have an intention of their own
-  const auto others = [&] {
-    if (named.empty()) return Principal(context, "*");
-    return Join("and_ids", {Principal(context, "*"), Message("not_id", Join("or_ids", named))});
-  };
+  const std::vector<Domain> domains = DomainsOf(context, service);
   Message allowed;  // the policy for the sources that may send anything
   int layer7 = 0;
-  for (const JsonView intention : JsonView(found->second.get()).List()) {
-    const std::string source = absl::AsciiStrToLower(intention["SourceName"].Text());
-    if (!seen.insert(source).second) continue;
-    Message principal = source == "*" ? others() : Principal(context, source);
-    named.push_back(principal);
-
-    std::vector<Permission> permissions;
-    for (const JsonView each : intention["Permissions"].List()) {
-      permissions.push_back({each["Action"].Text() == "allow", Match(each["HTTP"])});
-    }
-    if (permissions.empty()) {
-      if (intention["Action"].Text() == "allow") allowed.Add("principals", std::move(principal));
-    } else if (http) {
-      permissions.push_back({context.snapshot.default_allow, any});
-      if (std::optional<Message> requests = Allowed(permissions)) {
-        rules.Put("policies", absl::StrCat("consul-intentions-layer7-", layer7++),
-                  Message()
-                      .Add("principals", std::move(principal))
-                      .Add("permissions", *std::move(requests)));
+  for (const Domain& domain : domains) {
+    for (const Rule& rule : domain.rules) {
+      // Both are the entry's, but only the intention's own is as new as the intention.
+      const JsonView jwt = rule.intention["JWT"] ? rule.intention["JWT"]
+                                                 : context.Entry("service-config", service)["JWT"];
+      if (rule.allow && !jwt) {
+        allowed.Add("principals", Principal(domains, domain, rule));
+        continue;
       }
+      if (!http || (!rule.allow && rule.intention["Permissions"].IsEmpty())) continue;
+      std::optional<Message> requests =
+          AllowedRequests(rule.intention, rule.allow || context.snapshot.default_allow);
+      if (!requests) continue;
+      if (jwt)
+        requests =
+            Join("and_rules", {*std::move(requests), JwtPermission(jwt["Providers"].List())});
+      rules.Put("policies", absl::StrCat("consul-intentions-layer7-", layer7++),
+                Message()
+                    .Add("principals", Principal(domains, domain, rule))
+                    .Add("permissions", *std::move(requests)));
     }
-    if (source == "*") break;  // nothing of lower precedence can apply
   }
-  if (context.snapshot.default_allow && !seen.contains("*")) allowed.Add("principals", others());
   if (!allowed.json.empty()) {
     rules.Put("policies", "consul-intentions-layer4", allowed.Add("permissions", any));
   }

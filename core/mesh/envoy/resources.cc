@@ -55,6 +55,12 @@ void AddPublicListener(Context& context, const std::string& protocol) {
   if (Has(config, "envoy_public_listener_json")) {
     if (auto listener = context.EscapeHatch(config, "envoy_public_listener_json", "the proxy")) {
       Secure(context, protocol, *listener);
+      if (const JsonView central = context.Entry("service-config", context.identity);
+          central["RateLimits"] || central["JWTProviders"]) {
+        context.out.problems.emplace_back(
+            "envoy_public_listener_json applies no RateLimits, and denies requests that need a "
+            "JWT");
+      }
       listener->json.emplace("name", "public_listener");
       context.Add(context.out.listeners, *std::move(listener));
     }
@@ -72,8 +78,11 @@ void AddPublicListener(Context& context, const std::string& protocol) {
   }
   Message listener =
       Listener(context, "public_listener", SocketAddress(BindAddress(context), port), true);
-  listener.Add("filter_chains", InboundChain(context, context.identity, protocol, "public_listener",
-                                             "inbound/" + context.identity, std::move(action)));
+  listener.Add(
+      "filter_chains",
+      InboundChain(context, context.identity, protocol, "public_listener",
+                   "inbound/" + mesh::Name::FromKey(context.identity).Text(), std::move(action)));
+  AddPermissiveChain(context, listener);
   SetBalance(config.Option("balance_inbound_connections"), listener);
   context.Add(context.out.listeners, std::move(listener));
 }
@@ -99,13 +108,7 @@ void AddUpstreamListener(Context& context, const proxycfg::Upstream& upstream) {
     address.Set("pipe.path", path).Set("pipe.mode", mode & 0777);
   }
   Message chain;
-  if (IsHttp(protocol)) {
-    AddRoute(context, upstream.id, VirtualHost(context, upstream));
-    chain.Add("filters", HttpFilter(HttpManager(context, StatsPrefix(context, upstream), protocol,
-                                                upstream.id)));
-  } else {
-    chain.Add("filters", UpstreamTcpProxy(context, upstream));
-  }
+  chain.Add("filters", UpstreamFilter(context, upstream));
   Message listener = Listener(context, upstream.id, std::move(address), false);
   SetBalance(config.Option("balance_outbound_connections"), listener);
   context.Add(context.out.listeners, listener.Add("filter_chains", std::move(chain)));
@@ -165,23 +168,24 @@ Context::Context(const proxycfg::Snapshot& snapshot)
       service(snapshot.service.get()),
       proxy(service["Proxy"]),
       config(proxy["Config"]),
-      identity(proxy["DestinationServiceName"].Text(service["Service"].Text())),
+      identity(mesh::Name::OfService(service).Key()),
       trust_domain(JsonView(snapshot.roots.get())["TrustDomain"].Text()) {
   const std::string name = service["Kind"].Text();
   if (name == "connect-proxy") kind = Kind::kSidecar;
   if (name == "mesh-gateway") kind = Kind::kMeshGateway;
   if (name == "ingress-gateway") kind = Kind::kIngressGateway;
   if (name == "terminating-gateway") kind = Kind::kTerminatingGateway;
+  if (name == "api-gateway") kind = Kind::kApiGateway;
 }
 
 JsonView Context::Entry(absl::string_view entry_kind, absl::string_view name) const {
-  const auto found = snapshot.entries.find(absl::StrCat(entry_kind, "/", name));
-  return found == snapshot.entries.end() ? JsonView() : JsonView(found->second.get());
+  return proxycfg::EntryOf(snapshot, entry_kind, name);
 }
 
 std::string Context::Sni(absl::string_view service_or_subset) const {
+  const mesh::Name name = mesh::Name::FromKey(service_or_subset);
   // Envoy converts the server name that it receives to lower case.
-  return absl::AsciiStrToLower(absl::StrCat(service_or_subset, ".default.", snapshot.datacenter,
+  return absl::AsciiStrToLower(absl::StrCat(name.name, ".", name.space, ".", snapshot.datacenter,
                                             ".internal.", trust_domain));
 }
 
@@ -219,6 +223,7 @@ Config Generate(const proxycfg::Snapshot& snapshot) {
     AddPublicListener(context, protocol);
     AddExposedPaths(context);
     for (const auto& upstream : snapshot.upstreams) AddUpstreamListener(context, upstream);
+    if (context.proxy["Mode"].Text() == "transparent") AddOutboundListener(context);
   } else if (context.kind == Kind::kProxyless) {
     for (const auto& upstream : snapshot.upstreams) AddApiListener(context, upstream);
   } else {

@@ -32,27 +32,6 @@ std::optional<Message> StringMatcher(JsonView from, const std::string& prefix) {
   return Message("safe_regex.regex", regex);
 }
 
-Message RouteMatch(JsonView http) {
-  const bool any_case = http["CaseInsensitive"].Bool();
-  Message match;
-  if (const std::string regex = http["PathRegex"].Text(); !regex.empty()) {
-    match.Set("safe_regex.regex", any_case ? "(?i)" + regex : regex);
-  } else if (!http["PathExact"].Text().empty()) {
-    match.SetText("path", http["PathExact"]);
-  } else {
-    match.Set("prefix", http["PathPrefix"].Text("/"));
-  }
-  if (any_case) match.Set("case_sensitive", false);
-  for (const JsonView header : http["Header"].List()) match.Add("headers", HeaderMatcher(header));
-  if (!http["Methods"].List().empty()) match.Add("headers", MethodMatcher(http["Methods"]));
-  for (const JsonView parameter : http["QueryParam"].List()) {
-    const std::optional<Message> value = StringMatcher(parameter, "");
-    Message matcher = value ? Message("string_match", *value) : Message("present_match", true);
-    match.Add("query_parameters", matcher.SetText("name", parameter["Name"]));
-  }
-  return match;
-}
-
 void SetRetries(JsonView destination, Message& action) {
   std::vector<std::string> conditions;
   for (const JsonView condition : destination["RetryOn"].List())
@@ -89,6 +68,29 @@ bool MayChange(Context& context, const std::string& header) {
   return false;
 }
 
+}  // namespace
+
+Message RouteMatch(JsonView http) {
+  const bool any_case = http["CaseInsensitive"].Bool();
+  Message match;
+  if (const std::string regex = http["PathRegex"].Text(); !regex.empty()) {
+    match.Set("safe_regex.regex", any_case ? "(?i)" + regex : regex);
+  } else if (!http["PathExact"].Text().empty()) {
+    match.SetText("path", http["PathExact"]);
+  } else {
+    match.Set("prefix", http["PathPrefix"].Text("/"));
+  }
+  if (any_case) match.Set("case_sensitive", false);
+  for (const JsonView header : http["Header"].List()) match.Add("headers", HeaderMatcher(header));
+  if (!http["Methods"].List().empty()) match.Add("headers", MethodMatcher(http["Methods"]));
+  for (const JsonView parameter : http["QueryParam"].List()) {
+    const std::optional<Message> value = StringMatcher(parameter, "");
+    Message matcher = value ? Message("string_match", *value) : Message("present_match", true);
+    match.Add("query_parameters", matcher.SetText("name", parameter["Name"]));
+  }
+  return match;
+}
+
 Message Route(Context& context, const proxycfg::Upstream& upstream, JsonView definition,
               const std::string& next) {
   const JsonView nodes = JsonView(upstream.chain.get())["Nodes"], node = nodes[next];
@@ -120,8 +122,6 @@ Message Route(Context& context, const proxycfg::Upstream& upstream, JsonView def
   ChangeHeaders(context, destination, route);
   return route;
 }
-
-}  // namespace
 
 std::optional<Message> PathMatcher(JsonView http) { return StringMatcher(http, "Path"); }
 

@@ -29,6 +29,54 @@ std::string Pem(JsonView from) {
   return absl::EndsWith(text, "\n") ? text : text + "\n";
 }
 
+// The name of a secret for a key of mesh::Name.
+std::string SecretName(absl::string_view kind, const std::string& key) {
+  const mesh::Name name = mesh::Name::FromKey(key);
+  return absl::StrCat(kind, name.in_default() ? "" : "@" + name.space, ":", name.name);
+}
+
+std::string RootsOf(JsonView peer) {
+  std::string roots;
+  for (const JsonView root : peer["RootPEMs"].List()) roots += Pem(root);
+  return roots;
+}
+
+// The secret that verifies a service's callers. A change of its name drains their connections.
+std::string CallerRoots(const Context& context, const std::string& service) {
+  std::string name = "roots";
+  for (const JsonView peer : proxycfg::CallingPeers(context.snapshot, service))
+    absl::StrAppend(&name, "+", peer["Name"].Text());
+  return name;
+}
+
+// Each set of roots vouches only for its own trust domain.
+void AddPeerRoots(Context& context, const std::string& local) {
+  const auto domain = [](const std::string& name, const std::string& roots) {
+    return Message("name", name).Set("trust_bundle.inline_string", roots);
+  };
+  for (const auto& [service, intentions] : context.snapshot.intentions) {
+    const std::string name = CallerRoots(context, service);
+    if (context.out.secrets.contains(name)) continue;
+    Message validator;
+    validator.Add("trust_domains", domain(context.trust_domain, local));
+    for (const JsonView peer : proxycfg::CallingPeers(context.snapshot, service)) {
+      validator.Add("trust_domains", domain(peer["TrustDomain"].Text(), RootsOf(peer)));
+    }
+    context.Add(context.out.secrets,
+                Message("name", name)
+                    .Set("validation_context.custom_validator_config",
+                         Extension("tls.cert_validator.spiffe",
+                                   "transport_sockets.tls.v3.SPIFFECertValidatorConfig",
+                                   std::move(validator))));
+  }
+  for (const JsonView peer : context.Entry("mesh", "peers").List()) {
+    if (peer["RootPEMs"].IsEmpty()) continue;
+    context.Add(context.out.secrets,
+                Message("name", "roots:" + peer["Name"].Text())
+                    .Set("validation_context.trusted_ca.inline_string", RootsOf(peer)));
+  }
+}
+
 // Config entries use the IANA names, and Envoy uses OpenSSL's.
 std::string CipherName(const std::string& name) {
   return absl::StrReplaceAll(name, {{"TLS_RSA_WITH_", ""},
@@ -71,10 +119,11 @@ void AddSecrets(Context& context) {
   }
   context.Add(context.out.secrets,
               Message("name", "roots").Set("validation_context.trusted_ca.inline_string", roots));
+  AddPeerRoots(context, roots);
   for (const auto& [service, json] : context.snapshot.leaves) {
     const JsonView leaf(json.get());
     context.Add(context.out.secrets,
-                Message("name", "leaf:" + service)
+                Message("name", SecretName("leaf", service))
                     .Set("tls_certificate.certificate_chain.inline_string", Pem(leaf["CertPEM"]))
                     .Set("tls_certificate.private_key.inline_string", Pem(leaf["PrivateKeyPEM"])));
   }
@@ -83,7 +132,7 @@ void AddSecrets(Context& context) {
 Message InboundTls(const Context& context, const std::string& service,
                    const std::string& protocol) {
   Message common("combined_validation_context.validation_context_sds_secret_config",
-                 Secret("roots"));
+                 Secret(CallerRoots(context, service)));
   Message peers;
   if (!IsHttp(protocol)) {
     for (Message& peer : AdmittedPeers(context, service)) {
@@ -92,14 +141,16 @@ Message InboundTls(const Context& context, const std::string& service,
     }
   }
   common.Set("combined_validation_context.default_validation_context", std::move(peers));
-  common.Add("tls_certificate_sds_secret_configs", Secret("leaf:" + service));
+  common.Add("tls_certificate_sds_secret_configs", Secret(SecretName("leaf", service)));
   SetParameters(context.Entry("mesh", "mesh")["TLS"]["Incoming"], common);
   SetAlpn(protocol, common);
   return Socket("Downstream", std::move(common), Message("require_client_certificate", true));
 }
 
 Message OutboundTls(const Context& context, const Backend& backend) {
-  Message peer("exact", ca::ServiceUri(context.trust_domain, backend.datacenter, backend.service));
+  Message peer("exact", ca::ServiceUri(backend.trust_domain.empty() ? context.trust_domain
+                                                                    : backend.trust_domain,
+                                       backend.datacenter, backend.service));
   peer.Set("ignore_case", true);  // as the catalog does
   Message common;
   if (context.kind == Context::Kind::kProxyless) {
@@ -108,8 +159,9 @@ Message OutboundTls(const Context& context, const Backend& backend) {
         .Add("validation_context.match_subject_alt_names", std::move(peer));
     return Socket("Upstream", std::move(common));
   }
-  common.Add("tls_certificate_sds_secret_configs", Secret("leaf:" + context.identity))
-      .Set("combined_validation_context.validation_context_sds_secret_config", Secret("roots"))
+  common.Add("tls_certificate_sds_secret_configs", Secret(SecretName("leaf", context.identity)))
+      .Set("combined_validation_context.validation_context_sds_secret_config",
+           Secret(backend.peer ? "roots:" + backend.peer["Name"].Text() : "roots"))
       .Add("combined_validation_context.default_validation_context.match_typed_subject_alt_names",
            Message("san_type", "URI").Set("matcher", std::move(peer)));
   SetParameters(context.Entry("mesh", "mesh")["TLS"]["Outgoing"], common);
@@ -135,6 +187,30 @@ Message OriginatedTls(JsonView linked) {
   return Socket("Upstream", std::move(common), Message().SetText("sni", linked["SNI"]));
 }
 
+Message InlineTls(Context& context, const std::vector<JsonView>& blocks,
+                  const std::string& protocol) {
+  Message common, parameters;
+  std::set<std::string> names;
+  for (const JsonView block : blocks) {
+    parameters.SetText("TLSMinVersion", block["MinVersion"])
+        .SetText("TLSMaxVersion", block["MaxVersion"]);
+    if (block["CipherSuites"]) parameters.json["CipherSuites"] = block["CipherSuites"].Value();
+    for (const JsonView each : block["Certificates"].List()) {
+      const std::string name = SecretName("inline", each["Name"].Text());
+      if (!each["PrivateKey"] || !names.insert(name).second) continue;
+      common.Add("tls_certificate_sds_secret_configs", Secret(name));
+      context.out.secrets[name] =
+          Message("name", name)
+              .Set("tls_certificate.certificate_chain.inline_string", Pem(each["Certificate"]))
+              .Set("tls_certificate.private_key.inline_string", Pem(each["PrivateKey"]))
+              .json;
+    }
+  }
+  SetParameters(JsonView(boost::json::value(parameters.json)), common);
+  SetAlpn(protocol, common);
+  return Socket("Downstream", std::move(common));
+}
+
 std::optional<Message> IngressTls(const Context& context, const std::vector<JsonView>& blocks,
                                   const std::string& protocol) {
   std::string cluster, resource;
@@ -149,7 +225,7 @@ std::optional<Message> IngressTls(const Context& context, const std::vector<Json
     }
   }
   if (!enabled && resource.empty()) return std::nullopt;
-  Message secret = Secret("leaf:" + context.identity), common;
+  Message secret = Secret(SecretName("leaf", context.identity)), common;
   if (!resource.empty()) {
     Message source = Message("api_type", "GRPC").Set("transport_api_version", "V3");
     source.Add("grpc_services", Message("envoy_grpc.cluster_name", cluster));

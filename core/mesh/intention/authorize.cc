@@ -53,10 +53,9 @@ struct Decision {
 
 absl::StatusOr<Decision> Decide(const api::Call& call, const ca::ServiceId& client,
                                 const std::string& target) {
-  if (client.name_space != "default" || client.partition != "default") {
-    return Decision{false, "The client is not in the default namespace and partition"};
-  }
-  const std::string name = absl::StrCat("default/default/", target);
+  if (client.partition != "default")
+    return Decision{false, "The client is not in the default partition"};
+  const std::string name = absl::StrCat("default/", call.caller.name_space, "/", target);
   json::value matches;
   KONSUL_ASSIGN_OR_RETURN(const http::Response response,
                           Query(call, "/v1/connect/intentions/match",
@@ -69,9 +68,10 @@ absl::StatusOr<Decision> Decide(const api::Call& call, const ca::ServiceId& clie
     return absl::InternalError("unexpected response from /v1/connect/intentions/match");
   }
   for (const json::value& intention : JsonView(matches.get_object().begin()->value()).Array()) {
-    const absl::string_view from = JsonView(intention)["SourceName"].TextView();
-    if (from != kWildcard && !absl::EqualsIgnoreCase(from, client.service)) continue;
-    const absl::string_view action = JsonView(intention)["Action"].TextView();
+    if (!mesh::Name::OfSource(JsonView(intention)).Covers({client.service, client.name_space}))
+      continue;
+    const absl::string_view action =
+        JsonView(intention)["JWT"] ? "" : JsonView(intention)["Action"].TextView();
     return Decision{action == "allow",
                     absl::StrCat("Matched ", action.empty() ? "L7" : "L4",
                                  " intention: ", Describe(intention.get_object()))};
@@ -85,6 +85,9 @@ absl::StatusOr<Decision> Decide(const api::Call& call, const ca::ServiceId& clie
 
 absl::StatusOr<http::Response> Query(const api::Call& call, const std::string& path,
                                      std::vector<http::QueryParameter> query, json::value& body) {
+  if (std::none_of(query.begin(), query.end(), [](const auto& each) { return each.key == "ns"; })) {
+    query.push_back({"ns", std::string(call.caller.name_space)});
+  }
   // The caller's origin selects its network segment, and whether the default token applies.
   http::Request request{.target = http::BuildTarget(path, query),
                         .path = path,
@@ -95,7 +98,7 @@ absl::StatusOr<http::Response> Query(const api::Call& call, const std::string& p
   if (!call.caller.secret.empty()) request.headers.Set("X-Consul-Token", call.caller.secret);
   KONSUL_ASSIGN_OR_RETURN(
       http::Response response,
-      http::Await(call.node.env, call.node.Get<api::Mesh>().ask, std::move(request)));
+      http::Await(call.node.env, call.node.root.Get<api::Mesh>().ask, std::move(request)));
   KONSUL_RETURN_IF_ERROR(http::GatherBody(call.node.env, response, kResponseMax));
   if (response.status == 403) return absl::PermissionDeniedError(response.body);
   if (response.status == 429) return absl::ResourceExhaustedError(response.body);
@@ -110,15 +113,13 @@ api::Answer AuthorizeConnection(api::Call& call) {
   KONSUL_RETURN_IF_ERROR(CheckRequest(call));
   KONSUL_ASSIGN_OR_RETURN(const json::value body, record::ParseJson(call.request.body));
   record::JsonReader reader(body);
-  std::string target, uri, name_space;
+  std::string target, uri;
   reader.Read("Target", target);
   reader.Read("ClientCertURI", uri);
-  reader.Read("Namespace", name_space);
+
   KONSUL_RETURN_IF_ERROR(reader.status());
   if (target.empty()) return absl::InvalidArgumentError("Target service must be specified");
-  if (!name_space.empty() && name_space != api::kDefaultNamespace) {
-    return absl::InvalidArgumentError("the service mesh has only the default namespace");
-  }
+
   // As in Consul, the trust domain is left to the caller's verification of the certificate.
   const auto client = ca::ParseServiceUri(uri);
   if (!client) return absl::InvalidArgumentError("ClientCertURI not a valid Service identifier");

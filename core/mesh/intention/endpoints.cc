@@ -15,7 +15,9 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
 #include "core/api/mesh.h"
+#include "core/api/namespaces.h"
 #include "core/base/status.h"
 #include "core/catalog/kept.h"
 #include "core/filter/filter.h"
@@ -48,30 +50,32 @@ absl::Status Missing(absl::string_view parameter) {
       absl::StrCat("required query parameter '", parameter, "' not set"));
 }
 
-// [[PARTITION/]NAMESPACE/]NAME. Only the longest form allows slashes in the name.
-absl::StatusOr<std::string> ParseName(absl::string_view text) {
+// [[PARTITION/]NAMESPACE/]NAME or peer:PEER/[NAMESPACE/]NAME, as a key. Only the longest forms
+// allow slashes in the name.
+absl::StatusOr<std::string> ParseName(const Call& call, absl::string_view text, bool of_source) {
   std::vector<absl::string_view> parts = absl::StrSplit(text, absl::MaxSplits('/', 2));
-  const absl::string_view name = parts.back();
-  parts.pop_back();
-  for (const absl::string_view part : parts) {
-    if (part.empty() || part == "default" || (part == kWildcard && name == kWildcard)) continue;
-    return absl::InvalidArgumentError(absl::StrCat(
-        "name \"", text, "\" is invalid: the service mesh has only the default namespace"));
+  absl::string_view peer;
+  if (parts.size() > 1 && of_source && absl::ConsumePrefix(&parts[0], "peer:"))
+    std::swap(peer, parts[0]);
+  parts.insert(parts.begin(), 3 - parts.size(), "");
+  const mesh::Name name(parts[2], parts[1].empty() ? call.caller.name_space : parts[1], peer);
+  if (name.name.empty()) return absl::InvalidArgumentError("a service name must not be empty");
+  const auto is_wildcard = [&](absl::string_view part) {
+    return part == kWildcard && name.name == kWildcard;
+  };
+  if ((parts[0].empty() || parts[0] == "default" || is_wildcard(parts[0])) &&
+      (is_wildcard(name.space) || api::ValidateNamespace(name.space).ok())) {
+    return KeyOf(call, name);
   }
-  if (name.empty()) return absl::InvalidArgumentError("a service name must not be empty");
-  return std::string(name);
+  return absl::InvalidArgumentError(absl::StrCat(
+      "name \"", text,
+      "\" is invalid: use [NAMESPACE/]NAME, or for a source peer:PEER/[NAMESPACE/]NAME"));
 }
 
-bool MayReadName(const api::Caller& caller, absl::string_view name) {
-  if (name != kWildcard || caller.identity == nullptr) {
-    return caller.Allows(Resource::kIntention, name, Access::kRead);
-  }
-  return !caller.identity->authorizer.DecidePrefix(Resource::kIntention, "", Access::kDeny).allowed;
-}
-
-absl::Status RequireRead(const api::Caller& caller, absl::string_view name) {
-  if (name == kWildcard && MayReadName(caller, name)) return absl::OkStatus();
-  return caller.Require(Resource::kIntention, name, Access::kRead);
+// A peer's name, or the wildcard namespace, is not the caller's own.
+bool MayReadSource(mesh::Rights& rights, const mesh::Name& name) {
+  return name.peer.empty() && name.space != kWildcard &&
+         rights.Allows(Resource::kIntention, name.Key(), Access::kRead);
 }
 
 // For a query about all intentions.
@@ -166,8 +170,11 @@ api::Answer List(Call& call) {
   KONSUL_RETURN_IF_ERROR(CheckRequest(call));
   KONSUL_ASSIGN_OR_RETURN(const auto filter, FilterOf(call.request));
   KONSUL_ASSIGN_OR_RETURN(const Tables tables, FreezeAll(call));
+  mesh::Rights rights(call);
   const auto wanted = [&](const json::value& intention) {
-    const bool visible = MayRead(call.caller, intention.get_object());
+    const std::string space = JsonView(intention)["DestinationNS"].Text();
+    if (call.caller.name_space != (space == kWildcard ? "default" : space)) return false;
+    const bool visible = MayRead(rights, intention.get_object());
     call.caller.filtered |= !visible;
     return visible && (!filter || filter->Keeps(intention));
   };
@@ -182,17 +189,18 @@ api::Answer List(Call& call) {
   return ListResponse(call, std::move(body));
 }
 
-absl::Status AddMatches(mesh::Entries& entries, bool by_source, absl::string_view name,
-                        SortedList& list) {
+absl::Status AddMatches(mesh::Entries& entries, mesh::Rights& rights, bool by_source,
+                        absl::string_view name, SortedList& list) {
   const auto wanted = [&](const json::value& intention) {
-    const absl::string_view source = JsonView(intention)["SourceName"].TextView();
-    return !by_source || source == kWildcard || absl::EqualsIgnoreCase(source, name);
+    return !by_source ||
+           (mesh::Name::OfSource(JsonView(intention)).Covers(mesh::Name::FromKey(name)) &&
+            MayRead(rights, intention.get_object()));
   };
   if (by_source) {
     return entries.ForEach(kServiceIntentions,
                            [&](const json::object& entry) { return list.Add(&entry, wanted); });
   }
-  for (const absl::string_view destination : std::set{name, kWildcard}) {
+  for (const std::string& destination : Covering(name)) {
     KONSUL_ASSIGN_OR_RETURN(const json::object* entry,
                             entries.Find(kServiceIntentions, destination));
     KONSUL_RETURN_IF_ERROR(list.Add(entry, wanted));
@@ -214,20 +222,21 @@ api::Answer Match(Call& call) {
   if (keys.size() > kMatchNamesMax) {
     return absl::InvalidArgumentError(absl::StrCat("at most ", kMatchNamesMax, " names per match"));
   }
-  std::vector<std::string> names;
+  std::vector<std::string> names, covering;
+  mesh::Rights rights(call);
   for (const absl::string_view key : keys) {
-    KONSUL_ASSIGN_OR_RETURN(names.emplace_back(), ParseName(key));
-    KONSUL_RETURN_IF_ERROR(RequireRead(call.caller, names.back()));
+    KONSUL_ASSIGN_OR_RETURN(names.emplace_back(), ParseName(call, key, by_source));
+    KONSUL_RETURN_IF_ERROR(rights.Require(Resource::kIntention, names.back(), Access::kRead));
+    for (std::string& each : Covering(names.back())) covering.push_back(std::move(each));
   }
-  names.emplace_back(kWildcard);
   KONSUL_ASSIGN_OR_RETURN(const Tables tables,
-                          by_source ? FreezeAll(call) : FreezeSome(call, names));
+                          by_source ? FreezeAll(call) : FreezeSome(call, covering));
   mesh::StoredEntries entries(*tables);
   std::string body;
   size_t next = 0;
   for (const absl::string_view key : keys) {
     SortedList list(*tables);
-    KONSUL_RETURN_IF_ERROR(AddMatches(entries, by_source, names[next++], list));
+    KONSUL_RETURN_IF_ERROR(AddMatches(entries, rights, by_source, names[next++], list));
     record::JsonWriter quoted(false);
     quoted.String(key);
     absl::StrAppend(&body, body.empty() ? "{" : ",", quoted.Take(), ":");
@@ -239,13 +248,13 @@ api::Answer Match(Call& call) {
 
 api::Answer Check(Call& call) {
   KONSUL_RETURN_IF_ERROR(CheckRequest(call));
-  KONSUL_ASSIGN_OR_RETURN(const Pair pair, Pair::Parse(call.request));
+  KONSUL_ASSIGN_OR_RETURN(const Pair pair, Pair::Parse(call));
   if (const auto type = call.request.Query("source-type"); type && *type != "consul") {
     return absl::FailedPreconditionError(absl::StrCat("unsupported SourceType: \"", *type, "\""));
   }
-  KONSUL_RETURN_IF_ERROR(call.caller.Require(Resource::kService, pair.destination, Access::kRead));
-  KONSUL_ASSIGN_OR_RETURN(const Tables tables,
-                          FreezeSome(call, {pair.destination, std::string(kWildcard)}));
+  KONSUL_RETURN_IF_ERROR(
+      mesh::Rights(call).Require(Resource::kService, pair.destination, Access::kRead));
+  KONSUL_ASSIGN_OR_RETURN(const Tables tables, FreezeSome(call, Covering(pair.destination)));
   mesh::StoredEntries entries(*tables);
   KONSUL_ASSIGN_OR_RETURN(const auto found, Deciding(entries, pair.source, pair.destination));
   KONSUL_RETURN_IF_ERROR(tables->status());
@@ -256,9 +265,9 @@ api::Answer Check(Call& call) {
 
 api::Answer ReadExact(Call& call) {
   KONSUL_RETURN_IF_ERROR(CheckRequest(call));
-  KONSUL_ASSIGN_OR_RETURN(const Pair pair, Pair::Parse(call.request));
-  if (!MayReadName(call.caller, pair.source)) {
-    KONSUL_RETURN_IF_ERROR(RequireRead(call.caller, pair.destination));
+  KONSUL_ASSIGN_OR_RETURN(const Pair pair, Pair::Parse(call));
+  if (mesh::Rights rights(call); !MayReadSource(rights, mesh::Name::FromKey(pair.source))) {
+    KONSUL_RETURN_IF_ERROR(rights.Require(Resource::kIntention, pair.destination, Access::kRead));
   }
   KONSUL_ASSIGN_OR_RETURN(const Tables tables, FreezeSome(call, {pair.destination}));
   mesh::StoredEntries entries(*tables);
@@ -276,7 +285,7 @@ api::Answer ReadById(Call& call) {
   if (absl::IsNotFound(found.status())) return http::Response::Text(404, kNotFound);
   KONSUL_RETURN_IF_ERROR(found.status());
   // The denial names no service: the caller knows only the ID.
-  if (!MayRead(call.caller, *found)) {
+  if (mesh::Rights rights(call); !MayRead(rights, *found)) {
     return absl::PermissionDeniedError("Permission denied: the token lacks 'intention:read'");
   }
   return mesh::ValueReply(call.request, *found);
@@ -292,20 +301,44 @@ absl::Status CheckRequest(const Call& call) {
   return mesh::CheckTenancy(call.request);
 }
 
-absl::StatusOr<Pair> Pair::Parse(const http::Request& request) {
+std::string KeyOf(const Call& call, mesh::Name name) {
+  if (name.space == kWildcard &&
+      (name.name != kWildcard || state::LevelOf(*call.node.store.Read()) < state::kLevelZones))
+    name.space = "default";
+  return name.Key();
+}
+
+absl::StatusOr<Pair> Pair::Parse(const Call& call) {
   Pair pair;
   for (const auto& [key, name] :
        {std::pair("source", &pair.source), {"destination", &pair.destination}}) {
-    const std::vector<absl::string_view> values = request.QueryAll(key);
+    const std::vector<absl::string_view> values = call.request.QueryAll(key);
     if (values.size() != 1 || values[0].empty()) return Missing(key);
-    KONSUL_ASSIGN_OR_RETURN(*name, ParseName(values[0]));
+    KONSUL_ASSIGN_OR_RETURN(*name, ParseName(call, values[0], name == &pair.source));
   }
-  return pair;
+  // An intention that was written with "*/*" below feature level 9 keeps that name until there are
+  // namespaces.
+  const auto narrowed = [](const std::string& key) {
+    return key == mesh::Name(kWildcard, kWildcard).Key() ? std::string(kWildcard) : key;
+  };
+  const Pair narrow{narrowed(pair.source), narrowed(pair.destination)};
+  if (narrow.source == pair.source && narrow.destination == pair.destination) return pair;
+  if (call.node.namespaces != nullptr && !call.node.namespaces->Names().empty()) return pair;
+  const auto txn = call.node.store.Read();
+  mesh::StoredEntries entries(*txn);
+  const auto exists = [&](const Pair& each) {
+    return FindSource(entries.Find(kServiceIntentions, each.destination).value_or(nullptr),
+                      each.source) != nullptr;
+  };
+  return !exists(pair) && exists(narrow) ? narrow : pair;
 }
 
-bool MayRead(const api::Caller& caller, const json::object& intention) {
-  return MayReadName(caller, JsonView(intention, "SourceName").TextView()) ||
-         MayReadName(caller, JsonView(intention, "DestinationName").TextView());
+bool MayRead(mesh::Rights& rights, const json::object& intention) {
+  const mesh::Name source(JsonView(intention, "SourceName").Text(),
+                          JsonView(intention, "SourceNS").Text(),
+                          JsonView(intention, "SourcePeer").Text());
+  return MayReadSource(rights, source) ||
+         rights.Allows(Resource::kIntention, DestinationOf(intention), Access::kRead);
 }
 
 absl::StatusOr<json::object> FindById(Call& call, absl::string_view id) {

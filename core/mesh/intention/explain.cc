@@ -166,8 +166,9 @@ class Explainer {
     }
     KONSUL_RETURN_IF_ERROR(tables->status());
     // Without intention:read, this is /v1/connect/intentions/check: the paths stay hidden, too.
+    mesh::Rights rights(call_);
     const bool readable =
-        MayRead(call_.caller, {{"SourceName", source_}, {"DestinationName", destination_}});
+        MayRead(rights, {{"SourceName", source_}, {"DestinationName", destination_}});
     if (!readable) {
       if (found) action = JsonView(*found, "Action").TextView();
       reason = StrCat("Connections are ", action == "allow" ? "allowed" : "denied or restricted",
@@ -374,7 +375,7 @@ class Explainer {
 
 api::Answer Explain(api::Call& call) {
   KONSUL_RETURN_IF_ERROR(CheckRequest(call));
-  KONSUL_ASSIGN_OR_RETURN(Pair pair, Pair::Parse(call.request));
+  KONSUL_ASSIGN_OR_RETURN(Pair pair, Pair::Parse(call));
   if (pair.source == kWildcard || pair.destination == kWildcard) {
     return absl::InvalidArgumentError("source and destination must be service names, not *");
   }

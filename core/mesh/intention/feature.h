@@ -10,10 +10,12 @@
 namespace konsul::intention {
 
 api::Endpoints MakeEndpoints();
+api::Endpoints UpstreamEndpoints();
 void AddRuntimes(api::Runtimes& runtimes);
 
 struct Feature : api::Feature {
-  static constexpr std::array kEndpoints = {&MakeEndpoints};
+  static constexpr std::array kEndpoints = {&MakeEndpoints, &UpstreamEndpoints};
+  static constexpr api::Tenancy kTenancy = api::Tenancy::kNamed;
   static constexpr api::RuntimeDeclaration kRuntime = {api::kOnServers | api::kOnClientAgents,
                                                        &AddRuntimes};
 };

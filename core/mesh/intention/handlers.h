@@ -1,5 +1,5 @@
 // The handlers of the intention endpoints (api::Handler), and what they share. Errors are fit to be
-// sent to the client. Only the handlers and Query suspend.
+// sent to the client. The handlers, Query and MayRead suspend.
 #ifndef KONSUL_CORE_MESH_INTENTION_HANDLERS_H_
 #define KONSUL_CORE_MESH_INTENTION_HANDLERS_H_
 
@@ -13,20 +13,25 @@
 #include "absl/strings/string_view.h"
 #include "core/api/endpoint.h"
 #include "core/http/message.h"
+#include "core/mesh/config/request.h"
+#include "core/mesh/defaults/name.h"
 
 namespace konsul::intention {
 
-// Every handler starts with this: the mesh is enabled, and the request is for its namespace.
+// Every handler starts with this: the mesh is enabled.
 absl::Status CheckRequest(const api::Call& call);
 
 struct Pair {
   // From ?source and ?destination.
-  static absl::StatusOr<Pair> Parse(const http::Request& request);
-  std::string source, destination;
+  static absl::StatusOr<Pair> Parse(const api::Call& call);
+  std::string source, destination;  // keys of mesh::Name
 };
+// The key of a name in a request. Below feature level 9, the mesh has only one namespace, which the
+// wildcard stands for.
+std::string KeyOf(const api::Call& call, mesh::Name name);
 
 // Reading needs intention:read on the source or the destination; for `*`, on any name.
-bool MayRead(const api::Caller& caller, const boost::json::object& intention);
+bool MayRead(mesh::Rights& rights, const boost::json::object& intention);
 // The intention with this ID. NotFound; InvalidArgument unless the ID is a UUID.
 absl::StatusOr<boost::json::object> FindById(api::Call& call, absl::string_view id);
 

@@ -12,12 +12,28 @@
 #include "core/api/mesh.h"
 #include "core/base/hash.h"
 #include "core/base/status.h"
+#include "core/mesh/config/schema.h"
+#include "core/mesh/defaults/name.h"
 #include "core/record/json_view.h"
 
 namespace konsul::intention {
 
 namespace json = boost::json;
 using record::JsonView;
+
+std::vector<std::string> Covering(absl::string_view key) {
+  const mesh::Name name = mesh::Name::FromKey(key);
+  std::vector<std::string> keys = {std::string(key)};
+  if (name.name != kWildcard) keys.push_back(mesh::Name(kWildcard, name.space, name.peer).Key());
+  if (name.space != kWildcard) keys.push_back(mesh::Name(kWildcard, kWildcard, name.peer).Key());
+  return keys;
+}
+
+std::string DestinationOf(const json::object& intention) {
+  return mesh::Name(JsonView(intention, "DestinationName").Text(),
+                    JsonView(intention, "DestinationNS").Text())
+      .Key();
+}
 
 json::object FromSource(const json::object& entry, const json::value& source) {
   json::object out;
@@ -30,15 +46,18 @@ json::object FromSource(const json::object& entry, const json::value& source) {
                           destination = JsonView(entry, "Name").TextView();
   copy(own, "LegacyID", "ID");
   copy(own, "Description", "Description");
-  out["SourceNS"] = "default";
-  out["SourceName"] = std::string(name);
-  out["DestinationNS"] = "default";
-  out["DestinationName"] = std::string(destination);
+  const mesh::Name from = mesh::Name::FromKey(name), to = mesh::Name::FromKey(destination);
+  if (!from.peer.empty()) out["SourcePeer"] = from.peer;
+  out["SourceNS"] = from.space;
+  out["SourceName"] = from.name;
+  out["DestinationNS"] = to.space;
+  out["DestinationName"] = to.name;
   out["SourceType"] = "consul";
   copy(own, "Action", "Action");
   copy(own, "Permissions", "Permissions");
+  copy(&entry, "JWT", "JWT");
   out.contains("ID") ? copy(own, "LegacyMeta", "Meta") : copy(&entry, "Meta", "Meta");
-  out["Precedence"] = (destination == kWildcard ? 6 : 9) - (name == kWildcard ? 1 : 0);
+  out["Precedence"] = mesh::PrecedenceOf(name, destination);
   // Without indexes, so that it is equal in all datacenters. Go clients decode it as base64.
   out["Hash"] = absl::StrFormat("%016x", HashContent(json::serialize(out)));
   copy(own, "LegacyCreateTime", "CreatedAt");
@@ -59,9 +78,9 @@ const json::value* FindSource(const json::object* entry, absl::string_view name)
 absl::StatusOr<std::optional<json::object>> Deciding(mesh::Entries& entries,
                                                      absl::string_view source,
                                                      absl::string_view destination) {
-  for (const absl::string_view to : {destination, kWildcard}) {
+  for (const std::string& to : Covering(destination)) {
     KONSUL_ASSIGN_OR_RETURN(const json::object* entry, entries.Find(mesh::kServiceIntentions, to));
-    for (const absl::string_view from : {source, kWildcard}) {
+    for (const std::string& from : Covering(source)) {
       if (const json::value* found = FindSource(entry, from)) {
         return std::optional(FromSource(*entry, *found));
       }
@@ -73,10 +92,14 @@ absl::StatusOr<std::optional<json::object>> Deciding(mesh::Entries& entries,
 std::string Describe(const json::object& intention) {
   const absl::string_view id = JsonView(intention, "ID").TextView(),
                           action = JsonView(intention, "Action").TextView();
+  const std::string peer = JsonView(intention, "SourcePeer").Text();
   const json::value* precedence = intention.if_contains("Precedence");
   const size_t permissions = JsonView(intention, "Permissions").Array().size();
-  return absl::StrCat(absl::AsciiStrToUpper(action), action.empty() ? "" : " ", "default/",
-                      JsonView(intention, "SourceName").TextView(), " => default/",
+  return absl::StrCat(absl::AsciiStrToUpper(action), action.empty() ? "" : " ",
+                      peer.empty() ? "" : "peer(" + peer + ")/",
+                      JsonView(intention, "SourceNS").Text(), "/",
+                      JsonView(intention, "SourceName").TextView(), " => ",
+                      JsonView(intention, "DestinationNS").Text(), "/",
                       JsonView(intention, "DestinationName").TextView(), " (",
                       id.empty() ? "" : absl::StrCat("ID: ", id, ", "),
                       "Precedence: ", precedence == nullptr ? "0" : json::serialize(*precedence),

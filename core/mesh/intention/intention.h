@@ -9,6 +9,7 @@
 #include <boost/json/object.hpp>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
@@ -20,6 +21,10 @@ namespace konsul::intention {
 inline constexpr absl::string_view kWildcard = "*";
 // On the responses of /v1/connect/intentions and its /match: "allow" or "deny".
 inline constexpr absl::string_view kDefaultHeader = "X-Konsul-Default-Intention-Policy";
+
+// All names are keys of mesh::Name. These are the ones that cover `key`, the most specific first.
+std::vector<std::string> Covering(absl::string_view key);
+std::string DestinationOf(const boost::json::object& intention);
 
 // The intention that an element of the entry's Sources stands for.
 boost::json::object FromSource(const boost::json::object& entry, const boost::json::value& source);

@@ -15,6 +15,7 @@
 #include "core/mesh/config/request.h"
 #include "core/mesh/config/schema.h"
 #include "core/mesh/config/store.h"
+#include "core/mesh/config/tenancy.h"
 #include "core/mesh/intention/handlers.h"
 #include "core/mesh/intention/intention.h"
 #include "core/record/json_reader.h"
@@ -30,6 +31,9 @@ using api::Call;
 using mesh::kServiceIntentions;
 using record::JsonView;
 
+constexpr const char* kJwtOfEntry =
+    "JWT applies to all sources: set it in the service-intentions config entry";
+
 // The body of a request.
 struct Body {
   std::string id;
@@ -37,10 +41,11 @@ struct Body {
   std::string action, description, type;
   json::array permissions;
   json::object meta;
+  json::value jwt;
 };
 
-absl::StatusOr<Body> ParseBody(absl::string_view text) {
-  KONSUL_ASSIGN_OR_RETURN(const json::value parsed, record::ParseJson(text));
+absl::StatusOr<Body> ParseBody(const Call& call) {
+  KONSUL_ASSIGN_OR_RETURN(const json::value parsed, record::ParseJson(call.request.body));
   record::JsonReader reader(parsed);
   Body body;
   reader.Read("ID", body.id);
@@ -53,23 +58,27 @@ absl::StatusOr<Body> ParseBody(absl::string_view text) {
   std::map<std::string, std::string> meta;
   reader.Read("Meta", meta);
   for (const auto& [key, value] : meta) body.meta[key] = value;
-  for (const char* key : {"SourceNS", "DestinationNS", "SourcePartition", "DestinationPartition",
-                          "SourcePeer", "SourceSamenessGroup"}) {
+  const auto text = [&](const char* key, absl::string_view fallback = "") {
     std::string value;
     reader.Read(key, value);
-    const bool local = absl::EndsWith(key, "NS") || absl::EndsWith(key, "Partition");
-    if (value.empty() || (local && (value == "default" || value == kWildcard))) continue;
+    return value.empty() ? std::string(fallback) : value;
+  };
+  for (const char* key : {"SourcePartition", "DestinationPartition", "SourceSamenessGroup"}) {
+    const std::string value = text(key, "default");
+    if (value == "default" || value == kWildcard) continue;
     return absl::InvalidArgumentError(absl::StrCat(
-        key, " \"", value, "\" is not supported: the service mesh has only the default namespace"));
+        key, " \"", value, "\" is not supported: the mesh has only the default partition"));
   }
-  if (reader.IsThere("JWT")) {
-    return absl::InvalidArgumentError("JWT requirements are not supported in intentions");
-  }
+  const absl::string_view space = call.caller.name_space;
+  body.pair = {KeyOf(call, {body.pair.source, text("SourceNS", space), text("SourcePeer")}),
+               KeyOf(call, {body.pair.destination, text("DestinationNS", space)})};
+  if (const json::value* jwt = reader.Object("JWT")) body.jwt = *jwt;
   KONSUL_RETURN_IF_ERROR(reader.status());
   return body;
 }
 
-absl::StatusOr<mesh::Entry> Parse(const json::object& entry, mesh::Origin origin) {
+absl::StatusOr<mesh::Entry> Parse(json::object entry, mesh::Origin origin) {
+  mesh::UnfoldNames(entry);
   absl::StatusOr<mesh::Entry> parsed = mesh::ParseEntry(entry, origin);
   return parsed.ok() ? std::move(parsed) : FailedPreconditionError(parsed.status().message());
 }
@@ -85,6 +94,7 @@ absl::StatusOr<json::object> SourceOf(const Call& call, const Body& body, absl::
   if (!id.empty() && !body.permissions.empty()) {
     return FailedPreconditionError("Permissions must not be set when using the legacy APIs");
   }
+  if (!id.empty() && !body.jwt.is_null()) return absl::InvalidArgumentError(kJwtOfEntry);
   json::object source = {{"Name", body.pair.source},
                          {"Action", body.action},
                          {"Description", body.description},
@@ -104,11 +114,7 @@ absl::StatusOr<json::object> SourceOf(const Call& call, const Body& body, absl::
 }
 
 absl::Status RequireWrite(const Call& call, absl::string_view destination) {
-  using api::Access;
-  using api::Resource;
-  return destination == kWildcard
-             ? call.caller.RequirePrefix(Resource::kIntention, "", Access::kWrite)
-             : call.caller.Require(Resource::kIntention, destination, Access::kWrite);
+  return mesh::Rights(call).Require(api::Resource::kIntention, destination, api::Access::kWrite);
 }
 
 // Changes `sources`, a copy of those of `entry`. False: nothing is to be written.
@@ -126,7 +132,7 @@ absl::StatusOr<bool> Edit(Call& call, const std::string& destination, EditSource
     KONSUL_ASSIGN_OR_RETURN(edited, edit(entry, sources));
     if (!edited || (sources.empty() && before == nullptr)) return std::nullopt;
     mesh::Change change{.entry = {std::string(kServiceIntentions), destination, ""},
-                        .remove = sources.empty()};
+                        .remove = sources.empty() && !entry.contains("JWT")};
     if (!change.remove) {
       entry["Sources"] = std::move(sources);
       // Only this origin allows sources with and without IDs. SourceOf has checked the new one.
@@ -165,7 +171,7 @@ absl::StatusOr<std::string> DestinationOfId(Call& call) {
   call.meta.reset();
   if (absl::IsNotFound(found.status())) return NoSuchId(call);
   KONSUL_RETURN_IF_ERROR(found.status());
-  std::string destination(JsonView(*found, "DestinationName").TextView());
+  std::string destination = DestinationOf(*found);
   // The denial names no service: the caller knows only the ID.
   if (!RequireWrite(call, destination).ok()) {
     return absl::PermissionDeniedError("Permission denied: the token lacks 'intention:write'");
@@ -189,7 +195,7 @@ http::Response IdReply(const Call& call, absl::string_view id) {
 
 api::Answer Create(Call& call) {
   KONSUL_RETURN_IF_ERROR(CheckRequest(call));
-  KONSUL_ASSIGN_OR_RETURN(const Body body, ParseBody(call.request.body));
+  KONSUL_ASSIGN_OR_RETURN(const Body body, ParseBody(call));
   if (!body.id.empty()) {
     return FailedPreconditionError("ID must be empty when creating a new intention");
   }
@@ -207,7 +213,7 @@ api::Answer Create(Call& call) {
 
 api::Answer UpdateById(Call& call) {
   KONSUL_RETURN_IF_ERROR(CheckRequest(call));
-  KONSUL_ASSIGN_OR_RETURN(const Body body, ParseBody(call.request.body));
+  KONSUL_ASSIGN_OR_RETURN(const Body body, ParseBody(call));
   KONSUL_ASSIGN_OR_RETURN(const std::string destination, DestinationOfId(call));
   KONSUL_ASSIGN_OR_RETURN(json::object source, SourceOf(call, body, call.rest));
   if (!absl::EqualsIgnoreCase(destination, body.pair.destination)) {
@@ -243,14 +249,17 @@ api::Answer DeleteById(Call& call) {
 
 api::Answer PutExact(Call& call) {
   KONSUL_RETURN_IF_ERROR(CheckRequest(call));
-  KONSUL_ASSIGN_OR_RETURN(const Pair pair, Pair::Parse(call.request));
+  KONSUL_ASSIGN_OR_RETURN(const Pair pair, Pair::Parse(call));
   KONSUL_RETURN_IF_ERROR(RequireWrite(call, pair.destination));
-  KONSUL_ASSIGN_OR_RETURN(Body body, ParseBody(call.request.body));
+  KONSUL_ASSIGN_OR_RETURN(Body body, ParseBody(call));
   body.pair = pair;
   KONSUL_ASSIGN_OR_RETURN(const json::object source, SourceOf(call, body, ""));
   const auto set = [&](const json::object& entry, json::array& sources) -> absl::StatusOr<bool> {
     json::value* before = Find(sources, "Name", pair.source);
     if (!CasHolds(call, entry, before)) return false;
+    if (!body.jwt.is_null() && body.jwt != JsonView(entry, "JWT").Value()) {
+      return absl::InvalidArgumentError(kJwtOfEntry);
+    }
     json::object after = source;
     // An intention keeps its ID unless it gets permissions, which clients of IDs cannot show.
     if (before != nullptr && body.permissions.empty() &&
@@ -275,7 +284,7 @@ api::Answer PutExact(Call& call) {
 
 api::Answer DeleteExact(Call& call) {
   KONSUL_RETURN_IF_ERROR(CheckRequest(call));
-  KONSUL_ASSIGN_OR_RETURN(const Pair pair, Pair::Parse(call.request));
+  KONSUL_ASSIGN_OR_RETURN(const Pair pair, Pair::Parse(call));
   KONSUL_RETURN_IF_ERROR(RequireWrite(call, pair.destination));
   bool missing = false;
   const auto erase = [&](const json::object& entry, json::array& sources) -> absl::StatusOr<bool> {

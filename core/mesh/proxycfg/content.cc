@@ -67,6 +67,9 @@ Instance InstanceOf(const json::object& entry, bool only_passing) {
   if (instance.lan.host.empty()) instance.lan.host = node["Address"].Text();
   if (instance.wan.host.empty()) instance.wan.host = instance.lan.host;
 
+  instance.virtual_host = JsonView(service, "TaggedAddresses")["virtual"]["Address"].Text();
+  instance.dialed_directly =
+      JsonView(service, "Proxy")["TransparentProxy"]["DialedDirectly"].IsTrue();
   for (const JsonView check : JsonView(entry, "Checks").List()) {
     const std::string status = check["Status"].Text();
     if (status == "passing") continue;

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
@@ -20,6 +21,7 @@
 #include "core/mesh/defaults/merge.h"
 #include "core/mesh/proxycfg/content.h"
 #include "core/mesh/proxycfg/snapshot.h"
+#include "core/mesh/proxycfg/trust.h"
 #include "core/mesh/proxycfg/watch.h"
 #include "core/record/json_view.h"
 
@@ -28,6 +30,8 @@ namespace {
 
 namespace json = boost::json;
 using record::JsonView;
+
+constexpr const char* kPeersPath = "/v1/mesh/peers";
 
 Json JsonOf(const Watch& watch) { return watch.content() ? watch.content()->json : nullptr; }
 
@@ -42,10 +46,45 @@ T Find(const std::map<std::string, T>& map, const std::string& key) {
 }
 
 std::string IdOf(const json::object& upstream) {
-  const std::string datacenter = JsonView(upstream, "Datacenter").Text();
-  return absl::StrCat(
+  std::string id = absl::StrCat(
       JsonView(upstream, "DestinationType").Text() == "prepared_query" ? "prepared_query:" : "",
-      JsonView(upstream, "DestinationName").Text(), datacenter.empty() ? "" : "?dc=", datacenter);
+      JsonView(upstream, "DestinationName").Text());
+  const char* separator = "?";
+  for (const auto& [member, key] : {std::pair("Datacenter", "dc="),
+                                    {"DestinationNamespace", "ns="},
+                                    {"DestinationPeer", "peer="}}) {
+    const std::string value = JsonView(upstream, member).Text();
+    if (value.empty() || key + value == "ns=default") continue;
+    absl::StrAppend(&id, std::exchange(separator, "&"), key, value);
+  }
+  return id;
+}
+
+// Local config entries do not apply to a peer's service, so its chain has just one target.
+Json PeerChain(JsonView upstream, JsonView peers) {
+  const mesh::Name name = mesh::Name::OfUpstream(upstream);
+  std::string protocol = upstream["Config"].Option("protocol").Text();
+  for (const JsonView peer : peers.List()) {
+    if (peer["Name"].Text() != name.peer) continue;
+    for (const JsonView each : peer["Imported"].List()) {
+      if (protocol.empty() && absl::EqualsIgnoreCase(each["Name"].TextView(), name.name) &&
+          each["Namespace"].Text("default") == name.space) {
+        protocol = each["Protocol"].Text();
+      }
+    }
+  }
+  const std::string id = absl::StrCat(name.name, ".", name.space, ".", name.peer, ".external");
+  json::object chain = {{"Default", true}, {"Protocol", protocol}, {"StartNode", id}};
+  chain["Nodes"].emplace_object()[id].emplace_object()["Resolver"].emplace_object()["Target"] = id;
+  chain["Targets"].emplace_object()[id] =
+      json::object{{"Name", id},
+                   {"Service", name.name},
+                   {"Namespace", name.space},
+                   {"Peer", name.peer},
+                   {"MeshGateway", upstream["MeshGateway"].Object()},
+                   {"ConnectTimeout",
+                    absl::StrCat(upstream["Config"].Option("connect_timeout_ms").Count(), "ms")}};
+  return std::make_shared<const json::value>(std::move(chain));
 }
 
 }  // namespace
@@ -54,8 +93,10 @@ void Proxy::Rebuild() {
   Draft draft;
   Json registration = identity_.service;
   if (registration == nullptr && !identity_.id.empty()) {
-    const WatchPtr watch = Use(
-        {http::BuildTarget("/v1/agent/service/" + identity_.id, {}), Format::kJson, Lane::kAgent});
+    std::vector<http::QueryParameter> query;
+    if (!identity_.name_space.empty()) query.push_back({"ns", identity_.name_space});
+    const WatchPtr watch = Use({http::BuildTarget("/v1/agent/service/" + identity_.id, query),
+                                Format::kJson, Lane::kAgent});
     Require(*watch, "read the registration");
     registration = JsonOf(*watch);
     if (absl::IsNotFound(watch->error())) {
@@ -100,10 +141,10 @@ bool Proxy::AddService(const Json& registration, Draft& draft) {
   const json::object& registered = JsonView(*registration).Object();
   const std::string kind = identity_.proxyless ? "" : JsonView(registered, "Kind").Text();
   const bool sidecar = kind == "connect-proxy";
-  const std::string name = sidecar ? JsonView(registered, "Proxy")["DestinationServiceName"].Text()
-                                   : JsonView(registered, "Service").Text();
+  const mesh::Name own = mesh::Name::OfService(JsonView(*registration));
+  const std::string name = own.Key();
   if (!identity_.proxyless && !sidecar && kind != "mesh-gateway" && kind != "ingress-gateway" &&
-      kind != "terminating-gateway") {
+      kind != "terminating-gateway" && kind != "api-gateway") {
     refusal_.Update(absl::FailedPreconditionError(absl::StrCat(
         "service \"", identity_.id, "\" is not a proxy or gateway; use the ID of its sidecar")));
     return false;
@@ -112,9 +153,9 @@ bool Proxy::AddService(const Json& registration, Draft& draft) {
   // Following the leaf is also how the token's service:write is checked.
   if (!identity_.proxyless || IsNative(registered)) {
     const WatchPtr leaf = LeafOf(name);
-    Require(*leaf, absl::StrCat("act as \"", name, "\", which needs service:write"));
+    Require(*leaf, absl::StrCat("act as \"", own.Text(), "\", which needs service:write"));
     if (sidecar)
-      Require(*IntentionsOf(name), absl::StrCat("read the intentions of \"", name, "\""));
+      Require(*IntentionsOf(name), absl::StrCat("read the intentions of \"", own.Text(), "\""));
     usable = AddCredentials(name, *leaf, sidecar, draft);
     if (kind == "terminating-gateway") {  // it presents only the leaves of its services
       draft.snapshot.leaves.clear();
@@ -141,14 +182,24 @@ bool Proxy::AddService(const Json& registration, Draft& draft) {
   draft.snapshot.service = service.merged;
 
   if (sidecar) {
+    AddServiceConfig(name, config, draft);
+    const JsonView proxy = JsonView(*service.merged)["Proxy"];
+    json::array upstreams = proxy["Upstreams"].Array();
+    if (proxy["Mode"].Text() == "transparent") InferUpstreams(service, upstreams, draft);
     std::map<std::string, int> seen;
-    for (const JsonView each : JsonView(*service.merged)["Proxy"]["Upstreams"].List()) {
+    for (const json::value& value : upstreams) {
+      const JsonView each(value);
       std::string id = IdOf(each.Object());
       if (const int count = ++seen[id]; count > 1) absl::StrAppend(&id, "#", count);
       AddUpstream(id, each.Object(), draft);
     }
   }
-  for (const auto& [id, definition] : wanted_) AddUpstream(id, definition, draft);
+  for (auto& [id, definition] : wanted_) {
+    central::SetIfAny(definition, "DestinationNamespace",
+                      json::string(JsonView(registered, "Namespace").Text(identity_.name_space)));
+    AddUpstream(id, definition, draft);
+  }
+  if (kind == "api-gateway") AddApiGateway(name, draft);
   if (kind == "ingress-gateway") AddIngressGateway(name, draft);
   if (kind == "terminating-gateway") AddTerminatingGateway(name, draft);
   if (kind == "mesh-gateway") AddMeshGateway(draft);
@@ -160,14 +211,16 @@ Proxy::WatchPtr Proxy::LeafOf(const std::string& name, const std::set<std::strin
   std::vector<http::QueryParameter> query;
   query.reserve(dns_names.size());
   for (const std::string& each : dns_names) query.push_back({"dns-name", each});
-  return Use({http::BuildTarget("/v1/agent/connect/ca/leaf/" + name, query), Format::kJson,
+  return Use({mesh::Name::FromKey(name).Target("/v1/agent/connect/ca/leaf/", query), Format::kJson,
               Lane::kCertificates});
 }
 
-Proxy::WatchPtr Proxy::IntentionsOf(std::string name) {
-  if (absl::StrContains(name, '/')) name.insert(0, "default/default/");  // partition and namespace
+Proxy::WatchPtr Proxy::IntentionsOf(const std::string& name) {
+  const mesh::Name own = mesh::Name::FromKey(name);
+  const std::string prefix = absl::StrContains(own.name, '/') ? "default/" + own.space + "/" : "";
   return Use(
-      {http::BuildTarget("/v1/connect/intentions/match", {{"by", "destination"}, {"name", name}}),
+      {http::BuildTarget("/v1/connect/intentions/match",
+                         {{"by", "destination"}, {"name", prefix + own.name}, {"ns", own.space}}),
        Format::kIntentions, Lane::kIntentions});
 }
 
@@ -219,9 +272,31 @@ Json Proxy::Optional(const Source& source, Draft& draft) {
 
 void Proxy::AddEntry(absl::string_view kind, absl::string_view name, Draft& draft) {
   const std::string key = absl::StrCat(kind, "/", name);
-  if (Json entry = Optional({http::BuildTarget("/v1/config/" + key, {}), Format::kEntry}, draft)) {
+  const std::string path = absl::StrCat("/v1/config/", kind, "/");
+  const bool cluster_wide = kind == "mesh" || kind == "proxy-defaults";
+  const std::string target =
+      cluster_wide ? absl::StrCat(path, name) : mesh::Name::FromKey(name).Target(path);
+  if (Json entry = Optional({target, Format::kEntry}, draft)) {
     draft.snapshot.entries[key] = std::move(entry);
   }
+}
+
+JsonView Proxy::AddPeers(Draft& draft) {
+  const Json peers = Optional({kPeersPath}, draft);
+  if (peers != nullptr) draft.snapshot.entries["mesh/peers"] = peers;
+  return JsonView(peers.get());
+}
+
+void Proxy::AddServiceConfig(const std::string& name, const Json& config, Draft& draft) {
+  draft.snapshot.entries["service-config/" + name] = config;
+  if (JsonView(*config)["ExportedTo"]) AddPeers(draft);
+}
+
+std::set<std::string> Proxy::NamespacesOf(Draft& draft) {
+  std::set<std::string> names = {JsonView(*draft.snapshot.service)["Namespace"].Text("default")};
+  const Json list = Optional({"/v1/namespaces"}, draft);
+  for (const JsonView each : JsonView(list.get()).List()) names.insert(each["Name"].Text());
+  return names;
 }
 
 void Proxy::AddUpstream(const std::string& id, const json::object& definition, Draft& draft) {
@@ -229,7 +304,8 @@ void Proxy::AddUpstream(const std::string& id, const json::object& definition, D
   json::object defined = definition;
   WatchPtr watch;
   if (JsonView(definition, "DestinationType").Text() == "prepared_query") {
-    std::vector<http::QueryParameter> query = {{"connect", "true"}};
+    std::vector<http::QueryParameter> query = {
+        {"connect", "true"}, {"ns", JsonView(definition, "DestinationNamespace").Text("default")}};
     const std::string datacenter = JsonView(definition, "Datacenter").Text();
     const bool remote = !datacenter.empty() && datacenter != registry_.datacenter;
     if (remote) query.push_back({"dc", datacenter});
@@ -242,11 +318,22 @@ void Proxy::AddUpstream(const std::string& id, const json::object& definition, D
       central::SetIfAny(defined, "ResolvedService", JsonView(*result)["Service"].Value());
       central::SetIfAny(defined, "ResolvedDatacenter", JsonView(*result)["Datacenter"].Value());
     }
+  } else if (!JsonView(definition, "DestinationPeer").IsEmpty()) {
+    watch = Use({kPeersPath});
+    route.upstream.chain = PeerChain(JsonView(json::value(definition)), AddPeers(draft));
+    if (const auto old = routes_.find(id);
+        old != routes_.end() &&
+        JsonView(old->second.upstream.chain.get()).Value() == *route.upstream.chain) {
+      route.upstream.chain = old->second.upstream.chain;
+    }
+    AddTargets(route, false, false, draft);
   } else {
     watch = Use({central::ChainTarget(definition), Format::kChain});
     route.upstream.chain = JsonOf(*watch);
     const bool plain = identity_.proxyless && !IsNative(JsonView(*draft.snapshot.service).Object());
-    if (route.upstream.chain != nullptr) AddTargets(route, plain);
+    if (route.upstream.chain != nullptr) {
+      AddTargets(route, plain, definition.contains("DialedDirectly"), draft);
+    }
     if (absl::StrContains(watch->error().message(), "ACL not found")) Require(*watch, "be used");
     if (absl::IsPermissionDenied(watch->error())) return;
   }
@@ -268,6 +355,7 @@ void Proxy::AddUpstream(const std::string& id, const json::object& definition, D
     if (is_new) return;
     route = previous->second;
     for (const Feed& feed : route.feeds) Keep(feed.watch);
+    if (snapshot_->entries.contains("mesh/peers")) AddPeers(draft);
   } else if (!is_new && *previous->second.upstream.definition == *route.upstream.definition) {
     route.upstream.definition = previous->second.upstream.definition;
   }
@@ -276,7 +364,7 @@ void Proxy::AddUpstream(const std::string& id, const json::object& definition, D
   draft.routes.emplace(id, std::move(route));
 }
 
-void Proxy::AddTargets(Route& route, bool plain) {
+void Proxy::AddTargets(Route& route, bool plain, bool merged, Draft& draft) {
   const JsonView chain(*route.upstream.chain);
   std::set<std::string> primary;
   for (const auto& [key, node] : chain["Nodes"].Object()) {
@@ -286,21 +374,32 @@ void Proxy::AddTargets(Route& route, bool plain) {
     const json::object& target = JsonView(value).Object();
     const std::string id(key);
     const std::string datacenter = JsonView(target, "Datacenter").Text();
-    const std::string path = absl::StrCat(plain ? "/v1/health/service/" : "/v1/health/connect/",
-                                          JsonView(target, "Service").Text());
-    route.feeds.push_back(FeedOf(id, path, JsonView(target, "Subset").Object(), datacenter));
-    route.feeds.back().failover = !primary.contains(id);
-    const std::string mode = central::GatewayModeOf(target);
-    if (datacenter != registry_.datacenter && (mode == "local" || mode == "remote")) {
-      route.feeds.push_back(GatewaysOf(mode == "local" ? registry_.datacenter : datacenter));
-      route.feeds.back().failover = !primary.contains(id);
+    const mesh::Name name = mesh::Name::Of(JsonView(value), "Service");
+    const size_t first = route.feeds.size();
+    std::vector<http::QueryParameter> query;
+    if (merged && name.peer.empty()) query.push_back({"merge-central-config", ""});
+    route.feeds.push_back(FeedOf(id, plain ? "/v1/health/service/" : "/v1/health/connect/", name,
+                                 JsonView(target, "Subset").Object(), datacenter, query));
+    if (const JsonView gateway(target, "Gateway"); gateway && !plain) {
+      route.feeds.push_back(
+          FeedOf(id, "/v1/health/service/", mesh::Name::Of(gateway), {}, datacenter));
+      route.feeds.back().fallback = true;
     }
+    const std::string mode = central::GatewayModeOf(target);
+    if (!name.peer.empty()) AddPeers(draft);
+    if (datacenter != registry_.datacenter && mode == "local") {
+      route.feeds.push_back(GatewaysOf(registry_.datacenter));
+    } else if (!name.peer.empty() || (datacenter != registry_.datacenter && mode == "remote")) {
+      route.feeds.push_back(GatewaysOf(datacenter, name.peer));
+    }
+    for (size_t i = first; i < route.feeds.size(); ++i)
+      route.feeds[i].failover = !primary.contains(id);
   }
 }
 
-Proxy::Feed Proxy::FeedOf(std::string key, absl::string_view path, const json::object& subset,
-                          const std::string& datacenter) {
-  std::vector<http::QueryParameter> query;
+Proxy::Feed Proxy::FeedOf(std::string key, absl::string_view path, const mesh::Name& name,
+                          const json::object& subset, const std::string& datacenter,
+                          std::vector<http::QueryParameter> query) {
   const bool remote = !datacenter.empty() && datacenter != registry_.datacenter;
   if (remote) query.push_back({"dc", datacenter});
   if (std::string filter = JsonView(subset, "Filter").Text(); !filter.empty()) {
@@ -313,17 +412,22 @@ Proxy::Feed Proxy::FeedOf(std::string key, absl::string_view path, const json::o
   const Format format =
       JsonView(subset, "OnlyPassing").IsTrue() ? Format::kPassing : Format::kInstances;
   return {std::move(key),
-          Use({http::BuildTarget(path, query), format, remote ? Lane::kRemote : Lane::kCatalog})};
+          Use({name.Target(path, query), format, remote ? Lane::kRemote : Lane::kCatalog})};
 }
 
-Proxy::Feed Proxy::GatewaysOf(const std::string& datacenter) {
-  Feed feed = FeedOf(datacenter, "/v1/health/kind/mesh-gateway", {}, datacenter);
+Proxy::Feed Proxy::GatewaysOf(const std::string& datacenter, const std::string& peer) {
+  Feed feed = FeedOf(peer.empty() ? datacenter : GatewaysKey(peer), "/v1/health/kind/",
+                     {"mesh-gateway", "", peer}, {}, datacenter);
   feed.gateways = true;
   return feed;
 }
 
 void Proxy::Fill(const Feed& feed, Snapshot& snapshot) const {
   const auto member = feed.gateways ? &Snapshot::gateways : &Snapshot::instances;
+  if (feed.fallback) {
+    const Instances own = Find(snapshot.instances, feed.key);
+    if (own == nullptr || !own->empty()) return;
+  }
   if (const auto& content = feed.watch->content()) {
     (snapshot.*member)[feed.key] = content->instances;
   } else if (snapshot_ != nullptr && !absl::IsPermissionDenied(feed.watch->error())) {

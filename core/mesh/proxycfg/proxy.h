@@ -15,6 +15,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
 #include "core/fiber/scheduler.h"
+#include "core/mesh/defaults/name.h"
 #include "core/mesh/proxycfg/manager.h"
 #include "core/mesh/proxycfg/snapshot.h"
 #include "core/mesh/proxycfg/watch.h"
@@ -56,6 +57,7 @@ class Proxy final : public Watch::User {
     WatchPtr watch;
     bool gateways = false;  // for Snapshot::gateways
     bool failover = false;
+    bool fallback = false;  // counts only if the feed before it has no instances
   };
   struct Route {
     Upstream upstream;
@@ -90,17 +92,30 @@ class Proxy final : public Watch::User {
   // Adds the roots, the leaf and, with `inbound`, the intentions; or none of the last two.
   bool AddCredentials(const std::string& name, const Watch& certificate, bool inbound,
                       Draft& draft);
-  WatchPtr IntentionsOf(std::string name);
+  WatchPtr IntentionsOf(const std::string& name);
   void AddEntry(absl::string_view kind, absl::string_view name, Draft& draft);
   void AddUpstream(const std::string& id, const boost::json::object& definition, Draft& draft);
-  void AddTargets(Route& route, bool plain);
-  Feed FeedOf(std::string key, absl::string_view path, const boost::json::object& subset,
-              const std::string& datacenter);
-  Feed GatewaysOf(const std::string& datacenter);
+  void AddTargets(Route& route, bool plain, bool merged, Draft& draft);
+  Feed FeedOf(std::string key, absl::string_view path, const mesh::Name& name,
+              const boost::json::object& subset, const std::string& datacenter,
+              std::vector<http::QueryParameter> query = {});
+  // Those of a datacenter, or else of a peer.
+  Feed GatewaysOf(const std::string& datacenter, const std::string& peer = "");
+  // Adds the list of peers to the snapshot, and returns it.
+  record::JsonView AddPeers(Draft& draft);
+  void AddServiceConfig(const std::string& name, const Json& config, Draft& draft);
+  // Those in which the token has permissions, with the proxy's own.
+  std::set<std::string> NamespacesOf(Draft& draft);
   // The JSON of a watch that may lag behind; null while there is none.
   Json Optional(const Source& source, Draft& draft);
 
+  // In transparent.cc. Adds what intentions allow to the `declared` upstreams.
+  void InferUpstreams(const Service& service, boost::json::array& declared, Draft& draft);
+
   // In gateways.cc.
+  // The rows of /v1/catalog/gateway-services, with the wildcards of all namespaces expanded.
+  Json AddLinks(absl::string_view kind, const std::string& name, Draft& draft);
+  void AddApiGateway(const std::string& name, Draft& draft);
   void AddIngressGateway(const std::string& name, Draft& draft);
   void AddTerminatingGateway(const std::string& name, Draft& draft);
   void AddMeshGateway(Draft& draft);

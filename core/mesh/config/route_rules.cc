@@ -1,0 +1,177 @@
+// The rules of rules.h for API gateways, their routes and JWT providers.
+#include <map>
+#include <set>
+#include <string>
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
+#include "absl/strings/strip.h"
+#include "core/base/status.h"
+#include "core/filter/regex.h"
+#include "core/mesh/config/rules.h"
+#include "core/mesh/defaults/hosts.h"
+#include "core/mesh/defaults/name.h"
+#include "core/record/json_reader.h"
+
+namespace konsul::mesh {
+namespace {
+
+constexpr size_t kApiListenersMax = 256, kHostnamesMax = 64, kMatchStepsMax = 50'000;
+constexpr size_t kRouteProductMax = 10'000;  // host names times matches times services
+
+absl::Status CheckHostname(const Place& host) {
+  KONSUL_REFUSE_IF(
+      host && host.text() != "*" && !ConsistsOf(absl::StripPrefix(host.text(), "*."), "-_."), host,
+      "must be a DNS name without a port, with a wildcard only as the leftmost label");
+  return absl::OkStatus();
+}
+
+absl::Status CheckReferences(const Place& list) {
+  for (const Place& each : list.items()) {
+    const std::string name = Name::FromKey(each["Name"].text()).name;
+    KONSUL_REFUSE_IF(name.empty() || name == "*", each["Name"], "is required, and is no wildcard");
+  }
+  return absl::OkStatus();
+}
+
+absl::Status CheckFilters(const Place& owner) {
+  for (const char* side : {"Filters", "ResponseFilters"}) {
+    for (const Place& each : owner[side]["Headers"].items()) {
+      KONSUL_RETURN_IF_ERROR(CheckHeaderNames(each));
+    }
+  }
+  return CheckJwt(owner["Filters"]);
+}
+
+// Of a path, header or query parameter.
+absl::Status CheckMatch(const Place& match, bool of_path, size_t& steps) {
+  const absl::string_view how = match["Match"].text();
+  const Place value = match["Value"];
+  KONSUL_REFUSE_IF(!of_path && match.Count({"Match", "Name"}) < 2, match,
+                   "needs a Match and a Name");
+  KONSUL_REFUSE_IF(!value && how != "present", value, "is required");
+  if (how != "regex") {
+    KONSUL_REFUSE_IF(of_path && !absl::StartsWith(value.text(), "/"), value, "must start with '/'");
+    return absl::OkStatus();
+  }
+  const absl::StatusOr<filter::Regex> regex = filter::Regex::Compile(value.text());
+  KONSUL_REFUSE_IF(!regex.ok(), value, "is invalid: ", regex.status().message());
+  steps += regex->size();
+  KONSUL_REFUSE_IF(steps > kMatchStepsMax, value, "exceeds the limit of ", kMatchStepsMax,
+                   " steps for all regular expressions of an entry");
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+absl::Status CheckJwt(const Place& owner) {
+  KONSUL_RETURN_IF_ERROR(CheckReferences(owner["JWT"]["Providers"]));
+  for (const Place& provider : owner["JWT"]["Providers"].items()) {
+    for (const Place& claim : provider["VerifyClaims"].items()) {
+      KONSUL_REFUSE_IF(claim.Count({"Path", "Value"}) < 2, claim, "needs a Path and a Value");
+    }
+  }
+  return absl::OkStatus();
+}
+
+absl::Status CheckJwtProvider(const Place& entry) {
+  const Place set = entry["JSONWebKeySet"], local = set["Local"], remote = set["Remote"];
+  KONSUL_REFUSE_IF(set.size() != 1, set, "needs either Local or Remote");
+  KONSUL_REFUSE_IF(local && local.size() != 1, local, "needs either JWKS or Filename");
+  if (const Place keys = local["JWKS"]) {
+    std::string text;
+    const bool decoded = absl::Base64Unescape(keys.text(), &text);
+    const boost::json::value parsed = record::ParseJson(text).value_or(nullptr);
+    KONSUL_REFUSE_IF(!decoded || Place(&parsed)["keys"].size() == 0, keys,
+                     "must be a JSON Web Key Set with at least one key, in base64");
+  }
+  KONSUL_REFUSE_IF(remote && !central::ServerOf(remote["URI"].text()), remote["URI"],
+                   "must be an http or https URL without credentials");
+  const Place trusted = remote["JWKSCluster"]["TLSCertificates"]["TrustedCA"];
+  KONSUL_REFUSE_IF(trusted && trusted.size() != 1, trusted, "needs exactly one source");
+  const Place backoff = remote["RetryPolicy"]["RetryPolicyBackOff"], most = backoff["MaxInterval"];
+  KONSUL_REFUSE_IF(
+      most && (!backoff["BaseInterval"] || most.number() < backoff["BaseInterval"].number()),
+      backoff, "needs a BaseInterval of at most its MaxInterval");
+  for (const Place& each : entry["Locations"].items()) {
+    KONSUL_REFUSE_IF(each.size() != 1 || !each.items()[0]["Name"], each,
+                     "needs one of Header, QueryParam and Cookie, with a Name");
+  }
+  const Place forwarding = entry["Forwarding"];
+  KONSUL_REFUSE_IF(forwarding && !forwarding["HeaderName"], forwarding, "needs a HeaderName");
+  return absl::OkStatus();
+}
+
+absl::Status CheckApiGateway(const Place& entry) {
+  const Place listeners = entry["Listeners"];
+  KONSUL_REFUSE_IF(!listeners || listeners.size() > kApiListenersMax, listeners, "needs 1 to ",
+                   kApiListenersMax, " elements");
+  std::set<std::string> names;
+  std::set<std::pair<double, absl::string_view>> addresses;
+  std::map<double, std::string> tls_by_port;
+  std::set<double> tcp_ports;
+  for (const Place& each : listeners.items()) {
+    if (each["Name"]) KONSUL_RETURN_IF_ERROR(CheckOnce(names, each["Name"]));
+    KONSUL_REFUSE_IF(each.Count({"Port", "Protocol"}) < 2, each, "needs a Port and a Protocol");
+    const bool tcp = each["Protocol"].text() == "tcp";
+    KONSUL_REFUSE_IF(
+        tcp && each.Count({"Hostname", "Override", "Default", "MaxRequestHeadersKB"}) > 0, each,
+        "needs the Protocol http for a Hostname, a policy or MaxRequestHeadersKB");
+    const double port = each["Port"].number();
+    const Place tls = each["TLS"];
+    if (tcp) tcp_ports.insert(port);
+    std::string settings =
+        absl::StrCat(tls ? "TLS" : "", tls["MinVersion"].text(), "-", tls["MaxVersion"].text());
+    for (const Place& cipher : tls["CipherSuites"].items())
+      absl::StrAppend(&settings, cipher.text());
+    const auto [first, alone] = tls_by_port.emplace(port, settings);
+    const bool distinct =
+        addresses.emplace(port, each["Hostname"] ? each["Hostname"].text() : "*").second;
+    KONSUL_REFUSE_IF(
+        !alone && (!distinct || tcp_ports.contains(port) || first->second != settings), each,
+        "can share port ", port,
+        " only as an http listener with another Hostname and the same TLS versions and ciphers");
+    KONSUL_REFUSE_IF(tls && !tls["Certificates"], tls["Certificates"], "is required");
+    const absl::string_view max = tls["MaxVersion"].text();
+    KONSUL_REFUSE_IF(absl::StartsWith(max, "TLSv") && tls["MinVersion"].text() > max, tls,
+                     "has a MaxVersion below its MinVersion");
+    KONSUL_RETURN_IF_ERROR(CheckReferences(tls["Certificates"]));
+    KONSUL_RETURN_IF_ERROR(CheckHostname(each["Hostname"]));
+    KONSUL_RETURN_IF_ERROR(CheckJwt(each["Override"]));
+    KONSUL_RETURN_IF_ERROR(CheckJwt(each["Default"]));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status CheckRoute(const Place& entry) {
+  const Place hosts = entry["Hostnames"], services = entry["Services"];
+  KONSUL_RETURN_IF_ERROR(CheckReferences(entry["Parents"]));
+  KONSUL_RETURN_IF_ERROR(CheckReferences(services));
+  KONSUL_REFUSE_IF(services.size() > 1, services, "of a tcp-route takes only one service");
+  for (const Place& list : {hosts, entry["Parents"]}) {
+    KONSUL_REFUSE_IF(list.size() > kHostnamesMax, list, "exceeds maximum element count ",
+                     kHostnamesMax);
+  }
+  for (const Place& each : hosts.items()) KONSUL_RETURN_IF_ERROR(CheckHostname(each));
+  size_t steps = 0, product = 0;
+  for (const Place& rule : entry["Rules"].items()) {
+    KONSUL_RETURN_IF_ERROR(CheckFilters(rule));
+    KONSUL_RETURN_IF_ERROR(CheckReferences(rule["Services"]));
+    for (const Place& each : rule["Services"].items()) KONSUL_RETURN_IF_ERROR(CheckFilters(each));
+    for (const Place& match : rule["Matches"].items()) {
+      if (match["Path"]) KONSUL_RETURN_IF_ERROR(CheckMatch(match["Path"], true, steps));
+      for (const char* list : {"Headers", "Query"}) {
+        for (const Place& each : match[list].items()) {
+          KONSUL_RETURN_IF_ERROR(CheckMatch(each, false, steps));
+        }
+      }
+    }
+    product += std::max<size_t>(hosts.size(), 1) * std::max<size_t>(rule["Matches"].size(), 1) *
+               rule["Services"].size();
+    KONSUL_REFUSE_IF(product > kRouteProductMax, rule, "exceeds the limit of ", kRouteProductMax,
+                     " combinations of host names, matches and services");
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace konsul::mesh
