@@ -81,6 +81,11 @@ std::vector<flags::Flag> GlobalFlags() {
       {"namespace", Kind::kString, "NAME",
        "Namespace to use; \"*\" lists across all. Default: KONSUL_NAMESPACE or CONSUL_NAMESPACE, "
        "else the token's."},
+      {"partition",
+       Kind::kString,
+       "NAME",
+       "Admin partition; only \"default\" exists.",
+       {"default"}},
       {"format",
        Kind::kString,
        "FORMAT",

@@ -280,6 +280,10 @@ std::map<std::string, std::string> Restoration::MetaRows() const {
   rows.erase(std::string(state::kMetaDigest));
   for (const state::TableInfo& info : state::kTables) {
     if (LevelOf(info.table) > state::LevelOf(present_)) continue;
+    if (outer_ != nullptr && info.table == Table::kProxyReports &&
+        state::LevelOf(present_) < state::kLevelZones) {
+      continue;
+    }
     // Tables without a noun follow from others, and all of their rows are new.
     if (!info.noun.empty() && summary_.of(info.table).all() == 0 && seen_ == 0) continue;
     for (const absl::string_view name : {info.changed, info.removed}) {

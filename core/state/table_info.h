@@ -355,6 +355,7 @@ inline constexpr TableInfo kTables[] = {
      .type = "ProxyReport",
      .owner = Table::kNodes,
      .changed = "proxy.reports",
+     .scoped = true,  // from kLevelZones
      .level = kLevelMesh,
      .stream = Stream::kLocal},
     {.table = Table::kKvSchemas,

@@ -75,9 +75,8 @@ spec:
     refused "id": "web" | FAILED_PRECONDITION.*not a proxy
     refused "id": "$(times 1024 | x)", "metadata": {"x-consul-token": "$(times 1024 | x)"} | NOT_FOUND
     refused "id": "p", "user_agent_name": "gRPC" | FAILED_PRECONDITION.*must not name a proxy
-    for x namespace | partition
-      refused "id": "p", "metadata": {"$(x)": "x"} | INVALID_ARGUMENT.*only the default
-    end
+    refused "id": "p", "metadata": {"partition": "x"} | INVALID_ARGUMENT.*only the default
+    refused "id": "p", "metadata": {"namespace": "*"} | INVALID_ARGUMENT.*amespace
     define names
       open s delta
       send s {"node": {"user_agent_name": "gRPC"}, $(1), "resource_names_subscribe": [$(2)]}

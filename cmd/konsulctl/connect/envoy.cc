@@ -29,6 +29,7 @@
 #include "core/base/escape.h"
 #include "core/base/status.h"
 #include "core/mesh/defaults/merge.h"
+#include "core/mesh/defaults/name.h"
 #include "core/mesh/envoy/message.h"
 #include "core/record/json_view.h"
 
@@ -83,7 +84,7 @@ absl::Status RegisterGateway(Api& api, const flags::Parsed& parsed, const std::s
     KONSUL_ASSIGN_OR_RETURN(const env::Endpoint bind,
                             ParseAddress("bind-address", each.substr(equals + 1), lan.port));
     // The check must go to an address that the gateway listens on.
-    if (binds.json.empty() && kind != "ingress-gateway") lan = bind;
+    if (binds.json.empty() && kind != "ingress-gateway" && kind != "api-gateway") lan = bind;
     binds.json[each.substr(0, equals)] = tagged(bind).json;
   }
   if (!binds.json.empty()) {
@@ -154,8 +155,8 @@ absl::Status ReadRegistration(Api& api, const flags::Parsed& parsed, const std::
   }
   to.service = found.get_object();
   to.datacenter = Text(to.service, "Datacenter");
-  const std::string subject = central::SubjectOf(to.service).service;
-  if (subject.empty()) {
+  const std::string subject = mesh::Name::OfService(JsonView(found)).name;
+  if (Text(to.service, "Kind").empty()) {
     return absl::FailedPreconditionError(absl::StrCat(
         "The service \"", id, "\" is not a proxy or gateway. For its sidecar, use -sidecar-for."));
   }
@@ -238,7 +239,8 @@ absl::StatusOr<Outcome> Run(Api& api, const flags::Parsed& parsed) {
   if (parsed.Has("envoy-ready-bind-port")) {
     bootstrap.ready_address = absl::StrCat(parsed.Get("envoy-ready-bind-address"), ":",
                                            parsed.Get("envoy-ready-bind-port"));
-  } else if (gateway == "ingress" && (parsed.Has("address") || parsed.GetBool("register"))) {
+  } else if ((gateway == "ingress" || gateway == "api") &&
+             (parsed.Has("address") || parsed.GetBool("register"))) {
     // Its listeners come from a config entry, so its own address serves only the health check.
     KONSUL_ASSIGN_OR_RETURN(const env::Endpoint own,
                             ParseAddress("address", parsed.Get("address"), kGatewayPort));
@@ -280,8 +282,8 @@ Command ConnectEnvoyCommand() {
            {"gateway",
             Kind::kString,
             "KIND",
-            "Run a gateway: mesh, ingress or terminating.",
-            {"mesh", "ingress", "terminating"}},
+            "Run a gateway: api, mesh, ingress or terminating.",
+            {"api", "mesh", "ingress", "terminating"}},
            {"mesh-gateway", Kind::kBool, "", "The same as -gateway=mesh."},
            {"register", Kind::kBool, "", "Register the gateway with the agent first."},
            {"service", Kind::kString, "NAME",

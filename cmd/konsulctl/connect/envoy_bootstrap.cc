@@ -170,21 +170,22 @@ Message StatsConfig(const EnvoyBootstrap& from, JsonView config, const std::stri
   }
   add("local_cluster", "fixed_value", service);
   add("consul.source.service", "fixed_value", service);
-  add("consul.source.namespace", "fixed_value", "default");
+  add("consul.source.namespace", "fixed_value",
+      JsonView(from.service, "Namespace").Text("default"));
   add("consul.source.partition", "fixed_value", "default");
   add("consul.source.datacenter", "fixed_value", from.datacenter);
   // Envoy removes the first group from the name of the metric; the second is the tag's value.
   const auto destination = [&](const char* name, const char* subset, const char* target,
                                const char* datacenter) {
     add(absl::StrCat("consul.destination.", name), "regex",
-        absl::StrCat(R"(^cluster\.((?:[^.]+~)?(?:)", subset, R"(\.)?)", target, R"(\.default\.)",
+        absl::StrCat(R"(^cluster\.((?:[^.]+~)?(?:)", subset, R"(\.)?)", target, R"(\.[^.]+\.)",
                      datacenter, R"(\.(?:internal|query)\.[^.]+\.consul\.))"));
   };
   destination("service_subset", "([^.]+)", "[^.]+", "[^.]+");
   destination("service", "[^.]+", "([^.]+)", "[^.]+");
   destination("datacenter", "[^.]+", "[^.]+", "([^.]+)");
   add("consul.upstream.service", "regex",
-      R"(^(?:tcp|http)\.upstream\.(([^.]+)\.default\.default\.[^.]+\.))");
+      R"(^(?:tcp|http)\.upstream\.(([^.]+)\.[^.]+\.default\.[^.]+\.))");
   return stats;
 }
 
@@ -234,7 +235,7 @@ absl::StatusOr<std::string> RenderBootstrap(const EnvoyBootstrap& from,
   }
   bootstrap.Set("node.id", service["ID"].Text())
       .Set("node.cluster", name)
-      .Set("node.metadata.namespace", "default")
+      .Set("node.metadata.namespace", service["Namespace"].Text("default"))
       .Set("node.metadata.partition", "default");
   // The default of 100 is too small for the expression that matches a SPIFFE ID.
   bootstrap.Add(

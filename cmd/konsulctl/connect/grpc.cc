@@ -66,6 +66,9 @@ absl::StatusOr<Outcome> RunBootstrap(Api& api, const flags::Parsed& parsed) {
   server.Add("channel_creds", std::move(credentials)).Add("server_features", "xds_v3");
   Message bootstrap;
   bootstrap.Add("xds_servers", std::move(server)).Set("node.id", id.empty() ? "grpc-client" : id);
+  if (!api.options().name_space.empty()) {
+    bootstrap.Set("node.metadata.namespace", api.options().name_space);
+  }
   if (!api.options().token.empty()) {
     bootstrap.Set("node.metadata.x-consul-token", api.options().token);
   }

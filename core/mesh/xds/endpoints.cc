@@ -93,7 +93,7 @@ Answer ListStreams(Call& call) {
     out.BeginArray();
     if (const Proxies* const proxies = ProxiesOf(call)) {
       for (const auto& [number, stream] : proxies->streams()) {
-        if (stream.subscription == nullptr) continue;
+        if (stream.subscription == nullptr || stream.name_space != call.caller.name_space) continue;
         const bool visible = stream.service.empty()
                                  ? call.caller.Sees(api::Resource::kAgent, call.node.options.name)
                                  : call.caller.Sees(api::Resource::kService, stream.service);
@@ -112,6 +112,7 @@ Answer Dump(Call& call) {
   if (const Proxies* const proxies = ProxiesOf(call)) {
     for (const auto& [number, stream] : proxies->streams()) {
       if (stream.proxy_id != call.rest || stream.config.snapshot() == nullptr) continue;
+      if (stream.name_space != call.caller.name_space) continue;
       if (found == nullptr || stream.authorized || !found->authorized) found = &stream;
     }
   }
@@ -201,6 +202,8 @@ Answer PutReport(Call& call) {
         call.caller.Require(api::Resource::kService, proxy->name, Access::kWrite));
   }
   if (!stored || !state::SameRow(report, *stored)) {
+    if (call.node.scope != 0)
+      KONSUL_RETURN_IF_ERROR(api::RequireLevel(call.node, state::kLevelZones));
     KONSUL_RETURN_IF_ERROR(api::ExecuteAsServer(call.node, report).status());
   }
   return api::BoolReply(call.request, true);
@@ -217,14 +220,16 @@ api::Endpoints MakeEndpoints() {
        .about = "List the xDS streams of this agent.",
        .needs = api::kServiceRead.Rows(),
        .handler = &ListStreams,
-       .own = true},
+       .own = true,
+       .tenancy = api::Tenancy::kNamed},
       {.method = "GET",
        .path = "/v1/agent/connect/xds/{id}",
        .name = "agentConnectXds",
        .about = "Read the xDS resources of a connected proxy, without private keys.",
        .needs = api::kServiceWrite,
        .handler = &Dump,
-       .own = true},
+       .own = true,
+       .tenancy = api::Tenancy::kNamed},
       {.method = "GET",
        .path = "/v1/connect/rejections",
        .name = "connectRejections",

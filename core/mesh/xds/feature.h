@@ -16,6 +16,7 @@ struct Feature : api::Feature {
   using Commands = std::tuple<Report>;
   static constexpr std::array kEndpoints = {&MakeEndpoints};
   static constexpr std::array kTriggers = {&kReportRemoval};
+  static constexpr api::Tenancy kTenancy = api::Tenancy::kScoped;
 };
 
 }  // namespace konsul::xds

@@ -13,18 +13,21 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
 #include "core/api/caller.h"
 #include "core/api/mesh.h"
+#include "core/api/namespaces.h"
 #include "core/api/node.h"
 #include "core/base/check.h"
 #include "core/base/status.h"
 #include "core/base/time.h"
 #include "core/fiber/continuation.h"
 #include "core/http/message.h"
+#include "core/mesh/defaults/name.h"
 #include "core/mesh/proxycfg/manager.h"
 #include "core/mesh/xds/messages.h"
 #include "core/mesh/xds/peer.h"
@@ -171,8 +174,9 @@ absl::Status Proxies::Follow(Stream& stream) {
   if (stream.authorized) Charge(stream.number, std::nullopt);
   KONSUL_RETURN_IF_ERROR(stream.config.Update(snapshot, endpoints_, node_.env.scheduler));
   stream.kind = stream.proxyless ? "proxyless" : kind;
-  stream.service = kind == "connect-proxy" ? service["Proxy"]["DestinationServiceName"].Text()
-                                           : service["Service"].Text();
+  const mesh::Name name = mesh::Name::OfService(service);
+  stream.service = name.name;
+  if (!name.name.empty()) stream.name_space = name.space;
   return absl::OkStatus();
 }
 
@@ -221,10 +225,13 @@ absl::Status Proxies::Subscribe(Stream& stream, const Request::Node& node) {
   }
   stream.proxy_id = std::string(node.id);
   stream.user_agent = std::string(node.user_agent.substr(0, kUserAgentMax));
-  for (const absl::string_view name : {node.name_space, node.partition}) {
-    if (name.empty() || name == api::kDefaultNamespace) continue;
-    return absl::InvalidArgumentError(
-        "the service mesh supports only the default namespace and partition (node.metadata)");
+  if (!node.partition.empty() && node.partition != "default") {
+    return absl::InvalidArgumentError("Konsul supports only the default partition (node.metadata)");
+  }
+  const std::string name_space = absl::AsciiStrToLower(node.name_space);
+  if (!name_space.empty()) {
+    KONSUL_RETURN_IF_ERROR(api::ValidateNamespace(name_space));
+    stream.name_space = name_space;
   }
   if (node.token.size() > kNameBytesMax) {
     return absl::InvalidArgumentError("x-consul-token in node.metadata is too long");
@@ -232,7 +239,8 @@ absl::Status Proxies::Subscribe(Stream& stream, const Request::Node& node) {
   if (stream.token.empty()) stream.token = std::string(node.token);
   KONSUL_ASSIGN_OR_RETURN(stream.subscription, manager_.Subscribe({.id = stream.proxy_id,
                                                                    .token = stream.token,
-                                                                   .proxyless = stream.proxyless}));
+                                                                   .proxyless = stream.proxyless,
+                                                                   .name_space = name_space}));
   return absl::OkStatus();
 }
 
@@ -262,7 +270,7 @@ void Proxies::UpdateRejections(Stream& stream) {
   stream.rejections = current;
   if (!stream.authorized) return;
   reporter_.Set(
-      stream.number, stream.token,
+      stream.number, stream.name_space, stream.token,
       {.proxy_id = stream.proxy_id, .service = stream.service, .rejections = std::move(current)});
 }
 
@@ -285,7 +293,7 @@ void Proxies::End(Stream& stream, const absl::Status& status) {
   }
   stream.transport->Finish(by_client ? absl::OkStatus() : status);
   Charge(stream.number, std::nullopt);
-  reporter_.Remove(stream.number, stream.proxy_id);
+  reporter_.Remove(stream.number, stream.name_space, stream.proxy_id);
   streams_.erase(uint64_t{stream.number});
 }
 

@@ -46,6 +46,7 @@ struct Stream {
   bool evicted = false;
   // From the first request.
   std::string proxy_id = {}, user_agent = {};
+  std::string name_space = "default";  // corrected by the first snapshot, if the token decides it
   bool proxyless = false;
   std::unique_ptr<proxycfg::Subscription> subscription = nullptr;
   std::set<std::string> upstreams = {};  // of a proxyless client

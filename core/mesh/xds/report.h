@@ -54,7 +54,7 @@ struct Report {
   static constexpr uint8_t kCommand = 38;
   static constexpr uint64_t kLevel = state::kLevelMesh;
   static constexpr auto kWrites = state::Writes::kLocal;
-  static constexpr auto kInNamespace = state::InNamespace::kRefused;
+  static constexpr auto kInNamespace = state::InNamespace::kChecked;  // from kLevelZones
   std::string Key() const;
   absl::Status Validate() const;
   static constexpr auto Fields() {
@@ -73,8 +73,8 @@ struct Report {
 state::OutcomeOr Apply(state::Effects& effects, const Report& report);
 absl::Status RemoveWithService(state::Effects& effects, absl::string_view key,
                                std::optional<absl::string_view> value);
-inline constexpr state::Trigger kReportRemoval = {.table = state::Table::kServices,
-                                                  .run = &RemoveWithService};
+inline constexpr state::Trigger kReportRemoval = {
+    .table = state::Table::kServices, .run = &RemoveWithService, .scoped = true};
 
 }  // namespace konsul::xds
 

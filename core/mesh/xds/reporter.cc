@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "core/api/namespaces.h"
 #include "core/api/node.h"
 #include "core/base/time.h"
 #include "core/http/message.h"
@@ -43,16 +44,17 @@ Reporter::Reporter(api::Node& node, http::Handler ask)
       idle_(node.env.scheduler),
       fibers_(node.env.scheduler) {}
 
-void Reporter::Set(uint64_t stream, const std::string& token, Report report) {
-  Proxy& proxy = proxies_[report.proxy_id];
+void Reporter::Set(uint64_t stream, const std::string& name_space, const std::string& token,
+                   Report report) {
+  Proxy& proxy = proxies_[{name_space, report.proxy_id}];
   proxy.service = std::move(report.service);
   proxy.token = token;
   proxy.streams[stream] = std::move(report.rejections);
   Wake();
 }
 
-void Reporter::Remove(uint64_t stream, const std::string& proxy_id) {
-  const auto it = proxies_.find(proxy_id);
+void Reporter::Remove(uint64_t stream, const std::string& name_space, const std::string& proxy_id) {
+  const auto it = proxies_.find({name_space, proxy_id});
   if (it != proxies_.end() && it->second.streams.erase(stream) > 0) Wake();
 }
 
@@ -90,12 +92,13 @@ void Reporter::Run() {
   idle_.WakeAll();
 }
 
-void Reporter::Write(const std::string& id, Proxy& proxy) {
-  const Report report{node_.options.name, id, proxy.service, proxy.Wanted()};
+void Reporter::Write(const Id& id, Proxy& proxy) {
+  const Report report{node_.options.name, id.second, proxy.service, proxy.Wanted()};
   record::JsonWriter json(/*pretty=*/false);
   record::WriteJson(report, json);
   http::Request request = http::Request::Make("PUT", kReportPath, json.Take());
   request.path = std::string(kReportPath);
+  request.headers.Set(api::kNamespaceHeader, id.first);
   const auto put = [&](const std::string& token) {
     request.headers.Set("X-Consul-Token", token);
     return ask_(request);
@@ -116,7 +119,7 @@ void Reporter::Write(const std::string& id, Proxy& proxy) {
   }
   if (proxy.backoff.retries() == 0 && proxy.reported && !node_.env.scheduler.cancelled()) {
     node_.env.logger.Warn("xds", "cannot report the status of a proxy to the servers",
-                          {{"proxy", id}, {"error", response.body}});
+                          {{"proxy", id.second}, {"error", response.body}});
   }
   proxy.stored.reset();
   proxy.not_before = now + proxy.backoff.Next(random_);

@@ -29,13 +29,14 @@ class Reporter {
   Reporter(api::Node& node, http::Handler ask);
 
   // The current rejections of one stream. `report.node` is ignored. Never suspends.
-  void Set(uint64_t stream, const std::string& token, Report report);
+  void Set(uint64_t stream, const std::string& name_space, const std::string& token, Report report);
   // The stream has ended. Never suspends.
-  void Remove(uint64_t stream, const std::string& proxy_id);
+  void Remove(uint64_t stream, const std::string& name_space, const std::string& proxy_id);
   // Removes the reports that can be removed within a second. Suspends.
   void Close();
 
  private:
+  using Id = std::pair<std::string, std::string>;  // namespace, proxy
   struct Proxy {
     std::string service, token;
     std::map<uint64_t, std::vector<Rejection>> streams;  // two during a hot restart
@@ -51,12 +52,12 @@ class Reporter {
 
   void Wake();
   void Run();
-  void Write(const std::string& id, Proxy& proxy);
+  void Write(const Id& id, Proxy& proxy);
 
   api::Node& node_;
   const http::Handler ask_;
   env::Random random_;
-  std::map<std::string, Proxy> proxies_;  // only Run erases
+  std::map<Id, Proxy> proxies_;  // only Run erases
   bool closing_ = false, woken_ = false;
   fiber::WaitList changed_, idle_;
   fiber::Group fibers_;

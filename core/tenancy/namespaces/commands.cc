@@ -26,6 +26,7 @@ absl::Status StartIndexes(state::Effects& effects, uint64_t level) {
   for (const state::TableInfo& info : state::kTables) {
     // A server that lacks the table would compute another state.
     if (level < info.level) continue;
+    if (info.table == state::Table::kProxyReports && level < state::kLevelZones) continue;
     for (const absl::string_view key : {info.changed, info.removed}) {
       if (info.scoped && !key.empty())
         KONSUL_RETURN_IF_ERROR(effects.Put(state::Table::kMeta, key, index));
