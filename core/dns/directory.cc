@@ -9,9 +9,11 @@
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
 #include "core/base/check.h"
 #include "core/base/status.h"
 #include "core/client/protocol.h"
+#include "core/dns/locality.h"
 #include "core/http/await.h"
 #include "core/http/uri.h"
 #include "core/record/text.h"
@@ -38,12 +40,13 @@ std::string KeyOf(Kind kind, absl::string_view name, absl::string_view datacente
                   absl::string_view name_space, absl::string_view detail) {
   std::string key(1, static_cast<char>(kind));
   absl::StrAppend(&key, name, "\n", datacenter, "\n", name_space, "\n", detail);
-  while (key.back() == '\n') key.pop_back();
+  while (key.size() > 1 && key.back() == '\n') key.pop_back();
   absl::AsciiStrToLower(&key);
   return key;
 }
 
 absl::string_view LineOf(absl::string_view key, int line) {
+  key.remove_prefix(1);
   for (; line > 0; --line) {
     const size_t newline = key.find('\n');
     if (newline == key.npos) return "";
@@ -63,7 +66,10 @@ bool HasNamespace(Kind kind) {
 http::Request RequestFor(absl::string_view key, const Directory::Options& options) {
   const std::string name(key.substr(1, key.find('\n', 1) - 1));
   http::Request request;
-  if (!DatacenterOf(key).empty()) request.query.push_back({"dc", std::string(DatacenterOf(key))});
+  if (absl::string_view where = DatacenterOf(key); !where.empty()) {
+    const bool is_peer = absl::ConsumeSuffix(&where, kPeerSuffix);
+    request.query.push_back({is_peer ? "peer" : "dc", std::string(where)});
+  }
   if (!NamespaceOf(key).empty()) {
     request.query.push_back({"ns", std::string(NamespaceOf(key))});
   } else if (HasNamespace(Kind{key.front()})) {
@@ -94,6 +100,9 @@ http::Request RequestFor(absl::string_view key, const Directory::Options& option
     case Kind::kNodesAt:
       request.path = "/v1/catalog/nodes";
       request.query.push_back({"filter", absl::StrCat("Address == \"", name, "\"")});
+      break;
+    case Kind::kVirtual:
+      request.path = absl::StrCat("/v1/mesh/virtual-address/", name);
       break;
     case Kind::kDatacenters:
       request.path = "/v1/catalog/datacenters";
@@ -253,7 +262,7 @@ absl::StatusOr<std::shared_ptr<const Places>> Directory::LookUp(const std::strin
     KONSUL_ASSIGN_OR_RETURN(places, Read(key, std::move(answer), places));
     places->name_space = std::string(NamespaceOf(key));
     if (kind == Kind::kConnected || kind == Kind::kIngress)
-      places->destination = std::string(LineOf(key, 0).substr(1));
+      places->destination = std::string(LineOf(key, 0));
     if (delta && places->depleted()) {
       places->cursor.clear();
       KONSUL_ASSIGN_OR_RETURN(answer, Ask(Since(first, kind, nullptr)));

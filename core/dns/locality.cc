@@ -10,7 +10,8 @@ using absl::EqualsIgnoreCase;
 
 bool IsLocalityLabel(absl::string_view label) {
   return EqualsIgnoreCase(label, "dc") || EqualsIgnoreCase(label, "ns") ||
-         EqualsIgnoreCase(label, "ap") || EqualsIgnoreCase(label, "port");
+         EqualsIgnoreCase(label, "ap") || EqualsIgnoreCase(label, "port") ||
+         EqualsIgnoreCase(label, "peer");
 }
 
 bool IsKind(absl::string_view label) {
@@ -22,7 +23,8 @@ bool IsKind(absl::string_view label) {
 
 bool IsNamespaceAt(absl::Span<const absl::string_view> labels, size_t i) {
   return i + 1 < labels.size() &&
-         (EqualsIgnoreCase(labels[i + 1], "ns") || EqualsIgnoreCase(labels[i + 1], "port")) &&
+         (EqualsIgnoreCase(labels[i + 1], "ns") || EqualsIgnoreCase(labels[i + 1], "port") ||
+          EqualsIgnoreCase(labels[i + 1], "peer")) &&
          (i == 0 || IsKind(labels[i - 1]) || IsLocalityLabel(labels[i - 1]));
 }
 
@@ -40,12 +42,14 @@ std::optional<Locality> Locality::Read(absl::Span<const absl::string_view> label
       absl::string_view& part = EqualsIgnoreCase(labels[i + 1], "dc")     ? out.datacenter
                                 : EqualsIgnoreCase(labels[i + 1], "ns")   ? out.name_space
                                 : EqualsIgnoreCase(labels[i + 1], "port") ? out.port
+                                : EqualsIgnoreCase(labels[i + 1], "peer") ? out.peer
                                                                           : partition;
       if (!part.empty()) return std::nullopt;
       part = labels[i];
     }
   }
   if (!partition.empty() && !EqualsIgnoreCase(partition, "default")) return std::nullopt;
+  if (!out.peer.empty() && !out.datacenter.empty()) return std::nullopt;
   // In particular "*", which the HTTP API takes for all namespaces.
   const auto allowed = [](unsigned char c) { return absl::ascii_isalnum(c) || c == '-'; };
   if (!absl::c_all_of(out.name_space, allowed) || absl::StartsWith(out.name_space, "-") ||

@@ -138,6 +138,7 @@ absl::StatusOr<std::optional<Place>> ReadElement(Kind kind, absl::string_view el
   KONSUL_ASSIGN_OR_RETURN(const boost::json::value value, record::ParseJson(element));
   if (kind == Kind::kDatacenters)
     return Place{.node = value.is_string() ? std::string(value.get_string()) : ""};
+  if (kind == Kind::kVirtual) return Place{.node_address = record::JsonView(value).Text()};
   if (kind != Kind::kNodesAt) return ReadInstance(value, kind, wan, port);
   Place place;
   KONSUL_RETURN_IF_ERROR(ReadNode(value, wan, place));
@@ -153,6 +154,7 @@ absl::Status ReadRest(Kind kind, absl::string_view body, Places& places, bool wa
     }
     return absl::OkStatus();
   }
+  if (kind == Kind::kVirtual) return absl::OkStatus();
   if (kind != Kind::kQuery && kind != Kind::kNode) {
     return value.is_array() ? absl::OkStatus() : absl::InvalidArgumentError("there is no list");
   }

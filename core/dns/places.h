@@ -32,6 +32,7 @@ enum class Kind : char {
   kDatacenters,  // all of them, each named as a node
   kWithMeta,     // as kService, with the metadata of the instances
   kAnyHealth,    // as kService, with the critical ones that are not in maintenance
+  kVirtual,      // the virtual addresses of a service, each as that of a node
 };
 
 inline bool IsByServiceName(Kind kind) {

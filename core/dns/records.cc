@@ -46,6 +46,14 @@ std::vector<Record> MetaRecords(const record::Texts& meta, uint32_t ttl) {
   return records;
 }
 
+// False if they do not fit.
+bool AppendLabels(absl::string_view dotted, Name& name) {
+  for (const absl::string_view label : absl::StrSplit(dotted, '.')) {
+    if (!name.Append(label)) return false;
+  }
+  return true;
+}
+
 // The name of the place in an SRV record. An address has one of its own where it is not that of the
 // node; one that is a name stands for itself, for such records must not lead to aliases.
 std::optional<Name> TargetOf(const Place& place, const std::string& address,
@@ -58,7 +66,7 @@ std::optional<Name> TargetOf(const Place& place, const std::string& address,
   if (address == place.node_address && node) return node;
   Name name;
   const bool fits = name.Append(absl::BytesToHexString(*data)) && name.Append("addr") &&
-                    name.Append(naming.datacenter) && name.Append(naming.domain);
+                    AppendLabels(naming.datacenter, name) && name.Append(naming.domain);
   return fits ? std::optional(name) : std::nullopt;
 }
 
@@ -135,11 +143,8 @@ Record AddressRecord(absl::string_view data, uint32_t ttl) {
 
 std::optional<Name> NodeName(const Naming& naming, const Place& place) {
   Name name;
-  for (const absl::string_view label : absl::StrSplit(place.node, '.')) {
-    if (!name.Append(label)) return std::nullopt;
-  }
-  const bool fits =
-      name.Append("node") && name.Append(naming.datacenter) && name.Append(naming.domain);
+  const bool fits = AppendLabels(place.node, name) && name.Append("node") &&
+                    AppendLabels(naming.datacenter, name) && name.Append(naming.domain);
   return fits ? std::optional(name) : std::nullopt;
 }
 

@@ -186,11 +186,15 @@ absl::StatusOr<Rcode> Zone::ResolveBelow(Question& question, const Name& domain,
     const Labels place = labels.subspan(i + 1);
     const bool prefers = options_.prefer_namespace && !node && !address && !query &&
                          place.size() == 1 && !IsHere(place[0]);
-    const std::optional<Locality> where = Locality::Read(place, prefers);
+    const bool is_virtual = Is(word, "virtual");
+    const std::optional<Locality> where = is_virtual && place.size() == 1
+                                              ? Locality{.peer = place[0]}
+                                              : Locality::Read(place, prefers);
     if (!where || ((node || address) && !where->name_space.empty())) return Rcode::kNxDomain;
     if (!where->port.empty() && !marked && !Is(word, "service")) return Rcode::kNxDomain;
     question.port = std::string(where->port);
     question.datacenter = IsHere(where->datacenter) ? "" : std::string(where->datacenter);
+    if (!where->peer.empty()) question.datacenter = absl::StrCat(where->peer, kPeerSuffix);
     question.name_space = std::string(where->name_space);
     const auto what = labels.subspan(0, marked ? i + 1 : i);
     // There may be names below this one.
@@ -200,12 +204,9 @@ absl::StatusOr<Rcode> Zone::ResolveBelow(Question& question, const Name& domain,
       return known == Rcode::kNoError ? Address(question, what) : known;
     }
     if (node) return Node(question, domain, what);
-    if (Is(word, "virtual")) return Rcode::kNxDomain;
-    if (Is(word, "ingress")) {
-      // Gateways expose only services of the default namespace.
-      if (!where->name_space.empty() && !Is(where->name_space, "default")) return Rcode::kNxDomain;
-      return Service(question, domain, Kind::kIngress, what);
-    }
+    if (is_virtual) return Virtual(question, what);
+    if (!where->peer.empty() && (query || Is(word, "ingress"))) return Rcode::kNxDomain;
+    if (Is(word, "ingress")) return Service(question, domain, Kind::kIngress, what);
     if (query) return PreparedQuery(question, domain, what);
     return Service(question, domain, Is(word, "connect") ? Kind::kConnected : Kind::kService, what);
   }
@@ -340,6 +341,24 @@ absl::StatusOr<Rcode> Zone::Node(Question& question, const Name& domain, Labels 
     } else if (question.found && options_.node_meta_txt) {
       question.writer.Additional(each);
     }
+  }
+  return Rcode::kNoError;
+}
+
+// Virtual addresses mean nothing in another datacenter.
+absl::StatusOr<Rcode> Zone::Virtual(Question& question, Labels labels) {
+  const std::string& where = question.datacenter;
+  if (labels.size() != 1 || !(where.empty() || absl::EndsWith(where, kPeerSuffix)))
+    return Rcode::kNxDomain;
+  KONSUL_ASSIGN_OR_RETURN(
+      const auto places,
+      directory_.Find(Kind::kVirtual, labels[0], question.deadline, where, question.name_space));
+  if (places == nullptr) return Rcode::kNxDomain;
+  for (const Place& place : places->all) {
+    const std::optional<std::string> data = AddressData(place.node_address);
+    if (!data) continue;
+    const Record record = AddressRecord(*data, TtlOf(labels[0]));
+    if (question.Wants(record.type())) question.Add(record);
   }
   return Rcode::kNoError;
 }

@@ -60,6 +60,7 @@ class Zone {
   absl::StatusOr<Rcode> Instances(Question& question, const Name& domain, const Places& places,
                                   absl::string_view tag);
   absl::StatusOr<Rcode> Node(Question& question, const Name& domain, Labels labels);
+  absl::StatusOr<Rcode> Virtual(Question& question, Labels labels);
   Rcode Address(Question& question, Labels labels);
   absl::StatusOr<Rcode> Reverse(Question& question);
   // What others know of a name.
