@@ -1928,6 +1928,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The gateway instances, by node.
@@ -1967,6 +1968,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The instances, by node.
@@ -1992,6 +1994,7 @@ paths:
       summary: List the services of an ingress or terminating gateway.
       x-permission: service:read
       parameters:
+        - {name: gateway-ns, in: query, description: The gateway's namespace if it differs from the one whose wildcard is expanded., schema: {type: string}, example: default}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
         - $ref: '#/components/parameters/stale'
@@ -2000,6 +2003,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The services, by name and port; docs/reference/api/discovery-chain.md.
@@ -2031,6 +2035,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The names, sorted.
@@ -2047,6 +2052,105 @@ paths:
       x-tried:
         - {step: 3103, name: none, target: '/v1/mesh/services', status: 200}
 
+  /v1/mesh/upstreams/{service}:
+    parameters:
+      - {name: service, in: path, required: true, description: The name of a service., schema: {type: string}}
+    get:
+      tags: [chain]
+      operationId: meshUpstreams
+      summary: List the services that intentions allow a service to call.
+      x-permission: service:read
+      parameters:
+        - {name: source-ns, in: query, description: The caller's namespace if it differs from that of the destinations., schema: {type: string}, example: default}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
+      responses:
+        '200':
+          description: The destinations in one namespace.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {type: object, properties: {DestinationName: {type: string}, DestinationNamespace: {type: string}, VirtualIPs: {type: array, items: {type: string}}, Destination: {type: object}, DialedDirectly: {type: boolean}}}}
+              examples:
+                found:
+                  value: []
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4400, name: found, target: '/v1/mesh/upstreams/web', status: 200}
+
+  /v1/mesh/virtual-address/{service}:
+    parameters:
+      - {name: service, in: path, required: true, description: The name of a service., schema: {type: string}}
+    get:
+      tags: [chain]
+      operationId: meshVirtualAddress
+      summary: Read the virtual addresses of a service in the mesh.
+      x-permission: service:read
+      parameters:
+        - {name: peer, in: query, description: The peer that exports the service., schema: {type: string}, example: ''}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/ns'
+      responses:
+        '200':
+          description: The IPv4 and the IPv6 address.
+          content:
+            application/json:
+              schema: {type: object, required: [VirtualIPs], properties: {VirtualIPs: {type: array, items: {type: string}}}}
+              examples:
+                found:
+                  value: {}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4402, name: found, target: '/v1/mesh/virtual-address/ledger', status: 200}
+
+  /v1/mesh/api-gateway/{gateway}:
+    parameters:
+      - {name: gateway, in: path, required: true, description: The name of a gateway., schema: {type: string}}
+    get:
+      tags: [chain]
+      operationId: meshApiGateway
+      summary: Read an API gateway's listeners with their routes, certificates and keys.
+      x-permission: service:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
+      responses:
+        '200':
+          description: The input of the gateway's Envoy configuration; empty without an entry.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object}
+              examples:
+                found:
+                  value: {}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4403, name: found, target: '/v1/mesh/api-gateway/edge', status: 200}
+
   /v1/mesh/service-config/{service}:
     parameters:
       - {name: service, in: path, required: true, description: The name of a proxy's destination service or of a gateway., schema: {type: string}}
@@ -2057,6 +2161,7 @@ paths:
       x-permission: service:read
       parameters:
         - {name: upstream, in: query, description: The name of an upstream service; may be repeated., schema: {type: string}, example: db}
+        - {name: inferred, in: query, description: 'For the upstreams of a transparent proxy: all overrides, and no default protocol.', schema: {type: boolean}, example: true}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
         - $ref: '#/components/parameters/stale'
@@ -2065,6 +2170,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The central configuration.
@@ -2102,6 +2208,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The chain; docs/reference/api/discovery-chain.md.
@@ -2126,6 +2233,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       requestBody:
         content:
           application/json:
@@ -3345,6 +3453,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/ns'
       requestBody:
         required: true
         content:
@@ -3833,6 +3942,7 @@ paths:
         - {name: dns-name, in: query, description: A DNS name to add to the certificate. May be repeated., schema: {type: string}, example: web.example}
         - {name: index, in: query, description: Block until X-Consul-Index differs from this value., schema: {$ref: '#/components/schemas/Unsigned'}, example: '1'}
         - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: A certificate that has not expired.
@@ -5454,6 +5564,7 @@ paths:
         - $ref: '#/components/parameters/pretty'
         - $ref: '#/components/parameters/stale'
         - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The result.
@@ -6673,23 +6784,25 @@ paths:
       parameters:
         - {name: cas, in: query, description: 'Write only if the entry has this ModifyIndex; 0: only if it does not exist.', schema: {type: integer}, example: 0}
         - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
       requestBody:
         content:
           application/json:
             schema: &configEntry {type: object, description: 'A config entry; docs/reference/config-entries.md lists the fields of each kind.', additionalProperties: true}
-            examples: {configWrite: {value: {"Kind":"service-defaults","Name":"billing","Protocol":"http"}}}
+            examples: {configWrite: {value: {"Kind":"service-defaults","Name":"billing","Protocol":"http"}}, resolver: {value: {"Kind":"service-resolver","Name":"ledger"}}}
       responses:
         '200':
           description: Whether the entry is stored; false if `cas` does not match.
           content:
             application/json:
               schema: {type: boolean}
-              examples: {configWrite: {value: true}}
+              examples: {configWrite: {value: true}, resolver: {value: true}}
         '400': {$ref: '#/components/responses/BadBody'}
         '500': {$ref: '#/components/responses/ServerError'}
         default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 3000, name: configWrite, target: '/v1/config?cas=0', status: 200}
+        - {step: 4401, name: resolver, target: '/v1/config', status: 200}
 
   /v1/config/{entry}:
     parameters:
@@ -6709,6 +6822,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The entry, or a list of entries.
@@ -6738,6 +6852,7 @@ paths:
       parameters:
         - {name: cas, in: query, description: 'Delete only if the entry has this ModifyIndex.', schema: {type: integer}, example: 0}
         - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: An empty object; with `cas`, whether the entry was deleted.
@@ -6767,6 +6882,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The readable intentions.
@@ -6788,6 +6904,7 @@ paths:
       deprecated: true
       parameters:
         - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
       requestBody:
         content:
           application/json:
@@ -6821,6 +6938,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The intention.
@@ -6845,6 +6963,7 @@ paths:
       deprecated: true
       parameters:
         - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
       requestBody:
         content:
           application/json:
@@ -6867,6 +6986,7 @@ paths:
       deprecated: true
       parameters:
         - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The intention is deleted.
@@ -6895,6 +7015,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The intention.
@@ -6923,6 +7044,7 @@ paths:
         - {name: destination, in: query, required: true, description: 'The name of the called service.', schema: {type: string}, example: 'db'}
         - {name: cas, in: query, description: 'The Hash that the intention must have, or 0 if it must not exist.', schema: {type: string}, example: '0'}
         - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
       requestBody:
         content:
           application/json:
@@ -6950,6 +7072,7 @@ paths:
         - {name: destination, in: query, required: true, description: 'The name of the called service.', schema: {type: string}, example: 'db'}
         - {name: cas, in: query, description: 'The Hash that the intention must have, or 0 if it must not exist.', schema: {type: string}, example: '0'}
         - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: False if cas does not match.
@@ -6980,6 +7103,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The intentions of each name, by precedence. The header X-Konsul-Default-Intention-Policy is allow or deny.
@@ -7012,6 +7136,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The decision. An intention with permissions denies.
@@ -7042,6 +7167,7 @@ paths:
         - $ref: '#/components/parameters/pretty'
         - $ref: '#/components/parameters/stale'
         - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The decision, and everything else that prevents a connection.
@@ -7061,6 +7187,7 @@ paths:
       x-permission: service:write
       parameters:
         - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/ns'
       requestBody:
         content:
           application/json:

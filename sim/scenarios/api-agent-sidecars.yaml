@@ -49,9 +49,9 @@ spec:
     for port -1 | 65536 | 1.5 | "x" | true
       bad-upstream "LocalBindPort":$(port) | Proxy.Upstreams[1].LocalBindPort must be a port
     end
-    for scope Namespace | Partition | Peer
-      bad-upstream "Destination$(scope)":"x" | Destination$(scope) "x" is not supported
-    end
+    bad-upstream "DestinationPartition":"x" | DestinationPartition "x" is not supported
+    bad-upstream "DestinationNamespace":"*" | Invalid namespace name
+    bad-upstream "DestinationPeer":"x","Datacenter":"dc2" | of a peer cannot
     bad-upstream "DestinationType":"x" | unknown upstream destination type
     bad-upstream "DestinationName":"" | cannot be empty
     bad-upstream "DestinationName":"*" | cannot be a wildcard
@@ -66,7 +66,7 @@ spec:
     bad-path "Path":"/b","ListenerPort":2,"Protocol":"tcp" | protocol 'tcp' not supported
     bad-sidecar 1 | must be an object
     bad-sidecar {"id":"x"} | cannot specify an ID
-    bad-sidecar {"Namespace":"x"} | Namespace "x" is not supported
+    bad-sidecar {"Namespace":"x"} | must be in the Namespace of its service
     bad-sidecar {"Partition":"x"} | Partition "x" is not supported
     bad-sidecar {"Connect":{"SidecarService":{}}} | nested
     bad-sidecar {"Connect":{"Native":true}} | cannot also be Connect Native
@@ -77,7 +77,7 @@ spec:
     refused "Kind":"ingress-gateway","Proxy":{"LocalServicePort":1} | 400 Proxy.LocalServicePort configuration is invalid
     refused "Kind":"mesh-gateway","Port":1,$(sidecar) | 400 cannot have a sidecar
     PUT /v1/namespace {"Name":"team"}
-    refused "Namespace":"team",$(sidecar) | 400 only in the default namespace
+    refused "Namespace":"team","Connect":{"SidecarService":{"Namespace":"default"}} | 400 Namespace of its service
 
     # The sidecar's token, by default the request's, needs service:write on the sidecar and on its destination.
     token narrow service "bad" { policy = "write" }

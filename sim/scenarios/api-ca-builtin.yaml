@@ -50,7 +50,7 @@ spec:
     end
     GET $(ca)/roots?pem=maybe
       < 400 must be a boolean
-    for other ns | partition | peer | sameness-group
+    for other partition | peer | sameness-group
       GET $(ca)/roots?$(other)=other
         < 400
     end

@@ -81,13 +81,10 @@ spec:
     PUT /v1/namespace {"Name":"team"}
     PUT /v1/acl/token?ns=team {"ServiceIdentities":[{"ServiceName":"web"}]}
       let tenant /SecretID
-    for path $(leaf)/web | $(ca)/roots
-      GET $(path)?ns=team
-        < 400 default namespace
-    end
     as $(tenant)
-    sign "Service":"web" | 403
-    GET $(leaf)/web
+    GET $(ca)/roots?ns=team
+    sign "Service":"web" | 200 /ns/team/
+    GET $(leaf)/web?ns=default
       < 403
     as $(mesh)
     sign "Kind":"mesh-gateway" | 200 |mesh-gateway|

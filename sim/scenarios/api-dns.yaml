@@ -104,7 +104,7 @@ spec:
     # Names that do not exist, and names that exist or have descendants but lack the type (RFC 8020).
     for name none.service | down.web.service | _web._v2.service | _web.xv1.service | xweb._v1.x.service | _web._tcp | _.service | none.node | none.query
     ... | web.service.x.node.ns
-    ... | web.virtual | we.connect | we.ingress | web.ingress.x.ns | h1.node.x.ns | c0000207.addr.x.ns | c00002.addr | c000020g.addr | c0000207.x.addr
+    ... | none.virtual | we.connect | we.ingress | web.ingress.x.ns | h1.node.x.ns | c0000207.addr.x.ns | c00002.addr | c000020g.addr | c0000207.x.addr
     ... | c0000207.addr.dc9 | web.service.dc9 | service.dc9 | dc9 | other.dc1 | web.service.x.ap | web.service.dc1.dc.dc1.dc | web.service.dc1.dc.x
     ... | web.service.dc1.dc.default.x | web.service.*.ns | -x.ns | x-.ns | x.dc1.dc | a$(hex 01)b.service | web$(hex 0a)dc1.service
       lacks $(name).consul A | 3

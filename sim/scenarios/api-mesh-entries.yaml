@@ -45,7 +45,7 @@ spec:
 
     # Keys ignore case and underscores, values are converted, and zero values are omitted.
     entry service-defaults | web
-    stored "protocol": "HTTP", "max_inbound_connections": "7", "external_sni": "", "Namespace": "default", "Hash": 1, "RateLimits": {"a": [], "b": "",
+    stored "protocol": "HTTP", "max_inbound_connections": "7", "external_sni": "", "Namespace": "default", "Hash": 1, "Connect": {"a": [], "b": "",
       ... "c": false, "d": 0, "e": null}, "Expose": [{"checks": "true"},null,{"paths": {"listener_port": 65535}}], "Meta": {"A_b": 1.5, "c": true, "d": null,
       ... "e": 18446744073709551615} | "Protocol": "http", "MaxInboundConnections": 7, "Expose": {"Checks": true, "Paths": [{"ListenerPort": 65535}]},
       ... "Meta": {"A_b": "1.5", "c": "true", "e": "18446744073709551615"}
@@ -62,10 +62,10 @@ spec:
       malformed "MaxInboundConnections": $(x) | must be a number
     end
     for x [1] | "x" | true | 1
-      malformed "RateLimits": {"a": $(x)} | cannot enforce rate limits
+      malformed "Connect": {"a": $(x)} | use UpstreamConfig
     end
-    malformed "Partition": "p" | only the default namespace
-    malformed "UpstreamConfig": {"Defaults": {"Peer": "default"}} | no peers
+    malformed "Partition": "p" | only the default partition
+    malformed "RateLimits": {"Instance": 1} | RateLimits.Instance
     define body
       PUT /v1/config $(1)
         < $(2)
@@ -251,7 +251,7 @@ spec:
     filter service-defaults | Destination.Port == 1 and "a.b" in Destination.Addresses and Expose.Checks == false | "web"
     filter service-splitter | Splits.Weight == 33.330 | "web"
     filter proxy-defaults | Config.protocol == http | "global"
-    GET /v1/config/mesh?filter=Namespace==a
+    GET /v1/config/mesh?filter=Partition==a
       < 500 Failed to create boolean expression
     for x ns | partition | peer | sameness-group
       GET /v1/config/mesh?$(x)=x

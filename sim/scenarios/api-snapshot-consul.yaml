@@ -147,7 +147,7 @@ spec:
       entry $(1) | $(2)
       restore 400 $(3)
     end
-    refused-entry service-intentions | {"Name":"a","JWT":{"Providers":[{"Name":"p"}]},"Sources":[{"Name":"b","Action":"allow"}]} | JWT
+    refused-entry service-intentions | {"Name":"a","JWT":{"Providers":[{"Name":""}]},"Sources":[{"Name":"b","Action":"allow"}]} | JWT
     refused-entry mesh | null | it has no entry
     refused-entry mesh | {"TLS":{"Incoming":{"TLSMinVersion":"TLSv1_3","TLSMaxVersion":"TLSv1_2"}}} | TLS
     refused-entry service-intentions | {"Name":"a","Sources":[{"Name":"b"}]} | Action

@@ -58,7 +58,7 @@ spec:
     # A route is replaced only once its new target has responded, and keeps its updates until then. A failover target need not respond.
     put service-resolver | db | "Redirect": {"Datacenter": "dc9"}
     within 3s GET /v1/agent/connect/proxies
-      ~ /0/Problems dc=dc9: 500
+      ~ /0/Problems dc=dc9&ns=default: 500
     register db | "Address": "10.9.0.3", "Connect": {"Native": true}, "Tags": ["v1"]
     has $(hosts) | [["10.9.0.3"]]
     put service-resolver | db | "Failover": {"*": {"Datacenters": "dc9"}}, "RequestTimeout": "-1s"

@@ -139,7 +139,7 @@ spec:
     as $(reader)
     GET /v1/agent/connect/proxies
       = /*/ProxyID ["p"]
-      ~ /0/Problems/0 ^(GET /v1/discovery-chain/hidden\d: 403 [^;]*; ){3}and 1 more$
+      ~ /0/Problems/0 ^(GET /v1/discovery-chain/hidden\d\?ns=default: 403 [^;]*; ){3}and 1 more$
     within 3s GET /v1/connect/rejections
       = /*/ProxyID ["p"]
     GET /v1/connect/rejections?service=other

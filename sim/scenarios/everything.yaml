@@ -43,6 +43,7 @@ spec:
     - {name: objects, type: object-model}
     - {name: gitops, type: apply-model}
     - {name: routing, type: routing-model}
+    - {name: addresses, type: virtual-address}
     - {name: names, type: dns-model}
     - {name: secrets, type: secret-model}
     - {name: external, type: external-check}

@@ -14,6 +14,7 @@ spec:
     defaults: {latency: 300us, jitter: 100us, disk: {size: 64MiB, fsync: 1ms}}
   workload:
     - {name: kv, type: kv, keys: 5, rate: 30/s, restores: true, streamers: 4, watchers: 4, mix: {get: 1, put: 4, delete: 2}}
+    - {name: addresses, type: virtual-address}
   operator: {rate: 2/s, mix: {snapshot: 6, transfer: 1}}
   faults:
     - name: leave-one-behind

@@ -15,9 +15,6 @@ TESTS = ("ACL|Agent|AuthMethod|Catalog|Client|ConfigEntr|Connect|Coordinate|Disc
          "Health|KV|Lock|Operator|Options|PreparedQuery|Semaphore|Session|Snapshot|Status|Token|Txn|Unix")
 # Of what Konsul has not, or has in another way (docs/reference/compatibility.md).
 MISSING = {
-    "API gateways": "APIGateway|HTTPRoute|InlineCertificate",
-    "JWT providers": "JWTProvider",
-    "cluster peers in config entries": "ConfigEntries_ExportedServices|ConfigEntry_DiscoveryChain",
     "the test_state hook of Consul's CA": "ConnectCAConfig_get_set",
     "other datacenters": "Peering|MembersOpts",
     "IDs of nodes that others choose": "CatalogNodes$|LeaderTransfer|RemovePeer|AutopilotState",

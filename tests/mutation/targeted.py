@@ -28,6 +28,8 @@ BUGS = {
     "edge-ignores-waves": ("edge", "cmd/edge/hawkbit.cc", {"rollout.progress.halted ||": "",
         "> rollout.progress.cutoff": "== 0", "<= rollout.progress.failures_max": "< 9"}),
     "edge-not-revoked": ("edge", "core/edge/sync.cc", {" || site->secret != secret": ""}),
+    "address-shared": ("restores", "core/mesh/config/addresses.cc", {"if (!row ||": "if (true ||"}),
+    "address-forgotten": ("restores", "core/snapshot/restoration.cc", {"Row::kOutlivesRestore": "Row::kNone"}),
     "step-repeated": (
         "remediation",
         "core/anomaly/remedy/driver.cc",

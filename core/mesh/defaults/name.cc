@@ -69,6 +69,15 @@ std::string Name::Target(absl::string_view path, std::vector<http::QueryParamete
   return http::BuildTarget(absl::StrCat(path, name), query);
 }
 
+bool DeniesUnmatched(JsonView intentions) {
+  for (const JsonView each : intentions.List()) {
+    if (Name::OfSource(each).Key() != "*" || each["DestinationNS"].Text("default") != "default")
+      continue;
+    return each["Action"].Text() != "allow";
+  }
+  return false;
+}
+
 bool Name::Covers(const Name& other) const {
   return peer == other.peer && (space == "*" || space == other.space) &&
          (name == "*" || absl::EqualsIgnoreCase(name, other.name));

@@ -37,6 +37,11 @@ struct Name {
   std::string name, space, peer;
 };
 
+// Whether callers that match none of these intentions of a destination are denied, whatever the
+// default policy. In the default namespace, a "*" that restricts does so for other namespaces and
+// peers too.
+bool DeniesUnmatched(record::JsonView intentions);
+
 }  // namespace konsul::mesh
 
 #endif  // KONSUL_CORE_MESH_DEFAULTS_NAME_H_

@@ -234,12 +234,12 @@ std::string GatewayCluster(const Context& context, const std::string& key) {
   return absl::AsciiStrToLower(name);
 }
 
-std::map<std::string, bool> ClaimsOf(const Instances& instances) {
-  std::map<std::string, bool> claims;
+std::map<std::string, uint16_t> ClaimsOf(const Instances& instances) {
+  std::map<std::string, uint16_t> claims;
   if (instances == nullptr) return claims;
   for (const Instance& each : *instances) {
-    if (!each.virtual_host.empty()) claims.emplace(each.virtual_host, false);
-    if (each.dialed_directly) claims.emplace(each.lan.host, true);
+    if (!each.virtual_host.empty()) claims.emplace(each.virtual_host, 0);
+    if (each.dialed_directly) claims.emplace(each.lan.host, each.lan.port);
   }
   return claims;
 }

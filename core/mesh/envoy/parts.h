@@ -71,8 +71,9 @@ std::string ClusterName(const Context& context, const proxycfg::Upstream& upstre
 std::string DestinationPrefix(size_t index);
 // The cluster of a mesh gateway for a key of Snapshot::gateways; also the suffix of server names.
 std::string GatewayCluster(const Context& context, const std::string& key);
-// The addresses that instances ask transparent proxies to take: true if they are dialed directly.
-std::map<std::string, bool> ClaimsOf(const proxycfg::Instances& instances);
+// The addresses that instances ask transparent proxies to take: with the port of the sidecar if
+// they are dialed directly.
+std::map<std::string, uint16_t> ClaimsOf(const proxycfg::Instances& instances);
 bool IsHostName(const std::string& host);
 bool HasHostNames(const proxycfg::Instances& instances);
 Message Endpoint(Message address);

@@ -60,6 +60,8 @@ std::vector<Domain> DomainsOf(const Context& context, const std::string& service
   if (found == context.snapshot.intentions.end()) return {};
   std::vector<JsonView> peers = proxycfg::CallingPeers(context.snapshot, service);
   peers.insert(peers.begin(), JsonView());
+  const bool by_default =
+      context.snapshot.default_allow && !mesh::DeniesUnmatched(JsonView(found->second.get()));
   std::vector<Domain> domains;
   for (const JsonView peer : peers) {
     Domain& domain =
@@ -74,7 +76,7 @@ std::vector<Domain> DomainsOf(const Context& context, const std::string& service
       domain.rules.push_back({source, intention, intention["Action"].Text() == "allow"});
     }
     if (!seen.contains({"*", "*"}))
-      domain.rules.push_back({{"*", "*", peer["Name"].Text()}, {}, context.snapshot.default_allow});
+      domain.rules.push_back({{"*", "*", peer["Name"].Text()}, {}, by_default});
   }
   return domains;
 }
@@ -217,11 +219,10 @@ std::vector<Message> AdmittedPeers(const Context& context, const std::string& se
     const bool elsewhere = others.extract("*").mapped();
     for (const auto& each : denied) others.emplace(each.first, elsewhere);
     std::set<std::string> spaces;
+    if (bytes > kDeniedBytesMax) denied.clear();
+    bytes = 0;
     for (const auto& each : others) bytes += spaces.insert(each.first).first->size();
-    if (bytes > kDeniedBytesMax) {
-      denied.clear();
-      spaces.clear();
-    }
+    if (bytes > kDeniedBytesMax) spaces.clear();
     for (const auto& [space, allow] : others) {
       if (allow)
         admit(Pattern(domain, RE2::QuoteMeta(space), "(?i:" + AllBut(denied[space]) + ")"));

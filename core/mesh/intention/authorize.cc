@@ -76,6 +76,9 @@ absl::StatusOr<Decision> Decide(const api::Call& call, const ca::ServiceId& clie
                     absl::StrCat("Matched ", action.empty() ? "L7" : "L4",
                                  " intention: ", Describe(intention.get_object()))};
   }
+  if (mesh::DeniesUnmatched(JsonView(matches.get_object().begin()->value()))) {
+    return Decision{false, "The intention for default/* also restricts other namespaces"};
+  }
   const bool configured = !call.node.Get<api::Mesh>().options.default_intention_policy.empty();
   return Decision{response.headers.Get(kDefaultHeader) == "allow",
                   configured ? "Default intention policy" : "Default behavior configured by ACLs"};

@@ -65,7 +65,7 @@ absl::StatusOr<std::string> ParseName(const Call& call, absl::string_view text, 
   };
   if ((parts[0].empty() || parts[0] == "default" || is_wildcard(parts[0])) &&
       (is_wildcard(name.space) || api::ValidateNamespace(name.space).ok())) {
-    return KeyOf(call, name);
+    return name.Key();
   }
   return absl::InvalidArgumentError(absl::StrCat(
       "name \"", text,
@@ -226,6 +226,7 @@ api::Answer Match(Call& call) {
   mesh::Rights rights(call);
   for (const absl::string_view key : keys) {
     KONSUL_ASSIGN_OR_RETURN(names.emplace_back(), ParseName(call, key, by_source));
+    names.back() = PairOf(call, mesh::Name::FromKey(names.back()), {"", ""}).source;
     KONSUL_RETURN_IF_ERROR(rights.Require(Resource::kIntention, names.back(), Access::kRead));
     for (std::string& each : Covering(names.back())) covering.push_back(std::move(each));
   }
@@ -301,11 +302,21 @@ absl::Status CheckRequest(const Call& call) {
   return mesh::CheckTenancy(call.request);
 }
 
-std::string KeyOf(const Call& call, mesh::Name name) {
-  if (name.space == kWildcard &&
-      (name.name != kWildcard || state::LevelOf(*call.node.store.Read()) < state::kLevelZones))
-    name.space = "default";
-  return name.Key();
+Pair PairOf(const Call& call, mesh::Name source, mesh::Name destination) {
+  if (source.space == kWildcard || destination.space == kWildcard) {
+    const auto txn = call.node.store.Read();
+    mesh::StoredEntries entries(*txn);
+    const bool wide =
+        (state::LevelOf(*txn) >= state::kLevelZones && call.node.namespaces != nullptr &&
+         !call.node.namespaces->Names().empty()) ||
+        !source.peer.empty() ||
+        FindSource(entries.Find(kServiceIntentions, destination.Key()).value_or(nullptr),
+                   source.Key()) != nullptr;
+    for (mesh::Name* name : {&source, &destination}) {
+      if (name->space == kWildcard && !(wide && name->name == kWildcard)) name->space = "default";
+    }
+  }
+  return {source.Key(), destination.Key()};
 }
 
 absl::StatusOr<Pair> Pair::Parse(const Call& call) {
@@ -316,21 +327,7 @@ absl::StatusOr<Pair> Pair::Parse(const Call& call) {
     if (values.size() != 1 || values[0].empty()) return Missing(key);
     KONSUL_ASSIGN_OR_RETURN(*name, ParseName(call, values[0], name == &pair.source));
   }
-  // An intention that was written with "*/*" below feature level 9 keeps that name until there are
-  // namespaces.
-  const auto narrowed = [](const std::string& key) {
-    return key == mesh::Name(kWildcard, kWildcard).Key() ? std::string(kWildcard) : key;
-  };
-  const Pair narrow{narrowed(pair.source), narrowed(pair.destination)};
-  if (narrow.source == pair.source && narrow.destination == pair.destination) return pair;
-  if (call.node.namespaces != nullptr && !call.node.namespaces->Names().empty()) return pair;
-  const auto txn = call.node.store.Read();
-  mesh::StoredEntries entries(*txn);
-  const auto exists = [&](const Pair& each) {
-    return FindSource(entries.Find(kServiceIntentions, each.destination).value_or(nullptr),
-                      each.source) != nullptr;
-  };
-  return !exists(pair) && exists(narrow) ? narrow : pair;
+  return PairOf(call, mesh::Name::FromKey(pair.source), mesh::Name::FromKey(pair.destination));
 }
 
 bool MayRead(mesh::Rights& rights, const json::object& intention) {

@@ -26,9 +26,9 @@ struct Pair {
   static absl::StatusOr<Pair> Parse(const api::Call& call);
   std::string source, destination;  // keys of mesh::Name
 };
-// The key of a name in a request. Below feature level 9, the mesh has only one namespace, which the
-// wildcard stands for.
-std::string KeyOf(const api::Call& call, mesh::Name name);
+// For the names in a request. While the mesh has only the default namespace, "*/*" is another
+// spelling of "*", unless a config entry has that very intention.
+Pair PairOf(const api::Call& call, mesh::Name source, mesh::Name destination);
 
 // Reading needs intention:read on the source or the destination; for `*`, on any name.
 bool MayRead(mesh::Rights& rights, const boost::json::object& intention);

@@ -86,7 +86,15 @@ absl::StatusOr<std::optional<json::object>> Deciding(mesh::Entries& entries,
       }
     }
   }
-  return std::nullopt;
+  // As mesh::DeniesUnmatched.
+  if (source == kWildcard || !mesh::Name::FromKey(destination).in_default()) return std::nullopt;
+  KONSUL_ASSIGN_OR_RETURN(std::optional<json::object> wildcard,
+                          Deciding(entries, kWildcard, destination));
+  if (!wildcard || !mesh::DeniesUnmatched(JsonView(json::value(json::array(1, *wildcard)))))
+    return std::nullopt;
+  wildcard->erase("Permissions");
+  (*wildcard)["Action"] = "deny";
+  return wildcard;
 }
 
 std::string Describe(const json::object& intention) {

@@ -70,8 +70,8 @@ absl::StatusOr<Body> ParseBody(const Call& call) {
         key, " \"", value, "\" is not supported: the mesh has only the default partition"));
   }
   const absl::string_view space = call.caller.name_space;
-  body.pair = {KeyOf(call, {body.pair.source, text("SourceNS", space), text("SourcePeer")}),
-               KeyOf(call, {body.pair.destination, text("DestinationNS", space)})};
+  body.pair = PairOf(call, {body.pair.source, text("SourceNS", space), text("SourcePeer")},
+                     {body.pair.destination, text("DestinationNS", space)});
   if (const json::value* jwt = reader.Object("JWT")) body.jwt = *jwt;
   KONSUL_RETURN_IF_ERROR(reader.status());
   return body;

@@ -184,16 +184,25 @@ void Proxy::AddMeshGateway(Draft& draft) {
   for (const JsonView peer : AddPeers(draft).List())
     draft.feeds.push_back(GatewaysOf("", peer["Name"].Text()));
   std::vector<std::string> names;
+  std::map<std::string, mesh::Name> links;
   for (const std::string& space : NamespacesOf(draft)) {
+    const Json gateways = Optional({"/v1/config/terminating-gateway?ns=" + space}, draft);
+    for (const JsonView gateway : JsonView(gateways.get()).List()) {
+      for (const JsonView each : gateway["Services"].List()) {
+        const mesh::Name linked = mesh::Name::Of(each);
+        if (linked.space != space)
+          links.emplace(absl::AsciiStrToLower(linked.Key()), mesh::Name::Of(gateway));
+      }
+    }
     const Json services = Optional({"/v1/mesh/services?ns=" + space}, draft);
     for (const JsonView each : JsonView(services.get()).List())
       names.push_back(mesh::Name(each.Text(), space).Key());
   }
-  AddBackends(names, "/v1/health/connect/", draft);
+  AddBackends(names, "/v1/health/connect/", draft, links);
 }
 
-void Proxy::AddBackends(const std::vector<std::string>& names, absl::string_view path,
-                        Draft& draft) {
+void Proxy::AddBackends(const std::vector<std::string>& names, absl::string_view path, Draft& draft,
+                        const std::map<std::string, mesh::Name>& links) {
   std::set<std::string> spaces = {JsonView(*draft.snapshot.service)["Namespace"].Text("default")};
   for (const std::string& name : names) spaces.insert(mesh::Name::FromKey(name).space);
   std::map<std::string, Json> resolvers, defaults;
@@ -214,14 +223,19 @@ void Proxy::AddBackends(const std::vector<std::string>& names, absl::string_view
     const JsonView resolver(found == resolvers.end() ? nullptr : found->second.get());
     const json::object& subsets = resolver["Subsets"].Object();
     const mesh::Name own = mesh::Name::FromKey(name);
-    draft.feeds.push_back(
-        FeedOf(name, path, own, JsonView(subsets, resolver["DefaultSubset"].Text()).Object(), ""));
+    const auto add = [&](const std::string& key, JsonView subset) {
+      draft.feeds.push_back(FeedOf(key, path, own, subset.Object(), ""));
+      const auto link =
+          links.find(links.contains(lower) ? lower : mesh::Name("*", own.space).Key());
+      if (link != links.end()) draft.feeds.push_back(FallbackOf(key, link->second, ""));
+    };
+    add(name, JsonView(subsets, resolver["DefaultSubset"].Text()));
     for (const auto& [subset, definition] : subsets) {
       // The subset "a" of "b" has the server name of the service "a.b", which keeps it.
       const std::string key =
           mesh::Name(absl::StrCat(std::string(subset), ".", own.name), own.space).Key();
       if (taken.contains(absl::AsciiStrToLower(key))) continue;
-      draft.feeds.push_back(FeedOf(key, path, own, JsonView(definition).Object(), ""));
+      add(key, JsonView(definition));
     }
   }
 }

@@ -57,7 +57,9 @@ class ManagerTest : public ::testing::Test, protected http::MemoryWorld {
   ManagerTest() {
     Set(kService, R"({"Kind":"connect-proxy","Proxy":{"DestinationServiceName":"web",
                       "Upstreams":[{"DestinationName":"db"}]}})");
-    Set("/v1/mesh/service-config/web", "{}");
+    for (const std::string name : {"web", "db", "api.db", "secret"}) {
+      Set("/v1/mesh/service-config/" + name, "{}");
+    }
     Set(kLeaf, "1");
     Set(kRoots, "1");
     Set(kIntentions, R"({"web":[]})");

@@ -381,9 +381,7 @@ void Proxy::AddTargets(Route& route, bool plain, bool merged, Draft& draft) {
     route.feeds.push_back(FeedOf(id, plain ? "/v1/health/service/" : "/v1/health/connect/", name,
                                  JsonView(target, "Subset").Object(), datacenter, query));
     if (const JsonView gateway(target, "Gateway"); gateway && !plain) {
-      route.feeds.push_back(
-          FeedOf(id, "/v1/health/service/", mesh::Name::Of(gateway), {}, datacenter));
-      route.feeds.back().fallback = true;
+      route.feeds.push_back(FallbackOf(id, mesh::Name::Of(gateway), datacenter));
     }
     const std::string mode = central::GatewayModeOf(target);
     if (!name.peer.empty()) AddPeers(draft);
@@ -413,6 +411,13 @@ Proxy::Feed Proxy::FeedOf(std::string key, absl::string_view path, const mesh::N
       JsonView(subset, "OnlyPassing").IsTrue() ? Format::kPassing : Format::kInstances;
   return {std::move(key),
           Use({name.Target(path, query), format, remote ? Lane::kRemote : Lane::kCatalog})};
+}
+
+Proxy::Feed Proxy::FallbackOf(const std::string& key, const mesh::Name& gateway,
+                              const std::string& datacenter) {
+  Feed feed = FeedOf(key, "/v1/health/service/", gateway, {}, datacenter);
+  feed.fallback = true;
+  return feed;
 }
 
 Proxy::Feed Proxy::GatewaysOf(const std::string& datacenter, const std::string& peer) {

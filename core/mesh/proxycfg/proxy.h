@@ -99,6 +99,8 @@ class Proxy final : public Watch::User {
   Feed FeedOf(std::string key, absl::string_view path, const mesh::Name& name,
               const boost::json::object& subset, const std::string& datacenter,
               std::vector<http::QueryParameter> query = {});
+  // A terminating gateway in another namespace, which /v1/health/connect does not list.
+  Feed FallbackOf(const std::string& key, const mesh::Name& gateway, const std::string& datacenter);
   // Those of a datacenter, or else of a peer.
   Feed GatewaysOf(const std::string& datacenter, const std::string& peer = "");
   // Adds the list of peers to the snapshot, and returns it.
@@ -119,7 +121,9 @@ class Proxy final : public Watch::User {
   void AddIngressGateway(const std::string& name, Draft& draft);
   void AddTerminatingGateway(const std::string& name, Draft& draft);
   void AddMeshGateway(Draft& draft);
-  void AddBackends(const std::vector<std::string>& names, absl::string_view path, Draft& draft);
+  // `links` are the terminating gateways in other namespaces, by service in lower case.
+  void AddBackends(const std::vector<std::string>& names, absl::string_view path, Draft& draft,
+                   const std::map<std::string, mesh::Name>& links = {});
 
   Registry& registry_;
   const Identity identity_;

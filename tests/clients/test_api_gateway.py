@@ -1,0 +1,203 @@
+"""The real Envoy as an API gateway, and with JWT requirements and rate limits."""
+
+import base64
+import collections
+import functools
+import hmac
+import http.client
+import http.server
+import json
+import pathlib
+import socket
+import ssl
+import subprocess
+import threading
+import time
+import unittest
+
+from envoy_support import PORTS, EnvoyTest
+
+# isort: split
+from envoy_mesh import PROXY_PORT, fetch
+from harness import HttpError, wait_until
+
+KEY = b"0123456789abcdef0123456789abcdef"
+HTTP, TLS, TCP = 18200, 18201, 18202
+
+
+def encode(data):
+    return base64.urlsafe_b64encode(data).rstrip(b"=").decode()
+
+
+def bearer(key=KEY, **claims):
+    parts = ({"alg": "HS256"}, {"iss": "idp", "aud": "shop", "exp": int(time.time()) + 600, **claims})
+    text = ".".join(encode(json.dumps(each).encode()) for each in parts)
+    return f"Bearer {text}.{encode(hmac.digest(key, text.encode(), 'sha256'))}"
+
+
+def key_set(key):
+    return json.dumps({"keys": [{"kty": "oct", "alg": "HS256", "k": encode(key)}]})
+
+
+def requires(provider="idp", **claims):
+    return {"Providers": [{"Name": provider, "VerifyClaims": [
+        {"Path": [name], "Value": value} for name, value in claims.items()]}]}
+
+
+def rule(path, *services, how="prefix", **filters):
+    return {"Matches": [{"Path": {"Match": how, "Value": path}}], "Filters": filters,
+            "Services": [{"Name": each} if isinstance(each, str) else each for each in services]}
+
+
+class ApiGateway(EnvoyTest):
+    def setUp(self):
+        super().setUp()
+        self.one = self.mesh(self.datacenter("dc1", ports=PORTS))
+        self.one.write("proxy-defaults", "global", Config={"protocol": "http"})
+        self.one.write("jwt-provider", "idp", Issuer="idp", Audiences=["shop"], Forwarding={"HeaderName": "claims"},
+                       JSONWebKeySet={"Local": {"JWKS": base64.b64encode(key_set(KEY).encode()).decode()}})
+
+    def gateway(self, *listeners):
+        self.one.write("api-gateway", "edge", Listeners=listeners, Defaults={"MaxConnections": 77})
+        host = self.one.host("edge")
+        self.edge = self.one.envoy("edge", "-gateway=api", "-service=edge", "-register", f"-address={host}:{PROXY_PORT}")
+        return functools.partial(fetch, host, HTTP)
+
+    def route(self, name, *rules, **fields):
+        self.one.write("http-route", name, Parents=[{"Name": "edge"}], Rules=rules, **fields)
+
+    def certificate(self, name):
+        path = pathlib.Path(self.directory, f"{name}.pem")
+        key = subprocess.run(
+            ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", "-", "-out", path, "-subj",
+             f"/CN={name}", "-addext", f"subjectAltName=DNS:{name}"], check=True, capture_output=True, text=True)
+        return {"Certificate": path.read_text(), "PrivateKey": key.stdout}
+
+    def test_splits_and_rewrites(self):
+        for name in ("old", "new"):
+            self.service(self.one, name)
+        get = self.gateway({"Port": HTTP, "Protocol": "http"}, {"Port": TCP, "Protocol": "tcp"})
+        self.route("all", rule("/", "old", URLRewrite={"Path": "/app"}), rule("/none"))
+        self.reaches("old", get)
+        self.route("shop", rule("/v1", {"Name": "old", "Weight": 3}, {
+            "Name": "new", "Weight": 1, "Filters": {"URLRewrite": {"Path": "/v2"}},
+            "ResponseFilters": {"Headers": [{"Set": {"canary": "yes"}}]}},
+            URLRewrite={"Path": "/"}, Headers=[{"Add": {"via-route": "100%"}, "Remove": ["secret"]}]),
+            rule("/v1/cart", "new", how="exact", URLRewrite={"Path": "/basket"}),
+            rule("/flaky", "old", RetryFilter={"NumRetries": 3, "RetryOnStatusCodes": [503]}),
+            rule("/ha.*", "old", how="regex", TimeoutFilter={"RequestTimeout": "100ms"}),
+            {"Services": [{"Name": "new"}], "Matches": [
+                {"Headers": [{"Match": "suffix", "Name": "user", "Value": "@beta"}]},
+                {"Method": "put", "Query": [{"Match": "present", "Name": "draft"}]}]},
+            Hostnames=["*.shop.example"])
+        shop = functools.partial(get, Host=f"www.shop.example:{HTTP}")
+        self.assertEqual(self.reaches("new", lambda: shop("/v1/cart"))["path"], "/basket")
+        seen = collections.Counter()
+        for _ in range(400):
+            reply = shop("/v1/x?y=1", secret="1")
+            body = reply.json()
+            self.assertEqual((body["headers"]["via-route"], "secret" in body["headers"]), ("100%", False))
+            seen[body["name"], body["path"], reply.headers.get("canary")] += 1
+        self.assertEqual(set(seen), {("old", "/x?y=1", None), ("new", "/v2/x?y=1", "yes")})
+        self.assertAlmostEqual(seen["old", "/x?y=1", None], 300, delta=50)  # 5.8 standard deviations
+        self.assertEqual(get("/v1/cart").json()["path"], "/app/v1/cart")
+        self.assertEqual([each.json()["name"] for each in (
+            shop("/"), shop("/", user="a@beta"), shop("/?draft"), shop("/?draft", "PUT"))], ["old", "new"] * 2)
+        self.assertEqual([shop(path).status for path in ("/flaky", "/flaky", "/hang", "/none")], [200, 200, 504, 503])
+        self.assertIn("max_connections::77", self.edge.admin("/clusters"))
+        self.one.write("tcp-route", "raw", Parents=[{"Name": "edge"}], Services=[{"Name": "new"}])
+        self.reaches("new", lambda: fetch(self.edge.host, TCP))
+        self.one.intentions("old", edge="deny")
+        self.gets(403, get)
+        self.one.agent.call("DELETE", "/v1/config/http-route/all")
+        self.gets(404, get)
+
+    def test_certificates(self):
+        self.service(self.one, "web")
+        get = self.gateway({"Port": HTTP, "Protocol": "http"}, *(
+            {"Port": TLS, "Protocol": "http", "Hostname": name, "TLS": {"Certificates": [{"Name": name}]}}
+            for name in ("a.example", "b.example")))
+        self.route("all", rule("/", "web"))
+        self.reaches("web", get)
+        self.assertRaises(ConnectionRefusedError, fetch, self.edge.host, TLS)
+
+        def status(name, pair):
+            context = ssl.create_default_context(cadata=pair["Certificate"])
+            with context.wrap_socket(socket.create_connection((self.edge.host, TLS), 10), server_hostname=name) as tls:
+                connection = http.client.HTTPConnection(name)
+                connection.sock = tls
+                connection.request("GET", "/")
+                return connection.getresponse().status
+
+        pairs = {}
+        for name in ("a.example", "b.example", "a.example"):  # the last one is a renewal
+            pairs[name] = self.certificate(name)
+            self.one.write("inline-certificate", name, **pairs[name])
+            wait_until("the certificates", lambda: all(status(*each) == 200 for each in pairs.items()))
+        with self.assertRaisesRegex(HttpError, "the key does not match"):
+            self.one.write("inline-certificate", "a.example", Certificate=pairs["a.example"]["Certificate"],
+                           PrivateKey=pairs["b.example"]["PrivateKey"])
+
+    def test_tokens_at_the_gateway(self):
+        self.service(self.one, "web")
+        get = self.gateway({"Port": HTTP, "Protocol": "http"}, {
+            "Port": HTTP, "Protocol": "http", "Hostname": "staff.example",
+            "Override": {"JWT": requires(org="us")}, "Default": {"JWT": requires(role="staff")}})
+        self.route("all", rule("/", "web"), rule("/admin", "web", JWT=requires(role="admin")))
+        self.route("orphan", rule("/orphan", "web", JWT=requires("missing")))
+        self.reaches("web", get)
+        self.gets(403, lambda: get("/orphan", authorization=bearer()))
+        for host, path, claims, status in (
+                ("x", "/admin", {}, 403), ("x", "/x/../admin", {}, 403), ("x", "/admin", {"role": "admin"}, 200),
+                ("staff.example", "/", {"org": "us"}, 403), ("Staff.example.:1", "/", {}, 403),
+                ("staff.example", "/", {"org": "us", "role": "staff"}, 200),
+                ("staff.example", "/admin", {"role": "admin"}, 403),
+                ("staff.example", "/admin", {"org": "us", "role": "admin"}, 200)):
+            self.assertEqual(get(path, Host=host, authorization=bearer(**claims)).status, status, (host, path, claims))
+        self.assertNotIn("claims", get(claims="forged").json()["headers"])
+
+    def test_tokens_in_intentions(self):
+        pair = self.certificate("localhost")
+        pem = pathlib.Path(self.directory, "server.pem")
+        pem.write_text(pair["Certificate"] + pair["PrivateKey"])
+        pathlib.Path(self.directory, "keys").write_text(key_set(KEY[::-1]))
+        server = http.server.HTTPServer(("127.0.0.1", 0), functools.partial(
+            http.server.SimpleHTTPRequestHandler, directory=self.directory))
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(pem)
+        server.socket = self.stack.enter_context(context.wrap_socket(server.socket, server_side=True))
+        threading.Thread(target=server.serve_forever, args=(0.05,)).start()
+        self.stack.callback(server.shutdown)
+        self.one.write("jwt-provider", "Remote", Issuer="idp", JSONWebKeySet={"Remote": {
+            "URI": f"https://localhost:{server.server_port}/keys", "CacheDuration": "5m", "FetchAsynchronously": True,
+            "RetryPolicy": {"NumRetries": 2, "RetryPolicyBackOff": {"BaseInterval": "1s", "MaxInterval": "2s"}},
+            "JWKSCluster": {"TLSCertificates": {"TrustedCA": {"InlineString": pair["Certificate"]}}}}})
+        self.service(self.one, "api")
+        web, other = (self.service(self.one, name, upstreams=("api",)) for name in ("web", "other"))
+        self.reaches("api", other.upstream)
+        self.one.write("service-intentions", "api", JWT={"Providers": [{"Name": "idp"}, {"Name": "remote"}]}, Sources=[
+            {"Name": "web", "Permissions": [
+                {"Action": "allow", "HTTP": {"PathPrefix": "/admin"}, "JWT": requires(roles="admin")},
+                {"Action": "allow", "HTTP": {"PathPrefix": "/"}}]}])
+        self.gets(403, other.upstream)  # also where the default policy allows
+        self.assertIn("claims", self.reaches("api", lambda: web.upstream(authorization=bearer()))["headers"])
+        self.reaches("api", lambda: web.upstream(authorization=bearer(KEY[::-1])))
+        for path, token, status in (
+                ("/", "", 403), ("/", bearer(b"x" * 32), 403), ("/", bearer(exp=5), 403), ("/", bearer(aud="x"), 403),
+                ("/", bearer(iss="x"), 403), ("/admin", bearer(), 403), ("/admin", bearer(roles=["a", "admin"]), 200),
+                ("/admin", bearer(KEY[::-1], roles="admin"), 403)):
+            self.assertEqual(web.upstream(0, path, authorization=token).status, status, (path, token))
+
+    def test_rate_limits(self):
+        self.one.write("service-defaults", "api", RateLimits={"InstanceLevel": {
+            "RequestsPerSecond": 1, "RequestsMaxBurst": 30, "Routes": [{"PathPrefix": "/login", "RequestsPerSecond": 1}]}})
+        self.service(self.one, "api")
+        web = self.service(self.one, "web", upstreams=("api",))
+        self.reaches("api", web.upstream)
+        self.assertIn(429, [web.upstream(0, "/login").status for _ in range(40)])
+        self.assertEqual({web.upstream().status for _ in range(20)}, {200})
+        self.assertIn(429, [web.upstream().status for _ in range(60)])
+
+
+if __name__ == "__main__":
+    unittest.main()
