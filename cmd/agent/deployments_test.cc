@@ -210,7 +210,7 @@ reconnect_timeout_wan = "72h"
 primary_gateways = ["10.1.0.9:8443"]
 connect { enabled = true enable_mesh_gateway_wan_federation = true })",
      "connect.enable_mesh_gateway_wan_federation"},
-    {"peered clusters", "hcl", "peering { enabled = true }\nports { grpc_tls = 8503 }",
+    {"peering disabled", "hcl", "peering { enabled = false }\nports { grpc_tls = 8503 }",
      "peering.enabled"},
     {"the log's store", "hcl", R"(raft_logstore {
   backend = "wal"
@@ -281,7 +281,7 @@ snapshot_agent { snapshot { interval = "1h" } })",
   "acl": {"enabled": false, "tokens": {}}, "connect": {"enabled": true,
   "ca_config": {"cluster_id": "11111111-2222-3333-4444-555555555555"}}, "peering": {"enabled": true},
   "enable_debug": true, "skip_leave_on_interrupt": true, "raft_protocol": 3})",
-     "enable_debug peering.enabled ports.proxy_max_port ports.proxy_min_port"},
+     "enable_debug ports.proxy_max_port ports.proxy_min_port"},
     {"an empty file", "json", "", ""},
     {"values of a chart in YAML", "yaml", R"(
 server: true

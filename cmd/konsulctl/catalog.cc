@@ -125,6 +125,7 @@ absl::StatusOr<Outcome> RunServices(Api& api, const flags::Parsed& parsed) {
       node.empty() ? "/v1/catalog/services" : absl::StrCat("/v1/catalog/node/", node);
   KONSUL_ASSIGN_OR_RETURN(std::vector<http::QueryParameter> query,
                           WithMode(parsed, FilterOf(parsed)));
+  if (parsed.Has("peer")) query.push_back({"peer", parsed.Get("peer")});
   KONSUL_ASSIGN_OR_RETURN(const http::Response reply, api.Call("GET", path, std::move(query)));
   if (reply.status == 404 || reply.body == "null") {
     return Outcome::Failed(absl::StrCat("Error! No such node: ", node));
@@ -169,6 +170,8 @@ Command CatalogServices() {
           "",
           "List services, optionally only those on a node.",
           WithReadFlags({{"node", Kind::kString, "NODE", "Only services on this node."},
+                         {"peer", Kind::kString, "NAME",
+                          "List the services imported from this cluster peer."},
                          {"tags", Kind::kBool, "", "Show each service's tags."},
                          {"filter", Kind::kString, "EXPRESSION", "Filter expression."},
                          NodeMeta()}),

@@ -17,6 +17,7 @@
 #include "cmd/konsulctl/kv_schema.h"
 #include "cmd/konsulctl/kv_secret.h"
 #include "cmd/konsulctl/namespace.h"
+#include "cmd/konsulctl/peering.h"
 #include "cmd/konsulctl/quota.h"
 #include "cmd/konsulctl/segment.h"
 #include "cmd/konsulctl/sync/sync.h"
@@ -46,6 +47,8 @@ std::vector<Command> BasicCommands() {
           CatalogServices(),
           ServicesRegister(),
           ServicesDeregister(),
+          ServicesExport(),
+          ServicesExported(),
           MaintCommand(),
           ExplainService(),
           Dependencies(),
@@ -102,6 +105,7 @@ std::vector<Command> Commands() {
   add({ExportChangesCommand(), BackupRun()});
   add(BackupReadCommands());
   add(ReplicationCommands());
+  add(PeeringCommands());
   add(CredentialsCommands());
   add(NamespaceCommands());
   add(QuotaCommands());

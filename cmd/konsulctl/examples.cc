@@ -213,6 +213,14 @@ rollout set -version=1.1 -url=https://files.example/1.1.bin -sha256=HEX sensor
 rollout delete sensor
 config history -kind=service-defaults -name=web
 config rollback -kind=service-defaults -name=web -before=120 -yes
+peering generate-token -name=east
+peering establish -name=west -peering-token=@west.token
+peering list
+peering read -name=west
+peering delete -name=west
+peering exported-services -name=east
+services export -name=web -consumer-peers=east
+services exported-services
 segment list
 segment read dmz
 segment write -cidr=10.1.0.0/16 dmz

@@ -92,7 +92,8 @@ std::string DiffText(const object& diff, uint64_t lines) {
                            "EdgeNodes",
                            "DeviceTypes",
                            "Devices",
-                           "Rollouts"}) {
+                           "Rollouts",
+                           "Peerings"}) {
     const boost::json::value* value = diff.if_contains(kind);
     if (value == nullptr || !value->is_object()) continue;
     const object& counts = value->get_object();

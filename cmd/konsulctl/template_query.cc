@@ -34,9 +34,12 @@ absl::StatusOr<Parts> PartsOf(absl::string_view text, bool can_be_near = false) 
        absl::StrSplit(TakeBehind('?', parts.name), '&', absl::SkipEmpty())) {
     if (absl::StartsWith(option, "ns=")) {
       parts.parameters.push_back({"ns", std::string(option.substr(3))});
+    } else if (absl::StartsWith(option, "peer=")) {
+      parts.parameters.push_back({"peer", std::string(option.substr(5))});
     } else if (option != "partition=default") {
-      return absl::InvalidArgumentError(absl::StrCat(
-          "\"?", option, "\": only ?ns=NAME is supported; there are no partitions and peers"));
+      return absl::InvalidArgumentError(
+          absl::StrCat("\"?", option,
+                       "\": only ?ns=NAME and ?peer=NAME are supported; there are no partitions"));
     }
   }
   if (!datacenter.empty()) parts.parameters.push_back({"dc", std::string(datacenter)});

@@ -41,6 +41,7 @@
 #include "net/forward/server_link.h"
 #include "net/http/server.h"
 #include "net/http2/server.h"
+#include "net/peering/channel.h"
 #include "net/rpc/rpc_server.h"
 #include "net/rpc/rpc_transport.h"
 
@@ -362,6 +363,9 @@ void ServerApi::Start(rpc::RpcServer& rpc_server, fiber::Group& fibers) {
       federation_.CloseDistrusted();
     };
   }
+  peering::Links& peers = node_.Get<peering::Links>();
+  peers.dial = std::bind_front(&peering::Dial, env_);
+  rpc_server.ServePeers(std::bind_front(&peering::Accept, env_, std::ref(peers)));
   namespaces_.Start(fibers);
   base_.runtimes.Start(fibers);
   federation_.Start(rpc_server, AgentOptions(), for_clients_, fibers);

@@ -14,6 +14,7 @@
 #include "core/api/audit.h"
 #include "core/api/events.h"
 #include "core/api/guard.h"
+#include "core/api/imported.h"
 #include "core/api/metering.h"
 #include "core/api/namespaces.h"
 #include "core/api/parameters.h"
@@ -347,6 +348,19 @@ http::Response AnswerInAll(const Endpoint& endpoint, Node& root, const http::Req
   return room.ok() ? std::move(response) : ErrorReply(room);
 }
 
+// No endpoint may take a peer's name for this cluster's.
+http::Response AnswerForPeer(const Endpoint& endpoint, Node& root, const http::Request& request,
+                             absl::string_view rest, Ticket& ticket) {
+  if (const auto* imported = root.Find<ImportedReads>()) {
+    for (const Endpoint& each : imported->endpoints) {
+      if (each.name == endpoint.name)
+        return AnswerIn(each, root, request, rest, std::string(), ticket);
+    }
+  }
+  return http::Response::Text(
+      400, "Invalid query parameter: \"peer\" - this endpoint does not support cluster peering");
+}
+
 }  // namespace
 
 http::Response AnswerTo(const Endpoint& endpoint, Node& node, const http::Request& request,
@@ -356,7 +370,10 @@ http::Response AnswerTo(const Endpoint& endpoint, Node& node, const http::Reques
   const absl::StatusOr<std::string> name =
       global ? std::string(kDefaultNamespace) : NamespaceOf(endpoint, request);
   Ticket ticket{.charged = request.parked != nullptr, .metered = request.parked != nullptr};
-  http::Response response = name.ok() && *name == kAllNamespaces
+  const bool imported = !request.Query("peer").value_or("").empty() &&
+                        !absl::StartsWith(endpoint.path, "/v1/mesh/virtual-address/");
+  http::Response response = imported ? AnswerForPeer(endpoint, node, request, rest, ticket)
+                            : name.ok() && *name == kAllNamespaces
                                 ? AnswerInAll(endpoint, node, request, rest, ticket)
                                 : AnswerIn(endpoint, node, request, rest, name, ticket);
   if (ticket.slowed && response.status >= 400) {

@@ -61,7 +61,7 @@ absl::StatusOr<Register> ReadRegister(absl::string_view body) {
   std::string peer;
   reader.Read("PeerName", peer);
   if (!peer.empty())
-    return absl::InvalidArgumentError("PeerName: cluster peering is not supported");
+    return absl::InvalidArgumentError("PeerName: what a peering imports is read-only");
   reader.Read("NodeMeta", reg.node.meta);
   reader.Read("SkipNodeUpdate", reg.skip_node);
   if (const auto* checks = reader.List("Checks")) {
@@ -128,7 +128,7 @@ Answer DeregisterNode(Call& call) {
   std::string peer;
   reader.Read("PeerName", peer);
   if (!peer.empty())
-    return absl::InvalidArgumentError("PeerName: cluster peering is not supported");
+    return absl::InvalidArgumentError("PeerName: what a peering imports is read-only");
   KONSUL_RETURN_IF_ERROR(reader.status());
   KONSUL_RETURN_IF_ERROR(CheckDatacenter(call.node, datacenter));
   if (dereg.node.empty()) return absl::FailedPreconditionError("Must provide node");

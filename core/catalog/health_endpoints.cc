@@ -129,7 +129,7 @@ api::Endpoints HealthEndpoints() {
        .needs = api::kServiceRead.RowsOnPath(api::Resource::kNode),
        .handler = &HealthOfService,
        .reads = api::Reads::kBlocking,
-       .parameters = {"passing", "tag", "near", "filter", "node-meta"},
+       .parameters = {"passing", "tag", "near", "filter", "node-meta", "peer"},
        .records = {{"Instance", &record::Describe<Instance>}}},
       {.method = "GET",
        .path = "/v1/health/checks/{service}",

@@ -31,6 +31,8 @@ constexpr Duration kTriesTime = 500ms;
 constexpr Duration kPatience = 1s;
 // How often it is looked at whether what is known is too old, where there is a limit to that.
 constexpr Duration kAgeLook = 1s;
+// A virtual address never changes, but its service may go.
+constexpr Duration kVirtualAge = 10s;
 // A service without healthy instances stays subscribed if this many were parsed for it.
 constexpr size_t kParsedWorthKeeping = 64;
 
@@ -179,6 +181,8 @@ Directory::~Directory() {
 }
 
 bool Directory::IsFresh(const Entry& entry) const {
+  if (Kind{entry.key.front()} == Kind::kVirtual)
+    return env_.clock.Now() < entry.looked + kVirtualAge;
   if (entry.news == nullptr || entry.news->woken()) return false;
   // A query that a quota has deferred or refused watches nothing, and waits only for this.
   if (env_.clock.Now() >= entry.watch->deadline) return false;
@@ -250,7 +254,8 @@ absl::StatusOr<std::shared_ptr<const Places>> Directory::LookUp(const std::strin
   const auto known = entries_.find(key);
   std::shared_ptr<Places> places = known == entries_.end() ? nullptr : known->second->places;
   // An agent keeps in its memory, beside this one, what was found before, but for queries.
-  const bool cached = kind != Kind::kQuery && places != nullptr && options_.allow_stale;
+  const bool cached =
+      kind != Kind::kQuery && kind != Kind::kVirtual && places != nullptr && options_.allow_stale;
   const http::Request first = cached ? With(request, {{"cached", ""}}) : request;
   KONSUL_ASSIGN_OR_RETURN(http::Response answer, Ask(Since(first, kind, places.get())));
   for (int tries = 1;; ++tries) {
@@ -276,7 +281,7 @@ absl::StatusOr<std::shared_ptr<const Places>> Directory::LookUp(const std::strin
     }
     // Nobody tells when a prepared query would find others.
     const bool can_wait = options_.allow_stale && kind != Kind::kQuery &&
-                          kind != Kind::kDatacenters && tries < kTriesMax;
+                          kind != Kind::kDatacenters && kind != Kind::kVirtual && tries < kTriesMax;
     http::Response news;
     if (can_wait) {
       news = ask_(Since(With(request, {{"cached", ""}, {"index", absl::StrCat(index)}}), kind,
@@ -313,6 +318,8 @@ absl::StatusOr<std::shared_ptr<Places>> Directory::Read(absl::string_view key,
     places->by_client = answer.headers.Has("Konsul-Near");
     // A prepared query may have failed over.
     places->datacenter = std::string(answer.headers.Get("Konsul-Datacenter").value_or(datacenter));
+    if (const auto peer = answer.headers.Get("Konsul-Peer"))
+      places->datacenter = absl::StrCat(*peer, kPeerSuffix);
   } else if (places == nullptr) {
     return absl::DataLossError("a delta came instead of a snapshot");
   }

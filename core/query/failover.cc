@@ -26,16 +26,22 @@ std::vector<Attempt> TargetsOf(const ServiceQuery& query, const api::Node& node)
   const auto add = [&](const std::string& datacenter, const std::string& service) {
     Attempt each = {absl::AsciiStrToLower(datacenter), service.empty() ? query.service : service};
     if (each.datacenter == node.options.datacenter) each.datacenter.clear();
-    const bool is_other = each.datacenter.empty() ? each.service != query.service
-                                                  : absl::c_linear_search(known, each.datacenter);
+    const bool is_other = each.datacenter.empty()
+                              ? each.service != query.service || !query.peer.empty()
+                              : absl::c_linear_search(known, each.datacenter);
     if (is_other && !absl::c_linear_search(targets, each)) targets.push_back(std::move(each));
   };
   for (size_t i = 0; i < std::min<uint64_t>(failover.nearest, known.size()); ++i) add(known[i], "");
   for (const std::string& datacenter : failover.datacenters) add(datacenter, "");
   for (const Failover::Target& target : failover.targets) {
-    if (target.peer.empty() || !target.datacenter.empty()) add(target.datacenter, target.service);
+    if (target.peer.empty() || !target.datacenter.empty()) {
+      add(target.datacenter, target.service);
+    } else {
+      targets.push_back(
+          {"", target.service.empty() ? query.service : target.service, false, target.peer});
+    }
   }
-  if (failover.critical_as_last_resort) targets.push_back({"", query.service, true});
+  if (failover.critical_as_last_resort) targets.push_back({"", query.service, true, query.peer});
   return targets;
 }
 
@@ -60,6 +66,7 @@ http::Response FailOver(const api::Call& call, const PreparedQuery& query,
     const Attempt& target = targets[i - 1];
     PreparedQuery next = query;
     next.service.service = target.service;
+    next.service.peer = target.peer;
     next.service.any_health = target.any_health;
     if (target.datacenter.empty()) {
       absl::StatusOr<Result> local = run_here(std::move(next), i);

@@ -1,5 +1,5 @@
-// Prepared queries that find no instance here look in other datacenters or for other services
-// (docs/reference/api/query.md#failover).
+// Prepared queries that find no instance here look in other datacenters, in peers or for other
+// services (docs/reference/api/query.md#failover).
 #ifndef KONSUL_CORE_QUERY_FAILOVER_H_
 #define KONSUL_CORE_QUERY_FAILOVER_H_
 
@@ -25,6 +25,7 @@ struct Attempt {
   std::string datacenter;  // empty: this one
   std::string service;
   bool any_health = false;
+  std::string peer = {};
   friend bool operator==(const Attempt&, const Attempt&) = default;
 };
 

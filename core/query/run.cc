@@ -19,6 +19,7 @@
 #include "core/client/protocol.h"
 #include "core/env/random.h"
 #include "core/mesh/config/gateways.h"
+#include "core/peering/imports.h"
 #include "core/query/execute.h"
 #include "core/query/failover.h"
 #include "core/record/codec.h"
@@ -45,6 +46,19 @@ catalog::WriteInstance Writer(const ServiceQuery& service, uint64_t limit,
   };
 }
 
+// The same of a peer's instances, in the peer's namespace with the name of the query's.
+api::Rows ImportedRows(const api::Call& call, const ServiceQuery& service, bool connect,
+                       uint64_t limit, const std::shared_ptr<bool>& found) {
+  return peering::HealthRows(
+      peering::PrefixOf(service.peer, connect ? peering::kProxies : peering::kInstances,
+                        call.node.name_space, service.service),
+      [left = limit, service, found](const auto&, const catalog::Instance& instance) mutable {
+        if (left == 0 || !Finds(service, instance)) return false;
+        --left;
+        return *found = true;
+      });
+}
+
 api::Rows InEnvelope(const api::Call& call, const PreparedQuery& query, uint64_t failovers,
                      api::Rows rows) {
   rows.begin = [name = query.service.service](record::JsonWriter& json) {
@@ -55,12 +69,12 @@ api::Rows InEnvelope(const api::Call& call, const PreparedQuery& query, uint64_t
     json.BeginArray();
   };
   rows.end = [dns = query.dns, datacenter = call.node.options.datacenter, meta = *call.meta,
-              failovers](record::JsonWriter& json) {
+              peer = query.service.peer, failovers](record::JsonWriter& json) {
     json.EndArray();
     json.Key("DNS");
     record::WriteJson(dns, json);
-    json.Add("Datacenter", datacenter);
-    json.Add("PeerName", "");
+    json.Add("Datacenter", peer.empty() ? datacenter : "");
+    json.Add("PeerName", peer);
     json.Add("Failovers", failovers);
     WriteMeta(meta, json);
     json.EndObject();
@@ -98,16 +112,20 @@ api::Answer Run(api::Call& call, Resolved resolved, uint64_t failovers,
   KONSUL_ASSIGN_OR_RETURN(const auto requested, api::ParseNumber(call.request, "limit"));
   const PreparedQuery& query = resolved.query;
   const ServiceQuery& service = query.service;
-  // Instances of other clusters are not known here.
   const bool is_here = service.peer.empty() && service.sameness_group.empty();
-  const uint64_t limit = !is_here ? 0 : requested.value_or(0) > 0 ? *requested : UINT64_MAX;
+  const uint64_t limit = !service.sameness_group.empty() ? 0
+                         : requested.value_or(0) > 0     ? *requested
+                                                         : UINT64_MAX;
   const bool connect = service.connect || call.request.Query("connect") == "true";
   absl::string_view near = call.request.Query("near").value_or("");
   if (near.empty()) near = service.near;
 
   const catalog::WriteInstance write = Writer(service, limit, found);
   api::Rows rows;
-  if (connect) {
+  if (!service.peer.empty()) {
+    rows = ImportedRows(call, service, connect, limit, found);
+    near = "";  // coordinates mean nothing in another cluster
+  } else if (connect) {
     resolved.tables.reset();
     const auto same_index = [&](const state::ReadTxn& txn, state::WatchSet&, const auto&) {
       return state::LastChange(txn, state::Table::kQueries);
@@ -156,6 +174,8 @@ api::Answer Run(api::Call& call, Resolved resolved, uint64_t failovers,
   if (answer.ok() && near == catalog::kNearCaller) {
     answer->headers.Set("Konsul-Near", catalog::kNearCaller);
   }
+  if (answer.ok() && !is_here && peering::ValidateName(service.peer).ok())
+    answer->headers.Set("Konsul-Peer", service.peer);
   return answer;
 }
 

@@ -488,6 +488,19 @@ inline constexpr TableInfo kTables[] = {
      .changed = "mesh.addresses",
      .level = kLevelZones,
      .stream = Stream::kLocal},
+    {.table = Table{72},
+     .type = "Peering",
+     .noun = "peering",
+     .nouns = "Peerings",
+     .restored = true,
+     .changed = "peerings",
+     .level = kLevelZones,
+     .stream = Stream::kLocal},
+    {.table = Table{73},
+     .type = "PeeringImport",
+     .removed = "imports.gone",
+     .level = kLevelZones,
+     .stream = Stream::kLocal},
 };
 inline constexpr int kTableCount = std::size(kTables);
 

@@ -28,12 +28,9 @@ absl::Status CheckTenancy(const http::Request& request) {
   }
   if (other(request.Query("partition").value_or("")))
     return refused("query parameter", "partition");
-  for (const char* name : {"peer", "sameness-group"}) {
-    if (request.Query(name).value_or("").empty()) continue;
-    return absl::InvalidArgumentError(
-        absl::StrCat("Invalid query parameter: \"", name, "\" - cluster peering is not supported"));
-  }
-  return absl::OkStatus();
+  if (request.Query("sameness-group").value_or("").empty()) return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      "Invalid query parameter: \"sameness-group\" - sameness groups are not supported");
 }
 
 // As Go's path.Clean, but a final slash stays.

@@ -40,17 +40,22 @@ absl::Status Connection::Secure(std::unique_ptr<env::SecureStream> stream, Insta
   return secure_->Handshake(deadline);
 }
 
-absl::Status Connection::AcceptTls(env::NodeTls& tls, Instant deadline) {
-  std::string first(1, '\0');
-  KONSUL_ASSIGN_OR_RETURN(const size_t size, stream_->Read(absl::MakeSpan(first), deadline));
+absl::StatusOr<bool> Connection::Accept(env::NodeTls* tls, Instant deadline) {
+  const size_t most =
+      tls != nullptr || env_.scheduler.Fires(BuggifySite::kSmallRpcRead) ? 1 : kReadBytes;
+  KONSUL_ASSIGN_OR_RETURN(const size_t size,
+                          stream_->Read(absl::MakeSpan(read_buffer_.get(), most), deadline));
   if (size == 0) return absl::UnavailableError("the peer closed the connection");
-  if (first[0] != env::kTlsFirstByte) {
+  const std::string first(read_buffer_.get(), size);
+  if (first[0] != kPeeringFirstByte && (tls == nullptr || first[0] != env::kTlsFirstByte)) {
     parser_.Feed(first);
-    return absl::OkStatus();
+    return false;
   }
-  return Secure(tls.Accept(env::NodeTls::Port::kRpc,
-                           std::make_unique<env::BegunStream>(first, std::move(stream_))),
-                deadline);
+  stream_ = std::make_unique<env::BegunStream>(first, std::move(stream_));
+  if (first[0] == kPeeringFirstByte) return true;
+  KONSUL_RETURN_IF_ERROR(
+      Secure(tls->Accept(env::NodeTls::Port::kRpc, std::move(stream_)), deadline));
+  return false;
 }
 
 absl::Status Connection::ConnectTls(env::NodeTls& tls, bool with_certificate,

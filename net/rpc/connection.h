@@ -16,6 +16,9 @@
 
 namespace konsul::rpc {
 
+// What a cluster peer sends first (net/peering).
+inline constexpr char kPeeringFirstByte = '\xc7';
+
 // Owned by the fiber group that serves it. One fiber receives, one runs the writer, any fiber
 // sends.
 class Connection {
@@ -28,10 +31,10 @@ class Connection {
   // Takes introductions only, see SetPeerKnown.
   Connection(const env::Env& env, std::unique_ptr<env::Stream> stream);
 
-  // Before anything else; both suspend, with the errors of SecureStream::Handshake. AcceptTls
-  // leaves
-  // the connection as it is if the peer does not begin with TLS.
-  absl::Status AcceptTls(env::NodeTls& tls, Instant deadline);
+  // Before anything else; both suspend, with the errors of SecureStream::Handshake. Accept uses
+  // `tls`, which may be null, if the peer begins with TLS. True: it is a cluster peer, for
+  // TakeOver.
+  absl::StatusOr<bool> Accept(env::NodeTls* tls, Instant deadline);
   absl::Status ConnectTls(env::NodeTls& tls, bool with_certificate, const std::string& sni,
                           Instant deadline);
   // Null without TLS.

@@ -60,11 +60,11 @@ void RpcServer::ServeConnection(std::unique_ptr<env::Stream> stream) {
     LogConnection("too many connections of one host, or of strangers: the oldest make room");
   }
   const bool has_tls = options_.tls != nullptr && options_.tls->rpc().has_certificate;
-  const absl::Status secured =
-      has_tls ? connection.AcceptTls(*options_.tls, env_.After(options_.introduction))
-              : absl::OkStatus();
+  const absl::StatusOr<bool> is_peer =
+      connection.Accept(has_tls ? options_.tls : nullptr, env_.After(options_.introduction));
+  if (is_peer.value_or(false) && speak_to_peer_) return ServePeer(connection);
   const absl::StatusOr<Hello> hello =
-      !secured.ok() ? secured
+      !is_peer.ok() ? is_peer.status()
                     : AwaitIntroduction(
                           connection, [this] { return handler_.Introduce(); },
                           [&](const Hello& peer) { return Welcome(peer, connection); },
@@ -107,6 +107,15 @@ void RpcServer::ServeConnection(std::unique_ptr<env::Stream> stream) {
     LogConnection(absl::StrCat(accepted ? "ended" : "refused", " a connection from ",
                                connection.peer().ToString(), ": ", status.message()));
   }
+}
+
+void RpcServer::ServePeer(Connection& connection) {
+  const absl::Status status =
+      speak_to_peer_(connection.TakeOver(), [&] { places_.Remove(connection); });
+  places_.Remove(connection);
+  if (!absl::IsPermissionDenied(status) && !absl::IsInvalidArgument(status)) return;
+  LogConnection(absl::StrCat("refused a connection from ", connection.peer().ToString(), ": ",
+                             status.message()));
 }
 
 void RpcServer::ServeAgents(size_t most, Speak speak) {

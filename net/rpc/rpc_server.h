@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
 #include "core/env/env.h"
@@ -45,6 +46,9 @@ class RpcServer {
   };
   static constexpr size_t kWanConnectionsMax = 1024;
   void ServeWan(Wan wan) { wan_ = std::move(wan); }
+  // Lets cluster peers connect. They count as unauthenticated until `speak` calls `admitted`.
+  using SpeakToPeer = std::function<absl::Status(env::Stream&, absl::FunctionRef<void()> admitted)>;
+  void ServePeers(SpeakToPeer speak) { speak_to_peer_ = std::move(speak); }
 
   // After a reload: closes the connections that the TLS settings no longer admit.
   void Recheck();
@@ -58,6 +62,7 @@ class RpcServer {
 
  private:
   void ServeConnection(std::unique_ptr<env::Stream> stream);
+  void ServePeer(Connection& connection);
   absl::Status Welcome(const Hello& hello, const Connection& connection);
   absl::Status ServeAgent(const server::Introduction& agent, Connection& connection);
   absl::Status CheckPeer(const Connection& connection, Purpose purpose,
@@ -76,6 +81,7 @@ class RpcServer {
   Places places_;
   Agents agents_;
   Speak speak_to_agent_, speak_to_newcomer_;
+  SpeakToPeer speak_to_peer_;
   Wan wan_;
   size_t wan_connections_ = 0;
   struct Admitted {

@@ -9,6 +9,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "core/acl/policy/denial.h"
 #include "core/acl/policy/glob.h"
 #include "core/acl/policy/rules.h"
 
@@ -24,8 +25,12 @@ size_t Specificity(Match match, absl::string_view pattern) {
   return pattern.size() - static_cast<size_t>(stars);
 }
 
+// No rule has this. Wanting it asks whether writing is denied.
+constexpr Access kNoWrite{0xff};
+
 // Wanting kDeny inverts the question: a decision is then "allowed" if access is denied (denial.h).
 bool Meets(Access rule, Access wanted) {
+  if (wanted == kNoWrite) return rule != Access::kWrite;
   return wanted == Access::kDeny ? rule == Access::kDeny : Grants(rule, wanted);
 }
 
@@ -141,6 +146,13 @@ Decision Authorizer::DecidePrefix(Resource resource, absl::string_view prefix,
     }
   }
   return base;
+}
+
+bool WritesAny(const Authorizer& rights, Resource resource) {
+  const Decision none = rights.DecidePrefix(resource, "", kNoWrite);
+  // A glob is reported even if another rule overrides it. It matches its own pattern.
+  return !none.allowed && (none.match != Match::kGlob ||
+                           rights.Decide(resource, none.pattern, Access::kWrite).allowed);
 }
 
 }  // namespace konsul::policy

@@ -1,4 +1,4 @@
-// Tells when a scan may skip a whole prefix because a token can read nothing below it.
+// Questions about what a token may not do for any name, as when a scan may skip a whole prefix.
 #ifndef KONSUL_CORE_ACL_POLICY_DENIAL_H_
 #define KONSUL_CORE_ACL_POLICY_DENIAL_H_
 
@@ -13,6 +13,9 @@ namespace konsul::policy {
 inline bool DeniesPrefix(const Authorizer& rights, Resource resource, absl::string_view prefix) {
   return rights.DecidePrefix(resource, prefix, Access::kDeny).allowed;
 }
+
+// Whether it may write at least one name. Never suspends.
+bool WritesAny(const Authorizer& rights, Resource resource);
 
 }  // namespace konsul::policy
 

@@ -1,0 +1,1 @@
+konsul_library(DEPS OpenSSL::Crypto)
