@@ -52,6 +52,7 @@ spec:
     - {name: remediation, type: remediation}
     - {name: mqtt, type: mqtt}
     - {name: edge, type: edge}
+    - {name: peering, type: peering}
     # Alternatives: a seed takes at most one of them.
     - {name: federation, type: federation, keys: 3, rate: 10/s}
     - {name: global, type: federation, keys: 3, rate: 10/s, globalTokens: true}

@@ -81,6 +81,7 @@ void VisitOptions(node::Options& o, const auto& visit) {
   visit("acl.restrict_mesh_gateways", o.mesh.restricts_gateways);
   visit("acl.tokens.initial_management", o.acl.initial_management);
   visit("acl.tokens.default", o.tokens.fallback);
+  visit("acl.tokens.dns", o.tokens.dns);
   visit("acl.tokens.agent", o.tokens.agent);
   visit("acl.tokens.agent_recovery", o.tokens.recovery);
   visit("advertise_addr_wan", o.advertised_wan);

@@ -67,6 +67,7 @@ WorkloadType Anomalies();
 WorkloadType Remediation();
 WorkloadType Mqtt();
 WorkloadType EdgeNodes();
+WorkloadType Peerings();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
@@ -99,7 +100,7 @@ const std::vector<WorkloadType>& WorkloadTypes() {
                                     Telemetry(),       Alerts(),
                                     Incidents(),       Anomalies(),
                                     Remediation(),     Mqtt(),
-                                    EdgeNodes()};
+                                    EdgeNodes(),       Peerings()};
   return *all;
 }
 

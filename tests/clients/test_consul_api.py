@@ -12,14 +12,16 @@ from harness import BIN
 
 MODULE = "github.com/hashicorp/consul/api@v1.34.5"
 TESTS = ("ACL|Agent|AuthMethod|Catalog|Client|ConfigEntr|Connect|Coordinate|DiscoveryChain|Event|Headers|"
-         "Health|KV|Lock|Operator|Options|PreparedQuery|Semaphore|Session|Snapshot|Status|Token|Txn|Unix")
+         "Health|KV|Lock|Operator|Options|Peering|PreparedQuery|Semaphore|Session|"
+         "Snapshot|Status|Token|Txn|Unix")
 # Of what Konsul has not, or has in another way (docs/reference/compatibility.md).
 MISSING = {
     "API gateways": "APIGateway|HTTPRoute|InlineCertificate",
     "JWT providers": "JWTProvider",
     "cluster peers in config entries": "ConfigEntries_ExportedServices|ConfigEntry_DiscoveryChain",
     "the test_state hook of Consul's CA": "ConnectCAConfig_get_set",
-    "other datacenters": "Peering|MembersOpts",
+    "other datacenters": "MembersOpts",
+    "peering on the gRPC port": "GenerateToken_ExternalAddresses",
     "IDs of nodes that others choose": "CatalogNodes$|LeaderTransfer|RemovePeer|AutopilotState",
     "services with several ports": "MultiPort",
     "hashes and names of Consul's own making": "AgentService$|AgentMetrics|ClientTxn$",

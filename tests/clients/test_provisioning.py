@@ -135,6 +135,29 @@ class Provisioning(AclTest):
         self.tool("tofu", "destroy", "-no-color", "-auto-approve")
 
     @unittest.skipUnless(shutil.which("tofu"), "tofu is not on PATH")
+    def test_terraform_peering(self) -> None:
+        plugins = pathlib.Path(str(shutil.which("tofu"))).resolve().parents[1] / "plugins"
+        other = self.single()
+        self.file("main.tf.json", json.dumps({
+            "terraform": {"required_providers": {
+                "consul": {"source": "registry.terraform.io/hashicorp/consul"}}},
+            "provider": {"consul": [{}, {"alias": "other", "address": other.http_address()}]},
+            "resource": {
+                "consul_peering_token": {"it": {"peer_name": "east", "meta": {"a": "b"}}},
+                "consul_peering": {"it": {
+                    "provider": "consul.other", "peer_name": "west", "meta": {"c": "d"},
+                    "peering_token": "${consul_peering_token.it.peering_token}"}},
+                "consul_config_entry": {"it": {
+                    "kind": "exported-services", "name": "default", "config_json": json.dumps({
+                        "Services": [{"Name": "web", "Consumers": [{"Peer": "east"}]}]})}}}}))
+        self.tool("tofu", "init", "-no-color", f"-plugin-dir={plugins}")
+        self.tool("tofu", "apply", "-no-color", "-auto-approve")
+        wait_until("the import", lambda: other.api.request(
+            "GET", "/v1/peering/west").json()["StreamStatus"]["ImportedServices"] == ["web"])
+        self.tool("tofu", "plan", "-no-color", "-detailed-exitcode")
+        self.tool("tofu", "destroy", "-no-color", "-auto-approve")
+
+    @unittest.skipUnless(shutil.which("tofu"), "tofu is not on PATH")
     def test_a_large_terraform_state(self):
         """In chunks by default, and as one value with a higher limit."""
         self.file("main.tf.json", json.dumps({

@@ -11,7 +11,6 @@ from harness import BIN
 VERSION = "1.8.0"
 # Tests that need what Konsul lacks or does differently (docs/reference/compatibility.md).
 MISSING = {
-    "cluster peering": "test_catalog_service_peer_unknown test_health_service_peer",
     "the index of the Raft configuration": "test_operator",
     "an empty keyring": "test_keyring_without_encryption_errors",
     "the build tag": "test_agent_members",

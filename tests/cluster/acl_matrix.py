@@ -395,6 +395,13 @@ ROWS = [
         # No ACL token stands in for an enrollment token.
         Row("edgePoll", "GET /v1/edge/sync/$x-node", "unknown or revoked", allowed=403),
         Row("edgeExchange", "POST /v1/edge/sync/$x-node", "unknown or revoked", allowed=403),
+        Row("peeringGenerateToken", 'POST /v1/peering/token {"PeerName":"east"}', "PeeringToken"),
+        Row("peeringEstablish", 'POST /v1/peering/establish {"PeerName":"west"}', allowed=400),
+        Row("peeringRead", "GET /v1/peering/none", "Peering not found", allowed=404),
+        Row("peeringDelete", "DELETE /v1/peering/east"),
+        Row("peeringList", "GET /v1/peerings"),
+        Row("exportedServices", "GET /v1/exported-services"),
+        Row("meshPeers", "GET /v1/mesh/peers"),
         Row("segmentWrite", 'PUT /v1/segment/default {"Discover":["*"]}'),
         Row("segmentRead", "GET /v1/segment/none", "not defined", allowed=404),
         Row("segmentDelete", "DELETE /v1/segment/default"),

@@ -28,6 +28,14 @@ BUGS = {
     "edge-ignores-waves": ("edge", "cmd/edge/hawkbit.cc", {"rollout.progress.halted ||": "",
         "> rollout.progress.cutoff": "== 0", "<= rollout.progress.failures_max": "< 9"}),
     "edge-not-revoked": ("edge", "core/edge/sync.cc", {" || site->secret != secret": ""}),
+    "peer-gets-all-exports": ("peering", "core/peering/exports.cc", {
+        "!each.second.peers.contains(peering_.name)": "each.second.peers.empty()"}),
+    "peer-gets-upstreams": ("peering", "core/peering/imports.cc", {
+        "service.proxy.assign(": "if (!is_sidecar) service.proxy.assign("}),
+    "unexport-not-sent": ("peering", "core/peering/exports.cc", {"if (!stays)": "if (false)"}),
+    "unexport-lost-offline": ("peering", "core/peering/exports.cc", {"std::exchange(held_, {})": "{}"}),
+    "imports-outlive-peering": ("peering", "core/peering/peering.cc", {
+        "(removes || row.ended())": "(removes || row.state == kDeleted)"}),
     "step-repeated": (
         "remediation",
         "core/anomaly/remedy/driver.cc",
