@@ -55,6 +55,7 @@ tags:
   - {name: usage, description: Metering; docs/reference/api/metering.md.}
   - {name: acl, description: Access control; docs/reference/api/acl.md.}
   - {name: replication, description: Replication between datacenters and disaster recovery; docs/reference/api/replication.md.}
+  - {name: peering, description: Cluster peering; docs/reference/api/peering.md.}
   - {name: cluster, description: Konsul-specific cluster management; docs/reference/api/cluster.md.}
 
 paths:
@@ -1007,7 +1008,7 @@ paths:
               examples:
                 would-change:
                   value:
-                    {"SnapshotIndex":19,"Keys":{"Added":0,"Changed":0,"Removed":1,"Unchanged":0},"Sessions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Nodes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Checks":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Services":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Queries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Policies":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Roles":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AuthMethods":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"BindingRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Tokens":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"HistoryRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Versions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Namespaces":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Assignments":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Users":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Segments":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"TokenQuotas":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Usage":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"UsageSettings":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"ConfigEntries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"CARoots":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"CAConfigurations":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"KVSchemas":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AlertRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Silences":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AlertDestinations":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AnomalyWatches":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"RemediationPolicies":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"RemediationRuns":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"EdgeNodes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"DeviceTypes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Devices":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Rollouts":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"LocksLost":0,"Changes":[{"Change":"removed","Kind":"key","Key":"since"}]}
+                    {"SnapshotIndex":19,"Keys":{"Added":0,"Changed":0,"Removed":1,"Unchanged":0},"Sessions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Nodes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Checks":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Services":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Queries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Policies":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Roles":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AuthMethods":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"BindingRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Tokens":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"HistoryRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Versions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Namespaces":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Assignments":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Users":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Segments":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"TokenQuotas":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Usage":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"UsageSettings":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"ConfigEntries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"CARoots":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"CAConfigurations":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"KVSchemas":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AlertRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Silences":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AlertDestinations":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AnomalyWatches":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"RemediationPolicies":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"RemediationRuns":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"EdgeNodes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"DeviceTypes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Devices":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Rollouts":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Peerings":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"LocksLost":0,"Changes":[{"Change":"removed","Kind":"key","Key":"since"}]}
         '400':
           description: The body is not an archive.
           content:
@@ -1592,6 +1593,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/peer'
       responses:
         '200':
           description: Names of services, each with the tags of its instances.
@@ -1673,6 +1675,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/peer'
       responses:
         '200':
           description: The instances, by node.
@@ -1843,6 +1846,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/peer'
       responses:
         '200':
           description: The instances, by node.
@@ -5327,6 +5331,230 @@ paths:
       x-tried:
         - {step: 2204, name: namespaceList, target: '/v1/namespaces', status: 200}
 
+  /v1/peering/token:
+    post:
+      tags: [peering]
+      operationId: peeringGenerateToken
+      summary: Create a peering, and a token with which another cluster establishes it.
+      x-permission: peering:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [PeerName]
+              properties:
+                PeerName: {type: string}
+                Meta: {type: object, additionalProperties: {type: string}}
+                ServerExternalAddresses: {type: array, items: {type: string}}
+      responses:
+        '200':
+          description: The token, which can be used once.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [PeeringToken]
+                properties:
+                  PeeringToken: {type: string}
+        '400': {$ref: '#/components/responses/BadBody'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-untried: tests/cluster/test_peering.py
+  /v1/peering/establish:
+    post:
+      tags: [peering]
+      operationId: peeringEstablish
+      summary: Establish a peering with another cluster's token.
+      x-permission: peering:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [PeerName, PeeringToken]
+              properties:
+                PeerName: {type: string}
+                PeeringToken: {type: string}
+                Meta: {type: object, additionalProperties: {type: string}}
+      responses:
+        '200':
+          description: The peer has accepted the token.
+          content:
+            application/json:
+              schema: {type: object}
+        '400': {$ref: '#/components/responses/BadBody'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-untried: tests/cluster/test_peering.py
+  /v1/peering/{name}:
+    parameters:
+      - {name: name, in: path, required: true, description: The name of the peer., schema: {type: string}, example: east}
+    get:
+      tags: [peering]
+      operationId: peeringRead
+      summary: Read a cluster peering.
+      x-permission: peering:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The peering.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Peering'}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404':
+          description: There is no such peering.
+          content:
+            text/plain:
+              schema: {type: string}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-untried: tests/cluster/test_peering.py
+    delete:
+      tags: [peering]
+      operationId: peeringDelete
+      summary: Delete a cluster peering and its imported services.
+      x-permission: peering:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+      responses:
+        '200':
+          description: The peering does not exist any more.
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4500, target: '/v1/peering/east', status: 200}
+  /v1/peerings:
+    get:
+      tags: [peering]
+      operationId: peeringList
+      summary: List cluster peerings.
+      x-permission: peering:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The peerings by name.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/Peering'}}
+              examples: {peeringList: {value: []}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4501, name: peeringList, target: '/v1/peerings', status: 200}
+  /v1/exported-services:
+    get:
+      tags: [peering]
+      operationId: exportedServices
+      summary: List the exported services and the peers that may import them.
+      x-permission: mesh:read
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The exports without wildcards.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema:
+                type: array
+                items:
+                  type: object
+                  required: [Service, Consumers]
+                  properties:
+                    Service: {type: string}
+                    Namespace: {type: string}
+                    Consumers:
+                      type: object
+                      properties:
+                        Peers: {type: array, items: {type: string}}
+              examples: {exportedServices: {value: []}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4502, name: exportedServices, target: '/v1/exported-services', status: 200}
+  /v1/mesh/peers:
+    get:
+      tags: [peering]
+      operationId: meshPeers
+      summary: List the trust bundles and imported services of cluster peers.
+      x-permission: any token
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+      responses:
+        '200':
+          description: The peers whose trust bundle is accepted.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema:
+                type: array
+                items:
+                  type: object
+                  required: [Name, TrustDomain, Datacenter, RootPEMs, Imported]
+                  properties:
+                    Name: {type: string}
+                    TrustDomain: {type: string}
+                    Datacenter: {type: string}
+                    RootPEMs: {type: array, items: {type: string}}
+                    Imported:
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          Name: {type: string}
+                          Namespace: {type: string}
+                          Protocol: {type: string}
+                          InMesh: {type: boolean}
+              examples: {meshPeers: {value: []}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4503, name: meshPeers, target: '/v1/mesh/peers', status: 200}
   /v1/segment/{name}:
     parameters:
       - {name: name, in: path, required: true, description: The name of the segment., schema: {type: string}, example: web}
@@ -9573,6 +9801,7 @@ components:
     X-Consul-LastContact: {description: Milliseconds since the last contact with the leader., schema: {type: integer}}
     X-Consul-Effective-Consistency: {description: The consistency mode used., schema: {type: string, enum: [leader, consistent, stale]}}
   parameters:
+    peer: {name: peer, in: query, description: Read what this cluster peer exports., schema: {type: string}}
     dc: {name: dc, in: query, description: The datacenter that serves the request; ignored under /v1/agent. An unknown one returns 500 `No path to datacenter`., schema: {type: string}, example: dc1}
     ns: {name: ns, in: query, description: 'The namespace (docs/reference/api/namespaces.md). Defaults to that of the token.', schema: {type: string}, example: default}
     idempotency_key: {name: Idempotency-Key, in: header, description: 'Makes a retry return the first result (docs/reference/api/idempotency.md).', schema: {type: string, pattern: '^[!-~]{1,128}$'}}
@@ -9635,6 +9864,33 @@ components:
       description: '`No cluster leader` or another failure. A write with an unknown outcome may still commit.'
       content: {text/plain: {schema: {type: string}}}
   schemas:
+    Peering:
+      type: object
+      required: [ID, Name, State, StreamStatus, Remote]
+      properties:
+        ID: {type: string}
+        Name: {type: string}
+        State: {type: string, enum: [PENDING, ESTABLISHING, ACTIVE, FAILING, TERMINATED]}
+        Error: {type: string}
+        Meta: {type: object, additionalProperties: {type: string}}
+        PeerID: {type: string}
+        PeerServerAddresses: {type: array, items: {type: string}}
+        PeerCAPems: {type: array, items: {type: string}}
+        StreamStatus:
+          type: object
+          properties:
+            ImportedServices: {type: array, items: {type: string}}
+            ExportedServices: {type: array, items: {type: string}}
+            LastHeartbeat: {type: [string, 'null']}
+            LastReceive: {type: [string, 'null']}
+            LastSend: {type: [string, 'null']}
+        Remote:
+          type: object
+          properties:
+            Partition: {type: string}
+            Datacenter: {type: string}
+        CreateIndex: {type: integer, format: uint64}
+        ModifyIndex: {type: integer, format: uint64}
     AnomalyTrack:
       type: object
       properties:
@@ -9877,6 +10133,7 @@ components:
         DeviceTypes: {$ref: '#/components/schemas/SnapshotCounts'}
         Devices: {$ref: '#/components/schemas/SnapshotCounts'}
         Rollouts: {$ref: '#/components/schemas/SnapshotCounts'}
+        Peerings: {$ref: '#/components/schemas/SnapshotCounts'}
         RemediationRuns: {$ref: '#/components/schemas/SnapshotCounts'}
         LocksLost: {type: integer}
         Changes:
