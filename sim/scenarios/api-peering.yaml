@@ -123,9 +123,13 @@ spec:
       dig $(name).consul A
         ~ /Answer 192.0.2.1
     end
-    for name web.service | db.service.b.peer | web.service.c.peer | web.service.b.peer.dc1.dc | x.node.b.peer
+    for name web.virtual.b | web.virtual.default.ns.b.peer
+      within 5s dig $(name).consul ANY
+        ~ /Answer A 2[45].*AAAA fd6b:
+    end
+    for name web.virtual | db.virtual.b | web.service | db.service.b.peer | web.service.c.peer | web.service.b.peer.dc1.dc | x.node.b.peer
       dig $(name).consul A
-        == /Code NXDOMAIN
+        == /Code 3
     end
 
     POST /v1/query {"Name":"direct","Service":{"Service":"web","Peer":"b"}}
@@ -150,7 +154,7 @@ spec:
     receive w 2s
       == . []
     within 2s dig web.service.b.peer.consul A
-      == /Code NXDOMAIN
+      == /Code 3
     GET /v1/mesh/peers
       == @X-Consul-Index $(peers)
     check passing
