@@ -58,7 +58,6 @@ WorkloadType ViewModel();
 WorkloadType ObjectModel();
 WorkloadType ApplyModel();
 WorkloadType RoutingModel();
-WorkloadType VirtualAddresses();
 WorkloadType DnsModel();
 WorkloadType ExternalChecks();
 WorkloadType Telemetry();
@@ -68,67 +67,42 @@ WorkloadType Anomalies();
 WorkloadType Remediation();
 WorkloadType Mqtt();
 WorkloadType EdgeNodes();
+WorkloadType Peerings();
+WorkloadType VirtualAddresses();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
-  static const auto* const all = new std::vector<WorkloadType>{KeyValue(),
-                                                               Histories(),
-                                                               Operators(),
-                                                               Watches(),
-                                                               Locks(),
-                                                               Streams(),
-                                                               Restores(),
-                                                               StaleReaders(),
-                                                               GreedyClients(),
-                                                               Services(),
-                                                               Agents(),
-                                                               Members(),
-                                                               Programs(),
-                                                               Upgrades(),
-                                                               Tokens(),
-                                                               Certificates(),
-                                                               Federation(),
-                                                               Standby(),
-                                                               CatalogModel(),
-                                                               AclModel(),
-                                                               AgentModel(),
-                                                               ReplicationModel(),
-                                                               Events(),
-                                                               VersionedKeys(),
-                                                               Trees(),
-                                                               Segments(),
-                                                               Namespaces(),
-                                                               Roles(),
-                                                               Quotas(),
-                                                               Mesh(),
-                                                               Schemas(),
-                                                               Zones(),
-                                                               SecretModel(),
-                                                               Encryption(),
-                                                               GossipKeys(),
-                                                               Rotations(),
-                                                               Calendar(),
-                                                               GlobalTokens(),
-                                                               PrimaryRestores(),
-                                                               Reloads(),
-                                                               AuditLog(),
-                                                               Https(),
-                                                               ViewModel(),
-                                                               ObjectModel(),
-                                                               WanGateways(),
-                                                               IdempotentWrites(),
-                                                               ApplyModel(),
-                                                               RoutingModel(),
-                                                               VirtualAddresses(),
-                                                               DnsModel(),
-                                                               ExternalChecks(),
-                                                               Telemetry(),
-                                                               Alerts(),
-                                                               Incidents(),
-                                                               Anomalies(),
-                                                               Remediation(),
-                                                               Mqtt(),
-                                                               EdgeNodes()};
+  static const auto* const all =
+      new std::vector<WorkloadType>{KeyValue(),        Histories(),
+                                    Operators(),       Watches(),
+                                    Locks(),           Streams(),
+                                    Restores(),        StaleReaders(),
+                                    GreedyClients(),   Services(),
+                                    Agents(),          Members(),
+                                    Programs(),        Upgrades(),
+                                    Tokens(),          Certificates(),
+                                    Federation(),      Standby(),
+                                    CatalogModel(),    AclModel(),
+                                    AgentModel(),      ReplicationModel(),
+                                    Events(),          VersionedKeys(),
+                                    Trees(),           Segments(),
+                                    Namespaces(),      Roles(),
+                                    Quotas(),          Mesh(),
+                                    Schemas(),         Zones(),
+                                    SecretModel(),     Encryption(),
+                                    GossipKeys(),      Rotations(),
+                                    Calendar(),        GlobalTokens(),
+                                    PrimaryRestores(), Reloads(),
+                                    AuditLog(),        Https(),
+                                    ViewModel(),       ObjectModel(),
+                                    WanGateways(),     IdempotentWrites(),
+                                    ApplyModel(),      RoutingModel(),
+                                    DnsModel(),        ExternalChecks(),
+                                    Telemetry(),       Alerts(),
+                                    Incidents(),       Anomalies(),
+                                    Remediation(),     Mqtt(),
+                                    EdgeNodes(),       Peerings(),
+                                    VirtualAddresses()};
   return *all;
 }
 
