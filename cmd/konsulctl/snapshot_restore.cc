@@ -93,6 +93,7 @@ std::string DiffText(const object& diff, uint64_t lines) {
                            "DeviceTypes",
                            "Devices",
                            "Rollouts",
+                           "VirtualAddresses",
                            "Peerings"}) {
     const boost::json::value* value = diff.if_contains(kind);
     if (value == nullptr || !value->is_object()) continue;

@@ -113,7 +113,8 @@ absl::StatusOr<Registration> Agent::PlaceSidecar(const Registration& parent,
   const std::string space = &root_ == this ? "default" : state_.self().name_space;
   if (!absl::EqualsIgnoreCase(record::JsonView(DefinitionOf(parent), "Namespace").Text(space),
                               space)) {
-    return absl::InvalidArgumentError("A SidecarService must be in the Namespace of its service");
+    return absl::InvalidArgumentError(
+        "Invalid SidecarService: it must be in the Namespace of its service");
   }
   if (!SidecarNeedsPort(parent)) return SidecarOf(parent, 1);
   const std::string own = absl::AsciiStrToLower(absl::StrCat(parent.service.id, kSidecarSuffix));

@@ -76,7 +76,10 @@ absl::StatusOr<std::string> NamespaceOf(const Endpoint& endpoint, const http::Re
   absl::string_view given = request.Query("ns").value_or("");
   if (given.empty()) given = request.headers.Get(kNamespaceHeader).value_or("");
   std::string name = absl::AsciiStrToLower(given);
-  // The handler reads it: the entry with the intentions of all namespaces.
+  // Their handlers read it: a peer's namespace, and that of the intentions for all namespaces.
+  if (!name.empty() && endpoint.name == "meshVirtualAddress" &&
+      !request.Query("peer").value_or("").empty())
+    return "";
   if (name == kAllNamespaces && absl::StartsWith(endpoint.path, "/v1/config") &&
       (request.method == "PUT" || absl::EndsWith(request.path, "/service-intentions/*"))) {
     name.clear();

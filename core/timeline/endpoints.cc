@@ -14,6 +14,7 @@
 #include "core/record/json_impl.h"
 #include "core/record/text.h"
 #include "core/state/meta.h"
+#include "core/tenancy/tenant/namespace.h"
 #include "core/timeline/describe.h"
 #include "core/timeline/feature.h"
 
@@ -79,11 +80,15 @@ api::Answer ShowEntryHistory(api::Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const auto tables, FreezeLatest(call));
   const std::string subject = Subject(
       kOfEntry, mesh::EntryKey(path.first, mesh::EntryNameIn(call, path.first, path.second)));
+  // An earlier namespace may have had the same name.
+  KONSUL_ASSIGN_OR_RETURN(const auto space, tenant::Find(*tables, call.caller.name_space));
+  const uint64_t since = space && space->id != 0 ? space->create_index : 0;
   const Describer describer(call.node);
   const Duration oldest = Duration(call.node.env.clock.WallNow().ns) - kRetention;
   absl::Status status;
   http::Response response = api::JsonReply(call.request, [&](record::JsonWriter& json) {
     const auto write = [&](absl::string_view, const Revision& revision) -> absl::StatusOr<bool> {
+      if (revision.index < since) return false;
       if ((at && revision.index > *at) || (revision.time > 0s && revision.time < oldest))
         return true;
       KONSUL_RETURN_IF_ERROR(tables->Work(8 * (revision.before.size() + revision.after.size())));

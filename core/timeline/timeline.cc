@@ -21,6 +21,7 @@
 #include "core/record/json_view.h"
 #include "core/state/keys.h"
 #include "core/state/rows.h"
+#include "core/tenancy/tenant/namespace.h"
 #include "core/timeline/causes.h"
 #include "core/timeline/describe.h"
 
@@ -218,9 +219,8 @@ class Collector {
     std::map<std::string, std::string, std::less<>> subjects;  // with their services
     const auto entry = [&](absl::string_view kind, absl::string_view name,
                            const std::string& service) {
-      if (node_.scope == 0 &&
-          (caller_.filter() == nullptr || mesh::MayRead(*caller_.filter(), kind, name)))
-        subjects[Subject(kOfEntry, mesh::EntryKey(kind, name))] = service;
+      if (caller_.filter() == nullptr || mesh::MayRead(*caller_.filter(), kind, name))
+        subjects[Subject(kOfEntry, mesh::EntryKey(kind, name, node_.name_space))] = service;
     };
     for (const auto& [name, member] : members_) {
       subjects[Subject(kOfService, name)] = name;
@@ -229,10 +229,25 @@ class Collector {
     entry(mesh::kProxyDefaults, "global", "");
     entry(mesh::kMeshKind, "mesh", "");
     entry(mesh::kServiceIntentions, "*", "");
+    KONSUL_RETURN_IF_ERROR(AddRevisionsIn(tables_, subjects, 0));
+    if (node_.scope == 0) return absl::OkStatus();
+    // The default namespace has the revisions of all config entries, also of an earlier namespace
+    // with this name.
+    std::erase_if(subjects, [](const auto& each) { return each.first[0] != kOfEntry; });
+    const api::FrozenTables root(node_.long_reads, node_.root.store);
+    KONSUL_ASSIGN_OR_RETURN(const auto space, tenant::Find(root, node_.name_space));
+    if (space) KONSUL_RETURN_IF_ERROR(AddRevisionsIn(root, subjects, space->create_index));
+    return root.status();
+  }
+
+  absl::Status AddRevisionsIn(const state::ReadTxn& txn,
+                              const std::map<std::string, std::string, std::less<>>& subjects,
+                              uint64_t since) {
     const auto wanted = [&](absl::string_view subject) { return subjects.contains(subject); };
     return ScanRevisions(
-        tables_, wanted,
+        txn, wanted,
         [&](absl::string_view subject, const Revision& revision) -> absl::StatusOr<bool> {
+          if (revision.index < since) return false;
           if (IsOld(revision.time) || revision.index <= old_index_)
             return revision.index > old_index_;
           const std::string& service = subjects.find(subject)->second;

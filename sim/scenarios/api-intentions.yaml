@@ -79,8 +79,8 @@ spec:
     get /match?by=source$(times 64 | &name=s#) | 200
     get /match?by=source$(times 65 | &name=s#) | 400 at most 64 names
     get /match?by=source&name=default/ | 400 must not be empty
-    for name team/a | */a | team/* | default/team/a
-      get /exact?source=$(name)&destination=b | 400 only the default namespace
+    for name a_b/a | */a | other/team/a
+      get /exact?source=$(name)&destination=b | 400 is invalid
     end
     get /check?source=&destination=b | 500 'source' not set
     get /check?source=a&destination=b&destination=c | 500 'destination' not set
@@ -89,13 +89,13 @@ spec:
     get /$(none) | 404 Intention not found
     get /short | 400 UUID must be 36 characters
     for path $() | /match | /check | /exact | /explain | /$(id)
-      get $(path)?ns=team | 400 default namespace
+      get $(path)?ns=missing | 400 does not exist
     end
     for path exact | $(id)
-      PUT $(all)/$(path)?ns=team {}
-        < 400 default namespace
-      DELETE $(all)/$(path)?ns=team
-        < 400 default namespace
+      PUT $(all)/$(path)?ns=missing {}
+        < 400 does not exist
+      DELETE $(all)/$(path)?ns=missing
+        < 400 does not exist
     end
     define refused
       POST $(all) {"SourceName":"a","DestinationName":"db","Action":"allow",$(1)}
@@ -110,7 +110,8 @@ spec:
     refused "Action":1 | 400 Action
     refused "SourceType":"x" | 500 Type
     refused $(l7) | 500 Permissions must not be set
-    for field "DestinationNS":"x" | "SourcePartition":"x" | "SourcePeer":"default" | "SourceSamenessGroup":"*" | "JWT":{"Providers":[]}
+    refused "JWT":{"Providers":[]} | 400 config entry
+    for field "SourcePartition":"x" | "SourceSamenessGroup":"*"
       refused $(field) | 400 not supported
     end
     PUT $(all)/$(id) {"SourceName":"web","DestinationName":"db","Action":"allow"}
@@ -144,11 +145,11 @@ spec:
     end
     authorize $(long)/b | db | 400 not a valid
     for part ap | ns
-      authorize $(replace $(long) | $(part)/default | $(part)/team) | db | 200 not in the default namespace
+      authorize $(replace $(long) | $(part)/default | $(part)/team) | db | 200
         == /Authorized false
     end
     authorize $(long) | db | 200 ALLOW | ,"Namespace":"default"
-    authorize $(long) | db | 400 only the default namespace | ,"Namespace":"team"
+    authorize $(long) | db | 200 Default | ,"Namespace":"team"
     authorize $(long) | $() | 400 Target service must be specified
 
     # Either side may read an intention. Only the destination may write it.

@@ -110,6 +110,12 @@ spec:
       = . {"Port": 21001, "Namespace": "shop"}
     on nodes
 
+    put shop | service-defaults | cart | "Protocol": "grpc"
+    within 20s GET /v1/timeline/cart?ns=shop
+      ~ . config rollback -namespace=shop[^"]* -kind=service-defaults -name=cart
+    GET /v1/timeline/cart
+      !~ . service-defaults/cart
+
     # Upstreams follow from intentions, and equal names in two namespaces have different addresses.
     within 20s GET /v1/mesh/upstreams/web?ns=*&source-ns=shop
       <> /*/DestinationName ["api", "cart", "db", "web"]
@@ -138,4 +144,6 @@ spec:
         == . []
     end
     GET /v1/config/?ns=shop
-      len . 4 4
+      len . 5 5
+    GET /v1/config-history/service-intentions/api?ns=pay
+      == . []

@@ -77,12 +77,16 @@ spec:
 
     # TCP intentions apply in the handshake and in a filter; the most specific one counts.
     define principal
-      var $(1) {"authenticated": {"principal_name": {"safe_regex": {"regex": "^spiffe://$(replace $(replace $(domain) | - | \\-) | .
-        ... | \\.)/ns/default/dc/[^/]+/svc/$(2)$"}}}}
+      var matcher {"safe_regex": {"regex": "^spiffe://$(replace $(replace $(domain) | - | \\-) | . | \\.)/ns/$(3)/dc/[^/]+/svc/$(2)$"}}
+      var $(1)-id $(matcher)
+      var $(1) {"authenticated": {"principal_name": $(matcher)}}
     end
-    principal a | (?i:a)
-    principal b | (?i:b)
-    principal all | [^/]+
+    principal a | (?i:a) | default
+    principal b | (?i:b) | default
+    principal all | [^/]+ | default
+    principal anywhere | [^/]+ | [^/]+
+    principal any-name | $(replace (?i:(?:[^/][^/]*!)) | ! | $(hex 7c)) | default
+    principal not-a | $(replace (?i:(?:[^/a][^/]*!a(?:[^/][^/]*)!)) | ! | $(hex 7c)) | default
     define admits
       put service-intentions | $(1) | "Sources": [$(2)]
       within 2s get listeners | $(in)
@@ -90,14 +94,14 @@ spec:
         = /filters/0/typed_config/rules/policies/*/principals [$(4)]
     end
     admits web | {"Name": "*", "Action": "deny"} | {"exact": "nobody"}
-    admits web | {"Name": "$(times 86 | %)", "Action": "deny"} | $() | [{}]
+    admits web | {"Name": "$(times 86 | %)", "Action": "deny"} | $(any-name-id), {} | [{}]
     admits web | $(times 9 | {"Name": "a#$(times 254 | x)", "Action": "deny"} | ,), $(times 7 | {"Name": "b#$(times 254 | x)", "Action": "deny"} | ,)
-      ... | {"safe_regex": {}} | [{}]
-    admits web | {"Name": "A", "Action": "deny"} | {"safe_regex": {"regex": "(?i).*/svc/(?:[^/a][^/]*|a(?:[^/][^/]*)|)"}} | [{"and_ids": {"ids": [$(all),
+      ... | {}, {} | [{}]
+      ~ /$(peers)/0/matcher \[\^/ab\]
+    admits web | {"Name": "A", "Action": "deny"} | $(not-a-id), {} | [{"and_ids": {"ids": [$(anywhere),
       ... {"not_id": $(a)}]}}]
-    admits * | {"Name": "a", "Action": "allow"}, {"Name": "b", "Action": "allow"}, {"Name": "*", "Action": "deny"} | {"suffix": "/svc/b",
-      ... "ignore_case": true} | [$(b)]
-    admits web | {"Name": "*", "Action": "allow"} | $() | [$(all)]
+    admits * | {"Name": "a", "Action": "allow"}, {"Name": "b", "Action": "allow"}, {"Name": "*", "Action": "deny"} | $(b-id) | [$(b)]
+    admits web | {"Name": "*", "Action": "allow"} | $() | [$(all), {"and_ids": {"ids": [$(anywhere), {"not_id": $(all)}]}}]
     DELETE /v1/config/service-intentions/*
 
     # HTTP intentions are part of the route; the first matching permission counts, and then the default.

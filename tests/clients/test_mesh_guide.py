@@ -6,6 +6,9 @@ import unittest
 
 from envoy_support import PORTS, EnvoyTest
 
+# isort: split
+from envoy_mesh import fetch
+
 GUIDE = pathlib.Path(__file__).resolve().parents[2] / "docs/guides/mesh.md"
 
 
@@ -22,6 +25,18 @@ class MeshGuide(EnvoyTest):
         self.reaches("api", web.upstream)
         self.reaches("api-2", web.upstream)
         self.gets(403, lambda: web.upstream(method="POST"))
+
+    def test_api_gateway(self) -> None:
+        mesh = self.mesh(self.datacenter("dc1", ports=PORTS))
+        self.service(mesh, "api")
+        page = (GUIDE.parents[1] / "reference/api-gateway.md").read_text()
+        gateway, route, provider, intentions, defaults = re.findall(r"^```hcl entry\n(.*?)^```", page, re.M | re.S)
+        edge = mesh.envoy("edge", "-gateway=api", "-service=edge", "-register", f"-address={mesh.host('edge')}:8444")
+        for entries, status in (((gateway, route, defaults), 200), ((provider, intentions), 403)):
+            for entry in entries:
+                done = mesh.agent.ctl("config", "write", "-", stdin=entry.replace("idp.example/", "127.0.0.1:1/"))
+                self.assertEqual(done.returncode, 0, done.stderr)
+            self.gets(status, lambda: fetch(edge.host, 8443, "/v1/"))
 
 
 if __name__ == "__main__":

@@ -76,7 +76,7 @@ absl::StatusOr<Restoration> RestoreKeys(const state::ReadTxn& tables, const api:
 absl::StatusOr<Restoration> RestoreEntry(const state::ReadTxn& tables, const api::Caller& caller,
                                          const Run& run, bool undo) {
   KONSUL_RETURN_IF_ERROR(mesh::AuthorizeRead(caller, run.entry, run.service));
-  const std::string key = mesh::EntryKey(run.entry, run.service),
+  const std::string key = mesh::EntryKey(run.entry, run.service, caller.name_space),
                     name = run.entry + "/" + run.service;
   const std::string subject = timeline::Subject(timeline::kOfEntry, key);
   timeline::Revision revision;
@@ -155,7 +155,8 @@ absl::Status RollBack(const api::Node& node, const api::Caller& caller, const Ru
                      [&](const auto& key) { return replication->LagOf(key, false).has_value(); })
            : !replication->OwnsAcls()))
     return absl::FailedPreconditionError("the change is replicated from another datacenter");
-  std::optional<api::FrozenTables> tables(std::in_place, node.long_reads, node.store);
+  std::optional<api::FrozenTables> tables(std::in_place, node.long_reads,
+                                          run.entry.empty() ? node.store : node.root.store);
   auto write = (run.entry.empty() ? RestoreKeys : RestoreEntry)(*tables, caller, run, undo);
   KONSUL_RETURN_IF_ERROR(tables->status());
   tables.reset();

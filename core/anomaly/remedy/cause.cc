@@ -92,18 +92,20 @@ struct RollbackChooser {
   absl::StatusOr<bool> Reverts(const Change& later, const Change& earlier) const {
     if (later.kind != "kv") {
       std::string before, after;
-      const std::string subject =
-          timeline::Subject(timeline::kOfEntry, mesh::EntryKey(run.entry, run.service));
+      const std::string subject = timeline::Subject(
+          timeline::kOfEntry, mesh::EntryKey(run.entry, run.service, node.name_space));
       const auto body = [](const std::string& row) {
         return record::Decode<mesh::Entry>(row).value_or(mesh::Entry()).body;
       };
+      const api::FrozenTables root(node.long_reads, node.root.store);
       KONSUL_RETURN_IF_ERROR(timeline::ScanRevisions(
-          tables, [&](auto each) { return each == subject; },
+          node.scope == 0 ? tables : root, [&](auto each) { return each == subject; },
           [&](auto, const auto& each) {
             if (each.index == later.index) after = body(each.after);
             before = body(each.before);
             return each.index > earlier.index;
           }));
+      KONSUL_RETURN_IF_ERROR(root.status());
       return before == after;
     }
     const std::string key = later.object.substr(later.object.find(' ') + 1);
@@ -189,6 +191,7 @@ struct RollbackChooser {
   const std::vector<Change>& changes;
   const Duration within;
   Run& run;
+  const api::Node& node;
 };
 
 }  // namespace
@@ -244,7 +247,7 @@ absl::Status ChooseChange(const api::Node& node, const api::FrozenTables& tables
   KONSUL_ASSIGN_OR_RETURN(
       const auto changes,
       ChangesOf(node, tables, run.service, 3h, {"registration", "health", cause.kind.c_str()}));
-  const RollbackChooser chooser{tables, found, changes, within, run};
+  const RollbackChooser chooser{tables, found, changes, within, run, node};
   run.change = cause.index;
   run.base = cause.index - 1;
   if (cause.kind == "kv") KONSUL_RETURN_IF_ERROR(chooser.AddBatch(cause));

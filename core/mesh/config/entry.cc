@@ -14,6 +14,7 @@
 #include "absl/strings/string_view.h"
 #include "core/mesh/config/schema.h"
 #include "core/mesh/config/tenancy.h"
+#include "core/mesh/defaults/name.h"
 #include "core/record/codec.h"
 #include "core/record/codec_impl.h"
 #include "core/state/table_store.h"
@@ -31,6 +32,10 @@ boost::json::value Parsed(const std::string& body) {
 
 std::string EntryKey(absl::string_view kind, absl::string_view name) {
   return absl::StrCat(kind, absl::string_view("\0", 1), absl::AsciiStrToLower(name));
+}
+
+std::string EntryKey(absl::string_view kind, absl::string_view name, absl::string_view space) {
+  return EntryKey(kind, Name(name, space).Key());
 }
 
 // Replicas of all versions must agree on this, so it knows nothing of the schema.

@@ -37,6 +37,9 @@ inline constexpr absl::string_view kInlineCertificate = "inline-certificate";
 // The kind, a zero byte and the name in lower case.
 std::string EntryKey(absl::string_view kind, absl::string_view name);
 
+// The same for a name in a namespace.
+std::string EntryKey(absl::string_view kind, absl::string_view name, absl::string_view space);
+
 struct Entry {
   std::string kind;
   std::string name;  // a key of mesh::Name, as are the names that `body` refers to (tenancy.h)

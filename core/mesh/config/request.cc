@@ -52,7 +52,7 @@ absl::Status Rights::Check(Resource resource, absl::string_view key, Access acce
   if (!call_.caller.is_checked() || !name.peer.empty()) return absl::OkStatus();
   if (name.space == "*" && access == Access::kWrite) {
     std::vector<std::string> all = root.namespaces->Names();
-    all.emplace_back();
+    all.insert(all.end(), {"default", "?"});  // only a rule for all future namespaces matches "?"
     for (const std::string& space : all) {
       KONSUL_RETURN_IF_ERROR(Check(resource, Name("*", space).Key(), access, noted));
     }

@@ -28,6 +28,7 @@
 #include "core/mesh/config/chain.h"
 #include "core/mesh/config/entry.h"
 #include "core/mesh/config/entry_watch.h"
+#include "core/mesh/config/fields.h"
 #include "core/mesh/config/place.h"
 #include "core/mesh/config/tenancy.h"
 #include "core/mesh/config/write.h"
@@ -50,6 +51,7 @@ using boost::json::object;
 using Visit = absl::FunctionRef<absl::Status(const object&)>;
 
 constexpr uint64_t kEntriesMax = 100'000;
+constexpr size_t kShareMax = 10'000, kShareBytesMax = 32 << 20;
 constexpr size_t kReadsMax = 256;  // a write that has read more depends on the whole table
 constexpr Duration kBackoffMin = 2ms, kBackoffMax = 500ms;
 
@@ -115,6 +117,26 @@ absl::Status CheckPermissive(Entries& before, const Entry& entry) {
   return absl::FailedPreconditionError(
       "cannot set MutualTLSMode=permissive because AllowEnablingPermissiveMutualTLS=false in the "
       "mesh config entry");
+}
+
+// The table is shared, so one namespace must not fill it.
+absl::Status CheckShare(const state::ReadTxn& txn, const Entry& entry) {
+  const Name all("", Name::FromKey(entry.name).space);
+  if (all.in_default()) return absl::OkStatus();
+  const std::string own = entry.Key();
+  size_t count = 1, bytes = entry.body.size();
+  for (const KindFields& each : Kinds()) {
+    txn.ScanPrefix(Entry::kTable, EntryKey(each.kind, all.Key()),
+                   [&](absl::string_view key, absl::string_view row) {
+                     count += key != own;
+                     bytes += key != own ? row.size() : 0;
+                     return true;
+                   });
+  }
+  if (count <= kShareMax && bytes <= kShareBytesMax) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      absl::StrCat("Namespace ", InQuotes(all.space), " may have ", kShareMax,
+                   " config entries of ", kShareBytesMax >> 20, " MiB in all; delete some"));
 }
 
 // False if Change::cas does not match.
@@ -238,6 +260,7 @@ absl::StatusOr<bool> EditEntries(
         return absl::FailedPreconditionError(
             absl::StrCat("Too many config entries: the limit is ", kEntriesMax));
       }
+      if (!change->remove) KONSUL_RETURN_IF_ERROR(CheckShare(txn, change->entry));
       write = {std::move(change->entry), change->remove, changed.value, {""}, ""};
       if (before.reads().size() <= kReadsMax) {
         write->reads.assign(before.reads().begin(), before.reads().end());

@@ -139,6 +139,7 @@ api::Answer ListUpstreams(api::Call& call) {
 // Names that nothing stands for get no address, so that lookups cannot fill the table.
 absl::StatusOr<bool> IsInMesh(const api::Call& call, const Name& name) {
   for (const auto kind : {mesh::kServiceRouter, mesh::kServiceSplitter, mesh::kServiceResolver}) {
+    KONSUL_RETURN_IF_ERROR(call.node.long_reads.Work(api::LongReads::kRowBytes));
     KONSUL_ASSIGN_OR_RETURN(
         const auto entry,
         state::FindRow<Entry>(*call.node.store.Read(), mesh::EntryKey(kind, name.Key())));

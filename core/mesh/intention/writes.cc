@@ -64,8 +64,10 @@ absl::StatusOr<Body> ParseBody(const Call& call) {
     return value.empty() ? std::string(fallback) : value;
   };
   for (const char* key : {"SourcePartition", "DestinationPartition", "SourceSamenessGroup"}) {
-    const std::string value = text(key, "default");
-    if (value == "default" || value == kWildcard) continue;
+    const std::string value = text(key);
+    if (value.empty() ||
+        (absl::EndsWith(key, "Partition") && (value == "default" || value == kWildcard)))
+      continue;
     return absl::InvalidArgumentError(absl::StrCat(
         key, " \"", value, "\" is not supported: the mesh has only the default partition"));
   }
