@@ -2114,7 +2114,7 @@ paths:
               schema: {type: object, required: [VirtualIPs], properties: {VirtualIPs: {type: array, items: {type: string}}}}
               examples:
                 found:
-                  value: {}
+                  value: {"VirtualIPs":["242.3.136.94","fd6b:6f6e:7375::f203:885e"]}
         '400': {$ref: '#/components/responses/BadRead'}
         '500': {$ref: '#/components/responses/ServerError'}
         default: {$ref: '#/components/responses/Error'}
@@ -2127,7 +2127,7 @@ paths:
     get:
       tags: [chain]
       operationId: meshApiGateway
-      summary: Read an API gateway's listeners with their routes, certificates and keys.
+      summary: 'Read an API gateway''s listeners with their routes, certificates and keys.'
       x-permission: service:write
       parameters:
         - $ref: '#/components/parameters/dc'
@@ -5445,7 +5445,7 @@ paths:
     post:
       tags: [peering]
       operationId: peeringGenerateToken
-      summary: Create a peering, and a token with which another cluster establishes it.
+      summary: 'Create a peering, and a token with which another cluster establishes it.'
       x-permission: peering:write
       parameters:
         - $ref: '#/components/parameters/dc'

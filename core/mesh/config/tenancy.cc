@@ -70,6 +70,13 @@ absl::Status FoldNames(json::object& entry, const std::string& space) {
     if (name.name.empty() && name.space == own.space && name.peer.empty()) return;
     // A missing Service is the entry's own, but an empty key would also keep its namespace.
     if (name.Key().empty() && member == absl::string_view("Service")) name.name = own.name;
+    // Where decoding puts it, so that the shown entry is stored the same when it is written back.
+    if (!owner.contains(member)) {
+      json::object rest = std::exchange(owner, {});
+      if (rest.contains("Weight")) owner["Weight"] = rest["Weight"];
+      owner[member] = nullptr;
+      for (auto& each : rest) owner.emplace(each.key(), std::move(each.value()));
+    }
     owner[member] = name.Key();
   });
   entry.stable_erase("Namespace");
