@@ -1,5 +1,7 @@
 // The listener to which a transparent proxy's outbound connections are redirected. It chooses a
 // filter chain by the address that the application dialed.
+#include "core/mesh/proxycfg/transparent.h"
+
 #include <map>
 #include <optional>
 #include <set>
@@ -15,6 +17,8 @@
 
 namespace konsul::envoy {
 namespace {
+
+using proxycfg::IsVirtual;
 
 constexpr const char* kPassthrough = "original-destination";
 
@@ -98,17 +102,22 @@ class Outbound {
   }
 
   void AddClaims(const Backend& backend, bool own) {
-    for (const auto& [address, direct] : ClaimsOf(backend.source.instances)) {
-      if (!direct) {
-        if (own) Take({address}, 0, ChainOf(UpstreamFilter(context_, *backend.upstream)));
-        continue;
+    if (backend.source.instances == nullptr) return;
+    std::set<std::string> seen = {""};
+    for (const proxycfg::Instance& each : *backend.source.instances) {
+      if (own && seen.insert(each.virtual_host).second && !IsVirtual(each.virtual_host)) {
+        Take({each.virtual_host}, 0, ChainOf(UpstreamFilter(context_, *backend.upstream)));
       }
-      const std::string name = "passthrough~" + backend.sni;
+      if (!each.dialed_directly || IsVirtual(each.lan.host)) continue;
+      // On the service's own port, a permissive sidecar would take TLS for plaintext.
+      const std::string name = absl::StrCat("passthrough-", each.lan.port, "~", backend.sni);
       if (!context_.out.clusters.contains(name)) {
         context_.Add(context_.out.clusters,
-                     OriginalCluster(name).Set("transport_socket", OutboundTls(context_, backend)));
+                     OriginalCluster(name)
+                         .Set("original_dst_lb_config.upstream_port_override", each.lan.port)
+                         .Set("transport_socket", OutboundTls(context_, backend)));
       }
-      Take({address}, 0,
+      Take({each.lan.host}, 0,
            ChainOf(TcpProxy(context_, StatsPrefix(context_, *backend.upstream), name)));
     }
   }
@@ -117,7 +126,7 @@ class Outbound {
     const std::string& cluster = backend.source.cluster;
     Message chain = ChainOf(TcpProxy(context_, StatsPrefix(context_, *backend.upstream), cluster));
     if (!IsHostName(host)) {
-      if (!taken_.contains({0, env::AddressBytes(host).value_or("")}))
+      if (!IsVirtual(host) && !taken_.contains({0, env::AddressBytes(host).value_or("")}))
         Take({host}, port, std::move(chain));
     } else if (!taken_.emplace(port, "name " + host).second) {
       context_.out.problems.push_back(absl::StrCat("two Destinations have ", host, ":", port));

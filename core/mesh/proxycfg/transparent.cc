@@ -1,13 +1,21 @@
 // The part of Proxy that only transparent proxies need.
+#include "core/mesh/proxycfg/transparent.h"
+
 #include <map>
 #include <string>
 
 #include "absl/strings/ascii.h"
+#include "core/env/cidr.h"
 #include "core/mesh/defaults/merge.h"
 #include "core/mesh/defaults/name.h"
 #include "core/mesh/proxycfg/proxy.h"
 
 namespace konsul::proxycfg {
+
+bool IsVirtual(const std::string& host) {
+  return env::IsInNetwork(host, "240.0.0.0/4") == true ||
+         env::IsInNetwork(host, "fd6b:6f6e:7375::/96") == true;
+}
 
 void Proxy::InferUpstreams(const Service& service, boost::json::array& declared, Draft& draft) {
   namespace json = boost::json;
