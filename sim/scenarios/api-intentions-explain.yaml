@@ -22,10 +22,15 @@ spec:
     define register
       PUT /v1/catalog/register {"Node":"ext","Address":"$(mock)","Service":{"Port":80,$(1)}$(2)}
     end
+    # ID | SERVICE | PROGRAM
+    define runs
+      PUT /v1/internal/connect/rejections {"Node":"ext","ProxyID":"$(1)","Service":"$(2)","Program":"$(3)"}
+    end
     # ID | SERVICE | STATUS | UPSTREAMS
     define proxy
       register "ID":"$(1)","Service":"$(2)-proxy","Kind":"connect-proxy","Proxy":{"DestinationServiceName":"$(2)","Upstreams":[$(4)]} |
         ... ,"Check":{"CheckID":"$(1)","Name":"alive","ServiceID":"$(1)","Status":"$(3)"}
+      runs $(1) | $(2) | envoy
     end
     define resolver
       PUT /v1/config {"Kind":"service-resolver","Name":"$(1)",$(2)}
@@ -59,6 +64,7 @@ spec:
     proxy w1 | web | passing | {"DestinationName":"db","Datacenter":"dc1","LocalBindPort":1}
     register "Service":"app","Connect":{"Native":true}
     register "Service":"edge","Kind":"ingress-gateway"
+    runs edge | edge | envoy
     PUT /v1/config {"Kind":"ingress-gateway","Name":"edge","Listeners":[{"Port":80,"Protocol":"http","Services":[{"Name":"db"}]}]}
     disturb
     for source web | app | edge
@@ -110,6 +116,22 @@ spec:
       ~ /Reason matches GET /, and the default policy is allow
     causes web | db&method=PUT&path=/open | true
       == /Reason Permission 1 of the intention web => db allows PUT /open
+
+    # Built-in proxies deny what needs Envoy. A silent proxy blocks only if it also fails its check.
+    runs d2 | db | built-in
+    causes web | db&path=/open | false | "needs-envoy" | 1 of 1 proxies of db are built-in proxies, which deny the connection: HTTP permissions
+    causes app | db | true
+    runs d2 | db | $()
+    causes app | db | true | "no-proxy" | may not be running
+    runs d2 | db | envoy
+    runs a1 | alias | $()
+    causes alias | db | false | "no-upstream","no-proxy" | connect envoy -proxy-id a1
+      == /Causes/*/Blocking [true,true]
+
+    # A transparent proxy declares no upstreams.
+    runs a1 | alias | built-in
+    PUT /v1/config {"Kind":"service-defaults","Name":"alias","Mode":"transparent"}
+    causes alias | db | true
 
     # A token sees no more than it could read itself.
     token blind service "db" { policy = "read" intentions = "deny" } node_prefix "" { policy = "read" }

@@ -198,6 +198,36 @@ spec:
     within 3s GET /v1/connect/rejections
       == . []
 
+    # A built-in proxy is listed until it stops or falls silent. Only the sidecar's own service reaches the servers.
+    define status
+      PUT /v1/agent/connect/proxy-status/p {$(1)}
+        < $(2)
+    end
+    define running
+      within 3s GET /v1/connect/rejections?all
+        == /*/Program [$(1)]
+    end
+    as $(reader)
+    status "Service": "web" | 403 service:write
+    as $(root)
+    for x $() | "Service": 1 | "Service": "web", "Problem": "$(times 4097 | x)"
+      status $(x) | 400
+    end
+    status "Service": "web", "Problem": "late" | 200
+    status "Service": "other", "Stopped": true | 200
+    GET /v1/agent/connect/proxies
+      = /1 {"ProxyID": "p", "Service": "web", "Protocol": "built-in", "Status": "synced", "Problems": ["late"]}
+    running "built-in"
+    GET /v1/connect/rejections
+      == . []
+    within 35s GET /v1/connect/rejections?all
+      == . []
+    status "Service": "web", "Rejections": [{"Type": "unsupported", "Message": "no"}] | 200
+    running "built-in"
+      == /0/Rejections/0/Message no
+    status "Service": "web", "Stopped": true | 200
+    running $()
+
     # Without servers, a new stream waits.
     token late service_prefix "" { policy = "write" }
     as $(late)

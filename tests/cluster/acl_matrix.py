@@ -419,6 +419,8 @@ ROWS = [
         Row("raftTransferLeaderPut", "PUT /v1/operator/raft/transfer-leader", allowed=500),
         # test_xds.py has connected proxies.
         Row("agentConnectProxies", "GET /v1/agent/connect/proxies", needs="any token"),
+        Row("agentConnectProxyStatus",
+            'PUT /v1/agent/connect/proxy-status/p {"Service":"$x-svc","Stopped":true}'),
         Row("agentConnectXds", "GET /v1/agent/connect/xds/none", allowed=404, needs="any token"),
         Row("connectReportRejections", 'PUT /v1/internal/connect/rejections '
             '{"Node":"$x-node","ProxyID":"$x-svc","Service":"$x-svc"}'),

@@ -47,6 +47,12 @@ def sidecar(client: Client, service: str, *upstreams: str, status: str = "passin
             "Upstreams": [{"DestinationName": each, "LocalBindPort": 9000 + i}
                           for i, each in enumerate(upstreams)]}},
         "Check": {"Name": name, "ServiceID": name, "Status": status}})
+    running(client, name, service)
+
+
+def running(client: Client, proxy: str, service: str) -> None:
+    client.put("/v1/internal/connect/rejections",
+               {"Node": "host", "ProxyID": proxy, "Service": service, "Program": "envoy"})
 
 
 class Open(AclTest):
@@ -252,6 +258,7 @@ class Open(AclTest):
             "Node": "host", "Address": "192.0.2.1",
             "Service": {"Kind": "ingress-gateway", "Service": "edge", "Port": 80}})
         sidecar(self.root, "db")
+        running(self.root, "edge", "edge")
         target = url("explain", "edge", "db")
         self.assertEqual([each["Kind"] for each in self.root.get(target)["Causes"]], ["no-upstream"])
         self.root.put("/v1/config", {"Kind": "ingress-gateway", "Name": "edge",

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <boost/json/array.hpp>
 #include <boost/json/value.hpp>
+#include <iterator>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -19,10 +21,13 @@
 #include "core/catalog/scans.h"
 #include "core/mesh/config/request.h"
 #include "core/mesh/config/store.h"
+#include "core/mesh/defaults/name.h"
 #include "core/mesh/intention/handlers.h"
 #include "core/mesh/intention/intention.h"
 #include "core/mesh/intention/permission.h"
 #include "core/record/json_view.h"
+#include "core/state/keys.h"
+#include "core/state/level.h"
 
 namespace konsul::intention {
 namespace {
@@ -31,6 +36,7 @@ namespace json = boost::json;
 using absl::StrCat;
 using api::Access;
 using api::Resource;
+using mesh::Name;
 using record::JsonView;
 
 constexpr size_t kRequestBytesMax = 4096;  // of the path and the headers
@@ -47,8 +53,13 @@ bool IsHealthy(const json::value& instance) {
 // As one word of a shell command.
 std::string Quoted(absl::string_view word) {
   const bool plain = absl::c_all_of(
-      word, [](char c) { return absl::ascii_isalnum(c) || absl::StrContains("-_.", c); });
+      word, [](char c) { return absl::ascii_isalnum(c) || absl::StrContains("-_./:", c); });
   return plain ? std::string(word) : StrCat("'", absl::StrReplaceAll(word, {{"'", "'\\''"}}), "'");
+}
+
+// For the commands that take a namespace only as a flag.
+std::string Argument(const Name& name) {
+  return StrCat(Quoted(name.name), name.in_default() ? "" : " -namespace=" + Quoted(name.space));
 }
 
 absl::StatusOr<HttpRequest> ParseHttpRequest(const http::Request& request) {
@@ -77,8 +88,8 @@ absl::StatusOr<HttpRequest> ParseHttpRequest(const http::Request& request) {
 // Collects the response to one request. All methods but Add suspend.
 class Explainer {
  public:
-  Explainer(api::Call& call, Pair pair)
-      : call_(call), source_(std::move(pair.source)), destination_(std::move(pair.destination)) {}
+  Explainer(api::Call& call, const Pair& pair)
+      : call_(call), from_(Name::FromKey(pair.source)), to_(Name::FromKey(pair.destination)) {}
 
   absl::StatusOr<json::object> Run(const HttpRequest& request) {
     out_["Source"] = source_;
@@ -86,7 +97,8 @@ class Explainer {
     KONSUL_RETURN_IF_ERROR(CheckIntentions(request));
     CheckSource();
     CheckDestination();
-    for (const std::string& service : std::set{source_, destination_}) CheckRejections(service);
+    if (from_.peer.empty() && !from_.Covers(to_)) CheckProxies(from_, callers_, /*accepts=*/false);
+    CheckProxies(to_, callees_, /*accepts=*/true);
     // A mistyped name is the likely reason for the other causes.
     std::stable_partition(causes_.begin(), causes_.end(), [](const json::value& cause) {
       return JsonView(cause)["Kind"].TextView() == "not-registered";
@@ -103,6 +115,13 @@ class Explainer {
         json::object{{"Kind", kind}, {"Blocking", blocking}, {"Message", message}, {"Fix", fix}});
   }
 
+  // For a command that may run in another namespace, where a bare name means another service.
+  std::string Qualified(const Name& name) const {
+    const bool plain =
+        from_.in_default() && to_.in_default() && call_.caller.name_space == "default";
+    return Quoted((plain ? name : Name(name.space + "/" + name.name, "", name.peer)).Text());
+  }
+
   // For a conclusion from the absence of instances, which ACLs may hide.
   void AddMissing(const char* kind, bool blocking, const std::string& message,
                   const std::string& fix) {
@@ -113,7 +132,11 @@ class Explainer {
   }
 
   // Null, after adding a cause, if the request fails.
-  json::value Get(const std::string& path, std::vector<http::QueryParameter> query = {}) {
+  json::value Get(const char* prefix, const Name& name,
+                  std::vector<http::QueryParameter> query = {}) {
+    const std::string path = prefix + name.name;
+    query.push_back({"ns", name.space});
+    if (!name.peer.empty()) query.push_back({"peer", name.peer});
     if (call_.request.HasQuery("stale")) query.push_back({"stale", ""});
     json::value body;
     const absl::Status status = call_.node.Find<api::Mesh>() == nullptr
@@ -131,18 +154,22 @@ class Explainer {
     KONSUL_ASSIGN_OR_RETURN(const auto tables, api::Freeze(call_, query));
     call_.meta.reset();  // no index describes the whole response
     mesh::StoredEntries entries(*tables);
-    KONSUL_ASSIGN_OR_RETURN(const auto found, Deciding(entries, source_, destination_));
+    KONSUL_ASSIGN_OR_RETURN(const auto found, Deciding(entries, from_.Key(), to_.Key()));
     const DefaultPolicy fallback = DefaultPolicy::Of(call_.node);
     const std::string by_default =
         StrCat("the default policy is ", fallback.action(), " (", fallback.origin, ")");
-    const std::string names = StrCat(Quoted(source_), " ", Quoted(destination_));
     absl::string_view action = fallback.action();
     std::string reason = StrCat("No intention matches, and ", by_default);
-    std::string fix = StrCat("konsulctl intention create -replace -allow ", names);
+    std::string fix = StrCat("konsulctl intention create -replace -allow ", Qualified(from_), " ",
+                             Qualified(to_));
     std::optional<size_t> permission;
     if (found) {
-      const std::string name = StrCat("intention ", JsonView(*found, "SourceName").TextView(),
-                                      " => ", JsonView(*found, "DestinationName").TextView());
+      const json::value intention = *found;
+      const std::string name =
+          StrCat("intention ", Name::OfSource(JsonView(intention)).Text(), " => ",
+                 Name(JsonView(*found, "DestinationName").TextView(),
+                      JsonView(*found, "DestinationNS").TextView())
+                     .Text());
       const std::string line = StrCat(request.method, " ", request.path);
       const json::array& permissions = JsonView(*found, "Permissions").Array();
       for (size_t i = 0; i < permissions.size() && !permission; ++i) {
@@ -159,16 +186,20 @@ class Explainer {
         reason = StrCat("No permission of the ", name, " matches ", line, ", and ", by_default);
       }
       if (!permissions.empty()) {
-        fix = StrCat("konsulctl config read -kind service-intentions -name ", Quoted(destination_),
+        fix = StrCat("konsulctl config read -kind service-intentions -name ", Argument(to_),
                      " > intentions.json  # edit Permissions, then: konsulctl config write "
                      "intentions.json");
       }
     }
+    KONSUL_ASSIGN_OR_RETURN(const json::object* own,
+                            entries.Find(mesh::kServiceIntentions, to_.Key()));
     KONSUL_RETURN_IF_ERROR(tables->status());
     // Without intention:read, this is /v1/connect/intentions/check: the paths stay hidden, too.
-    mesh::Rights rights(call_);
-    const bool readable =
-        MayRead(rights, {{"SourceName", source_}, {"DestinationName", destination_}});
+    const bool readable = MayRead(rights_, {{"SourceName", from_.name},
+                                            {"SourceNS", from_.space},
+                                            {"SourcePeer", from_.peer},
+                                            {"DestinationName", to_.name},
+                                            {"DestinationNS", to_.space}});
     if (!readable) {
       if (found) action = JsonView(*found, "Action").TextView();
       reason = StrCat("Connections are ", action == "allow" ? "allowed" : "denied or restricted",
@@ -181,7 +212,26 @@ class Explainer {
     if (found && readable) out_["Intention"] = *found;
     if (permission && readable) out_["Permission"] = *permission;
     if (action != "allow") Add("denied", true, reason, fix);
+    if (action == "allow" && readable) CheckJwt(own, permission);
     return absl::OkStatus();
+  }
+
+  void CheckJwt(const json::object* entry, std::optional<size_t> permission) {
+    const JsonView intention(out_, "Intention");
+    if (!intention["Permissions"].IsEmpty()) needs_envoy_ = "HTTP permissions";
+    for (const JsonView jwt :
+         {entry == nullptr ? JsonView() : JsonView(*entry, "JWT"), intention["JWT"],
+          permission ? intention["Permissions"].List()[*permission]["JWT"] : JsonView()}) {
+      std::string names;
+      for (const JsonView each : jwt["Providers"].List())
+        absl::StrAppend(&names, names.empty() ? "" : " or ", each["Name"].TextView());
+      if (names.empty()) continue;
+      needs_envoy_ = "JWT requirements";
+      return Add(
+          "jwt", false,
+          StrCat("The request also needs a valid JWT from ", names, ", which was not checked"),
+          StrCat("konsulctl config read -kind service-intentions -name ", Argument(to_)));
+    }
   }
 
   void AddNotInMesh(const char* kind, bool blocking, const std::string& service) {
@@ -199,21 +249,37 @@ class Explainer {
 
   bool IsUpstream(const json::value& upstream) const {
     return JsonView(upstream)["DestinationType"].TextView() != "prepared_query" &&
-           absl::EqualsIgnoreCase(JsonView(upstream)["DestinationName"].TextView(), destination_);
+           to_.Covers(Name::OfUpstream(JsonView(upstream)));
+  }
+
+  // The peer's own sidecars are out of sight.
+  void CheckExport() {
+    const json::value exports = Get("/v1/exported-services", Name("", to_.space));
+    if (exports.is_array() && absl::c_none_of(JsonView(exports).List(), [&](JsonView each) {
+          return Name::Of(each, "Service").Covers(to_) &&
+                 absl::c_linear_search(each["Consumers"]["Peers"].Texts(), from_.peer);
+        })) {
+      AddMissing("not-exported", true,
+                 StrCat(destination_, " is not exported to the peer ", from_.peer),
+                 "konsulctl config read -kind exported-services -name default");
+    }
+    Add("unchecked", false, StrCat("The proxies of ", source_, " are in another cluster"), "");
   }
 
   void CheckSource() {
-    if (!call_.caller.Allows(Resource::kService, source_, Access::kRead)) {
+    if (!from_.peer.empty()) return CheckExport();
+    if (!rights_.Allows(Resource::kService, from_.Key(), Access::kRead)) {
       return Add("unchecked", false, StrCat("Checking ", source_, " needs service:read on it"), "");
     }
-    const json::value instances = Get("/v1/health/connect/" + source_);
+    const json::value instances = Get("/v1/health/connect/", from_, {{"merge-central-config", ""}});
     if (!instances.is_array()) return;
     if (instances.get_array().empty()) return CheckGateway();
+    callers_ = instances.get_array();
     size_t without = 0;
     for (const json::value& instance : instances.get_array()) {
       const JsonView service = JsonView(instance)["Service"];
       if (service["Kind"].TextView() != "connect-proxy") continue;
-      bool declared = false;
+      bool declared = service["Proxy"]["Mode"].TextView() == "transparent";
       for (const json::value& upstream : service["Proxy"]["Upstreams"].Array()) {
         if (!IsUpstream(upstream)) continue;
         declared = true;
@@ -233,23 +299,28 @@ class Explainer {
                       Quoted(destination_), " in connect.sidecar_service.proxy.upstreams"));
   }
 
-  // A source without a sidecar may be an ingress gateway, whose config entry names its upstreams.
+  // A source without a sidecar may be a gateway, whose config entries name its upstreams.
   void CheckGateway() {
-    const json::value instances = Get("/v1/health/service/" + source_);
+    const json::value instances = Get("/v1/health/service/", from_);
     if (!instances.is_array()) return;
     if (instances.get_array().empty()) return AddNotRegistered(source_);
-    if (JsonView(instances.get_array()[0])["Service"]["Kind"].TextView() != "ingress-gateway") {
+    const std::string kind = JsonView(instances.get_array()[0])["Service"]["Kind"].Text();
+    if (kind != "ingress-gateway" && kind != "api-gateway") {
       return AddNotInMesh("no-sidecar", true, source_);
     }
-    const json::value links = Get("/v1/catalog/gateway-services/" + source_);
+    callers_ = instances.get_array();
+    const json::value links = Get("/v1/catalog/gateway-services/", from_);
     if (!links.is_array() || absl::c_any_of(links.get_array(), [&](const json::value& link) {
-          return absl::EqualsIgnoreCase(JsonView(link)["Service"]["Name"].TextView(), destination_);
+          return to_.Covers(Name::Of(JsonView(link)["Service"]));
         })) {
       return;
     }
     Add("no-upstream", true, StrCat("No listener of ", source_, " exposes ", destination_),
-        StrCat("konsulctl config read -kind ingress-gateway -name ", Quoted(source_),
-               " > gateway.json  # add the service, then: konsulctl config write gateway.json"));
+        kind == "api-gateway"
+            ? "konsulctl config list -kind http-route  # or tcp-route; check its Status"
+            : StrCat(
+                  "konsulctl config read -kind ingress-gateway -name ", Argument(from_),
+                  " > gateway.json  # add the service, then: konsulctl config write gateway.json"));
   }
 
   // True if some traffic may go to another service or datacenter.
@@ -258,20 +329,23 @@ class Explainer {
     for (const std::string& datacenter : remote_) others.emplace(destination_, datacenter);
     if (const json::object* targets = JsonView(chain)["Targets"].Value().if_object()) {
       for (const auto& target : *targets) {
-        const absl::string_view service = JsonView(target.value())["Service"].TextView();
+        const Name service = Name::Of(JsonView(target.value()), "Service");
         const absl::string_view datacenter = JsonView(target.value())["Datacenter"].TextView();
-        if (!absl::EqualsIgnoreCase(service, destination_) ||
+        if (!to_.Covers(service) ||
             !absl::EqualsIgnoreCase(datacenter, call_.node.options.datacenter)) {
-          others.emplace(service, datacenter);
+          others.emplace(service.Text(), service.peer.empty() ? datacenter : "");
         }
       }
     }
     for (const auto& [service, datacenter] : others) {
       Add("routed", false,
-          StrCat("Traffic for ", destination_, " may go to ", service, " in ", datacenter,
+          StrCat("Traffic for ", destination_, " may go to ", service,
+                 datacenter.empty() ? "" : " in ", datacenter,
                  ", whose intentions and instances then apply"),
-          StrCat("konsulctl intention explain -datacenter=", Quoted(datacenter), " ",
-                 Quoted(source_), " ", Quoted(service)));
+          datacenter.empty()
+              ? ""
+              : StrCat("konsulctl intention explain -datacenter=", Quoted(datacenter), " ",
+                       Quoted(source_), " ", Quoted(service)));
     }
     return !others.empty();
   }
@@ -294,94 +368,163 @@ class Explainer {
   }
 
   void CheckTarget(const json::value& target) {
-    const std::string service = JsonView(target)["Service"].Text();
+    const Name service = Name::Of(JsonView(target), "Service");
     const std::string subset = JsonView(target)["ServiceSubset"].Text();
     const std::string datacenter = JsonView(target)["Datacenter"].Text();
     const bool local = absl::EqualsIgnoreCase(datacenter, call_.node.options.datacenter);
     // CheckInstances covers the destination as a whole.
-    if (local && subset.empty() && absl::EqualsIgnoreCase(service, destination_)) return;
+    if (local && subset.empty() && to_.Covers(service)) return;
     const JsonView selection = JsonView(target)["Subset"];
     const std::string filter = selection["Filter"].Text();
     std::vector<http::QueryParameter> query;
-    if (!local) query.push_back({"dc", datacenter});
+    if (!local && service.peer.empty()) query.push_back({"dc", datacenter});
     if (!filter.empty()) query.push_back({"filter", filter});
     if (selection["OnlyPassing"].IsTrue()) query.push_back({"passing", ""});
-    const json::value instances = Get("/v1/health/connect/" + service, std::move(query));
+    const json::value instances = Get("/v1/health/connect/", service, std::move(query));
     if (!instances.is_array() || absl::c_any_of(instances.get_array(), IsHealthy)) return;
-    AddMissing(
-        "empty-target", false,
-        StrCat("Traffic that is routed to ",
-               subset.empty() ? "" : StrCat("subset ", subset, " of "), service, " in ", datacenter,
-               " fails: it has no failover and no healthy instance in the mesh",
-               filter.empty() ? "" : StrCat(" that matches ", filter)),
-        StrCat("konsulctl explain service -datacenter=", Quoted(datacenter), " ", Quoted(service)));
+    AddMissing("empty-target", false,
+               StrCat("Traffic that is routed to ",
+                      subset.empty() ? "" : StrCat("subset ", subset, " of "), service.Text(),
+                      service.peer.empty() ? " in " + datacenter : "",
+                      " fails: it has no failover and no healthy instance in the mesh",
+                      filter.empty() ? "" : StrCat(" that matches ", filter)),
+               service.peer.empty()
+                   ? StrCat("konsulctl explain service -datacenter=", Quoted(datacenter), " ",
+                            Argument(service))
+                   : "konsulctl peering read -name=" + Quoted(service.peer));
   }
 
   void CheckDestination() {
-    const json::value response = Get("/v1/discovery-chain/" + destination_);
+    const json::value response = Get("/v1/discovery-chain/", to_);
     const json::value& chain = JsonView(response)["Chain"].Value();
-    CheckInstances(CheckRouting(chain));
+    routed_ = CheckRouting(chain);
+    CheckInstances();
     CheckTargets(chain);
   }
 
-  void CheckInstances(bool routed) {
-    const json::value instances = Get("/v1/health/connect/" + destination_);
+  void CheckInstances() {
+    const json::value instances = Get("/v1/health/connect/", to_, {{"merge-central-config", ""}});
     if (!instances.is_array()) return;
     const json::array& all = instances.get_array();
     if (all.empty()) {
       // A name that only routes to other services needs no registration.
-      if (!routed && Get("/v1/health/service/" + destination_) == json::array()) {
+      if (!routed_ && Get("/v1/health/service/", to_) == json::array()) {
         return AddNotRegistered(destination_);
       }
-      return AddNotInMesh("not-in-mesh", !routed, destination_);
+      return AddNotInMesh("not-in-mesh", !routed_, destination_);
     }
-    if (absl::c_any_of(all, IsHealthy)) return;
+    if (absl::c_any_of(JsonView(instances).List(), [](JsonView each) {
+          return each["Service"]["Proxy"]["MutualTLSMode"].TextView() == "permissive";
+        })) {
+      Add("permissive", false,
+          StrCat(destination_,
+                 " also accepts plaintext connections, to which no intention applies"),
+          "");
+    }
+    absl::c_copy_if(all, std::back_inserter(callees_), IsHealthy);
+    if (!callees_.empty()) return;
     const json::value& check = *absl::c_find_if(JsonView(all[0])["Checks"].Array(), IsCritical);
-    AddMissing("unhealthy", !routed,
+    AddMissing("unhealthy", !routed_,
                StrCat("No instance of ", destination_, " in the mesh is healthy (", all.size(),
                       " registered); check \"", JsonView(check)["Name"].TextView(), "\" on ",
                       JsonView(check)["Node"].TextView(), " is critical"),
                StrCat("konsulctl explain service ",
-                      Quoted(JsonView(all[0])["Service"]["Service"].TextView())));
+                      Argument(Name::Of(JsonView(all[0])["Service"], "Service"))));
+  }
+
+  // Compares the registered proxies of a service with the reports of those that run.
+  void CheckProxies(const Name& service, const json::array& instances, bool accepts) {
+    const json::value reports = Get("/v1/connect/rejections", Name("", service.space),
+                                    {{"service", service.name}, {"all", ""}});
+    if (!reports.is_array()) return;
+    std::map<std::string, JsonView> by_instance;
+    for (const JsonView report : JsonView(reports).List()) {
+      by_instance[state::ServiceKey(report["Node"].Text(), report["ProxyID"].Text())] = report;
+    }
+    size_t silent = 0, down = 0, built_in = 0;
+    std::string start, replace;
+    for (const json::value& instance : instances) {
+      const JsonView proxy = JsonView(instance)["Service"];
+      if (proxy["Kind"].IsEmpty() || proxy["Kind"].TextView() == "terminating-gateway") continue;
+      const std::string node = JsonView(instance)["Node"]["Node"].Text(), id = proxy["ID"].Text();
+      const JsonView report = by_instance[state::ServiceKey(node, id)];
+      if (report && report["Program"].TextView() != "built-in") continue;
+      (report ? replace : start) =
+          StrCat("konsulctl connect envoy -proxy-id ", Argument(Name(id, service.space)), "  # on ",
+                 Quoted(node));
+      ++(report ? built_in : silent);
+      down += !report && !IsHealthy(instance);
+    }
+    const auto some = [&](size_t count) {
+      return StrCat(count, " of ", instances.size(), " proxies of ", service.Text());
+    };
+    // Older agents and other proxies do not report, so silence alone proves nothing.
+    if (silent > 0 && state::LevelOf(*call_.node.store.Read()) >= state::kLevelZones) {
+      AddMissing("no-proxy", down == instances.size(),
+                 StrCat(some(silent), " have not acknowledged a configuration, and ",
+                        down == silent ? "fail their checks" : "may not be running"),
+                 start);
+    }
+    if (accepts && built_in > 0 && !needs_envoy_.empty()) {
+      AddMissing("needs-envoy", built_in == instances.size() && !routed_,
+                 StrCat(some(built_in), " are built-in proxies, which deny the connection: ",
+                        needs_envoy_, " need Envoy"),
+                 replace);
+    }
+    AddRejections(reports, service.space);
   }
 
   // Not blocking: the proxy keeps its last accepted configuration, which may still work.
-  void CheckRejections(const std::string& service) {
-    const json::value reports = Get("/v1/connect/rejections", {{"service", service}});
-    if (!reports.is_array()) return;
+  void AddRejections(const json::value& reports, const std::string& name_space) {
     size_t count = 0;
     for (const json::value& report : reports.get_array()) {
       for (const JsonView rejection : JsonView(report)["Rejections"].List()) {
         if (++count > kRejectionsMax) return;
         const absl::string_view proxy = JsonView(report)["ProxyID"].TextView(),
                                 node = JsonView(report)["Node"].TextView();
+        if (JsonView(report)["Program"].TextView() == "built-in") {
+          Add("rejected", false,
+              StrCat("The built-in proxy ", proxy, " on ", node,
+                     " reports: ", rejection["Message"].TextView()),
+              "");
+          continue;
+        }
         Add("rejected", false,
             StrCat("Proxy ", proxy, " on ", node, " rejected an ", rejection["Type"].TextView(),
                    " update and uses an outdated configuration: ", rejection["Message"].TextView()),
-            StrCat("konsulctl connect status ", Quoted(proxy), "  # on ", Quoted(node)));
+            StrCat("konsulctl connect status ", Argument(Name(proxy, name_space)), "  # on ",
+                   Quoted(node)));
       }
     }
   }
 
   api::Call& call_;
-  const std::string source_, destination_;
+  mesh::Rights rights_{call_};
+  const Name from_, to_;
+  const std::string source_ = from_.Text(), destination_ = to_.Text();
+  json::array callers_,
+      callees_;                   // the instances in the mesh; of the destination, the healthy ones
+  std::string needs_envoy_;       // the part of the allowing intention that does
   std::set<std::string> remote_;  // other datacenters that the source's upstreams name
   json::object out_;
   json::array causes_;
-  bool blocked_ = false;
+  bool blocked_ = false, routed_ = false;
 };
 
 }  // namespace
 
 api::Answer Explain(api::Call& call) {
   KONSUL_RETURN_IF_ERROR(CheckRequest(call));
-  KONSUL_ASSIGN_OR_RETURN(Pair pair, Pair::Parse(call));
-  if (pair.source == kWildcard || pair.destination == kWildcard) {
+  KONSUL_ASSIGN_OR_RETURN(const Pair pair, Pair::Parse(call));
+  if (absl::c_any_of(
+          std::vector{Name::FromKey(pair.source), Name::FromKey(pair.destination)},
+          [](const Name& each) { return each.name == kWildcard || each.space == kWildcard; })) {
     return absl::InvalidArgumentError("source and destination must be service names, not *");
   }
   KONSUL_ASSIGN_OR_RETURN(const HttpRequest request, ParseHttpRequest(call.request));
-  KONSUL_RETURN_IF_ERROR(call.caller.Require(Resource::kService, pair.destination, Access::kRead));
-  KONSUL_ASSIGN_OR_RETURN(const json::object result, Explainer(call, std::move(pair)).Run(request));
+  KONSUL_RETURN_IF_ERROR(
+      mesh::Rights(call).Require(Resource::kService, pair.destination, Access::kRead));
+  KONSUL_ASSIGN_OR_RETURN(const json::object result, Explainer(call, pair).Run(request));
   return mesh::ValueReply(call.request, result);
 }
 

@@ -1,4 +1,4 @@
-// The status of xDS clients: those of this agent, and the rejections in the datacenter
+// The status of proxies: those of this agent, and the rejections in the datacenter
 // (docs/reference/xds.md).
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
@@ -11,22 +11,26 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "core/api/endpoint.h"
 #include "core/api/execute.h"
 #include "core/api/list.h"
 #include "core/api/mesh.h"
+#include "core/api/namespaces.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
 #include "core/catalog/reader.h"
 #include "core/mesh/config/request.h"
+#include "core/mesh/defaults/name.h"
 #include "core/mesh/xds/feature.h"
 #include "core/mesh/xds/messages.h"
 #include "core/mesh/xds/peer.h"
 #include "core/mesh/xds/protobuf.h"
 #include "core/mesh/xds/proxies.h"
 #include "core/mesh/xds/report.h"
+#include "core/mesh/xds/reporter.h"
 #include "core/mesh/xds/resources.h"
 #include "core/mesh/xds/types.h"
 #include "core/record/codec.h"
@@ -87,7 +91,32 @@ void WriteStream(const Stream& stream, JsonWriter& out) {
   out.EndObject();
 }
 
+void WriteBuiltIn(const BuiltIn& proxy, JsonWriter& out) {
+  out.BeginObject();
+  out.Add("ProxyID", proxy.report.proxy_id);
+  out.Add("Service", proxy.report.service);
+  out.Add("Kind", "connect-proxy");
+  out.Add("Protocol", "built-in");
+  out.Add("Address", proxy.address);
+  out.Add("UserAgent", "konsulctl");
+  out.Add("Connected", record::FormatRfc3339(proxy.connected));
+  out.Add("Status", proxy.report.rejections.empty() ? "synced" : "rejected");
+  out.Key("Problems");
+  out.BeginArray();
+  if (!proxy.problem.empty()) out.String(proxy.problem);
+  for (const Rejection& each : proxy.report.rejections) out.String(each.message);
+  out.EndArray();
+  out.Key("Types");
+  out.BeginArray();
+  out.EndArray();
+  out.EndObject();
+}
+
 Answer ListStreams(Call& call) {
+  if (call.request.Query("ns") == api::kAllNamespaces ||
+      call.request.headers.Get(api::kNamespaceHeader) == api::kAllNamespaces) {
+    return absl::InvalidArgumentError("proxies are listed for one namespace at a time, not for *");
+  }
   KONSUL_RETURN_IF_ERROR(mesh::CheckTenancy(call.request));
   http::Response response = api::JsonReply(call.request, [&](JsonWriter& out) {
     out.BeginArray();
@@ -98,6 +127,13 @@ Answer ListStreams(Call& call) {
                                  ? call.caller.Sees(api::Resource::kAgent, call.node.options.name)
                                  : call.caller.Sees(api::Resource::kService, stream.service);
         if (visible) WriteStream(stream, out);
+      }
+    }
+    if (const Reporter* const reporter = call.node.Find<Reporter>()) {
+      for (const auto& [key, proxy] : reporter->built_ins()) {
+        if (key[0] == call.caller.name_space && proxy.expires > call.node.env.clock.Now() &&
+            call.caller.Sees(api::Resource::kService, proxy.report.service))
+          WriteBuiltIn(proxy, out);
       }
     }
     out.EndArray();
@@ -118,7 +154,7 @@ Answer Dump(Call& call) {
   }
   if (found == nullptr) {
     return absl::NotFoundError(absl::StrCat("No proxy \"", absl::Utf8SafeCEscape(call.rest),
-                                            "\" receives its configuration from this agent"));
+                                            "\" receives xDS configuration from this agent"));
   }
   KONSUL_RETURN_IF_ERROR(
       found->service.empty()
@@ -151,17 +187,15 @@ Answer ListReports(Call& call) {
   };
   return api::ListAll<Report>(
       call, visible,
-      [service = std::string(call.request.Query("service").value_or(""))](const Report& report) {
-        return service.empty() || report.service == service;
+      [service = std::string(call.request.Query("service").value_or("")),
+       all = call.request.HasQuery("all")](const Report& report) {
+        return (all || !report.rejections.empty()) &&
+               (service.empty() || absl::EqualsIgnoreCase(report.service, service));
       });
 }
 
-absl::StatusOr<Report> ParseReport(absl::string_view text) {
-  KONSUL_ASSIGN_OR_RETURN(const json::value body, record::ParseJson(text));
-  record::JsonReader reader(body);
-  Report report;
-  reader.Read("Node", report.node);
-  reader.Read("ProxyID", report.proxy_id);
+// Reads the members that agents and built-in proxies both send, and validates the result.
+absl::Status ReadReport(record::JsonReader& reader, Report& report) {
   reader.Read("Service", report.service);
   if (const json::array* const list = reader.List("Rejections")) {
     for (const json::value& item : *list) {
@@ -172,15 +206,60 @@ absl::StatusOr<Report> ParseReport(absl::string_view text) {
     }
   }
   KONSUL_RETURN_IF_ERROR(reader.status());
-  KONSUL_RETURN_IF_ERROR(report.Validate());
-  return report;
+  return report.Validate();
+}
+
+// Of the sidecar in the path; empty if the caller sees no such registration. Suspends.
+std::string RegisteredDestination(const Call& call) {
+  const auto* shared = call.node.Find<api::Mesh>();
+  if (shared == nullptr) return "";
+  const mesh::Name id(call.rest, call.caller.name_space);
+  http::Request lookup{.target = id.Target("/v1/agent/service/"),
+                       .path = "/v1/agent/service/" + id.name,
+                       .query = {{"ns", id.space}}};
+  lookup.headers.Set("X-Consul-Token", call.caller.secret);
+  const json::value found = record::ParseJson(shared->ask(lookup).body).value_or(nullptr);
+  return record::JsonView(found)["Proxy"]["DestinationServiceName"].Text();
+}
+
+Answer PutBuiltIn(Call& call) {
+  KONSUL_RETURN_IF_ERROR(mesh::CheckTenancy(call.request));
+  KONSUL_ASSIGN_OR_RETURN(const json::value body, record::ParseJson(call.request.body));
+  record::JsonReader reader(body);
+  // The reporter sets the node.
+  BuiltIn proxy{.report = {.node = "-", .proxy_id = std::string(call.rest), .program = "built-in"},
+                .address = call.request.peer.ToString()};
+  bool stopped = false;
+  reader.Read("Problem", proxy.problem);
+  reader.Read("Stopped", stopped);
+  KONSUL_RETURN_IF_ERROR(ReadReport(reader, proxy.report));
+  const std::string& service = proxy.report.service;
+  if (service.empty() || proxy.problem.size() > Report::kTextMax) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("Service is required, and Problem may have ", Report::kTextMax, " bytes"));
+  }
+  KONSUL_RETURN_IF_ERROR(call.caller.Require(api::Resource::kService, service, Access::kWrite));
+  // Otherwise any service could replace the report of another one's sidecar.
+  proxy.registered = RegisteredDestination(call) == service;
+  if (!stopped) proxy.expires = call.node.env.After(Reporter::kBuiltInTtl);
+  KONSUL_RETURN_IF_ERROR(call.node.Get<Reporter>().SetBuiltIn(
+      std::string(call.caller.name_space), call.caller.secret, std::move(proxy)));
+  return api::BoolReply(call.request, true);
 }
 
 // Writes to the log only if the report differs from the stored one.
 Answer PutReport(Call& call) {
   KONSUL_RETURN_IF_ERROR(mesh::CheckTenancy(call.request));
-  KONSUL_ASSIGN_OR_RETURN(const Report report, ParseReport(call.request.body));
-  const bool removes = report.rejections.empty();
+  KONSUL_ASSIGN_OR_RETURN(const json::value body, record::ParseJson(call.request.body));
+  record::JsonReader reader(body);
+  Report report;
+  reader.Read("Node", report.node);
+  reader.Read("ProxyID", report.proxy_id);
+  reader.Read("Program", report.program);
+  KONSUL_RETURN_IF_ERROR(ReadReport(reader, report));
+  // Rejections are still stored during an upgrade; the agent's next refresh adds the program.
+  if (state::LevelOf(*call.node.store.Read()) < state::kLevelZones) report.program.clear();
+  const bool removes = report.empty();
   const bool by_agent =
       removes && call.caller.Allows(api::Resource::kNode, report.node, Access::kWrite);
   if (!by_agent) {
@@ -217,9 +296,17 @@ api::Endpoints MakeEndpoints() {
       {.method = "GET",
        .path = "/v1/agent/connect/proxies",
        .name = "agentConnectProxies",
-       .about = "List the xDS streams of this agent.",
+       .about = "List the xDS streams and built-in proxies of this agent.",
        .needs = api::kServiceRead.Rows(),
        .handler = &ListStreams,
+       .own = true,
+       .tenancy = api::Tenancy::kNamed},
+      {.method = "PUT",
+       .path = "/v1/agent/connect/proxy-status/{id}",
+       .name = "agentConnectProxyStatus",
+       .about = "Report the status of a built-in proxy. The proxy calls this.",
+       .needs = api::kServiceWrite,
+       .handler = &PutBuiltIn,
        .own = true,
        .tenancy = api::Tenancy::kNamed},
       {.method = "GET",
@@ -237,7 +324,7 @@ api::Endpoints MakeEndpoints() {
        .needs = api::kServiceRead.Rows(api::Resource::kNode),
        .handler = &ListReports,
        .reads = api::Reads::kBlocking,
-       .parameters = {"service"},
+       .parameters = {"service", "all"},
        .records = {schema}},
       {.method = "PUT",
        .path = kReportPath,

@@ -11,12 +11,15 @@
 namespace konsul::xds {
 
 api::Endpoints MakeEndpoints();
+void AddRuntimes(api::Runtimes& runtimes);
 
 struct Feature : api::Feature {
   using Commands = std::tuple<Report>;
   static constexpr std::array kEndpoints = {&MakeEndpoints};
   static constexpr std::array kTriggers = {&kReportRemoval};
   static constexpr api::Tenancy kTenancy = api::Tenancy::kScoped;
+  static constexpr api::RuntimeDeclaration kRuntime = {api::kOnServers | api::kOnClientAgents,
+                                                       &AddRuntimes};
 };
 
 }  // namespace konsul::xds

@@ -66,7 +66,7 @@ Proxies::Proxies(api::Node& node, const http::Handler& ask, const std::string& d
                {.datacenter = node.options.datacenter,
                 .domain = domain,
                 .ipv6 = node.Get<api::Mesh>().options.ipv6}),
-      reporter_(node, ask),
+      reporter_(node.Get<Reporter>()),
       fibers_(node.env.scheduler) {
   fibers_.LimitResumed(kWorkingMax);
 }
@@ -269,9 +269,11 @@ void Proxies::UpdateRejections(Stream& stream) {
   }
   stream.rejections = current;
   if (!stream.authorized) return;
-  reporter_.Set(
-      stream.number, stream.name_space, stream.token,
-      {.proxy_id = stream.proxy_id, .service = stream.service, .rejections = std::move(current)});
+  reporter_.Set(stream.number, stream.name_space, stream.token,
+                {.proxy_id = stream.proxy_id,
+                 .service = stream.service,
+                 .rejections = std::move(current),
+                 .program = stream.proxyless ? "" : "envoy"});
 }
 
 bool Proxies::MayWarn() {

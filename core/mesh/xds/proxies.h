@@ -101,7 +101,7 @@ class Proxies {
   env::Random random_;
   proxycfg::Manager manager_;
   EndpointCache endpoints_;
-  Reporter reporter_;
+  Reporter& reporter_;
   std::map<uint64_t, Stream> streams_;
   // Streams that are not authorized, with their cost. Anybody can open one, so they are evicted
   // first.

@@ -24,6 +24,9 @@ std::string Report::Key() const { return state::ServiceKey(node, proxy_id); }
 absl::Status Report::Validate() const {
   KONSUL_RETURN_IF_ERROR(state::ValidateNodeName(node));
   KONSUL_RETURN_IF_ERROR(state::ValidateService(node, proxy_id, "-"));
+  if (!program.empty() && program != "envoy" && program != "built-in") {
+    return absl::InvalidArgumentError("Program must be envoy or built-in");
+  }
   const auto is_long = [](const Rejection& each) {
     return each.type.size() + each.message.size() > kTextMax;
   };
@@ -39,7 +42,7 @@ state::OutcomeOr Apply(state::Effects& effects, const Report& report) {
   if (const absl::Status valid = report.Validate(); !valid.ok()) {
     return state::Outcome::Refused(std::string(valid.message()));
   }
-  if (report.rejections.empty()) {
+  if (report.empty()) {
     KONSUL_RETURN_IF_ERROR(RemoveWithService(effects, report.Key(), std::nullopt));
     return state::Outcome::Done();
   }

@@ -1,4 +1,4 @@
-// The updates that proxies currently reject: the record, and the command that stores it
+// The running proxies and what they reject: the record, and the command that stores it
 // (docs/reference/xds.md). A report is removed with its service or node, and by a restore; agents
 // then write it again.
 #ifndef KONSUL_CORE_MESH_XDS_REPORT_H_
@@ -31,13 +31,14 @@ struct Rejection {
     using record::Field;
     return record::List(
         Field("Type", &Rejection::type, 0)
-            .About("CDS, EDS, LDS, RDS or SDS; config if Konsul could not generate a resource."),
+            .About("CDS, EDS, LDS, RDS or SDS; config if Konsul could not generate a resource; "
+                   "unsupported if the built-in proxy lacks a feature."),
         Field("Message", &Rejection::message, 1));
   }
   friend bool operator==(const Rejection&, const Rejection&) = default;
 };
 
-// Also the command that stores it, or removes it if it has no rejections.
+// Also the command that stores it, or removes it if it is empty.
 struct Report {
   static constexpr size_t kRejectionsMax = 8;
   static constexpr size_t kTextMax = 4096;
@@ -48,6 +49,7 @@ struct Report {
   std::vector<Rejection> rejections;
   uint64_t create_index = 0;
   uint64_t modify_index = 0;
+  std::string program = {};  // from kLevelZones
 
   static constexpr state::Table kTable = state::Table::kProxyReports;
   static constexpr absl::string_view kNoun = "proxy report";
@@ -56,6 +58,7 @@ struct Report {
   static constexpr auto kWrites = state::Writes::kLocal;
   static constexpr auto kInNamespace = state::InNamespace::kChecked;  // from kLevelZones
   std::string Key() const;
+  bool empty() const { return rejections.empty() && program.empty(); }
   absl::Status Validate() const;
   static constexpr auto Fields() {
     using record::Field;
@@ -63,6 +66,9 @@ struct Report {
         Field("Node", &Report::node, 0), Field("ProxyID", &Report::proxy_id, 1),
         Field("Service", &Report::service, 2).About("The proxy's destination, or the gateway."),
         Field("Rejections", &Report::rejections, 3),
+        Field("Program", &Report::program, 6)
+            .WhenEmpty(record::Empty::kLeftOut)
+            .About("envoy or built-in, once the proxy has responded to its configuration."),
         Field("CreateIndex", &Report::create_index, 4).Label("indexes"),
         Field("ModifyIndex", &Report::modify_index, 5).Label("indexes"));
   }
