@@ -101,7 +101,7 @@ int RunCommand(const Command& command, const Words& args, const Variables& varia
 }
 
 // Consul's commands for what Konsul does not have.
-constexpr absl::string_view kNotThereYet[] = {"exec", "partition", "troubleshoot"};
+constexpr absl::string_view kNotThereYet[] = {"exec", "partition"};
 constexpr absl::string_view kOfKonsul[] = {"agent", "recover", "validate"};
 // They end or lose something: no other word may become the advice to do that.
 constexpr absl::string_view kNeverAdvised[] = {

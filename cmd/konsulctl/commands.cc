@@ -9,7 +9,9 @@
 #include "cmd/konsulctl/connect/ca.h"
 #include "cmd/konsulctl/connect/envoy.h"
 #include "cmd/konsulctl/connect/proxy.h"
+#include "cmd/konsulctl/connect/redirect.h"
 #include "cmd/konsulctl/connect/status.h"
+#include "cmd/konsulctl/connect/troubleshoot.h"
 #include "cmd/konsulctl/credentials.h"
 #include "cmd/konsulctl/edge/commands.h"
 #include "cmd/konsulctl/incidents.h"
@@ -121,7 +123,8 @@ std::vector<Command> Commands() {
   add(ConnectCaCommands());
   add({ConnectProxyCommand(), ConnectEnvoyCommand()});
   add(ConnectGrpcCommands());
-  add({ConnectStatusCommand()});
+  add({ConnectRedirectCommand(), ConnectStatusCommand()});
+  add(TroubleshootCommands());
   add(AclSetupCommands());
   add(AclObjectCommands());
   add(AclRoleCommands());

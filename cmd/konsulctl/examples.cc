@@ -52,7 +52,11 @@ connect proxy -sidecar-for=web
 connect envoy -sidecar-for=web
 connect grpc bootstrap -service-id=web -cert-dir=certs
 connect grpc certs -service-id=web -cert-dir=certs
+connect redirect-traffic -proxy-id=web-sidecar-proxy -proxy-uid=5995 -dry-run
 connect status
+troubleshoot upstreams -sidecar-for=web
+troubleshoot proxy -sidecar-for=web -upstream=db
+troubleshoot ports -host=127.0.0.1 -ports=8500,8502
 config write web-defaults.hcl
 config read -kind=service-defaults -name=web
 config list -kind=service-defaults

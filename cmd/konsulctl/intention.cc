@@ -19,6 +19,7 @@
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
+#include "core/mesh/defaults/name.h"
 #include "core/record/json_view.h"
 
 namespace konsul::ctl {
@@ -64,8 +65,22 @@ std::string ActionOf(const json::object& intention) {
   return StrCat(count, count == 1 ? " permission" : " permissions");
 }
 
+// `side` is "Source" or "Destination".
+std::string NameOf(const json::object& intention, const std::string& side) {
+  return mesh::Name(Text(intention, side + "Name"), Text(intention, side + "NS"),
+                    Text(intention, side + "Peer"))
+      .Text();
+}
+
+// As a query parameter. Without a namespace, that of the request applies.
+std::string ParameterOf(const json::object& intention, const std::string& side) {
+  const std::string name = Text(intention, side + "Name"), space = Text(intention, side + "NS"),
+                    peer = Text(intention, side + "Peer");
+  return StrCat(peer.empty() ? "default" : "peer:" + peer, "/", space, "/", name);
+}
+
 std::string Line(const json::object& intention) {
-  return StrCat(Text(intention, "SourceName"), " => ", Text(intention, "DestinationName"), " (",
+  return StrCat(NameOf(intention, "Source"), " => ", NameOf(intention, "Destination"), " (",
                 ActionOf(intention), ")");
 }
 
@@ -92,7 +107,14 @@ absl::StatusOr<std::vector<json::object>> IntentionsOf(const Parsed& parsed) {
   json::object& intention = intentions.emplace_back();
   for (const auto& [side, name] :
        {std::pair("Source", parsed.positional[0]), {"Destination", parsed.positional[1]}}) {
-    const std::vector<std::string> parts = absl::StrSplit(name, absl::MaxSplits('/', 2));
+    std::vector<std::string> parts = absl::StrSplit(name, absl::MaxSplits('/', 2));
+    if (parts.size() > 1 && parts[0].starts_with("peer:")) {
+      if (side != std::string("Source") || parts[0] == "peer:")
+        return absl::InvalidArgumentError(
+            "only the source may name a peer, as peer:PEER/[NAMESPACE/]NAME");
+      intention["SourcePeer"] = parts[0].substr(parts[0].find(':') + 1);
+      parts.erase(parts.begin());
+    }
     intention[StrCat(side, "Name")] = parts.back();
     if (parts.size() > 1) intention[StrCat(side, "NS")] = parts[parts.size() - 2];
     if (parts.size() > 2) intention[StrCat(side, "Partition")] = parts[0];
@@ -110,8 +132,8 @@ absl::StatusOr<std::vector<json::object>> IntentionsOf(const Parsed& parsed) {
 
 absl::Status Write(Api& api, const json::object& intention, bool replace) {
   const std::string body = json::serialize(intention);
-  const Query pair = {{"source", "default/default/" + Text(intention, "SourceName")},
-                      {"destination", "default/default/" + Text(intention, "DestinationName")}};
+  const Query pair = {{"source", ParameterOf(intention, "Source")},
+                      {"destination", ParameterOf(intention, "Destination")}};
   if (replace) {
     const absl::StatusOr<std::string> found = Request(api, "GET", "/exact", pair);
     if (!absl::IsNotFound(found.status())) {
@@ -160,10 +182,9 @@ absl::StatusOr<json::object> Find(Api& api, const Parsed& parsed) {
 Result Get(Api& api, const Parsed& parsed) {
   KONSUL_ASSIGN_OR_RETURN(const json::object intention, Find(api, parsed));
   if (WantsJson(parsed)) return Outcome::Ok(JsonLine(intention));
-  std::vector<std::vector<std::string>> rows = {
-      {"Source:", Text(intention, "SourceName")},
-      {"Destination:", Text(intention, "DestinationName")},
-      {"Action:", ActionOf(intention)}};
+  std::vector<std::vector<std::string>> rows = {{"Source:", NameOf(intention, "Source")},
+                                                {"Destination:", NameOf(intention, "Destination")},
+                                                {"Action:", ActionOf(intention)}};
   for (const char* key : {"ID", "Description"}) {
     if (!Text(intention, key).empty()) rows.push_back({StrCat(key, ":"), Text(intention, key)});
   }
@@ -202,8 +223,8 @@ Result List(Api& api, const Parsed& parsed) {
   for (const json::value& each : intentions) {
     if (!each.is_object()) return NotUnderstood();
     const json::object& intention = each.get_object();
-    rows.push_back({Text(intention, "ID"), Text(intention, "SourceName"), ActionOf(intention),
-                    Text(intention, "DestinationName"), StrCat(Number(intention, "Precedence"))});
+    rows.push_back({Text(intention, "ID"), NameOf(intention, "Source"), ActionOf(intention),
+                    NameOf(intention, "Destination"), StrCat(Number(intention, "Precedence"))});
   }
   return Outcome::Ok(Table(rows));
 }
@@ -238,7 +259,9 @@ Result Check(Api& api, const Parsed& parsed) {
                  .code = allowed ? kExitOk : kExitFailure};
 }
 
-Result Explain(Api& api, const Parsed& parsed) {
+}  // namespace
+
+Result ExplainIntention(Api& api, const Parsed& parsed) {
   Query query = PairOf(parsed);
   for (const char* flag : {"method", "path", "header"}) {
     for (const std::string& value : ValuesOf(parsed, flag)) query.push_back({flag, value});
@@ -261,14 +284,13 @@ Result Explain(Api& api, const Parsed& parsed) {
                  .code = reachable ? kExitOk : kExitFailure};
 }
 
-}  // namespace
-
 std::vector<Command> IntentionCommands() {
   return {
       {"intention create",
        "SRC DST | FILE...",
        "Allow or deny connections from one service to another.\n\n"
-       "Either name may be '*'. Write HTTP permissions with `konsulctl config write`.",
+       "A name is [NAMESPACE/]NAME, or for SRC also peer:PEER/[NAMESPACE/]NAME. NAME and\n"
+       "NAMESPACE may be '*'. Write HTTP permissions with `konsulctl config write`.",
        {{"allow", Kind::kBool, "", "Allow connections (the default)."},
         {"deny", Kind::kBool, "", "Deny connections."},
         {"file", Kind::kBool, "", "Read intentions from the JSON files in the arguments."},
@@ -295,13 +317,13 @@ std::vector<Command> IntentionCommands() {
        WithReadFlags({}), 2, 2, Check},
       {"intention explain", "SRC DST",
        "Explain why one service can or cannot reach another.\n\n"
-       "Checks intentions, sidecars, upstreams, health and rejected proxy updates. Exits with 1\n"
+       "Checks intentions, sidecars, upstreams, health and the reports of proxies. Exits with 1\n"
        "if SRC cannot reach DST, and with 2 after an error.",
        WithReadFlags(
            {{"method", Kind::kString, "METHOD", "Method of the request (default GET)."},
             {"path", Kind::kString, "PATH", "Path of the request (default /)."},
             {"header", Kind::kList, "NAME:VALUE", "Header of the request. May be repeated."}}),
-       2, 2, Explain},
+       2, 2, ExplainIntention},
   };
 }
 

@@ -9,6 +9,8 @@
 namespace konsul::ctl {
 
 std::vector<Command> IntentionCommands();
+// Runs `intention explain` for the two positional arguments. Suspends.
+absl::StatusOr<Outcome> ExplainIntention(Api& api, const flags::Parsed& parsed);
 
 }  // namespace konsul::ctl
 

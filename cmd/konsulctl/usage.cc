@@ -66,7 +66,7 @@ constexpr std::pair<const char*, const char*> kTopics[] = {
     {"Services", "catalog services maint explain dependencies"},
     {"Incidents and capacity", "timeline alert anomaly remediation capacity"},
     {"Other systems", "discover sync export-changes"},
-    {"Service mesh", "connect config intention"},
+    {"Service mesh", "connect config intention troubleshoot"},
     {"Declarative configuration", "apply diff export"},
     {"Members", "members join leave force-leave reload monitor debug keyring keygen rtt"},
     {"Servers", "status info cluster operator snapshot backup migrate"},
@@ -135,6 +135,9 @@ absl::StatusOr<flags::Parsed> ParseFor(const Command& command, const Words& args
   if (parsed.positional.size() > command.arguments_max) {
     return absl::InvalidArgumentError(
         absl::StrCat("unexpected argument \"", parsed.positional[command.arguments_max], "\""));
+  }
+  if (const std::string name = parsed.Get("partition"); !name.empty() && name != "default") {
+    return absl::InvalidArgumentError("-partition: Konsul has only the partition \"default\"");
   }
   const std::string format = parsed.Get("format", "pretty");
   if (format != "json" && format != "pretty") {

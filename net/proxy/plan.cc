@@ -18,14 +18,17 @@
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
 #include "core/base/status.h"
 #include "core/base/time.h"
+#include "core/env/cidr.h"
 #include "core/env/network.h"
 #include "core/env/random.h"
 #include "core/mesh/ca/spiffe.h"
-#include "core/mesh/defaults/merge.h"
 #include "core/mesh/proxycfg/snapshot.h"
+#include "core/mesh/proxycfg/transparent.h"
+#include "core/mesh/proxycfg/trust.h"
 #include "core/record/json_view.h"
 #include "core/record/text.h"
 
@@ -34,6 +37,7 @@ namespace {
 
 namespace json = boost::json;
 using proxycfg::Instance;
+using proxycfg::IsVirtual;
 using record::JsonView;
 
 constexpr Duration kConnectTimeout = 5s;
@@ -41,6 +45,7 @@ constexpr Duration kApplicationTimeout = 5s;
 constexpr Duration kHandshakeTimeout = 10s;
 constexpr uint64_t kTimeoutMsMax = 3'600'000;
 constexpr uint64_t kPortMax = 65535;
+constexpr uint16_t kOutboundPort = 15001;
 
 // Config is opaque, so a number may have been written as a string. 0 if it is neither.
 uint64_t NumberOf(const json::object& object, absl::string_view name, uint64_t most) {
@@ -83,18 +88,14 @@ bool IsHealthy(const Instance& instance) { return instance.health != Instance::H
 
 Target TargetOf(const proxycfg::Snapshot& snapshot, const json::object& chain,
                 const std::string& id, Duration timeout) {
-  const json::object& from = JsonView(chain, "Targets")[id].Object();
-  Target target{JsonView(from, "Service").Text(), JsonView(from, "Datacenter").Text(),
-                JsonView(from, "SNI").Text(), timeout, Find(snapshot.instances, id)};
-  target.wan = target.datacenter != snapshot.datacenter;
-  const std::string mode = central::GatewayModeOf(from);
+  const JsonView from = JsonView(chain, "Targets")[id];
+  const proxycfg::Path path = proxycfg::PathTo(snapshot, from);
+  Target target{mesh::Name::Of(from, "Service").Key(), path.datacenter, path.sni, timeout,
+                Find(snapshot.instances, id),          path.wan};
   // A gateway is of no use if nothing behind it is healthy.
-  if (target.wan && (mode == "local" || mode == "remote") &&
-      (target.instances == nullptr ||
-       std::any_of(target.instances->begin(), target.instances->end(), IsHealthy))) {
-    target.wan = mode == "remote";
-    target.instances =
-        Find(snapshot.gateways, target.wan ? target.datacenter : snapshot.datacenter);
+  if (!path.gateways.empty() &&
+      (target.instances == nullptr || std::ranges::any_of(*target.instances, IsHealthy))) {
+    target.instances = Find(snapshot.gateways, path.gateways);
   }
   return target;
 }
@@ -116,10 +117,12 @@ std::vector<Split> SplitsOf(const proxycfg::Snapshot& snapshot, const proxycfg::
   const JsonView definition(*upstream.definition);
   if (upstream.chain == nullptr) {
     const std::string datacenter = definition["ResolvedDatacenter"].Text();
-    const std::string service = definition["ResolvedService"].Text();
+    const mesh::Name service(definition["ResolvedService"].Text(),
+                             definition["DestinationNamespace"].Text());
     return {{1,
-             {{service, datacenter,
-               absl::StrCat(service, ".default.", datacenter, ".internal.", plan.trust_domain),
+             {{service.Key(), datacenter,
+               absl::StrCat(service.name, ".", service.space, ".", datacenter, ".internal.",
+                            plan.trust.domain),
                TimeoutOf(definition["Config"].Object(), "connect_timeout_ms", kConnectTimeout),
                Find(snapshot.instances, upstream.id), datacenter != snapshot.datacenter}}}};
   }
@@ -144,46 +147,202 @@ std::vector<Split> SplitsOf(const proxycfg::Snapshot& snapshot, const proxycfg::
   return splits;
 }
 
-absl::StatusOr<ca::ServiceId> IdentityOf(absl::string_view uri, absl::string_view trust_domain) {
-  std::optional<ca::ServiceId> id = ca::ParseServiceUri(uri);
-  if (!id || id->name_space != "default" || id->partition != "default") {
-    return absl::PermissionDeniedError(absl::StrCat(uri, " is not a service of this mesh"));
+// The first route to an address stays. False if `host` is not numeric.
+bool AddRoute(const std::string& host, uint16_t port, Listener route, Plan& plan) {
+  const std::optional<std::string> bytes = env::AddressBytes(host);
+  if (bytes) plan.routes.try_emplace({*bytes, port}, std::move(route));
+  return bytes.has_value();
+}
+
+void AddRoutes(const proxycfg::Snapshot& snapshot, JsonView definition, const Listener& upstream,
+               Plan& plan) {
+  for (const std::string& host : definition["VirtualIPs"].Texts())
+    AddRoute(host, 0, upstream, plan);
+  const JsonView destination = definition["Destination"];
+  for (size_t index = 0; const std::string& host : destination["Addresses"].Texts()) {
+    Listener route = upstream;
+    for (Split& split : route.splits) {
+      for (Target& each : split.targets)
+        each.sni = absl::StrCat("destination.", index, ".", each.sni);
+    }
+    ++index;
+    if (IsVirtual(host) ||
+        AddRoute(host, static_cast<uint16_t>(destination["Port"].Count()), std::move(route), plan))
+      continue;
+    plan.warnings.push_back(
+        absl::StrCat("the destination ", host,
+                     " is a host name, which needs Envoy; it is treated as outside the mesh"));
   }
-  if (!absl::EqualsIgnoreCase(id->trust_domain, trust_domain)) {
-    return absl::PermissionDeniedError(
-        absl::StrCat(uri, " is not in the trust domain ", trust_domain));
+  const mesh::Name name = mesh::Name::OfUpstream(definition);
+  if (destination || !name.peer.empty()) return;
+  for (const Split& split : upstream.splits) {
+    // The addresses of another service or network do not stand for this upstream.
+    const Target& target = split.targets.front();
+    if (target.instances == nullptr || target.datacenter != snapshot.datacenter ||
+        !name.Covers(mesh::Name::FromKey(target.service)))
+      continue;
+    for (const Instance& instance : *target.instances) {
+      // A registration cannot claim the virtual address of another service.
+      if (!IsVirtual(instance.virtual_host)) AddRoute(instance.virtual_host, 0, upstream, plan);
+      if (!instance.dialed_directly || IsVirtual(instance.lan.host)) continue;
+      Target only = target;  // whatever its health: the caller has chosen it
+      only.instances =
+          std::make_shared<const std::vector<Instance>>(1, Instance{instance.lan, instance.lan});
+      AddRoute(instance.lan.host, 0,
+               {{}, upstream.connections_max, upstream.upstream, {{1, {only}}}}, plan);
+    }
   }
-  return *std::move(id);
+}
+
+void AddUpstreams(const proxycfg::Snapshot& snapshot, Plan& plan) {
+  const JsonView proxy = JsonView(*snapshot.service)["Proxy"];
+  const bool transparent = proxy["Mode"].Text() == "transparent";
+  if (transparent) {
+    const auto port =
+        static_cast<uint16_t>(proxy["TransparentProxy"]["OutboundListenerPort"].Count());
+    for (const std::string host : {"127.0.0.1", snapshot.ipv6 ? "::1" : "127.0.0.1"}) {
+      const env::Endpoint address{host, port == 0 ? kOutboundPort : port};
+      plan.listeners[address] = {address, kConnectionsMax, "*", {}, true};
+    }
+    plan.mesh_only =
+        proxycfg::EntryOf(snapshot, "mesh", "mesh")["TransparentProxy"]["MeshDestinationsOnly"]
+            .IsTrue();
+  }
+  for (const proxycfg::Upstream& upstream : snapshot.upstreams) {
+    const JsonView definition(*upstream.definition);
+    const env::Endpoint address = AddressOf(definition.Object(), "LocalBind");
+    const json::object& limits = definition["Config"]["limits"].Object();
+    Listener listener = {
+        address, std::min(LimitOf(limits, "max_connections"), LimitOf(limits, "MaxConnections")),
+        upstream.id, SplitsOf(snapshot, upstream, plan)};
+    if (transparent && upstream.chain != nullptr) {
+      AddRoutes(snapshot, definition, listener, plan);
+      if (address.host.empty()) continue;
+    }
+    const char* const problem =
+        address.host.empty()               ? "has no local port or absolute socket path"
+        : plan.listeners.contains(address) ? "has the address of another listener"
+        : address.port == 0 && !definition["LocalBindSocketMode"].Text().empty()
+            ? "has a LocalBindSocketMode, which needs Envoy"
+            : nullptr;
+    if (problem != nullptr) {
+      plan.warnings.push_back(
+          absl::StrCat("skipping upstream \"", upstream.id, "\": it ", problem));
+      continue;
+    }
+    plan.listeners[address] = std::move(listener);
+  }
+}
+
+// The part of an intention that only Envoy can enforce; empty if there is none.
+absl::string_view HttpPartOf(JsonView intention) {
+  if (!intention["Permissions"].IsEmpty()) return "HTTP permissions";
+  return intention["JWT"].IsEmpty() ? "" : "JWT requirements";
+}
+
+void AddRules(const proxycfg::Snapshot& snapshot, Plan& plan) {
+  plan.trust.domain = JsonView(*snapshot.roots)["TrustDomain"].Text();
+  for (const JsonView peer : proxycfg::EntryOf(snapshot, "mesh", "peers").List()) {
+    plan.trust.peers.push_back({peer["Name"].Text(), peer["TrustDomain"].Text(),
+                                peer["Datacenter"].Text(),
+                                absl::StrJoin(peer["RootPEMs"].Texts(), "\n") + "\n"});
+  }
+  for (const JsonView peer : proxycfg::CallingPeers(snapshot, plan.service)) {
+    plan.rules.exported_to.insert(peer["Name"].Text());
+  }
+  const JsonView config = proxycfg::EntryOf(snapshot, "service-config", plan.service);
+  plan.rules.intentions = snapshot.intentions.at(plan.service);
+  plan.rules.default_allow =
+      snapshot.default_allow && !mesh::DeniesUnmatched(JsonView(*plan.rules.intentions));
+  plan.rules.needs_jwt = !config["JWT"].IsEmpty();
+  plan.rules.permissive =
+      JsonView(*snapshot.service)["Proxy"]["MutualTLSMode"].Text() == "permissive";
+  if (plan.rules.needs_jwt)
+    plan.warnings.emplace_back("JWT requirements need Envoy; all mesh connections are denied");
+  if (!config["RateLimits"].IsEmpty())
+    plan.warnings.emplace_back("RateLimits need Envoy, and are not enforced");
+  for (const JsonView intention : JsonView(*plan.rules.intentions).List()) {
+    if (HttpPartOf(intention).empty()) continue;
+    plan.warnings.push_back(absl::StrCat(HttpPartOf(intention), " need Envoy; connections from ",
+                                         mesh::Name::OfSource(intention).Text(), " are denied"));
+  }
 }
 
 }  // namespace
 
-absl::StatusOr<std::string> Plan::Authorize(absl::string_view client) const {
-  KONSUL_ASSIGN_OR_RETURN(ca::ServiceId id, IdentityOf(client, trust_domain));
-  for (const json::value& each : intentions->get_array()) {
-    const JsonView intention(each);
-    const std::string source = intention["SourceName"].Text();
-    if (source != "*" && !absl::EqualsIgnoreCase(source, id.service)) continue;
-    const bool http = !intention["Permissions"].Array().empty();
-    if (!http && intention["Action"].Text() == "allow") return std::move(id.service);
-    return absl::PermissionDeniedError(absl::StrCat(
-        id.service, " => ", service, " is denied by the intention ", source, " => ",
-        intention["DestinationName"].Text(), http ? ", whose HTTP permissions need Envoy" : ""));
+const Trust::Peer* Trust::PeerOf(absl::string_view uri) const {
+  const std::optional<ca::ServiceId> id = ca::ParseServiceUri(uri);
+  if (!id || absl::EqualsIgnoreCase(id->trust_domain, domain)) return nullptr;
+  // Federated datacenters share a trust domain, but each is a peer of its own.
+  const auto found = std::ranges::find_if(peers, [&](const Peer& peer) {
+    return absl::EqualsIgnoreCase(id->trust_domain, peer.domain) &&
+           absl::EqualsIgnoreCase(id->datacenter, peer.datacenter);
+  });
+  return found == peers.end() ? nullptr : &*found;
+}
+
+absl::StatusOr<mesh::Name> Trust::NameOf(absl::string_view uri) const {
+  const std::optional<ca::ServiceId> id = ca::ParseServiceUri(uri);
+  if (!id || id->partition != "default") {
+    return absl::PermissionDeniedError(absl::StrCat(uri, " is not a service of this mesh"));
   }
-  if (default_allow) return std::move(id.service);
-  return absl::PermissionDeniedError(
-      absl::StrCat(id.service, " => ", service, " is denied by default: no intention allows it"));
+  if (const Peer* peer = PeerOf(uri)) return mesh::Name(id->service, id->name_space, peer->name);
+  if (absl::EqualsIgnoreCase(id->trust_domain, domain))
+    return mesh::Name(id->service, id->name_space);
+  return absl::PermissionDeniedError(absl::StrCat(uri, " is not in the trust domain ", domain));
+}
+
+absl::StatusOr<std::string> Plan::Authorize(absl::string_view client) const {
+  if (client.empty()) {
+    if (rules.permissive) return "a plaintext client";
+    return absl::PermissionDeniedError("MutualTLSMode is not permissive");
+  }
+  KONSUL_ASSIGN_OR_RETURN(const mesh::Name name, trust.NameOf(client));
+  const auto denied = [&](const auto&... why) {
+    return absl::PermissionDeniedError(absl::StrCat(
+        name.Text(), " => ", mesh::Name::FromKey(service).Text(), " is denied", why...));
+  };
+  if (!name.peer.empty() && !rules.exported_to.contains(name.peer))
+    return denied(": the service is not exported to this peer");
+  if (rules.needs_jwt) return denied(": JWT requirements need Envoy");
+  for (const json::value& each : rules.intentions->get_array()) {
+    const JsonView intention(each);
+    const mesh::Name source = mesh::Name::OfSource(intention);
+    if (!source.Covers(name)) continue;
+    const absl::string_view http = HttpPartOf(intention);
+    if (http.empty() && intention["Action"].Text() == "allow") return name.Text();
+    return denied(" by the intention ", source.Text(), " => ", intention["DestinationName"].Text(),
+                  http.empty() ? "" : absl::StrCat(", whose ", http, " need Envoy"));
+  }
+  if (rules.default_allow) return name.Text();
+  return denied(" by default: no intention allows it");
 }
 
 absl::Status Plan::Verify(absl::string_view server, const Target& target) const {
-  KONSUL_ASSIGN_OR_RETURN(const ca::ServiceId id, IdentityOf(server, trust_domain));
-  if (absl::EqualsIgnoreCase(id.service, target.service) &&
-      (target.datacenter.empty() || absl::EqualsIgnoreCase(id.datacenter, target.datacenter))) {
+  KONSUL_ASSIGN_OR_RETURN(const mesh::Name name, trust.NameOf(server));
+  const std::string datacenter = ca::ParseServiceUri(server)->datacenter;
+  if (absl::EqualsIgnoreCase(name.Key(), target.service) &&
+      (target.datacenter.empty() || absl::EqualsIgnoreCase(datacenter, target.datacenter))) {
     return absl::OkStatus();
   }
-  return absl::PermissionDeniedError(absl::StrCat("the peer is ", id.service, " in ", id.datacenter,
-                                                  ", not ", target.service, " in ",
-                                                  target.datacenter));
+  return absl::PermissionDeniedError(
+      absl::StrCat("the peer is ", name.Text(), " in ", datacenter, ", not ",
+                   mesh::Name::FromKey(target.service).Text(), " in ", target.datacenter));
+}
+
+absl::StatusOr<const Listener*> Plan::Route(const env::Endpoint& original) const {
+  const std::string bytes = env::AddressBytes(original.host).value_or("");
+  for (const uint16_t port : {original.port, uint16_t{0}}) {
+    if (const auto found = routes.find({bytes, port}); found != routes.end()) return &found->second;
+  }
+  if (IsVirtual(original.host)) {
+    return absl::PermissionDeniedError(absl::StrCat(
+        original.host,
+        " is not the virtual address of a service that intentions allow this one to call"));
+  }
+  if (!mesh_only) return nullptr;
+  return absl::PermissionDeniedError(
+      absl::StrCat(original.ToString(), " is not an upstream, and MeshDestinationsOnly is set"));
 }
 
 absl::StatusOr<Plan> MakePlan(const proxycfg::Snapshot& snapshot) {
@@ -196,10 +355,8 @@ absl::StatusOr<Plan> MakePlan(const proxycfg::Snapshot& snapshot) {
   const json::object& proxy = JsonView(service, "Proxy").Object();
   const json::object& config = JsonView(proxy, "Config").Object();
   Plan plan;
-  plan.service = JsonView(proxy, "DestinationServiceName").Text();
-  plan.trust_domain = JsonView(*snapshot.roots)["TrustDomain"].Text();
-  plan.intentions = snapshot.intentions.at(plan.service);
-  plan.default_allow = snapshot.default_allow;
+  plan.service = mesh::Name::OfService(JsonView(*snapshot.service)).Key();
+  AddRules(snapshot, plan);
   plan.application = AddressOf(proxy, "LocalService");
   if (const auto address = env::Endpoint::Parse(JsonView(config, "local_service_address").Text());
       address.ok()) {
@@ -216,25 +373,7 @@ absl::StatusOr<Plan> MakePlan(const proxycfg::Snapshot& snapshot) {
         static_cast<uint16_t>(port)};
     plan.listeners[address] = {address, LimitOf(config, "max_inbound_connections"), "", {}};
   }
-  for (const proxycfg::Upstream& upstream : snapshot.upstreams) {
-    const json::object& definition = JsonView(*upstream.definition).Object();
-    const env::Endpoint address = AddressOf(definition, "LocalBind");
-    const char* const problem =
-        address.host.empty()               ? "has no local port or absolute socket path"
-        : plan.listeners.contains(address) ? "has the address of another listener"
-        : address.port == 0 && !JsonView(definition, "LocalBindSocketMode").Text().empty()
-            ? "has a LocalBindSocketMode, which needs Envoy"
-            : nullptr;
-    if (problem != nullptr) {
-      plan.warnings.push_back(
-          absl::StrCat("skipping upstream \"", upstream.id, "\": it ", problem));
-      continue;
-    }
-    const json::object& limits = JsonView(definition, "Config")["limits"].Object();
-    plan.listeners[address] = {
-        address, std::min(LimitOf(limits, "max_connections"), LimitOf(limits, "MaxConnections")),
-        upstream.id, SplitsOf(snapshot, upstream, plan)};
-  }
+  AddUpstreams(snapshot, plan);
   if (!JsonView(proxy, "Expose")["Paths"].Array().empty()) {
     plan.warnings.emplace_back("exposed paths and checks need Envoy, and are not served");
   }

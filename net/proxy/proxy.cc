@@ -25,6 +25,7 @@
 #include "core/mesh/proxycfg/snapshot.h"
 #include "core/record/json_view.h"
 #include "net/proxy/plan.h"
+#include "net/reactor/stream.h"
 #include "net/tls/context.h"
 #include "net/tls/mutual.h"
 
@@ -38,6 +39,7 @@ constexpr size_t kBufferBytes = 16 << 10;  // one TLS record
 constexpr size_t kAttemptsPerTarget = 3;
 constexpr Duration kAvoidFor = 10s;
 constexpr Duration kResolveTimeout = 5s;
+constexpr Duration kPassThroughTimeout = 5s;
 constexpr Duration kAcceptPause = 100ms;
 // A peer that no longer reads may have sent a response, which is delivered for so long.
 constexpr Duration kLastResponseTime = 5s;
@@ -98,6 +100,11 @@ bool IsNumeric(const env::Endpoint& address) {
          address.host.find_first_not_of("0123456789.") == std::string::npos;
 }
 
+env::Endpoint OriginalDestination(const env::Stream& stream) {
+  const auto* tcp = dynamic_cast<const reactor::TcpStream*>(&stream);
+  return tcp == nullptr ? stream.local() : tcp->OriginalDestination();
+}
+
 }  // namespace
 
 Proxy::Proxy(const env::Env& env, env::Names& names)
@@ -121,9 +128,7 @@ absl::Status Proxy::Apply(const proxycfg::Snapshot& snapshot) {
     }
   }
   const auto before = std::exchange(plan_, std::make_shared<const Plan>(std::move(plan)));
-  if (before != nullptr &&
-      (before->intentions != plan_->intentions || before->default_allow != plan_->default_allow ||
-       before->trust_domain != plan_->trust_domain)) {
+  if (before != nullptr && (before->rules != plan_->rules || before->trust != plan_->trust)) {
     std::map<std::string, size_t> denied;  // by reason
     std::erase_if(inbound_, [&](const auto& each) {
       const absl::Status allowed = plan_->Authorize(each.second.client).status();
@@ -145,14 +150,19 @@ absl::Status Proxy::UseCertificates(const proxycfg::Snapshot& snapshot) {
   const proxycfg::Json& leaf = snapshot.leaves.at(plan_->service);
   const auto entry = snapshot.entries.find("mesh/mesh");
   const proxycfg::Json mesh = entry == snapshot.entries.end() ? nullptr : entry->second;
-  if (leaf == leaf_ && snapshot.roots == roots_ && mesh == mesh_) return absl::OkStatus();
+  if (leaf == leaf_ && snapshot.roots == roots_ && mesh == mesh_ && plan_->trust == trust_)
+    return absl::OkStatus();
   tls::Material material{"", JsonView(*leaf)["CertPEM"].Text(),
                          JsonView(*leaf)["PrivateKeyPEM"].Text()};
   for (const JsonView root : JsonView(*snapshot.roots)["Roots"].List()) {
     absl::StrAppend(&material.authorities, root["RootCert"].Text(), "\n");
   }
-  auto server = tls::Mutual::Make(env_.scheduler, SettingsOf(mesh, "Incoming"), material);
-  auto client = tls::Mutual::Make(env_.scheduler, SettingsOf(mesh, "Outgoing"), material);
+  const auto roots = [trust = plan_->trust](const std::string& uri) {
+    const Trust::Peer* peer = trust.PeerOf(uri);
+    return peer == nullptr ? "" : peer->roots;
+  };
+  auto server = tls::Mutual::Make(env_.scheduler, SettingsOf(mesh, "Incoming"), material, roots);
+  auto client = tls::Mutual::Make(env_.scheduler, SettingsOf(mesh, "Outgoing"), material, roots);
   if (!server.ok() || !client.ok()) {
     return absl::FailedPreconditionError(
         absl::StrCat("cannot set up TLS: ", (server.ok() ? client : server).status().message()));
@@ -167,6 +177,7 @@ absl::Status Proxy::UseCertificates(const proxycfg::Snapshot& snapshot) {
   leaf_ = leaf;
   roots_ = snapshot.roots;
   mesh_ = mesh;
+  trust_ = plan_->trust;
   return absl::OkStatus();
 }
 
@@ -229,6 +240,9 @@ void Proxy::AcceptAll(const env::Endpoint& address, const std::shared_ptr<Port>&
       if (listener->upstream.empty()) {
         plan.reset();
         ServeInbound(std::move(accepted));
+      } else if (listener->transparent) {
+        plan.reset();
+        ServeRedirected(*accepted);
       } else if (const auto upstream = ConnectUpstream(*plan, *listener, accepted->peer())) {
         plan.reset();
         Relay(env_, *accepted, *upstream);
@@ -242,8 +256,12 @@ void Proxy::AcceptAll(const env::Endpoint& address, const std::shared_ptr<Port>&
 
 void Proxy::ServeInbound(std::unique_ptr<env::Stream> stream) {
   const env::Endpoint peer = stream->peer();
+  const uint16_t port = plan_->application.port;
+  const bool plaintext = plan_->rules.permissive && stream->local().port != port &&
+                         OriginalDestination(*stream).port == port;
   const absl::StatusOr<tls::Mutual::Connection> client =
-      server_->Accept(std::move(stream), env_.After(plan_->handshake_timeout));
+      plaintext ? tls::Mutual::Connection{std::move(stream), ""}
+                : server_->Accept(std::move(stream), env_.After(plan_->handshake_timeout));
   if (absl::IsAborted(client.status())) return;  // a TCP health check
   if (!client.ok()) return Warn("connection refused", peer, client.status().message());
   const absl::StatusOr<std::string> source = plan_->Authorize(client->peer);
@@ -262,6 +280,42 @@ void Proxy::ServeInbound(std::unique_ptr<env::Stream> stream) {
     Warn("cannot reach the local service", peer, application.status().message());
   }
   inbound_.erase(number);
+}
+
+void Proxy::ServeRedirected(env::Stream& client) {
+  const env::Endpoint original = OriginalDestination(client);
+  const auto refuse = [&](absl::string_view why) {
+    Warn("connection refused", client.peer(), why);
+  };
+  if (original == client.local())
+    return refuse("the outbound listener serves only redirected connections");
+  if (passed_.contains({client.peer(), original}))
+    return refuse("the proxy's own connections are redirected; run it as the user in -proxy-uid");
+  std::shared_ptr<const Plan> plan = plan_;
+  const absl::StatusOr<const Listener*> route = plan->Route(original);
+  if (!route.ok()) return refuse(route.status().message());
+  if (*route == nullptr) {
+    plan.reset();
+    return PassThrough(client, original);
+  }
+  const auto count = redirected_.try_emplace((*route)->upstream).first;
+  if (++count->second > (*route)->connections_max) {
+    refuse(absl::StrCat("the connection limit of upstream ", count->first, " is reached"));
+  } else if (const auto upstream = ConnectUpstream(*plan, **route, client.peer())) {
+    plan.reset();
+    Relay(env_, client, *upstream);
+  }
+  if (--count->second == 0) redirected_.erase(count);
+}
+
+void Proxy::PassThrough(env::Stream& client, const env::Endpoint& original) {
+  const auto server = Dial(original, env_.After(kPassThroughTimeout));
+  if (!server.ok())
+    return Warn("cannot pass a connection through", client.peer(), server.status().message());
+  const std::pair ends((*server)->local(), original);
+  passed_.insert(ends);
+  Relay(env_, client, **server);
+  passed_.erase(ends);
 }
 
 std::unique_ptr<env::Stream> Proxy::ConnectUpstream(const Plan& plan, const Listener& listener,

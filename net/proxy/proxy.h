@@ -6,7 +6,9 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
+#include <utility>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -38,6 +40,8 @@ class Proxy {
   absl::Status Apply(const proxycfg::Snapshot& snapshot);
   // Closes the listeners, and suspends until the connections have ended or the deadline has come.
   void Drain(Instant deadline);
+  // Null before the first Apply; valid until the next one.
+  const Plan* plan() const { return plan_.get(); }
 
  private:
   struct Port {
@@ -45,7 +49,7 @@ class Proxy {
     size_t connections = 0;
   };
   struct Inbound {
-    std::string client;  // SPIFFE ID
+    std::string client;  // SPIFFE ID; empty for plaintext
     fiber::Fiber* fiber;
   };
 
@@ -53,6 +57,8 @@ class Proxy {
   absl::Status OpenListeners();
   void AcceptAll(const env::Endpoint& address, const std::shared_ptr<Port>& port);
   void ServeInbound(std::unique_ptr<env::Stream> stream);
+  void ServeRedirected(env::Stream& client);
+  void PassThrough(env::Stream& client, const env::Endpoint& original);
   // Null if no instance can be reached.
   std::unique_ptr<env::Stream> ConnectUpstream(const Plan& plan, const Listener& listener,
                                                const env::Endpoint& peer);
@@ -66,14 +72,17 @@ class Proxy {
   env::Names& names_;
   env::Random random_;
   std::shared_ptr<const Plan> plan_;
-  proxycfg::Json leaf_, roots_, mesh_;  // what the following two were made of
+  proxycfg::Json leaf_, roots_, mesh_;  // with `trust_`, what the two contexts were made of
+  Trust trust_;
   std::unique_ptr<tls::Mutual> server_, client_;
 
   std::map<env::Endpoint, std::shared_ptr<Port>> ports_;
   std::map<uint64_t, Inbound> inbound_;  // those that were authorized
   uint64_t last_inbound_ = 0;
   size_t inbound_count_ = 0, outbound_count_ = 0;
-  std::map<env::Endpoint, Instant> failed_;  // instances to avoid, and until when
+  std::map<std::string, size_t> redirected_;                  // open connections, by upstream
+  std::set<std::pair<env::Endpoint, env::Endpoint>> passed_;  // both ends of those passed through
+  std::map<env::Endpoint, Instant> failed_;                   // instances to avoid, and until when
   Instant warnings_until_ = Instant::Past();
   size_t warnings_ = 0;
   fiber::WaitList closed_;  // woken when a connection ends

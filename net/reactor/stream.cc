@@ -216,6 +216,15 @@ absl::Status TcpStream::Closed() const {
   return absl::UnavailableError(absl::StrCat("connection to ", peer_.ToString(), " is closed"));
 }
 
+env::Endpoint TcpStream::OriginalDestination() const {
+  constexpr int kOriginalDst = 80;  // SO_ORIGINAL_DST and IP6T_SO_ORIGINAL_DST
+  const int level = local_.host.find(':') == std::string::npos ? IPPROTO_IP : IPPROTO_IPV6;
+  SocketAddress address;
+  if (getsockopt(socket_.fd(), level, kOriginalDst, &address.any, &address.size) != 0)
+    return local_;
+  return ToEndpoint(address);
+}
+
 absl::StatusOr<std::unique_ptr<env::Listener>> TcpListener::Listen(Reactor& reactor,
                                                                    const env::Endpoint& at,
                                                                    const SocketFileOptions& files) {

@@ -43,6 +43,8 @@ class TcpStream final : public env::ThreadedStream {
   void Close() override;
   const env::Endpoint& local() const override { return local_; }
   const env::Endpoint& peer() const override { return peer_; }
+  // The address that the peer dialed: local(), unless netfilter has redirected the connection.
+  env::Endpoint OriginalDestination() const;
 
  private:
   TcpStream(Reactor& reactor, int fd) : socket_(reactor, fd) {}

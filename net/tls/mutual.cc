@@ -1,6 +1,8 @@
 #include "net/tls/mutual.h"
 
 #include <openssl/asn1.h>
+#include <openssl/err.h>
+#include <openssl/pem.h>
 #include <openssl/ssl.h>
 #include <openssl/x509.h>
 #include <openssl/x509v3.h>
@@ -44,6 +46,23 @@ absl::StatusOr<std::string> UriOf(X509* certificate) {
       absl::StrCat("the peer's ", Describe(*certificate), " has ", count, " URIs instead of one"));
 }
 
+int VerifyChain(X509_STORE_CTX* chain, void* roots_of) {
+  const std::string uri = UriOf(X509_STORE_CTX_get0_cert(chain)).value_or("");
+  const std::string pem = (*static_cast<Mutual::RootsOf*>(roots_of))(uri);
+  if (pem.empty()) return X509_verify_cert(chain) == 1;
+  const std::unique_ptr<BIO, Free<BIO_free_all>> text(
+      BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
+  STACK_OF(X509)* const roots = sk_X509_new_null();
+  char no_password[] = "";
+  while (X509* root = PEM_read_bio_X509(text.get(), nullptr, nullptr, no_password))
+    sk_X509_push(roots, root);
+  ERR_clear_error();
+  X509_STORE_CTX_set0_trusted_stack(chain, roots);
+  const bool valid = X509_verify_cert(chain) == 1;
+  sk_X509_pop_free(roots, X509_free);
+  return valid;
+}
+
 absl::StatusOr<Mutual::Connection> Handshake(fiber::Scheduler& scheduler, Session session,
                                              std::unique_ptr<env::Stream> below, Instant deadline) {
   const SSL* const ssl = session.get();
@@ -66,20 +85,25 @@ absl::StatusOr<Mutual::Connection> Handshake(fiber::Scheduler& scheduler, Sessio
 
 absl::StatusOr<std::unique_ptr<Mutual>> Mutual::Make(fiber::Scheduler& scheduler,
                                                      const PortSettings& settings,
-                                                     const Material& material) {
+                                                     const Material& material, RootsOf roots) {
   if (material.certificate.empty()) return absl::InvalidArgumentError("the certificate is empty");
   KONSUL_ASSIGN_OR_RETURN(Context context, MakeContext(settings, material));
   SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
-  return std::make_unique<Mutual>(scheduler, std::move(context));
+  return std::make_unique<Mutual>(scheduler, std::move(context), std::move(roots));
 }
 
-Mutual::Mutual(fiber::Scheduler& scheduler, Context context)
-    : scheduler_(scheduler), context_(std::move(context)) {}
+Mutual::Mutual(fiber::Scheduler& scheduler, Context context, RootsOf roots)
+    : scheduler_(scheduler),
+      context_(std::move(context)),
+      roots_(std::make_shared<RootsOf>(std::move(roots))) {
+  SSL_CTX_set_cert_verify_callback(context_.get(), &VerifyChain, roots_.get());
+}
 
 absl::StatusOr<Mutual::Connection> Mutual::Accept(std::unique_ptr<env::Stream> below,
                                                   Instant deadline) const {
   Session session(SSL_new(context_.get()));
   if (session == nullptr) return absl::UnavailableError(LastError());
+  const auto keep_alive = roots_;
   SSL_set_accept_state(session.get());
   return Handshake(scheduler_, std::move(session), std::move(below), deadline);
 }
@@ -88,6 +112,7 @@ absl::StatusOr<Mutual::Connection> Mutual::Connect(std::unique_ptr<env::Stream> 
                                                    const std::string& sni, Instant deadline) const {
   Session session(SSL_new(context_.get()));
   if (session == nullptr) return absl::UnavailableError(LastError());
+  const auto keep_alive = roots_;
   SSL_set_connect_state(session.get());
   // As SSL_set_tlsext_host_name, which has a C cast. The library copies the name.
   std::string name = sni;

@@ -2,6 +2,7 @@
 #ifndef KONSUL_NET_TLS_MUTUAL_H_
 #define KONSUL_NET_TLS_MUTUAL_H_
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -22,11 +23,14 @@ class Mutual {
     std::string peer;  // the only URI in the peer's certificate, whose chain was verified
   };
 
+  // The only roots that vouch for a URI, in PEM; empty for those of the Material. Any thread.
+  using RootsOf = std::function<std::string(const std::string& uri)>;
+
   // InvalidArgument says why the certificate, key or cipher suites cannot be used.
   static absl::StatusOr<std::unique_ptr<Mutual>> Make(fiber::Scheduler& scheduler,
                                                       const PortSettings& settings,
-                                                      const Material& material);
-  Mutual(fiber::Scheduler& scheduler, Context context);
+                                                      const Material& material, RootsOf roots);
+  Mutual(fiber::Scheduler& scheduler, Context context, RootsOf roots);
 
   // Both suspend for the handshake, during which this object may be destroyed. Unavailable says why
   // it failed; Aborted: the peer closed the connection without sending anything.
@@ -37,6 +41,7 @@ class Mutual {
  private:
   fiber::Scheduler& scheduler_;
   const Context context_;
+  const std::shared_ptr<RootsOf> roots_;  // shared with handshakes
 };
 
 }  // namespace konsul::tls

@@ -191,6 +191,7 @@ ELSEWHERE = {
     "guides/kubernetes": "operator/test_guide.py",
     "guides/single-sign-on": "clients/test_sso_guide.py",
     "guides/telemetry": "clients/test_telemetry.py",
+    "guides/transparent-proxy": "clients/test_transparent.py",
 }
 
 

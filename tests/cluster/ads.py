@@ -20,6 +20,7 @@ MODULES = """config.cluster.v3.cluster config.endpoint.v3.endpoint config.listen
         extensions.filters.http.rbac.v3.rbac extensions.filters.http.router.v3.router
         extensions.filters.network.http_connection_manager.v3.http_connection_manager
         extensions.filters.network.rbac.v3.rbac extensions.filters.network.tcp_proxy.v3.tcp_proxy
+        extensions.filters.listener.original_dst.v3.original_dst
         extensions.upstreams.http.v3.http_protocol_options"""
 for module in MODULES.split():
     importlib.import_module(f"envoy.{module}_pb2")

@@ -58,6 +58,10 @@ class Mesh:
         subnet = self.agent.node.host.rpartition(".")[0]
         return self.hosts.setdefault(service_id, f"{subnet}.{20 + len(self.hosts)}")
 
+    def enter(self, service_id: str) -> list[str]:
+        """The command that runs another one where the instance is."""
+        return []
+
     def write(self, kind: str, name: str, **fields: Any) -> None:
         assert self.agent.put("/v1/config", {"Kind": kind, "Name": name, **fields}) is True
 
@@ -86,7 +90,8 @@ class Mesh:
         log = pathlib.Path(self.agent.node.directory, f"{service_id}.log")
         with log.open("ab") as out:
             process = subprocess.Popen(
-                [f"{BIN}/konsulctl", "connect", *arguments], stdout=out, stderr=out, stdin=subprocess.DEVNULL,
+                [*self.enter(service_id), f"{BIN}/konsulctl", "connect", *arguments],
+                stdout=out, stderr=out, stdin=subprocess.DEVNULL,
                 env={**os.environ, "CONSUL_HTTP_ADDR": self.agent.node.http_address(),
                      "CONSUL_HTTP_TOKEN": token or self.agent.secret})
         self.stack.callback(process.wait)

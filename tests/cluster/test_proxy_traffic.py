@@ -2,15 +2,17 @@
 
 import collections
 import concurrent.futures
+import functools
 import select
 import socket
 import ssl
+import subprocess
 import threading
 import unittest
 
 from acl_support import Client
 from federated import FederationTest
-from harness import DEADLINE, wait_until
+from harness import DEADLINE, quietly, wait_until
 from sidecars import Address, SidecarTest, call, greeting
 
 DB = {"DestinationName": "db"}
@@ -116,6 +118,85 @@ class OneDatacenter(SidecarTest):
             {"Name": "web", "Permissions": [{"Action": "allow", "HTTP": {"PathPrefix": "/"}}]}])
         self.wait_for(upstream, "")
         inbound.wait_for_log("HTTP permissions need Envoy")
+
+    def test_jwt_requirements_deny_and_rate_limits_are_reported(self) -> None:
+        self.sidecar(self.api, "db")
+        upstream = self.web()
+        self.configure(self.api, "service-defaults", "db", Protocol="http",
+                       RateLimits={"InstanceLevel": {"RequestsPerSecond": 1}})
+        wait_until("the report", lambda: "RateLimits need" in str(self.api.get("/v1/connect/rejections")))
+        self.assertRegex(self.api.ctl("connect", "status").stdout, "db-sidecar-proxy .* built-in +rejected")
+        self.wait_for(upstream, "db")
+        kept = self.connect(upstream)
+        self.assertEqual(greeting(kept), "db")
+        self.configure(self.api, "jwt-provider", "idp", JSONWebKeySet={"Local": {"Filename": "/keys.json"}})
+        self.configure(self.api, "service-intentions", "db", JWT={"Providers": [{"Name": "idp"}]},
+                       Sources=[{"Name": "web", "Action": "allow"}])
+        self.assertEqual((greeting(kept), call(upstream)), ("", ""))
+        self.assertRegex(self.api.ctl("intention", "explain", "web", "db").stdout,
+                         "(?s)cannot reach.*valid JWT from idp.*Blocked: .*JWT requirements need Envoy")
+
+    def test_a_namesake_in_another_namespace_is_denied(self) -> None:
+        self.api.put("/v1/namespace", {"Name": "team"})
+        host, port = self.application(self.api, "db")
+        inbound = self.proxy(self.api, "-namespace=team", "-service=db", f"-service-addr={host}:{port}",
+                             "-register", f"-listen={host}:{self.address(self.api)[1]}")
+        own = self.address(self.api)
+        self.proxy(self.api, "-namespace=team", "-service=web", f"-upstream=db:{host}:{own[1]}")
+        namesake = self.web(DestinationNamespace="team")
+        self.wait_for(namesake, "db")
+        self.succeeds(self.api, "intention", "create", "-namespace=team", "web", "db")
+        self.succeeds(self.api, "intention", "create", "-deny", "*/*", "team/db")
+        self.wait_for(namesake, "")
+        inbound.wait_for_log("web => team/db is denied by the intention */*")
+        self.wait_for(own, "db")
+        fix = self.api.ctl("intention", "explain", "default/web", "team/db").stdout.split("$ konsulctl ")[1]
+        self.succeeds(self.api, *fix.splitlines()[0].split(), "-namespace=team")
+        self.wait_for(namesake, "db")
+
+    def test_a_peered_cluster_vouches_only_for_itself(self) -> None:
+        def openssl(words: str) -> str:
+            return subprocess.check_output(["openssl", *words.split()], text=True)
+        other = Client(self.single("-raft-multiplier=1"))
+        key = openssl("ecparam -genkey -noout -name prime256v1")
+        wait_until("the CA", lambda: other.get("/v1/connect/ca/roots")["Roots"])
+        other.put("/v1/connect/ca/configuration", {"Provider": "consul", "Config": {"PrivateKey": key}})
+        token = self.api.call("POST", "/v1/peering/token", {"PeerName": "west"})
+        other.call("POST", "/v1/peering/establish", {"PeerName": "east", **token})
+        self.configure(self.api, "exported-services", "default",
+                       Services=[{"Name": "db", "Consumers": [{"Peer": "west"}]}])
+        public, = self.register(self.api, "db")
+        self.proxy(self.api, "-sidecar-for", "db")
+        _, upstream = self.register(other, "web", upstreams=[{**DB, "DestinationPeer": "east"}])
+        self.proxy(other, "-sidecar-for", "web")
+        self.wait_for(upstream, "db")
+        for action, expected in (("deny", ""), ("allow", "db")):  # a local * restricts peers, too
+            self.intend(self.api, "*", "db", action)
+            self.wait_for(upstream, expected)
+        self.succeeds(self.api, "intention", "create", "web", "db")
+        self.succeeds(self.api, "intention", "create", "-deny", "peer:west/*", "db")
+        self.wait_for(upstream, "")
+        self.succeeds(self.api, "intention", "create", "-replace", "peer:west/*", "db")
+        self.wait_for(upstream, "db")
+        self.succeeds(self.api, "intention", "explain", "peer:west/web", "db")
+        wait_until("the report", lambda: other.get("/v1/connect/rejections?all"))
+        self.succeeds(other, "troubleshoot", "proxy", "-upstream=peer:east/db")
+
+        root, = (each["RootCert"] for each in other.get("/v1/connect/ca/roots")["Roots"] if each["Active"])
+        pem = self.file("root.pem", root + key)
+        for cluster, expected in ((other, "db"), (self.api, "")):
+            uri = cluster.get("/v1/agent/connect/ca/leaf/web")["ServiceURI"]
+            leaf = openssl(f"req -x509 -config /dev/null -subj /CN=web -key {pem} -CA {pem} "
+                           f"-addext subjectAltName=URI:{uri}")
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+            context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+            context.load_cert_chain(self.file("leaf.pem", leaf + key))
+            with context.wrap_socket(self.connect(public)) as secured:
+                self.assertEqual(quietly(functools.partial(greeting, secured)) or "", expected)
+
+        self.api.call("DELETE", "/v1/config/exported-services/default")
+        self.wait_for(upstream, "")
+        self.assertIn("not exported", self.api.ctl("intention", "explain", "peer:west/web", "db").stdout)
 
     def test_back_pressure_and_the_connection_limit(self) -> None:
         self.sidecar(self.api, "db")

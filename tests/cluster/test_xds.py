@@ -122,6 +122,29 @@ class Xds(AclTest):
         self.assertEqual(self.node.stop(), 0)
         self.assertEqual(delta.end()[0], "UNAVAILABLE")
 
+    def test_a_transparent_proxy_among_a_thousand_services(self) -> None:
+        def register(number: int, port: int) -> None:
+            self.root.put("/v1/catalog/register", {"Node": "many", "Address": "192.0.2.9", "Service": {
+                "Service": f"s{number}-proxy", "Kind": "connect-proxy", "Port": port,
+                "Proxy": {"DestinationServiceName": f"s{number}"}}})
+        self.start()
+        self.root.put("/v1/config", {"Kind": "service-defaults", "Name": "web", "Mode": "transparent"})
+        for number in range(1000):
+            register(number, 21000)
+        for name in ("s1", "s500", "s999"):
+            self.succeeds(self.root, "intention", "create", "web", name)
+        ads = self.synced()
+        self.wait_for_status("synced")
+        self.assertEqual({name.split(".")[0] for name in ads.have["CDS"]},
+                         {"db", "s1", "s500", "s999", "local_app", "original-destination"})
+        ads.log.clear()
+        for number in (2, 500):
+            register(number, 31234)
+        self.wait_for(ads, "EDS", "31234")
+        self.wait_for_status("synced")
+        self.assertEqual([(kind, [name.split(".")[0] for name in names]) for kind, names in ads.log],
+                         [("EDS", ["s500"])])
+
     def test_a_rejection_is_reported_and_holds_back_no_intention(self) -> None:
         self.start(agent=True)
         ads = self.synced()
@@ -180,7 +203,7 @@ class Xds(AclTest):
                     self.assertEqual(ads.have["SDS"], {})
                     if not node:
                         self.assertEqual((ads.end()[0], ads.log), ("PERMISSION_DENIED", []))
-        foreign = self.connect(metadata={"namespace": "team-a"}).subscribe("SDS")
+        foreign = self.connect(metadata={"partition": "team-a"}).subscribe("SDS")
         self.assertEqual(foreign.end()[0], "INVALID_ARGUMENT")
         self.assertEqual(self.connect(id="other").subscribe("SDS").end()[0], "NOT_FOUND")
         self.root.revoke(self.token)

@@ -17,13 +17,13 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
 #include "cmd/addresses/addresses.h"
 #include "cmd/addresses/sockaddr.h"
 #include "cmd/client/address.h"
 #include "cmd/flags/read_file.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/connect/envoy_bootstrap.h"
+#include "cmd/konsulctl/connect/registration.h"
 #include "cmd/konsulctl/connect/xds_client.h"
 #include "cmd/konsulctl/json.h"
 #include "core/base/escape.h"
@@ -99,29 +99,6 @@ absl::Status RegisterGateway(Api& api, const flags::Parsed& parsed, const std::s
   }
   return api.Call("PUT", "/v1/agent/service/register", {}, boost::json::serialize(service.json))
       .status();
-}
-
-// The ID of the only local service of this kind that belongs to `wanted`, if that is given.
-absl::StatusOr<std::string> FindProxy(Api& api, const std::string& kind,
-                                      const std::string& wanted) {
-  KONSUL_ASSIGN_OR_RETURN(const boost::json::value services, GetJson(api, "/v1/agent/services"));
-  const bool sidecar = kind == "connect-proxy";
-  std::vector<std::string> ids;
-  for (const auto& [id, service] : JsonView(&services).Members()) {
-    const JsonView owner = sidecar ? service["Proxy"]["DestinationServiceID"] : service["Service"];
-    if (service["Kind"].Text() != kind) continue;
-    if (wanted.empty() || absl::EqualsIgnoreCase(owner.Text(), wanted)) ids.push_back(id);
-  }
-  if (ids.size() == 1) return ids[0];
-  const std::string what = absl::StrCat(sidecar ? "sidecar proxy" : kind, " registered",
-                                        wanted.empty() ? "" : " for ", wanted);
-  if (!ids.empty()) {
-    return absl::FailedPreconditionError(absl::StrCat(
-        "More than one ", what, ": ", absl::StrJoin(ids, ", "), ". Choose one with -proxy-id."));
-  }
-  return absl::NotFoundError(absl::StrCat(
-      "No ", what, " with this agent, or the token cannot read it. ",
-      sidecar ? "Add connect { sidecar_service {} } to the service." : "Use -register."));
 }
 
 // The ID of the registration that the flags select or create.
@@ -221,6 +198,10 @@ absl::Status Exec(const flags::Parsed& parsed, const std::string& bootstrap) {
 
 absl::StatusOr<Outcome> Run(Api& api, const flags::Parsed& parsed) {
   const std::string gateway = parsed.Get("gateway", parsed.GetBool("mesh-gateway") ? "mesh" : "");
+  if (!gateway.empty() && gateway != "api" && gateway != "mesh" && gateway != "ingress" &&
+      gateway != "terminating") {
+    return absl::InvalidArgumentError("-gateway must be api, mesh, ingress or terminating");
+  }
   EnvoyBootstrap bootstrap{.token = api.options().token,
                            .delta = parsed.Get("xds-protocol") != "sotw",
                            .admin_log = parsed.Get("admin-access-log-path"),

@@ -28,6 +28,7 @@
 #include "cmd/konsulctl/api.h"
 #include "cmd/konsulctl/command.h"
 #include "cmd/konsulctl/common_flags.h"
+#include "cmd/konsulctl/connect/xds_client.h"
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/until_signal.h"
 #include "core/base/escape.h"
@@ -57,6 +58,8 @@ constexpr Duration kRequestTimeout = 90s;  // longer than the manager's blocking
 constexpr Duration kRetryInterval = 2s;
 constexpr Duration kHeartbeatInterval = 10s;
 constexpr Duration kDrainTime = 2s;
+constexpr Duration kStatusTimeout = 1s;
+constexpr size_t kStatusTextMax = 2048;
 constexpr size_t kIdleConnectionsMax = 2;
 
 class StandardErrorLog final : public Logger {
@@ -174,6 +177,14 @@ absl::StatusOr<std::string> SidecarOf(Api& api, const std::string& service) {
                                  absl::StrJoin(ids, ", ")));
 }
 
+// The one that was chosen, or else the token's.
+std::string NamespaceOf(Api& api) {
+  if (!api.options().name_space.empty()) return api.options().name_space;
+  if (api.options().token.empty()) return "";
+  const json::value token = GetJson(api, "/v1/acl/token/self", {{"stale", ""}}).value_or(nullptr);
+  return JsonView(token)["Namespace"].Text();
+}
+
 absl::StatusOr<proxycfg::Identity> IdentityOf(Api& api, const flags::Parsed& parsed) {
   const int modes =
       int{parsed.Has("service")} + int{parsed.Has("proxy-id")} + int{parsed.Has("sidecar-for")};
@@ -182,6 +193,7 @@ absl::StatusOr<proxycfg::Identity> IdentityOf(Api& api, const flags::Parsed& par
   }
   if (!parsed.Get("service").empty()) {
     KONSUL_ASSIGN_OR_RETURN(json::object service, ServiceOf(parsed));
+    if (const std::string name = NamespaceOf(api); !name.empty()) service["Namespace"] = name;
     return proxycfg::Identity{.id = parsed.Get("service"),
                               .service = std::make_shared<const json::value>(std::move(service))};
   }
@@ -249,17 +261,21 @@ class Runner {
         api_(api),
         identity_(std::move(identity)),
         registers_(registers),
+        status_changed_(env.scheduler),
         heartbeat_(env.scheduler) {}
 
   // Returns when it is cancelled, or if the proxy cannot start.
   absl::Status Run() {
-    proxycfg::Manager manager(env_, HandlerOf(api_), {.in_process = false});
+    proxycfg::Manager manager(env_, HandlerOf(api_),
+                              {.in_process = false, .ipv6 = env_.network.Listen({"::1", 0}).ok()});
     while (true) {
       KONSUL_ASSIGN_OR_RETURN(const auto subscription, manager.Subscribe(identity_));
       KONSUL_RETURN_IF_ERROR(Follow(*subscription));
       if (!started_) return subscription->status();
       // It would not learn of a deny any more.
       proxy_.reset();
+      status_["Stopped"] = true;
+      status_changed_.WakeAll();
       Report(LogLevel::kError, "not serving", std::string(subscription->status().message()));
       KONSUL_RETURN_IF_ERROR(env_.Sleep(kRetryInterval));
     }
@@ -268,6 +284,8 @@ class Runner {
   void Stop() {
     heartbeat_.Cancel();
     heartbeat_.Join();
+    status_["Stopped"] = true;
+    if (started_) SendStatus();
     if (started_ && registers_) {
       const absl::Status status =
           Put(api_, "/v1/agent/service/deregister/" + JsonView(*identity_.service)["ID"].Text());
@@ -291,11 +309,13 @@ class Runner {
         quiet = false;
         status = proxy_->Apply(*snapshot);
         if (!started_ && !status.ok()) return status;
+        SetStatus(*snapshot, status);
         if (resumes) OnReady();
         if (!status.ok()) Report(LogLevel::kError, "will retry", std::string(status.message()));
         continue;  // Apply may have suspended
       }
       if (quiet) {
+        status_["Problem"] = subscription.problem().substr(0, kStatusTextMax);
         Report(LogLevel::kWarn,
                proxy_ ? "the configuration is incomplete or outdated" : "waiting for configuration",
                subscription.problem());
@@ -307,10 +327,48 @@ class Runner {
     return absl::OkStatus();
   }
 
+  void SetStatus(const proxycfg::Snapshot& snapshot, const absl::Status& applied) {
+    json::array rejections;
+    const auto add = [&](const char* type, const std::string& text) {
+      if (!text.empty())
+        rejections.push_back(
+            json::object{{"Type", type}, {"Message", text.substr(0, kStatusTextMax)}});
+    };
+    add("config", std::string(applied.message()));
+    if (proxy_->plan() != nullptr)
+      add("unsupported", absl::StrJoin(proxy_->plan()->warnings, "; "));
+    const json::object before = status_;
+    const JsonView service(*snapshot.service);
+    status_path_ = "/v1/agent/connect/proxy-status/" + service["ID"].Text();
+    status_["Service"] = service["Proxy"]["DestinationServiceName"].Text();
+    status_["Rejections"] = std::move(rejections);
+    status_["Stopped"] = false;
+    if (before != status_) status_changed_.WakeAll();
+  }
+
+  // Traffic does not depend on it, and older agents lack the endpoint.
+  void SendStatus() {
+    const absl::Status sent =
+        api_.Clone()
+            ->Call("PUT", status_path_, {}, json::serialize(status_), kStatusTimeout)
+            .status();
+    if (!sent.ok())
+      env_.logger.Debug(kLog, "cannot report the status", {{"reason", sent.message()}});
+  }
+
   void OnReady() {
     env_.logger.Info(kLog, "ready", {{"id", identity_.id}});
     reported_.clear();
-    if (std::exchange(started_, true) || !registers_) return;
+    if (std::exchange(started_, true)) return;
+    heartbeat_.Spawn("proxy-status", [this] {
+      // The first report may precede the proxy's own registration.
+      for (Duration wait = kRetryInterval; !env_.scheduler.cancelled(); wait = kHeartbeatInterval) {
+        const json::object sent = status_;
+        SendStatus();
+        if (sent == status_) status_changed_.Wait(env_.After(wait)).IgnoreError();
+      }
+    });
+    if (!registers_) return;
     heartbeat_.Spawn("proxy-heartbeat", [this] {
       KeepRegistered(env_, *api_.Clone(), JsonView(*identity_.service).Object());
     });
@@ -331,6 +389,9 @@ class Runner {
   bool started_ = false;
   std::string reported_;
   std::optional<proxy::Proxy> proxy_;
+  std::string status_path_;
+  json::object status_;  // for the agent
+  fiber::WaitList status_changed_;
   fiber::Group heartbeat_;
 };
 
@@ -338,10 +399,9 @@ absl::StatusOr<Outcome> RunProxy(Api& api, client::Host& host, const flags::Pars
   const std::optional<LogLevel> level = ParseLogLevel(parsed.Get("log-level", "info"));
   if (!level)
     return absl::InvalidArgumentError("-log-level must be trace, debug, info, warn or error");
-  if (!api.options().datacenter.empty() ||
-      (!api.options().name_space.empty() && api.options().name_space != "default")) {
+  if (!api.options().datacenter.empty() || api.options().name_space == "*") {
     return absl::InvalidArgumentError(
-        "a proxy runs in the datacenter of its agent and in the default namespace");
+        "a proxy runs in the datacenter of its agent and in one namespace");
   }
   auto* const machine = dynamic_cast<client::RealHost*>(&host);
   if (machine == nullptr) return absl::UnimplementedError("this host cannot resolve names");
@@ -356,6 +416,7 @@ absl::StatusOr<Outcome> RunProxy(Api& api, client::Host& host, const flags::Pars
   std::optional<Runner> runner;
   const absl::Status status = RunUntilSignal(env, host, [&]() -> absl::Status {
     KONSUL_ASSIGN_OR_RETURN(proxycfg::Identity identity, IdentityOf(api, parsed));
+    identity.name_space = api.options().name_space;
     runner.emplace(env, *names, api, std::move(identity), parsed.GetBool("register"));
     return runner->Run();
   });

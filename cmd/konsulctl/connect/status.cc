@@ -45,8 +45,7 @@ std::string Streams(const json::object& all) {
       absl::StrAppend(&problems, Cell(stream, "ProxyID"), ": ", EscapeControls(each.c_str()), "\n");
     }
   }
-  if (rows.size() == 1)
-    return "No Envoy proxy is connected to this agent. Built-in proxies are not listed.\n";
+  if (rows.size() == 1) return "No proxy is connected to this agent.\n";
   return absl::StrCat(Table(rows), problems.empty() ? "" : "\n", problems);
 }
 
@@ -86,7 +85,7 @@ absl::StatusOr<Outcome> Status(Api& api, const flags::Parsed& parsed) {
 Command ConnectStatusCommand() {
   return {"connect status",
           "[PROXY_ID]",
-          "Show this agent's xDS clients and the datacenter's rejected configuration.\n\n"
+          "Show this agent's proxies and the datacenter's rejected configuration.\n\n"
           "Exits with 1 if a proxy rejects its configuration. With PROXY_ID, prints the xDS\n"
           "resources of that proxy as JSON, without private keys.",
           {},
