@@ -3973,13 +3973,14 @@ paths:
     get:
       tags: [xds]
       operationId: agentConnectProxies
-      summary: List the xDS streams of this agent.
+      summary: List the xDS streams and built-in proxies of this agent.
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/pretty'
       responses:
         '200':
-          description: The streams, oldest first.
+          description: The streams, oldest first, then the built-in proxies.
           content:
             application/json:
               schema:
@@ -3991,7 +3992,7 @@ paths:
                     ProxyID: {type: string}
                     Service: {type: string}
                     Kind: {type: string}
-                    Protocol: {type: string, enum: [delta, sotw]}
+                    Protocol: {type: string, enum: [delta, sotw, built-in]}
                     Address: {type: string}
                     UserAgent: {type: string}
                     Connected: {type: string}
@@ -4004,6 +4005,33 @@ paths:
       x-tried:
         - {step: 3500, name: none, target: /v1/agent/connect/proxies, status: 200}
 
+  /v1/agent/connect/proxy-status/{id}:
+    parameters:
+      - {name: id, in: path, required: true, description: 'The service ID of the proxy.', schema: {type: string}, example: web-sidecar-proxy}
+    put:
+      tags: [xds]
+      operationId: agentConnectProxyStatus
+      summary: Report the status of a built-in proxy. The proxy calls this.
+      x-permission: service:write
+      parameters:
+        - $ref: '#/components/parameters/ns'
+      requestBody:
+        content:
+          application/json:
+            schema: {type: object, required: [Service], properties: {Service: {type: string}, Problem: {type: string}, Stopped: {type: boolean}, Rejections: {type: array, items: {type: object, properties: {Type: {type: string}, Message: {type: string}}}}}}
+            examples: {stopped: {value: {"Service":"web","Stopped":true}}}
+      responses:
+        '200':
+          description: The agent lists the proxy for 30 s, unless it has stopped.
+          content:
+            application/json:
+              schema: {type: boolean}
+              examples: {stopped: {value: true}}
+        '400': {$ref: '#/components/responses/BadBody'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4450, name: stopped, target: /v1/agent/connect/proxy-status/web-sidecar-proxy, status: 200}
+
   /v1/agent/connect/xds/{id}:
     parameters:
       - {name: id, in: path, required: true, description: 'The service ID of the proxy.', schema: {type: string}, example: web-sidecar-proxy}
@@ -4013,6 +4041,7 @@ paths:
       summary: 'Read the xDS resources of a connected proxy, without private keys.'
       x-permission: service:write
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/pretty'
       responses:
         '200':
@@ -4036,7 +4065,9 @@ paths:
       summary: List the proxies that currently reject part of their configuration.
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/ns'
         - {name: service, in: query, description: 'Only the proxies of this service, or this gateway.', schema: {type: string}, example: web}
+        - {name: all, in: query, description: 'Also list the running proxies without rejections.', schema: {type: boolean}, example: true}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
         - $ref: '#/components/parameters/stale'
@@ -4066,6 +4097,7 @@ paths:
       summary: Store or clear the rejections of a proxy. Agents call this.
       x-permission: service:write
       parameters:
+        - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/dc'
       requestBody:
         content:
@@ -4074,7 +4106,7 @@ paths:
             examples: {clear: {value: {"Node":"app1","ProxyID":"web-sidecar-proxy","Service":"web","Rejections":[]}}}
       responses:
         '200':
-          description: The report is stored, or removed if it has no rejections.
+          description: The report is stored, or removed if it has neither rejections nor a program.
           content:
             application/json:
               schema: {type: boolean}
@@ -11275,6 +11307,7 @@ components:
         ProxyID: {type: string}
         Service: {type: string, description: 'The proxy''s destination, or the gateway.'}
         Rejections: {type: array, items: {type: object, properties: {Type: {type: string}, Message: {type: string}}}}
+        Program: {type: string, description: 'envoy or built-in, once the proxy has responded to its configuration. Missing when empty.'}
         CreateIndex: {type: integer, format: uint64}
         ModifyIndex: {type: integer, format: uint64}
     RemediationPolicy:
