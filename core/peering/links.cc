@@ -1,5 +1,6 @@
 #include "core/peering/links.h"
 
+#include "core/api/execute.h"
 #include "core/api/imported.h"
 #include "core/api/runtimes.h"
 #include "core/base/status.h"
@@ -13,9 +14,19 @@ namespace {
 constexpr Duration kRetryMin = 500ms, kRetryMax = 5s;
 constexpr Duration kConnectTime = 20s;  // after which no further address is tried
 constexpr Duration kNotifyTime = 24h;   // for which the dialer of a deleted peering keeps trying
+constexpr int kRefusalsMax = 16;        // or until the peer has denied knowing it so often
 
 std::vector<Peering> AllPeerings(api::Node& node) {
   return state::ListRows<Peering>(*node.store.Read()).value_or(state::Listing<Peering>()).rows;
+}
+
+// Those that the leader dials or watches.
+std::vector<Peering> Linked(api::Node& node) {
+  std::vector<Peering> all = AllPeerings(node);
+  std::erase_if(all, [](const Peering& each) {
+    return each.secret.empty() || (each.dials() ? each.state == kTerminated : each.ended());
+  });
+  return all;
 }
 
 std::optional<Peering> Latest(api::Node& node, const Peering& peering) {
@@ -61,10 +72,11 @@ void Links::AppendMetrics(std::vector<api::Reading>& out) {
 void Links::Lead() {
   std::map<std::string, fiber::Group> workers;
   while (node_.env.Sleep(kTick).ok()) {
+    const std::vector<Peering> linked = Linked(node_);
+    if (linked.empty()) break;
     auto before = std::exchange(workers, {});  // what is left of it is cancelled
     if (node_.cluster.Stats().role != raft::Role::kLeader) continue;
-    for (const Peering& each : AllPeerings(node_)) {
-      if (each.secret.empty()) continue;
+    for (const Peering& each : linked) {
       const std::string key = each.Key() + each.secret;
       workers.insert(before.extract(key));
       const auto [worker, is_new] = workers.try_emplace(key, node_.env.scheduler);
@@ -74,6 +86,7 @@ void Links::Lead() {
       });
     }
   }
+  running_ = false;
 }
 
 absl::StatusOr<std::unique_ptr<Channel>> Links::Connect(const Peering& peering, bool redeems,
@@ -107,11 +120,17 @@ void Links::KeepConnected(const Peering& peering) {
   const env::Env& env = node_.env;
   env::Random random(node_.ids.NewRandom());
   env::Backoff backoff(kRetryMin, kRetryMax);
-  const Instant end = peering.state == kDeleted ? env.After(kNotifyTime) : Instant::Never();
-  while (env.Sleep(backoff.Next(random)).ok() && env.clock.Now() < end) {
+  const Instant end = env.After(kNotifyTime);
+  for (int refusals = 0; env.Sleep(backoff.Next(random)).ok();) {
     const std::optional<Peering> now = Latest(node_, peering);
     if (!now || now->state == kTerminated) continue;
+    if (now->state == kDeleted && (env.clock.Now() >= end || refusals >= kRefusalsMax)) {
+      api::ExecuteAsServer(node_, Change{now->Key(), {.modify_index = now->modify_index}})
+          .IgnoreError();
+      continue;
+    }
     const auto channel = Connect(*now, false, now->secret);
+    refusals += absl::IsInvalidArgument(channel.status());
     if (!channel.ok()) {
       MarkFailing(node_, *now, channel.status().message());
       continue;

@@ -218,6 +218,8 @@ spec:
     disturb
     sleep 30s
     service later
+    within 5s dig web.service.b.peer.consul A
+      ~ /Answer 192.0.2.1
     imports dc2-n1 | a | {"api":[],"later":[]}
     imports dc3-n1 | a | {"api":[],"later":[]}
     on nodes
@@ -231,6 +233,15 @@ spec:
     imports nodes | b | {"small":[],"web":["v1"]}
     GET /v1/peering/b
       ~ /Error skipped.*large
+
+    # A node whose name changes case keeps one instance.
+    on dc2-n1
+    PUT /v1/catalog/register {"Node":"H","Address":"192.0.2.3"}
+    on nodes
+    within 5s GET /v1/catalog/service/small?peer=b
+      == /*/Address ["192.0.2.3"]
+    within 2s dig h.node.b.peer.consul A
+      ~ /Answer 192.0.2.3
 
     # Imports outlast a partition. What was unexported meanwhile goes afterwards.
     isolate dc2-n1
@@ -252,6 +263,10 @@ spec:
     receive d 1s
       == . []
     DELETE /v1/peering/c
+    service web
+    GET /v1/query/over/execute
+      = . {"PeerName":"","Failovers":0}
+    PUT /v1/catalog/deregister {"Node":"h","ServiceID":"web"}
     GET /v1/peerings
       == . []
     for other dc2-n1 | dc3-n1
