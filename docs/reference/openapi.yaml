@@ -1932,6 +1932,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The gateway instances, by node.
@@ -1971,6 +1972,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The instances, by node.
@@ -1996,6 +1998,7 @@ paths:
       summary: List the services of an ingress or terminating gateway.
       x-permission: service:read
       parameters:
+        - {name: gateway-ns, in: query, description: The gateway's namespace if it differs from the one whose wildcard is expanded., schema: {type: string}, example: default}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
         - $ref: '#/components/parameters/stale'
@@ -2004,6 +2007,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The services, by name and port; docs/reference/api/discovery-chain.md.
@@ -2035,6 +2039,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The names, sorted.
@@ -2051,6 +2056,105 @@ paths:
       x-tried:
         - {step: 3103, name: none, target: '/v1/mesh/services', status: 200}
 
+  /v1/mesh/upstreams/{service}:
+    parameters:
+      - {name: service, in: path, required: true, description: The name of a service., schema: {type: string}}
+    get:
+      tags: [chain]
+      operationId: meshUpstreams
+      summary: List the services that intentions allow a service to call.
+      x-permission: service:read
+      parameters:
+        - {name: source-ns, in: query, description: The caller's namespace if it differs from that of the destinations., schema: {type: string}, example: default}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
+      responses:
+        '200':
+          description: The destinations in one namespace.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: array, items: {type: object, properties: {DestinationName: {type: string}, DestinationNamespace: {type: string}, VirtualIPs: {type: array, items: {type: string}}, Destination: {type: object}, DialedDirectly: {type: boolean}}}}
+              examples:
+                found:
+                  value: []
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4400, name: found, target: '/v1/mesh/upstreams/web', status: 200}
+
+  /v1/mesh/virtual-address/{service}:
+    parameters:
+      - {name: service, in: path, required: true, description: The name of a service., schema: {type: string}}
+    get:
+      tags: [chain]
+      operationId: meshVirtualAddress
+      summary: Read the virtual addresses of a service in the mesh.
+      x-permission: service:read
+      parameters:
+        - {name: peer, in: query, description: The peer that exports the service., schema: {type: string}, example: ''}
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/ns'
+      responses:
+        '200':
+          description: The IPv4 and the IPv6 address.
+          content:
+            application/json:
+              schema: {type: object, required: [VirtualIPs], properties: {VirtualIPs: {type: array, items: {type: string}}}}
+              examples:
+                found:
+                  value: {}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4402, name: found, target: '/v1/mesh/virtual-address/ledger', status: 200}
+
+  /v1/mesh/api-gateway/{gateway}:
+    parameters:
+      - {name: gateway, in: path, required: true, description: The name of a gateway., schema: {type: string}}
+    get:
+      tags: [chain]
+      operationId: meshApiGateway
+      summary: Read an API gateway's listeners with their routes, certificates and keys.
+      x-permission: service:write
+      parameters:
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
+      responses:
+        '200':
+          description: The input of the gateway's Envoy configuration; empty without an entry.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object}
+              examples:
+                found:
+                  value: {}
+        '400': {$ref: '#/components/responses/BadRead'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 4403, name: found, target: '/v1/mesh/api-gateway/edge', status: 200}
+
   /v1/mesh/service-config/{service}:
     parameters:
       - {name: service, in: path, required: true, description: The name of a proxy's destination service or of a gateway., schema: {type: string}}
@@ -2061,6 +2165,7 @@ paths:
       x-permission: service:read
       parameters:
         - {name: upstream, in: query, description: The name of an upstream service; may be repeated., schema: {type: string}, example: db}
+        - {name: inferred, in: query, description: 'For the upstreams of a transparent proxy: all overrides, and no default protocol.', schema: {type: boolean}, example: true}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
         - $ref: '#/components/parameters/stale'
@@ -2069,6 +2174,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The central configuration.
@@ -2106,6 +2212,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The chain; docs/reference/api/discovery-chain.md.
@@ -2130,6 +2237,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       requestBody:
         content:
           application/json:
@@ -3349,6 +3457,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/ns'
       requestBody:
         required: true
         content:
@@ -3837,6 +3946,7 @@ paths:
         - {name: dns-name, in: query, description: A DNS name to add to the certificate. May be repeated., schema: {type: string}, example: web.example}
         - {name: index, in: query, description: Block until X-Consul-Index differs from this value., schema: {$ref: '#/components/schemas/Unsigned'}, example: '1'}
         - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: A certificate that has not expired.
@@ -5682,6 +5792,7 @@ paths:
         - $ref: '#/components/parameters/pretty'
         - $ref: '#/components/parameters/stale'
         - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The result.
@@ -6901,23 +7012,25 @@ paths:
       parameters:
         - {name: cas, in: query, description: 'Write only if the entry has this ModifyIndex; 0: only if it does not exist.', schema: {type: integer}, example: 0}
         - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
       requestBody:
         content:
           application/json:
             schema: &configEntry {type: object, description: 'A config entry; docs/reference/config-entries.md lists the fields of each kind.', additionalProperties: true}
-            examples: {configWrite: {value: {"Kind":"service-defaults","Name":"billing","Protocol":"http"}}}
+            examples: {configWrite: {value: {"Kind":"service-defaults","Name":"billing","Protocol":"http"}}, resolver: {value: {"Kind":"service-resolver","Name":"ledger"}}}
       responses:
         '200':
           description: Whether the entry is stored; false if `cas` does not match.
           content:
             application/json:
               schema: {type: boolean}
-              examples: {configWrite: {value: true}}
+              examples: {configWrite: {value: true}, resolver: {value: true}}
         '400': {$ref: '#/components/responses/BadBody'}
         '500': {$ref: '#/components/responses/ServerError'}
         default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 3000, name: configWrite, target: '/v1/config?cas=0', status: 200}
+        - {step: 4401, name: resolver, target: '/v1/config', status: 200}
 
   /v1/config/{entry}:
     parameters:
@@ -6937,6 +7050,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The entry, or a list of entries.
@@ -6966,6 +7080,7 @@ paths:
       parameters:
         - {name: cas, in: query, description: 'Delete only if the entry has this ModifyIndex.', schema: {type: integer}, example: 0}
         - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: An empty object; with `cas`, whether the entry was deleted.
@@ -6995,6 +7110,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The readable intentions.
@@ -7016,6 +7132,7 @@ paths:
       deprecated: true
       parameters:
         - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
       requestBody:
         content:
           application/json:
@@ -7049,6 +7166,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The intention.
@@ -7073,6 +7191,7 @@ paths:
       deprecated: true
       parameters:
         - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
       requestBody:
         content:
           application/json:
@@ -7095,6 +7214,7 @@ paths:
       deprecated: true
       parameters:
         - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The intention is deleted.
@@ -7123,6 +7243,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The intention.
@@ -7151,6 +7272,7 @@ paths:
         - {name: destination, in: query, required: true, description: 'The name of the called service.', schema: {type: string}, example: 'db'}
         - {name: cas, in: query, description: 'The Hash that the intention must have, or 0 if it must not exist.', schema: {type: string}, example: '0'}
         - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
       requestBody:
         content:
           application/json:
@@ -7178,6 +7300,7 @@ paths:
         - {name: destination, in: query, required: true, description: 'The name of the called service.', schema: {type: string}, example: 'db'}
         - {name: cas, in: query, description: 'The Hash that the intention must have, or 0 if it must not exist.', schema: {type: string}, example: '0'}
         - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: False if cas does not match.
@@ -7208,6 +7331,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The intentions of each name, by precedence. The header X-Konsul-Default-Intention-Policy is allow or deny.
@@ -7240,6 +7364,7 @@ paths:
         - $ref: '#/components/parameters/index'
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/cached'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The decision. An intention with permissions denies.
@@ -7270,6 +7395,7 @@ paths:
         - $ref: '#/components/parameters/pretty'
         - $ref: '#/components/parameters/stale'
         - $ref: '#/components/parameters/consistent'
+        - $ref: '#/components/parameters/ns'
       responses:
         '200':
           description: The decision, and everything else that prevents a connection.
@@ -7289,6 +7415,7 @@ paths:
       x-permission: service:write
       parameters:
         - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/ns'
       requestBody:
         content:
           application/json:

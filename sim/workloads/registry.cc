@@ -68,6 +68,7 @@ WorkloadType Remediation();
 WorkloadType Mqtt();
 WorkloadType EdgeNodes();
 WorkloadType Peerings();
+WorkloadType VirtualAddresses();
 
 const std::vector<WorkloadType>& WorkloadTypes() {
   // In the order in which they get their machines and their numbers in the history.
@@ -100,7 +101,8 @@ const std::vector<WorkloadType>& WorkloadTypes() {
                                     Telemetry(),       Alerts(),
                                     Incidents(),       Anomalies(),
                                     Remediation(),     Mqtt(),
-                                    EdgeNodes(),       Peerings()};
+                                    EdgeNodes(),       Peerings(),
+                                    VirtualAddresses()};
   return *all;
 }
 
