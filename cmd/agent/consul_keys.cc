@@ -79,7 +79,7 @@ constexpr Keys kKeys[] = {
     {"limits", "request_limits.*", "disabled -1", "who asks for too much waits behind others"},
     {"limits", "rpc_client_timeout rpc_max_burst rpc_max_conns_per_client rpc_rate", "", kFixed},
     {"locality", "region zone", "", "`?near` goes by measured times"},
-    {"peering", "*", "true", "cluster peering is always available; ACLs restrict it"},
+    {"peering", "test_allow_peer_registrations", "false", "imported services are read-only"},
     {"performance", "leave_drain_time rpc_hold_timeout", "", kFixed},
 
     {"ports", "proxy_max_port proxy_min_port", "-1", "there are no managed proxies"},

@@ -210,8 +210,7 @@ reconnect_timeout_wan = "72h"
 primary_gateways = ["10.1.0.9:8443"]
 connect { enabled = true enable_mesh_gateway_wan_federation = true })",
      "connect.enable_mesh_gateway_wan_federation"},
-    {"peering disabled", "hcl", "peering { enabled = false }\nports { grpc_tls = 8503 }",
-     "peering.enabled"},
+    {"peered clusters", "hcl", "peering { enabled = true }\nports { grpc_tls = 8503 }", ""},
     {"the log's store", "hcl", R"(raft_logstore {
   backend = "wal"
   verification { enabled = true interval = "60s" }

@@ -98,6 +98,7 @@ std::vector<Row> Rows() {
       {"auto_encrypt.tls", kBool},
       {"auto_encrypt.dns_san", kList},
       {"auto_encrypt.ip_san", kList},
+      {"peering.enabled", kBool},
       {"auto_config.enabled", kBool},
       {"auto_config.intro_token", kSecret},
       {"auto_config.intro_token_file", kText},

@@ -8,6 +8,7 @@
 #include "cmd/agent/security_settings.h"
 #include "cmd/node/auto_config.h"
 #include "core/base/status.h"
+#include "core/peering/options.h"
 
 namespace konsul::agent {
 namespace {
@@ -74,6 +75,7 @@ void Security::Attach(const Config& config, node::Options& options) {
                                         SecurityValue(config, "auto_config.intro_token"),
                                         SecurityValue(config, "auto_config.intro_token_file"),
                                         SecurityValue(config, kAuthorizerKey)});
+  options.settings.Set(peering::Options{SecurityValue(config, "peering.enabled") != "false"});
   options.mesh.restricts_gateways = SecurityValue(config, "acl.restrict_mesh_gateways") == "true";
   options.mesh.pki = &pki_;
   options.mesh.tls = options.tls;

@@ -363,9 +363,10 @@ void ServerApi::Start(rpc::RpcServer& rpc_server, fiber::Group& fibers) {
       federation_.CloseDistrusted();
     };
   }
-  peering::Links& peers = node_.Get<peering::Links>();
-  peers.dial = std::bind_front(&peering::Dial, env_);
-  rpc_server.ServePeers(std::bind_front(&peering::Accept, env_, std::ref(peers)));
+  if (auto* peers = node_.Find<peering::Links>()) {
+    peers->dial = std::bind_front(&peering::Dial, env_);
+    rpc_server.ServePeers(std::bind_front(&peering::Accept, env_, std::ref(*peers)));
+  }
   namespaces_.Start(fibers);
   base_.runtimes.Start(fibers);
   federation_.Start(rpc_server, AgentOptions(), for_clients_, fibers);

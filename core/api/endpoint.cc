@@ -357,8 +357,9 @@ http::Response AnswerForPeer(const Endpoint& endpoint, Node& root, const http::R
         return AnswerIn(each, root, request, rest, std::string(), ticket);
     }
   }
-  return http::Response::Text(
-      400, "Invalid query parameter: \"peer\" - this endpoint does not support cluster peering");
+  return http::Response::Text(400,
+                              "Invalid query parameter: \"peer\" - cluster peering is disabled, or "
+                              "this endpoint has no imported data");
 }
 
 }  // namespace

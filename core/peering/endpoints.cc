@@ -272,6 +272,7 @@ Answer ListMeshPeers(Call& call) {
                                                                    state::WatchSet& watches) {
                             return ReadPeers(txn, watches, peers);
                           }));
+  if (call.node.Find<Links>() == nullptr) peers.clear();
   const bool hides = call.caller.filter() != nullptr && !ReadsImports(*call.caller.filter());
   json::array list;
   for (const auto& [peering, cluster, distrust] : peers) {
@@ -297,6 +298,13 @@ Answer ListMeshPeers(Call& call) {
   return Reply(call, std::move(list));
 }
 
+template <api::Handler kHandler>
+Answer IfEnabled(Call& call) {
+  if (call.node.Find<Links>() != nullptr) return kHandler(call);
+  return absl::FailedPreconditionError(
+      "peering must be enabled to use this endpoint: set peering.enabled on the servers");
+}
+
 }  // namespace
 
 api::Endpoints MakeEndpoints() {
@@ -304,15 +312,15 @@ api::Endpoints MakeEndpoints() {
   return {
       {"POST", "/v1/peering/token", "peeringGenerateToken",
        "Create a peering, and a token with which another cluster establishes it.", kPeeringWrite,
-       &GenerateToken},
+       &IfEnabled<GenerateToken>},
       {"POST", "/v1/peering/establish", "peeringEstablish",
-       "Establish a peering with another cluster's token.", kPeeringWrite, &Establish},
-      {"GET", "/v1/peering/{name}", "peeringRead", "Read a cluster peering.", kPeeringRead, &Get,
-       kBlocking},
+       "Establish a peering with another cluster's token.", kPeeringWrite, &IfEnabled<Establish>},
+      {"GET", "/v1/peering/{name}", "peeringRead", "Read a cluster peering.", kPeeringRead,
+       &IfEnabled<Get>, kBlocking},
       {"DELETE", "/v1/peering/{name}", "peeringDelete",
-       "Delete a cluster peering and its imported services.", kPeeringWrite, &Delete},
-      {"GET", "/v1/peerings", "peeringList", "List cluster peerings.", kPeeringRead, &List,
-       kBlocking},
+       "Delete a cluster peering and its imported services.", kPeeringWrite, &IfEnabled<Delete>},
+      {"GET", "/v1/peerings", "peeringList", "List cluster peerings.", kPeeringRead,
+       &IfEnabled<List>, kBlocking},
       {"GET", "/v1/exported-services", "exportedServices",
        "List the exported services and the peers that may import them.", api::kMeshRead,
        &ListExported, kBlocking},

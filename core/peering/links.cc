@@ -6,6 +6,7 @@
 #include "core/base/status.h"
 #include "core/env/backoff.h"
 #include "core/peering/feature.h"
+#include "core/peering/options.h"
 #include "core/state/rows.h"
 
 namespace konsul::peering {
@@ -36,6 +37,7 @@ std::optional<Peering> Latest(api::Node& node, const Peering& peering) {
 }  // namespace
 
 void AddRuntimes(api::Runtimes& runtimes) {
+  if (!runtimes.settings().Get<Options>().enabled) return;
   runtimes.Add<api::ImportedReads>(ImportedEndpoints());
   runtimes.Add<Links>();
 }

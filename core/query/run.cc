@@ -8,6 +8,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "core/api/admission.h"
+#include "core/api/imported.h"
 #include "core/api/list.h"
 #include "core/api/parameters.h"
 #include "core/base/status.h"
@@ -49,6 +50,7 @@ catalog::WriteInstance Writer(const ServiceQuery& service, uint64_t limit,
 // The same of a peer's instances, in the peer's namespace with the name of the query's.
 api::Rows ImportedRows(const api::Call& call, const ServiceQuery& service, bool connect,
                        uint64_t limit, const std::shared_ptr<bool>& found) {
+  if (call.node.root.Find<api::ImportedReads>() == nullptr) limit = 0;  // peering is disabled
   return peering::HealthRows(
       peering::PrefixOf(service.peer, connect ? peering::kProxies : peering::kInstances,
                         call.node.name_space, service.service),

@@ -5550,7 +5550,7 @@ paths:
         '500': {$ref: '#/components/responses/ServerError'}
         default: {$ref: '#/components/responses/Error'}
       x-tried:
-        - {step: 4500, target: '/v1/peering/east', status: 200}
+        - {step: 4500, name: peeringDelete, target: '/v1/peering/east', status: 200}
   /v1/peerings:
     get:
       tags: [peering]

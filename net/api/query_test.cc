@@ -156,7 +156,7 @@ TEST_F(QueryRoutesTest, FindsInstancesThatAreWell) {
       {R"("ServiceMeta":{"by":"a"})", "a"},
       {R"("ServiceMeta":{"by":"c"})", ""},
       {R"("Connect":true)", ""},
-      {R"("Peer":"other")", ""},
+      {R"("SamenessGroup":"other")", ""},
   };
   for (const auto& c : cases) {
     const std::string id =

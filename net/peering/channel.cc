@@ -49,7 +49,8 @@ absl::StatusOr<std::string> Agree(const env::Env& env, env::Stream& stream, bool
   KONSUL_RETURN_IF_ERROR(stream.Write(ours, deadline));
   KONSUL_ASSIGN_OR_RETURN(std::string theirs, ReadExactly(stream, kKeyBytes, deadline));
   if (theirs.starts_with("KNS1"))
-    return absl::UnavailableError("this server's version has no cluster peering");
+    return absl::UnavailableError(
+        "cluster peering is disabled there, or the server needs an upgrade");
   const Key other(EVP_PKEY_new_raw_public_key(EVP_PKEY_X25519, nullptr, Bytes(theirs), size),
                   &EVP_PKEY_free);
   const std::unique_ptr<EVP_PKEY_CTX, decltype(&EVP_PKEY_CTX_free)> context(

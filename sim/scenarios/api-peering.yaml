@@ -58,6 +58,15 @@ spec:
         < 400 peer
     end
 
+    # A malformed handshake ends its connection.
+    on servers
+    for rest 2S$(times 36 | a) | 1S$(times 36 | a)$(hex $(times 32 | 00)) | 1T$(times 200 | a) | 1S$(times 68 | a)$(hex $(times 40 | 00))
+      open c tcp 8300
+      send c $(hex c7)$(rest)
+      receive c 2s
+        ~ @Closed .
+    end
+
     # Only the latest token counts, once, and in another cluster.
     var t e30=
     establish nodes | b | 400 not a token

@@ -1,5 +1,6 @@
 """Cluster peering between two independent clusters with TLS and ACLs, through konsulctl."""
 
+import functools
 import json
 import pathlib
 import unittest
@@ -87,6 +88,26 @@ class Peering(SecuredTest):
         self.ctl(west, "peering delete -name=east")
         self.wait_for_ports(east, "west", [])
         self.assertRegex(self.ctl(east, "peering read -name=west"), "State: +TERMINATED")
+
+    def test_a_disabled_server_neither_dials_nor_accepts(self) -> None:
+        acceptor, dialer = self.single(), self.single()
+        self.tokens = {acceptor.host: "", dialer.host: ""}
+        token = self.ctl(acceptor, "peering generate-token -name=other")
+        self.ctl(dialer, f"peering establish -name=other -peering-token={token}")
+        for node, other in (acceptor, dialer), (dialer, acceptor):
+            wait_until("the trust bundle", functools.partial(self.api(node).call, "GET", "/v1/mesh/peers"))
+            node.stop()
+            self.start_single(node, ["-hcl=peering { enabled = false }"])
+            self.assertIn("must be enabled", self.ctl(node, "peering generate-token -name=new", 1))
+            self.assertIn("disabled", self.ctl(node, "catalog services -peer=other", 1))
+            self.assertEqual(self.api(node).call("GET", "/v1/mesh/peers"), [])
+            self.wait_for_peering(other, "disabled there" if node is acceptor else "FAILING")
+            node.stop()
+            self.start_single(node)
+            self.wait_for_peering(other, "ACTIVE")
+
+    def wait_for_peering(self, node: Server, text: str) -> None:
+        wait_until(text, lambda: text in self.ctl(node, "peering read -name=other"))
 
 
 if __name__ == "__main__":
