@@ -1,5 +1,5 @@
 // GET /v1/browse/instances and /v1/browse/nodes (docs/reference/api/browse.md). The model orders
-// the rows; their contents come from the tables, after the model is released.
+// the rows; their contents come from the tables.
 #include <cstdint>
 #include <string>
 #include <utility>
@@ -24,14 +24,30 @@ using record::Field;
 using record::kNotStored;
 using state::Table;
 
+struct Sidecar {
+  std::string id, service;
+  std::vector<catalog::Check> checks;
+
+  bool empty() const { return id.empty(); }
+  static constexpr auto Fields() {
+    return record::List(Field("ID", &Sidecar::id, kNotStored),
+                        Field("Service", &Sidecar::service, kNotStored),
+                        Field("Checks", &Sidecar::checks, kNotStored));
+  }
+};
+
 struct InstanceItem : catalog::Instance {
   std::string status;
   bool maintenance = false;
+  Sidecar sidecar = {};
 
   static constexpr auto Fields() {
     return catalog::Instance::Fields()([](auto... inherited) {
       return record::List(inherited..., Field("Status", &InstanceItem::status, kNotStored),
-                          Field("Maintenance", &InstanceItem::maintenance, kNotStored));
+                          Field("Maintenance", &InstanceItem::maintenance, kNotStored),
+                          Field("Sidecar", &InstanceItem::sidecar, kNotStored)
+                              .WhenEmpty(record::Empty::kLeftOut)
+                              .About("With fold-sidecars: its least healthy sidecar proxy."));
     });
   }
 };
@@ -68,6 +84,14 @@ absl::StatusOr<Record> GetRow(const state::ReadTxn& txn, absl::string_view key) 
   return *std::move(row);
 }
 
+absl::StatusOr<Sidecar> ReadSidecar(View& view, absl::string_view instance) {
+  KONSUL_ASSIGN_OR_RETURN(const std::string key, view.SidecarOf(instance));
+  if (key.empty()) return Sidecar();
+  KONSUL_ASSIGN_OR_RETURN(const auto proxy, GetRow<catalog::Service>(view.tables(), key));
+  KONSUL_ASSIGN_OR_RETURN(auto checks, catalog::ListChecks(view.tables(), NodeOf(key), proxy.id));
+  return Sidecar{proxy.id, proxy.name, std::move(checks)};
+}
+
 api::Answer ListInstances(api::Call& call) {
   const http::Request& request = call.request;
   const absl::string_view name = request.Query("service").value_or("");
@@ -84,13 +108,18 @@ api::Answer ListInstances(api::Call& call) {
   if (!search.empty() || !wanted.tags.empty() || !request.Query("filter").value_or("").empty()) {
     selection.ExpectMisses();
   }
+  const bool fold = request.HasQuery(kFoldSidecars);
   View view(call);
   KONSUL_RETURN_IF_ERROR(view.Open([&](const state::ReadTxn& txn, state::WatchSet& watches) {
-    return name.empty() ? WatchNode(txn, watches, node_name)
-                        : catalog::WatchHealth(txn, watches, name);
+    if (name.empty()) return WatchNode(txn, watches, node_name);
+    return fold ? WatchCatalog(txn, watches) : catalog::WatchHealth(txn, watches, name);
   }));
+  View::Names names;
+  if (!name.empty()) names.insert(state::ServiceNameKey(name));
+  if (fold) KONSUL_RETURN_IF_ERROR(view.FoldSidecars(names));
   KONSUL_RETURN_IF_ERROR(view.Instances(name, node_name, id, selection));
-  view.Release();
+  const bool has_sidecars = view.has_sidecars();
+  if (!has_sidecars) view.Release();
   const api::FrozenTables& tables = view.tables();
   const auto write = [&](const Selection::Row& row, PageWriter& writer) -> absl::Status {
     KONSUL_ASSIGN_OR_RETURN(auto service, GetRow<catalog::Service>(tables, row.key));
@@ -104,8 +133,11 @@ api::Answer ListInstances(api::Call& call) {
     if (!instance) return absl::OkStatus();
     KONSUL_ASSIGN_OR_RETURN(const bool kept, filter.Keeps(tables, *instance));
     if (!kept) return absl::OkStatus();
-    return writer.Add(
-        InstanceItem{*std::move(instance), NameOf(row.health.status), row.health.maintenance});
+    InstanceItem item{*std::move(instance), NameOf(row.health.status), row.health.maintenance};
+    if (has_sidecars) {
+      KONSUL_ASSIGN_OR_RETURN(item.sidecar, ReadSidecar(view, row.key));
+    }
+    return writer.Add(item);
   };
   return selection.Reply(call, tables, write);
 }
@@ -171,7 +203,7 @@ api::Endpoints InstanceEndpoints() {
            .handler = &ListInstances,
            .reads = api::Reads::kBlocking,
            .parameters = {"service", "node", "id", "q", "status", "tag", "filter", "sort", "limit",
-                          "cursor"},
+                          "cursor", kFoldSidecars},
            .records = {{"BrowseInstance", &record::Describe<InstanceItem>}}},
           {.method = "GET",
            .path = "/v1/browse/nodes",

@@ -66,11 +66,12 @@ absl::StatusOr<Health> ReadHealth(const FrozenTables& tables, absl::string_view 
   return health;
 }
 
-void ReadUpstreams(absl::string_view proxy, Labels& labels) {
+void ReadProxy(absl::string_view proxy, Labels& labels, std::string& proxied_id) {
   const absl::StatusOr<boost::json::value> parsed = record::ParseJson(proxy);
   if (!parsed.ok()) return;
   record::JsonReader reader(*parsed);
   reader.Read("DestinationServiceName", labels.proxied);
+  reader.Read("DestinationServiceID", proxied_id);
   const boost::json::array* upstreams = reader.List("Upstreams");
   if (upstreams == nullptr || labels.proxied.empty()) return;
   for (const boost::json::value& each : *upstreams) {
@@ -240,13 +241,15 @@ absl::Status Model::Add(absl::string_view key, absl::string_view bytes, Health o
   if (const auto found = row.meta.find(catalog::kDependsOn); found != row.meta.end()) {
     labels.depends_on = std::move(found->second);
   }
-  if (row.kind == catalog::kConnectProxy) ReadUpstreams(row.proxy, labels);
+  std::string proxied_id;
+  if (row.kind == catalog::kConnectProxy) ReadProxy(row.proxy, labels, proxied_id);
   const auto entry = services.try_emplace(state::ServiceNameKey(row.name)).first;
   Service& service = entry->second;
   const auto shared = service.labels.try_emplace(std::move(labels)).first;
   ++shared->second.instances;
   const auto instance = instances.emplace_hint(
-      instances.end(), key, Instance{&node->second, entry, shared, own, node->second.health});
+      instances.end(), key,
+      Instance{&node->second, entry, shared, own, node->second.health, std::move(proxied_id)});
   service.instances.emplace_hint(service.instances.end(), instance->first, &instance->second);
   Count(*instance, true);
   return absl::OkStatus();

@@ -70,6 +70,7 @@ struct Rollup {
   uint64_t audience = 0;  // Model::AudienceOf
   Counts counts = {};
   uint64_t maintenance = 0, primaries = 0;
+  uint64_t sidecars = 0;              // set by a View that folds them
   std::vector<const Labels*> labels;  // each once
   // Of the last instance, whose spelling of the name /v1/catalog/services also uses.
   const Labels* last = nullptr;
@@ -105,6 +106,7 @@ class Model {
     Map<Service>::iterator service;
     std::map<Labels, LabelUse>::iterator labels;
     Health own, of_node;
+    std::string proxied_id = {};  // a sidecar's DestinationServiceID, which is optional
   };
   struct Change {
     state::Table table;

@@ -58,7 +58,7 @@ struct Summary {
 struct ServiceItem : Totals {
   std::string name, kind, status;
   std::vector<std::string> tags;
-  uint64_t maintenance = 0, primaries = 0;
+  uint64_t maintenance = 0, primaries = 0, sidecars = 0;
 
   static constexpr auto Fields() {
     return record::List(
@@ -74,13 +74,17 @@ struct ServiceItem : Totals {
             .About("Instances in maintenance; also counted as critical."),
         Field("Primaries", &ServiceItem::primaries, kNotStored)
             .WhenEmpty(record::Empty::kZeroLeftOut)
-            .About("Non-critical instances that a database check has tagged primary."));
+            .About("Non-critical instances that a database check has tagged primary."),
+        Field("Sidecars", &ServiceItem::sidecars, kNotStored)
+            .WhenEmpty(record::Empty::kZeroLeftOut)
+            .About("With fold-sidecars: the number of its sidecar proxies."));
   }
 };
 
 api::Answer Summarize(api::Call& call) {
   View view(call);
   KONSUL_RETURN_IF_ERROR(view.Open(WatchCatalog));
+  if (call.request.HasQuery(kFoldSidecars)) KONSUL_RETURN_IF_ERROR(view.FoldSidecars());
   Summary summary;
   KONSUL_RETURN_IF_ERROR(view.Services([&](absl::string_view, const Rollup& rollup) {
     summary.services.Add(rollup.status());
@@ -132,6 +136,7 @@ absl::Status WriteService(const api::FrozenTables& tables, const Rollup& rollup,
   item.Add(rollup.counts);
   item.maintenance = rollup.maintenance;
   item.primaries = rollup.primaries;
+  item.sidecars = rollup.sidecars;
   return writer.Add(item);
 }
 
@@ -139,15 +144,17 @@ api::Answer ListServices(api::Call& call) {
   KONSUL_ASSIGN_OR_RETURN(Selection selection, Selection::Parse(call.request));
   KONSUL_ASSIGN_OR_RETURN(const Search search, Search::Parse(call.request));
   KONSUL_ASSIGN_OR_RETURN(const auto tags, ParseTags(call.request));
-  std::set<std::string> names;
+  const bool fold = call.request.HasQuery(kFoldSidecars);
+  View::Names names;
   for (const absl::string_view name : call.request.QueryAll("name")) {
     if (!name.empty()) names.insert(state::ServiceNameKey(name));
   }
   View view(call);
   KONSUL_RETURN_IF_ERROR(view.Open([&](const state::ReadTxn& txn, state::WatchSet& watches) {
-    return names.size() == 1 ? catalog::WatchHealth(txn, watches, *names.begin())
-                             : WatchCatalog(txn, watches);
+    return names.size() == 1 && !fold ? catalog::WatchHealth(txn, watches, *names.begin())
+                                      : WatchCatalog(txn, watches);
   }));
+  if (fold) KONSUL_RETURN_IF_ERROR(view.FoldSidecars(names));
   const auto offer = [&](absl::string_view key, const Rollup& rollup) -> absl::Status {
     if (!selection.Wants(key, rollup.status())) return absl::OkStatus();
     KONSUL_ASSIGN_OR_RETURN(const bool matches, Matches(view.tables(), rollup, search, tags));
@@ -174,6 +181,7 @@ api::Endpoints ServiceEndpoints() {
            .needs = kNeeds,
            .handler = &Summarize,
            .reads = api::Reads::kBlocking,
+           .parameters = {kFoldSidecars},
            .records = {{"BrowseSummary", &record::Describe<Summary>}}},
           {.method = "GET",
            .path = "/v1/browse/services",
@@ -182,7 +190,7 @@ api::Endpoints ServiceEndpoints() {
            .needs = kNeeds,
            .handler = &ListServices,
            .reads = api::Reads::kBlocking,
-           .parameters = {"q", "status", "tag", "name", "sort", "limit", "cursor"},
+           .parameters = {"q", "status", "tag", "name", "sort", "limit", "cursor", kFoldSidecars},
            .records = {{"BrowseService", &record::Describe<ServiceItem>}}}};
 }
 

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/match.h"
 #include "core/base/status.h"
 #include "core/catalog/instances.h"
@@ -39,6 +40,13 @@ absl::Status OfferPage(const api::FrozenTables& tables, const All& all, const Un
     if (!separate || health.status == Status::kPassing) selection.Offer(it->first, health);
   }
   return absl::OkStatus();
+}
+
+absl::string_view IdOf(absl::string_view key) { return key.substr(NodeOf(key).size() + 1); }
+
+// Of a sidecar and an instance of its service on the same node.
+bool Serves(const Model::Instance& sidecar, absl::string_view key) {
+  return sidecar.proxied_id.empty() || absl::EqualsIgnoreCase(sidecar.proxied_id, IdOf(key));
 }
 
 }  // namespace
@@ -94,18 +102,108 @@ absl::Status View::MarkVisibleNodes() {
   return absl::OkStatus();
 }
 
+absl::StatusOr<const Rollup*> View::RollupOf(Model::Service& service) {
+  if (!all_nodes_ && audience_ == Model::kAllNodes) KONSUL_RETURN_IF_ERROR(MarkVisibleNodes());
+  return model_->RollupOf(*tables_, service, audience_);
+}
+
+absl::Status View::FoldSidecars(const Names& names) {
+  for (auto& [key, proxy] : model_->services) {
+    KONSUL_RETURN_IF_ERROR(tables_->Work(kEntryWork * proxy.labels.size()));
+    const bool wanted = absl::c_any_of(proxy.labels, [&](const auto& entry) {
+      const std::string& proxied = entry.first.proxied;
+      return !proxied.empty() && (names.empty() || names.contains(state::ServiceNameKey(proxied)));
+    });
+    if (!wanted || !SeesService(key)) continue;
+    KONSUL_ASSIGN_OR_RETURN(const Rollup* rollup, RollupOf(proxy));
+    const uint64_t sidecars = rollup->instances();
+    if (sidecars == 0) continue;
+    const std::string& proxied = rollup->last->proxied;
+    const bool alike = absl::c_all_of(rollup->labels, [&](const Labels* labels) {
+      return absl::EqualsIgnoreCase(labels->proxied, proxied);
+    });
+    const auto service = model_->services.find(state::ServiceNameKey(proxied));
+    if (!alike || service == model_->services.end() || !SeesService(service->first)) continue;
+    KONSUL_ASSIGN_OR_RETURN(const Rollup* target, RollupOf(service->second));
+    // A proxy that is folded into another proxy would be skipped with it.
+    if (target->instances() == 0 || !target->last->proxied.empty()) continue;
+    Folded& into = folded_[service->first];
+    into.proxies.push_back(&proxy);
+    into.sidecars += sidecars;
+    KONSUL_ASSIGN_OR_RETURN(const bool complete, Fold(proxy, service->second, into));
+    if (complete) skipped_.insert(key);
+  }
+  return absl::OkStatus();
+}
+
+absl::StatusOr<bool> View::Fold(const Model::Service& proxy, const Model::Service& service,
+                                Folded& into) {
+  bool complete = true;
+  for (const auto& [key, sidecar] : proxy.unhealthy) {
+    KONSUL_RETURN_IF_ERROR(tables_->Work(kEntryWork));
+    if (!SeesNode(NodeOf(key))) continue;
+    const Status status = sidecar->health().status;
+    const auto& all = service.instances;
+    const auto first = all.lower_bound(state::ServiceKey(NodeOf(key), sidecar->proxied_id));
+    auto it = first;
+    for (; it != all.end() && it->second->node == sidecar->node && Serves(*sidecar, it->first);
+         ++it) {
+      KONSUL_RETURN_IF_ERROR(tables_->Work(kEntryWork));
+      if (status < FoldedHealth(it->first, *it->second).status) into.worsened[it->first] = status;
+    }
+    complete = complete && it != first;
+  }
+  return complete;
+}
+
+Health View::FoldedHealth(absl::string_view key, const Model::Instance& instance) const {
+  Health health = instance.health();
+  if (const auto folded = folded_.find(instance.service->first); folded != folded_.end()) {
+    const auto& worsened = folded->second.worsened;
+    if (const auto found = worsened.find(key); found != worsened.end())
+      health.status = found->second;
+  }
+  return health;
+}
+
+absl::StatusOr<std::string> View::SidecarOf(absl::string_view key) {
+  const Model::Instance& instance = model_->instances.find(key)->second;
+  const auto folded = folded_.find(instance.service->first);
+  if (folded == folded_.end()) return "";
+  std::optional<std::pair<Status, absl::string_view>> worst;
+  for (const Model::Service* proxy : folded->second.proxies) {
+    KONSUL_RETURN_IF_ERROR(tables_->Work(kEntryWork));
+    for (auto it = proxy->instances.lower_bound(state::NodePrefix(NodeOf(key)));
+         it != proxy->instances.end() && it->second->node == instance.node; ++it) {
+      KONSUL_RETURN_IF_ERROR(tables_->Work(kEntryWork));
+      const std::pair candidate(it->second->health().status, it->first);
+      if (Serves(*it->second, key) && (!worst || candidate < *worst)) worst = candidate;
+    }
+  }
+  return worst ? std::string(worst->second) : "";
+}
+
 absl::Status View::Visit(Model::Map<Model::Service>::value_type& entry, VisitService visit) {
   auto& [key, service] = entry;
   if (!SeesService(key)) return absl::OkStatus();
-  if (!all_nodes_ && audience_ == Model::kAllNodes) KONSUL_RETURN_IF_ERROR(MarkVisibleNodes());
-  KONSUL_ASSIGN_OR_RETURN(const Rollup* rollup, model_->RollupOf(*tables_, service, audience_));
-  return rollup->instances() > 0 ? visit(key, *rollup) : absl::OkStatus();
+  KONSUL_ASSIGN_OR_RETURN(const Rollup* rollup, RollupOf(service));
+  if (rollup->instances() == 0) return absl::OkStatus();
+  const auto folded = folded_.find(key);
+  if (folded == folded_.end()) return visit(key, *rollup);
+  Rollup combined = *rollup;
+  combined.sidecars = folded->second.sidecars;
+  for (const auto& [instance, status] : folded->second.worsened) {
+    KONSUL_RETURN_IF_ERROR(tables_->Work(kEntryWork));
+    --combined.counts[static_cast<size_t>(service.instances.at(instance)->health().status)];
+    ++combined.counts[static_cast<size_t>(status)];
+  }
+  return visit(key, combined);
 }
 
 absl::Status View::Services(VisitService visit) {
   for (auto& entry : model_->services) {
     KONSUL_RETURN_IF_ERROR(tables_->Work(kEntryWork));
-    KONSUL_RETURN_IF_ERROR(Visit(entry, visit));
+    if (!skipped_.contains(entry.first)) KONSUL_RETURN_IF_ERROR(Visit(entry, visit));
   }
   return absl::OkStatus();
 }
@@ -149,8 +247,8 @@ absl::Status View::Instances(absl::string_view service, absl::string_view node,
   const std::string prefix = node.empty() ? "" : state::NodePrefix(node);
   const auto offer = [&](absl::string_view key, const Model::Instance& instance) {
     if (SeesService(instance.service->first) && SeesNode(NodeOf(key)) &&
-        (id.empty() || absl::EqualsIgnoreCase(key.substr(NodeOf(key).size() + 1), id))) {
-      selection.Offer(key, instance.health());
+        (id.empty() || absl::EqualsIgnoreCase(IdOf(key), id))) {
+      selection.Offer(key, FoldedHealth(key, instance));
     }
     return tables_->Work(kEntryWork);
   };
@@ -163,7 +261,7 @@ absl::Status View::Instances(absl::string_view service, absl::string_view node,
   } else if (const auto entry = model_->services.find(state::ServiceNameKey(service));
              entry != model_->services.end()) {
     const auto& all = entry->second.instances;
-    if (node.empty() && id.empty() && all_nodes_) {
+    if (node.empty() && id.empty() && all_nodes_ && !has_sidecars()) {
       return SeesService(entry->first)
                  ? OfferPage(*tables_, all, entry->second.unhealthy, selection)
                  : absl::OkStatus();

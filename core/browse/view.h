@@ -5,10 +5,12 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
@@ -22,6 +24,8 @@
 #include "core/fiber/mutex.h"
 
 namespace konsul::browse {
+
+inline constexpr absl::string_view kFoldSidecars = "fold-sidecars";
 
 // An api::Query that any change to a node, instance or check wakes.
 absl::StatusOr<Index> WatchCatalog(const state::ReadTxn& txn, state::WatchSet& watches);
@@ -42,6 +46,14 @@ class View {
   void Release() { lock_.reset(); }
   const api::FrozenTables& tables() const { return *tables_; }
 
+  // From now on, an instance is at most as healthy as its visible sidecars, and Services skips the
+  // sidecars' own services. With keys in `names`, only for those services. Call at most once. The
+  // cost grows with the number of services and of unhealthy sidecars.
+  absl::Status FoldSidecars(const Names& names = {});
+  bool has_sidecars() const { return !folded_.empty(); }
+  // The key of the least healthy sidecar that is folded into the instance, or empty.
+  absl::StatusOr<std::string> SidecarOf(absl::string_view key);
+
   // Each visits in ascending order of keys. A service without visible instances is skipped.
   absl::Status Services(VisitService visit);
   absl::Status Service(absl::string_view name, VisitService visit);
@@ -53,6 +65,19 @@ class View {
                          Selection& selection);
 
  private:
+  // The sidecars of one service.
+  struct Folded {
+    std::vector<Model::Service*> proxies;
+    uint64_t sidecars = 0;
+    std::map<absl::string_view, Status> worsened;  // by the keys of Model::instances
+  };
+
+  // Of the visible instances; as Model::RollupOf.
+  absl::StatusOr<const Rollup*> RollupOf(Model::Service& service);
+  // False if an unhealthy sidecar has no instance to show its failure.
+  absl::StatusOr<bool> Fold(const Model::Service& proxy, const Model::Service& service,
+                            Folded& into);
+  Health FoldedHealth(absl::string_view key, const Model::Instance& instance) const;
   absl::Status Refresh(api::Query query);
   absl::Status Visit(Model::Map<Model::Service>::value_type& entry, VisitService visit);
   absl::Status MarkVisibleNodes();
@@ -67,6 +92,9 @@ class View {
   std::unique_ptr<api::FrozenTables> tables_;
   bool all_services_ = true, all_nodes_ = true;  // are readable
   uint64_t audience_ = Model::kAllNodes;         // set by MarkVisibleNodes
+  // By the keys of Model::services.
+  std::map<absl::string_view, Folded> folded_;
+  std::set<absl::string_view> skipped_;
 };
 
 }  // namespace konsul::browse

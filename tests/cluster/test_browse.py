@@ -64,6 +64,50 @@ class Browse(AclTest):
         root.put("/v1/snapshot", saved)
         self.assertEqual(team.get("/v1/browse/services")["Items"], [])
 
+    def test_folds_sidecars_into_their_instances(self) -> None:
+        server = self.secured()
+        root = Client(server, ROOT)
+
+        def register(node: str, name: str, instance: str, status: str, **proxy: str) -> None:
+            kind = {"Kind": "connect-proxy", "Proxy": {"DestinationServiceName": "web", **proxy}} if proxy else {}
+            root.put("/v1/catalog/register", {
+                "Node": node, "Address": "192.0.2.1", "Service": {"Service": name, "ID": instance, "Port": 1, **kind},
+                "Check": {"CheckID": instance, "ServiceID": instance, "Status": status}})
+
+        def counts(client: Client, query: str = "fold-sidecars") -> dict[str, tuple[int, ...]]:
+            return {item["Name"]: tuple(item.get(key, 0) for key in ("Passing", "Warning", "Critical", "Sidecars"))
+                    for item in client.get(f"/v1/browse/services?q=web&{query}")["Items"]}
+
+        for node, instance in ("a", "w1"), ("a", "w2"), ("b", "w3"):
+            register(node, "web", instance, "passing")
+        register("a", "web-proxy", "p1", "passing", DestinationServiceID="w2")
+        register("a", "web-proxy", "p2", "critical", DestinationServiceID="W2")
+        register("b", "web-proxy", "p3", "warning", DestinationServiceID="")
+        self.assertEqual(counts(root), {"web": (1, 1, 1, 3)})
+        self.assertEqual(counts(root, ""), {"web": (3, 0, 0, 0), "web-proxy": (1, 1, 1, 0)})
+        self.assertEqual(counts(root, "fold-sidecars&name=web-proxy"), {"web-proxy": (1, 1, 1, 0)})
+        self.assertEqual(root.get("/v1/browse/summary?fold-sidecars")["Instances"]["Critical"], 1)
+        target = "/v1/browse/instances?service=web&fold-sidecars"
+        self.assertEqual([(i["Service"]["ID"], i["Status"], i.get("Sidecar", {}).get("ID"))
+                          for i in root.get(target)["Items"]],
+                         [("w2", "critical", "p2"), ("w3", "warning", "p3"), ("w1", "passing", None)])
+
+        # Unreadable rows change nothing.
+        for name, expected in ("web", (3, 0, 0, 0)), ("web-proxy", (1, 1, 1, 0)):
+            reader = self.client(server, service={name: "read"}, node_prefix={"": "read"})
+            self.assertEqual(counts(reader), {name: expected})
+            self.assertNotIn("Sidecar", json.dumps(reader.get(target)))
+        on_b = self.client(server, service_prefix={"": "read"}, node_prefix={"b": "read"})
+        self.assertEqual(counts(on_b), {"web": (0, 1, 0, 1)})
+
+        index = root.request("GET", target).headers["X-Consul-Index"]
+        with contextlib.closing(root.send(f"{target}&index={index}")) as waiting:
+            register("a", "web-proxy", "p2", "critical", DestinationServiceID="gone")
+            self.assertEqual(json.load(waiting.getresponse())["Items"][0]["Status"], "warning")
+        # No instance shows that failure now, so the proxies are listed.
+        self.assertEqual(counts(root), {"web": (2, 1, 0, 3), "web-proxy": (1, 1, 1, 0)})
+        self.assertEqual(counts(on_b), {"web": (0, 1, 0, 1)})
+
 
 if __name__ == "__main__":
     unittest.main()
