@@ -7882,6 +7882,7 @@ paths:
       x-permission: service:read
       parameters:
         - $ref: '#/components/parameters/ns'
+        - &browse_fold {name: fold-sidecars, in: query, description: 'Count the health of a sidecar proxy as part of its instance.', allowEmptyValue: true, schema: {type: string}, example: ''}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
         - $ref: '#/components/parameters/stale'
@@ -7921,6 +7922,7 @@ paths:
         - &browse_sort {name: sort, in: query, description: '`health` puts critical before warning before passing.', schema: {type: string, enum: [health, name], default: health}, example: name}
         - &browse_limit {name: limit, in: query, description: 'Items per page.', schema: {type: integer, minimum: 1, maximum: 1000, default: 100}, example: 10}
         - &browse_cursor {name: cursor, in: query, description: '`Next` of the previous page.', schema: {type: string}, example: ''}
+        - *browse_fold
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
         - $ref: '#/components/parameters/stale'
@@ -7963,6 +7965,7 @@ paths:
         - *browse_sort
         - *browse_limit
         - *browse_cursor
+        - *browse_fold
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
         - $ref: '#/components/parameters/stale'
@@ -10933,6 +10936,7 @@ components:
         Checks: {type: array, items: {type: object, properties: {Node: {type: string}, CheckID: {type: string}, Name: {type: string}, Status: {type: string}, Notes: {type: string}, Output: {type: string}, ServiceID: {type: string}, ServiceName: {type: string}, ServiceTags: {type: array, items: {type: string}}, Type: {type: string}, Interval: {type: string}, Timeout: {type: string}, ExposedPort: {type: integer}, Definition: {type: object, additionalProperties: {}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}}
         Status: {type: string}
         Maintenance: {type: boolean}
+        Sidecar: {type: object, properties: {ID: {type: string}, Service: {type: string}, Checks: {type: array, items: {type: object, properties: {Node: {type: string}, CheckID: {type: string}, Name: {type: string}, Status: {type: string}, Notes: {type: string}, Output: {type: string}, ServiceID: {type: string}, ServiceName: {type: string}, ServiceTags: {type: array, items: {type: string}}, Type: {type: string}, Interval: {type: string}, Timeout: {type: string}, ExposedPort: {type: integer}, Definition: {type: object, additionalProperties: {}}, CreateIndex: {type: integer, format: uint64}, ModifyIndex: {type: integer, format: uint64}}}}}, description: 'With fold-sidecars: its least healthy sidecar proxy. Missing when empty.'}
     BrowseKey:
       type: object
       properties:
@@ -10979,6 +10983,7 @@ components:
         Critical: {type: integer}
         Maintenance: {type: integer, description: Instances in maintenance; also counted as critical.}
         Primaries: {type: integer, format: uint64, description: Non-critical instances that a database check has tagged primary. Missing when empty.}
+        Sidecars: {type: integer, format: uint64, description: 'With fold-sidecars: the number of its sidecar proxies. Missing when empty.'}
     BrowseSession:
       type: object
       properties:
