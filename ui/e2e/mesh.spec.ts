@@ -2,7 +2,7 @@
 import { until, type Agent } from './support/agent';
 import { audit } from './support/audit';
 import { expect, test } from './support/fixtures';
-import { button, dialog, group, link, notifications, table, textbox } from './support/ui';
+import { button, dialog, group, link, notifications, row, table, textbox } from './support/ui';
 
 const exact = (source: string, destination: string) =>
   `/v1/connect/intentions/exact?source=${source}&destination=${destination}`;
@@ -39,7 +39,7 @@ test.afterAll(() => agent.kill());
 test('creates an L7 intention, resolves a conflict and deletes it', async ({ page }) => {
   await page.goto(at('intentions'));
   await button(page, 'Create intention').click();
-  await dialog(page).getByLabel('Source').fill('shop');
+  await dialog(page).getByLabel('Source', { exact: true }).fill('shop');
   await dialog(page).getByLabel('Destination').fill('api');
   await button(dialog(page), 'HTTP permissions').click();
   await textbox(page, 'Path').fill('/orders');
@@ -114,4 +114,80 @@ test('rejected updates show on the service page and the overview', async ({ page
     await expect(page.getByText('cannot bind')).toBeVisible();
     await audit(page);
   }
+});
+
+test("a sidecar's failure is that of its service", async ({ page }) => {
+  const report = (Status: string) =>
+    agent.put('/v1/catalog/register', {
+      Node: 'host',
+      Address: '192.0.2.1',
+      Check: { Name: 'Listening', ServiceID: 'cache-sidecar-proxy', Status, Output: 'refused' },
+    });
+  await page.goto(at('services'));
+  await expect(row(page, 'Services', 'cache')).toContainText('Passing');
+  await report('critical');
+  await expect(row(page, 'Services', 'cache')).toContainText('Critical');
+  await expect(table(page, 'Services')).not.toContainText('sidecar-proxy');
+  await audit(page);
+  await link(page, 'Overview').click();
+  await expect(page.getByText('1 service needs attention')).toBeVisible();
+  await expect(row(page, 'Failing services', 'cache')).toContainText('Sidecar: Listening');
+  await link(page, 'cache').click();
+  await expect(row(page, 'Instances', 'cache')).toContainText('Critical');
+  await link(table(page, 'Instances'), 'cache').click();
+  await expect(link(page, 'cache-sidecar-proxy')).toBeVisible();
+  await audit(page);
+  await report('passing');
+  await expect(page.locator('.page-header')).toContainText('Passing');
+});
+
+test('the intention dialog sets the protocol of a TCP service', async ({ page }) => {
+  const defaults = { Kind: 'service-defaults', Name: 'cache', MaxInboundConnections: 7 };
+  await agent.put('/v1/config', defaults);
+  await page.goto(at('services/cache/intentions'));
+  await expect(page.getByText('No intentions to cache')).toBeVisible();
+  await expect(table(page, 'Intentions from cache')).toContainText('Closed by default');
+  await button(page, 'Create intention').click();
+  await page.getByLabel('Source', { exact: true }).fill('<b>job');
+  await button(page, 'HTTP permissions').click();
+  await expect(dialog(page)).toContainText('cache is a TCP service');
+  await audit(page);
+  await button(page, 'Set protocol to http').click();
+  await button(page, 'Save intention').click();
+  await expect(row(page, 'Intentions to cache', '<b>job')).toContainText('1 HTTP permission');
+  expect(await agent.get('/v1/config/service-defaults/cache')).toMatchObject({
+    ...defaults,
+    Protocol: 'http',
+  });
+  await audit(page);
+});
+
+test('upstreams and routing follow config entries', async ({ page }) => {
+  await page.goto(at('services/web/upstreams'));
+  await expect(row(page, 'Declared upstreams', 'db')).toContainText('127.0.0.1:9002');
+  await page.goto(at('services/api/routing'));
+  await expect(table(page, 'Routes')).toContainText('All traffic');
+  const HTTP = { PathPrefix: '/beta', Header: [{ Name: 'x-beta', Exact: '1' }] };
+  for (const entry of [
+    {
+      Kind: 'service-resolver',
+      Subsets: { v2: { Filter: 'Service.Meta.version == 2' } },
+      Failover: { v2: { Datacenters: ['dc2'] } },
+    },
+    { Kind: 'service-splitter', Splits: [{ Weight: 90 }, { Weight: 10, ServiceSubset: 'v2' }] },
+    { Kind: 'service-router', Routes: [{ Match: { HTTP }, Destination: { ServiceSubset: 'v2' } }] },
+  ])
+    await agent.put('/v1/config', { Name: 'api', ...entry });
+  await expect(table(page, 'Routes').locator('tbody tr')).toHaveText([
+    /^1. path prefix \/beta, header x-beta exact 1.*subset v2.*api in dc2/,
+    /^2.*90%/,
+    /^2.*10%.*subset v2/,
+  ]);
+  await audit(page);
+});
+
+test('the sidebar shows every link at a height of 800 px', async ({ page }) => {
+  await page.goto(at('config'));
+  await expect(link(page, 'API explorer')).toBeVisible();
+  expect(await page.getByLabel('Sidebar').evaluate((bar) => bar.scrollHeight)).toBe(800);
 });

@@ -20,7 +20,10 @@ function useMatches<T>(path: string, q: string): T[] {
 }
 
 function useEntries(q: string): Entry[] {
-  const services = useMatches<{ Name: string; Status: string }>('/v1/browse/services', q);
+  const services = useMatches<{ Name: string; Status: string }>(
+    '/v1/browse/services?fold-sidecars',
+    q,
+  );
   const nodes = useMatches<{ Node: string; Status: string }>('/v1/browse/nodes', q);
   const pages = SECTIONS.filter((s) =>
     `${s.label} ${s.id}`.toLowerCase().includes(q.toLowerCase()),

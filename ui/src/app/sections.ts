@@ -7,9 +7,11 @@ import {
   Braces,
   Coins,
   Cpu,
+  FileCog,
   FlaskConical,
   FolderTree,
   Globe,
+  Handshake,
   HeartPulse,
   LayoutDashboard,
   LockKeyhole,
@@ -55,6 +57,8 @@ export const GROUPS: Record<string, Section[]> = {
   Mesh: [
     section('mesh', 'Service mesh', Waypoints, 'h', () => import('../pages/mesh')),
     section('intentions', 'Intentions', ArrowRightLeft, 'i', () => import('../pages/intentions')),
+    section('config', 'Config entries', FileCog, 'j', () => import('../pages/config')),
+    section('peers', 'Peers', Handshake, 'z', () => import('../pages/peers')),
   ],
   Data: [
     section('kv', 'Key/Value', FolderTree, 'k', () => import('../pages/kv')),

@@ -5,7 +5,7 @@ import { cx } from '../lib/format';
 import { useAction } from '../lib/hooks';
 import { Button } from './Button';
 import { Form, TextField } from './Form';
-import { Notice } from './Status';
+import { Failure } from './Status';
 
 interface ModalProps {
   title: string;
@@ -78,7 +78,7 @@ export function Confirm(props: ConfirmProps) {
         {requireText !== undefined && (
           <TextField label={`Type ${requireText} to confirm`} value={typed} onChange={setTyped} />
         )}
-        {action.error && <Notice tone="critical">{action.error}</Notice>}
+        <Failure error={action.error} />
         <div class="actions">
           <Button onClick={onClose}>Cancel</Button>
           <Button

@@ -8,6 +8,7 @@ import {
   type LucideIcon,
 } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { formatCount } from '../lib/format';
 
 export type Health = 'passing' | 'warning' | 'critical';
@@ -119,6 +120,20 @@ export function Notice({ tone = 'info', title, action, children }: NoticeProps) 
         {children}
       </div>
       {action}
+    </div>
+  );
+}
+
+/** The error of a write, if any. It scrolls into view, because its form may be long. */
+export function Failure({ title, error }: { title?: string; error: string | undefined }) {
+  const ref = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => void ref.current?.scrollIntoView({ block: 'nearest' }), [error]);
+  if (!error) return null;
+  return (
+    <div ref={ref} style={{ scrollMargin: '80px' }}>
+      <Notice tone="critical" title={title}>
+        {error}
+      </Notice>
     </div>
   );
 }

@@ -1,11 +1,13 @@
 import { lazy } from './lazy';
 
 export * from './Button';
+export * from './Conflict';
 export * from './Form';
 export * from './Layout';
 export * from './List';
 export * from './Meter';
 export * from './Modal';
+export * from './PagedTable';
 export * from './States';
 export * from './Status';
 export * from './Table';

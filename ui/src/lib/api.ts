@@ -93,7 +93,7 @@ function withDc(path: string): string {
 }
 
 const CLUSTER_WIDE =
-  /^\/v1\/(status|chaos|cluster|connect|mesh|operator|coordinate|namespaces?|segments?|usage\/settings|remediation\/(stop|resume)|catalog\/datacenters|acl\/(token\/self|logout)|agent\/(ui|members|metrics|maintenance))\b|[?&]ns=/;
+  /^\/v1\/(status|chaos|cluster|connect\/(ca|rejections)|mesh\/peers|peerings?|operator|coordinate|namespaces?|segments?|usage\/settings|remediation\/(stop|resume)|catalog\/datacenters|acl\/(token\/self|logout)|agent\/(ui|members|metrics|maintenance))\b|[?&]ns=/;
 
 /** Adds the selected namespace, unless the path names one or the route has no use for it. */
 export const withNs = (path: string) =>
@@ -150,6 +150,12 @@ const call =
 /** Shorthands for `request` that return only the body. */
 export const api = {
   get: call('GET'),
+  /** Like `get`, but null after a 404 response. */
+  find: <T>(path: string) =>
+    call('GET')<T>(path).catch((error: unknown) => {
+      if (error instanceof ApiError && error.status === 404) return null;
+      throw error;
+    }),
   put: call('PUT'),
   post: call('POST'),
   delete: call('DELETE'),

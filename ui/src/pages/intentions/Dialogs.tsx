@@ -1,13 +1,17 @@
 import { useState } from 'preact/hooks';
 import { CodeBlock, Confirm, Segmented, TextField, toast } from '../../components';
-import { api, ApiError, apiPath, useDebounced, usePaged } from '../../lib';
+import { api, apiPath, useDebounced, useNs, usePaged } from '../../lib';
+import { nameText, type MeshName } from '../mesh/name';
 import type { Service } from '../services/model';
-import { actionText, exactPath, nameOf, type Intention } from './model';
+import { actionText, endsOf, exactPath, jwtText, nameOf, type Intention } from './model';
 import { NEW_PERMISSION, Permissions } from './Permissions';
+import { ProtocolOffer, useIsTcp } from './Protocol';
 
 export interface DialogProps {
   /** As it was when the dialog opened; undefined for a new one. */
   intention?: Intention;
+  /** The initial destination of a new one. */
+  service?: string;
   onClose: () => void;
 }
 
@@ -22,6 +26,7 @@ export function ServiceField(props: {
   label: string;
   value: string;
   hint?: string;
+  placeholder?: string;
   onChange: (value: string) => void;
 }) {
   const q = useDebounced(props.value);
@@ -42,12 +47,36 @@ export function ServiceField(props: {
   );
 }
 
-/** Null if there is none. */
-const readCurrent = (path: string) =>
-  api.get<Intention>(path).catch((error: unknown) => {
-    if (error instanceof ApiError && error.status === 404) return null;
-    throw error;
+type Names = Record<'source' | 'destination' | 'ns' | 'peer', string>;
+
+function NameFields({ value, onChange }: { value: Names; onChange: (value: Names) => void }) {
+  const bind = (key: keyof Names) => ({
+    value: value[key],
+    onChange: (text: string) => onChange({ ...value, [key]: text }),
   });
+  const ns = useNs();
+  return (
+    <div class="columns">
+      <div class="stack">
+        <ServiceField label="Source" hint="A service name, or * for all." {...bind('source')} />
+        <div class="field-grid">
+          <TextField label="Source namespace" placeholder={ns} {...bind('ns')} />
+          <TextField label="Source peer" placeholder="This cluster" {...bind('peer')} />
+        </div>
+      </div>
+      <ServiceField
+        label="Destination"
+        hint={`A service in the namespace ${ns}, or * for all.`}
+        {...bind('destination')}
+      />
+    </div>
+  );
+}
+
+const toEnds = (names: Names, ns: string): [MeshName, MeshName] => [
+  { name: names.source.trim(), ns: names.ns.trim() || ns, peer: names.peer.trim() },
+  { name: names.destination.trim(), ns },
+];
 
 function Stored({ intention: { Action, Permissions, Description } }: { intention: Intention }) {
   const text = JSON.stringify({ Action, Description, Permissions }, null, 2);
@@ -59,31 +88,32 @@ function Stored({ intention: { Action, Permissions, Description } }: { intention
   );
 }
 
-export function EditDialog({ intention, onClose }: DialogProps) {
-  const [source, setSource] = useState(intention?.SourceName ?? '');
-  const [destination, setDestination] = useState(intention?.DestinationName ?? '');
+export function EditDialog({ intention, service = '', onClose }: DialogProps) {
+  const ns = useNs();
+  const [names, setNames] = useState({ source: '', destination: service, ns: '', peer: '' });
   const [mode, setMode] = useState<(typeof MODES)[number]['value']>(
     intention ? (intention.Action ?? 'l7') : 'allow',
   );
   const [permissions, setPermissions] = useState(intention?.Permissions ?? [NEW_PERMISSION]);
   const [Description, setDescription] = useState(intention?.Description ?? '');
   const [seen, setSeen] = useState<{ path: string; current: Intention | null }>();
-  const [from, to] = intention ? [source, destination] : [source.trim(), destination.trim()];
+  const [from, to] = intention ? endsOf(intention) : toEnds(names, ns);
+  const tcp = useIsTcp(mode === 'l7' ? to : null);
   const path = exactPath(from, to);
   // Overwriting is confirmed only for the names and the version that the user has seen.
   const conflict = seen?.path === path ? seen : undefined;
 
   async function save() {
-    if (!from || !to) throw new Error('Enter a source and a destination.');
+    if (!from.name || !to.name) throw new Error('Enter a source and a destination.');
     const base = conflict ? conflict.current : intention;
     const json = {
       Description,
       ...(mode === 'l7' ? { Permissions: permissions } : { Action: mode }),
     };
     if (await api.put<boolean>(exactPath(from, to, base?.Hash ?? '0'), { json })) {
-      return toast.success(`Saved the intention from ${from} to ${to}.`);
+      return toast.success(`Saved the intention from ${nameText(from)} to ${nameText(to)}.`);
     }
-    const current = await readCurrent(path);
+    const current = await api.find<Intention>(path);
     setSeen({ path, current });
     if (!current)
       throw new Error('Not saved: the intention was deleted. Save again to recreate it.');
@@ -91,32 +121,24 @@ export function EditDialog({ intention, onClose }: DialogProps) {
       `Not saved: the intention ${base ? 'was changed' : 'already exists'} (${actionText(current)}). Overwrite it, or cancel to keep it.`,
     );
   }
-  const hint = 'A service name, or * for all.';
   return (
     <Confirm
       wide
       title={intention ? `Edit ${nameOf(intention)}` : 'Create intention'}
       confirmLabel={conflict?.current ? 'Overwrite' : 'Save intention'}
       destructive={!!conflict?.current}
+      disabled={tcp}
       onConfirm={save}
       onClose={onClose}
     >
       <div class="stack">
-        {!intention && (
-          <div class="columns">
-            <ServiceField label="Source" hint={hint} value={source} onChange={setSource} />
-            <ServiceField
-              label="Destination"
-              hint={hint}
-              value={destination}
-              onChange={setDestination}
-            />
-          </div>
-        )}
+        {!intention && <NameFields value={names} onChange={setNames} />}
+        {intention?.JWT && <p>{jwtText(intention.JWT)}</p>}
         <TextField label="Description" value={Description} onChange={setDescription} />
         <div>
           <Segmented label="Decision" options={MODES} value={mode} onChange={setMode} />
         </div>
+        {tcp && <ProtocolOffer {...to} />}
         {mode === 'l7' && <Permissions value={permissions} onChange={setPermissions} />}
         {conflict?.current && <Stored intention={conflict.current} />}
       </div>
@@ -126,10 +148,10 @@ export function EditDialog({ intention, onClose }: DialogProps) {
 
 export function DeleteDialog({ intention, onClose }: DialogProps) {
   const [shown, setShown] = useState(intention!);
-  const { SourceName, DestinationName, Hash } = shown;
+  const ends = endsOf(shown);
   async function remove() {
-    if (!(await api.delete<boolean>(exactPath(SourceName, DestinationName, Hash)))) {
-      const current = await readCurrent(exactPath(SourceName, DestinationName));
+    if (!(await api.delete<boolean>(exactPath(...ends, shown.Hash)))) {
+      const current = await api.find<Intention>(exactPath(...ends));
       if (current) {
         setShown(current);
         throw new Error('Not deleted: the intention was changed. Review it, and delete it again.');

@@ -12,7 +12,7 @@ import {
 } from '../../components';
 import { apiPath, href, navigate, usePolled, useRoute } from '../../lib';
 import { ServiceField } from './Dialogs';
-import { INTENTIONS, qualified } from './model';
+import { INTENTIONS } from './model';
 
 export interface Explanation {
   Source: string;
@@ -71,8 +71,8 @@ function RequestForm({ initial }: { initial: Fields }) {
   return (
     <Form onSubmit={() => navigate(href(['intentions', 'explain'], toQuery(fields)))}>
       <div class="field-grid">
-        <ServiceField label="Source" {...bind('source')} />
-        <ServiceField label="Destination" {...bind('destination')} />
+        <ServiceField label="Source" placeholder="[NAMESPACE/]NAME" {...bind('source')} />
+        <ServiceField label="Destination" placeholder="[NAMESPACE/]NAME" {...bind('destination')} />
         <TextField label="Method" placeholder="GET" {...bind('method')} />
         <TextField label="Path" mono placeholder="/" {...bind('path')} />
       </div>
@@ -98,11 +98,7 @@ export function Explain() {
     FIELDS.map((key) => [key, query.getAll(key).join('\n')]),
   ) as Fields;
   const { source, destination } = fields;
-  const names = { source: qualified(source), destination: qualified(destination) };
-  const path =
-    source && destination
-      ? apiPath(`${INTENTIONS}/explain`, { ...toQuery(fields), ...names })
-      : null;
+  const path = source && destination ? apiPath(`${INTENTIONS}/explain`, toQuery(fields)) : null;
   const result = usePolled<Explanation>(path, 5000);
   return (
     <>

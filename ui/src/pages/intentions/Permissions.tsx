@@ -2,6 +2,7 @@ import { ArrowDown, ArrowUp, Plus, Trash2 } from 'lucide-preact';
 import { Button, Checkbox, Select, TextField } from '../../components';
 import {
   HEADER_MATCHES,
+  jwtText,
   PATH_MATCHES,
   type Action,
   type HeaderMatch,
@@ -91,7 +92,7 @@ function HeaderFields(props: Props<HeaderMatch> & { label: string; onRemove: () 
 }
 
 function PermissionFields({ value, onChange }: Props<Permission>) {
-  const { HTTP } = value;
+  const { HTTP = {} } = value;
   const { Methods = [], Header = [] } = HTTP;
   const set = (changes: HttpMatch) => onChange({ ...value, HTTP: { ...HTTP, ...changes } });
   const match = PATH_MATCHES.find((key) => key in HTTP);
@@ -168,7 +169,8 @@ export function Permissions({ value, onChange }: Props<Permission[]>) {
     <>
       <p class="muted small">
         The first matching permission decides. A request that matches none gets the default policy,
-        not the next intention. The destination needs an HTTP protocol.
+        not the next intention. The destination needs Envoy: the built-in proxy denies these
+        connections.
       </p>
       {value.map((permission, i) => {
         const name = `permission ${i + 1}`;
@@ -201,6 +203,7 @@ export function Permissions({ value, onChange }: Props<Permission[]>) {
                 onClick={() => onChange(without(value, i))}
               />
             </div>
+            {permission.JWT && <p class="small">{jwtText(permission.JWT)}</p>}
             <PermissionFields
               value={permission}
               onChange={(next) => onChange(replaced(value, i, next))}

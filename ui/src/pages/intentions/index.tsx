@@ -1,7 +1,7 @@
 import { ArrowRightLeft, Pencil, Plus, Trash2 } from 'lucide-preact';
+import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import {
-  Async,
   Button,
   Card,
   Empty,
@@ -10,19 +10,27 @@ import {
   NotFound,
   Notice,
   PageHeader,
-  Pager,
+  PagedTable,
   SearchInput,
   Segmented,
   StatusBadge,
-  Table,
   Tabs,
-  useLocalPages,
   type Column,
 } from '../../components';
-import { href, request, useLive, useQueryParam, useRoute, useToken } from '../../lib';
+import {
+  href,
+  navigate,
+  request,
+  useLive,
+  useQueryParam,
+  useRoute,
+  useToken,
+  type Resource,
+} from '../../lib';
+import { nameText, ServiceLink } from '../mesh/name';
 import { DeleteDialog, EditDialog } from './Dialogs';
 import { Explain } from './Explain';
-import { actionText, explainHref, INTENTIONS, nameOf, type Intention } from './model';
+import { actionText, endsOf, explainHref, INTENTIONS, nameOf, type Intention } from './model';
 import './intentions.css';
 
 const ACTIONS = [
@@ -33,12 +41,9 @@ const ACTIONS = [
 ] as const;
 const TONES = { allow: 'passing', deny: 'critical', l7: 'info' };
 
-type Open = (dialog: [typeof EditDialog, Intention?]) => void;
+export type Open = (dialog?: [typeof EditDialog, Intention?]) => void;
 
-const service = (name: string) =>
-  name === '*' ? <span>* (all services)</span> : <a href={href(['services', name])}>{name}</a>;
-
-function DefaultPolicy() {
+export function DefaultPolicy() {
   const token = useToken();
   const [policy, setPolicy] = useState<string | null>(null);
   useEffect(() => {
@@ -58,27 +63,25 @@ function DefaultPolicy() {
   );
 }
 
-function List({ open }: { open: Open }) {
-  const [q, setQ] = useQueryParam('q');
-  const [action, setAction] = useQueryParam('action');
-  const intentions = useLive<Intention[]>(INTENTIONS);
-  const rows = (intentions.data ?? []).filter(
-    ({ SourceName, DestinationName, Description = '', Action = 'l7' }) =>
-      (!action || action === Action) &&
-      [SourceName, DestinationName, Description].some((text) =>
-        text.toLowerCase().includes(q.toLowerCase()),
-      ),
-  );
-  const paged = useLocalPages(rows, 50);
+export function IntentionTable(props: {
+  label: string;
+  intentions: Resource<Intention[]>;
+  empty: ComponentChildren;
+  open: Open;
+}) {
+  const { intentions, open, ...rest } = props;
   const columns: Column<Intention>[] = [
-    { header: 'Source', width: '16%', cell: (row) => service(row.SourceName) },
+    { header: 'Source', width: '16%', cell: (row) => <ServiceLink {...endsOf(row)[0]} /> },
     {
       header: 'Action',
       cell: (row) => (
-        <StatusBadge status={TONES[row.Action ?? 'l7']}>{actionText(row)}</StatusBadge>
+        <StatusBadge status={TONES[row.Action ?? 'l7']}>
+          {actionText(row)}
+          {[row, ...(row.Permissions ?? [])].some(({ JWT }) => JWT) && ', JWT'}
+        </StatusBadge>
       ),
     },
-    { header: 'Destination', width: '16%', cell: (row) => service(row.DestinationName) },
+    { header: 'Destination', width: '16%', cell: (row) => <ServiceLink {...endsOf(row)[1]} /> },
     { header: 'Description', width: '22%', optional: true, cell: (row) => row.Description },
     { header: 'Precedence', align: 'right', cell: (row) => row.Precedence },
     {
@@ -87,11 +90,7 @@ function List({ open }: { open: Open }) {
       align: 'right',
       cell: (row) => (
         <span class="button-group">
-          <LinkButton
-            small
-            label={`Explain ${nameOf(row)}`}
-            href={explainHref(row.SourceName, row.DestinationName)}
-          >
+          <LinkButton small label={`Explain ${nameOf(row)}`} href={explainHref(...endsOf(row))}>
             Explain
           </LinkButton>
           <Button
@@ -112,7 +111,31 @@ function List({ open }: { open: Open }) {
       ),
     },
   ];
-  const empty = (
+  return (
+    <PagedTable
+      {...rest}
+      resource={intentions}
+      columns={columns}
+      rowKey={(row) => JSON.stringify(endsOf(row))}
+      requires="intention:read"
+    />
+  );
+}
+
+function List({ open }: { open: Open }) {
+  const [q, setQ] = useQueryParam('q');
+  const [action, setAction] = useQueryParam('action');
+  const intentions = useLive<Intention[]>(INTENTIONS);
+  const data = intentions.data?.filter(
+    (row) =>
+      (!action || action === (row.Action ?? 'l7')) &&
+      [...endsOf(row).map(nameText), row.Description].some((text) =>
+        text?.toLowerCase().includes(q.toLowerCase()),
+      ),
+  );
+  const empty = intentions.data?.length ? (
+    <Empty title="No matching intentions" />
+  ) : (
     <Empty icon={ArrowRightLeft} title="No intentions">
       The default policy decides on every connection in the mesh.
     </Empty>
@@ -125,28 +148,20 @@ function List({ open }: { open: Open }) {
         <Segmented label="Filter by action" options={ACTIONS} value={action} onChange={setAction} />
       </FilterBar>
       <Card flush>
-        <Async resource={intentions} empty={empty} requires="intention:read">
-          {() =>
-            rows.length === 0 ? (
-              <Empty title="No matching intentions" />
-            ) : (
-              <Table
-                label="Intentions"
-                columns={columns}
-                rows={paged.rows}
-                rowKey={(row) => JSON.stringify([row.SourceName, row.DestinationName])}
-              />
-            )
-          }
-        </Async>
-        <Pager paged={paged} />
+        <IntentionTable
+          label="Intentions"
+          intentions={{ ...intentions, data }}
+          empty={empty}
+          open={open}
+        />
       </Card>
     </>
   );
 }
 
 export default function Intentions() {
-  const tab = useRoute().params.join('/');
+  const path = useRoute().params.join('/');
+  const tab = path === 'create' ? '' : path;
   const [dialog, open] = useState<Parameters<Open>[0]>();
   if (tab && tab !== 'explain') return <NotFound />;
   const [Dialog, intention] = dialog ?? [];
@@ -167,6 +182,9 @@ export default function Intentions() {
       />
       <Tabs label="Intentions" current={tab} tabs={tabs} />
       {tab ? <Explain /> : <List open={open} />}
+      {path === 'create' && (
+        <EditDialog onClose={() => navigate(href(['intentions']), { replace: true })} />
+      )}
       {Dialog && <Dialog intention={intention} onClose={() => open(undefined)} />}
     </>
   );

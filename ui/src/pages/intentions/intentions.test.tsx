@@ -52,14 +52,14 @@ beforeEach(() =>
   }),
 );
 
-it('lists, filters and follows intentions, in any namespace', async () => {
+it('lists, filters and follows intentions, of the selected namespace', async () => {
   const { user } = open('?ns=team');
-  await screen.findByText('<b>db</b>');
+  await screen.findByText('default/<b>db</b>');
   await screen.findByText('The default policy is deny.');
   screen.getByText('2 HTTP permissions');
-  expect(requestsTo(INTENTIONS).some(({ query }) => query.has('ns'))).toBe(false);
+  expect(requestsTo(INTENTIONS).every(({ query }) => query.get('ns') === 'team')).toBe(true);
   await user.type(screen.getByRole('searchbox'), 'ORDER{Enter}');
-  await waitFor(() => expect(screen.queryByText('<b>db</b>')).toBeNull());
+  await waitFor(() => expect(screen.queryByText('default/<b>db</b>')).toBeNull());
   await user.click(await button('Deny'));
   await screen.findByText('No matching intentions');
   await waitFor(() => pushLive(INTENTIONS, []));
@@ -152,6 +152,36 @@ it('deletes only the version that the user has seen', async () => {
   await user.click(await button('Delete intention'));
   await screen.findByText(/^Deleted/);
   expect(writes('DELETE').map(({ cas }) => cas)).toEqual(['h2', 'h3']);
+});
+
+it("keeps a source's peer, namespace and JWT requirement", async () => {
+  const JWT = { Providers: [{ Name: 'okta', VerifyClaims: [{ Path: ['role'], Value: 'a' }] }] };
+  const Permissions = [{ Action: 'allow', HTTP: { PathExact: '/a' }, JWT }];
+  mockApi({ [INTENTIONS]: [L7, { ...L7, SourcePeer: 'east', SourceNS: 'team', Permissions }] });
+  const { user } = open();
+  await user.click(await button('Edit peer:east/team/web to api'));
+  screen.getByText('Requires a JWT from okta.');
+  await user.selectOptions(screen.getByLabelText('Path match'), 'PathPrefix');
+  await user.click(await button('Save intention'));
+  await screen.findByText(/^Saved/);
+  expect(writes()).toMatchObject([
+    { source: 'peer:east/team/web', Permissions: [{ HTTP: { PathPrefix: '/a' }, JWT }] },
+  ]);
+});
+
+it('reports a protocol that could not be set', async () => {
+  mockApi({
+    '/v1/mesh/service-config/db': {},
+    '/v1/config/service-defaults/db': reply(404),
+    'PUT /v1/config': false,
+  });
+  const { user } = open('/create');
+  await user.type(screen.getByLabelText('Destination'), 'db');
+  await user.click(await button('HTTP permissions'));
+  await user.click(await button('Set protocol to grpc'));
+  await screen.findByText(/changed at the same time/);
+  expect(requestsTo('/v1/config', 'PUT')[0]!.query.get('cas')).toBe('0');
+  expect(await button('Save intention')).toHaveProperty('disabled', true);
 });
 
 it('explains the request in the URL', async () => {

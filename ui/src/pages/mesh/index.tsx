@@ -120,7 +120,7 @@ export default function Mesh() {
     <>
       <PageHeader
         title="Service mesh"
-        description="The mesh covers the services of the default namespace."
+        description="Services and intentions of the selected namespace, and the CA that all namespaces share."
       />
       <Async
         resource={{ ...services, data: services.data && { count: services.data.length } }}

@@ -2,7 +2,16 @@ import { Boxes, ShieldCheck } from 'lucide-preact';
 import { Async, Card, Empty, StatusBadge, Table, type Column } from '../../components';
 import { apiPath, formatCount, href, plural, useAgent, usePaged } from '../../lib';
 import { CheckSummary } from '../services/Checks';
-import { serviceTone, toneOf, type Instance, type Node, type Service } from '../services/model';
+import {
+  allChecks,
+  INSTANCES,
+  SERVICES,
+  serviceTone,
+  toneOf,
+  type Instance,
+  type Node,
+  type Service,
+} from '../services/model';
 import { Counts, NoneVisible } from '../services/parts';
 
 export interface Totals {
@@ -18,13 +27,13 @@ const FAILING = { status: ['critical', 'warning'] };
 
 /** The worst check of a service. It loads after the row, so it never delays the first view. */
 function Cause({ service }: { service: Service }) {
-  const path = apiPath('/v1/browse/instances', { service: service.Name, ...FAILING });
+  const path = apiPath(INSTANCES, { service: service.Name, ...FAILING });
   const instances = usePaged<Instance>(path, { limit: 3 }).data;
   // A failure matters more than planned maintenance.
   const worst = instances?.find((instance) => !instance.Maintenance) ?? instances?.[0];
   return (
     <div class="overview-cause">
-      {worst && <CheckSummary checks={worst.Checks} on={worst.Node.Node} />}
+      {worst && <CheckSummary checks={allChecks(worst)} on={worst.Node.Node} />}
     </div>
   );
 }
@@ -77,7 +86,7 @@ function NoneFailing({ totals, partial }: { totals?: Totals; partial: boolean })
 }
 
 export function FailingServices({ totals }: { totals?: Totals }) {
-  const services = usePaged<Service>(apiPath('/v1/browse/services', FAILING), { limit: 8 });
+  const services = usePaged<Service>(apiPath(SERVICES, FAILING), { limit: 8 });
   const shown = services.data?.length ?? 0;
   return (
     <Card

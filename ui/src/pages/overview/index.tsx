@@ -21,7 +21,7 @@ function headline(summary: Summary | undefined, dc: string): string {
 }
 
 export default function Overview() {
-  const summary = useLive<Summary>('/v1/browse/summary');
+  const summary = useLive<Summary>('/v1/browse/summary?fold-sidecars');
   const cluster = { leader: useLeader(), peers: usePeers(), autopilot: useAutopilot() };
   const acls = useAgent().ACLsEnabled;
   const anonymous = useToken() === '' && acls;

@@ -15,7 +15,16 @@ import {
 } from '../../components';
 import { apiPath, href, usePaged, useQueryParam, type ApiError } from '../../lib';
 import { CheckSummary } from './Checks';
-import { addressOf, instanceHref, roleOf, sourceOf, toneOf, type Instance } from './model';
+import {
+  addressOf,
+  allChecks,
+  instanceHref,
+  INSTANCES,
+  roleOf,
+  sourceOf,
+  toneOf,
+  type Instance,
+} from './model';
 import { ActiveFilters, ListControls, NoMatches, useListQuery, withValue } from './parts';
 
 /** The message of a failure that a filter expression caused. */
@@ -74,7 +83,7 @@ const columns = (onNode: boolean): Column<Instance>[] => [
       <a href={href(onNode ? ['services', Service] : ['nodes', Node])}>{onNode ? Service : Node}</a>
     ),
   },
-  { header: 'Checks', width: '34%', cell: (i) => <CheckSummary checks={i.Checks} /> },
+  { header: 'Checks', width: '34%', cell: (i) => <CheckSummary checks={allChecks(i)} /> },
   {
     header: 'Tags',
     width: '16%',
@@ -87,9 +96,7 @@ const columns = (onNode: boolean): Column<Instance>[] => [
 export function InstanceList({ service, node }: { service?: string; node?: string }) {
   const { query, filtered } = useListQuery('tag', 'filter');
   const [filter, setFilter] = useQueryParam('filter');
-  const instances = usePaged<Instance>(
-    apiPath('/v1/browse/instances', { service, node, ...query }),
-  );
+  const instances = usePaged<Instance>(apiPath(INSTANCES, { service, node, ...query }));
   const invalid = filterError(filter, instances.error);
   const empty = filtered ? <NoMatches noun="instances" /> : <Empty title="No service instances" />;
   return (

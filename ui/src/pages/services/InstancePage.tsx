@@ -5,12 +5,21 @@ import { ChecksCard } from './Checks';
 import { DeregisterInstance } from './Deregister';
 import { Explain } from './Explain';
 import { MaintenanceButton, MaintenanceNotices } from './Maintenance';
-import { addressOf, hostPort, roleOf, sourceOf, toneOf, type Instance } from './model';
+import {
+  addressOf,
+  allChecks,
+  hostPort,
+  INSTANCES,
+  roleOf,
+  sourceOf,
+  toneOf,
+  type Instance,
+} from './model';
 import { Copyable, MetaCard } from './parts';
 import { targetOf } from './writes';
 
 function Details({ instance }: { instance: Instance }) {
-  const { Node, Service } = instance;
+  const { Node, Service, Sidecar } = instance;
   const { Weights, Tags: tags } = Service;
   const proxied = Service.Proxy?.DestinationServiceName;
   const tagged = Object.entries(Service.TaggedAddresses ?? {}).map(
@@ -33,6 +42,12 @@ function Details({ instance }: { instance: Instance }) {
           ['Tags', tags?.length ? <Tags tags={tags} href={tagHref} /> : ''],
           Weights && ['Weights', `${Weights.Passing} passing, ${Weights.Warning} warning`],
           !!Service.Kind && ['Kind', Service.Kind],
+          Sidecar && [
+            'Sidecar',
+            <a href={href(['services', Sidecar.Service, 'instances', Node.Node, Sidecar.ID])}>
+              {Sidecar.ID}
+            </a>,
+          ],
           !!proxied && ['Proxy for', <a href={href(['services', proxied])}>{proxied}</a>],
         ]}
       />
@@ -42,7 +57,7 @@ function Details({ instance }: { instance: Instance }) {
 
 export function InstancePage(props: { service: string; node: string; id: string }) {
   const { service, node, id } = props;
-  const path = apiPath('/v1/browse/instances', { service, node, id });
+  const path = apiPath(INSTANCES, { service, node, id });
   const found = usePaged<Instance>(path, { limit: 1 });
   const instance = found.data?.[0];
   const missing = (
@@ -82,7 +97,7 @@ export function InstancePage(props: { service: string; node: string; id: string 
             <MaintenanceNotices checks={instance!.Checks} node={node} />
             <div class="catalog-split">
               <div class="stack">
-                <ChecksCard checks={instance!.Checks} />
+                <ChecksCard checks={allChecks(instance!)} />
                 <Explain {...props} />
               </div>
               <div class="stack">

@@ -10,8 +10,8 @@ import {
   Tags,
   type Column,
 } from '../../components';
-import { apiPath, href, usePaged } from '../../lib';
-import { serviceTone, type Service } from './model';
+import { apiPath, href, plural, usePaged } from '../../lib';
+import { SERVICES, serviceTone, type Service } from './model';
 import {
   ActiveFilters,
   Counts,
@@ -26,10 +26,11 @@ const COLUMNS: Column<Service>[] = [
   {
     header: 'Service',
     width: '30%',
-    cell: ({ Name, Kind, Primaries = 0 }) => (
+    cell: ({ Name, Kind, Sidecars, Primaries = 0 }) => (
       <>
         <a href={href(['services', Name])}>{Name}</a>
         {Kind && <div class="muted small">{Kind}</div>}
+        {Sidecars && <div class="muted small">with {plural(Sidecars, 'sidecar')}</div>}
         {Primaries > 1 && <div class="small">{Primaries} primaries</div>}
       </>
     ),
@@ -45,7 +46,7 @@ const COLUMNS: Column<Service>[] = [
 
 export function ServiceList() {
   const { query, filtered } = useListQuery('tag');
-  const services = usePaged<Service>(apiPath('/v1/browse/services', query));
+  const services = usePaged<Service>(apiPath(SERVICES, query));
   const empty = filtered ? (
     <NoMatches noun="services" />
   ) : (

@@ -1,4 +1,5 @@
 import { ExternalLink, SearchX } from 'lucide-preact';
+import type { ComponentType } from 'preact';
 import {
   Async,
   Card,
@@ -15,16 +16,28 @@ import {
 import { apiPath, formatCount, href, plural, useAgent, useDc, usePaged } from '../../lib';
 import { ServiceRejections } from '../mesh/Rejections';
 import { InstanceList } from './InstanceList';
-import { dashboardUrl, serviceTone, type Service } from './model';
+import { dashboardUrl, SERVICES, serviceTone, type Service } from './model';
 import { Counts } from './parts';
 
-const Dependencies = lazy(() => import('../dependencies/Dependencies'));
-const Timeline = lazy(() => import('./Timeline'));
-
-type Tab = 'instances' | 'dependencies' | 'timeline';
+/** The tabs after Instances. */
+const TABS: {
+  id: string;
+  label: string;
+  View: ComponentType<{ service: string; kind?: string }>;
+}[] = [
+  { id: 'intentions', label: 'Intentions', View: lazy(() => import('./Intentions')) },
+  { id: 'upstreams', label: 'Upstreams', View: lazy(() => import('./Upstreams')) },
+  { id: 'routing', label: 'Routing', View: lazy(() => import('./Routing')) },
+  {
+    id: 'dependencies',
+    label: 'Dependencies',
+    View: lazy(() => import('../dependencies/Dependencies')),
+  },
+  { id: 'timeline', label: 'Timeline', View: lazy(() => import('./Timeline')) },
+];
 
 function Description({ service }: { service: Service }) {
-  const { Name, Instances, Passing, Maintenance, Kind } = service;
+  const { Name, Instances, Passing, Maintenance, Kind, Sidecars } = service;
   return (
     <div class="row catalog-description">
       <Counts of={service} />
@@ -33,13 +46,14 @@ function Description({ service }: { service: Service }) {
         {Maintenance > 0 && `, ${formatCount(Maintenance)} in maintenance`}
       </span>
       {Kind && <Tag>{Kind}</Tag>}
+      {Sidecars && <Tag>{plural(Sidecars, 'sidecar')}</Tag>}
       <Tags tags={service.Tags} href={(tag) => href(['services', Name], { tag })} />
     </div>
   );
 }
 
-export function ServicePage({ name, tab }: { name: string; tab: Tab }) {
-  const found = usePaged<Service>(apiPath('/v1/browse/services', { name }), { limit: 1 });
+export function ServicePage({ name, tab }: { name: string; tab?: string }) {
+  const found = usePaged<Service>(apiPath(SERVICES, { name }), { limit: 1 });
   const service = found.data?.[0];
   const primaries = service?.Primaries ?? 0;
   const dashboard = dashboardUrl(useAgent().DashboardURLTemplates?.service, name, useDc());
@@ -50,9 +64,9 @@ export function ServicePage({ name, tab }: { name: string; tab: Tab }) {
       href: href(['services', name]),
       count: service?.Instances,
     },
-    { id: 'dependencies', label: 'Dependencies', href: href(['services', name, 'dependencies']) },
-    { id: 'timeline', label: 'Timeline', href: href(['services', name, 'timeline']) },
+    ...TABS.map(({ id, label }) => ({ id, label, href: href(['services', name, id]) })),
   ];
+  const current = TABS.find(({ id }) => id === tab);
   const missing = (
     <Empty icon={SearchX} title="Service not found">
       It has no registered instances, or your token cannot read them.
@@ -80,11 +94,9 @@ export function ServicePage({ name, tab }: { name: string; tab: Tab }) {
         </Notice>
       )}
       <ServiceRejections service={name} />
-      <Tabs label="Service" current={tab} tabs={tabs} />
-      {tab === 'dependencies' ? (
-        <Dependencies service={name} />
-      ) : tab === 'timeline' ? (
-        <Timeline service={name} />
+      <Tabs label="Service" current={current?.id ?? 'instances'} tabs={tabs} />
+      {current ? (
+        <current.View service={name} kind={service?.Kind} />
       ) : found.data?.length === 0 ? (
         <Card flush>
           <Async resource={found} empty={missing}>

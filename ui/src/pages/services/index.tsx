@@ -9,10 +9,8 @@ export default function Services() {
   const [name, tab, node, id] = useRoute().params;
   if (name === undefined) return <ServiceList />;
   if (name === '' || node === '' || id === '') return <NotFound />;
-  if (node === undefined) {
-    if (tab === 'timeline') return <ServicePage key={name} name={name} tab={tab} />;
-    const graph = tab === 'dependencies' || tab === 'topology';
-    return <ServicePage key={name} name={name} tab={graph ? 'dependencies' : 'instances'} />;
+  if (node === undefined || tab === 'intentions') {
+    return <ServicePage key={name} name={name} tab={tab === 'topology' ? 'dependencies' : tab} />;
   }
   if (tab !== 'instances' || id === undefined) return <NotFound />;
   return <InstancePage key={JSON.stringify([name, node, id])} service={name} node={node} id={id} />;

@@ -25,6 +25,7 @@ export interface Service {
   Critical: number;
   Maintenance: number;
   Primaries?: number;
+  Sidecars?: number;
 }
 
 export interface Instance {
@@ -44,6 +45,7 @@ export interface Instance {
     Proxy?: { DestinationServiceName?: string };
   };
   Checks: Check[];
+  Sidecar?: { ID: string; Service: string; Checks: Check[] };
   Status: Health;
   Maintenance: boolean;
 }
@@ -59,6 +61,19 @@ export interface Node {
   Services: number;
   Checks: Check[];
 }
+
+export const SERVICES = '/v1/browse/services?fold-sidecars';
+export const INSTANCES = '/v1/browse/instances?fold-sidecars';
+
+/** The checks that decide an instance's status. */
+export const allChecks = ({ Checks, Sidecar, Maintenance }: Instance): Check[] => [
+  ...Checks,
+  // During maintenance, the sidecar's alias check fails too and would hide the reason.
+  ...(Sidecar && !Maintenance ? Sidecar.Checks : []).map((check) => ({
+    ...check,
+    Name: `Sidecar: ${check.Name || check.CheckID}`,
+  })),
+];
 
 export const AGENT_CHECK = 'serfHealth';
 export const NODE_MAINTENANCE = '_node_maintenance';

@@ -38,7 +38,7 @@ describe('service list', () => {
     await user.click(screen.getByRole('button', { name: 'Critical' }));
     await screen.findByText('No services match the filters');
     expect(String(lastQuery('/v1/browse/services'))).toBe(
-      'status=critical&tag=v2&sort=name&limit=50',
+      'fold-sidecars=&status=critical&tag=v2&sort=name&limit=50',
     );
     await user.click(screen.getByRole('button', { name: 'Clear filters' }));
     expect(location.search).toBe('?sort=name');

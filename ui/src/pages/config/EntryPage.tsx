@@ -1,0 +1,177 @@
+import { Eye, Trash2 } from 'lucide-preact';
+import { useState } from 'preact/hooks';
+import {
+  Async,
+  Button,
+  Card,
+  Confirm,
+  Conflict,
+  Diff,
+  Editor,
+  Failure,
+  Notice,
+  PageHeader,
+  StatusBadge,
+  Table,
+  Tag,
+  toast,
+  type Column,
+} from '../../components';
+import { api, apiPath, href, navigate, useAction } from '../../lib';
+import { useEntryDraft } from './draft';
+import { entryHref, entryPath, isMet, KINDS, toText, type Condition } from './model';
+
+interface Props {
+  kind: string;
+  name: string;
+}
+
+const CONDITIONS: Column<Condition>[] = [
+  {
+    header: 'Condition',
+    cell: (c) => (
+      <StatusBadge status={isMet(c) ? 'passing' : 'critical'}>
+        {c.Type}: {c.Status}
+      </StatusBadge>
+    ),
+  },
+  { header: 'Reason', width: '22%', cell: (c) => c.Reason },
+  {
+    header: 'Resource',
+    width: '22%',
+    cell: ({ Resource: r }) =>
+      r?.Name && (
+        <a href={entryHref(r.Kind, r.Name, r.Namespace || undefined)}>
+          {r.Name}
+          {r.SectionName && `, listener ${r.SectionName}`}
+        </a>
+      ),
+  },
+  { header: 'Message', cell: (c) => c.Message },
+];
+
+function DeleteDialog({ kind, name, cas, onClose }: Props & { cas: number; onClose: () => void }) {
+  async function remove() {
+    if (!(await api.delete<boolean>(apiPath(entryPath(kind, name), { cas })))) {
+      throw new Error('Not deleted: the entry was changed. Cancel, and review it first.');
+    }
+    toast.success(`Deleted ${kind} ${name}.`);
+    navigate(href(['config']), { force: true });
+  }
+  return (
+    <Confirm
+      title="Delete config entry"
+      confirmLabel="Delete entry"
+      onConfirm={remove}
+      onClose={onClose}
+    >
+      This deletes the {kind} entry <strong>{name}</strong>. Proxies apply the change at once.
+    </Confirm>
+  );
+}
+
+function EntryForm({ edit }: { edit: ReturnType<typeof useEntryDraft> }) {
+  const { stored, draft, conflict, revealed } = edit;
+  const save = useAction(edit.save);
+  return (
+    <div class="stack">
+      {stored === null && !draft?.base && (
+        <Notice title="This entry does not exist yet.">Adapt the starter and save it.</Notice>
+      )}
+      {draft &&
+        !save.busy &&
+        stored !== undefined &&
+        draft.base?.ModifyIndex !== stored?.ModifyIndex && (
+          <Notice tone="warning">
+            The stored entry has changed. Save to compare the versions.
+          </Notice>
+        )}
+      <Editor
+        label="Config entry"
+        language="json"
+        value={edit.text}
+        diagnostics={draft?.problems}
+        readOnly={save.busy}
+        onChange={edit.change}
+        onSave={save.run}
+      />
+      <Failure title="Not saved." error={save.error} />
+      <div class="actions">
+        {edit.reveal && (
+          <Button icon={Eye} onClick={edit.reveal}>
+            Reveal private key
+          </Button>
+        )}
+        {draft && <Button onClick={() => (save.reset(), edit.discard())}>Discard changes</Button>}
+        <Button variant="primary" busy={save.busy} disabled={!!stored && !draft} onClick={save.run}>
+          Save
+        </Button>
+      </div>
+      {conflict && (
+        <Conflict
+          noun="entry"
+          deleted={!conflict.theirs}
+          diff={
+            <Diff
+              label="Conflict"
+              language="json"
+              before={conflict.theirs ? toText(conflict.theirs, revealed) : ''}
+              after={toText(conflict.mine, revealed)}
+              beforeLabel="Theirs"
+              afterLabel="Mine"
+            />
+          }
+          onKeepMine={() => edit.write(conflict.mine, conflict.theirs)}
+          onTakeTheirs={edit.discard}
+          onClose={edit.closeConflict}
+        />
+      )}
+    </div>
+  );
+}
+
+export function EntryPage({ kind, name }: Props) {
+  const edit = useEntryDraft(kind, name);
+  const { stored } = edit;
+  const [deleting, setDeleting] = useState<number>();
+  const conditions = stored?.Status?.Conditions;
+  const editable = stored !== undefined || edit.draft;
+  return (
+    <>
+      <PageHeader
+        title={name}
+        crumbs={[{ label: 'Config entries', href: href(['config']) }]}
+        badge={<Tag href={href(['config'], { kind })}>{kind}</Tag>}
+        description={KINDS.get(kind)?.[0]}
+        actions={
+          stored && (
+            <Button icon={Trash2} onClick={() => setDeleting(stored.ModifyIndex)}>
+              Delete
+            </Button>
+          )
+        }
+      />
+      {!!conditions?.length && (
+        <Card title="Status" flush>
+          <Table
+            label="Status conditions"
+            columns={CONDITIONS}
+            rows={conditions}
+            rowKey={(c) => conditions.indexOf(c)}
+          />
+        </Card>
+      )}
+      <Card>
+        <Async resource={{ ...edit.live, data: editable }}>{() => <EntryForm edit={edit} />}</Async>
+      </Card>
+      {deleting !== undefined && (
+        <DeleteDialog
+          kind={kind}
+          name={name}
+          cas={deleting}
+          onClose={() => setDeleting(undefined)}
+        />
+      )}
+    </>
+  );
+}

@@ -1,0 +1,164 @@
+import { Handshake, Trash2 } from 'lucide-preact';
+import { useState } from 'preact/hooks';
+import {
+  Async,
+  Button,
+  Card,
+  Empty,
+  KeyValues,
+  PagedTable,
+  PageHeader,
+  RelativeTime,
+  StatusBadge,
+  type Column,
+} from '../../components';
+import { DEFAULT_NS, href, usePolled, useRoute } from '../../lib';
+import { entryHref } from '../config/model';
+import { nameText, ServiceLink, type MeshName } from '../mesh/name';
+import { DeleteDialog, EstablishDialog, peeringPath, TokenDialog } from './Dialogs';
+
+interface Peering {
+  Name: string;
+  State: string;
+  Meta?: Record<string, string>;
+  PeerServerAddresses?: string[];
+  Remote?: { Datacenter?: string };
+  StreamStatus: {
+    ImportedServices: string[] | null;
+    ExportedServices: string[] | null;
+    LastHeartbeat?: string | null;
+  };
+}
+
+type Open = (dialog: [typeof TokenDialog]) => void;
+
+// The state of a stream is not stored, so it wakes no blocking query.
+const POLL_MS = 2000;
+
+const STATES: Record<string, [tone: string, label: string, about: string]> = {
+  PENDING: ['info', 'Pending', 'The other cluster has not used the token yet.'],
+  ESTABLISHING: ['info', 'Establishing', 'Waiting for the first exchange with the peer.'],
+  ACTIVE: ['passing', 'Active', 'The clusters exchange their exported services.'],
+  FAILING: ['critical', 'Failing', 'The peer is unreachable. Its services may be out of date.'],
+  DELETING: ['warning', 'Deleting', 'The imported services are being removed.'],
+  TERMINATED: ['warning', 'Terminated', 'The other cluster has deleted the peering.'],
+};
+
+const badge = ({ State }: Peering) => (
+  <StatusBadge status={STATES[State]?.[0] ?? ''}>{STATES[State]?.[1] ?? State}</StatusBadge>
+);
+const heartbeat = (p: Peering) => <RelativeTime time={p.StreamStatus.LastHeartbeat} />;
+
+const COLUMNS: Column<Peering>[] = [
+  { header: 'Peer', cell: (p) => <a href={href(['peers', p.Name])}>{p.Name}</a> },
+  { header: 'State', cell: badge },
+  { header: 'Imported services', cell: (p) => p.StreamStatus.ImportedServices?.length ?? 0 },
+  { header: 'Exported services', cell: (p) => p.StreamStatus.ExportedServices?.length ?? 0 },
+  { header: 'Last heartbeat', cell: heartbeat },
+];
+
+function PeerList({ open }: { open: Open }) {
+  const peerings = usePolled<Peering[]>('/v1/peerings', POLL_MS);
+  return (
+    <>
+      <PageHeader
+        title="Peers"
+        description="Independent clusters that see only the services exported to them."
+        actions={
+          <>
+            <Button onClick={() => open([EstablishDialog])}>Establish peering</Button>
+            <Button variant="primary" onClick={() => open([TokenDialog])}>
+              Generate token
+            </Button>
+          </>
+        }
+      />
+      <Card flush>
+        <PagedTable
+          label="Peers"
+          columns={COLUMNS}
+          resource={peerings}
+          rowKey={(p) => p.Name}
+          requires="peering:read"
+          empty={
+            <Empty icon={Handshake} title="No peers">
+              Generate a token in one cluster, and establish the peering with it in the other.
+            </Empty>
+          }
+        />
+      </Card>
+    </>
+  );
+}
+
+/** From `[[PARTITION/]NAMESPACE/]NAME`. */
+function parseName(text: string): MeshName {
+  const [name, ns] = text.split('/').reverse();
+  return { name: name!, ns };
+}
+
+function PeerPage({ name, open }: { name: string; open: Open }) {
+  const found = usePolled<Peering>(peeringPath(name), POLL_MS);
+  const peering = found.data;
+  const services = (label: string, names: string[] | null, cell: Column<MeshName>['cell']) => (
+    <PagedTable
+      label={label}
+      resource={{ ...found, stale: false, data: (names ?? []).map(parseName) }}
+      columns={[{ header: 'Service', cell }]}
+      empty={<Empty title={`No ${label.toLowerCase()}`} />}
+    />
+  );
+  const edit = <a href={entryHref('exported-services', 'default', DEFAULT_NS)}>Edit exports</a>;
+  return (
+    <>
+      <PageHeader
+        title={name}
+        crumbs={[{ label: 'Peers', href: href(['peers']) }]}
+        badge={peering && badge(peering)}
+        description={peering && STATES[peering.State]?.[2]}
+        actions={
+          peering && (
+            <Button icon={Trash2} onClick={() => open([DeleteDialog])}>
+              Delete
+            </Button>
+          )
+        }
+      />
+      <Async resource={found} requires="peering:read">
+        {(p) => (
+          <div class="stack">
+            <Card title="Details">
+              <KeyValues
+                items={[
+                  ['Datacenter', p.Remote?.Datacenter],
+                  ['Server addresses', p.PeerServerAddresses?.join(', ')],
+                  ['Last heartbeat', heartbeat(p)],
+                  ...Object.entries(p.Meta ?? {}),
+                ]}
+              />
+            </Card>
+            <div class="columns">
+              <Card title="Imported services" flush>
+                {services('Imported services', p.StreamStatus.ImportedServices, nameText)}
+              </Card>
+              <Card title="Exported services" actions={edit} flush>
+                {services('Exported services', p.StreamStatus.ExportedServices, ServiceLink)}
+              </Card>
+            </div>
+          </div>
+        )}
+      </Async>
+    </>
+  );
+}
+
+export default function Peers() {
+  const [name = ''] = useRoute().params;
+  const [[Dialog], open] = useState<[typeof TokenDialog?]>([]);
+  return (
+    <>
+      {name ? <PeerPage name={name} open={open} /> : <PeerList open={open} />}
+      {Dialog && <Dialog key={name} peer={name} onClose={() => open([])} />}
+    </>
+  );
+}
