@@ -56,7 +56,8 @@ test('the server accepts every starter', async ({ page }) => {
   // A certificate has to be filled in.
   for (const kind of kinds.filter((kind) => kind !== 'inline-certificate')) {
     await dialog(page).getByLabel('Kind').selectOption(kind);
-    if (await textbox(page, 'Name').isEnabled()) await textbox(page, 'Name').fill('starter');
+    if (await textbox(page, 'Name').isEnabled())
+      await textbox(page, 'Name').fill(kind.split('-')[0]!);
     await button(page, 'Continue').click();
     await button(page, 'Save').click();
     await expect(notifications(page)).toContainText(`Saved ${kind}`);
@@ -150,11 +151,24 @@ test('intentions, entries and inferred upstreams cross namespaces', async ({ pag
   await link(page.getByRole('main'), 'Intentions').click();
   await expect(row(page, 'Intentions from front', 'team/orders')).toContainText('allow');
   await link(page, 'Upstreams').click();
-  await expect(row(page, 'Inferred upstreams', 'team/orders')).toContainText('240.');
+  await expect(row(page, 'Inferred upstreams', 'team/orders')).toContainText('fd6b:');
   await audit(page);
   await link(page, 'Config entries').click();
   await page.getByLabel('Namespace').selectOption('team');
   await expect(table(page, 'Config entries').getByRole('link')).toHaveText(['orders']);
+});
+
+test('the wildcard entries of one namespace and of all are distinct', async ({ page }) => {
+  const deny = (Name: string) => ({ Sources: [{ Name, Namespace: 'team', Action: 'deny' }] });
+  await write('service-intentions', '*', deny('one'));
+  await write('service-intentions', '*', { Namespace: '*', ...deny('all') });
+  await page.goto(at('config'));
+  await link(page, '*/*').click();
+  await expect(editor(page)).toContainText('"all"');
+  await edit(editor(page), JSON.stringify(deny('every')));
+  await save(page);
+  expect(await west.get('/v1/config/service-intentions/*?ns=*')).toMatchObject(deny('every'));
+  expect(await west.get('/v1/config/service-intentions/*')).toMatchObject(deny('one'));
 });
 
 test('editing an intention keeps its JWT requirements', async ({ page }) => {
@@ -221,6 +235,23 @@ test('peers two clusters, lists their services and deletes the peering', async (
 
 test.describe('with few permissions', () => {
   test.use({ token: '' });
+
+  test("a team's token opens the mesh tabs of its service", async ({ page, guard }) => {
+    guard.allowStatus(403);
+    await register(west, 'cart', 'team');
+    const Rules = 'service_prefix "" { policy = "read" } node_prefix "" { policy = "read" }';
+    await west.put('/v1/acl/policy?ns=team', { Name: 'read', Rules });
+    const token = await west.put<{ SecretID: string }>('/v1/acl/token?ns=team', {
+      Policies: [{ Name: 'read' }],
+    });
+    await page.goto(at('services/cart/upstreams?ns=team'));
+    await logIn(page, token.SecretID);
+    await expect(page.getByText('Intentions allow no upstream')).toBeVisible();
+    await link(page, 'Routing').click();
+    await expect(row(page, 'Routes', 'cart')).toBeVisible();
+    await link(page.getByRole('main'), 'Intentions').click();
+    await expect(page.getByText('No intentions from cart')).toBeVisible();
+  });
 
   test('denied reads and writes are explained', async ({ page, guard }) => {
     guard.allowStatus(403);

@@ -18,12 +18,14 @@ import {
   type Column,
 } from '../../components';
 import { api, apiPath, href, navigate, useAction } from '../../lib';
+import { nameText } from '../mesh/name';
 import { useEntryDraft } from './draft';
 import { entryHref, entryPath, isMet, KINDS, toText, type Condition } from './model';
 
 interface Props {
   kind: string;
   name: string;
+  ns: string;
 }
 
 const CONDITIONS: Column<Condition>[] = [
@@ -50,9 +52,15 @@ const CONDITIONS: Column<Condition>[] = [
   { header: 'Message', cell: (c) => c.Message },
 ];
 
-function DeleteDialog({ kind, name, cas, onClose }: Props & { cas: number; onClose: () => void }) {
+function DeleteDialog({
+  kind,
+  name,
+  ns,
+  cas,
+  onClose,
+}: Props & { cas: number; onClose: () => void }) {
   async function remove() {
-    if (!(await api.delete<boolean>(apiPath(entryPath(kind, name), { cas })))) {
+    if (!(await api.delete<boolean>(apiPath(entryPath(kind, name, ns), { cas })))) {
       throw new Error('Not deleted: the entry was changed. Cancel, and review it first.');
     }
     toast.success(`Deleted ${kind} ${name}.`);
@@ -130,8 +138,8 @@ function EntryForm({ edit }: { edit: ReturnType<typeof useEntryDraft> }) {
   );
 }
 
-export function EntryPage({ kind, name }: Props) {
-  const edit = useEntryDraft(kind, name);
+export function EntryPage({ kind, name, ns }: Props) {
+  const edit = useEntryDraft(kind, name, ns);
   const { stored } = edit;
   const [deleting, setDeleting] = useState<number>();
   const conditions = stored?.Status?.Conditions;
@@ -139,7 +147,7 @@ export function EntryPage({ kind, name }: Props) {
   return (
     <>
       <PageHeader
-        title={name}
+        title={nameText({ name, ns })}
         crumbs={[{ label: 'Config entries', href: href(['config']) }]}
         badge={<Tag href={href(['config'], { kind })}>{kind}</Tag>}
         description={KINDS.get(kind)?.[0]}
@@ -168,6 +176,7 @@ export function EntryPage({ kind, name }: Props) {
         <DeleteDialog
           kind={kind}
           name={name}
+          ns={ns}
           cas={deleting}
           onClose={() => setDeleting(undefined)}
         />

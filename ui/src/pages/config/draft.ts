@@ -1,13 +1,13 @@
 import { useState } from 'preact/hooks';
 import { toast } from '../../components';
-import { api, useLeaveGuard, useLive, useNs } from '../../lib';
+import { api, useLeaveGuard, useLive } from '../../lib';
 import { describeProblem, validate, type Problem } from '../kv/format';
 import { entryPath, fromText, HIDDEN, KINDS, toText, writeEntry, type Entry } from './model';
 
 /** Follows an entry until the user edits it. Saves require the version that the edit began with. */
-export function useEntryDraft(kind: string, name: string) {
-  const id = { Kind: kind, Name: name, Namespace: useNs() };
-  const path = entryPath(kind, name);
+export function useEntryDraft(kind: string, name: string, ns: string) {
+  const id = { Kind: kind, Name: name, Namespace: ns };
+  const path = entryPath(kind, name, ns);
   const live = useLive<Entry>(path);
   const stored = live.error?.status === 404 ? null : live.data;
   const [revealed, setRevealed] = useState(false);
@@ -25,7 +25,7 @@ export function useEntryDraft(kind: string, name: string) {
   }
 
   async function write(mine: Entry, over: Entry | null) {
-    const saved = await writeEntry(mine, over);
+    const saved = await writeEntry(mine, over, ns);
     if (saved) {
       toast.success(`Saved ${kind} ${name}.`);
       discard();

@@ -15,7 +15,8 @@ import {
   TextField,
   type Column,
 } from '../../components';
-import { DEFAULT_NS, navigate, useLive, useQueryParam, useRoute } from '../../lib';
+import { DEFAULT_NS, navigate, useLive, useNs, useQueryParam, useRoute } from '../../lib';
+import { nameText } from '../mesh/name';
 import { NoneVisible } from '../services/parts';
 import { EntryPage } from './EntryPage';
 import { entryHref, isMet, KINDS, type Entry } from './model';
@@ -34,7 +35,14 @@ function status({ Status }: Entry) {
 const nameOf = ({ Name, Kind }: Entry) => Name || Kind;
 
 const COLUMNS: Column<Entry>[] = [
-  { header: 'Name', cell: (e) => <a href={entryHref(e.Kind, nameOf(e))}>{nameOf(e)}</a> },
+  {
+    header: 'Name',
+    cell: (e) => (
+      <a href={entryHref(e.Kind, nameOf(e), e.Namespace)}>
+        {nameText({ name: nameOf(e), ns: e.Namespace })}
+      </a>
+    ),
+  },
   { header: 'Kind', width: '30%', cell: (e) => e.Kind },
   { header: 'Status', width: '30%', cell: status },
 ];
@@ -100,7 +108,7 @@ function EntryList() {
           label="Config entries"
           resource={{ ...entries, data: rows }}
           columns={COLUMNS}
-          rowKey={(e) => `${e.Kind}/${e.Name}`}
+          rowKey={(e) => `${e.Kind}/${e.Namespace}/${e.Name}`}
           empty={empty}
           requires="service:read"
         />
@@ -111,8 +119,9 @@ function EntryList() {
 }
 
 export default function Config() {
-  const [kind, name, extra] = useRoute().params;
+  const selected = useNs();
+  const [kind, name, ns = selected] = useRoute().params;
   if (kind === undefined) return <EntryList />;
-  if (!kind || !name || extra !== undefined) return <NotFound />;
-  return <EntryPage key={`${kind}/${name}`} kind={kind} name={name} />;
+  if (!kind || !name || ![selected, '*'].includes(ns)) return <NotFound />;
+  return <EntryPage key={`${kind}/${ns}/${name}`} ns={ns} kind={kind} name={name} />;
 }

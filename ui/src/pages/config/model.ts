@@ -21,7 +21,7 @@ export interface Entry {
 const Parents = [{ Kind: 'api-gateway', Name: 'gateway' }];
 const Services = [{ Name: 'web' }];
 
-/** The purpose and starter of each kind. A starter with a name is cluster-wide. */
+/** The purpose and starter of each kind. Only one entry of a kind exists if its starter has a name. */
 export const KINDS = new Map<string, [about: string, starter: Partial<Entry>]>(
   Object.entries({
     'service-defaults': [
@@ -78,12 +78,13 @@ export const KINDS = new Map<string, [about: string, starter: Partial<Entry>]>(
   }),
 );
 
-export const entryPath = (kind: string, name: string) =>
-  `/v1/config/${encodeURIComponent(kind)}/${encodeURIComponent(name)}`;
+export const entryPath = (kind: string, name: string, ns?: string) =>
+  apiPath(`/v1/config/${encodeURIComponent(kind)}/${encodeURIComponent(name)}`, { ns });
 
 /** The entry's editor, which offers a starter if it does not exist. */
 export const entryHref = (kind: string, name: string, ns?: string) =>
-  href(['config', kind, name], undefined, { ns });
+  // The intentions of all namespaces; no page can select the namespace `*`.
+  ns === '*' ? href(['config', kind, name, ns]) : href(['config', kind, name], undefined, { ns });
 
 /** False if the stored entry is no longer `base`; null stands for none. */
 export const writeEntry = (json: object, base: Entry | null, ns?: string) =>

@@ -20,7 +20,7 @@ export function useIsTcp(service: MeshName | null): boolean {
 export function ProtocolOffer({ name, ns }: MeshName) {
   const set = useAction(async (Protocol: string) => {
     const Kind = 'service-defaults';
-    const stored = await api.find<Entry>(apiPath(entryPath(Kind, name), { ns }));
+    const stored = await api.find<Entry>(entryPath(Kind, name, ns));
     if (!(await writeEntry({ Kind, Name: name, ...stored, Protocol }, stored, ns))) {
       throw new Error('Its service-defaults entry changed at the same time. Try again.');
     }

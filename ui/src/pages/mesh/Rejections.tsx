@@ -1,5 +1,5 @@
 import { Notice } from '../../components';
-import { apiPath, DEFAULT_NS, href, plural, useLive, useNs } from '../../lib';
+import { apiPath, href, plural, useLive } from '../../lib';
 
 /** A proxy that rejected xDS updates. */
 export interface Report {
@@ -14,9 +14,7 @@ const SHOWN = 3;
 
 /** Shows nothing unless a proxy of the service has rejected an update. */
 export function ServiceRejections({ service }: { service: string }) {
-  // A service of another namespace is not in the mesh, though its namesake may be.
-  const path = useNs() === DEFAULT_NS ? apiPath(REJECTIONS, { service }) : null;
-  const reports = useLive<Report[]>(path).data;
+  const reports = useLive<Report[]>(apiPath(REJECTIONS, { service })).data;
   if (!reports?.length) return null;
   return (
     <Notice

@@ -53,7 +53,8 @@ it("shows a service's first rejections", async () => {
   expect(requestsTo(REJECTIONS)[0]!.query.get('service')).toBe('web');
 });
 
-it('does not ask for the rejections of a namesake in another namespace', () => {
+it('queries the rejections of the selected namespace', async () => {
   renderAt('/ui/dc1/services/web?ns=team', <ServiceRejections service="web" />);
-  expect(requestsTo(REJECTIONS)).toEqual([]);
+  await screen.findByText(/^4 proxies/);
+  expect(requestsTo(REJECTIONS)[0]!.query.get('ns')).toBe('team');
 });

@@ -6,13 +6,14 @@ import {
   Card,
   Empty,
   KeyValues,
+  Notice,
   PagedTable,
   PageHeader,
   RelativeTime,
   StatusBadge,
   type Column,
 } from '../../components';
-import { DEFAULT_NS, href, usePolled, useRoute } from '../../lib';
+import { DEFAULT_NS, href, useLive, useRoute } from '../../lib';
 import { entryHref } from '../config/model';
 import { nameText, ServiceLink, type MeshName } from '../mesh/name';
 import { DeleteDialog, EstablishDialog, peeringPath, TokenDialog } from './Dialogs';
@@ -20,6 +21,7 @@ import { DeleteDialog, EstablishDialog, peeringPath, TokenDialog } from './Dialo
 interface Peering {
   Name: string;
   State: string;
+  Error?: string;
   Meta?: Record<string, string>;
   PeerServerAddresses?: string[];
   Remote?: { Datacenter?: string };
@@ -32,14 +34,11 @@ interface Peering {
 
 type Open = (dialog: [typeof TokenDialog]) => void;
 
-// The state of a stream is not stored, so it wakes no blocking query.
-const POLL_MS = 2000;
-
 const STATES: Record<string, [tone: string, label: string, about: string]> = {
   PENDING: ['info', 'Pending', 'The other cluster has not used the token yet.'],
   ESTABLISHING: ['info', 'Establishing', 'Waiting for the first exchange with the peer.'],
   ACTIVE: ['passing', 'Active', 'The clusters exchange their exported services.'],
-  FAILING: ['critical', 'Failing', 'The peer is unreachable. Its services may be out of date.'],
+  FAILING: ['critical', 'Failing', 'The peer is not connected. Its services may be out of date.'],
   DELETING: ['warning', 'Deleting', 'The imported services are being removed.'],
   TERMINATED: ['warning', 'Terminated', 'The other cluster has deleted the peering.'],
 };
@@ -58,7 +57,7 @@ const COLUMNS: Column<Peering>[] = [
 ];
 
 function PeerList({ open }: { open: Open }) {
-  const peerings = usePolled<Peering[]>('/v1/peerings', POLL_MS);
+  const peerings = useLive<Peering[]>('/v1/peerings');
   return (
     <>
       <PageHeader
@@ -91,14 +90,14 @@ function PeerList({ open }: { open: Open }) {
   );
 }
 
-/** From `[[PARTITION/]NAMESPACE/]NAME`. */
+/** From `[NAMESPACE/]NAME`. */
 function parseName(text: string): MeshName {
-  const [name, ns] = text.split('/').reverse();
-  return { name: name!, ns };
+  const slash = text.indexOf('/');
+  return { name: text.slice(slash + 1), ns: text.substring(0, slash) };
 }
 
 function PeerPage({ name, open }: { name: string; open: Open }) {
-  const found = usePolled<Peering>(peeringPath(name), POLL_MS);
+  const found = useLive<Peering>(peeringPath(name));
   const peering = found.data;
   const services = (label: string, names: string[] | null, cell: Column<MeshName>['cell']) => (
     <PagedTable
@@ -127,6 +126,7 @@ function PeerPage({ name, open }: { name: string; open: Open }) {
       <Async resource={found} requires="peering:read">
         {(p) => (
           <div class="stack">
+            {p.Error && <Notice tone="warning">{p.Error}</Notice>}
             <Card title="Details">
               <KeyValues
                 items={[
