@@ -40,7 +40,7 @@ using Query = std::vector<http::QueryParameter>;
 using Result = absl::StatusOr<Outcome>;
 
 struct File {
-  std::string json, kind, name;
+  std::string json, kind, name, name_space;
 };
 
 absl::StatusOr<File> ReadEntry(const std::string& path) {
@@ -51,6 +51,9 @@ absl::StatusOr<File> ReadEntry(const std::string& path) {
     return absl::FailedPreconditionError(
         absl::StrCat("Failed to decode config entry input ", path, ": ", why...));
   };
+  if (absl::StrContains(absl::StrCat("\n", text), "\napiVersion:")) {
+    return malformed("it is a YAML resource; use `konsulctl apply -f`");
+  }
   File file = {.json = std::string(text)};
   if (!absl::StartsWith(absl::StripLeadingAsciiWhitespace(text), "{")) {
     const absl::StatusOr<boost::json::object> parsed = hcl::Parse(text);
@@ -68,12 +71,23 @@ absl::StatusOr<File> ReadEntry(const std::string& path) {
   record::JsonReader reader(value);
   reader.Read("Kind", file.kind);
   reader.Read("Name", file.name);
+  reader.Read("Namespace", file.name_space);
   if (file.name.empty() && file.kind == "proxy-defaults") file.name = "global";
   if (file.name.empty() && file.kind == "mesh") file.name = "mesh";
   return file;
 }
 
-Result Change(Api& api, const Parsed& parsed, const File& file, bool remove) {
+Result Change(const Api& agent, const Parsed& parsed, const File& file, bool remove) {
+  Api::Options options = agent.options();
+  if (!file.name_space.empty()) {
+    if (!absl::EqualsIgnoreCase(parsed.Get("namespace", file.name_space), file.name_space)) {
+      return absl::InvalidArgumentError(
+          absl::StrCat("-namespace differs from the entry's Namespace ",
+                       JsonString(file.name_space), "; remove one"));
+    }
+    options.name_space = file.name_space;
+  }
+  Api api(agent.env(), agent.server(), std::move(options));
   if (parsed.Has("modify-index") && !parsed.GetBool("cas")) {
     return absl::InvalidArgumentError("-modify-index needs -cas");
   }
@@ -134,6 +148,10 @@ Result List(Api& api, const Parsed& parsed) {
   for (const boost::json::value& each : entries) {
     if (!each.is_object()) return NotUnderstood();
     if (kind.empty()) absl::StrAppend(&out, Text(each.get_object(), "Kind"), "/");
+    if (api.options().name_space == "*") {
+      const std::string space = Text(each.get_object(), "Namespace");
+      absl::StrAppend(&out, space.empty() ? "default" : space, "/");
+    }
     absl::StrAppend(&out, Text(each.get_object(), "Name"), "\n");
   }
   return Outcome::Ok(std::move(out));

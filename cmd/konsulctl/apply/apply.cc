@@ -82,7 +82,7 @@ class Session {
     const std::string drift = parsed_.Get("drift", "correct"), ref = parsed_.Get("ref", "HEAD");
     if (drift != "correct" && drift != "report") return misuse("-drift is correct or report");
     if (ref.find_first_of(":*") != ref.npos) return misuse("-ref must be a branch or a tag");
-    source_ = {parsed_.Get("f", "."), parsed_.Get("env")};
+    source_ = {parsed_.Get("f", "."), parsed_.Get("env"), "", parsed_.GetBool("mirror-namespaces")};
     owner_ = {.named = parsed_.Has("owner"), .adopts = parsed_.GetBool("adopt")};
     if (parsed_.Has("git")) {
       KONSUL_ASSIGN_OR_RETURN(const Duration timeout, DurationOf(parsed_, "git-timeout", "60s"));
@@ -155,7 +155,14 @@ class Session {
     return Outcome::Failed(absl::StrCat("Error! ", absl::StripPrefix(status.message(), "Error! ")));
   }
 
-  // The plan's changes, with placeholders for the values below secret prefixes.
+  static void Conceal(Change& change, const char* member) {
+    Value &before = change.live.value, &after = change.value;
+    const bool differs = before && after && At(*before, member) != At(*after, member);
+    if (before) (*before)[member] = "(secret)";
+    if (after) (*after)[member] = differs ? "(another secret)" : "(secret)";
+  }
+
+  // The plan's changes, with placeholders for private keys and the values below secret prefixes.
   absl::StatusOr<std::vector<Change>> WithoutSecrets() {
     std::vector<Change> changes = plan_.changes;
     std::map<Scope, kv::SecretPrefixes> secrets;
@@ -165,6 +172,9 @@ class Session {
         planned.push_back(change.id);
     }
     for (Change& change : changes) {
+      if (change.id.type == Type::kConfig && change.id.name.starts_with("inline-certificate/")) {
+        Conceal(change, "PrivateKey");
+      }
       if (change.id.type != Type::kKey || parsed_.GetBool("reveal")) continue;
       const auto [marks, is_new] = secrets.try_emplace(change.id.scope);
       if (is_new) {
@@ -176,10 +186,7 @@ class Session {
         return mark.scope == change.id.scope && name.starts_with(mark.name);
       };
       if (!marks->second.Hides(change.id.name) && std::ranges::none_of(planned, covers)) continue;
-      Value &before = change.live.value, &after = change.value;
-      const bool differs = before && after && At(*before, "Value") != At(*after, "Value");
-      if (before) (*before)["Value"] = "(secret)";
-      if (after) (*after)["Value"] = differs ? "(another secret)" : "(secret)";
+      Conceal(change, "Value");
     }
     return changes;
   }
@@ -345,6 +352,8 @@ std::vector<flags::Flag> WithSourceFlags(const std::vector<flags::Flag>& own) {
       {"env", Kind::kString, "NAME", "Merge the overlay in PATH/overlays/NAME."},
       {"owner", Kind::kString, "NAME",
        "Name under which objects are owned. Default: the last part of the path or URL."},
+      {"mirror-namespaces", Kind::kBool, "",
+       "Put consul-k8s resources in the Konsul namespace that metadata.namespace names."},
       {"adopt", Kind::kBool, "", "Take over existing objects that have no owner."},
       {"git", Kind::kString, "URL", "Read the files from this Git repository."},
       {"ref", Kind::kString, "NAME", "Git branch or tag. Default: the repository's HEAD."},

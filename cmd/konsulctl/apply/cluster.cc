@@ -356,7 +356,7 @@ absl::StatusOr<std::vector<Live>> Cluster::Read(const std::vector<Id>& ids, bool
       const json::object node = next();
       live = LiveService(node, next());
     } else {
-      absl::StatusOr<Live> one = ReadOne(id);
+      absl::StatusOr<Live> one = ReadOne(InApi(id));
       KONSUL_RETURN_IF_ERROR(Annotate(one.status(), "reading " + Describe(id)));
       live = *std::move(one);
     }

@@ -31,6 +31,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
+constexpr char kSecretNote[] =
+    ", which is secret; -reveal includes it, and without it, an apply by its owner deletes it";
+
 // The Kubernetes operator keeps the gossip key there, which must not end up in a repository.
 constexpr char kOperatorNamespace[] = "konsul-operator";
 
@@ -103,9 +106,7 @@ class Exporter {
     for (const KvPair& pair : pairs) {
       const std::string subject = Describe(Id{scope, Type::kKey, pair.key});
       if (!reveal && secrets.Hides(pair.key)) {
-        skipped.push_back(subject +
-                          ", which is secret; -reveal includes it, and without it, an apply by its "
-                          "owner deletes it");
+        skipped.push_back(subject + kSecretNote);
         continue;
       }
       if (!pair.session.empty()) {
@@ -209,20 +210,32 @@ class Exporter {
     });
   }
 
-  // Namespaces and config entries.
-  absl::Status Globals(const Scope& scope) {
-    KONSUL_ASSIGN_OR_RETURN(const Lines names, cluster_.Namespaces(scope.datacenter));
+  absl::Status Entries(const Scope& scope, bool reveal) {
     KONSUL_ASSIGN_OR_RETURN(const auto entries, cluster_.List(scope, "/v1/config/"));
+    std::vector<Id> ids;
+    for (const json::object& each : entries) {
+      const Id id = EntryId(scope.datacenter, each);
+      if (scope.name_space == "*" && id.name != kAllNamespacesEntry) continue;
+      if (reveal || Text(each, "Kind") != "inline-certificate") {
+        ids.push_back(id);
+      } else {
+        skipped.push_back(Describe(id) + kSecretNote);
+      }
+    }
+    return Each(ids, [&](const Id& id, json::object value) {
+      if (id.name != kAllNamespacesEntry) value.stable_erase("Namespace");
+      return Add("config", "ConfigEntry", id.scope, id.name, value);
+    });
+  }
+
+  absl::Status Namespaces(const Scope& scope) {
+    KONSUL_ASSIGN_OR_RETURN(const Lines names, cluster_.Namespaces(scope.datacenter));
     std::vector<Id> ids;
     for (const std::string& name : names) {
       if (name != kDefault && name != kOperatorNamespace)
         ids.push_back({scope, Type::kNamespace, name});
     }
-    for (const json::object& each : entries) {
-      ids.push_back({scope, Type::kConfig, Text(each, "Kind") + "/" + Text(each, "Name")});
-    }
     return Each(ids, [&](const Id& id, const json::object& value) {
-      if (id.type == Type::kConfig) return Add("config", "ConfigEntry", scope, id.name, value);
       json::object spec = {{"name", id.name}}, quota;
       Copy(value, "Description", spec, "description");
       Copy(value, "Meta", spec, "meta");
@@ -319,7 +332,11 @@ absl::StatusOr<Outcome> RunExport(Api& api, const flags::Parsed& parsed) {
     KONSUL_RETURN_IF_ERROR(exporter.Services(scope));
     for (const PlainKind& kind : kPlainKinds) KONSUL_RETURN_IF_ERROR(exporter.Plain(scope, kind));
     KONSUL_RETURN_IF_ERROR(exporter.Policies(scope));
-    if (name == kDefault) KONSUL_RETURN_IF_ERROR(exporter.Globals(scope));
+    KONSUL_RETURN_IF_ERROR(exporter.Entries(scope, parsed.GetBool("reveal")));
+    if (name != kDefault) continue;
+    KONSUL_RETURN_IF_ERROR(exporter.Namespaces(scope));
+    // Only that list has the intentions for all namespaces.
+    if (home.name_space == "*") KONSUL_RETURN_IF_ERROR(exporter.Entries(home, false));
   }
   if (exporter.files.empty()) return absl::NotFoundError("There is nothing to export");
   std::error_code error;
@@ -356,8 +373,8 @@ Command ExportCommand() {
   return {"export",
           "",
           "Write the cluster's configuration as YAML files for `apply`.\n\n"
-          "Exports the keys, KV schemas, external services and policies of one namespace, or of\n"
-          "all with -namespace='*'. Namespaces and config entries come with the default one.",
+          "Exports the keys, KV schemas, external services, policies and config entries of one\n"
+          "namespace, or of all with -namespace='*'. Namespaces come with the default one.",
           {{"f", Kind::kString, "PATH", "Directory to write to, or one file ending in .yaml."},
            {"prefix", Kind::kString, "PREFIX", "Export only the keys and KV schemas below PREFIX."},
            RevealFlag(),

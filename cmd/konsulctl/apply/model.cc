@@ -93,6 +93,19 @@ json::value ValueJson(Type type, Value value) {
 
 }  // namespace
 
+Id EntryId(const std::string& datacenter, const json::object& entry) {
+  const std::string space = Text(entry, "Namespace");
+  if (space == "*") return {{datacenter, kDefault}, Type::kConfig, kAllNamespacesEntry};
+  return {{datacenter, space.empty() ? kDefault : space},
+          Type::kConfig,
+          absl::AsciiStrToLower(Text(entry, "Kind") + "/" + Text(entry, "Name"))};
+}
+
+Id InApi(Id id) {
+  if (id.type != Type::kConfig || id.name != kAllNamespacesEntry) return id;
+  return {{id.scope.datacenter, "*"}, id.type, "service-intentions/*"};
+}
+
 bool Change::Writes() const { return !Same(live.value, value); }
 
 absl::string_view Change::Action() const {

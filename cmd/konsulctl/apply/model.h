@@ -22,6 +22,8 @@ namespace json = boost::json;
 inline constexpr char kApiVersion[] = "konsul.io/v1alpha1";
 inline constexpr char kDefault[] = "default";        // the namespace
 inline constexpr char kOwners[] = "konsul/owners/";  // the prefix of all bookkeeping keys
+// Names the intentions whose destination is every namespace. Their record is in the default one.
+inline constexpr char kAllNamespacesEntry[] = "service-intentions/*/*";
 
 enum class Type {
   kPolicy,
@@ -98,6 +100,11 @@ struct Id {
   std::string name;  // as in the ownership record
   friend auto operator<=>(const Id&, const Id&) = default;
 };
+
+// The ID of a config entry in the API's form.
+Id EntryId(const std::string& datacenter, const json::object& entry);
+// The scope and name under which the API has an object.
+Id InApi(Id id);
 
 // The managed fields of an object, normalized so that files and servers can be compared. Empty if
 // the object is absent. The "Value" of a key holds any bytes.

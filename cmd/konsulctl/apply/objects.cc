@@ -8,6 +8,7 @@
 #include "absl/strings/strip.h"
 #include "cmd/flags/flags.h"
 #include "cmd/konsulctl/apply/source.h"
+#include "cmd/konsulctl/config.h"
 #include "cmd/konsulctl/json.h"
 #include "core/acl/policy/rules.h"
 #include "core/alert/store/records.h"
@@ -81,7 +82,8 @@ class Expander {
 
   void Add(Type type, const std::string& name, json::object value, const std::string& pointer) {
     Id id = {scope_, type, name};
-    if (type == Type::kNamespace || type == Type::kConfig) id.scope.name_space = kDefault;
+    if (type == Type::kNamespace) id.scope.name_space = kDefault;
+    if (type == Type::kConfig) id = EntryId(scope_.datacenter, value);
     if (type != Type::kKey && json::serialize(value).size() > kBodyBytesMax) {
       Refuse(pointer, "has more than 512 KiB");
     }
@@ -240,9 +242,8 @@ class Expander {
 
   void Entry(bool intentions) {
     json::object entry = spec_;
-    for (const char* own : {"cluster", "datacenter", "namespace", "deletionPolicy"}) {
-      entry.erase(own);
-    }
+    for (const char* own : {"cluster", "datacenter", "deletionPolicy"}) entry.erase(own);
+    if (Text(entry, "namespace") == Text(entry, "Namespace")) entry.erase("namespace");
     if (intentions) {
       // Field names of config entries ignore case.
       entry["Kind"] = "service-intentions";
@@ -254,11 +255,12 @@ class Expander {
         kind != mesh::kMeshKind) {
       entry["Name"] = name_;
     }
-    absl::StatusOr<json::object> stored = NormalizeEntry(entry);
-    if (stored.ok()) {
-      const std::string name = Lower(Text(*stored, "Kind") + "/" + Text(*stored, "Name"));
-      return Add(Type::kConfig, name, *std::move(stored), "/metadata/name");
-    }
+    // Konsul's own kinds ignore -namespace, which would move the entries of released files.
+    const bool follows_flag =
+        document_.converted && !IsMeshWide(kind) && !entry.contains("Namespace");
+    absl::StatusOr<json::object> stored =
+        NormalizeEntry(entry, follows_flag ? scope_.name_space : "");
+    if (stored.ok()) return Add(Type::kConfig, "", *std::move(stored), "/metadata/name");
     const absl::string_view why =
         absl::StripPrefix(stored.status().message(), mesh::kDecodingFailed);
     Refuse(FieldNamedBy(why), why);
@@ -315,9 +317,11 @@ Rollout RolloutOf(const Document& document, const Scope& home, Lines& problems) 
 
 }  // namespace
 
-absl::StatusOr<json::object> NormalizeEntry(const json::object& entry) {
-  KONSUL_ASSIGN_OR_RETURN(const mesh::Entry parsed, mesh::ParseEntry(entry));
-  json::object stored = parsed.Json();
+absl::StatusOr<json::object> NormalizeEntry(const json::object& entry,
+                                            const std::string& name_space) {
+  KONSUL_ASSIGN_OR_RETURN(const mesh::Entry parsed,
+                          mesh::ParseEntry(entry, mesh::Origin::kConfig, name_space));
+  json::object stored = parsed.Shown();
   stored.stable_erase("CreateIndex");
   stored.stable_erase("ModifyIndex");
   return stored;

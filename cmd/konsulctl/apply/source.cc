@@ -101,6 +101,7 @@ class Converter {
 // A mistake in either apiVersion or kind must not make a resource pass for another tool's, because
 // its objects would then be pruned.
 bool IsForeign(const json::object& root, Lines kinds) {
+  if (IsConsulResource(root)) return false;
   std::erase(kinds, "Device");  // other tools have one too, and Service resembles it
   const std::string version = Text(root, "apiVersion"), kind = Text(root, "kind");
   if (version == kApiVersion) return kind == "KonsulCluster";
@@ -115,8 +116,8 @@ bool HoldsResource(const json::value& value) {
   if (value.is_array()) return absl::c_any_of(value.get_array(), HoldsResource);
   if (!value.is_object()) return false;
   const json::object& object = value.get_object();
-  if (Text(object, "apiVersion") == kApiVersion && object.contains("spec") &&
-      object.contains("metadata")) {
+  if ((Text(object, "apiVersion") == kApiVersion || IsConsulResource(object)) &&
+      object.contains("spec") && object.contains("metadata")) {
     return Text(object, "kind") != "KonsulCluster";
   }
   return absl::c_any_of(object, [](const auto& member) { return HoldsResource(member.value()); });
@@ -184,7 +185,7 @@ class Reader {
     if (value.is_array()) return absl::c_any_of(value.get_array(), resembles);
     if (!value.is_object()) return false;
     const json::object& object = value.get_object();
-    if (Text(object, "apiVersion") == kApiVersion ||
+    if (Text(object, "apiVersion") == kApiVersion || IsConsulResource(object) ||
         (object.contains("spec") && absl::c_linear_search(kinds_, Text(object, "kind")))) {
       return !IsForeign(object, kinds_);
     }
@@ -414,6 +415,10 @@ std::vector<Document> LoadDocuments(const Source& source, Lines& problems, Skipp
   }
   std::vector<Document> valid;
   for (Document& document : documents) {
+    if (IsConsulResource(document.root) &&
+        !ConvertConsulResource(document, source.mirror_namespaces, problems)) {
+      continue;
+    }
     if (Validate(*schema, document, problems)) valid.push_back(std::move(document));
   }
   return valid;

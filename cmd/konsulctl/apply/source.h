@@ -20,6 +20,7 @@ struct Document {
   };
   json::object root;
   std::map<std::string, Place> places;  // by JSON pointer
+  bool converted = false;               // from a resource of consul-k8s
 
   // "FILE:LINE: FIELD" of the value, or of its nearest ancestor that exists.
   std::string Where(std::string pointer) const;
@@ -34,11 +35,17 @@ std::string Pointer(const std::string& parent, absl::string_view key);
 std::vector<Document> ParseDocuments(const std::string& file, absl::string_view text,
                                      Lines& problems);
 
+// Whether it is a custom resource of consul-k8s, even with a typing mistake in its apiVersion.
+bool IsConsulResource(const json::object& root);
+// Rewrites such a resource as a ConfigEntry. False if it adds a problem.
+bool ConvertConsulResource(Document& document, bool mirror_namespaces, Lines& problems);
+
 struct Source {
   std::string path;  // a file or directory
   std::string environment;
   // If set, `path` and the names in messages are relative to it, and no link may lead out of it.
   std::string checkout;
+  bool mirror_namespaces = false;  // metadata.namespace places the resources of consul-k8s
 };
 
 struct Skipped {
@@ -53,8 +60,9 @@ std::vector<Document> LoadDocuments(const Source& source, Lines& problems, Skipp
 // `home` unless their resource says otherwise.
 Desired ObjectsOf(const std::vector<Document>& documents, const Scope& home, Lines& problems);
 
-// A config entry as a server stores it, without indexes. InvalidArgument if a server refuses it.
-absl::StatusOr<json::object> NormalizeEntry(const json::object& entry);
+// A config entry as a server shows it, without indexes and status. InvalidArgument if refused.
+absl::StatusOr<json::object> NormalizeEntry(const json::object& entry,
+                                            const std::string& name_space = "");
 
 }  // namespace konsul::ctl::apply
 

@@ -149,7 +149,7 @@ class Writer {
   }
 
   absl::Status Write(const Change& change) {
-    const Id& id = change.id;
+    const Id id = InApi(change.id);
     const json::object& raw = change.live.raw;
     const std::string index = absl::StrCat(Number(raw, "ModifyIndex"));
     Api::Question request = {.method = change.value ? "PUT" : "DELETE"};
@@ -264,7 +264,7 @@ class Writer {
       }
       for (const std::string path :
            {"schemas", "acl/tokens", "acl/roles", "acl/auth-methods", "acl/policies", "alert/rules",
-            "anomaly/watches", "remediation/policies", "edge/nodes", "edge/types"}) {
+            "anomaly/watches", "remediation/policies", "edge/nodes", "edge/types", "config/"}) {
         KONSUL_ASSIGN_OR_RETURN(const auto list, cluster_.List(scope, "/v1/" + path));
         for (const json::object& object : list) {
           if (path == "alert/rules" && Number(object, "ModifyIndex") == 0) continue;
