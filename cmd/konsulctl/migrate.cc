@@ -63,10 +63,6 @@ absl::StatusOr<Keys> ReadKeys(Api& api, const std::string& prefix,
   return keys;
 }
 
-// What the cluster here does not take, as a key that is too long, and why. It is told at the end,
-// and no reason to leave out the rest.
-using Refused = std::map<std::string, std::string>;
-
 // Whether it was taken.
 absl::StatusOr<bool> Put(Api& api, Api::Question question, const std::string& what,
                          Refused& refused) {
@@ -302,6 +298,9 @@ absl::StatusOr<Outcome> RunCopy(Api& api, const flags::Parsed& parsed) {
       out += acls;
       KONSUL_ASSIGN_OR_RETURN(const size_t queries, CopyQueries(*other, api, copied.refused));
       if (queries > 0) absl::StrAppend(&out, "Prepared queries: ", queries, " written\n");
+      KONSUL_ASSIGN_OR_RETURN(const std::string entries,
+                              CopyConfigEntries(*other, api, copied.refused));
+      out += entries;
       if (there.locked > 0) {
         absl::StrAppend(&out, "Locks: ", there.locked, " were not copied\n");
       }
@@ -321,7 +320,7 @@ Command MigrateCopy() {
   return {
       "migrate copy",
       "",
-      "Copy keys, nodes, ACLs and prepared queries from another cluster.\n\n"
+      "Copy keys, nodes, ACLs, queries and config entries from another cluster.\n\n"
       "Writes only differences, then verifies the copy; rerunning is safe. Copies only nodes\n"
       "without an agent, since agents register themselves. Clients must recreate their sessions\n"
       "and locks. Tokens keep their IDs and secrets; both -token and -from-token need acl:write.",

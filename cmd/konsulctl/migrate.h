@@ -2,7 +2,10 @@
 #ifndef KONSUL_CMD_KONSULCTL_MIGRATE_H_
 #define KONSUL_CMD_KONSULCTL_MIGRATE_H_
 
+#include <boost/json/object.hpp>
+#include <map>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -15,6 +18,17 @@ namespace konsul::ctl {
 std::vector<flags::Flag> WithFromFlags(const std::vector<flags::Flag>& own);
 // The agent that these flags name, which has a leader. Errors are for people.
 absl::StatusOr<std::unique_ptr<Api>> OtherCluster(const Api& api, const flags::Parsed& parsed);
+
+// The objects that were not copied, each with the reason. They do not stop the others.
+using Refused = std::map<std::string, std::string>;
+
+// The source's config entries and intentions, ready to be written, in the order of mesh::Kinds().
+// Adds unreadable lists to `refused`, and a line for each omitted field to `notes`. Suspends.
+absl::StatusOr<std::vector<boost::json::object>> ReadConfigEntries(Api& source, Refused& refused,
+                                                                   std::string& notes);
+// Writes those entries, and returns lines for the report. Suspends.
+absl::StatusOr<std::string> CopyConfigEntries(Api& source, Api& destination, Refused& refused);
+std::string EntryTitle(const boost::json::object& entry);  // config entry KIND/NAME
 
 }  // namespace konsul::ctl
 

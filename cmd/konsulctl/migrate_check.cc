@@ -19,6 +19,7 @@
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
 #include "core/mesh/ca/config.h"
+#include "core/mesh/config/schema.h"
 #include "core/record/json_reader.h"
 #include "core/record/json_view.h"
 
@@ -91,7 +92,6 @@ struct Item {
 };
 constexpr char kAgents[] = "/v1/health/state/any";  // with kOfAgents: a check for each agent
 constexpr char kOfAgents[] = "CheckID == serfHealth";
-constexpr char kMesh[] = "not copied; restoring a snapshot of Consul imports them";
 constexpr Item kItems[] = {
     {"keys", "/v1/kv/", "copied", "by `konsulctl migrate copy`, without the locks on them"},
     {"sessions", "/v1/session/list", "made anew", "by the programs that hold them"},
@@ -103,9 +103,7 @@ constexpr Item kItems[] = {
     {"ACL auth methods", "/v1/acl/auth-methods", "copied", "with their configurations"},
     {"ACL binding rules", "/v1/acl/binding-rules", "copied", "with their IDs"},
     {"ACL tokens", "/v1/acl/tokens", "copied", "with their IDs and secrets"},
-    {"intentions", "/v1/connect/intentions", "missing", kMesh},
-    {"service-defaults", "/v1/config/service-defaults", "missing", kMesh},
-    {"proxy-defaults", "/v1/config/proxy-defaults", "missing", kMesh},
+    {"intentions", "/v1/connect/intentions", "copied", "as config entries, without their IDs"},
 };
 
 // Reads the cluster's snapshot as a restore would. Returns false if that would fail.
@@ -179,7 +177,22 @@ absl::StatusOr<Outcome> RunCheck(Api& api, const flags::Parsed& parsed) {
     rows.push_back({"datacenters", absl::StrCat(*datacenters), "made anew",
                     "check and copy each one, then federate them with `konsulctl join -wan`"});
   }
-  Outcome outcome = Outcome::Ok(Table(rows));
+  Refused refused;
+  std::string notes;
+  KONSUL_ASSIGN_OR_RETURN(const auto entries, ReadConfigEntries(*other, refused, notes));
+  for (const boost::json::object& entry : entries) {
+    const absl::Status valid = mesh::ParseEntry(entry).status();
+    if (!valid.ok()) refused.emplace(EntryTitle(entry), valid.message());
+  }
+  if (!entries.empty()) {
+    rows.push_back(
+        {"config entries", absl::StrCat(entries.size()), "copied", "by `konsulctl migrate copy`"});
+  }
+  for (const auto& [what, why] : refused) {
+    absl::StrAppend(&notes, "A copy would skip: ", what, ": ", why, "\n");
+  }
+  all = all && refused.empty();
+  Outcome outcome = Outcome::Ok(Table(rows) + notes);
   if (acls_there && !acls_here.ok()) {
     absl::StrAppend(&outcome.out, "Note: the copy needs ACLs enabled at ", api.address(),
                     ", which could not be queried.\n");
