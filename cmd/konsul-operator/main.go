@@ -31,6 +31,8 @@ var (
 	managed   = flag.String("cluster-namespaces", "konsul", "Comma-separated namespaces whose KonsulClusters may inject pods.")
 	allPods   = flag.Bool("list-all-pods", true, "List pods across all namespaces; if false, in each admitted namespace.")
 	port      = flag.Int("webhook-port", webhook.DefaultPort, "Port of the injection webhook.")
+	redirect  = flag.Bool("transparent-proxy", false, "Make injected proxies transparent by default.")
+	consul    = flag.Bool("consul-resources", false, "Reconcile the custom resources of consul-k8s.")
 )
 
 func main() {
@@ -76,9 +78,13 @@ func run() error {
 	}
 	ctx := ctrl.SetupSignalHandler()
 	clients := access.New(mgr.GetClient(), mgr.GetAPIReader())
-	mgr.GetWebhookServer().Register("/inject", &webhook.Admission{Handler: inject.Handler{
-		Clusters: mgr.GetClient(), Namespaces: strings.Split(*managed, ","),
-	}})
+	pods := inject.Handler{Cached: mgr.GetClient(), Live: live, Namespaces: strings.Split(*managed, ","), Transparent: *redirect}
+	mgr.GetWebhookServer().Register("/inject", &webhook.Admission{Handler: pods})
+	if *consul {
+		if err := resources.SetupConsul(mgr, clients, pods); err != nil {
+			return err
+		}
+	}
 	if err := cluster.Setup(mgr, live, clients, *allPods); err != nil {
 		return err
 	}

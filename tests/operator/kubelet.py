@@ -60,7 +60,7 @@ class Container:
             self.state = {"waiting": {"reason": "ImagePullBackOff"}}
             return
         programs, entrypoint = image
-        self.env = {"PATH": "/image:/usr/bin:/bin", "KUBERNETES_SERVICE_HOST": network.HOST,
+        self.env = {"PATH": "/image:/usr/sbin:/usr/bin:/bin", "KUBERNETES_SERVICE_HOST": network.HOST,
                     "KUBERNETES_SERVICE_PORT": str(API_PORT)}
         for each in self.spec.get("env", []):
             self.env[each["name"]] = (self.pod.field(each["valueFrom"]["fieldRef"]) if "valueFrom" in each
@@ -88,6 +88,9 @@ class Container:
     def as_user(self, root, command):
         context = self.pod.spec.get("securityContext", {}) | self.spec["securityContext"]
         groups = self.pod.spec.get("securityContext", {}).get("fsGroup", "")
+        if added := context.get("capabilities", {}).get("add"):
+            bounds = ",+".join(["-all", *added]).lower()
+            command = ["setpriv", "--inh-caps=-all", f"--bounding-set={bounds}", *command]
         return ["chroot", f"--userspec={context['runAsUser']}:{context['runAsGroup']}", f"--groups={groups}",
                 str(root), "env", "-i", *(f"{k}={v}" for k, v in self.env.items()), *command]
 

@@ -15,6 +15,11 @@ clusterNames: []
 # kube-system, and the operator can list every pod.
 injectionNamespaces: []
 
+# Whether injected proxies are transparent, unless a pod or its namespace says otherwise.
+transparentProxy: false
+# Define and reconcile the custom resources of consul-k8s, which must not be installed.
+consulResources: false
+
 # Warn only reports writes that the operator should not make. Its ServiceAccount then equals cluster-admin.
 admissionPolicy: Deny
 

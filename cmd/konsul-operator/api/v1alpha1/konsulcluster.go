@@ -97,10 +97,21 @@ type Injection struct {
 	// +kubebuilder:validation:MaxItems=100
 	// +kubebuilder:validation:items:Pattern=`^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$`
 	Namespaces []string `json:"namespaces,omitempty"`
+	// Register the services of each Kubernetes namespace in the Konsul namespace of the same name
+	// instead. Recreate the injected pods after changing it.
+	MirrorNamespaces bool `json:"mirrorNamespaces,omitempty"`
 	// The image for "konsul.io/inject: envoy".
 	EnvoyImage string `json:"envoyImage,omitempty"`
 	// Resources of each injected container.
 	Resources corev1.ResourceRequirements `json:"resources,omitempty"`
+}
+
+// KonsulNamespace returns the namespace of the services that are injected in a Kubernetes namespace.
+func (c *KonsulCluster) KonsulNamespace(kubernetes string) string {
+	if c.Spec.Injection.MirrorNamespaces {
+		return kubernetes
+	}
+	return "default"
 }
 
 // KonsulClusterStatus is the observed state of a KonsulCluster.

@@ -54,6 +54,10 @@ type IntentionSource struct {
 	// A service name, or "*".
 	// +kubebuilder:validation:MinLength=1
 	Name string `json:"name"`
+	// A Konsul namespace, or "*". Default: the destination's.
+	Namespace string `json:"namespace,omitempty"`
+	// The cluster peer that runs the caller.
+	Peer string `json:"peer,omitempty"`
 	// +kubebuilder:validation:Enum=allow;deny
 	Action      string `json:"action,omitempty"`
 	Description string `json:"description,omitempty"`

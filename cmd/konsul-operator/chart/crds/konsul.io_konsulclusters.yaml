@@ -217,6 +217,11 @@ spec:
                   envoyImage:
                     description: 'The image for "konsul.io/inject: envoy".'
                     type: string
+                  mirrorNamespaces:
+                    description: |-
+                      Register the services of each Kubernetes namespace in the Konsul namespace of the same name
+                      instead. Recreate the injected pods after changing it.
+                    type: boolean
                   namespaces:
                     description: |-
                       Kubernetes namespaces, besides this resource's, whose pods may join. They share one set of

@@ -100,6 +100,12 @@ spec:
                       description: A service name, or "*".
                       minLength: 1
                       type: string
+                    namespace:
+                      description: 'A Konsul namespace, or "*". Default: the destination''s.'
+                      type: string
+                    peer:
+                      description: The cluster peer that runs the caller.
+                      type: string
                     permissions:
                       description: The first match decides. The destination needs
                         an HTTP protocol.

@@ -30,3 +30,10 @@ labels: {{- include "operator.labels" . | nindent 2 }}
 {{- $path := first . -}}
 [object.{{ $path }}, oldObject.{{ $path }}].all(side, side.all(k, k in {{ toJson (rest .) }} || object.{{ $path }}[?k] == oldObject.{{ $path }}[?k]))
 {{- end }}
+
+{{- define "operator.consulKinds" -}}
+{meshes: Mesh, proxydefaults: ProxyDefaults, servicedefaults: ServiceDefaults, serviceresolvers: ServiceResolver,
+ servicesplitters: ServiceSplitter, servicerouters: ServiceRouter, serviceintentions: ServiceIntentions,
+ ingressgateways: IngressGateway, terminatinggateways: TerminatingGateway, exportedservices: ExportedServices,
+ jwtproviders: JWTProvider}
+{{- end }}

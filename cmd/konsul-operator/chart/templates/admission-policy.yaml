@@ -20,6 +20,7 @@ spec:
         resources: [configmaps, secrets, serviceaccounts, services, persistentvolumeclaims, pods, pods/status,
                     pods/eviction, statefulsets, daemonsets, poddisruptionbudgets, mutatingwebhookconfigurations,
                     konsulclusters, konsulclusters/status, kvconfigs, serviceentries, aclpolicies, serviceintentions]
+      - {apiGroups: [consul.hashicorp.com], apiVersions: ["*"], operations: [UPDATE], scope: "*", resources: ["*"]}
       - {apiGroups: [coordination.k8s.io], apiVersions: ["*"], operations: [CREATE], scope: "*", resources: [leases]}
   matchConditions:
     - name: operator
@@ -86,7 +87,8 @@ spec:
     - message: the operator may not change the spec or the owners of this object
       reason: Forbidden
       expression: >-
-        !(variables.written in ['Pod', 'PersistentVolumeClaim'] || request.resource.group == 'konsul.io') ||
+        !(variables.written in ['Pod', 'PersistentVolumeClaim'] ||
+        request.resource.group in ['konsul.io', 'consul.hashicorp.com']) ||
         object.?spec == oldObject.?spec && object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences
     # The API server and Services send traffic to the address in the status.
     - message: the operator may not change a pod's address

@@ -42,6 +42,12 @@ spec:
             {{- if ne (include "operator.webhookPort" .) "9443" }}
             - -webhook-port={{ .Values.webhookPort }}
             {{- end }}
+            {{- if .Values.transparentProxy }}
+            - -transparent-proxy
+            {{- end }}
+            {{- if .Values.consulResources }}
+            - -consul-resources
+            {{- end }}
           ports:
             - {name: metrics, containerPort: 8080}
             - {name: health, containerPort: 8081}

@@ -10,6 +10,12 @@ rules:
   - apiGroups: [konsul.io]
     resources: [kvconfigs/status, serviceentries/status, aclpolicies/status, serviceintentions/status]
     verbs: [update]
+  {{- if .Values.consulResources }}
+  {{- range $plural, $kind := include "operator.consulKinds" . | fromYaml }}
+  - {apiGroups: [consul.hashicorp.com], resources: [{{ $plural }}], verbs: [list, watch, patch]}
+  - {apiGroups: [consul.hashicorp.com], resources: [{{ $plural }}/status], verbs: [update]}
+  {{- end }}
+  {{- end }}
   - apiGroups: [""]
     resources: [services]
     verbs: [list, watch]

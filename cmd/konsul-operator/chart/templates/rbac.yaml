@@ -15,6 +15,8 @@ rules:
   # To revoke the tokens of injected pods that are gone.
   - {apiGroups: [""], resources: [pods], verbs: [list]}
   {{- end }}
+  # For the labels that turn on transparent proxies.
+  - {apiGroups: [""], resources: [namespaces], verbs: [get]}
   - {nonResourceURLs: [/openid/v1/jwks], verbs: [get]}
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingwebhookconfigurations]

@@ -26,6 +26,8 @@ const (
 	NodePrefix = "pod-"
 	// AuthMethod is the auth method with which agents log in.
 	AuthMethod = "konsul-operator"
+	// ServiceAuthMethod issues a second token, for the pod's service, if namespaces are mirrored.
+	ServiceAuthMethod = AuthMethod + "-services"
 	// KeyNamespace is the Konsul namespace of GossipKey, out of reach of rules on ordinary keys.
 	KeyNamespace = "konsul-operator"
 	// GossipKey is the KV key from which agents read the gossip key.
@@ -41,6 +43,9 @@ const (
 // report the token as revoked, a background loop stops the agent, and the next start logs in again.
 // The loop queries the agent first, which saves the servers a TLS handshake.
 //
+// With AGENT_SERVICE_LOGIN, the default token comes from ServiceAuthMethod. With AGENT_RECURSES, the agent
+// forwards other DNS names to the pod's name servers.
+//
 // The agent gets an empty environment, because Kubernetes' variables for a Service named konsul-* look
 // like settings. Kubernetes would turn $$ into $, hence ${$}.
 const script = `cd /konsul/data
@@ -49,13 +54,18 @@ mkdir -p config
 printf %s "$AGENT_CA" >ca.pem
 printf %s "$AGENT_CONFIG" >config/agent.json
 servers="-http-addr=$AGENT_SERVERS -ca-file=ca.pem"
-revoked() { timeout 5 konsulctl acl token read -self -token-file=token "$@" 2>&1 >/dev/null | grep -q 'ACL not found'; }
-if [ -s token ] && revoked $servers; then rm -f gossip-key token; fi
-[ -s token ] || konsulctl login $servers -method=` + AuthMethod + ` -bearer-token-file=/konsul/login/token -token-sink-file=token >/dev/null
+gone() { timeout 5 konsulctl acl token read -self "$@" 2>&1 >/dev/null | grep -q 'ACL not found'; }
+revoked() { gone -token-file=token "$@" || { [ -s service-token ] && gone -token-file=service-token "$@"; }; }
+login() { [ -s $2 ] || konsulctl login $servers -method=$1 -bearer-token-file=/konsul/login/token -token-sink-file=$2 >/dev/null; }
+if [ -s token ] && revoked $servers; then rm -f gossip-key token service-token; fi
+login ` + AuthMethod + ` token
+[ -z "$AGENT_SERVICE_LOGIN" ] || login ` + ServiceAuthMethod + ` service-token
 [ -s gossip-key ] || konsulctl kv get $servers -token-file=token -namespace=` + KeyNamespace + ` ` + GossipKey + ` >gossip-key
 {
   printf 'encrypt = "%s"\n' "$(cat gossip-key)"
   for kind in $AGENT_TOKENS; do printf 'acl { tokens { %s = "%s" } }\n' "$kind" "$(cat token)"; done
+  [ ! -s service-token ] || printf 'acl { tokens { default = "%s" } }\n' "$(cat service-token)"
+  [ -z "$AGENT_RECURSES" ] || printf 'recursors = [%s]\n' "$(sed -n 's/^nameserver  *\([^ ]*\).*/"\1",/p' /etc/resolv.conf)"
 } >config/secrets.hcl
 while sleep 10 && kill -0 ${$} 2>/dev/null; do
   if revoked -http-addr=127.0.0.1:8500 && revoked $servers; then

@@ -81,30 +81,32 @@ func (p *pass) configureACLs(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	policy := func(name, rules string) error {
-		return p.put(ctx, "/v1/acl/policy", "name/"+name, "ID", object{"Name": name, "Description": managed, "Rules": rules})
+	config := object{
+		"JWTValidationPubKeys": keys,
+		"JWTSupportedAlgs":     []string{"RS256", "ES256", "ES384", "ES512"},
+		"BoundAudiences":       []string{agentpod.Audience(p.cluster)},
+		"ClaimMappings": object{
+			"/kubernetes.io/namespace":           "namespace",
+			"/kubernetes.io/serviceaccount/name": "serviceaccount",
+			"/kubernetes.io/pod/uid":             "pod",
+		},
 	}
 	return errors.Join(
 		p.put(ctx, "/v1/namespace", agentpod.KeyNamespace, "Name", object{"Name": agentpod.KeyNamespace, "Description": managed}),
-		policy(serverPolicy, fmt.Sprintf(`node_prefix %q { policy = "write" }`, p.cluster.ServerName()+"-")),
-		policy(agentPolicy, fmt.Sprintf(`namespace %q { key %q { policy = "read" } }`, agentpod.KeyNamespace, agentpod.GossipKey)),
+		p.putPolicy(ctx, serverPolicy, fmt.Sprintf(`node_prefix %q { policy = "write" }`, p.cluster.ServerName()+"-")),
+		p.putPolicy(ctx, agentPolicy, fmt.Sprintf(`namespace %q { key %q { policy = "read" } }`, agentpod.KeyNamespace, agentpod.GossipKey)),
 		p.putServerToken(ctx),
 		p.put(ctx, "/v1/acl/auth-method", agentpod.AuthMethod, "Name", object{
-			"Name": agentpod.AuthMethod, "Type": "jwt", "Description": managed,
-			"Config": object{
-				"JWTValidationPubKeys": keys,
-				"JWTSupportedAlgs":     []string{"RS256", "ES256", "ES384", "ES512"},
-				"BoundAudiences":       []string{agentpod.Audience(p.cluster)},
-				"ClaimMappings": object{
-					"/kubernetes.io/namespace":           "namespace",
-					"/kubernetes.io/serviceaccount/name": "serviceaccount",
-					"/kubernetes.io/pod/uid":             "pod",
-				},
-			},
+			"Name": agentpod.AuthMethod, "Type": "jwt", "Description": managed, "Config": config,
 		}),
 		p.publishGossipKey(ctx),
 		p.bindIdentities(ctx),
+		p.mirrorNamespaces(ctx, config),
 	)
+}
+
+func (p *pass) putPolicy(ctx context.Context, name, rules string) error {
+	return p.put(ctx, "/v1/acl/policy", "name/"+name, "ID", object{"Name": name, "Description": managed, "Rules": rules})
 }
 
 // putServerToken replaces a token with another secret, as after a rotation, or a restore of another
@@ -143,26 +145,41 @@ func (p *pass) publishGossipKey(ctx context.Context) error {
 	return kv.Put(ctx, konsul.KVEntry{Key: agentpod.GossipKey, Value: key})
 }
 
-// bindIdentities maintains the operator's binding rules, and keeps those that users have added.
-func (p *pass) bindIdentities(ctx context.Context) error {
+// selectors match the logins of all admitted pods, of the DaemonSet, and of pods that are services.
+func (p *pass) selectors() (admitted, daemon, service string) {
 	var terms []string
 	for _, namespace := range p.namespaces() {
 		terms = append(terms, fmt.Sprintf("value.namespace == %q", namespace))
 	}
-	admitted := `value.pod != "" and (` + strings.Join(terms, " or ") + ")"
-	daemon := fmt.Sprintf("value.namespace == %q and value.serviceaccount == %q", p.cluster.Namespace, p.cluster.AgentName())
-	rule := func(kind, name, selector string) object {
-		return object{"AuthMethod": agentpod.AuthMethod, "Description": managed, "BindType": kind, "BindName": name, "Selector": selector}
-	}
-	missing := []object{
+	admitted = `value.pod != "" and (` + strings.Join(terms, " or ") + ")"
+	daemon = fmt.Sprintf("value.namespace == %q and value.serviceaccount == %q", p.cluster.Namespace, p.cluster.AgentName())
+	return admitted, daemon, fmt.Sprintf("%s and not (%s) and value.serviceaccount not matches `%s`", admitted, daemon, agentpod.NoIdentity)
+}
+
+func rule(kind, name, selector string) object {
+	return object{"Description": managed, "BindType": kind, "BindName": name, "Selector": selector}
+}
+
+func (p *pass) bindIdentities(ctx context.Context) error {
+	admitted, daemon, service := p.selectors()
+	rules := []object{
 		rule("node", agentpod.NodePrefix+"${value.pod}", admitted),
 		rule("policy", agentPolicy, admitted),
 		rule("templated-policy", "builtin/dns", daemon),
-		rule("service", "${value.serviceaccount}",
-			fmt.Sprintf("%s and not (%s) and value.serviceaccount not matches `%s`", admitted, daemon, agentpod.NoIdentity)),
+	}
+	if !p.cluster.Spec.Injection.MirrorNamespaces {
+		rules = append(rules, rule("service", "${value.serviceaccount}", service))
+	}
+	return p.putRules(ctx, agentpod.AuthMethod, rules...)
+}
+
+// putRules maintains the operator's binding rules, and keeps those that users have added.
+func (p *pass) putRules(ctx context.Context, authMethod string, missing ...object) error {
+	for _, want := range missing {
+		want["AuthMethod"] = authMethod
 	}
 	var stored []object
-	if _, err := p.call(ctx, "GET", "/v1/acl/binding-rules?authmethod="+agentpod.AuthMethod, nil, &stored); err != nil {
+	if _, err := p.call(ctx, "GET", "/v1/acl/binding-rules?authmethod="+authMethod, nil, &stored); err != nil {
 		return err
 	}
 	for _, have := range stored {
@@ -170,7 +187,7 @@ func (p *pass) bindIdentities(ctx context.Context) error {
 			continue
 		}
 		method, body := "DELETE", any(nil)
-		if i := slices.IndexFunc(missing, func(want object) bool { return want["BindType"] == have["BindType"] }); i >= 0 {
+		if i := slices.IndexFunc(missing, func(want object) bool { return want["BindName"] == have["BindName"] }); i >= 0 {
 			method, body = "PUT", missing[i]
 			missing = slices.Delete(missing, i, i+1)
 			if covers(have, body) {
@@ -211,15 +228,12 @@ func (p *pass) agentPods(ctx context.Context) ([]metav1.PartialObjectMetadata, e
 // and removed servers from the member list. It reads Konsul first, so that a new pod is never missed.
 // It also reports the members that trust a previous CA.
 func (p *pass) collectGarbage(ctx context.Context, o *observed) error {
-	var tokens []struct {
-		AccessorID     string
-		NodeIdentities []struct{ NodeName string }
-	}
 	var members []struct {
 		Name   string
 		Status int
 	}
-	if _, err := p.call(ctx, "GET", "/v1/acl/tokens?authmethod="+agentpod.AuthMethod, nil, &tokens); err != nil {
+	tokens, err := p.loginTokens(ctx)
+	if err != nil {
 		return err
 	}
 	if _, err := p.call(ctx, "GET", "/v1/agent/members", nil, &members); err != nil {
@@ -237,8 +251,8 @@ func (p *pass) collectGarbage(ctx context.Context, o *observed) error {
 	ended := func(node string) bool { return strings.HasPrefix(node, agentpod.NodePrefix) && !live[node] }
 
 	for _, token := range tokens {
-		if !slices.ContainsFunc(token.NodeIdentities, func(n struct{ NodeName string }) bool { return live[n.NodeName] }) {
-			if _, err := p.call(ctx, "DELETE", "/v1/acl/token/"+token.AccessorID, nil, nil); err != nil {
+		if !slices.ContainsFunc(token.nodes(), func(node string) bool { return live[node] }) {
+			if _, err := p.call(ctx, "DELETE", "/v1/acl/token/"+token.AccessorID+"?ns="+token.Namespace, nil, nil); err != nil {
 				return err
 			}
 		}

@@ -29,7 +29,7 @@ func TestAnotherTenantCannotInjectOrBlockPods(t *testing.T) {
 			c.Namespace, c.Name, c.Status.Image = namespace, "main", "konsul:1"
 			c.Spec.Injection.Namespaces = []string{"a", "apps"}
 		}
-		got, err := Handler{Namespaces: strings.Fields(each.managed)}.choose(clusters, each.pod, each.annotation)
+		got, err := Handler{Namespaces: strings.Fields(each.managed)}.Choose(clusters, each.pod, each.annotation)
 		if err != nil && (len(each.want) == 1 || !strings.Contains(err.Error(), each.want)) {
 			t.Errorf("%+v: %v", each, err)
 		} else if err == nil && got.Namespace != each.want {
@@ -46,7 +46,7 @@ func FuzzAnnotationsStayData(f *testing.F) {
 	f.Fuzz(func(t *testing.T, port, upstreams string) {
 		pod := &corev1.Pod{Spec: corev1.PodSpec{ServiceAccountName: "web"}}
 		pod.Annotations = map[string]string{portKey: port, upstreamsKey: upstreams}
-		service, err := definition(pod, true)
+		service, err := definition(pod, true, nil)
 		if err != nil {
 			if !strings.HasPrefix(err.Error(), "annotation konsul.io/") {
 				t.Errorf("the error names no annotation: %v", err)

@@ -3,14 +3,10 @@ package owned
 import (
 	"bytes"
 	"encoding/json"
-	"net/http"
-	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 
 	"konsul.io/cmd/konsul-operator/api/v1alpha1"
-	konsul "konsul.io/sdk/go"
 )
 
 const intentionsKind = "service-intentions"
@@ -51,42 +47,11 @@ func Intentions(destination string, sources []v1alpha1.IntentionSource) Set {
 	for _, source := range sources {
 		want.Sources = append(want.Sources, intentionSource{IntentionSource: source})
 	}
-	set := Set{Global: true, kind: "config", noun: "config entry", names: []string{intentionsKind + "/" + Lower(destination)},
-		// The filter matches nothing: only the index is needed.
-		probe: probe{path: "/v1/config/" + intentionsKind, query: "filter=Kind+%3D%3D+none"}}
-	set.inspect = inspectEach(func(b *batch, name string) (object, error) {
-		kind, service, _ := strings.Cut(name, "/")
-		if kind != intentionsKind {
-			return object{protected: Fail(Invalid, "%q is not a %s entry", name, intentionsKind)}, nil
-		}
-		path := "/v1/config/" + intentionsKind + "/" + konsul.Escape(service)
-		var have intentionsEntry
-		response, err := b.call(konsul.Request{Method: "GET", Path: path, Accept: []int{http.StatusNotFound}}, nil, &have)
-		if err != nil {
-			return object{}, err
-		}
-		// Any field that a spec cannot express is drift.
-		strict := json.NewDecoder(bytes.NewReader(response.Body))
+	return entry(intentionsKind, destination, want, func(stored []byte) bool {
+		// Any field that a spec cannot express may be drift.
+		strict := json.NewDecoder(bytes.NewReader(stored))
 		strict.DisallowUnknownFields()
-		cas := url.Values{"cas": {strconv.FormatUint(have.ModifyIndex, 10)}}
-		return object{
-			exists: have.ModifyIndex != 0,
-			equal:  strict.Decode(&intentionsEntry{}) == nil && bytes.Equal(canonical(have), canonical(want)),
-			write: func(claim op) error {
-				if err := b.commit(claim); err != nil {
-					return err
-				}
-				return b.write(konsul.Request{Method: "PUT", Path: "/v1/config", Query: cas}, want)
-			},
-			remove: func(release op) error {
-				if have.ModifyIndex != 0 {
-					if err := b.write(konsul.Request{Method: "DELETE", Path: path, Query: cas}, nil); err != nil {
-						return err
-					}
-				}
-				return b.add(release)
-			},
-		}, nil
+		var have intentionsEntry
+		return strict.Decode(&have) == nil && bytes.Equal(canonical(have), canonical(want))
 	})
-	return set
 }

@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -34,7 +35,7 @@ const (
 // A server accepts 200 connections from one address, so only this many queries block at once.
 var blocking = make(chan struct{}, 64)
 
-// Place is a Location whose KonsulCluster is in a Kubernetes namespace.
+// Place is a Location whose KonsulCluster is in a Kubernetes namespace, unless it is NAMESPACE/NAME.
 type Place struct {
 	KubernetesNamespace string
 	v1alpha1.Location
@@ -42,6 +43,9 @@ type Place struct {
 
 // Connect returns a client for the place, or access.ErrNoCluster.
 func (p Place) Connect(ctx context.Context, clients *access.Clients) (*konsul.Client, error) {
+	if namespace, name, found := strings.Cut(p.Cluster, "/"); found {
+		p.KubernetesNamespace, p.Cluster = namespace, name
+	}
 	cluster, err := clients.Find(ctx, p.KubernetesNamespace, p.Cluster)
 	if err != nil {
 		return nil, err
@@ -57,7 +61,7 @@ func (p Place) Connect(ctx context.Context, clients *access.Clients) (*konsul.Cl
 var ClusterChanged = predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 	before, after := e.ObjectOld.(*v1alpha1.KonsulCluster), e.ObjectNew.(*v1alpha1.KonsulCluster)
 	return before.Generation != after.Generation || before.UID != after.UID ||
-		(before.Status.Voters == 0) != (after.Status.Voters == 0)
+		(before.Status.Voters == 0) != (after.Status.Voters == 0) || (before.Status.Image == "") != (after.Status.Image == "")
 }}
 
 // Options returns the settings of a controller that applies plans.
@@ -110,6 +114,9 @@ func (w *Watcher[K]) Enqueue(keys ...K) {
 // Follow enqueues key whenever an object of the set's type may have changed. Call it before
 // Prepare, so that no change is missed.
 func (w *Watcher[K]) Follow(key K, place Place, set Set) {
+	if strings.Contains(place.Cluster, "/") {
+		place.KubernetesNamespace = "" // All of them share the queries.
+	}
 	w.subscribe(key, probe{place, set.probe.path, set.probe.query},
 		probe{place, "/v1/browse/kv", "limit=1&prefix=" + recordPrefix + set.kind + "/"})
 }

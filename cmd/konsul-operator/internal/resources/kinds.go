@@ -66,11 +66,7 @@ func declarePolicy(r *v1alpha1.ACLPolicy) (owned.Set, error) {
 }
 
 func declareIntentions(r *v1alpha1.ServiceIntentions) (owned.Set, error) {
-	set := owned.Intentions(r.Spec.Destination.Name, r.Spec.Sources)
-	if konsulNamespace(&r.Spec.Target) != "default" {
-		return set, owned.Fail(owned.Invalid, "spec.namespace: intentions exist only in the default namespace")
-	}
-	return set, nil
+	return owned.Intentions(r.Spec.Destination.Name, r.Spec.Sources), nil
 }
 
 func konsulNamespace(target *v1alpha1.Target) string {

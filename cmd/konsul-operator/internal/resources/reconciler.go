@@ -1,4 +1,4 @@
-// Package resources reconciles KVConfig, ServiceEntry, ACLPolicy and ServiceIntentions.
+// Package resources reconciles KVConfig, ServiceEntry, ACLPolicy, ServiceIntentions and the kinds of consul-k8s.
 package resources
 
 import (
@@ -66,12 +66,21 @@ type reconciler struct {
 	empty   resource
 	list    client.ObjectList
 	declare func(resource) (owned.Set, error)
+	// find returns a resource's cluster and Konsul namespace.
+	find func(context.Context, resource) (*v1alpha1.KonsulCluster, string, error)
+	// Whether a resource may be outside its cluster's Kubernetes namespace.
+	anyNamespace bool
 }
 
 func setup[R resource](mgr ctrl.Manager, clients *access.Clients, kind string, empty R, list client.ObjectList,
 	declare func(R) (owned.Set, error)) error {
-	r := &reconciler{kube: mgr.GetClient(), clients: clients, watcher: &owned.Watcher[ctrl.Request]{Clients: clients},
-		kind: kind, empty: empty, list: list, declare: func(o resource) (owned.Set, error) { return declare(o.(R)) }}
+	r := &reconciler{kind: kind, empty: empty, list: list, declare: func(o resource) (owned.Set, error) { return declare(o.(R)) }}
+	r.find = r.findTarget
+	return r.register(mgr, clients)
+}
+
+func (r *reconciler) register(mgr ctrl.Manager, clients *access.Clients) error {
+	r.kube, r.clients, r.watcher = mgr.GetClient(), clients, &owned.Watcher[ctrl.Request]{Clients: clients}
 	// The operator's three updates of a new resource need no reconciliation of their own.
 	edited := predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, after := e.ObjectOld.(resource), e.ObjectNew.(resource)
@@ -79,8 +88,8 @@ func setup[R resource](mgr ctrl.Manager, clients *access.Clients, kind string, e
 		own := now == "" || now == applying || now == applied && readyReason(before) == applying
 		return !own || before.GetGeneration() != after.GetGeneration() || before.GetUID() != after.GetUID()
 	}}
-	return ctrl.NewControllerManagedBy(mgr).
-		For(empty, builder.WithPredicates(edited)).
+	return ctrl.NewControllerManagedBy(mgr).Named(owned.Lower(r.kind)).
+		For(r.empty, builder.WithPredicates(edited)).
 		Watches(&v1alpha1.KonsulCluster{}, handler.EnqueueRequestsFromMapFunc(r.inNamespaceOf),
 			builder.WithPredicates(owned.ClusterChanged)).
 		WatchesRawSource(r.watcher).
@@ -90,7 +99,11 @@ func setup[R resource](mgr ctrl.Manager, clients *access.Clients, kind string, e
 
 func (r *reconciler) inNamespaceOf(ctx context.Context, cluster client.Object) (requests []ctrl.Request) {
 	list := r.list.DeepCopyObject().(client.ObjectList)
-	err := r.kube.List(ctx, list, client.InNamespace(cluster.GetNamespace()), client.UnsafeDisableDeepCopy)
+	namespace := cluster.GetNamespace()
+	if r.anyNamespace {
+		namespace = ""
+	}
+	err := r.kube.List(ctx, list, client.InNamespace(namespace), client.UnsafeDisableDeepCopy)
 	if err == nil {
 		err = meta.EachListItem(list, func(item runtime.Object) error {
 			requests = append(requests, ctrl.Request{NamespacedName: client.ObjectKeyFromObject(item.(client.Object))})
@@ -171,24 +184,33 @@ func (r *reconciler) editFinalizer(ctx context.Context, obj resource, edit func(
 	return nil
 }
 
-func (r *reconciler) locate(ctx context.Context, obj resource, set owned.Set) (v1alpha1.Location, error) {
+func (r *reconciler) findTarget(ctx context.Context, obj resource) (*v1alpha1.KonsulCluster, string, error) {
 	target, state := obj.Parts()
-	location := v1alpha1.Location{Namespace: konsulNamespace(target)}
-	if !validNamespace.MatchString(location.Namespace) || location.Namespace == "konsul-operator" {
-		return location, owned.Fail(owned.Invalid, "spec.namespace: %q is reserved or not a valid name", target.Namespace)
-	}
 	// A resource stays with its cluster when a second one is created.
 	cluster, err := r.clients.Find(ctx, obj.GetNamespace(), target.Cluster)
 	if count := len(state.Locations); errors.Is(err, access.ErrAmbiguous) && count > 0 {
 		cluster, err = r.clients.Find(ctx, obj.GetNamespace(), state.Locations[count-1].Cluster)
 	}
+	return cluster, konsulNamespace(target), err
+}
+
+func (r *reconciler) locate(ctx context.Context, obj resource, set owned.Set) (v1alpha1.Location, error) {
+	target, _ := obj.Parts()
+	cluster, namespace, err := r.find(ctx, obj)
+	location := v1alpha1.Location{Namespace: namespace}
 	if err != nil {
 		return location, err
+	}
+	if !validNamespace.MatchString(namespace) || namespace == "konsul-operator" {
+		return location, owned.Fail(owned.Invalid, "spec.namespace: %q is reserved or not a valid name", namespace)
 	}
 	if cluster.Status.Voters == 0 {
 		return location, errStarting
 	}
 	location.Cluster, location.Datacenter = cluster.Name, owned.Lower(cmp.Or(target.Datacenter, cluster.Spec.Datacenter))
+	if r.anyNamespace {
+		location.Cluster = cluster.Namespace + "/" + cluster.Name
+	}
 	if !set.Global {
 		return location, nil
 	}

@@ -1,0 +1,209 @@
+package inject
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+
+	"gomodules.xyz/jsonpatch/v2"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"konsul.io/cmd/konsul-operator/internal/agentpod"
+)
+
+// The annotations of consul-k8s. The first two are also labels of namespaces.
+const (
+	transparentKey = "consul.hashicorp.com/transparent-proxy"
+	dnsKey         = "consul.hashicorp.com/consul-dns"
+	probesKey      = transparentKey + "-overwrite-probes"
+	excludeKey     = transparentKey + "-exclude-"
+)
+
+const (
+	// Its traffic is not redirected. Many application images use agentpod.User.
+	proxyUser      = 5995
+	outboundPort   = 15001
+	firstProbePort = 20300
+)
+
+// redirection is what a transparent proxy adds to a pod.
+type redirection struct {
+	flags    []string // of redirect-traffic
+	dns      bool
+	virtual  object   // the tagged address, if any
+	paths    []object // that the proxy exposes to the kubelet
+	patch    []jsonpatch.Operation
+	warnings []string
+}
+
+// redirect returns nil if the pod gets no transparent proxy.
+func (h Handler) redirect(ctx context.Context, pod *corev1.Pod, mode string) (*redirection, error) {
+	var namespace corev1.Namespace
+	if mode != "agent" {
+		if err := h.Live.Get(ctx, client.ObjectKey{Name: pod.Namespace}, &namespace); err != nil {
+			return nil, err
+		}
+	}
+	var invalid error
+	setting := func(key string, fallback bool) bool {
+		text := cmp.Or(pod.Annotations[key], namespace.Labels[key], strconv.FormatBool(fallback))
+		value, err := strconv.ParseBool(text)
+		if err != nil {
+			invalid = fmt.Errorf("annotation or namespace label %s: %q is not true or false", key, text)
+		}
+		return value
+	}
+	if !setting(transparentKey, h.Transparent && mode != "agent") {
+		return nil, invalid
+	}
+	if mode == "agent" {
+		return nil, fmt.Errorf("annotation %s needs %s: proxy or envoy", transparentKey, modeKey)
+	}
+	var services corev1.ServiceList
+	if err := h.Cached.List(ctx, &services, client.InNamespace(pod.Namespace)); err != nil {
+		return nil, err
+	}
+	r, overwrite := &redirection{dns: setting(dnsKey, true)}, setting(probesKey, true)
+	r.findClusterIP(pod, services.Items)
+	err := errors.Join(invalid, r.exclude(pod))
+	for i, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
+		user := cmp.Or(cmp.Or(c.SecurityContext, &corev1.SecurityContext{}).RunAsUser,
+			cmp.Or(pod.Spec.SecurityContext, &corev1.PodSecurityContext{}).RunAsUser)
+		if user != nil && *user == proxyUser {
+			return nil, fmt.Errorf("container %s would bypass the proxy, whose user is %d; change its runAsUser", c.Name, proxyUser)
+		}
+		path := fmt.Sprint("/spec/initContainers/", i)
+		if inits := len(pod.Spec.InitContainers); i >= inits {
+			path = fmt.Sprint("/spec/containers/", i-inits)
+		}
+		if overwrite {
+			err = cmp.Or(err, r.exposeProbe(c, path, "startupProbe", c.StartupProbe, mode),
+				r.exposeProbe(c, path, "livenessProbe", c.LivenessProbe, mode),
+				r.exposeProbe(c, path, "readinessProbe", c.ReadinessProbe, mode))
+		}
+	}
+	return r, err
+}
+
+func (r *redirection) exclude(pod *corev1.Pod) error {
+	for _, kind := range []string{"inbound-port", "outbound-port", "outbound-cidr", "uid"} {
+		key := excludeKey + kind + "s"
+		for item := range strings.FieldsSeq(strings.ReplaceAll(pod.Annotations[key], ",", " ")) {
+			number, err := strconv.ParseUint(item, 10, 31)
+			valid, want := err == nil && number > 0 && number < 1<<16, "a port from 1 to 65535"
+			switch kind {
+			case "uid":
+				valid, want = err == nil, "a user ID"
+			case "outbound-cidr":
+				prefix, _ := netip.ParsePrefix(item)
+				address, _ := netip.ParseAddr(item)
+				valid, want = prefix.IsValid() || address.IsValid() && address.Zone() == "", "an IP address or CIDR block"
+			}
+			if !valid {
+				return fmt.Errorf("annotation %s: %q is not %s", key, item, want)
+			}
+			r.flags = append(r.flags, "-exclude-"+kind+"="+item)
+		}
+	}
+	return nil
+}
+
+// findClusterIP lets callers reach the pod's service by its Kubernetes DNS name.
+func (r *redirection) findClusterIP(pod *corev1.Pod, services []corev1.Service) {
+	if pod.Annotations[portKey] == "" {
+		return
+	}
+	services = slices.DeleteFunc(services, func(s corev1.Service) bool {
+		_, err := netip.ParseAddr(s.Spec.ClusterIP)
+		return err != nil || len(s.Spec.Selector) == 0 || !labels.SelectorFromSet(s.Spec.Selector).Matches(labels.Set(pod.Labels))
+	})
+	i := slices.IndexFunc(services, func(s corev1.Service) bool { return s.Name == pod.Spec.ServiceAccountName || len(services) == 1 })
+	if i < 0 {
+		r.warnings = append(r.warnings, fmt.Sprintf("the mesh cannot route a cluster IP to this pod; "+
+			"create a Service %q that selects it, then recreate the pod", pod.Spec.ServiceAccountName))
+		return
+	}
+	spec := services[i].Spec
+	port := slices.IndexFunc(spec.Ports, func(p corev1.ServicePort) bool { return p.TargetPort.String() == pod.Annotations[portKey] })
+	r.virtual = object{"address": spec.ClusterIP, "port": spec.Ports[max(port, 0)].Port}
+}
+
+// exposeProbe moves a probe to a port on which the proxy forwards only that path, without mutual TLS.
+func (r *redirection) exposeProbe(c corev1.Container, pointer, field string, probe *corev1.Probe, mode string) error {
+	var target intstr.IntOrString
+	var handler, path, protocol string
+	switch {
+	case probe == nil:
+		return nil
+	case probe.HTTPGet != nil && probe.HTTPGet.Host == "":
+		path, _, _ = strings.Cut("/"+strings.TrimPrefix(probe.HTTPGet.Path, "/"), "?")
+		target, handler, protocol = probe.HTTPGet.Port, "httpGet", strings.ToLower(string(probe.HTTPGet.Scheme))
+	case probe.GRPC != nil:
+		target, handler, protocol, path = intstr.FromInt32(probe.GRPC.Port), "grpc", "http2", "/grpc.health.v1.Health/Check"
+	case probe.TCPSocket != nil && probe.TCPSocket.Host == "":
+		target = probe.TCPSocket.Port
+	default:
+		return nil
+	}
+	port := target.IntValue()
+	if i := slices.IndexFunc(c.Ports, func(p corev1.ContainerPort) bool { return p.Name == target.String() }); i >= 0 {
+		port = int(c.Ports[i].ContainerPort)
+	}
+	subject := fmt.Sprintf("the %s of container %s", field, c.Name)
+	advice := "use an exec probe, or a port in the annotation " + excludeKey + "inbound-ports"
+	switch {
+	case port == 0:
+		return fmt.Errorf("%s names the port %q, which the container lacks", subject, target.String())
+	case slices.Contains(r.flags, fmt.Sprint("-exclude-inbound-port=", port)):
+	case handler == "":
+		r.warnings = append(r.warnings, subject+" reaches only the proxy; "+advice)
+	case mode != "envoy" || protocol == "https":
+		return fmt.Errorf("%s cannot pass the proxy: only %s: envoy forwards probes, and not HTTPS; %s", subject, modeKey, advice)
+	default:
+		listener := firstProbePort + len(r.paths)
+		// Kubernetes expands $(NAME) in the variable that holds the definition.
+		r.paths = append(r.paths, object{"path": strings.ReplaceAll(path, "$", "$$"), "protocol": protocol,
+			"local_path_port": port, "listener_port": listener})
+		r.flags = append(r.flags, fmt.Sprint("-exclude-inbound-port=", listener))
+		r.patch = append(r.patch, jsonpatch.NewOperation("replace", pointer+"/"+field+"/"+handler+"/port", listener))
+	}
+	return nil
+}
+
+// configure completes a sidecar's definition, and returns the ports that it adds.
+func (r *redirection) configure(sidecar, proxy object) []int {
+	proxy["mode"], proxy["transparent_proxy"] = "transparent", object{"outbound_listener_port": outboundPort}
+	if r.virtual != nil {
+		sidecar["tagged_addresses"] = object{"virtual": r.virtual}
+	}
+	if r.paths != nil {
+		proxy["expose"] = object{"paths": r.paths}
+	}
+	ports := []int{outboundPort}
+	for i := range r.paths {
+		ports = append(ports, firstProbePort+i)
+	}
+	return ports
+}
+
+// container installs the rules. It runs first and needs no agent, so no traffic precedes them.
+func (r *redirection) container(image string) corev1.Container {
+	command := fmt.Sprintf("konsulctl connect redirect-traffic -proxy-uid=%d -proxy-inbound-port=%d -proxy-outbound-port=%d "+
+		"-exclude-inbound-port=8301", proxyUser, proxyPort, outboundPort)
+	if r.dns {
+		command += " -consul-dns-ip=127.0.0.1 -consul-dns-port=8600"
+	}
+	security := agentpod.Restricted()
+	security.RunAsNonRoot, security.RunAsUser = new(false), new(int64(0)) // Only root keeps added capabilities.
+	security.Capabilities.Add = []corev1.Capability{"NET_ADMIN"}
+	return corev1.Container{Name: "konsul-redirect", Image: image, Command: append(strings.Fields(command), r.flags...),
+		SecurityContext: security, TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError}
+}

@@ -1,0 +1,79 @@
+package owned
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/json"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"k8s.io/utils/lru"
+
+	konsul "konsul.io/sdk/go"
+)
+
+// AllNamespaces names the intentions whose destination is every service of every namespace.
+const AllNamespaces = "*/*"
+
+// Only a server can normalize an entry. So a declared and a stored entry count as equal once writing
+// the first has left the second unchanged. This holds the hashes of such pairs.
+var unchanged = lru.New(1 << 16)
+
+// Entry declares a config entry. The body is plain data, and includes the kind and name.
+func Entry(kind, name string, body any) Set {
+	return entry(kind, name, body, func([]byte) bool { return false })
+}
+
+// If matches recognizes the stored entry, no write is needed to compare it.
+func entry(kind, name string, body any, matches func(stored []byte) bool) Set {
+	want, _ := json.Marshal(body)
+	set := Set{Global: true, kind: "config", noun: "config entry", names: []string{kind + "/" + Lower(name)},
+		// The filter matches nothing: only the index is needed.
+		probe: probe{path: "/v1/config/" + kind, query: "filter=Kind+%3D%3D+none"}}
+	set.inspect = inspectEach(func(b *batch, record string) (object, error) {
+		name, found := strings.CutPrefix(record, kind+"/")
+		if !found {
+			return object{protected: Fail(Invalid, "%q is not a %s entry", record, kind)}, nil
+		}
+		home := b
+		if name == AllNamespaces {
+			name, home = "*", b.in("*")
+		}
+		read := konsul.Request{Method: "GET", Path: "/v1/config/" + kind + "/" + konsul.Escape(name), Accept: []int{http.StatusNotFound}}
+		var have struct{ ModifyIndex uint64 }
+		before, err := home.call(read, nil, &have)
+		if err != nil {
+			return object{}, err
+		}
+		pair := sha256.Sum256(slices.Concat(want, before.Body))
+		_, equal := unchanged.Get(pair)
+		cas := url.Values{"cas": {strconv.FormatUint(have.ModifyIndex, 10)}}
+		o := object{exists: have.ModifyIndex != 0, equal: equal || matches(before.Body)}
+		o.write = func(claim op) error {
+			if err := b.commit(claim); err != nil {
+				return err
+			}
+			if err := home.write(konsul.Request{Method: "PUT", Path: "/v1/config", Query: cas}, body); err != nil || !o.exists {
+				return err
+			}
+			after, err := home.call(read, nil, nil)
+			if err == nil && bytes.Equal(before.Body, after.Body) {
+				unchanged.Add(pair, nil)
+			}
+			return err
+		}
+		o.remove = func(release op) error {
+			if o.exists {
+				if err := home.write(konsul.Request{Method: "DELETE", Path: read.Path, Query: cas}, nil); err != nil {
+					return err
+				}
+			}
+			return b.add(release)
+		}
+		return o, nil
+	})
+	return set
+}
