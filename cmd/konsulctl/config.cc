@@ -29,6 +29,7 @@
 #include "core/base/status.h"
 #include "core/hcl/hcl.h"
 #include "core/http/message.h"
+#include "core/mesh/config/fields.h"
 #include "core/record/json_reader.h"
 
 namespace konsul::ctl {
@@ -196,6 +197,11 @@ Result RollBackEntry(Api& api, const Parsed& parsed) {
 }
 
 }  // namespace
+
+bool IsMeshWide(absl::string_view kind) {
+  const mesh::KindFields* found = mesh::FindKind(kind);
+  return found != nullptr && found->cluster_wide;
+}
 
 std::vector<Command> ConfigCommands() {
   const flags::Flag kind = {"kind", Kind::kString, "KIND",

@@ -11,10 +11,7 @@ namespace konsul::ctl {
 std::vector<Command> ConfigCommands();
 
 // Whether entries of this kind apply to all namespaces, and so exist only in the default one.
-inline bool IsMeshWide(absl::string_view kind) {
-  return kind == "mesh" || kind == "proxy-defaults" || kind == "exported-services" ||
-         kind == "jwt-provider";
-}
+bool IsMeshWide(absl::string_view kind);
 
 }  // namespace konsul::ctl
 

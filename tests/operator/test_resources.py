@@ -162,8 +162,8 @@ class Resources(kube.Case):
             ("ServiceEntry", {"endpoints": [host[0] | {"node": "pod-a"}]}, "injected agents"),
             (
                 "ServiceIntentions",
-                {"namespace": "team", "destination": {"name": "a"}, "sources": source},
-                "default namespace",
+                {"namespace": "*", "destination": {"name": "a"}, "sources": source},
+                "spec.namespace",
             ),
         ]
         invalid = [resource(kind, f"bad-{i}", **spec) for i, (kind, spec, _) in enumerate(cases)]

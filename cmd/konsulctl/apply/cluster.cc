@@ -144,6 +144,11 @@ absl::StatusOr<json::value> Cluster::Call(const Scope& scope, Api::Question requ
         "Permission denied: the token cannot read all of ", path, " in ", Describe(scope)));
   }
   if (reply.status == 404 && reads) return json::value();
+  // An older server has no config entries in other namespaces.
+  if (reply.status == 400 && path == "/v1/config/" &&
+      absl::StrContains(reply.body, "has only the default namespace")) {
+    return json::value();
+  }
   if (reply.status != 200) return ErrorOf(scope, reply);
   return Parse(reply.body);
 }

@@ -215,7 +215,7 @@ class Exporter {
     std::vector<Id> ids;
     for (const json::object& each : entries) {
       const Id id = EntryId(scope.datacenter, each);
-      if (scope.name_space == "*" && id.name != kAllNamespacesEntry) continue;
+      if (id.scope != scope) continue;
       if (reveal || Text(each, "Kind") != "inline-certificate") {
         ids.push_back(id);
       } else {
@@ -333,10 +333,7 @@ absl::StatusOr<Outcome> RunExport(Api& api, const flags::Parsed& parsed) {
     for (const PlainKind& kind : kPlainKinds) KONSUL_RETURN_IF_ERROR(exporter.Plain(scope, kind));
     KONSUL_RETURN_IF_ERROR(exporter.Policies(scope));
     KONSUL_RETURN_IF_ERROR(exporter.Entries(scope, parsed.GetBool("reveal")));
-    if (name != kDefault) continue;
-    KONSUL_RETURN_IF_ERROR(exporter.Namespaces(scope));
-    // Only that list has the intentions for all namespaces.
-    if (home.name_space == "*") KONSUL_RETURN_IF_ERROR(exporter.Entries(home, false));
+    if (name == kDefault) KONSUL_RETURN_IF_ERROR(exporter.Namespaces(scope));
   }
   if (exporter.files.empty()) return absl::NotFoundError("There is nothing to export");
   std::error_code error;

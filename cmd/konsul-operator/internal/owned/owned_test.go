@@ -197,6 +197,18 @@ func TestInterruptionAfterEachWrite(t *testing.T) {
 	}
 }
 
+func TestNamespacedIntentionsSettle(t *testing.T) {
+	a := startAgent(t)
+	claim := Claim{Set: Intentions("db", []v1alpha1.IntentionSource{{Name: "a", Namespace: "default", Action: "deny"}})}
+	for run, writes := range []bool{true, true, false} { // Create, compare, rest.
+		before := a.writes.Load()
+		must(t, a.apply("team", claim))
+		if (a.writes.Load() > before) != writes {
+			t.Errorf("run %d made %d writes", run, a.writes.Load()-before)
+		}
+	}
+}
+
 func TestRefusalLeavesNoRecordOrNode(t *testing.T) {
 	a := startAgent(t)
 	a.request("PUT", "/v1/acl/policy", `{"Name":"existing"}`)
