@@ -190,8 +190,9 @@ Result RollBackEntry(Api& api, const Parsed& parsed) {
   }
   const File file = {boost::json::serialize(entry), parsed.Get("kind"), parsed.Get("name")};
   if (parsed.GetBool("yes")) return Change(api, parsed, file, entry.empty());
+  if (entry.contains("PrivateKey")) entry["PrivateKey"] = "(secret)";
   return Outcome{
-      (entry.empty() ? "null" : file.json) + "\n",
+      (entry.empty() ? "null" : boost::json::serialize(entry)) + "\n",
       absl::StrCat("Nothing was changed. To ", entry.empty() ? "delete the" : "write this",
                    " entry, use -before=", OneLine(change["Index"]), " -yes")};
 }

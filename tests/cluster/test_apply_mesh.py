@@ -48,7 +48,7 @@ class ApplyMesh(ApplyTest):
             consul(
                 "ServiceIntentions",
                 "x",
-                "destination: {name: a}, sources: [{name: b, action: deny}]",
+                "destination: {name: '*'}, sources: [{name: b, action: deny}]",
             ),
             consul(
                 "ServiceIntentions",
@@ -85,7 +85,7 @@ class ApplyMesh(ApplyTest):
             self.assert_writes_nothing(*flags)
             self.assertEqual(len(self.entries()), 12)
             self.assertEqual(sum("/team/" in each for each in self.entries()), in_team)
-        self.assertIn("service-intentions/team/a", self.entries())
+        self.assertIn("service-intentions/team/*", self.entries())
         self.assert_export_matches()
         self.write(TEAM)
         self.apply()
@@ -194,6 +194,7 @@ class ApplyMesh(ApplyTest):
             self.assert_writes_nothing()
         self.assertIn("(another secret)", output)
         self.assertIn("Conditions", self.config("read", "-kind=tcp-route", "-name=db"))
+        output += self.config("rollback", "-kind=inline-certificate", "-name=site", code=1)
         exported = pathlib.Path(self.directory, "all.yaml")
         self.assertIn("-reveal includes it", self.ctl("export", path=exported))
         self.assert_export_matches("-reveal")

@@ -131,9 +131,13 @@ class Mesh(kube.Case):
         )
         wait(lambda: "drift" not in str(entries()), "the repair", 30)
         wait(idle, "no more writes", 50)
-        with self.assertRaisesRegex(AssertionError, "may not change the spec"):
-            self.k.kubectl("patch", "servicedefaults/a", "--type=merge", '-p={"spec":{"protocol":"tcp"}}',
-                           f"--as=system:serviceaccount:{kube.SYSTEM}:{kube.OPERATOR}")  # fmt: skip
+        operator = {
+            "Authorization": "Bearer admin",
+            "Content-Type": "application/merge-patch+json",
+            "Impersonate-User": f"system:serviceaccount:{kube.SYSTEM}:{kube.OPERATOR}",
+        }
+        with self.assertRaisesRegex(kube.ApiError, "may not change the spec"):
+            kube.exchange(self.k.connect(30), "PATCH", paths[0], {"spec": {"a": 1}}, operator)
         for path in reversed(paths):
             self.k.request("DELETE", path)
         wait(lambda: entries() == before, "pruning", 90)
