@@ -10,6 +10,9 @@ namespace konsul::ctl {
 
 std::vector<Command> ConfigCommands();
 
+// Whether entries of this kind apply to all namespaces, and so exist only in the default one.
+bool IsMeshWide(absl::string_view kind);
+
 }  // namespace konsul::ctl
 
 #endif  // KONSUL_CMD_KONSULCTL_CONFIG_H_

@@ -144,6 +144,11 @@ absl::StatusOr<json::value> Cluster::Call(const Scope& scope, Api::Question requ
         "Permission denied: the token cannot read all of ", path, " in ", Describe(scope)));
   }
   if (reply.status == 404 && reads) return json::value();
+  // An older server has no config entries in other namespaces.
+  if (reply.status == 400 && path == "/v1/config/" &&
+      absl::StrContains(reply.body, "has only the default namespace")) {
+    return json::value();
+  }
   if (reply.status != 200) return ErrorOf(scope, reply);
   return Parse(reply.body);
 }
@@ -356,7 +361,7 @@ absl::StatusOr<std::vector<Live>> Cluster::Read(const std::vector<Id>& ids, bool
       const json::object node = next();
       live = LiveService(node, next());
     } else {
-      absl::StatusOr<Live> one = ReadOne(id);
+      absl::StatusOr<Live> one = ReadOne(InApi(id));
       KONSUL_RETURN_IF_ERROR(Annotate(one.status(), "reading " + Describe(id)));
       live = *std::move(one);
     }
