@@ -70,7 +70,7 @@ constexpr std::pair<const char*, const char*> kTopics[] = {
     {"Declarative configuration", "apply diff export"},
     {"Members", "members join leave force-leave reload monitor debug keyring keygen rtt"},
     {"Servers", "status info cluster operator snapshot backup migrate"},
-    {"Datacenters", "federation replication dr"},
+    {"Datacenters", "federation replication dr peering"},
     {"Edge nodes and devices", "edge device rollout"},
     {"Teams", "namespace quota usage"},
     {"Network segments", "segment"},

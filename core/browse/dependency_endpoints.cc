@@ -20,6 +20,7 @@
 #include "core/catalog/dependencies.h"
 #include "core/catalog/instances.h"
 #include "core/mesh/config/store.h"
+#include "core/mesh/defaults/name.h"
 #include "core/mesh/intention/intention.h"
 #include "core/record/json_impl.h"
 #include "core/record/json_view.h"
@@ -150,9 +151,9 @@ class GraphReader {
 
  private:
   absl::Status AddUpstreams(const Labels& labels, Dependencies::Builder& builder) {
-    if (call_.node.scope != 0) return absl::OkStatus();  // the mesh is in the default namespace
-    for (const auto& [name, datacenter] : labels.upstreams) {
+    for (const auto& [name, datacenter, space] : labels.upstreams) {
       KONSUL_RETURN_IF_ERROR(view_.tables().Work(api::LongReads::kRowBytes));
+      if (!space.empty() && !absl::EqualsIgnoreCase(space, call_.node.name_space)) continue;
       if (!datacenter.empty() &&
           !absl::EqualsIgnoreCase(datacenter, call_.node.options.datacenter)) {
         continue;
@@ -172,9 +173,10 @@ class GraphReader {
     if (!call_.caller.Allows(api::Resource::kService, edge.to, api::Access::kRead)) {
       return absl::OkStatus();
     }
-    KONSUL_ASSIGN_OR_RETURN(const auto found, intention::Deciding(entries_, edge.from, edge.to));
+    const mesh::Name from(edge.from, call_.node.name_space), to(edge.to, call_.node.name_space);
+    KONSUL_ASSIGN_OR_RETURN(const auto found, intention::Deciding(entries_, from.Key(), to.Key()));
     edge.intention = std::string(found ? record::JsonView(*found, "Action").TextView()
-                                       : intention::DefaultPolicy::Of(call_.node).action());
+                                       : intention::DefaultPolicy::Of(call_.node.root).action());
     if (edge.intention.empty()) edge.intention = "l7";
     return view_.tables().Work(8 * api::LongReads::kRowBytes);
   }
@@ -242,9 +244,7 @@ api::Answer ReadGraph(api::Call& call) {
   View view(call);
   KONSUL_RETURN_IF_ERROR(view.Open([&](const state::ReadTxn& txn, state::WatchSet& watches) {
     using enum state::Table;
-    return call.node.scope != 0
-               ? WatchCatalog(txn, watches)
-               : catalog::WatchTables(txn, watches, {kNodes, kServices, kChecks, kConfigEntries});
+    return catalog::WatchTables(txn, watches, {kNodes, kServices, kChecks, kConfigEntries});
   }));
   GraphReader reader(call, view);
   KONSUL_RETURN_IF_ERROR(reader.Read());

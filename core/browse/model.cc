@@ -76,12 +76,14 @@ void ReadProxy(absl::string_view proxy, Labels& labels, std::string& proxied_id)
   if (upstreams == nullptr || labels.proxied.empty()) return;
   for (const boost::json::value& each : *upstreams) {
     record::JsonReader upstream(each);
-    std::string type, name, datacenter;
+    std::string type, name, datacenter, space, peer;
     upstream.Read("DestinationType", type);
     upstream.Read("DestinationName", name);
     upstream.Read("Datacenter", datacenter);
-    if (type == "prepared_query" || name.empty() || name == "*") continue;
-    labels.upstreams.emplace_back(std::move(name), std::move(datacenter));
+    upstream.Read("DestinationNamespace", space);
+    upstream.Read("DestinationPeer", peer);
+    if (type == "prepared_query" || name.empty() || name == "*" || !peer.empty()) continue;
+    labels.upstreams.push_back({std::move(name), std::move(datacenter), std::move(space)});
   }
 }
 

@@ -53,9 +53,9 @@ inline constexpr size_t kEntryWork = 32;
 struct Labels {
   std::string name, kind, depends_on;
   std::vector<std::string> tags;
-  // Of a sidecar proxy: its service, and the service and datacenter of each upstream.
+  // Of a sidecar proxy: its service, and the service, datacenter and namespace of each upstream.
   std::string proxied = {};
-  std::vector<std::pair<std::string, std::string>> upstreams = {};
+  std::vector<std::array<std::string, 3>> upstreams = {};
 
   friend auto operator<=>(const Labels&, const Labels&) = default;
 };

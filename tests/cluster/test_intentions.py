@@ -110,6 +110,8 @@ class Open(AclTest):
 
         put(root, "default/default/a/b c", 'default/default/"d/e', "deny")
         self.assertEqual([authorize(root, each, '"d/e') for each in ("a/b c", "a")], [False, True])
+        self.assertTrue(authorize(root, "a", "db", space="team"))
+        put(root, "*", "db", "deny")
         self.assertFalse(authorize(root, "a", "db", space="team"))
 
     def test_bad_input_changes_nothing(self) -> None:
@@ -121,7 +123,7 @@ class Open(AclTest):
                 (exact, {"Action": "allow", "SourcePeer": "p"}, "SourcePeer"),
                 (exact, {"Action": "allow", "Meta": {"a": "b"}}, "Meta must not"),
                 (exact + "&ns=team", {"Action": "allow"}, "amespace"),
-                (url("exact", "team/web", "db"), {"Action": "allow"}, "default namespace"),
+                (url("exact", "web", "team/db"), {"Action": "allow"}, "amespace"),
                 (url("exact", "web-*", "db"), {"Action": "allow"}, "wildcard"),
                 (url("exact", "web", "d" * 2000), {"Action": "allow"}, "Name"),
                 (url("exact", "web", "*"), {"Permissions": rule}, "wildcard"),
@@ -192,6 +194,20 @@ class Open(AclTest):
         self.assertEqual([(edge["From"], edge["To"], edge["Intention"])
                           for edge in root.get("/v1/browse/dependencies")["Edges"]],
                          [("web", "cache", "deny"), ("web", "db", "l7")])
+
+    def test_the_graph_of_a_namespace_has_its_own_upstreams(self) -> None:
+        root = self.root
+        root.put("/v1/namespace", {"Name": "team"})
+        upstreams = [{"DestinationName": "db"}, {"DestinationName": "a", "DestinationPeer": "east"},
+                     {"DestinationName": "b", "DestinationNamespace": "default"}]
+        root.put("/v1/catalog/register?ns=team", {"Node": "host", "Address": "192.0.2.1", "Service": {
+            "Kind": "connect-proxy", "Service": "web-sidecar", "Port": 21000, "Proxy": {
+                "DestinationServiceName": "web",
+                "Upstreams": [{**each, "LocalBindPort": 9000 + i} for i, each in enumerate(upstreams)]}}})
+        for prefix, expected in ("", "allow"), ("team/", "deny"):
+            put(root, prefix + "web", prefix + "db", "deny")
+            edges = root.get("/v1/browse/dependencies?ns=team")["Edges"]
+            self.assertEqual([(edge["To"], edge["Intention"]) for edge in edges], [("db", expected)])
 
     def test_explain_leads_to_a_working_connection(self) -> None:
         root = self.root
@@ -280,7 +296,7 @@ class Open(AclTest):
         self.assertIn("Source:       web\n", self.succeeds(root, "intention", "get", by_id))
         self.succeeds(root, "intention", "delete", by_id)
         self.assertEqual(root.ctl("intention", "get", by_id).returncode, 1)
-        self.assertEqual(root.ctl("intention", "check", "team/web", "db").returncode, 2)
+        self.assertEqual(root.ctl("intention", "check", "part/team/web", "db").returncode, 2)
 
 
 class Secured(AclTest):

@@ -254,6 +254,12 @@ api::Answer PutExact(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const Pair pair, Pair::Parse(call));
   KONSUL_RETURN_IF_ERROR(RequireWrite(call, pair.destination));
   KONSUL_ASSIGN_OR_RETURN(Body body, ParseBody(call));
+  // Ignoring the peer would grant access to the local service of that name.
+  const std::string peer = mesh::Name::FromKey(body.pair.source).peer;
+  if (!peer.empty() && peer != mesh::Name::FromKey(pair.source).peer) {
+    return absl::InvalidArgumentError(
+        "SourcePeer differs from the query: use source=peer:PEER/NAMESPACE/NAME");
+  }
   body.pair = pair;
   KONSUL_ASSIGN_OR_RETURN(const json::object source, SourceOf(call, body, ""));
   const auto set = [&](const json::object& entry, json::array& sources) -> absl::StatusOr<bool> {
