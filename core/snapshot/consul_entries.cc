@@ -95,7 +95,7 @@ absl::Status ImportConfigEntry(const json::value& record, ImportedRows& rows) {
   }
   if (!fields.is_object()) return absl::InvalidArgumentError("it has no entry");
   fields.get_object()["Kind"] = kind;
-  // Only the default namespace has callers, so other sources can be left out safely.
+  // Other partitions have no callers here, so their sources can be left out safely.
   absl::Status skipped;
   if (json::value* sources = fields.get_object().if_contains("Sources");
       sources != nullptr && sources->is_array()) {
@@ -106,9 +106,10 @@ absl::Status ImportConfigEntry(const json::value& record, ImportedRows& rows) {
       if (source["Namespace"].text() == "*" || Place(&fields)["Namespace"].text() == "*") {
         return absl::InvalidArgumentError("an intention has a wildcard namespace");
       }
-      if (!each.is_object() || !IsLocal(source["Namespace"]) || !IsLocal(source["Partition"]) ||
-          source["Peer"].size() + source["SamenessGroup"].size() > 0) {
-        skipped = absl::UnimplementedError("ConfigEntry with intentions of a peer or namespace");
+      if (!each.is_object() || !IsLocal(source["Partition"]) ||
+          source["SamenessGroup"].size() > 0) {
+        skipped = absl::UnimplementedError(
+            "ConfigEntry with intentions of a partition or sameness group");
         continue;
       }
       KONSUL_RETURN_IF_ERROR(SpellTimes(each.get_object()));

@@ -175,8 +175,20 @@ absl::StatusOr<std::string> Pki::CrossSign(absl::string_view issuer, absl::strin
 absl::Status Pki::CheckKey(absl::string_view bundle, absl::string_view key) {
   KONSUL_ASSIGN_OR_RETURN(const Certificates all, ReadAll(bundle));
   KONSUL_ASSIGN_OR_RETURN(const Key parsed, ReadKey(key));
-  if (X509_check_private_key(sk_X509_value(all.get(), 0), parsed.get()) == 1)
-    return absl::OkStatus();
+  X509* const leaf = sk_X509_value(all.get(), 0);
+  if (X509_get_ext_by_NID(leaf, NID_tlsfeature, -1) >= 0)
+    return Invalid("proxies do not staple OCSP responses: use a certificate without must-staple");
+  if (EVP_PKEY_is_a(parsed.get(), "EC") == 1) {
+    char curve[64] = "";
+    int spelled_out = 0;
+    EVP_PKEY_get_group_name(parsed.get(), curve, sizeof curve, nullptr);
+    EVP_PKEY_get_int_param(parsed.get(), "decoded-from-explicit", &spelled_out);
+    const int id = OBJ_sn2nid(curve);
+    if (spelled_out != 0 ||
+        (id != NID_X9_62_prime256v1 && id != NID_secp384r1 && id != NID_secp521r1))
+      return Invalid("use one of the named curves P-256, P-384 and P-521");
+  }
+  if (X509_check_private_key(leaf, parsed.get()) == 1) return absl::OkStatus();
   return Invalid("the key does not match the certificate");
 }
 

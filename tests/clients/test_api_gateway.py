@@ -66,10 +66,10 @@ class ApiGateway(EnvoyTest):
     def route(self, name, *rules, **fields):
         self.one.write("http-route", name, Parents=[{"Name": "edge"}], Rules=rules, **fields)
 
-    def certificate(self, name):
+    def certificate(self, name, *key):
         path = pathlib.Path(self.directory, f"{name}.pem")
         key = subprocess.run(
-            ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", "-", "-out", path, "-subj",
+            ["openssl", "req", "-x509", "-newkey", *(key or ["rsa:2048"]), "-nodes", "-keyout", "-", "-out", path, "-subj",
              f"/CN={name}", "-addext", f"subjectAltName=DNS:{name}"], check=True, capture_output=True, text=True)
         return {"Certificate": path.read_text(), "PrivateKey": key.stdout}
 
@@ -82,8 +82,8 @@ class ApiGateway(EnvoyTest):
         self.route("shop", rule("/v1", {"Name": "old", "Weight": 3}, {
             "Name": "new", "Weight": 1, "Filters": {"URLRewrite": {"Path": "/v2"}},
             "ResponseFilters": {"Headers": [{"Set": {"canary": "yes"}}]}},
-            URLRewrite={"Path": "/"}, Headers=[{"Add": {"via-route": "100%"}, "Remove": ["secret"]}]),
-            rule("/v1/cart", "new", how="exact", URLRewrite={"Path": "/basket"}),
+            URLRewrite={"Path": "/"}, Headers=[{"Add": {"via-route": "caf%C3%A9 100%"}, "Remove": ["secret"]}]),
+            rule("/v1/cart", {"Name": "new", "Weight": 1}, "old", how="exact", URLRewrite={"Path": "/basket"}),
             rule("/flaky", "old", RetryFilter={"NumRetries": 3, "RetryOnStatusCodes": [503]}),
             rule("/ha.*", "old", how="regex", TimeoutFilter={"RequestTimeout": "100ms"}),
             {"Services": [{"Name": "new"}], "Matches": [
@@ -92,11 +92,12 @@ class ApiGateway(EnvoyTest):
             Hostnames=["*.shop.example"])
         shop = functools.partial(get, Host=f"www.shop.example:{HTTP}")
         self.assertEqual(self.reaches("new", lambda: shop("/v1/cart"))["path"], "/basket")
+        self.assertEqual({shop("/v1/cart").json()["name"] for _ in range(20)}, {"new"})
         seen = collections.Counter()
         for _ in range(400):
             reply = shop("/v1/x?y=1", secret="1")
             body = reply.json()
-            self.assertEqual((body["headers"]["via-route"], "secret" in body["headers"]), ("100%", False))
+            self.assertEqual((body["headers"]["via-route"], "secret" in body["headers"]), ("caf%C3%A9 100%", False))
             seen[body["name"], body["path"], reply.headers.get("canary")] += 1
         self.assertEqual(set(seen), {("old", "/x?y=1", None), ("new", "/v2/x?y=1", "yes")})
         self.assertAlmostEqual(seen["old", "/x?y=1", None], 300, delta=50)  # 5.8 standard deviations
@@ -138,6 +139,38 @@ class ApiGateway(EnvoyTest):
             self.one.write("inline-certificate", "a.example", Certificate=pairs["a.example"]["Certificate"],
                            PrivateKey=pairs["b.example"]["PrivateKey"])
 
+    def test_refuses_what_envoy_would_reject(self):
+        curve = ("ec", "-pkeyopt", "ec_paramgen_curve:P-256")
+        self.one.write("inline-certificate", "a", **self.certificate("a", *curve))
+        for text, *key in (("named curves", "ec", "-pkeyopt", "ec_paramgen_curve:secp256k1"),
+                           ("named curves", *curve, "-pkeyopt", "ec_param_enc:explicit"),
+                           ("must-staple", *curve, "-addext", "tlsfeature=status_request")):
+            with self.assertRaisesRegex(HttpError, text):
+                self.one.write("inline-certificate", "a", **self.certificate("a", *key))
+        for text, each in (
+                ("8192 bytes", rule("/", Headers=[{"Set": {"a": "x" * 8192}}])),
+                ("256 headers", rule("/", Headers=[{"Add": {"a": "x"}}] * 257)),
+                ("must start with", rule("/", URLRewrite={"Path": "y"})),
+                ("1024 bytes", {"Matches": [{"Query": [{"Match": "present", "Name": "x" * 1025}]}]})):
+            self.assertRaisesRegex(HttpError, text, self.route, "a", each)
+        with self.assertRaisesRegex(HttpError, "at least one key"):
+            self.one.write("jwt-provider", "a", JSONWebKeySet={
+                "Local": {"JWKS": base64.b64encode(b'{"keys":[{"kty":"RSA"}]}').decode()}})
+
+    def test_changes_reach_pooled_connections(self):
+        self.service(self.one, "api")
+        web = self.service(self.one, "web", upstreams=("api",))
+        self.reaches("api", web.upstream)
+        keys = self.one.agent.get("/v1/config/jwt-provider/idp")["JSONWebKeySet"]
+        for issuer in ("idp", "second", "third"):  # at first, that of the other provider too
+            self.one.write("jwt-provider", "twin", Issuer=issuer, JSONWebKeySet=keys)
+            self.one.write("service-intentions", "api", Sources=[{"Name": "web", "Permissions": [
+                {"Action": "allow", "HTTP": {"PathPrefix": path}, "JWT": requires(name)}
+                for path, name in (("/a", "idp"), ("/", "twin"))]}])
+            self.gets(200, functools.partial(web.upstream, authorization=bearer(iss=issuer)))
+            self.gets(403, web.upstream)
+        self.assertIn('"Immediate"', self.one.proxies[0].admin("/server_info"))
+
     def test_tokens_at_the_gateway(self):
         self.service(self.one, "web")
         get = self.gateway({"Port": HTTP, "Protocol": "http"}, {
@@ -155,6 +188,8 @@ class ApiGateway(EnvoyTest):
                 ("staff.example", "/admin", {"org": "us", "role": "admin"}, 200)):
             self.assertEqual(get(path, Host=host, authorization=bearer(**claims)).status, status, (host, path, claims))
         self.assertNotIn("claims", get(claims="forged").json()["headers"])
+        self.assertEqual(["authorization" in get(path, authorization=bearer(role="admin")).json()["headers"]
+                          for path in ("/", "/admin")], [True, False])
 
     def test_tokens_in_intentions(self):
         pair = self.certificate("localhost")

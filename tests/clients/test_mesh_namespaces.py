@@ -52,6 +52,8 @@ class Namespaces(EnvoyTest):
             one.write("service-intentions", "db", Namespace="pay", Sources=[source("*", "*"), source("pay", "web", "deny")])
             self.reaches("pay-db", lambda: shop.upstream(1))
             self.gets(denied, pay.upstream)
+        one.agent.call("DELETE", "/v1/namespace/pay")
+        self.gets(503, lambda: shop.upstream(1))
 
     def test_gateways(self):
         one, two = self.one, self.two

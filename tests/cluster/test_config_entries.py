@@ -39,10 +39,9 @@ REFUSED = [
     (400, "mesh_gateway is given twice", entry("service-defaults", "a", MeshGateway={}, mesh_gateway={})),
     (400, "must be a single value", entry("service-defaults", "a", Protocol=["http"])),
     (400, "must be a whole number", listeners({"Port": 1.5})),
-    (400, "only the default namespace", entry("service-defaults", "a", Namespace="team")),
-    (400, "Sources[0].Peer", source(Action="allow", Peer="other")),
-    (400, "Permissions[0].JWT", source(Permissions=[{"JWT": {"Providers": [{"Name": "a"}]}}])),
-    (400, "RateLimits", entry("service-defaults", "a", RateLimits={"InstanceLevel": {"Routes": [{}]}})),
+    (400, "default partition", entry("service-defaults", "a", Partition="team")),
+    (400, "Sources[0].SamenessGroup", source(Action="allow", SamenessGroup="other")),
+    (500, "needs one of", entry("service-defaults", "a", RateLimits={"InstanceLevel": {"Routes": [{}]}})),
     (400, "20 levels", entry("proxy-defaults", "global", Config=json.loads('{"a":' * 25 + "1" + "}" * 25))),
     (500, "control character", entry("service-defaults", "a\0b")),
     (500, "longer than 256", entry("service-defaults", "a" * 257)),
@@ -128,9 +127,9 @@ class ConfigEntries(AclTest):
             with self.subTest(text):
                 self.assert_fails(client, ("PUT", "/v1/config", each), status, text,
                                   f"config entry {each['Kind']} \"{each['Name'][0]}")
-        self.assert_fails(client, ("PUT", "/v1/config", entry("api-gateway", "a")), 400, "supports only")
-        for query in ("ns=team", "sameness-group=a"):
-            self.assert_fails(client, ("GET", f"/v1/config/mesh?{query}"), 400, "is not supported")
+        self.assert_fails(client, ("PUT", "/v1/config", entry("sameness-group", "a")), 400, "supports only")
+        for query, text in ("ns=team", "does not exist"), ("sameness-group=a", "is not supported"):
+            self.assert_fails(client, ("GET", f"/v1/config/mesh?{query}"), 400, text)
         self.assertEqual(client.get("/v1/config/?ns=default"), [])
 
     def test_entries_survive_a_snapshot_and_block_until_they_change(self) -> None:
@@ -256,13 +255,15 @@ class ConfigEntries(AclTest):
     def test_import_from_consul(self) -> None:
         client = Client(self.single(FAST))
         jwt = {**source(Action="allow"), "JWT": {"Providers": [{"Name": "a"}]}}
-        self.assert_fails(client, ("PUT", "/v1/snapshot", consul_archive(jwt)), 400, '"db": JWT is not')
+        client.put("/v1/snapshot", consul_archive(jwt))
+        self.assertEqual(entries(client)["service-intentions/db"]["JWT"], jwt["JWT"])
         client.put("/v1/snapshot", consul_archive(
             {"Kind": "mesh", "Hash": 2**63, "Later": {"a": 1}, "TLS": None},
-            entry("exported-services", "default"),
-            entry("service-resolver", "far", Redirect={"Service": "far", "Peer": "other"}),
+            entry("sameness-group", "all"),
+            entry("service-resolver", "far", Redirect={"Service": "far", "Partition": "other"}),
             entry("service-intentions", "web", JWT=None, Sources=[
-                {"Name": "api", "Peer": "other", "Action": "allow"},
+                {"Name": "api", "Peer": "other", "Action": "deny"},
+                {"Name": "api", "Partition": "other", "Action": "allow"},
                 {"Name": "api", "Peer": "", "Permissions": GET, "LegacyCreateTime": None}])))
         found = entries(client)
         self.assertEqual(list(found), [
@@ -273,13 +274,14 @@ class ConfigEntries(AclTest):
                          {"protocol": "http", "limits": {"max_connections": 5}})
         self.assertEqual(found["service-resolver/web"]["ConnectTimeout"], "5s")
         self.assertEqual([each["Weight"] for each in found["service-splitter/web"]["Splits"]], [66.67, 33.33])
-        self.assertEqual([each["Permissions"] for each in found["service-intentions/web"]["Sources"]], [GET])
+        self.assertEqual({each.get("Peer"): each.get("Permissions")
+                          for each in found["service-intentions/web"]["Sources"]}, {None: GET, "other": None})
         web, others = found["service-intentions/db"]["Sources"]
         self.assertEqual(web["LegacyCreateTime"], "2026-12-26T17:05:03.090209044Z")
         self.assertEqual((web["LegacyID"][:8], web["LegacyMeta"], web["Description"], web["Precedence"]),
                          ("9e8a468a", {"k": "v"}, "reads", 9))
         self.assertEqual((others["Name"], others["Action"]), ("*", "deny"))
-        for skipped in ("exported-services", "far", "Intention of a peer or namespace (1)"):
+        for skipped in ("sameness-group", "far", "Intention of a peer or namespace (1)"):
             self.assertIn(skipped, client.node.log())
 
 

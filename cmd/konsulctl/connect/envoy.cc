@@ -15,6 +15,7 @@
 #include <system_error>
 #include <utility>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "cmd/addresses/addresses.h"
@@ -187,6 +188,10 @@ absl::Status Exec(const flags::Parsed& parsed, const std::string& bootstrap) {
   }
   // Otherwise two Envoys on one machine would need different base IDs.
   if (!hot_restart) words.emplace_back("--disable-hot-restart");
+  // Otherwise open HTTP connections would keep an outdated JWT provider for minutes.
+  if (absl::c_none_of(words,
+                      [](const std::string& word) { return word.starts_with("--drain-strategy"); }))
+    words.insert(words.end(), {"--drain-strategy", "immediate"});
   std::vector<char*> arguments;
   arguments.reserve(words.size() + 1);
   for (std::string& word : words) arguments.push_back(word.data());

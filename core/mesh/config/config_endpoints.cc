@@ -107,6 +107,8 @@ absl::Status CheckCertificate(const Call& call, const Entry& entry) {
     return absl::InvalidArgumentError(
         "use an RSA key of at least 2048 bits, or an EC key of at least 256");
   }
+  if (info.common_name.empty() && info.dns_names.empty())
+    return absl::InvalidArgumentError("the certificate needs a common name or a DNS name");
   return mesh->options.pki->CheckKey(certificate, Place(&json)["PrivateKey"].text());
 }
 

@@ -3,6 +3,7 @@
 #include <set>
 #include <string>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/strip.h"
@@ -17,6 +18,8 @@ namespace konsul::mesh {
 namespace {
 
 constexpr size_t kApiListenersMax = 256, kHostnamesMax = 64, kMatchStepsMax = 50'000;
+// Within Envoy's own limits, beyond which it would reject all routes of the port.
+constexpr size_t kHeaderChangesMax = 256, kHeaderBytesMax = 8192, kMatchNameMax = 1024;
 constexpr size_t kRouteProductMax = 10'000;  // host names times matches times services
 
 absl::Status CheckHostname(const Place& host) {
@@ -35,11 +38,22 @@ absl::Status CheckReferences(const Place& list) {
 }
 
 absl::Status CheckFilters(const Place& owner) {
+  size_t changes = 0;
   for (const char* side : {"Filters", "ResponseFilters"}) {
     for (const Place& each : owner[side]["Headers"].items()) {
       KONSUL_RETURN_IF_ERROR(CheckHeaderNames(each));
+      for (const char* verb : {"Add", "Set"}) {
+        for (const Place& value : each[verb].items()) {
+          KONSUL_REFUSE_IF(++changes > kHeaderChangesMax ||
+                               value.key().size() + value.text().size() > kHeaderBytesMax,
+                           each[verb], "exceeds the limit of ", kHeaderChangesMax, " headers of ",
+                           kHeaderBytesMax, " bytes each");
+        }
+      }
     }
   }
+  const Place path = owner["Filters"]["URLRewrite"]["Path"];
+  KONSUL_REFUSE_IF(path && !absl::StartsWith(path.text(), "/"), path, "must start with '/'");
   return CheckJwt(owner["Filters"]);
 }
 
@@ -49,6 +63,8 @@ absl::Status CheckMatch(const Place& match, bool of_path, size_t& steps) {
   const Place value = match["Value"];
   KONSUL_REFUSE_IF(!of_path && match.Count({"Match", "Name"}) < 2, match,
                    "needs a Match and a Name");
+  KONSUL_REFUSE_IF(match["Name"].text().size() > kMatchNameMax, match["Name"], "exceeds ",
+                   kMatchNameMax, " bytes");
   KONSUL_REFUSE_IF(!value && how != "present", value, "is required");
   if (how != "regex") {
     KONSUL_REFUSE_IF(of_path && !absl::StartsWith(value.text(), "/"), value, "must start with '/'");
@@ -82,13 +98,19 @@ absl::Status CheckJwtProvider(const Place& entry) {
     std::string text;
     const bool decoded = absl::Base64Unescape(keys.text(), &text);
     const boost::json::value parsed = record::ParseJson(text).value_or(nullptr);
-    KONSUL_REFUSE_IF(!decoded || Place(&parsed)["keys"].size() == 0, keys,
+    const auto complete = [](const Place& key) {
+      return key["kty"] && (key.Count({"n", "e"}) == 2 || key["x"] || key["k"]);
+    };
+    KONSUL_REFUSE_IF(!decoded || absl::c_none_of(Place(&parsed)["keys"].items(), complete), keys,
                      "must be a JSON Web Key Set with at least one key, in base64");
   }
   KONSUL_REFUSE_IF(remote && !central::ServerOf(remote["URI"].text()), remote["URI"],
                    "must be an http or https URL without credentials");
   const Place trusted = remote["JWKSCluster"]["TLSCertificates"]["TrustedCA"];
   KONSUL_REFUSE_IF(trusted && trusted.size() != 1, trusted, "needs exactly one source");
+  const Place pem = trusted["InlineString"];
+  KONSUL_REFUSE_IF(pem && !absl::StrContains(pem.text(), "BEGIN CERTIFICATE"), pem,
+                   "must be in PEM");
   const Place backoff = remote["RetryPolicy"]["RetryPolicyBackOff"], most = backoff["MaxInterval"];
   KONSUL_REFUSE_IF(
       most && (!backoff["BaseInterval"] || most.number() < backoff["BaseInterval"].number()),
@@ -96,6 +118,9 @@ absl::Status CheckJwtProvider(const Place& entry) {
   for (const Place& each : entry["Locations"].items()) {
     KONSUL_REFUSE_IF(each.size() != 1 || !each.items()[0]["Name"], each,
                      "needs one of Header, QueryParam and Cookie, with a Name");
+    const Place header = each["Header"]["Name"];
+    KONSUL_REFUSE_IF(header && !IsChangeableHeader(header.text()), header,
+                     "is not a header that a proxy can change");
   }
   const Place forwarding = entry["Forwarding"];
   KONSUL_REFUSE_IF(forwarding && !forwarding["HeaderName"], forwarding, "needs a HeaderName");

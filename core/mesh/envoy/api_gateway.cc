@@ -101,11 +101,22 @@ Message ServiceRoute(Context& context, const Upstreams& upstreams, const Candida
   return route;
 }
 
+void RemoveTokens(JsonView provider, Message& route) {
+  if (!provider["Locations"]) route.Add("request_headers_to_remove", "authorization");
+  for (const JsonView each : provider["Locations"].List()) {
+    if (each["Header"] && !each["Header"]["Forward"].Bool())
+      route.Add("request_headers_to_remove", each["Header"]["Name"].Text());
+  }
+}
+
 // The listener's Override always applies, and its Default unless the route has a requirement.
-void RequireTokens(JsonView listener, JsonView own, Message& route) {
+void RequireTokens(const Context& context, JsonView listener, JsonView own, Message& route) {
+  const JsonView providers = context.Entry("api-gateway", context.identity)["JWTProviders"];
   Message all;
   for (const JsonView jwt : {listener["Override"]["JWT"], own ? own : listener["Default"]["JWT"]}) {
     if (jwt) all.Add("and_rules.rules", JwtPermission(jwt["Providers"].List()));
+    for (const JsonView each : jwt["Providers"].List())
+      RemoveTokens(providers[absl::AsciiStrToLower(each["Name"].Text())], route);
   }
   if (all.json.empty()) return;
   SetRbac(Message("action", "ALLOW")
@@ -132,6 +143,8 @@ Message HostOf(Context& context, const Upstreams& upstreams, JsonView listener,
   Message host = Message("name", domain).Add("domains", domain);
   for (const Candidate& each : candidates) {
     std::vector<JsonView> services = each.rule["Services"].List();
+    const auto idle = [](JsonView service) { return service["Weight"].Number() <= 0; };
+    if (!absl::c_all_of(services, idle)) std::erase_if(services, idle);
     if (services.empty()) services.emplace_back();
     const auto weight = [](JsonView service) { return std::max(service["Weight"].Number(), 1.0); };
     double total = 0, sum = 0;
@@ -140,7 +153,7 @@ Message HostOf(Context& context, const Upstreams& upstreams, JsonView listener,
     // number per request, so the shares add up.
     for (const JsonView service : services) {
       Message route = ServiceRoute(context, upstreams, each, service);
-      RequireTokens(listener, each.Filter(service, "JWT"), route);
+      RequireTokens(context, listener, each.Filter(service, "JWT"), route);
       sum += weight(service);
       if (sum < total) {
         route.Set("match.runtime_fraction.default_value",

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "core/mesh/defaults/hosts.h"
@@ -106,7 +107,14 @@ Message JwtFilter(Context& context, JsonView providers) {
   Message config, rule("match.prefix", "/");
   // One by one, because `optional` alone tries only the first provider of an issuer.
   for (const auto& [name, entry] : providers.Members()) {
-    config.Put("providers", name, Provider(context, name, entry));
+    Message provider = Provider(context, name, entry);
+    // Envoy removes a valid token at once, but another provider or route may need it.
+    const std::string issuer = entry["Issuer"].Text();
+    const auto readers = absl::c_count_if(providers.Object(), [&](const auto& other) {
+      return issuer.empty() || JsonView(other.value())["Issuer"].Text(issuer) == issuer;
+    });
+    if (readers > 1 || context.kind == Context::Kind::kApiGateway) provider.Set("forward", true);
+    config.Put("providers", name, std::move(provider));
     Message tried;
     tried.Add("requires_any.requirements", Message("provider_name", name))
         .Add("requires_any.requirements", optional);

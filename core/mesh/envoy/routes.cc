@@ -49,10 +49,13 @@ void SetRetries(JsonView destination, Message& action) {
 std::string HeaderValue(const std::string& text) {
   static const LazyRE2 kLiteral = {R"(([^%]+|%%|%[A-Z][A-Z0-9_]+(?:\([^)]*\))?(?::\d+)?%))",
                                    RE2::Latin1};
+  static const LazyRE2 kUrlEscape = {"^%[A-F][0-9A-F]"};
   re2::StringPiece rest(text);
   std::string value, part;
   while (!rest.empty()) {
-    if (RE2::Consume(&rest, *kLiteral, &part)) {
+    const bool escape = RE2::PartialMatch(rest, *kUrlEscape) && !rest.starts_with("%CEL(") &&
+                        !rest.starts_with("%ACCESS_");
+    if (!escape && RE2::Consume(&rest, *kLiteral, &part)) {
       value += part;
     } else {
       value += "%%";

@@ -154,6 +154,9 @@ struct Contents::Shared : Content {
 };
 
 bool Contents::Accepts(Format format, const http::Response& response) {
+  // The instances of a deleted namespace are gone, and must not stay cached.
+  if (response.status == 400 && absl::StartsWith(response.body, "Namespace \""))
+    return format == Format::kInstances || format == Format::kPassing;
   return response.status == 200 ||
          (response.status == 404 && (format == Format::kEntry || format == Format::kQuery) &&
           !absl::StartsWith(response.body, "Invalid URL path"));
@@ -166,7 +169,7 @@ absl::StatusOr<std::shared_ptr<const Content>> Contents::Parse(Format format,
   content.default_allow = format == Format::kIntentions &&
                           response.headers.Get("X-Konsul-Default-Intention-Policy") == "allow";
   std::string body = std::move(response.body);
-  if (response.status == 404) body = format == Format::kQuery ? "[]" : "null";
+  if (response.status != 200) body = format == Format::kEntry ? "null" : "[]";
   const Key key{body.size(), format, content.default_allow, body};
   auto known = by_source_.find(key);
   if (known == by_source_.end()) {

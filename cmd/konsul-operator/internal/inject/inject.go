@@ -157,7 +157,8 @@ func sidecars(c *v1alpha1.KonsulCluster, pod *corev1.Pod, mode string, redirect 
 		mounts := []corev1.VolumeMount{{Name: "konsul-envoy", MountPath: "/konsul/envoy"}}
 		volumes = append(volumes, agentpod.Memory("konsul-envoy"))
 		proxy.Image, proxy.VolumeMounts = c.Spec.Injection.EnvoyImage, mounts
-		proxy.Command = []string{"envoy", "--config-path", "/konsul/envoy/bootstrap.json", "--disable-hot-restart", "--concurrency", "2"}
+		proxy.Command = []string{"envoy", "--config-path", "/konsul/envoy/bootstrap.json", "--disable-hot-restart", "--concurrency", "2",
+			"--drain-strategy", "immediate"}
 		containers = append(containers, corev1.Container{
 			Name: "konsul-bootstrap", Image: agent.Image, VolumeMounts: mounts,
 			Command: append([]string{"sh", "-ec", `konsulctl connect envoy -bootstrap -grpc-addr=127.0.0.1:8502 "$@" >/konsul/envoy/bootstrap.json`, "sh"}, target...),
