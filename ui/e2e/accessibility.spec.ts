@@ -23,6 +23,8 @@ const PAGES: [path: string, text: string, link?: string | RegExp][] = [
   ['dependencies', 'shop-db'],
   ['mesh', 'No service is in the mesh'],
   ['intentions', 'The default policy is deny'],
+  ['config', 'No config entries'],
+  ['peers', 'No peers'],
   ['kv/shop/', 'settings.json'],
   ['kv/shop/create', 'Empty value'],
   ['kv/shop/?tab=history', 'shop/db/url'],

@@ -16,11 +16,11 @@ import {
 /** Presses Tab until the target has the focus, which must be visible. */
 async function tabTo(target: Locator) {
   await expect(target).toBeVisible();
-  for (let presses = 0; presses < 45; presses++) {
+  for (let presses = 0; presses < 47; presses++) {
     if (await target.evaluate((element) => element.matches(':focus-visible'))) return;
     await target.page().keyboard.press('Tab');
   }
-  throw new Error(`45 presses of Tab did not reach ${target}.`);
+  throw new Error(`47 presses of Tab did not reach ${target}.`);
 }
 
 test('finds an instance with the keyboard alone', async ({ page }) => {

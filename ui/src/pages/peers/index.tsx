@@ -13,7 +13,7 @@ import {
   StatusBadge,
   type Column,
 } from '../../components';
-import { DEFAULT_NS, href, useLive, useRoute } from '../../lib';
+import { DEFAULT_NS, href, usePolled, useRoute } from '../../lib';
 import { entryHref } from '../config/model';
 import { nameText, ServiceLink, type MeshName } from '../mesh/name';
 import { DeleteDialog, EstablishDialog, peeringPath, TokenDialog } from './Dialogs';
@@ -33,6 +33,9 @@ interface Peering {
 }
 
 type Open = (dialog: [typeof TokenDialog]) => void;
+
+// Heartbeats wake no blocking query.
+const POLL_MS = 3000;
 
 const STATES: Record<string, [tone: string, label: string, about: string]> = {
   PENDING: ['info', 'Pending', 'The other cluster has not used the token yet.'],
@@ -57,7 +60,7 @@ const COLUMNS: Column<Peering>[] = [
 ];
 
 function PeerList({ open }: { open: Open }) {
-  const peerings = useLive<Peering[]>('/v1/peerings');
+  const peerings = usePolled<Peering[]>('/v1/peerings', POLL_MS);
   return (
     <>
       <PageHeader
@@ -97,7 +100,7 @@ function parseName(text: string): MeshName {
 }
 
 function PeerPage({ name, open }: { name: string; open: Open }) {
-  const found = useLive<Peering>(peeringPath(name));
+  const found = usePolled<Peering>(peeringPath(name), POLL_MS);
   const peering = found.data;
   const services = (label: string, names: string[] | null, cell: Column<MeshName>['cell']) => (
     <PagedTable
