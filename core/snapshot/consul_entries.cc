@@ -20,7 +20,7 @@
 #include "core/mesh/config/entry.h"
 #include "core/mesh/config/place.h"
 #include "core/mesh/config/schema.h"
-#include "core/mesh/config/tenancy.h"
+#include "core/mesh/defaults/name.h"
 #include "core/record/codec.h"
 #include "core/snapshot/consul_records.h"
 #include "core/snapshot/message_pack.h"
@@ -58,11 +58,10 @@ absl::Status Add(const json::value& fields, absl::string_view key_prefix,
     return {entry.status().code(),
             absl::StripPrefix(entry.status().message(), mesh::kDecodingFailed)};
   }
-  // Neither namespaces nor peerings are imported.
-  if (mesh::HasQualifiedNames(*entry)) {
+  if (!mesh::Name::FromKey(entry->name).in_default()) {
     return absl::UnimplementedError(absl::StrCat("config entry ", entry->kind, " ",
                                                  mesh::InQuotes(entry->name),
-                                                 ": it names a peer, namespace or partition"));
+                                                 ": namespaces are not imported"));
   }
   rows.push_back(
       {Entry::kTable, absl::StrCat(key_prefix, entry->Key(), key_suffix), record::Encode(*entry)});

@@ -8,6 +8,7 @@
 #include "core/api/execute.h"
 #include "core/base/status.h"
 #include "core/kv/history/records.h"
+#include "core/mesh/config/tenancy.h"
 #include "core/snapshot/cluster_tokens.h"
 #include "core/snapshot/row_bytes.h"
 #include "core/snapshot/staging.h"
@@ -57,8 +58,11 @@ class Restorer {
       }
       // Older servers would drop the fields and tables that they do not know.
       const bool is_level = row.table == state::Table::kMeta && row.key == state::kMetaLevel;
-      const uint64_t level =
-          is_level ? state::DecodeU64(row.value).value_or(0) : LevelOf(row.table);
+      uint64_t level = is_level ? state::DecodeU64(row.value).value_or(0) : LevelOf(row.table);
+      if (row.table == mesh::Entry::kTable) {  // an archive of Consul has no level
+        const auto entry = record::Decode<mesh::Entry>(row.value);
+        if (entry.ok()) level = std::max(level, mesh::LevelOf(*entry));
+      }
       if (level > 0) KONSUL_RETURN_IF_ERROR(api::RequireLevel(node_, level));
       if (!state::InfoOf(row.table).restored) continue;
       AppendRow(static_cast<uint8_t>(row.table), row.key, row.value, piece);
