@@ -39,6 +39,15 @@ const (
 	DrStatusRoleWitness   DrStatusRole = "witness"
 )
 
+// Defines values for PeeringState.
+const (
+	PeeringStateACTIVE       PeeringState = "ACTIVE"
+	PeeringStateESTABLISHING PeeringState = "ESTABLISHING"
+	PeeringStateFAILING      PeeringState = "FAILING"
+	PeeringStatePENDING      PeeringState = "PENDING"
+	PeeringStateTERMINATED   PeeringState = "TERMINATED"
+)
+
 // Defines values for RegisteredCheckStatus.
 const (
 	RegisteredCheckStatusCritical RegisteredCheckStatus = "critical"
@@ -767,6 +776,30 @@ type BrowseInstance struct {
 			Warning int `json:"Warning,omitzero"`
 		} `json:"Weights,omitzero"`
 	} `json:"Service,omitzero"`
+
+	// Sidecar With fold-sidecars: its least healthy sidecar proxy. Missing when empty.
+	Sidecar struct {
+		Checks []struct {
+			CheckID     string         `json:"CheckID,omitzero"`
+			CreateIndex uint64         `json:"CreateIndex,omitzero"`
+			Definition  map[string]any `json:"Definition,omitzero"`
+			ExposedPort int            `json:"ExposedPort,omitzero"`
+			Interval    string         `json:"Interval,omitzero"`
+			ModifyIndex uint64         `json:"ModifyIndex,omitzero"`
+			Name        string         `json:"Name,omitzero"`
+			Node        string         `json:"Node,omitzero"`
+			Notes       string         `json:"Notes,omitzero"`
+			Output      string         `json:"Output,omitzero"`
+			ServiceID   string         `json:"ServiceID,omitzero"`
+			ServiceName string         `json:"ServiceName,omitzero"`
+			ServiceTags []string       `json:"ServiceTags,omitzero"`
+			Status      string         `json:"Status,omitzero"`
+			Timeout     string         `json:"Timeout,omitzero"`
+			Type        string         `json:"Type,omitzero"`
+		} `json:"Checks,omitzero"`
+		ID      string `json:"ID,omitzero"`
+		Service string `json:"Service,omitzero"`
+	} `json:"Sidecar,omitzero"`
 	Status string `json:"Status,omitzero"`
 }
 
@@ -854,6 +887,9 @@ type BrowseService struct {
 
 	// Primaries Non-critical instances that a database check has tagged primary. Missing when empty.
 	Primaries uint64 `json:"Primaries,omitzero"`
+
+	// Sidecars With fold-sidecars: the number of its sidecar proxies. Missing when empty.
+	Sidecars uint64 `json:"Sidecars,omitzero"`
 
 	// Status That of the worst instance.
 	Status string `json:"Status,omitzero"`
@@ -1680,6 +1716,34 @@ type NodeId = string
 // NodeUuid Node ID as a UUID. Requests also accept the 16-digit short form.
 type NodeUuid = string
 
+// Peering defines model for Peering.
+type Peering struct {
+	CreateIndex         uint64            `json:"CreateIndex,omitzero"`
+	Error               string            `json:"Error,omitzero"`
+	ID                  string            `json:"ID"`
+	Meta                map[string]string `json:"Meta,omitzero"`
+	ModifyIndex         uint64            `json:"ModifyIndex,omitzero"`
+	Name                string            `json:"Name"`
+	PeerCAPems          []string          `json:"PeerCAPems,omitzero"`
+	PeerID              string            `json:"PeerID,omitzero"`
+	PeerServerAddresses []string          `json:"PeerServerAddresses,omitzero"`
+	Remote              struct {
+		Datacenter string `json:"Datacenter,omitzero"`
+		Partition  string `json:"Partition,omitzero"`
+	} `json:"Remote"`
+	State        PeeringState `json:"State"`
+	StreamStatus struct {
+		ExportedServices []string `json:"ExportedServices,omitzero"`
+		ImportedServices []string `json:"ImportedServices,omitzero"`
+		LastHeartbeat    string   `json:"LastHeartbeat,omitzero"`
+		LastReceive      string   `json:"LastReceive,omitzero"`
+		LastSend         string   `json:"LastSend,omitzero"`
+	} `json:"StreamStatus"`
+}
+
+// PeeringState defines model for Peering.State.
+type PeeringState string
+
 // PreparedQuery defines model for PreparedQuery.
 type PreparedQuery struct {
 	CreateIndex uint64 `json:"CreateIndex,omitzero"`
@@ -1753,8 +1817,11 @@ type ProxyReport struct {
 	CreateIndex uint64 `json:"CreateIndex,omitzero"`
 	ModifyIndex uint64 `json:"ModifyIndex,omitzero"`
 	Node        string `json:"Node,omitzero"`
-	ProxyID     string `json:"ProxyID,omitzero"`
-	Rejections  []struct {
+
+	// Program envoy or built-in, once the proxy has responded to its configuration. Missing when empty.
+	Program    string `json:"Program,omitzero"`
+	ProxyID    string `json:"ProxyID,omitzero"`
+	Rejections []struct {
 		Message string `json:"Message,omitzero"`
 		Type    string `json:"Type,omitzero"`
 	} `json:"Rejections,omitzero"`
@@ -2207,6 +2274,7 @@ type SnapshotDiff struct {
 	LocksLost           int            `json:"LocksLost"`
 	Namespaces          SnapshotCounts `json:"Namespaces,omitzero"`
 	Nodes               SnapshotCounts `json:"Nodes"`
+	Peerings            SnapshotCounts `json:"Peerings,omitzero"`
 	Policies            SnapshotCounts `json:"Policies,omitzero"`
 	Queries             SnapshotCounts `json:"Queries,omitzero"`
 	RemediationPolicies SnapshotCounts `json:"RemediationPolicies,omitzero"`

@@ -4,6 +4,34 @@ export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
 export interface components {
     schemas: {
+        Peering: {
+            ID: string;
+            Name: string;
+            /**  */
+            State: "PENDING" | "ESTABLISHING" | "ACTIVE" | "FAILING" | "TERMINATED";
+            Error?: string;
+            Meta?: {
+                [key: string]: string;
+            };
+            PeerID?: string;
+            PeerServerAddresses?: string[];
+            PeerCAPems?: string[];
+            StreamStatus: {
+                ImportedServices?: string[];
+                ExportedServices?: string[];
+                LastHeartbeat?: string | null;
+                LastReceive?: string | null;
+                LastSend?: string | null;
+            };
+            Remote: {
+                Partition?: string;
+                Datacenter?: string;
+            };
+            /** Format: uint64 */
+            CreateIndex?: bigint;
+            /** Format: uint64 */
+            ModifyIndex?: bigint;
+        };
         AnomalyTrack: {
             Start?: string;
             /** Format: uint64 */
@@ -260,6 +288,7 @@ export interface components {
             DeviceTypes?: components["schemas"]["SnapshotCounts"];
             Devices?: components["schemas"]["SnapshotCounts"];
             Rollouts?: components["schemas"]["SnapshotCounts"];
+            Peerings?: components["schemas"]["SnapshotCounts"];
             RemediationRuns?: components["schemas"]["SnapshotCounts"];
             LocksLost: number;
             Changes: {
@@ -1234,6 +1263,33 @@ export interface components {
             }[];
             Status?: string;
             Maintenance?: boolean;
+            /** With fold-sidecars: its least healthy sidecar proxy. Missing when empty. */
+            Sidecar?: {
+                ID?: string;
+                Service?: string;
+                Checks?: {
+                    Node?: string;
+                    CheckID?: string;
+                    Name?: string;
+                    Status?: string;
+                    Notes?: string;
+                    Output?: string;
+                    ServiceID?: string;
+                    ServiceName?: string;
+                    ServiceTags?: string[];
+                    Type?: string;
+                    Interval?: string;
+                    Timeout?: string;
+                    ExposedPort?: number;
+                    Definition?: {
+                        [key: string]: unknown;
+                    };
+                    /** Format: uint64 */
+                    CreateIndex?: bigint;
+                    /** Format: uint64 */
+                    ModifyIndex?: bigint;
+                }[];
+            };
         };
         BrowseKey: {
             Key?: string;
@@ -1331,6 +1387,11 @@ export interface components {
              * Non-critical instances that a database check has tagged primary. Missing when empty.
              */
             Primaries?: bigint;
+            /**
+             * Format: uint64
+             * With fold-sidecars: the number of its sidecar proxies. Missing when empty.
+             */
+            Sidecars?: bigint;
         };
         BrowseSession: {
             ID?: string;
@@ -1942,6 +2003,8 @@ export interface components {
                 Type?: string;
                 Message?: string;
             }[];
+            /** envoy or built-in, once the proxy has responded to its configuration. Missing when empty. */
+            Program?: string;
             /** Format: uint64 */
             CreateIndex?: bigint;
             /** Format: uint64 */
@@ -2296,6 +2359,7 @@ export interface components {
 export type $defs = Record<string, never>;
 export type operations = Record<string, never>;
 export const schemaShapes: Record<string, Shape> = {
+    "Peering": {"CreateIndex":true,"ModifyIndex":true},
     "AnomalyTrack": {"StepSeconds":true},
     "AnomalySeries": {"Recent":"AnomalyTrack","Hourly":"AnomalyTrack"},
     "Capacity": {"Instances":true,"PerInstance":true,"Replicas":true},
@@ -2334,12 +2398,12 @@ export const schemaShapes: Record<string, Shape> = {
     "AnomalyWatch": {"PerInstance":true,"MinReplicas":true,"MaxReplicas":true,"CreateIndex":true,"ModifyIndex":true},
     "AutopilotConfiguration": {"MaxTrailingLogs":true,"MinQuorum":true,"CreateIndex":true,"ModifyIndex":true},
     "BrowseGraph": {"Impacted":true},
-    "BrowseInstance": {"Node":{"CreateIndex":true,"ModifyIndex":true},"Service":{"CreateIndex":true,"ModifyIndex":true},"Checks":{"CreateIndex":true,"ModifyIndex":true}},
+    "BrowseInstance": {"Node":{"CreateIndex":true,"ModifyIndex":true},"Service":{"CreateIndex":true,"ModifyIndex":true},"Checks":{"CreateIndex":true,"ModifyIndex":true},"Sidecar":{"Checks":{"CreateIndex":true,"ModifyIndex":true}}},
     "BrowseKey": {"Size":true,"Flags":true,"ModifyIndex":true},
     "BrowseKvUsage": {"Keys":true,"Bytes":true,"Locked":true},
     "BrowseLock": {"LockIndex":true},
     "BrowseNode": {"Services":true,"Checks":{"CreateIndex":true,"ModifyIndex":true}},
-    "BrowseService": {"Instances":true,"Primaries":true},
+    "BrowseService": {"Instances":true,"Primaries":true,"Sidecars":true},
     "BrowseSession": {"LockDelay":true,"CreateIndex":true,"ModifyIndex":true,"Locks":true},
     "BrowseSummary": {"Services":{"Total":true},"Instances":{"Total":true},"Nodes":{"Total":true}},
     "CARoot": {"SerialNumber":true,"PrivateKeyBits":true,"CreateIndex":true,"ModifyIndex":true},
@@ -2513,6 +2577,8 @@ export const responseShapes: Record<string, Shape> = {
     "POST /v1/acl/login": "AclToken",
     "PUT /v1/snapshot": "SnapshotDiff",
     "GET /v1/segments": "Segment",
+    "GET /v1/peering/{name}": "Peering",
+    "GET /v1/peerings": "Peering",
     "GET /v1/segment/{name}": "Segment",
     "PUT /v1/acl/role": "AclRole",
     "GET /v1/schemas": "KvSchema",

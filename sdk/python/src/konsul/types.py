@@ -9,6 +9,34 @@ from typing import Any, Literal, TypeAlias, TypedDict
 from typing_extensions import NotRequired
 
 
+class PeeringStreamStatus(TypedDict):
+    ImportedServices: NotRequired[list[str]]
+    ExportedServices: NotRequired[list[str]]
+    LastHeartbeat: NotRequired[str | None]
+    LastReceive: NotRequired[str | None]
+    LastSend: NotRequired[str | None]
+
+
+class PeeringRemote(TypedDict):
+    Partition: NotRequired[str]
+    Datacenter: NotRequired[str]
+
+
+class Peering(TypedDict):
+    ID: str
+    Name: str
+    State: Literal['PENDING', 'ESTABLISHING', 'ACTIVE', 'FAILING', 'TERMINATED']
+    Error: NotRequired[str]
+    Meta: NotRequired[dict[str, str]]
+    PeerID: NotRequired[str]
+    PeerServerAddresses: NotRequired[list[str]]
+    PeerCAPems: NotRequired[list[str]]
+    StreamStatus: PeeringStreamStatus
+    Remote: PeeringRemote
+    CreateIndex: NotRequired[int]
+    ModifyIndex: NotRequired[int]
+
+
 class AnomalyTrack(TypedDict):
     Start: NotRequired[str]
     StepSeconds: NotRequired[int]
@@ -251,6 +279,7 @@ class SnapshotDiff(TypedDict):
     DeviceTypes: NotRequired[SnapshotCounts]
     Devices: NotRequired[SnapshotCounts]
     Rollouts: NotRequired[SnapshotCounts]
+    Peerings: NotRequired[SnapshotCounts]
     RemediationRuns: NotRequired[SnapshotCounts]
     LocksLost: int
     Changes: list[SnapshotDiffChange]
@@ -1167,12 +1196,41 @@ class BrowseInstanceCheck(TypedDict):
     ModifyIndex: NotRequired[int]
 
 
+class BrowseInstanceSidecarCheck(TypedDict):
+    Node: NotRequired[str]
+    CheckID: NotRequired[str]
+    Name: NotRequired[str]
+    Status: NotRequired[str]
+    Notes: NotRequired[str]
+    Output: NotRequired[str]
+    ServiceID: NotRequired[str]
+    ServiceName: NotRequired[str]
+    ServiceTags: NotRequired[list[str]]
+    Type: NotRequired[str]
+    Interval: NotRequired[str]
+    Timeout: NotRequired[str]
+    ExposedPort: NotRequired[int]
+    Definition: NotRequired[dict[str, Any]]
+    CreateIndex: NotRequired[int]
+    ModifyIndex: NotRequired[int]
+
+
+class BrowseInstanceSidecar(TypedDict):
+    """With fold-sidecars: its least healthy sidecar proxy. Missing when empty."""
+
+    ID: NotRequired[str]
+    Service: NotRequired[str]
+    Checks: NotRequired[list[BrowseInstanceSidecarCheck]]
+
+
 class BrowseInstance(TypedDict):
     Node: NotRequired[BrowseInstanceNode]
     Service: NotRequired[BrowseInstanceService]
     Checks: NotRequired[list[BrowseInstanceCheck]]
     Status: NotRequired[str]
     Maintenance: NotRequired[bool]
+    Sidecar: NotRequired[BrowseInstanceSidecar]
+    """With fold-sidecars: its least healthy sidecar proxy. Missing when empty."""
 
 
 class BrowseKey(TypedDict):
@@ -1251,6 +1309,8 @@ class BrowseService(TypedDict):
     """Instances in maintenance; also counted as critical."""
     Primaries: NotRequired[int]
     """Non-critical instances that a database check has tagged primary. Missing when empty."""
+    Sidecars: NotRequired[int]
+    """With fold-sidecars: the number of its sidecar proxies. Missing when empty."""
 
 
 class BrowseSessionServiceCheck(TypedDict):
@@ -1808,6 +1868,8 @@ class ProxyReport(TypedDict):
     Service: NotRequired[str]
     """The proxy's destination, or the gateway."""
     Rejections: NotRequired[list[ProxyReportRejection]]
+    Program: NotRequired[str]
+    """envoy or built-in, once the proxy has responded to its configuration. Missing when empty."""
     CreateIndex: NotRequired[int]
     ModifyIndex: NotRequired[int]
 
