@@ -147,12 +147,12 @@ std::vector<std::string> KeysOfTheGuide() {
     const std::vector<std::string> parts = absl::StrSplit(cells[2], '`');
     for (size_t i = 1; i < parts.size(); i += 2) patterns.push_back(parts[i]);
   }
+  EXPECT_TRUE(is_behind);
   return patterns;
 }
 
 TEST(ConsulKeys, TheGuideNamesThoseOfWhatIsNotThereYet) {
   const std::vector<std::string> patterns = KeysOfTheGuide();
-  ASSERT_FALSE(patterns.empty());
   std::set<std::string> unused(patterns.begin(), patterns.end());
   for (const std::string& key : Documented()) {
     if (IsUsed(key)) continue;

@@ -57,6 +57,18 @@ constexpr bool kLive = true;
 constexpr absl::string_view kVersions =
     "TLS_AUTO, TLSv1_0, TLSv1_1, TLSv1_2, TLSv1_3, tls10, tls11, tls12, tls13";
 
+void AddPortRows(std::vector<Row>& rows) {
+  using enum Type;
+  for (const std::string section : {"tls.internal_rpc.", "tls.https.", "tls.grpc."}) {
+    for (const char* key : {"ca_file", "ca_path", "cert_file", "key_file"})
+      rows.push_back({section + key, kText, kLive});
+    for (const char* key : {"verify_incoming", "verify_outgoing"})
+      rows.push_back({section + key, section == "tls.grpc." ? kText : kBool, kLive});
+    rows.push_back({section + "tls_min_version", kChoice, kLive, kVersions});
+    rows.push_back({section + "tls_cipher_suites", kList, kLive});
+  }
+}
+
 std::vector<Row> Rows() {
   using enum Type;
   std::vector<Row> rows = {
@@ -118,14 +130,7 @@ std::vector<Row> Rows() {
       {"audit.rotate_duration", kDuration},
       {"audit.rotate_max_files", kNumber},
   };
-  for (const std::string section : {"tls.internal_rpc.", "tls.https.", "tls.grpc."}) {
-    for (const char* key : {"ca_file", "ca_path", "cert_file", "key_file"})
-      rows.push_back({section + key, kText, kLive});
-    for (const char* key : {"verify_incoming", "verify_outgoing"})
-      rows.push_back({section + key, section == "tls.grpc." ? kText : kBool, kLive});
-    rows.push_back({section + "tls_min_version", kChoice, kLive, kVersions});
-    rows.push_back({section + "tls_cipher_suites", kList, kLive});
-  }
+  AddPortRows(rows);
   return rows;
 }
 

@@ -173,9 +173,7 @@ api::Answer Run(api::Call& call, Resolved resolved, uint64_t failovers,
   rows = catalog::NearestFirst(call, near, std::move(rows));
   api::Answer answer = api::ListReply(reader, std::move(resolved.tables), std::move(rows));
   // DNS then repeats the query for each client address.
-  if (answer.ok() && near == catalog::kNearCaller) {
-    answer->headers.Set("Konsul-Near", catalog::kNearCaller);
-  }
+  if (answer.ok() && near == catalog::kNearCaller) answer->headers.Set("Konsul-Near", near);
   if (answer.ok() && !is_here && peering::ValidateName(service.peer).ok())
     answer->headers.Set("Konsul-Peer", service.peer);
   return answer;

@@ -9928,7 +9928,7 @@ components:
     X-Consul-LastContact: {description: Milliseconds since the last contact with the leader., schema: {type: integer}}
     X-Consul-Effective-Consistency: {description: The consistency mode used., schema: {type: string, enum: [leader, consistent, stale]}}
   parameters:
-    peer: {name: peer, in: query, description: Read what this cluster peer exports., schema: {type: string}}
+    peer: {name: peer, in: query, description: Read what this cluster peer exports., schema: {type: string}, example: east}
     dc: {name: dc, in: query, description: The datacenter that serves the request; ignored under /v1/agent. An unknown one returns 500 `No path to datacenter`., schema: {type: string}, example: dc1}
     ns: {name: ns, in: query, description: 'The namespace (docs/reference/api/namespaces.md). Defaults to that of the token.', schema: {type: string}, example: default}
     idempotency_key: {name: Idempotency-Key, in: header, description: 'Makes a retry return the first result (docs/reference/api/idempotency.md).', schema: {type: string, pattern: '^[!-~]{1,128}$'}}

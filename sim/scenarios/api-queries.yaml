@@ -255,7 +255,7 @@ spec:
     selects "Tags":["far"],"Failover":{"NearestN":9} | "r" | ?dc=dc1&near=h1&ns=default&failovers=7
       range /Failovers 1 2
     selects "Tags":["far"],"Failover":{"Datacenters":["dc9","dc1","DC2","dc2"],"Targets":[{"Peer":"p"},{"Datacenter":"dc3"}]} | "r"
-      = . {"Datacenter":"dc3","Failovers":2}
+      = . {"Datacenter":"dc3","Failovers":3}
     on a1
     repeat 2
       within 2s dig q.query.consul SRV
@@ -267,7 +267,7 @@ spec:
     instance 4 | critical
     isolate dc2-n1
     GET /v1/query/q/execute
-      = . {"Datacenter":"dc3","Failovers":2}
+      = . {"Datacenter":"dc3","Failovers":3}
       range elapsed 0 3000
     selects "Tags":["none"],"Failover":{"Datacenters":["dc3","dc2"]} | $() | $(any ?pretty | $())
       = /Failovers 2

@@ -98,11 +98,10 @@ class PeeringWorkload final : public Workload {
     const std::string before = Current(side);
     ++generations_[side];
     const std::string name = Current(side);
-    for (
-        const char* service :
-        {R"("Service":"$0")", R"("Service":"$1")",
-         R"("Service":"peered-proxy","Kind":"connect-proxy","Proxy":{"DestinationServiceName":"$0",)"
-         R"("Upstreams":[{"DestinationName":"$1","LocalBindPort":1}]})"}) {
+    for (const char* service : {R"("Service":"$0")", R"("Service":"$1")",
+                                R"("Service":"peered-proxy","Kind":"connect-proxy",)"
+                                R"("Proxy":{"DestinationServiceName":"$0",)"
+                                R"("Upstreams":[{"DestinationName":"$1","LocalBindPort":1}]})"}) {
       KONSUL_RETURN_IF_ERROR(
           Register(client, side, absl::StrReplaceAll(service, {{"$0", name}, {"$1", kPrivate}})));
     }

@@ -9,6 +9,7 @@ import unittest
 
 from clients import PACKAGES, ClientTest
 from harness import BIN
+from secured import Authority
 
 MODULE = "github.com/hashicorp/consul/api@v1.34.5"
 TESTS = ("ACL|Agent|AuthMethod|Catalog|Client|ConfigEntr|Connect|Coordinate|DiscoveryChain|Event|Headers|"
@@ -36,6 +37,14 @@ class ConsulApi(ClientTest):
         shutil.copytree(json.loads(output)["Dir"], source, copy_function=shutil.copyfile)
         for folder, _, _ in os.walk(source):
             os.chmod(folder, 0o755)
+        # The module lacks the certificates that some peering tests load.
+        authority, certificates = Authority(self.directory), f"{self.directory}/test/client_certs"
+        os.makedirs(certificates)
+        shutil.copy(authority.file, f"{certificates}/rootca.crt")
+        for role in "server", "client":
+            pair = authority.issue(role)
+            shutil.copy(pair.cert, f"{certificates}/{role}.crt")
+            shutil.copy(pair.key, f"{certificates}/{role}.key")
         path = os.path.join(self.directory, "path")
         os.mkdir(path)
         os.symlink(os.path.realpath(f"{BIN}/konsul"), f"{path}/consul")
