@@ -132,6 +132,10 @@ absl::Status Admission::Admit(const Endpoint& endpoint, const Call& call, Ticket
   limiters.payer = identity == nullptr || identity->home == kDefaultNamespace
                        ? limiters.target
                        : Find(Kind::kNamespace, identity->home);
+  // Proxies watch these in every namespace, also in those that use no mesh.
+  if ((endpoint.name == "meshServices" || endpoint.name == "meshUpstreams") &&
+      (identity == nullptr || identity->home == kDefaultNamespace))
+    limiters.payer = Find(Kind::kNamespace, kDefaultNamespace);
   // Operators must always be able to lift a limit.
   if (IsControl(endpoint) && IsOperator(call)) limiters = {};
   KONSUL_RETURN_IF_ERROR(CheckSuspension(endpoint, call, ticket));

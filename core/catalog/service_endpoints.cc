@@ -144,7 +144,7 @@ api::Endpoints ServiceEndpoints() {
        .needs = api::kNodeRead.RowsOnPath(api::Resource::kService),
        .handler = &NodeServicesInList,
        .reads = api::Reads::kBlocking,
-       .parameters = {"filter"},
+       .parameters = {"filter", "peer"},
        .records = {{"Service", &record::Describe<Service>}}},
   };
 }

@@ -1008,7 +1008,7 @@ paths:
               examples:
                 would-change:
                   value:
-                    {"SnapshotIndex":19,"Keys":{"Added":0,"Changed":0,"Removed":1,"Unchanged":0},"Sessions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Nodes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Checks":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Services":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Queries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Policies":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Roles":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AuthMethods":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"BindingRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Tokens":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"HistoryRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Versions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Namespaces":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Assignments":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Users":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Segments":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"TokenQuotas":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Usage":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"UsageSettings":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"ConfigEntries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"CARoots":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"CAConfigurations":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"KVSchemas":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AlertRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Silences":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AlertDestinations":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AnomalyWatches":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"RemediationPolicies":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"RemediationRuns":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"EdgeNodes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"DeviceTypes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Devices":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Rollouts":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Peerings":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"LocksLost":0,"Changes":[{"Change":"removed","Kind":"key","Key":"since"}]}
+                    {"SnapshotIndex":19,"Keys":{"Added":0,"Changed":0,"Removed":1,"Unchanged":0},"Sessions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Nodes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Checks":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Services":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Queries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Policies":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Roles":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AuthMethods":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"BindingRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Tokens":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"HistoryRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Versions":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Namespaces":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Assignments":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Users":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Segments":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"TokenQuotas":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Usage":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"UsageSettings":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"ConfigEntries":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"CARoots":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"CAConfigurations":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"KVSchemas":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AlertRules":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Silences":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AlertDestinations":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"AnomalyWatches":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"RemediationPolicies":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"RemediationRuns":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"EdgeNodes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"DeviceTypes":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Devices":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Rollouts":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"VirtualAddresses":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"Peerings":{"Added":0,"Changed":0,"Removed":0,"Unchanged":0},"LocksLost":0,"Changes":[{"Change":"removed","Kind":"key","Key":"since"}]}
         '400':
           description: The body is not an archive.
           content:
@@ -1708,6 +1708,7 @@ paths:
       summary: List a service's mesh-capable instances.
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/peer'
         - $ref: '#/components/parameters/ns'
         - {name: tag, in: query, description: 'Filter by tag (case-insensitive). If repeated, all must match.', schema: {type: string}, example: v1}
         - {name: merge-central-config, in: query, description: Merge proxy-defaults and service-defaults into Proxy., allowEmptyValue: true, schema: {type: string}, example: '1'}
@@ -1789,6 +1790,7 @@ paths:
       summary: Read a node and its services as a list.
       x-permission: node:read
       parameters:
+        - $ref: '#/components/parameters/peer'
         - $ref: '#/components/parameters/ns'
         - $ref: '#/components/parameters/filter'
         - $ref: '#/components/parameters/dc'
@@ -1878,6 +1880,7 @@ paths:
       summary: List a service's mesh-capable instances with their health checks.
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/peer'
         - $ref: '#/components/parameters/ns'
         - {name: passing, in: query, description: Only instances whose service and node checks all pass., allowEmptyValue: true, schema: {type: string}, example: '1'}
         - {name: tag, in: query, description: 'Filter by tag (case-insensitive). If repeated, all must match.', schema: {type: string}, example: v1}
@@ -1958,6 +1961,7 @@ paths:
       summary: List all proxies or gateways of one kind with their health checks.
       x-permission: service:read
       parameters:
+        - $ref: '#/components/parameters/peer'
         - {name: passing, in: query, description: Only instances whose service and node checks all pass., allowEmptyValue: true, schema: {type: string}, example: '1'}
         - {name: tag, in: query, description: 'Filter by tag (case-insensitive). If repeated, all must match.', schema: {type: string}, example: v1}
         - {name: merge-central-config, in: query, description: Merge proxy-defaults and service-defaults into Proxy., allowEmptyValue: true, schema: {type: string}, example: '1'}

@@ -141,6 +141,8 @@ api::Endpoints InstanceEndpoints() {
   const api::Schema instance = {"Instance", &record::Describe<catalog::Instance>};
   const std::vector<absl::string_view> health = {"passing", "tag",       "near",
                                                  "filter",  "node-meta", kMerge};
+  std::vector<absl::string_view> imported = health;
+  imported.emplace_back("peer");
   const api::Permission of_service = api::kServiceRead.RowsOnPath(api::Resource::kNode);
   return {
       {.method = "GET",
@@ -150,7 +152,7 @@ api::Endpoints InstanceEndpoints() {
        .needs = of_service,
        .handler = &CatalogConnect,
        .reads = api::Reads::kBlocking,
-       .parameters = {"tag", "near", "filter", "node-meta", kMerge},
+       .parameters = {"tag", "near", "filter", "node-meta", kMerge, "peer"},
        .records = {{"ServiceNode", &record::Describe<catalog::ServiceNode>}},
        .tenancy = api::Tenancy::kScoped},
       {.method = "GET",
@@ -160,7 +162,7 @@ api::Endpoints InstanceEndpoints() {
        .needs = of_service,
        .handler = &HealthConnect,
        .reads = api::Reads::kBlocking,
-       .parameters = health,
+       .parameters = imported,
        .records = {instance},
        .tenancy = api::Tenancy::kScoped},
       {.method = "GET",
@@ -180,7 +182,7 @@ api::Endpoints InstanceEndpoints() {
        .needs = api::kServiceRead.Rows(api::Resource::kNode),
        .handler = &HealthKind,
        .reads = api::Reads::kBlocking,
-       .parameters = health,
+       .parameters = imported,
        .records = {instance},
        .tenancy = api::Tenancy::kScoped},
   };

@@ -185,15 +185,18 @@ void Proxy::AddMeshGateway(Draft& draft) {
     draft.feeds.push_back(GatewaysOf("", peer["Name"].Text()));
   std::vector<std::string> names;
   std::map<std::string, mesh::Name> links;
-  for (const std::string& space : NamespacesOf(draft)) {
-    const Json gateways = Optional({"/v1/config/terminating-gateway?ns=" + space}, draft);
+  const std::set<std::string> spaces = NamespacesOf(draft);
+  if (spaces.size() > 1) {
+    const Json gateways = Optional({"/v1/config/terminating-gateway?ns=*"}, draft);
     for (const JsonView gateway : JsonView(gateways.get()).List()) {
       for (const JsonView each : gateway["Services"].List()) {
         const mesh::Name linked = mesh::Name::Of(each);
-        if (linked.space != space)
+        if (linked.space != mesh::Name::Of(gateway).space)
           links.emplace(absl::AsciiStrToLower(linked.Key()), mesh::Name::Of(gateway));
       }
     }
+  }
+  for (const std::string& space : spaces) {
     const Json services = Optional({"/v1/mesh/services?ns=" + space}, draft);
     for (const JsonView each : JsonView(services.get()).List())
       names.push_back(mesh::Name(each.Text(), space).Key());
