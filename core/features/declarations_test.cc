@@ -96,7 +96,7 @@ TEST(Declarations, ReleasedOnesAreFixed) {
   EXPECT_THAT(ReleasedWith(Writes::kListed),
               ElementsAre(1, 2, 3, 4, 13, 14, 18, 19, 28, 30, 31, 40, 41, 42));
   EXPECT_THAT(ReleasedWith(InNamespace::kChecked),
-              ElementsAre(1, 3, 4, 5, 9, 10, 11, 13, 25, 28, 41, 42));
+              ElementsAre(1, 3, 4, 5, 9, 10, 11, 13, 25, 28, 38, 41, 42));  // 38 from level 9
   EXPECT_THAT(ReleasedWith(InNamespace::kRemoval), ElementsAre(2));
   EXPECT_THAT(ReleasedWith(InNamespace::kCleanup), ElementsAre(6, 7, 8, 14, 24, 26, 27));
   EXPECT_THAT(ReleasedIn(Stream::kDr), ElementsAre(1, 19, 25, 26, 41, 54));

@@ -10299,6 +10299,7 @@ components:
         DeviceTypes: {$ref: '#/components/schemas/SnapshotCounts'}
         Devices: {$ref: '#/components/schemas/SnapshotCounts'}
         Rollouts: {$ref: '#/components/schemas/SnapshotCounts'}
+        VirtualAddresses: {$ref: '#/components/schemas/SnapshotCounts'}
         Peerings: {$ref: '#/components/schemas/SnapshotCounts'}
         RemediationRuns: {$ref: '#/components/schemas/SnapshotCounts'}
         LocksLost: {type: integer}

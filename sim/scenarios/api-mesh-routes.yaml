@@ -24,7 +24,7 @@ spec:
     var edge "Parents": {"Name": "edge"}
     var jwt "JWT": {"Providers": {"Name": "idp", "VerifyClaims": {"Path": "role", "Value": "admin"}}}
     put service-defaults | web | "Protocol": "http", "RateLimits": {"InstanceLevel": {"RequestsPerSecond": 5, "Routes": {"PathExact": "/a", "RequestsPerSecond": 1}}}
-    put http-route | site | $(edge), "Rules": {"Services": [{"Name": "web"}, {"Name": "web", "Weight": 3, "Filters": {"URLRewrite": {"Path": "/b"}}}]}
+    put http-route | site | $(edge), "Rules": {"Services": [{"Name": "web", "Weight": 1}, {"Name": "web", "Weight": 3, "Filters": {"URLRewrite": {"Path": "/b"}}}]}
     reasons http-route/site | "Accepted", "GatewayNotFound"
     GET /v1/config/http-route/site
       let index @X-Consul-Index

@@ -40,13 +40,22 @@ def key_set(key):
 
 
 def requires(provider="idp", **claims):
-    return {"Providers": [{"Name": provider, "VerifyClaims": [
-        {"Path": [name], "Value": value} for name, value in claims.items()]}]}
+    return {
+        "Providers": [
+            {
+                "Name": provider,
+                "VerifyClaims": [{"Path": [name], "Value": value} for name, value in claims.items()],
+            }
+        ]
+    }
 
 
 def rule(path, *services, how="prefix", **filters):
-    return {"Matches": [{"Path": {"Match": how, "Value": path}}], "Filters": filters,
-            "Services": [{"Name": each} if isinstance(each, str) else each for each in services]}
+    return {
+        "Matches": [{"Path": {"Match": how, "Value": path}}],
+        "Filters": filters,
+        "Services": [{"Name": each} if isinstance(each, str) else each for each in services],
+    }
 
 
 class ApiGateway(EnvoyTest):
@@ -54,13 +63,21 @@ class ApiGateway(EnvoyTest):
         super().setUp()
         self.one = self.mesh(self.datacenter("dc1", ports=PORTS))
         self.one.write("proxy-defaults", "global", Config={"protocol": "http"})
-        self.one.write("jwt-provider", "idp", Issuer="idp", Audiences=["shop"], Forwarding={"HeaderName": "claims"},
-                       JSONWebKeySet={"Local": {"JWKS": base64.b64encode(key_set(KEY).encode()).decode()}})
+        self.one.write(
+            "jwt-provider",
+            "idp",
+            Issuer="idp",
+            Audiences=["shop"],
+            Forwarding={"HeaderName": "claims"},
+            JSONWebKeySet={"Local": {"JWKS": base64.b64encode(key_set(KEY).encode()).decode()}},
+        )
 
     def gateway(self, *listeners):
         self.one.write("api-gateway", "edge", Listeners=listeners, Defaults={"MaxConnections": 77})
         host = self.one.host("edge")
-        self.edge = self.one.envoy("edge", "-gateway=api", "-service=edge", "-register", f"-address={host}:{PROXY_PORT}")
+        self.edge = self.one.envoy(
+            "edge", "-gateway=api", "-service=edge", "-register", f"-address={host}:{PROXY_PORT}"
+        )
         return functools.partial(fetch, host, HTTP)
 
     def route(self, name, *rules, **fields):
@@ -69,8 +86,26 @@ class ApiGateway(EnvoyTest):
     def certificate(self, name, *key):
         path = pathlib.Path(self.directory, f"{name}.pem")
         key = subprocess.run(
-            ["openssl", "req", "-x509", "-newkey", *(key or ["rsa:2048"]), "-nodes", "-keyout", "-", "-out", path, "-subj",
-             f"/CN={name}", "-addext", f"subjectAltName=DNS:{name}"], check=True, capture_output=True, text=True)
+            [
+                "openssl",
+                "req",
+                "-x509",
+                "-newkey",
+                *(key or ["rsa:2048"]),
+                "-nodes",
+                "-keyout",
+                "-",
+                "-out",
+                path,
+                "-subj",
+                f"/CN={name}",
+                "-addext",
+                f"subjectAltName=DNS:{name}",
+            ],
+            check=True,
+            capture_output=True,
+            text=True,
+        )
         return {"Certificate": path.read_text(), "PrivateKey": key.stdout}
 
     def test_splits_and_rewrites(self):
@@ -79,17 +114,34 @@ class ApiGateway(EnvoyTest):
         get = self.gateway({"Port": HTTP, "Protocol": "http"}, {"Port": TCP, "Protocol": "tcp"})
         self.route("all", rule("/", "old", URLRewrite={"Path": "/app"}), rule("/none"))
         self.reaches("old", get)
-        self.route("shop", rule("/v1", {"Name": "old", "Weight": 3}, {
-            "Name": "new", "Weight": 1, "Filters": {"URLRewrite": {"Path": "/v2"}},
-            "ResponseFilters": {"Headers": [{"Set": {"canary": "yes"}}]}},
-            URLRewrite={"Path": "/"}, Headers=[{"Add": {"via-route": "caf%C3%A9 100%"}, "Remove": ["secret"]}]),
-            rule("/v1/cart", {"Name": "new", "Weight": 1}, "old", how="exact", URLRewrite={"Path": "/basket"}),
+        self.route(
+            "shop",
+            rule(
+                "/v1",
+                {"Name": "old", "Weight": 3},
+                {
+                    "Name": "new",
+                    "Weight": 1,
+                    "Filters": {"URLRewrite": {"Path": "/v2"}},
+                    "ResponseFilters": {"Headers": [{"Set": {"canary": "yes"}}]},
+                },
+                URLRewrite={"Path": "/"},
+                Headers=[{"Add": {"via-route": "caf%C3%A9 100%"}, "Remove": ["secret"]}],
+            ),
+            rule(
+                "/v1/cart", {"Name": "new", "Weight": 1}, "old", how="exact", URLRewrite={"Path": "/basket"}
+            ),
             rule("/flaky", "old", RetryFilter={"NumRetries": 3, "RetryOnStatusCodes": [503]}),
             rule("/ha.*", "old", how="regex", TimeoutFilter={"RequestTimeout": "100ms"}),
-            {"Services": [{"Name": "new"}], "Matches": [
-                {"Headers": [{"Match": "suffix", "Name": "user", "Value": "@beta"}]},
-                {"Method": "put", "Query": [{"Match": "present", "Name": "draft"}]}]},
-            Hostnames=["*.shop.example"])
+            {
+                "Services": [{"Name": "new"}],
+                "Matches": [
+                    {"Headers": [{"Match": "suffix", "Name": "user", "Value": "@beta"}]},
+                    {"Method": "put", "Query": [{"Match": "present", "Name": "draft"}]},
+                ],
+            },
+            Hostnames=["*.shop.example"],
+        )
         shop = functools.partial(get, Host=f"www.shop.example:{HTTP}")
         self.assertEqual(self.reaches("new", lambda: shop("/v1/cart"))["path"], "/basket")
         self.assertEqual({shop("/v1/cart").json()["name"] for _ in range(20)}, {"new"})
@@ -97,14 +149,23 @@ class ApiGateway(EnvoyTest):
         for _ in range(400):
             reply = shop("/v1/x?y=1", secret="1")
             body = reply.json()
-            self.assertEqual((body["headers"]["via-route"], "secret" in body["headers"]), ("caf%C3%A9 100%", False))
+            self.assertEqual(
+                (body["headers"]["via-route"], "secret" in body["headers"]), ("caf%C3%A9 100%", False)
+            )
             seen[body["name"], body["path"], reply.headers.get("canary")] += 1
         self.assertEqual(set(seen), {("old", "/x?y=1", None), ("new", "/v2/x?y=1", "yes")})
         self.assertAlmostEqual(seen["old", "/x?y=1", None], 300, delta=50)  # 5.8 standard deviations
         self.assertEqual(get("/v1/cart").json()["path"], "/app/v1/cart")
-        self.assertEqual([each.json()["name"] for each in (
-            shop("/"), shop("/", user="a@beta"), shop("/?draft"), shop("/?draft", "PUT"))], ["old", "new"] * 2)
-        self.assertEqual([shop(path).status for path in ("/flaky", "/flaky", "/hang", "/none")], [200, 200, 504, 503])
+        self.assertEqual(
+            [
+                each.json()["name"]
+                for each in (shop("/"), shop("/", user="a@beta"), shop("/?draft"), shop("/?draft", "PUT"))
+            ],
+            ["old", "new"] * 2,
+        )
+        self.assertEqual(
+            [shop(path).status for path in ("/flaky", "/flaky", "/hang", "/none")], [200, 200, 504, 503]
+        )
         self.assertIn("max_connections::77", self.edge.admin("/clusters"))
         self.one.write("tcp-route", "raw", Parents=[{"Name": "edge"}], Services=[{"Name": "new"}])
         self.reaches("new", lambda: fetch(self.edge.host, TCP))
@@ -115,16 +176,22 @@ class ApiGateway(EnvoyTest):
 
     def test_certificates(self):
         self.service(self.one, "web")
-        get = self.gateway({"Port": HTTP, "Protocol": "http"}, *(
-            {"Port": TLS, "Protocol": "http", "Hostname": name, "TLS": {"Certificates": [{"Name": name}]}}
-            for name in ("a.example", "b.example")))
+        get = self.gateway(
+            {"Port": HTTP, "Protocol": "http"},
+            *(
+                {"Port": TLS, "Protocol": "http", "Hostname": name, "TLS": {"Certificates": [{"Name": name}]}}
+                for name in ("a.example", "b.example")
+            ),
+        )
         self.route("all", rule("/", "web"))
         self.reaches("web", get)
         self.assertRaises(ConnectionRefusedError, fetch, self.edge.host, TLS)
 
         def status(name, pair):
             context = ssl.create_default_context(cadata=pair["Certificate"])
-            with context.wrap_socket(socket.create_connection((self.edge.host, TLS), 10), server_hostname=name) as tls:
+            with context.wrap_socket(
+                socket.create_connection((self.edge.host, TLS), 10), server_hostname=name
+            ) as tls:
                 connection = http.client.HTTPConnection(name)
                 connection.sock = tls
                 connection.request("GET", "/")
@@ -136,26 +203,36 @@ class ApiGateway(EnvoyTest):
             self.one.write("inline-certificate", name, **pairs[name])
             wait_until("the certificates", lambda: all(status(*each) == 200 for each in pairs.items()))
         with self.assertRaisesRegex(HttpError, "the key does not match"):
-            self.one.write("inline-certificate", "a.example", Certificate=pairs["a.example"]["Certificate"],
-                           PrivateKey=pairs["b.example"]["PrivateKey"])
+            self.one.write(
+                "inline-certificate",
+                "a.example",
+                Certificate=pairs["a.example"]["Certificate"],
+                PrivateKey=pairs["b.example"]["PrivateKey"],
+            )
 
     def test_refuses_what_envoy_would_reject(self):
         curve = ("ec", "-pkeyopt", "ec_paramgen_curve:P-256")
         self.one.write("inline-certificate", "a", **self.certificate("a", *curve))
-        for text, *key in (("named curves", "ec", "-pkeyopt", "ec_paramgen_curve:secp256k1"),
-                           ("named curves", *curve, "-pkeyopt", "ec_param_enc:explicit"),
-                           ("must-staple", *curve, "-addext", "tlsfeature=status_request")):
+        for text, *key in (
+            ("named curves", "ec", "-pkeyopt", "ec_paramgen_curve:secp256k1"),
+            ("named curves", *curve, "-pkeyopt", "ec_param_enc:explicit"),
+            ("must-staple", *curve, "-addext", "tlsfeature=status_request"),
+        ):
             with self.assertRaisesRegex(HttpError, text):
                 self.one.write("inline-certificate", "a", **self.certificate("a", *key))
         for text, each in (
-                ("8192 bytes", rule("/", Headers=[{"Set": {"a": "x" * 8192}}])),
-                ("256 headers", rule("/", Headers=[{"Add": {"a": "x"}}] * 257)),
-                ("must start with", rule("/", URLRewrite={"Path": "y"})),
-                ("1024 bytes", {"Matches": [{"Query": [{"Match": "present", "Name": "x" * 1025}]}]})):
+            ("8192 bytes", rule("/", Headers=[{"Set": {"a": "x" * 8192}}])),
+            ("256 headers", rule("/", Headers=[{"Add": {"a": "x"}}] * 257)),
+            ("must start with", rule("/", URLRewrite={"Path": "y"})),
+            ("1024 bytes", {"Matches": [{"Query": [{"Match": "present", "Name": "x" * 1025}]}]}),
+        ):
             self.assertRaisesRegex(HttpError, text, self.route, "a", each)
         with self.assertRaisesRegex(HttpError, "at least one key"):
-            self.one.write("jwt-provider", "a", JSONWebKeySet={
-                "Local": {"JWKS": base64.b64encode(b'{"keys":[{"kty":"RSA"}]}').decode()}})
+            self.one.write(
+                "jwt-provider",
+                "a",
+                JSONWebKeySet={"Local": {"JWKS": base64.b64encode(b'{"keys":[{"kty":"RSA"}]}').decode()}},
+            )
 
     def test_changes_reach_pooled_connections(self):
         self.service(self.one, "api")
@@ -164,68 +241,136 @@ class ApiGateway(EnvoyTest):
         keys = self.one.agent.get("/v1/config/jwt-provider/idp")["JSONWebKeySet"]
         for issuer in ("idp", "second", "third"):  # at first, that of the other provider too
             self.one.write("jwt-provider", "twin", Issuer=issuer, JSONWebKeySet=keys)
-            self.one.write("service-intentions", "api", Sources=[{"Name": "web", "Permissions": [
-                {"Action": "allow", "HTTP": {"PathPrefix": path}, "JWT": requires(name)}
-                for path, name in (("/a", "idp"), ("/", "twin"))]}])
+            self.one.write(
+                "service-intentions",
+                "api",
+                Sources=[
+                    {
+                        "Name": "web",
+                        "Permissions": [
+                            {"Action": "allow", "HTTP": {"PathPrefix": path}, "JWT": requires(name)}
+                            for path, name in (("/a", "idp"), ("/", "twin"))
+                        ],
+                    }
+                ],
+            )
             self.gets(200, functools.partial(web.upstream, authorization=bearer(iss=issuer)))
             self.gets(403, web.upstream)
         self.assertIn('"Immediate"', self.one.proxies[0].admin("/server_info"))
 
     def test_tokens_at_the_gateway(self):
         self.service(self.one, "web")
-        get = self.gateway({"Port": HTTP, "Protocol": "http"}, {
-            "Port": HTTP, "Protocol": "http", "Hostname": "staff.example",
-            "Override": {"JWT": requires(org="us")}, "Default": {"JWT": requires(role="staff")}})
+        get = self.gateway(
+            {"Port": HTTP, "Protocol": "http"},
+            {
+                "Port": HTTP,
+                "Protocol": "http",
+                "Hostname": "staff.example",
+                "Override": {"JWT": requires(org="us")},
+                "Default": {"JWT": requires(role="staff")},
+            },
+        )
         self.route("all", rule("/", "web"), rule("/admin", "web", JWT=requires(role="admin")))
         self.route("orphan", rule("/orphan", "web", JWT=requires("missing")))
         self.reaches("web", get)
         self.gets(403, lambda: get("/orphan", authorization=bearer()))
         for host, path, claims, status in (
-                ("x", "/admin", {}, 403), ("x", "/x/../admin", {}, 403), ("x", "/admin", {"role": "admin"}, 200),
-                ("staff.example", "/", {"org": "us"}, 403), ("Staff.example.:1", "/", {}, 403),
-                ("staff.example", "/", {"org": "us", "role": "staff"}, 200),
-                ("staff.example", "/admin", {"role": "admin"}, 403),
-                ("staff.example", "/admin", {"org": "us", "role": "admin"}, 200)):
-            self.assertEqual(get(path, Host=host, authorization=bearer(**claims)).status, status, (host, path, claims))
+            ("x", "/admin", {}, 403),
+            ("x", "/x/../admin", {}, 403),
+            ("x", "/admin", {"role": "admin"}, 200),
+            ("staff.example", "/", {"org": "us"}, 403),
+            ("Staff.example.:1", "/", {}, 403),
+            ("staff.example", "/", {"org": "us", "role": "staff"}, 200),
+            ("staff.example", "/admin", {"role": "admin"}, 403),
+            ("staff.example", "/admin", {"org": "us", "role": "admin"}, 200),
+        ):
+            self.assertEqual(
+                get(path, Host=host, authorization=bearer(**claims)).status, status, (host, path, claims)
+            )
         self.assertNotIn("claims", get(claims="forged").json()["headers"])
-        self.assertEqual(["authorization" in get(path, authorization=bearer(role="admin")).json()["headers"]
-                          for path in ("/", "/admin")], [True, False])
+        self.assertEqual(
+            [
+                "authorization" in get(path, authorization=bearer(role="admin")).json()["headers"]
+                for path in ("/", "/admin")
+            ],
+            [True, False],
+        )
 
     def test_tokens_in_intentions(self):
         pair = self.certificate("localhost")
         pem = pathlib.Path(self.directory, "server.pem")
         pem.write_text(pair["Certificate"] + pair["PrivateKey"])
         pathlib.Path(self.directory, "keys").write_text(key_set(KEY[::-1]))
-        server = http.server.HTTPServer(("127.0.0.1", 0), functools.partial(
-            http.server.SimpleHTTPRequestHandler, directory=self.directory))
+        server = http.server.HTTPServer(
+            ("127.0.0.1", 0),
+            functools.partial(http.server.SimpleHTTPRequestHandler, directory=self.directory),
+        )
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(pem)
         server.socket = self.stack.enter_context(context.wrap_socket(server.socket, server_side=True))
         threading.Thread(target=server.serve_forever, args=(0.05,)).start()
         self.stack.callback(server.shutdown)
-        self.one.write("jwt-provider", "Remote", Issuer="idp", JSONWebKeySet={"Remote": {
-            "URI": f"https://localhost:{server.server_port}/keys", "CacheDuration": "5m", "FetchAsynchronously": True,
-            "RetryPolicy": {"NumRetries": 2, "RetryPolicyBackOff": {"BaseInterval": "1s", "MaxInterval": "2s"}},
-            "JWKSCluster": {"TLSCertificates": {"TrustedCA": {"InlineString": pair["Certificate"]}}}}})
+        self.one.write(
+            "jwt-provider",
+            "Remote",
+            Issuer="idp",
+            JSONWebKeySet={
+                "Remote": {
+                    "URI": f"https://localhost:{server.server_port}/keys",
+                    "CacheDuration": "5m",
+                    "FetchAsynchronously": True,
+                    "RetryPolicy": {
+                        "NumRetries": 2,
+                        "RetryPolicyBackOff": {"BaseInterval": "1s", "MaxInterval": "2s"},
+                    },
+                    "JWKSCluster": {"TLSCertificates": {"TrustedCA": {"InlineString": pair["Certificate"]}}},
+                }
+            },
+        )
         self.service(self.one, "api")
         web, other = (self.service(self.one, name, upstreams=("api",)) for name in ("web", "other"))
         self.reaches("api", other.upstream)
-        self.one.write("service-intentions", "api", JWT={"Providers": [{"Name": "idp"}, {"Name": "remote"}]}, Sources=[
-            {"Name": "web", "Permissions": [
-                {"Action": "allow", "HTTP": {"PathPrefix": "/admin"}, "JWT": requires(roles="admin")},
-                {"Action": "allow", "HTTP": {"PathPrefix": "/"}}]}])
+        self.one.write(
+            "service-intentions",
+            "api",
+            JWT={"Providers": [{"Name": "idp"}, {"Name": "remote"}]},
+            Sources=[
+                {
+                    "Name": "web",
+                    "Permissions": [
+                        {"Action": "allow", "HTTP": {"PathPrefix": "/admin"}, "JWT": requires(roles="admin")},
+                        {"Action": "allow", "HTTP": {"PathPrefix": "/"}},
+                    ],
+                }
+            ],
+        )
         self.gets(403, other.upstream)  # also where the default policy allows
         self.assertIn("claims", self.reaches("api", lambda: web.upstream(authorization=bearer()))["headers"])
         self.reaches("api", lambda: web.upstream(authorization=bearer(KEY[::-1])))
         for path, token, status in (
-                ("/", "", 403), ("/", bearer(b"x" * 32), 403), ("/", bearer(exp=5), 403), ("/", bearer(aud="x"), 403),
-                ("/", bearer(iss="x"), 403), ("/admin", bearer(), 403), ("/admin", bearer(roles=["a", "admin"]), 200),
-                ("/admin", bearer(KEY[::-1], roles="admin"), 403)):
+            ("/", "", 403),
+            ("/", bearer(b"x" * 32), 403),
+            ("/", bearer(exp=5), 403),
+            ("/", bearer(aud="x"), 403),
+            ("/", bearer(iss="x"), 403),
+            ("/admin", bearer(), 403),
+            ("/admin", bearer(roles=["a", "admin"]), 200),
+            ("/admin", bearer(KEY[::-1], roles="admin"), 403),
+        ):
             self.assertEqual(web.upstream(0, path, authorization=token).status, status, (path, token))
 
     def test_rate_limits(self):
-        self.one.write("service-defaults", "api", RateLimits={"InstanceLevel": {
-            "RequestsPerSecond": 1, "RequestsMaxBurst": 30, "Routes": [{"PathPrefix": "/login", "RequestsPerSecond": 1}]}})
+        self.one.write(
+            "service-defaults",
+            "api",
+            RateLimits={
+                "InstanceLevel": {
+                    "RequestsPerSecond": 1,
+                    "RequestsMaxBurst": 30,
+                    "Routes": [{"PathPrefix": "/login", "RequestsPerSecond": 1}],
+                }
+            },
+        )
         self.service(self.one, "api")
         web = self.service(self.one, "web", upstreams=("api",))
         self.reaches("api", web.upstream)

@@ -30,11 +30,14 @@ class MeshGuide(EnvoyTest):
         mesh = self.mesh(self.datacenter("dc1", ports=PORTS))
         self.service(mesh, "api")
         page = (GUIDE.parents[1] / "reference/api-gateway.md").read_text()
-        gateway, route, provider, intentions, defaults = re.findall(r"^```hcl entry\n(.*?)^```", page, re.M | re.S)
-        edge = mesh.envoy("edge", "-gateway=api", "-service=edge", "-register", f"-address={mesh.host('edge')}:8444")
+        gateway, route, provider, intentions, defaults = re.findall(
+            r"^```hcl entry\n(.*?)^```", page, re.M | re.S)
+        edge = mesh.envoy("edge", "-gateway=api", "-service=edge", "-register",
+                          f"-address={mesh.host('edge')}:8444")
         for entries, status in (((gateway, route, defaults), 200), ((provider, intentions), 403)):
             for entry in entries:
-                done = mesh.agent.ctl("config", "write", "-", stdin=entry.replace("idp.example/", "127.0.0.1:1/"))
+                done = mesh.agent.ctl("config", "write", "-",
+                                      stdin=entry.replace("idp.example/", "127.0.0.1:1/"))
                 self.assertEqual(done.returncode, 0, done.stderr)
             self.gets(status, lambda: fetch(edge.host, 8443, "/v1/"))
 

@@ -18,8 +18,11 @@ class Peers(EnvoyTest):
         self.east.agent.call("POST", "/v1/peering/establish", {"PeerName": "west", **token})
 
     def export(self, *names, **fields):
-        self.west.write("exported-services", "default", Services=[
-            {"Name": name, "Consumers": [{"Peer": "east"}], **fields} for name in names])
+        self.west.write(
+            "exported-services",
+            "default",
+            Services=[{"Name": name, "Consumers": [{"Peer": "east"}], **fields} for name in names],
+        )
 
     def web(self, *upstreams):
         token = self.east.agent.put("/v1/acl/token", {"ServiceIdentities": [{"ServiceName": "web"}]})
@@ -27,8 +30,10 @@ class Peers(EnvoyTest):
 
     def test_failover_through_gateways(self):
         east, west = self.east, self.west
-        gateways = [each.envoy("mesh", "-gateway=mesh", "-register", f"-address={each.host('mesh')}:{PROXY_PORT}")
-                    for each in (east, west)]
+        gateways = [
+            each.envoy("mesh", "-gateway=mesh", "-register", f"-address={each.host('mesh')}:{PROXY_PORT}")
+            for each in (east, west)
+        ]
         east.write("service-resolver", "db", Failover={"*": {"Targets": [{"Peer": "west"}]}})
         east.intentions("db", web="allow")
         west.intentions("db", {"Name": "web", "Peer": "east", "Action": "allow"})
@@ -59,10 +64,20 @@ class Peers(EnvoyTest):
         east, west = self.east, self.west
         west.agent.put("/v1/namespace", {"Name": "pay"})
         west.write("proxy-defaults", "global", Config={"protocol": "http"})
-        west.write("service-intentions", "api", Namespace="pay", Sources=[
-            {"Name": "web", "Namespace": "default", "Action": "allow"},
-            {"Name": "web", "Namespace": "default", "Peer": "east",
-             "Permissions": [{"Action": "allow", "HTTP": {"Methods": ["GET"]}}]}])
+        west.write(
+            "service-intentions",
+            "api",
+            Namespace="pay",
+            Sources=[
+                {"Name": "web", "Namespace": "default", "Action": "allow"},
+                {
+                    "Name": "web",
+                    "Namespace": "default",
+                    "Peer": "east",
+                    "Permissions": [{"Action": "allow", "HTTP": {"Methods": ["GET"]}}],
+                },
+            ],
+        )
         self.export("*", Namespace="pay")
         api = {"DestinationName": "api", "DestinationNamespace": "pay"}
         self.service(west, "api", flags=("-namespace=pay",), Namespace="pay")
@@ -70,7 +85,9 @@ class Peers(EnvoyTest):
         self.reaches("api", web.upstream)
         self.reaches("api", lambda: local.upstream(method="PUT"))
         self.assertEqual(web.upstream(method="PUT").status, 403)
-        self.assertEqual(len(east.agent.get("/v1/mesh/virtual-address/api?ns=pay&peer=west")["VirtualIPs"]), 2)
+        self.assertEqual(
+            len(east.agent.get("/v1/mesh/virtual-address/api?ns=pay&peer=west")["VirtualIPs"]), 2
+        )
         # The caller never hears of the unexport, so the destination has to enforce it.
         east.agent.kill()
         self.reaches("api", web.upstream)

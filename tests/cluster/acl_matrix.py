@@ -161,7 +161,7 @@ ROWS = [
         filtered("healthKind", "GET /v1/health/kind/ingress-gateway", "$x-gate"),
         Row("catalogGatewayServices", "GET /v1/catalog/gateway-services/$x-gate", "$x-svc"),
         filtered("meshServices", "GET /v1/mesh/services", "$x-svc"),
-        filtered("meshUpstreams", "GET /v1/mesh/upstreams/web", "$x-svc"),
+        filtered("meshUpstreams", "GET /v1/mesh/upstreams/$x-client", "$x-svc"),
         Row("meshVirtualAddress", "GET /v1/mesh/virtual-address/$x-svc", "VirtualIPs"),
         Row("meshApiGateway", "GET /v1/mesh/api-gateway/$x-gate"),
         Row("meshServiceConfig", "GET /v1/mesh/service-config/$x-svc", "ProxyConfig"),

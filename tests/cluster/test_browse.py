@@ -69,13 +69,16 @@ class Browse(AclTest):
         root = Client(server, ROOT)
 
         def register(node: str, name: str, instance: str, status: str, **proxy: str) -> None:
-            kind = {"Kind": "connect-proxy", "Proxy": {"DestinationServiceName": "web", **proxy}} if proxy else {}
+            kind = {"Kind": "connect-proxy",
+                    "Proxy": {"DestinationServiceName": "web", **proxy}} if proxy else {}
             root.put("/v1/catalog/register", {
-                "Node": node, "Address": "192.0.2.1", "Service": {"Service": name, "ID": instance, "Port": 1, **kind},
+                "Node": node, "Address": "192.0.2.1",
+                "Service": {"Service": name, "ID": instance, "Port": 1, **kind},
                 "Check": {"CheckID": instance, "ServiceID": instance, "Status": status}})
 
         def counts(client: Client, query: str = "fold-sidecars") -> dict[str, tuple[int, ...]]:
-            return {item["Name"]: tuple(item.get(key, 0) for key in ("Passing", "Warning", "Critical", "Sidecars"))
+            return {item["Name"]: tuple(item.get(key, 0)
+                                        for key in ("Passing", "Warning", "Critical", "Sidecars"))
                     for item in client.get(f"/v1/browse/services?q=web&{query}")["Items"]}
 
         for node, instance in ("a", "w1"), ("a", "w2"), ("b", "w3"):

@@ -128,7 +128,7 @@ class ConfigEntries(AclTest):
                 self.assert_fails(client, ("PUT", "/v1/config", each), status, text,
                                   f"config entry {each['Kind']} \"{each['Name'][0]}")
         self.assert_fails(client, ("PUT", "/v1/config", entry("sameness-group", "a")), 400, "supports only")
-        for query, text in ("ns=team", "does not exist"), ("sameness-group=a", "is not supported"):
+        for query, text in ("ns=team", "does not exist"), ("sameness-group=a", "are not supported"):
             self.assert_fails(client, ("GET", f"/v1/config/mesh?{query}"), 400, text)
         self.assertEqual(client.get("/v1/config/?ns=default"), [])
 

@@ -63,10 +63,10 @@ class Signing(FederationTest):
         for status, body in ((403, {"Service": "db"}), (403, {"Kind": "mesh-gateway"}), (400, {}),
                              (400, {"Service": "web", "Kind": "mesh-gateway"}), (400, {"Service": "w" * 512}),
                              (400, {"Service": "web", "CSR": "x"}), (400, {"Service": "web", "CSR": weak}),
-                             (400, {"Service": "web", "Namespace": "a"}),
+                             (403, {"Service": "web", "Namespace": "a"}),
                              (400, {"Service": "web", "DNSNames": ["a,URI:spiffe://b"]})):
             self.assertEqual(web.status("POST", SIGN, {"CSR": CSR, **body}), status, body)
-        self.assertEqual(web.status("POST", SIGN + "?ns=a", {"CSR": CSR, "Service": "web"}), 400)
+        self.assertEqual(web.status("POST", SIGN + "?ns=a", {"CSR": CSR, "Service": "web"}), 403)
 
     def test_dns_names_need_an_ingress_entry_or_mesh_write(self) -> None:
         one, two = self.federation(**acls())

@@ -151,7 +151,7 @@ class Registration(AclTest):
                 {"Upstreams": [{**db, "LocalBindPort": 65536}]},
                 "Proxy.Upstreams[0].LocalBindPort must be a port",
             ),
-            ({"Upstreams": [{**db, "DestinationNamespace": "team"}]}, "only the default namespace"),
+            ({"Upstreams": [{**db, "DestinationPartition": "team"}]}, "default partition"),
             ({"Upstreams": [None]}, "must be an object"),
             ({"Upstream": [db]}, 'unknown field "Upstream"'),
             ({"MeshGateway": {"Mode": "near"}}, "Invalid Mesh Gateway Mode"),
@@ -165,7 +165,6 @@ class Registration(AclTest):
             (meshed("", ID="x"), "cannot specify an ID"),
             (meshed("", Connect={"SidecarService": {}}), "nested SidecarService"),
             (meshed("", Check={"Args": ["true"], "Interval": "1s"}), "Scripts are disabled"),
-            ({**meshed(""), "Namespace": "team"}, 'Namespace "team"'),
             ({"Kind": "mesh-gateway"}, "Port must be non-zero"),
             ({"Kind": "ingress-gateway", "Proxy": {"Upstreams": [db]}}, "invalid for a ingress-gateway"),
         ]

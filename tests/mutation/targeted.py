@@ -29,7 +29,8 @@ BUGS = {
         "> rollout.progress.cutoff": "== 0", "<= rollout.progress.failures_max": "< 9"}),
     "edge-not-revoked": ("edge", "core/edge/sync.cc", {" || site->secret != secret": ""}),
     "address-shared": ("restores", "core/mesh/config/addresses.cc", {"if (!row ||": "if (true ||"}),
-    "address-forgotten": ("restores", "core/snapshot/restoration.cc", {"Row::kOutlivesRestore": "Row::kNone"}),
+    "address-forgotten": ("restores", "core/snapshot/restoration.cc",
+                          {"Row::kOutlivesRestore": "Row::kNone"}),
     "peer-gets-all-exports": ("peering", "core/peering/exports.cc", {
         "!each.second.peers.contains(peering_.name)": "each.second.peers.empty()"}),
     "peer-gets-upstreams": ("peering", "core/peering/imports.cc", {

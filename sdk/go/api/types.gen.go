@@ -2292,6 +2292,7 @@ type SnapshotDiff struct {
 	UsageSettings       SnapshotCounts `json:"UsageSettings,omitzero"`
 	Users               SnapshotCounts `json:"Users,omitzero"`
 	Versions            SnapshotCounts `json:"Versions,omitzero"`
+	VirtualAddresses    SnapshotCounts `json:"VirtualAddresses,omitzero"`
 }
 
 // SnapshotDiffChangesChange defines model for SnapshotDiff.Changes.Change.

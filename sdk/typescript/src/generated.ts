@@ -288,6 +288,7 @@ export interface components {
             DeviceTypes?: components["schemas"]["SnapshotCounts"];
             Devices?: components["schemas"]["SnapshotCounts"];
             Rollouts?: components["schemas"]["SnapshotCounts"];
+            VirtualAddresses?: components["schemas"]["SnapshotCounts"];
             Peerings?: components["schemas"]["SnapshotCounts"];
             RemediationRuns?: components["schemas"]["SnapshotCounts"];
             LocksLost: number;

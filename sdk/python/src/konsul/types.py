@@ -279,6 +279,7 @@ class SnapshotDiff(TypedDict):
     DeviceTypes: NotRequired[SnapshotCounts]
     Devices: NotRequired[SnapshotCounts]
     Rollouts: NotRequired[SnapshotCounts]
+    VirtualAddresses: NotRequired[SnapshotCounts]
     Peerings: NotRequired[SnapshotCounts]
     RemediationRuns: NotRequired[SnapshotCounts]
     LocksLost: int
