@@ -183,10 +183,12 @@ class Supervisor {
     return tables.Get(state::Table::kChecks, state::CheckKey(node, kUplinkCheck)).has_value();
   }
 
-  // Whether an agent or a client has registered a node with this name.
+  // Whether an agent or a client has registered a node with this name. One without an address is
+  // ours: Flush creates it if a restore has just removed the node.
   bool IsForeign(const std::string& name) const {
     const auto tables = node_.root.store.Read();
-    return tables->Get(state::Table::kNodes, name) && !IsMirror(*tables, name);
+    const auto node = catalog::FindNode(*tables, name).value_or(std::nullopt);
+    return node && !node->address.empty() && !IsMirror(*tables, name);
   }
 
   // For deleted namespaces, and deletions that an earlier leader did not finish.
@@ -278,7 +280,9 @@ class Supervisor {
 
   absl::Status Flush(catalog::Register& batch) {
     batch.skip_node = true;
-    return batch.services.empty() ? absl::OkStatus() : Execute(node_, std::exchange(batch, {}));
+    if (batch.services.empty()) return absl::OkStatus();
+    sites_.insert(Device{batch.node.name}.site());  // to repair its node
+    return Execute(node_, std::exchange(batch, {}));
   }
 
   absl::Status UpdateRollouts() {

@@ -51,6 +51,12 @@ class EdgeTest(ApplyTest):
 
 
 class Commands(EdgeTest):
+    def test_repairs_a_node_that_a_late_registration_has_created(self):
+        # What remains if a restore overtakes the registration of a device.
+        self.dc.put("/v1/catalog/register", {"Node": "shop.edge", "SkipNodeUpdate": True})
+        self.create()
+        wait_until("the device", lambda: self.dc.get("/v1/health/service/device-lamp"))
+
     def test_set_changes_only_the_given_fields(self):
         self.create()
         self.cli("edge set shop -heartbeat=5s")
