@@ -97,8 +97,8 @@ spec:
     intention 9 | old | shop | allow
     entry service-intentions | {"Name":"shop","Sources":[{"Name":"new","Action":"deny","LegacyID":"$(id)a",
       ... "LegacyCreateTime":{"$hex":"b0020000000edce5e80000000005000001"}},
-      ... {"Name":"a","Peer":"p"},{"Name":"b","Namespace":"n"},{"Name":"c","Partition":"p"},{"Name":"d","SamenessGroup":"g"},null]}
-    entry service-intentions | {"Name":"peered","Sources":[{"Name":"a","Peer":"p"}]}
+      ... {"Name":"a","Peer":"p","Action":"deny"},{"Name":"b","Namespace":"n","Action":"deny"},{"Name":"c","Partition":"p"},{"Name":"d","SamenessGroup":"g"},null]}
+    entry service-intentions | {"Name":"foreign","Sources":[{"Name":"a","Partition":"p"}]}
     entry service-intentions | {"Name":"scoped","Namespace":"team","Sources":[{"Name":"a","Action":"allow"}]}
     entry service-defaults | {"Name":"web","Protocol":"http","Unknown":1}
     entry service-defaults | {"$hex":"a881a44e616d65a178"}
@@ -214,7 +214,11 @@ spec:
     as $(root)
     PUT /v1/acl/bootstrap
       < 403 no longer allowed
-    GET /v1/connect/intentions
+    for source peer:p/a | n/b
+      GET /v1/connect/intentions/exact?source=$(source)&destination=shop
+        == /Action deny
+    end
+    GET /v1/connect/intentions?filter=ID+!=+%22%22
       == /*/ID ["$(id)2","$(id)a","$(id)8","$(id)5"]
       = /0 {"Action":"deny","Description":"d","Meta":{"k":"v"},"CreatedAt":"2023-11-14T22:13:20Z","UpdatedAt":"2023-11-14T22:13:20.000000005Z"}
       == /1/CreatedAt 2023-11-14T22:13:20.000000005Z

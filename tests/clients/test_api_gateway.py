@@ -129,7 +129,7 @@ class ApiGateway(EnvoyTest):
                 Headers=[{"Add": {"via-route": "caf%C3%A9 100%"}, "Remove": ["secret"]}],
             ),
             rule(
-                "/v1/cart", {"Name": "new", "Weight": 1}, "old", how="exact", URLRewrite={"Path": "/basket"}
+                "/v1/cart", {"Name": "new", "Weight": 1}, "old", how="exact", URLRewrite={"Path": "basket"}
             ),
             rule("/flaky", "old", RetryFilter={"NumRetries": 3, "RetryOnStatusCodes": [503]}),
             rule("/ha.*", "old", how="regex", TimeoutFilter={"RequestTimeout": "100ms"}),
@@ -223,7 +223,6 @@ class ApiGateway(EnvoyTest):
         for text, each in (
             ("8192 bytes", rule("/", Headers=[{"Set": {"a": "x" * 8192}}])),
             ("256 headers", rule("/", Headers=[{"Add": {"a": "x"}}] * 257)),
-            ("must start with", rule("/", URLRewrite={"Path": "y"})),
             ("1024 bytes", {"Matches": [{"Query": [{"Match": "present", "Name": "x" * 1025}]}]}),
         ):
             self.assertRaisesRegex(HttpError, text, self.route, "a", each)

@@ -134,7 +134,6 @@ PAGES = {
                           between="cd ..; konsulctl apply -f platform -owner=platform",
                           steps={"export -f": "cd $(mktemp -dp .); konsulctl kv put a 1; @"}),
     "guides/mesh": Page("python3 -m http.server -b 127.0.0.1 8080 2>app.log &", omitted="^make|envoy|canary",
-                        once={"namespace create": "already exists"},
                         files={"services.hcl": "services {"}, steps={
                             "agent -dev": "konsul agent -dev -config-file services.hcl 2>agent.log &"
                                           " try 0 'konsulctl catalog services | grep web-sidecar'",

@@ -52,8 +52,6 @@ absl::Status CheckFilters(const Place& owner) {
       }
     }
   }
-  const Place path = owner["Filters"]["URLRewrite"]["Path"];
-  KONSUL_REFUSE_IF(path && !absl::StartsWith(path.text(), "/"), path, "must start with '/'");
   return CheckJwt(owner["Filters"]);
 }
 

@@ -76,7 +76,8 @@ Message ServiceRoute(Context& context, const Upstreams& upstreams, const Candida
   const std::vector<JsonView> routed = chain["Nodes"][start]["Routes"].List();
   Message route = Route(context, *found->second, definition,
                         routed.empty() ? start : routed.back()["NextNode"].Text());
-  const std::string path = from.Filter(service, "URLRewrite")["Path"].Text();
+  std::string path = from.Filter(service, "URLRewrite")["Path"].Text();
+  if (!path.empty() && path[0] != '/') path.insert(0, "/");  // Consul accepts such a path
   if (!path.empty() && from.match["Path"]["Match"].Text("prefix") == "prefix") {
     // Rewriting /v1 to / must not turn /v1/x into //x, nor / to /v1 turn /x into /v1x.
     const std::string prefix = from.match["Path"]["Value"].Text("/");
