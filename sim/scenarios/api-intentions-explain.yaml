@@ -67,6 +67,12 @@ spec:
     runs edge | edge | envoy
     PUT /v1/config {"Kind":"ingress-gateway","Name":"edge","Listeners":[{"Port":80,"Protocol":"http","Services":[{"Name":"db"}]}]}
     disturb
+    # A restore drops the reports, and these proxies have no agent that repeats them.
+    for n 1 | 2
+      runs w$(n) | web | envoy
+      runs d$(n) | db | envoy
+    end
+    runs edge | edge | envoy
     for source web | app | edge
       causes $(source) | db | true
     end
