@@ -91,7 +91,7 @@ class AgentWorkload final : public Workload {
     Context::StartClients(host_, "program", programs_, [this](const env::Env& env, size_t i) {
       env::Random random = env.random.Fork(absl::StrCat("program ", i));
       while (!context_.stop && !env.scheduler.cancelled()) {
-        Step(env, context_.servers[i % context_.servers.size()], random);
+        Step(env, env::Endpoint(context_.servers[i % context_.servers.size()]), random);
         if (!env.Sleep(std::chrono::milliseconds(random.Between(1, kPauseMaxMs))).ok()) return;
       }
     });

@@ -103,7 +103,7 @@ class EventWorkload final : public Workload {
   };
 
   void Report(const std::string& what) { context_.findings.Report(kInvariant, what); }
-  const env::Endpoint& AnyServer(env::Random& random) const {
+  env::Endpoint AnyServer(env::Random& random) const {
     return context_.servers[random.Below(context_.servers.size())];
   }
 

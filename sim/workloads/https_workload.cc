@@ -38,8 +38,11 @@ class HttpsWorkload final : public Workload {
   void Begin() override {
     context_.Checks(kHttpsOracle);
     host_.Start([this](env::Env env) {
-      while (!context_.stop && env.Sleep(200ms).ok())
-        Write(env, context_.servers[env.random.Below(context_.servers.size())].host).IgnoreError();
+      while (!context_.stop && env.Sleep(200ms).ok()) {
+        // A copy: the list of servers can change during the request.
+        const env::Endpoint server = context_.servers[env.random.Below(context_.servers.size())];
+        Write(env, server.host).IgnoreError();
+      }
     });
   }
 

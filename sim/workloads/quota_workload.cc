@@ -120,9 +120,9 @@ class QuotaWorkload final : public Workload {
     uint64_t& sent = writes ? space.writes : space.reads;
     ++sent;
     // An operator could still read.
-    const auto response =
-        AskAsUser(env, context_, context_.servers[random.Below(context_.servers.size())],
-                  context_.Request(writes ? "PUT" : "GET", "/v1/kv/k?ns=" + name));
+    const auto response = AskAsUser(
+        env, context_, env::Endpoint(context_.servers[random.Below(context_.servers.size())]),
+        context_.Request(writes ? "PUT" : "GET", "/v1/kv/k?ns=" + name));
     if (!response) return;
     if (response->status == 403) {
       --sent;
