@@ -102,3 +102,16 @@ spec:
     refused http-route | "Rules": {"Matches": {"Path": {"Match": "regex", "Value": "["}}} | Path.Value is invalid
     refused http-route | "Rules": {"Services": [$(times 101 | {"Name": "a"} | ,)], "Matches": [$(times 100 | {} | ,)]} | 10000 combinations
     refused tcp-route | "Services": [{"Name": "a"}, {"Name": "b"}] | only one service
+
+    # A built-in proxy's report reaches the servers, and expires unless it is repeated.
+    on a1
+    PUT /v1/agent/service/register {"Name": "plain", "Port": 81, "Connect": {"SidecarService": {}}}
+    PUT /v1/agent/connect/proxy-status/plain-sidecar-proxy {}
+      < 400 Service
+    within 30s GET /v1/catalog/connect/plain
+      == /*/ServiceID ["plain-sidecar-proxy"]
+    PUT /v1/agent/connect/proxy-status/plain-sidecar-proxy {"Service": "plain"}
+    within 20s GET /v1/connect/rejections?all&service=plain
+      == /*/Program ["built-in"]
+    within 60s GET /v1/connect/rejections?all&service=plain
+      == . []
