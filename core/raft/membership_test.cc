@@ -189,6 +189,18 @@ TEST_F(MembershipTest, ALeaderThatRemovedItselfCountsForNothing) {
   EXPECT_EQ(status().role, Role::kFollower);
 }
 
+TEST_F(MembershipTest, ALeaderCommitsEveryWriteThatItAcceptsBeforeItsRemoval) {
+  LeadOf(3);
+  ASSERT_TRUE(Change({2, 3}).ok());
+  Propose("during the joint configuration");
+  for (const uint64_t follower : {2u, 3u}) Acknowledge(follower, 3);
+  ASSERT_EQ(status().role, Role::kLeader);
+  EXPECT_TRUE(absl::IsUnavailable(TryToPropose()));
+  for (const uint64_t follower : {2u, 3u}) Acknowledge(follower, 5);
+  EXPECT_EQ(status().role, Role::kFollower);
+  EXPECT_EQ(status().commit, status().last_index);
+}
+
 TEST_F(MembershipTest, WhoWasRemovedGetsNothingMore) {
   LeadOf(3);
   ASSERT_TRUE(Change({1, 2}).ok());

@@ -21,6 +21,8 @@ namespace konsul::raft {
 absl::StatusOr<Raft::Proposed> Raft::Core::Propose(const Moment& moment, Payload payload) {
   if (role != Role::kLeader) return absl::UnavailableError("this server is not the leader");
   if (leadership->transfer) return absl::UnavailableError("the leadership is being handed over");
+  // A removed leader would never learn the outcome of an entry that follows its removal.
+  if (!configuration().IsMember(id)) return absl::UnavailableError("the leader is being removed");
   if (IsOverloaded()) {
     probe::Reached(Probe::kWriteOverload);
     return absl::ResourceExhaustedError(
