@@ -119,8 +119,8 @@ Answer PutDestination(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const boost::json::value body, record::ParseJson(call.request.body));
   Destination to{std::string(call.rest)};
   record::JsonReader reader(body);
-  reader.Known({"Type", "URL", "Secret", "CACert", "Namespaces", "Services", "MinSeverity",
-                "GroupWait", "Heartbeat"});
+  reader.Known({"Type", "URL", "Secret", "CACert", "Namespaces", "Services", "Owners",
+                "MinSeverity", "GroupWait", "Heartbeat"});
   reader.Read("URL", to.url);
   reader.Read("Secret", to.secret);
   reader.Read("CACert", to.ca_pem);

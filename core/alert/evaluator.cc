@@ -15,6 +15,7 @@
 #include "core/api/namespaces.h"
 #include "core/api/runtimes.h"
 #include "core/base/status.h"
+#include "core/portal/facts.h"
 #include "core/record/text.h"
 #include "core/state/rows.h"
 #include "core/timeline/timeline.h"
@@ -184,6 +185,18 @@ class Evaluator {
     return Evaluate(space, rules, measured_[space.scope], note);
   }
 
+  absl::Status FindOwner(Alert& alert) const {
+    const std::shared_ptr<api::Node> held = node_.namespaces->Find(alert.name_space);
+    const api::Node* space = alert.name_space == node_.name_space ? &node_ : held.get();
+    if (space == nullptr || alert.service.empty()) return absl::OkStatus();
+    const api::FrozenTables tables(space->long_reads, space->store);
+    KONSUL_ASSIGN_OR_RETURN(
+        const auto profile,
+        portal::ReadProfile(tables, {.name_space = alert.name_space}, alert.service));
+    if (profile) alert.owner = profile->owner;
+    return tables.status();
+  }
+
   // Attaches the likely causes. An alert fires without them rather than not at all.
   void Diagnose(Alert& alert) const {
     const std::shared_ptr<api::Node> held = node_.namespaces->Find(alert.name_space);
@@ -268,6 +281,7 @@ class Evaluator {
       Alert& alert = alerts_[id] = condition.alert;
       alert.id = id;
       alert.starts = now_;
+      KONSUL_RETURN_IF_ERROR(FindOwner(alert));
       if (!alert.service.empty() && !IsNotice(alert) && ids.size() < kDiagnosesMax) {
         // A timeline has many empty scans, which Work does not count.
         KONSUL_RETURN_IF_ERROR(node_.env.scheduler.YieldInBackground());

@@ -38,6 +38,7 @@ void WriteForAlertmanager(Alerts alerts, const std::string& datacenter, WallTime
                 {"datacenter", datacenter},
                 {"namespace", each.name_space},
                 {"service", each.service},
+                {"owner", each.owner},
                 {"subject", each.subject},
                 {"severity", each.severity}},
                json);

@@ -37,7 +37,7 @@ absl::StatusOr<http::Response> Runtime::Post(const Destination& to, http::Reques
 }
 
 bool Sender::Wants(const Alert& alert) const {
-  return to_.GetsAlerts() && to_.Covers(alert.name_space, alert.service) &&
+  return to_.GetsAlerts() && to_.Covers(alert.name_space, alert.service, alert.owner) &&
          (to_.min_severity == "warning" || alert.severity == "critical") &&
          (alert.subject != to_.name || TypeNamed(alert.type) != Type::kDestination);
 }

@@ -30,6 +30,8 @@ std::string AuditEntry(const Endpoint& endpoint, const Call& call, int status) {
   if (caller.identity != nullptr && !caller.identity->user.empty())
     json.Add("user", shown(caller.identity->user));
   if (caller.name_space != kDefaultNamespace) json.Add("namespace", caller.name_space);
+  if (const auto program = request.headers.Get("Konsul-Automation"))
+    json.Add("automation", shown(*program));
   json.Add("method", endpoint.method);
   const bool may_be_secret = status != 200 && absl::StartsWith(endpoint.path, "/v1/acl/token/{");
   json.Add("path", may_be_secret ? std::string(endpoint.path) : shown(request.path));

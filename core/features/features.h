@@ -16,6 +16,7 @@
 #include "core/eureka/feature.h"
 #include "core/features/registry/registry.h"
 #include "core/federation/feature.h"
+#include "core/portal/feature.h"
 #include "core/secure/feature.h"
 #include "core/snapshot/feature.h"
 #include "core/telemetry/feature.h"
@@ -24,7 +25,8 @@ namespace konsul::features {
 
 using All = registry::Features<federation::Feature, browse::Feature>::With<
     snapshot::Feature, cluster::Feature, agent::Feature, eureka::Feature, secure::Feature,
-    telemetry::Feature, alert::Feature, anomaly::Feature, remedy::Feature, edge::Feature>;
+    telemetry::Feature, alert::Feature, anomaly::Feature, remedy::Feature, edge::Feature,
+    portal::Feature>;
 
 inline constexpr size_t kCommandCount = std::tuple_size_v<All::Commands>;
 

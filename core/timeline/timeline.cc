@@ -17,6 +17,7 @@
 #include "core/mesh/config/entry.h"
 #include "core/mesh/config/fields.h"
 #include "core/mesh/config/request.h"
+#include "core/portal/model/profile.h"
 #include "core/record/json_reader.h"
 #include "core/record/json_view.h"
 #include "core/state/keys.h"
@@ -224,7 +225,11 @@ class Collector {
     };
     for (const auto& [name, member] : members_) {
       subjects[Subject(kOfService, name)] = name;
-      for (const mesh::KindFields& each : mesh::Kinds()) entry(each.kind, name, name);
+      for (const mesh::KindFields& each : mesh::Kinds()) {
+        // These cannot cause a failure, so remediation must not roll them back.
+        if (each.kind != portal::kCatalogEntry && each.kind != portal::kScorecard)
+          entry(each.kind, name, name);
+      }
     }
     entry(mesh::kProxyDefaults, "global", "");
     entry(mesh::kMeshKind, "mesh", "");

@@ -39,6 +39,7 @@ tags:
   - {name: health, description: Node and service health; docs/reference/api/health.md.}
   - {name: chain, description: Discovery chains and central configuration; docs/reference/api/discovery-chain.md.}
   - {name: browse, description: Paged lists for user interfaces; docs/reference/api/browse.md.}
+  - {name: portal, description: Owners and scorecards; docs/reference/api/portal.md.}
   - {name: coordinate, description: Network coordinates; docs/reference/api/coordinate.md.}
   - {name: query, description: Prepared queries; docs/reference/api/query.md.}
   - {name: config, description: Config entries of the service mesh; docs/reference/config-entries.md.}
@@ -9956,6 +9957,73 @@ paths:
         default: {$ref: '#/components/responses/Error'}
       x-tried:
         - {step: 4342, name: edgeExchange, target: '/v1/edge/sync/shop', status: 403}
+
+  /v1/portal/services:
+    get:
+      tags: [portal]
+      operationId: portalServices
+      summary: 'List services with their owners and scores, page by page.'
+      description: 'The response header `Konsul-Complete` is `true` unless ACLs or network segments may hide a service or an instance.'
+      x-permission: service:read
+      parameters:
+        - {name: q, in: query, description: 'Case-insensitive substring of the name, a tag or a label.', schema: {type: string}, example: shop}
+        - {name: owner, in: query, description: 'Only this owner (case-insensitive); empty for none.', schema: {type: string}, example: payments}
+        - {name: filter, in: query, description: 'A filter expression.', schema: {type: string}, example: 'Nodes == 1'}
+        - &portal_scorecard {name: scorecard, in: query, description: 'The scorecard to use.', schema: {type: string, default: production}, example: production}
+        - *browse_limit
+        - *browse_cursor
+        - $ref: '#/components/parameters/ns'
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: One page of services.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {type: object, required: [Items, Next], properties: {Items: {type: array, items: {$ref: '#/components/schemas/PortalService'}}, Next: *browse_next}}
+              examples: {portalServices: {value: {"Items":[],"Next":""}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 1950, name: portalServices, target: '/v1/portal/services?owner=payments', status: 200}
+
+  /v1/portal/service/{service}:
+    parameters:
+      - {name: service, in: path, required: true, description: The service., schema: {type: string}, example: shop}
+    get:
+      tags: [portal]
+      operationId: portalService
+      summary: Read a service's owner, links, page and score.
+      x-permission: service:read
+      parameters:
+        - *portal_scorecard
+        - $ref: '#/components/parameters/ns'
+        - $ref: '#/components/parameters/dc'
+        - $ref: '#/components/parameters/pretty'
+        - $ref: '#/components/parameters/stale'
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The service.
+          headers: *readHeaders
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/PortalService'}
+              examples: {portalService: {value: {"Name":"shop","Owner":"","System":"","Lifecycle":"","Type":"","Description":"","Repository":"","Runbook":"","APIDocs":"","Page":"","Tags":[],"DependsOn":["db"],"Instances":1,"Healthy":1,"Unchecked":1,"Nodes":1,"HasEntry":false,"InMesh":false,"HasIntentions":false,"HasKeys":false,"HasSchema":false,"Idle":false,"Rules":4,"Failed":[{"Rule":"owner","Fix":"Name the team: `konsulctl catalog set -owner=TEAM SERVICE`, or the meta key owner."},{"Rule":"health-check","Fix":"Register every instance with an HTTP, TCP, gRPC, database or TTL check of its own."},{"Rule":"two-nodes","Fix":"Run instances on at least two nodes."}]}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404':
+          description: It has no instance and no catalog entry.
+          content:
+            text/plain:
+              schema: {type: string}
+        '500': {$ref: '#/components/responses/ServerError'}
+        default: {$ref: '#/components/responses/Error'}
+      x-tried:
+        - {step: 1951, name: portalService, target: '/v1/portal/service/shop', status: 200}
 
 components:
   securitySchemes:

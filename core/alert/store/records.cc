@@ -128,12 +128,13 @@ absl::Status Silence::Validate() const {
   return checks.status;
 }
 
-bool Destination::Covers(const std::string& name_space, const std::string& service) const {
+bool Destination::Covers(const std::string& name_space, const std::string& service,
+                         const std::string& owner) const {
   const auto any = [](const std::vector<std::string>& patterns, const std::string& name) {
     return patterns.empty() ||
            std::ranges::any_of(patterns, [&](const auto& each) { return Matches(each, name); });
   };
-  return any(namespaces, name_space) && any(services, service);
+  return any(namespaces, name_space) && any(services, service) && any(owners, owner);
 }
 
 std::string Destination::SigningKey() const {
@@ -158,13 +159,16 @@ absl::Status Destination::Validate() const {
                  "use 24 or more bytes in base64, as from konsulctl keygen");
   checks.Size("CACert", ca_pem.size(), 64 << 10);
   for (const auto& [field, patterns] :
-       {std::pair("Namespaces", &namespaces), std::pair("Services", &services)}) {
+       {std::pair("Namespaces", &namespaces), std::pair("Services", &services),
+        std::pair("Owners", &owners)}) {
     checks.Size(field, patterns->size(), 64, " names");
     for (const std::string& each : *patterns) {
       checks.Require(!each.empty(), field, "remove the empty name");
       checks.Pattern(field, each);
     }
   }
+  checks.Require(owners.empty() || GetsAlerts(), "Owners",
+                 "remove it, since this type gets no alerts");
   checks.Severity("MinSeverity", min_severity);
   checks.Time("GroupWait", group_wait);
   checks.Time("Heartbeat", heartbeat);

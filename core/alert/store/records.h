@@ -100,8 +100,8 @@ inline constexpr char kAction[] = "action", kGrpc[] = "grpc", kPrometheus[] = "p
 
 struct Destination {
   std::string name, type = {};
-  std::string url = {}, secret = {}, ca_pem = {};           // never shown
-  std::vector<std::string> namespaces = {}, services = {};  // patterns; empty: all
+  std::string url = {}, secret = {}, ca_pem = {};                        // never shown
+  std::vector<std::string> namespaces = {}, services = {}, owners = {};  // patterns; empty: all
   std::string min_severity = "warning", group_wait = "5s", heartbeat = "0s";
   uint64_t create_index = 0, modify_index = 0;
   // Only in responses.
@@ -116,7 +116,8 @@ struct Destination {
   std::string Key() const { return name; }
   bool GetsAlerts() const { return type == kAlertmanager || type == kSlack || type == kWebhook; }
   bool IsSigned() const { return type == kWebhook || type == kAction; }
-  bool Covers(const std::string& name_space, const std::string& service) const;
+  bool Covers(const std::string& name_space, const std::string& service,
+              const std::string& owner = "") const;
   // Of a webhook; empty unless the secret is base64.
   std::string SigningKey() const;
   absl::Status Validate() const;
@@ -130,6 +131,7 @@ struct Destination {
         Hidden(&Destination::ca_pem, 6).Label("ca"), Field("Host", &Destination::host, kNotStored),
         Field("Namespaces", &Destination::namespaces, 7),
         Field("Services", &Destination::services, 8),
+        Field("Owners", &Destination::owners, 12).WhenEmpty(record::Empty::kLeftOut),
         Field("MinSeverity", &Destination::min_severity, 9),
         Field("GroupWait", &Destination::group_wait, 10),
         Field("Heartbeat", &Destination::heartbeat, 11),
@@ -155,6 +157,7 @@ struct Alert {
   std::vector<std::string> causes = {};
   // The destinations that it was routed to, and those of them that lack its present status.
   std::vector<std::string> routed = {}, pending = {};
+  std::string owner = {};  // of the service, when it fired; Alertmanager needs constant labels
 
   static constexpr state::Table kTable{61};
   static constexpr absl::string_view kNoun = "alert";
@@ -172,7 +175,8 @@ struct Alert {
         Field("Summary", &Alert::summary, 8), Field("StartsAt", &Alert::starts, 9),
         Field("EndsAt", &Alert::ends, 10), Field("Silenced", &Alert::silenced, 11),
         Hidden(&Alert::description, 12), Hidden(&Alert::output, 13), Hidden(&Alert::causes, 14),
-        Hidden(&Alert::routed, 15), Hidden(&Alert::pending, 16));
+        Hidden(&Alert::routed, 15), Hidden(&Alert::pending, 16),
+        Field("Owner", &Alert::owner, 17).WhenEmpty(record::Empty::kLeftOut));
   }
   friend bool operator==(const Alert&, const Alert&) = default;
 };

@@ -37,6 +37,7 @@
 #include "core/mesh/config/schema.h"
 #include "core/mesh/config/store.h"
 #include "core/mesh/defaults/name.h"
+#include "core/portal/model/profile.h"
 #include "core/record/codec.h"
 #include "core/record/json_reader.h"
 #include "core/record/json_writer.h"
@@ -86,7 +87,7 @@ absl::Status AuthorizeWrite(const Call& call, const Entry& entry) {
   if (entry.kind == kServiceIntentions) {
     return rights.Require(Resource::kIntention, entry.name, Access::kWrite);
   }
-  if (!absl::StartsWith(entry.kind, "service-")) {
+  if (!absl::StartsWith(entry.kind, "service-") && entry.kind != portal::kCatalogEntry) {
     return call.caller.Require(Resource::kMesh, "", Access::kWrite);
   }
   KONSUL_RETURN_IF_ERROR(rights.Require(Resource::kService, entry.name, Access::kWrite));

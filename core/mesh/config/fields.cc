@@ -9,6 +9,7 @@
 #include "absl/types/span.h"
 #include "core/filter/type.h"
 #include "core/mesh/config/entry.h"
+#include "core/portal/model/profile.h"
 
 namespace konsul::mesh {
 namespace {
@@ -402,6 +403,14 @@ constexpr Field kRule[] = {Object("Matches", kMatch, kList), kFilters, kResponse
 constexpr Field kHttpRouteFields[] = {
     kParents, {"Hostnames", kText, kList | kLower}, Object("Rules", kRule, kList), kStatus};
 
+// The portal's kinds.
+constexpr Field kCatalogEntryFields[] = {
+    {"Owner"},      {"System"},  {"Lifecycle"}, {"Type"},        {"Description", kProse},
+    {"Repository"}, {"Runbook"}, {"APIDocs"},   {"Page", kProse}};
+constexpr Field kScoreRule[] = {
+    {"Name"}, {"When", kProse}, {"Expression", kProse}, {"Fix", kProse}};
+constexpr Field kScorecardFields[] = {Object("Rules", kScoreRule, kList)};
+
 constexpr KindFields kKinds[] = {
     {kMeshKind, kMeshFields, true},
     {kProxyDefaults, kProxyDefaultsFields, true},
@@ -417,7 +426,9 @@ constexpr KindFields kKinds[] = {
     {kApiGateway, kApiGatewayFields, false, state::kLevelZones},
     {kHttpRoute, kHttpRouteFields, false, state::kLevelZones},
     {kTcpRoute, kTcpRouteFields, false, state::kLevelZones},
-    {kExportedServices, kExportedFields, true, state::kLevelZones}};
+    {kExportedServices, kExportedFields, true, state::kLevelZones},
+    {portal::kCatalogEntry, kCatalogEntryFields, false, state::kLevelZones},
+    {portal::kScorecard, kScorecardFields, false, state::kLevelZones}};
 
 void AddTypes(absl::Span<const Field> fields, std::vector<filter::Type::Member>& members) {
   using filter::Type;

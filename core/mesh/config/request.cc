@@ -13,6 +13,7 @@
 #include "core/mesh/config/entry.h"
 #include "core/mesh/config/fields.h"
 #include "core/mesh/defaults/name.h"
+#include "core/portal/model/profile.h"
 
 namespace konsul::mesh {
 namespace {
@@ -20,10 +21,15 @@ namespace {
 using api::Access;
 using api::Resource;
 
+bool IsPublic(absl::string_view kind) {
+  return kind == kProxyDefaults || kind == kMeshKind || kind == portal::kScorecard;
+}
+
 // The resource that guards reading. Certificates and providers may hold keys.
 Resource GuardOf(absl::string_view kind) {
   if (kind == kServiceIntentions) return Resource::kIntention;
-  const bool of_service = absl::StartsWith(kind, "service-") || absl::EndsWith(kind, "-gateway");
+  const bool of_service = absl::StartsWith(kind, "service-") || absl::EndsWith(kind, "-gateway") ||
+                          kind == portal::kCatalogEntry;
   return of_service ? Resource::kService : Resource::kMesh;
 }
 
@@ -93,7 +99,7 @@ bool Rights::Allows(Resource resource, absl::string_view key, Access access) {
 }
 
 bool MayRead(const policy::Authorizer& rights, absl::string_view kind, absl::string_view name) {
-  if (kind == kProxyDefaults || kind == kMeshKind) return true;
+  if (IsPublic(kind)) return true;
   // The wildcard applies to every service, so reading the intentions of any one is enough.
   const Resource guard = GuardOf(kind);
   if (guard == Resource::kIntention && name == "*") return !policy::DeniesPrefix(rights, guard, "");
@@ -102,7 +108,7 @@ bool MayRead(const policy::Authorizer& rights, absl::string_view kind, absl::str
 
 absl::Status AuthorizeRead(const api::Caller& caller, absl::string_view kind,
                            absl::string_view name) {
-  if (kind == kProxyDefaults || kind == kMeshKind) return absl::OkStatus();
+  if (IsPublic(kind)) return absl::OkStatus();
   if (name == "*" && caller.identity != nullptr &&
       MayRead(caller.identity->authorizer, kind, name)) {
     return absl::OkStatus();

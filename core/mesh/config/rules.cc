@@ -26,6 +26,7 @@
 #include "core/mesh/config/place.h"
 #include "core/mesh/config/schema.h"
 #include "core/mesh/defaults/name.h"
+#include "core/portal/model/profile.h"
 #include "core/record/json.h"
 
 namespace konsul::mesh {
@@ -414,8 +415,9 @@ Status CheckRules(const boost::json::value& value, Origin origin) {
   KONSUL_REFUSE_IF(Bare(name).empty(), name, "is required");
   KONSUL_REFUSE_IF(kind == kProxyDefaults && name.text() != "global", name, "must be \"global\"");
   KONSUL_REFUSE_IF(kind == kMeshKind && name.text() != "mesh", name, "must be \"mesh\"");
-  KONSUL_REFUSE_IF(kind == kServiceDefaults && Bare(name) == "*" && origin != Origin::kImport, name,
-                   "must be the name of a service, and not a wildcard");
+  KONSUL_REFUSE_IF((kind == kServiceDefaults || kind == portal::kCatalogEntry) &&
+                       Bare(name) == "*" && origin != Origin::kImport,
+                   name, "must be the name of a service, and not a wildcard");
   KONSUL_RETURN_IF_ERROR(CheckMeta(entry["Meta"]));
   if (kind == kProxyDefaults || kind == kServiceDefaults) return CheckDefaults(entry, origin);
   if (kind == kServiceResolver) return CheckResolver(entry, origin);
@@ -426,6 +428,9 @@ Status CheckRules(const boost::json::value& value, Origin origin) {
   if (kind == kTerminatingGateway) return CheckTerminating(entry);
   if (kind == kExportedServices) return CheckExports(entry);
   if (kind == kJwtProvider) return CheckJwtProvider(entry);
+  if (kind == portal::kCatalogEntry) return portal::CheckCatalogEntry(record::JsonView(value));
+  if (kind == portal::kScorecard)
+    return portal::Scorecard::Compile(record::JsonView(value)).status();
   if (kind == kApiGateway) return CheckApiGateway(entry);
   if (kind == kHttpRoute || kind == kTcpRoute) return CheckRoute(entry);
   KONSUL_REFUSE_IF(kind == kInlineCertificate && entry.Count({"Certificate", "PrivateKey"}) < 2,

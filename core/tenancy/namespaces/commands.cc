@@ -73,7 +73,7 @@ state::OutcomeOr Apply(state::Effects& effects, const Remove& remove) {
     return Outcome::Refused("The default namespace cannot be deleted");
   }
   KONSUL_ASSIGN_OR_RETURN(const auto before, tenant::Find(effects.read(), remove.name));
-  if (!before) return Outcome::No();
+  if (!before || (remove.index != 0 && remove.index != before->modify_index)) return Outcome::No();
   KONSUL_RETURN_IF_ERROR(effects.Delete(Namespace::kTable, remove.name));
   return Outcome::Done();
 }

@@ -36,6 +36,7 @@ struct Store {
 // Deletes the namespace and everything in it at once. Not successful if it is missing.
 struct Remove {
   std::string name;
+  uint64_t index = 0;  // unless 0, the ModifyIndex that it must have; needs kLevelZones
 
   static constexpr uint8_t kCommand = 31;
   static constexpr uint64_t kLevel = state::kLevelTenancy;
@@ -43,7 +44,9 @@ struct Remove {
   static constexpr auto kInNamespace = state::InNamespace::kRefused;
   static constexpr bool kAddsNothing = true;
   state::WrittenRows ListWrites() const;
-  static constexpr auto Fields() { return record::List(record::Hidden(&Remove::name, 0)); }
+  static constexpr auto Fields() {
+    return record::List(record::Hidden(&Remove::name, 0), record::Hidden(&Remove::index, 1));
+  }
   friend bool operator==(const Remove&, const Remove&) = default;
 };
 

@@ -17,6 +17,7 @@
 #include "core/api/namespaces.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
+#include "core/portal/model/profile.h"
 #include "core/record/json_reader.h"
 #include "core/state/rows.h"
 #include "core/state/scope.h"
@@ -82,6 +83,14 @@ absl::StatusOr<Namespace> ReadNamespace(const Call& call, const boost::json::val
     KONSUL_RETURN_IF_ERROR(
         ReadLinks<acl::Policy>(*tables, *acls, "PolicyDefaults", space.acls.policies));
     KONSUL_RETURN_IF_ERROR(ReadLinks<acl::Role>(*tables, *acls, "RoleDefaults", space.acls.roles));
+  }
+  if (const auto expires = space.meta.find(portal::kExpiresMeta); expires != space.meta.end()) {
+    KONSUL_RETURN_IF_ERROR(api::RequireLevel(call.node, state::kLevelZones));
+    if (space.name == api::kDefaultNamespace || !portal::ParseExpiry(expires->second)) {
+      return absl::InvalidArgumentError(absl::StrCat(
+          "Meta ", portal::kExpiresMeta,
+          ": use a time such as 2030-01-02T03:04:05Z, and a namespace other than default"));
+    }
   }
   // Linking a policy to the tokens of a namespace is the management of ACLs.
   if (space.acls != before.acls) {

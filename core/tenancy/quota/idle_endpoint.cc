@@ -16,6 +16,7 @@
 #include "core/state/meta.h"
 #include "core/state/rows.h"
 #include "core/tenancy/quota/feature.h"
+#include "core/tenancy/quota/idle.h"
 #include "core/tenancy/quota/meter.h"
 #include "core/tenancy/quota/report.h"
 #include "core/tenancy/quota/rights.h"
@@ -57,20 +58,22 @@ class Search {
 
   absl::Status Services() {
     const std::string prefix = absl::StrCat(kLevelPrefix, SubjectOf(call_.node.scope));
-    const uint64_t all = LastUse(call_.node.scope, Used::kServices, "");
+
     return state::ScanRows<UsageRow>(tables_, prefix, [&](const UsageRow& level) {
       const std::string name = level.key.substr(prefix.size());
       if (name.empty() || level.first > cutoff_ || !tables_.Get(Table::kServiceChanges, name) ||
           !call_.caller.Sees(Resource::kService, name)) {
         return true;
       }
-      Add(std::max(all, LastUse(call_.node.scope, Used::kService, name)), [&] {
+      Add(LastLookup(name), [&] {
         json_.Add("Name", name);
         json_.Add("Instances", level.instances);
       });
       return true;
     });
   }
+
+  bool IsIdle(const std::string& service) const { return !IsRecent(LastLookup(service)); }
 
   absl::Status Keys() {
     const uint64_t scope = call_.node.scope;
@@ -140,6 +143,11 @@ class Search {
     return time;
   }
 
+  uint64_t LastLookup(const std::string& service) const {
+    const uint64_t all = LastUse(call_.node.scope, Used::kServices, "");
+    return std::max(all, LastUse(call_.node.scope, Used::kService, service));
+  }
+
   bool IsRecent(uint64_t time) const { return time != 0 && time + resolution_ >= cutoff_; }
 
   void Add(uint64_t last_use, absl::FunctionRef<void()> members) {
@@ -190,6 +198,20 @@ api::Answer ListIdle(api::Call& call) {
 }
 
 }  // namespace
+
+absl::StatusOr<bool> IsIdleService(const api::Call& call, const state::ReadTxn& tables,
+                                   const std::string& name, Duration time) {
+  const uint64_t now = Now(call.node.env);
+  const uint64_t cutoff = now - std::min(now, static_cast<uint64_t>(time / 1s));
+  KONSUL_ASSIGN_OR_RETURN(const uint64_t since, ObservedSince(tables));
+  if (since == 0 || since > cutoff) return false;
+  const std::string key = absl::StrCat(kLevelPrefix, SubjectOf(call.node.scope), name);
+  KONSUL_ASSIGN_OR_RETURN(const auto level, state::FindRow<UsageRow>(tables, key));
+  if (!level || level->first > cutoff) return false;
+  KONSUL_ASSIGN_OR_RETURN(const Settings settings, SettingsOf(tables));
+  JsonWriter unused(false);
+  return Search(call, tables, cutoff, settings.Resolution(), 0, unused).IsIdle(name);
+}
 
 api::Endpoints IdleEndpoints() {
   return {{.method = "GET",
