@@ -7,12 +7,27 @@ add_library(cmd_konsulctl STATIC ${sources})
 konsul_compile(cmd_konsulctl)
 target_link_libraries(cmd_konsulctl PUBLIC cmd_client cmd_cloud cmd_flags net_http core_archive cmd_addresses core_agent_watch core_hcl core_template
                       core_mesh_envoy core_mesh_defaults core_snapshot storage_snapshot core_state net_proxy net_tls Boost::json re2
-                      core_anomaly_model core_anomaly_store core_catalog core_edge_store core_jsonschema core_mesh_ca core_mesh_config core_acl_policy core_yaml cmd_keys pugixml::pugixml)
-# The published schema of `konsulctl apply`, as a string literal.
-set(schema_file ${CMAKE_SOURCE_DIR}/docs/reference/resources.schema.json)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${schema_file})
-file(READ ${schema_file} schema)
-file(CONFIGURE OUTPUT resources_schema.inc CONTENT "R\"json(@schema@)json\"" @ONLY)
+                      core_anomaly_model core_anomaly_store core_catalog core_edge_store core_jsonschema core_mesh_ca core_mesh_config core_acl_policy core_portal_model core_yaml cmd_keys pugixml::pugixml)
+# Writes NAME.inc: the files as string literals, separated by commas.
+function(embed name)
+  set(literals "")
+  foreach(path ${ARGN})
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${path})
+    file(READ ${path} text)
+    string(APPEND literals ",R\"file(${text})file\"")
+  endforeach()
+  string(SUBSTRING "${literals}" 1 -1 literals)
+  file(CONFIGURE OUTPUT ${name}.inc CONTENT "@literals@" @ONLY)
+endfunction()
+embed(resources_schema ${CMAKE_SOURCE_DIR}/docs/reference/resources.schema.json)
+embed(phrases assist/phrases.txt)
+file(GLOB templates CONFIGURE_DEPENDS portal/templates/*/template.yaml)
+embed(templates ${templates})
+# For `ask`: the manual's headings and commands, as of the last configuration.
+file(GLOB pages RELATIVE ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/docs/guides/*.md ${CMAKE_SOURCE_DIR}/docs/operations/*.md)
+execute_process(COMMAND grep -HoE "^#+ .*|konsulctl( [a-z][a-z-]*){1,3}" ${pages}
+                WORKING_DIRECTORY ${CMAKE_SOURCE_DIR} OUTPUT_VARIABLE manual COMMAND_ERROR_IS_FATAL ANY)
+file(CONFIGURE OUTPUT manual.inc CONTENT "R\"file(@manual@)file\"" @ONLY)
 target_include_directories(cmd_konsulctl PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
 target_compile_definitions(cmd_konsulctl PRIVATE KONSUL_VERSION="${PROJECT_VERSION}")
 if(KONSUL_TESTS)

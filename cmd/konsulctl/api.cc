@@ -64,6 +64,7 @@ http::Request Api::RequestOf(Question question) const {
   // A header, so that a command's own ?ns takes precedence.
   if (!options_.name_space.empty()) request.headers.Add("X-Consul-Namespace", options_.name_space);
   request.headers.Add("User-Agent", "konsulctl");
+  if (!options_.automation.empty()) request.headers.Add("Konsul-Automation", options_.automation);
   if (!options_.token.empty()) request.headers.Add("X-Consul-Token", options_.token);
   if (options_.idempotency_key) request.headers.Add("Idempotency-Key", *options_.idempotency_key);
   if (const std::string& auth = options_.basic_auth; !auth.empty()) {

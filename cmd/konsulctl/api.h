@@ -40,8 +40,9 @@ class Api {
     std::string name_space;   // that of the token when empty
     bool stale = false;       // reads may be served by any server
     std::optional<std::string> idempotency_key = {};
-    // Set by Open.
-    std::string address;                        // as written
+    std::string automation = {};  // the program that acts for the user, for the audit log
+                                  // Set by Open.
+    std::string address;          // as written
     std::shared_ptr<env::Network> tls_network;  // shared by copies; null without TLS
     std::string host_header;                    // empty without TLS
   };

@@ -4,6 +4,7 @@
 
 #include "cmd/konsulctl/anomaly/commands.h"
 #include "cmd/konsulctl/apply/apply.h"
+#include "cmd/konsulctl/assist/commands.h"
 #include "cmd/konsulctl/chaos.h"
 #include "cmd/konsulctl/config.h"
 #include "cmd/konsulctl/connect/ca.h"
@@ -20,6 +21,7 @@
 #include "cmd/konsulctl/kv_secret.h"
 #include "cmd/konsulctl/namespace.h"
 #include "cmd/konsulctl/peering.h"
+#include "cmd/konsulctl/portal/commands.h"
 #include "cmd/konsulctl/quota.h"
 #include "cmd/konsulctl/segment.h"
 #include "cmd/konsulctl/sync/sync.h"
@@ -47,6 +49,10 @@ std::vector<Command> BasicCommands() {
           CatalogDatacenters(),
           CatalogNodes(),
           CatalogServices(),
+          CatalogSearch(),
+          CatalogDescribe(),
+          CatalogSet(),
+          CatalogExport(),
           ServicesRegister(),
           ServicesDeregister(),
           ServicesExport(),
@@ -54,6 +60,8 @@ std::vector<Command> BasicCommands() {
           MaintCommand(),
           ExplainService(),
           Dependencies(),
+          ScorecardCommand(),
+          NewCommand(),
           WatchCommand(),
           LockCommand(),
           TemplateCommand(),
@@ -110,6 +118,7 @@ std::vector<Command> Commands() {
   add(PeeringCommands());
   add(CredentialsCommands());
   add(NamespaceCommands());
+  add({NamespacePreview()});
   add(QuotaCommands());
   add({UsageAdvice()});
   add(IntentionCommands());
@@ -134,7 +143,7 @@ std::vector<Command> Commands() {
   add(TlsCommands());
   add({AuditVerify()});
   add(ChaosCommands());
-  add({VersionCommand(), CompletionCommand(), ManCommand()});
+  add({AskCommand(), McpCommand(), VersionCommand(), CompletionCommand(), ManCommand()});
   return all;
 }
 

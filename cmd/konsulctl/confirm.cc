@@ -6,6 +6,7 @@
 #include <iostream>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
 
 namespace konsul::ctl {
 namespace {
@@ -52,7 +53,12 @@ bool Confirm(absl::string_view words, const flags::Parsed& parsed, const std::st
       (!found->only_with.empty() && !parsed.GetBool(found->only_with)) || !WasTyped()) {
     return true;
   }
-  std::cerr << "This " << found->effect << " (agent " << address << "). Continue? [y/N] ";
+  return Agrees(absl::StrCat("This ", found->effect, " (agent ", address, "). Continue?"));
+}
+
+bool Agrees(absl::string_view question) {
+  if (isatty(STDIN_FILENO) != 1 || isatty(STDERR_FILENO) != 1) return false;
+  std::cerr << question << " [y/N] ";
   std::string answer;
   std::getline(std::cin, answer);
   answer = absl::AsciiStrToLower(absl::StripAsciiWhitespace(answer));

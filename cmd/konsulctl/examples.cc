@@ -41,6 +41,15 @@ event list -name=deploy
 catalog datacenters
 catalog nodes -service=web
 catalog services -tags
+catalog search -owner=payments
+catalog describe web
+catalog set -owner=storefront -runbook=https://wiki.example/web web
+catalog export -format=backstage
+scorecard web
+new web-service name=checkout owner=payments
+namespace preview -from=payments -ttl=48h payments-pr-42
+ask who owns checkout
+mcp -allow-writes
 services register -name=web -port=8080
 services deregister -id=web
 maint -enable -service=web -reason=upgrade

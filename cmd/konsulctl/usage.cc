@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "cmd/konsulctl/chaos.h"
 #include "cmd/konsulctl/commands.h"
@@ -22,6 +25,17 @@ bool BeginsWith(const Words& words, const Words& beginning) {
 }
 
 absl::string_view FirstLine(absl::string_view text) { return text.substr(0, text.find('\n')); }
+
+std::string CommandLine(const Words& words) {
+  std::string line = "konsulctl";
+  for (const std::string& word : words) {
+    const bool plain = !word.empty() && std::ranges::all_of(word, [](unsigned char c) {
+      return absl::ascii_isalnum(c) || absl::StrContains("-_./:=@", static_cast<char>(c));
+    });
+    line += plain ? " " + word : " '" + absl::StrReplaceAll(word, {{"'", R"('\'')"}}) + "'";
+  }
+  return line;
+}
 
 std::vector<flags::Flag> FlagsOf(const Command& command) {
   std::vector<flags::Flag> all = command.flags;
@@ -63,7 +77,7 @@ namespace {
 // Headings of the list of all commands, each with the first words of those below it.
 constexpr std::pair<const char*, const char*> kTopics[] = {
     {"Keys and values", "kv txn watch template lock session event"},
-    {"Services", "catalog services maint explain dependencies"},
+    {"Services", "catalog services maint explain dependencies scorecard new"},
     {"Incidents and capacity", "timeline alert anomaly remediation capacity"},
     {"Other systems", "discover sync export-changes"},
     {"Service mesh", "connect config intention troubleshoot"},
@@ -76,7 +90,7 @@ constexpr std::pair<const char*, const char*> kTopics[] = {
     {"Network segments", "segment"},
     {"Security", "acl login logout credentials tls audit"},
     {"Chaos experiments", "chaos"},
-    {"This program", "version completion man"}};
+    {"This program", "ask mcp version completion man"}};
 
 std::string Overview() {
   std::string out;
@@ -85,6 +99,7 @@ std::string Overview() {
   }
   return absl::StrCat(
       out,
+      "\n`konsulctl ask QUESTION` finds a command."
       "\n`konsulctl help COMMAND` describes a command or group, `konsulctl help all` "
       "lists\nevery command, and `konsulctl help flags` the flags that they share.\n\n"
       "Exit codes: ",
@@ -140,7 +155,8 @@ absl::StatusOr<flags::Parsed> ParseFor(const Command& command, const Words& args
     return absl::InvalidArgumentError("-partition: Konsul has only the partition \"default\"");
   }
   const std::string format = parsed.Get("format", "pretty");
-  if (format != "json" && format != "pretty") {
+  if (format != "json" && format != "pretty" &&
+      !(format == "backstage" && command.words == "catalog export")) {
     return absl::InvalidArgumentError(
         absl::StrCat("-format is pretty or json, not \"", format, "\""));
   }

@@ -17,6 +17,8 @@ using Words = std::vector<std::string>;
 Words WordsOf(const Command& command);
 bool BeginsWith(const Words& words, const Words& beginning);
 absl::string_view FirstLine(absl::string_view text);
+// "konsulctl" and the words, quoted for a shell.
+std::string CommandLine(const Words& words);
 // The command's own flags and those that every command has.
 std::vector<flags::Flag> FlagsOf(const Command& command);
 // "konsulctl kv get [FLAGS] KEY|PREFIX"

@@ -9963,6 +9963,7 @@ paths:
       tags: [portal]
       operationId: portalServices
       summary: 'List services with their owners and scores, page by page.'
+      x-permission: service:read
       description: 'The response header `Konsul-Complete` is `true` unless ACLs or network segments may hide a service or an instance.'
       x-permission: service:read
       parameters:
@@ -9997,7 +9998,7 @@ paths:
     get:
       tags: [portal]
       operationId: portalService
-      summary: Read a service's owner, links, page and score.
+      summary: 'Read a service''s owner, links, page and score.'
       x-permission: service:read
       parameters:
         - *portal_scorecard
@@ -10951,6 +10952,7 @@ components:
         StartsAt: {type: string}
         EndsAt: {type: string}
         Silenced: {type: boolean}
+        Owner: {type: string, description: Missing when empty.}
     AlertDestination:
       type: object
       properties:
@@ -10959,6 +10961,7 @@ components:
         Host: {type: string}
         Namespaces: {type: array, items: {type: string}}
         Services: {type: array, items: {type: string}}
+        Owners: {type: array, items: {type: string}, description: Missing when empty.}
         MinSeverity: {type: string}
         GroupWait: {type: string}
         Heartbeat: {type: string}
@@ -11366,6 +11369,33 @@ components:
         Meta: {type: [object, 'null'], additionalProperties: {type: string}}
         CreateIndex: {type: integer, format: uint64}
         ModifyIndex: {type: integer, format: uint64}
+    PortalService:
+      type: object
+      properties:
+        Name: {type: string}
+        Owner: {type: string}
+        System: {type: string}
+        Lifecycle: {type: string}
+        Type: {type: string}
+        Description: {type: string}
+        Repository: {type: string}
+        Runbook: {type: string}
+        APIDocs: {type: string}
+        Page: {type: string, description: Markdown. Empty in lists.}
+        Tags: {type: array, items: {type: string}}
+        DependsOn: {type: array, items: {type: string}}
+        Instances: {type: integer, format: uint64}
+        Healthy: {type: integer, format: uint64}
+        Unchecked: {type: integer, format: uint64}
+        Nodes: {type: integer, format: uint64}
+        HasEntry: {type: boolean}
+        InMesh: {type: boolean}
+        HasIntentions: {type: boolean}
+        HasKeys: {type: boolean}
+        HasSchema: {type: boolean}
+        Idle: {type: boolean}
+        Rules: {type: integer, format: uint64, description: The scorecard's rules that apply.}
+        Failed: {type: array, items: {type: object, properties: {Rule: {type: string}, Fix: {type: string}}}}
     PreparedQuery:
       type: object
       properties:

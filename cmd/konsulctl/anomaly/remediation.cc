@@ -11,6 +11,7 @@
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/object_commands.h"
 #include "cmd/konsulctl/table.h"
+#include "cmd/konsulctl/usage.h"
 #include "core/base/status.h"
 
 namespace konsul::ctl {
@@ -101,21 +102,15 @@ std::string RemediationText(const boost::json::object& run) {
 
 // Repeats the preview's command line, except for a secret.
 std::string StartCommandLine(const Parsed& parsed, const std::string& trigger) {
-  std::string line = "konsulctl remediation start";
-  const auto add = [&](const std::string& word) {
-    const bool plain = std::ranges::all_of(word, [](unsigned char c) {
-      return absl::ascii_isalnum(c) || absl::StrContains("-_./:=", static_cast<char>(c));
-    });
-    line += plain ? " " + word : " '" + absl::StrReplaceAll(word, {{"'", R"('\'')"}}) + "'";
-  };
+  Words words = {"remediation", "start"};
   for (const auto& [name, values] : parsed.values) {
     if (name == "token") continue;
-    for (const std::string& value : values) add(absl::StrCat("-", name, "=", value));
+    for (const std::string& value : values) words.push_back(absl::StrCat("-", name, "=", value));
   }
-  add("-preview=" + trigger);
-  if (parsed.positional[0].starts_with('-')) add("--");
-  add(parsed.positional[0]);
-  return line;
+  words.push_back("-preview=" + trigger);
+  if (parsed.positional[0].starts_with('-')) words.push_back("--");
+  words.push_back(parsed.positional[0]);
+  return CommandLine(words);
 }
 
 template <bool kStarts>

@@ -110,7 +110,19 @@ class Session {
       return Prepare();
     });
     for (const std::string& line : skipped_.notes) Log(line);
-    if (!status.ok()) return Failure(status);
+    return status.ok() ? Conclude([&] { return applies; }) : Failure(status);
+  }
+
+  absl::StatusOr<Outcome> Generated(const std::string& owner, Desired desired,
+                                    absl::FunctionRef<bool()> approve) {
+    owner_ = {.name = owner, .named = true, .source = owner};
+    desired_ = std::move(desired);
+    KONSUL_RETURN_IF_ERROR(Connect());
+    KONSUL_ASSIGN_OR_RETURN(plan_, MakePlan(*cluster_, owner_, desired_));
+    return Conclude([&] { return !plan_.changes.empty() && approve(); });
+  }
+
+  absl::StatusOr<Outcome> Conclude(absl::FunctionRef<bool()> applies) {
     for (const std::string& line : plan_.warnings)
       Log("Warning: apply would refuse this plan: " + line);
     const bool none = plan_.changes.empty();
@@ -125,7 +137,7 @@ class Session {
                                       "\nPlan for owner ", owner_.name, ": ",
                                       Summary(plan_.changes), ".\n"));
     }
-    if (!applies) return Outcome{.code = none ? kExitOk : kExitChanges};
+    if (!applies()) return Outcome{.code = none ? kExitOk : kExitChanges};
     bool rolled_back = false;
     const absl::Status applied = Write(true, rolled_back);
     if (!applied.ok()) return Failure(applied);
@@ -365,6 +377,12 @@ std::vector<flags::Flag> WithSourceFlags(const std::vector<flags::Flag>& own) {
 
 }  // namespace
 }  // namespace apply
+
+absl::StatusOr<Outcome> ApplyObjects(Api& api, client::Host& host, const flags::Parsed& parsed,
+                                     const std::string& owner, apply::Desired desired,
+                                     absl::FunctionRef<bool()> approve) {
+  return apply::Session(api, host, parsed).Generated(owner, std::move(desired), approve);
+}
 
 Command ApplyCommand() {
   using flags::Kind;

@@ -37,50 +37,6 @@ constexpr char kSecretNote[] =
 // The Kubernetes operator keeps the gossip key there, which must not end up in a repository.
 constexpr char kOperatorNamespace[] = "konsul-operator";
 
-// Quotes whatever any version of YAML might take for something else.
-std::string Scalar(const std::string& text) {
-  static const RE2 kPlain("[A-Za-z_/][\\w./-]*"), kWord("(?i)y|n|yes|no|on|off|true|false|null");
-  return RE2::FullMatch(text, kPlain) && !RE2::FullMatch(text, kWord)
-             ? text
-             : EscapeControls(JsonString(text));
-}
-
-// Appends what follows "key:" or "-".
-void Emit(const json::value& value, const std::string& indent, bool in_list, std::string& out) {
-  if (value.is_object() && !value.get_object().empty()) {
-    std::string lead = in_list ? " " : "\n" + indent;
-    for (const auto& member : value.get_object()) {
-      const std::string key = Scalar(std::string(member.key()));
-      // YAML limits a key without "?" to 1,024 characters.
-      absl::StrAppend(&out, std::exchange(lead, indent),
-                      key.size() > 1000 ? absl::StrCat("? ", key, "\n", indent) : key, ":");
-      Emit(member.value(), indent + "  ", false, out);
-    }
-  } else if (value.is_array() && !value.get_array().empty()) {
-    out += "\n";
-    for (const json::value& each : value.get_array()) {
-      absl::StrAppend(&out, indent, "-");
-      Emit(each, indent + "  ", true, out);
-    }
-  } else if (const std::string text = TextOf(value); !value.is_string()) {
-    absl::StrAppend(&out, " ", text, "\n");
-  } else if (absl::StrContains(text, '\n') && IsPrintable(text) && !absl::ascii_isspace(text[0]) &&
-             !text.ends_with("\n\n") && !absl::StrContains(text, "\n\t")) {
-    out += text.ends_with('\n') ? " |\n" : " |-\n";
-    for (const absl::string_view line : absl::StrSplit(absl::StripSuffix(text, "\n"), '\n')) {
-      absl::StrAppend(&out, line.empty() ? "" : indent, line, "\n");
-    }
-  } else {
-    absl::StrAppend(&out, " ", Scalar(text), "\n");
-  }
-}
-
-std::string Yaml(const json::object& document) {
-  std::string out = "---";
-  Emit(document, "", false, out);
-  return out;
-}
-
 // Copies a member under its name in a file, unless it is empty or zero.
 void Copy(const json::object& from, const char* name, json::object& to, const char* field) {
   const json::value& value = At(from, name);

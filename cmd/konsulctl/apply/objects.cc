@@ -327,6 +327,16 @@ absl::StatusOr<json::object> NormalizeEntry(const json::object& entry,
   return stored;
 }
 
+void PlaceInNamespace(std::vector<Document>& documents, const std::string& name_space) {
+  for (Document& each : documents) {
+    const std::string kind = Text(each.root, "kind");
+    json::object& spec = each.root["spec"].as_object();
+    if (name_space != kDefault && kind != "Namespace" && kind != "Rollout" &&
+        !spec.contains("Namespace") && !IsMeshWide(Text(spec, "Kind")))
+      spec.emplace("namespace", name_space);
+  }
+}
+
 Desired ObjectsOf(const std::vector<Document>& documents, const Scope& home, Lines& problems) {
   const bool all_valid = problems.empty();
   Desired desired;

@@ -384,11 +384,7 @@ std::vector<Document> ParseDocuments(const std::string& file, absl::string_view 
 
 std::vector<Document> LoadDocuments(const Source& source, Lines& problems, Skipped& skipped) {
   const json::value published = json::parse(kSchemaText);
-  const absl::StatusOr<jsonschema::Schema> schema = jsonschema::Schema::Compile(published);
-  if (!schema.ok()) {
-    problems.emplace_back(schema.status().message());
-    return {};
-  }
+
   Lines kinds;
   for (const json::value& kind : published.at_pointer("/properties/kind/enum").get_array()) {
     kinds.push_back(TextOf(kind));
@@ -413,10 +409,21 @@ std::vector<Document> LoadDocuments(const Source& source, Lines& problems, Skipp
   if (documents.empty() && problems.empty()) {
     problems.push_back(source.path + ": has no resources in *.yaml or *.yml files");
   }
+  return ValidDocuments(std::move(documents), source.mirror_namespaces, problems);
+}
+
+std::vector<Document> ValidDocuments(std::vector<Document> documents, bool mirror_namespaces,
+                                     Lines& problems) {
+  const json::value published = json::parse(kSchemaText);
+  const absl::StatusOr<jsonschema::Schema> schema = jsonschema::Schema::Compile(published);
+  if (!schema.ok()) {
+    problems.emplace_back(schema.status().message());
+    return {};
+  }
   std::vector<Document> valid;
   for (Document& document : documents) {
     if (IsConsulResource(document.root) &&
-        !ConvertConsulResource(document, source.mirror_namespaces, problems)) {
+        !ConvertConsulResource(document, mirror_namespaces, problems)) {
       continue;
     }
     if (Validate(*schema, document, problems)) valid.push_back(std::move(document));

@@ -35,6 +35,9 @@ std::string Pointer(const std::string& parent, absl::string_view key);
 std::vector<Document> ParseDocuments(const std::string& file, absl::string_view text,
                                      Lines& problems);
 
+// One YAML document, which begins with "---".
+std::string Yaml(const json::object& document);
+
 // Whether it is a custom resource of consul-k8s, even with a typing mistake in its apiVersion.
 bool IsConsulResource(const json::object& root);
 // Rewrites such a resource as a ConfigEntry. False if it adds a problem.
@@ -55,6 +58,13 @@ struct Skipped {
 
 // The resources of `source` with its overlay merged, if they satisfy the published schema.
 std::vector<Document> LoadDocuments(const Source& source, Lines& problems, Skipped& skipped);
+
+// Those of the documents that satisfy the published schema.
+std::vector<Document> ValidDocuments(std::vector<Document> documents, bool mirror_namespaces,
+                                     Lines& problems);
+
+// Puts valid documents that name no namespace into this one, config entries included.
+void PlaceInNamespace(std::vector<Document>& documents, const std::string& name_space);
 
 // The objects of valid documents, checked by the rules that a server applies to each. They are in
 // `home` unless their resource says otherwise.

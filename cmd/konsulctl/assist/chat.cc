@@ -1,0 +1,184 @@
+// `konsulctl ask` with a model, by OpenAI's chat completions API.
+#include <iostream>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/strip.h"
+#include "cmd/konsulctl/assist/commands.h"
+#include "cmd/konsulctl/assist/suggest.h"
+#include "cmd/konsulctl/assist/tools.h"
+#include "cmd/konsulctl/common_flags.h"
+#include "cmd/konsulctl/confirm.h"
+#include "cmd/konsulctl/input.h"
+#include "cmd/konsulctl/outside.h"
+#include "core/base/escape.h"
+#include "core/base/status.h"
+#include "core/record/json_reader.h"
+#include "core/record/json_view.h"
+
+namespace konsul::ctl {
+namespace {
+
+namespace json = boost::json;
+using record::JsonView;
+
+constexpr uint64_t kReplyTokensMax = 1024, kReplyTokensMin = 64;
+constexpr size_t kRoundsMax = 8, kCallsMax = 8, kChatPageBytes = 4096;
+constexpr size_t kFramingTokens = 512;  // that a chat template adds
+constexpr Duration kModelTimeout = 5min;
+
+void Tell(const std::string& text) { std::cerr << EscapeControls(text, "\n") << "\n"; }
+
+class Conversation {
+ public:
+  Conversation(const cloud::Web& web, Toolbox& tools, const flags::Parsed& parsed, std::string key,
+               uint64_t budget)
+      : web_(web),
+        tools_(tools),
+        key_(std::move(key)),
+        model_(parsed.Get("model")),
+        url_(absl::StrCat(absl::StripSuffix(parsed.Get("model-url"), "/"), "/chat/completions")),
+        budget_(budget) {
+    messages_.push_back(
+        {{"role", "system"},
+         {"content", absl::StrCat(kToolInstructions, " Answer briefly, from tool results.")}});
+    for (const json::value& each : tools.List()) {
+      const json::object function = {{"name", each.at("name")},
+                                     {"description", each.at("description")},
+                                     {"parameters", each.at("inputSchema")}};
+      functions_.push_back({{"type", "function"}, {"function", function}});
+    }
+  }
+
+  absl::Status Answer(const std::string& question) {
+    KONSUL_RETURN_IF_ERROR(CheckQuestion(question));
+    messages_.push_back({{"role", "user"}, {"content", question}});
+    for (size_t round = 0; round < kRoundsMax; ++round) {
+      KONSUL_ASSIGN_OR_RETURN(const json::value reply, Complete());
+      const JsonView choice = JsonView(reply).At("/choices/0"), message = choice["message"];
+      if (!message)
+        return absl::UnknownError(
+            "The response has no message; is -model-url an OpenAI-compatible API?");
+      const std::vector<JsonView> calls = message["tool_calls"].List();
+      const std::string text = message["content"].Text();
+      if (!text.empty()) std::cout << EscapeControls(text, "\n\t") << "\n" << std::flush;
+      if (choice["finish_reason"].Text() == "length")
+        Tell("The answer was cut off at its token limit.");
+      messages_.push_back({{"role", "assistant"}, {"content", text}});
+      if (calls.empty()) {
+        Tell(absl::StrCat("Used ", used_, " of ", budget_, " tokens."));
+        return absl::OkStatus();
+      }
+      if (calls.size() > kCallsMax) break;
+      messages_.back().get_object()["tool_calls"] = message["tool_calls"].Value();
+      for (const JsonView call : calls) RunCall(call);
+    }
+    return absl::ResourceExhaustedError("The model keeps calling tools; ask a narrower question");
+  }
+
+ private:
+  absl::StatusOr<json::value> Complete() {
+    json::object body = {{"model", model_}, {"messages", messages_}, {"tools", functions_}};
+    // No token is shorter than a byte. What was sent before has been counted exactly.
+    const size_t bytes = json::serialize(body).size();
+    const uint64_t prompt = counted_tokens_ + (bytes - counted_bytes_) + kFramingTokens;
+    if (used_ + prompt + kReplyTokensMin > budget_) {
+      return absl::ResourceExhaustedError(
+          absl::StrCat("Used ", used_, " of ", budget_, " tokens, and the next request may take ",
+                       prompt + kReplyTokensMin, "; raise -budget"));
+    }
+    const uint64_t most = std::min(kReplyTokensMax, budget_ - used_ - prompt);
+    body[limit_field_] = most;
+    http::Request request = {.method = "POST", .body = json::serialize(body)};
+    request.headers.Add("Content-Type", "application/json");
+    if (!key_.empty()) request.headers.Add("Authorization", "Bearer " + key_);
+    absl::StatusOr<json::value> reply =
+        web_.Json(url_, std::move(request), web_.env.After(kModelTimeout));
+    // OpenAI's reasoning models refuse the field that other servers know.
+    constexpr char kNewer[] = "max_completion_tokens";
+    if (absl::StrContains(reply.status().message(), kNewer) &&
+        std::exchange(limit_field_, kNewer) != kNewer)
+      return Complete();
+    KONSUL_RETURN_IF_ERROR(reply.status());
+    const JsonView usage = JsonView(*reply)["usage"];
+    const auto sent = static_cast<uint64_t>(usage["prompt_tokens"].Count());
+    used_ += sent == 0 ? prompt + most
+                       : sent + static_cast<uint64_t>(usage["completion_tokens"].Count());
+    counted_tokens_ = sent;
+    counted_bytes_ = sent == 0 ? 0 : bytes;
+    return reply;
+  }
+
+  void RunCall(JsonView call) {
+    const JsonView function = call["function"], given = function["arguments"];
+    const json::value arguments = given.Value().is_object()
+                                      ? given.Value()
+                                      : record::ParseJson(given.Text("{}")).value_or(nullptr);
+    const auto page = tools_.Call(function["name"].Text(), arguments);
+    const std::string error(page.status().message().substr(0, kChatPageBytes));
+    const std::string result =
+        page.ok() ? json::serialize(*page) : absl::StrCat(R"({"error":)", JsonString(error), "}");
+    Tell(page.ok() ? absl::StrCat("  Sending its result, ", result.size(), " bytes.")
+                   : "  Sending the error: " + error);
+    messages_.push_back(
+        {{"role", "tool"}, {"tool_call_id", call["id"].Text()}, {"content", result}});
+  }
+
+  const cloud::Web& web_;
+  Toolbox& tools_;
+  const std::string key_, model_, url_;
+  const uint64_t budget_;
+  std::string limit_field_ = "max_tokens";
+  json::array messages_, functions_;
+  uint64_t used_ = 0, counted_tokens_ = 0, counted_bytes_ = 0;
+};
+
+}  // namespace
+
+absl::StatusOr<Outcome> Converse(Api& api, const flags::Parsed& parsed) {
+  const auto budget = flags::ParseNumber(parsed.Get("budget", "50000"), 1, 10'000'000);
+  const bool values = parsed.GetBool("send-values"), writes = parsed.GetBool("allow-writes");
+  if (!budget) return absl::InvalidArgumentError("-budget must be from 1 to 10000000");
+  if (parsed.Get("model").empty()) return absl::InvalidArgumentError("-model-url needs -model");
+  if (writes && !values)
+    return absl::InvalidArgumentError(
+        "-allow-writes needs -send-values, since previews hold values");
+  if (WantsJson(parsed) || parsed.Has("run"))
+    return absl::InvalidArgumentError("-format=json and -run work without -model-url");
+  std::string key;
+  if (parsed.Has("api-key-file")) {
+    KONSUL_ASSIGN_OR_RETURN(key, ReadFile(parsed.Get("api-key-file")));
+    absl::StripAsciiWhitespace(&key);
+  }
+  KONSUL_ASSIGN_OR_RETURN(const auto outside, Outside::Open(api.env(), "", "SSL_CERT_FILE"));
+  const auto confirm = [&](const std::string& preview) {
+    Tell(preview);
+    return Agrees("The model wants to apply this. Continue?");
+  };
+  Toolbox tools(api, {"ask", writes, values, kChatPageBytes,
+                      [](const std::string& line) { Tell("$ " + line); }, confirm});
+  Conversation conversation(outside->web, tools, parsed, std::move(key), *budget);
+  Tell(absl::StrCat(
+      "Sending to ", parsed.Get("model-url"),
+      ": your questions, the tool list, and the results of the commands shown.\n",
+      values ? "These may hold KV values and check output, but no secret prefix or token."
+             : "Tools that return KV values or check output need -send-values."));
+  if (!parsed.positional.empty()) {
+    KONSUL_RETURN_IF_ERROR(conversation.Answer(absl::StrJoin(parsed.positional, " ")));
+    return Outcome();
+  }
+  while (true) {
+    std::cerr << "> ";
+    const std::optional<std::string> question = ReadLine(kQuestionBytesMax);
+    if (!question) return Outcome();
+    if (!absl::StripAsciiWhitespace(*question).empty())
+      KONSUL_RETURN_IF_ERROR(conversation.Answer(*question));
+  }
+}
+
+}  // namespace konsul::ctl
