@@ -533,11 +533,14 @@ type Alert struct {
 	EndsAt    string `json:"EndsAt,omitzero"`
 	ID        string `json:"ID,omitzero"`
 	Namespace string `json:"Namespace,omitzero"`
-	Rule      string `json:"Rule,omitzero"`
-	Service   string `json:"Service,omitzero"`
-	Severity  string `json:"Severity,omitzero"`
-	Silenced  bool   `json:"Silenced,omitzero"`
-	StartsAt  string `json:"StartsAt,omitzero"`
+
+	// Owner Missing when empty.
+	Owner    string `json:"Owner,omitzero"`
+	Rule     string `json:"Rule,omitzero"`
+	Service  string `json:"Service,omitzero"`
+	Severity string `json:"Severity,omitzero"`
+	Silenced bool   `json:"Silenced,omitzero"`
+	StartsAt string `json:"StartsAt,omitzero"`
 
 	// Status `firing` or `resolved`.
 	Status  string `json:"Status,omitzero"`
@@ -557,6 +560,9 @@ type AlertDestination struct {
 	ModifyIndex uint64   `json:"ModifyIndex,omitzero"`
 	Name        string   `json:"Name,omitzero"`
 	Namespaces  []string `json:"Namespaces,omitzero"`
+
+	// Owners Missing when empty.
+	Owners []string `json:"Owners,omitzero"`
 
 	// Pending Alerts that await delivery.
 	Pending  uint64   `json:"Pending,omitzero"`
@@ -1743,6 +1749,41 @@ type Peering struct {
 
 // PeeringState defines model for Peering.State.
 type PeeringState string
+
+// PortalService defines model for PortalService.
+type PortalService struct {
+	APIDocs     string   `json:"APIDocs,omitzero"`
+	DependsOn   []string `json:"DependsOn,omitzero"`
+	Description string   `json:"Description,omitzero"`
+	Failed      []struct {
+		Fix  string `json:"Fix,omitzero"`
+		Rule string `json:"Rule,omitzero"`
+	} `json:"Failed,omitzero"`
+	HasEntry      bool   `json:"HasEntry,omitzero"`
+	HasIntentions bool   `json:"HasIntentions,omitzero"`
+	HasKeys       bool   `json:"HasKeys,omitzero"`
+	HasSchema     bool   `json:"HasSchema,omitzero"`
+	Healthy       uint64 `json:"Healthy,omitzero"`
+	Idle          bool   `json:"Idle,omitzero"`
+	InMesh        bool   `json:"InMesh,omitzero"`
+	Instances     uint64 `json:"Instances,omitzero"`
+	Lifecycle     string `json:"Lifecycle,omitzero"`
+	Name          string `json:"Name,omitzero"`
+	Nodes         uint64 `json:"Nodes,omitzero"`
+	Owner         string `json:"Owner,omitzero"`
+
+	// Page Markdown. Empty in lists.
+	Page       string `json:"Page,omitzero"`
+	Repository string `json:"Repository,omitzero"`
+
+	// Rules The scorecard's rules that apply.
+	Rules     uint64   `json:"Rules,omitzero"`
+	Runbook   string   `json:"Runbook,omitzero"`
+	System    string   `json:"System,omitzero"`
+	Tags      []string `json:"Tags,omitzero"`
+	Type      string   `json:"Type,omitzero"`
+	Unchecked uint64   `json:"Unchecked,omitzero"`
+}
 
 // PreparedQuery defines model for PreparedQuery.
 type PreparedQuery struct {

@@ -1071,6 +1071,8 @@ export interface components {
             StartsAt?: string;
             EndsAt?: string;
             Silenced?: boolean;
+            /** Missing when empty. */
+            Owner?: string;
         };
         AlertDestination: {
             Name?: string;
@@ -1078,6 +1080,8 @@ export interface components {
             Host?: string;
             Namespaces?: string[];
             Services?: string[];
+            /** Missing when empty. */
+            Owners?: string[];
             MinSeverity?: string;
             GroupWait?: string;
             Heartbeat?: string;
@@ -1950,6 +1954,44 @@ export interface components {
             /** Format: uint64 */
             ModifyIndex?: bigint;
         };
+        PortalService: {
+            Name?: string;
+            Owner?: string;
+            System?: string;
+            Lifecycle?: string;
+            Type?: string;
+            Description?: string;
+            Repository?: string;
+            Runbook?: string;
+            APIDocs?: string;
+            /** Markdown. Empty in lists. */
+            Page?: string;
+            Tags?: string[];
+            DependsOn?: string[];
+            /** Format: uint64 */
+            Instances?: bigint;
+            /** Format: uint64 */
+            Healthy?: bigint;
+            /** Format: uint64 */
+            Unchecked?: bigint;
+            /** Format: uint64 */
+            Nodes?: bigint;
+            HasEntry?: boolean;
+            InMesh?: boolean;
+            HasIntentions?: boolean;
+            HasKeys?: boolean;
+            HasSchema?: boolean;
+            Idle?: boolean;
+            /**
+             * Format: uint64
+             * The scorecard's rules that apply.
+             */
+            Rules?: bigint;
+            Failed?: {
+                Rule?: string;
+                Fix?: string;
+            }[];
+        };
         PreparedQuery: {
             ID?: string;
             Name?: string;
@@ -2426,6 +2468,7 @@ export const schemaShapes: Record<string, Shape> = {
     "KvSchemaVerdict": {"Violations":{"Version":true}},
     "Namespace": {"Quota":{"Keys":true,"Bytes":true,"Instances":true,"Sessions":true,"Watches":true,"RequestsPerSecond":true,"Burst":true},"CreateIndex":true,"ModifyIndex":true},
     "Node": {"CreateIndex":true,"ModifyIndex":true},
+    "PortalService": {"Instances":true,"Healthy":true,"Unchecked":true,"Nodes":true,"Rules":true},
     "PreparedQuery": {"Service":{"Failover":{"NearestN":true}},"CreateIndex":true,"ModifyIndex":true},
     "ProxyReport": {"CreateIndex":true,"ModifyIndex":true},
     "RemediationPolicy": {"Steps":{"Weight":true},"MaxInstances":true,"MaxFailures":true,"CreateIndex":true,"ModifyIndex":true},
@@ -2504,6 +2547,8 @@ export const responseShapes: Record<string, Shape> = {
     "GET /v1/acl/assignments": "AclAssignment",
     "PUT /v1/acl/auth-method": "AclAuthMethod",
     "GET /v1/acl/replication": "AclReplication",
+    "GET /v1/portal/services": {"Items":"PortalService"},
+    "GET /v1/portal/service/{service}": "PortalService",
     "PUT /v1/session/renew/{id}": "Session",
     "GET /v1/health/checks/{service}": "Check",
     "GET /v1/cluster/status": "ClusterStatus",

@@ -1026,6 +1026,8 @@ class Alert(TypedDict):
     StartsAt: NotRequired[str]
     EndsAt: NotRequired[str]
     Silenced: NotRequired[bool]
+    Owner: NotRequired[str]
+    """Missing when empty."""
 
 
 class AlertDestination(TypedDict):
@@ -1034,6 +1036,8 @@ class AlertDestination(TypedDict):
     Host: NotRequired[str]
     Namespaces: NotRequired[list[str]]
     Services: NotRequired[list[str]]
+    Owners: NotRequired[list[str]]
+    """Missing when empty."""
     MinSeverity: NotRequired[str]
     GroupWait: NotRequired[str]
     Heartbeat: NotRequired[str]
@@ -1807,6 +1811,40 @@ class Node(TypedDict):
     Meta: NotRequired[dict[str, Any] | None]
     CreateIndex: NotRequired[int]
     ModifyIndex: NotRequired[int]
+
+
+class PortalServiceFailedItem(TypedDict):
+    Rule: NotRequired[str]
+    Fix: NotRequired[str]
+
+
+class PortalService(TypedDict):
+    Name: NotRequired[str]
+    Owner: NotRequired[str]
+    System: NotRequired[str]
+    Lifecycle: NotRequired[str]
+    Type: NotRequired[str]
+    Description: NotRequired[str]
+    Repository: NotRequired[str]
+    Runbook: NotRequired[str]
+    APIDocs: NotRequired[str]
+    Page: NotRequired[str]
+    """Markdown. Empty in lists."""
+    Tags: NotRequired[list[str]]
+    DependsOn: NotRequired[list[str]]
+    Instances: NotRequired[int]
+    Healthy: NotRequired[int]
+    Unchecked: NotRequired[int]
+    Nodes: NotRequired[int]
+    HasEntry: NotRequired[bool]
+    InMesh: NotRequired[bool]
+    HasIntentions: NotRequired[bool]
+    HasKeys: NotRequired[bool]
+    HasSchema: NotRequired[bool]
+    Idle: NotRequired[bool]
+    Rules: NotRequired[int]
+    """The scorecard's rules that apply."""
+    Failed: NotRequired[list[PortalServiceFailedItem]]
 
 
 class PreparedQueryTemplate(TypedDict):
