@@ -79,9 +79,11 @@ class Collector {
                             catalog::ListChecks(tables_, instance->node, instance->id));
     KONSUL_ASSIGN_OR_RETURN(const auto of_node, catalog::ListChecks(tables_, instance->node, ""));
     const auto fails = [](const catalog::Check& check) { return check.status == "critical"; };
-    const auto runs = [](const catalog::Check& check) {
-      return !catalog::IsMaintenance(check.id) && check.type != "alias" &&
-             (!check.type.empty() || !check.definition.empty());
+    // Only an agent lets a TTL expire.
+    const bool has_agent = std::ranges::count(of_node, state::kAliveCheck, &catalog::Check::id) > 0;
+    const auto runs = [&](const catalog::Check& check) {
+      return !catalog::IsMaintenance(check.id) && !check.type.empty() && check.type != "alias" &&
+             (check.type != "ttl" || has_agent);
     };
     profile_.name = instance->name;
     ++profile_.instances;

@@ -9992,9 +9992,9 @@ paths:
       x-tried:
         - {step: 1950, name: portalServices, target: '/v1/portal/services?owner=payments', status: 200}
 
-  /v1/portal/service/{service}:
+  /v1/portal/service/{name}:
     parameters:
-      - {name: service, in: path, required: true, description: The service., schema: {type: string}, example: shop}
+      - {name: name, in: path, required: true, description: The service., schema: {type: string}, example: shop}
     get:
       tags: [portal]
       operationId: portalService

@@ -74,6 +74,7 @@ const std::map<std::string, std::string> kExempt = {
      "usageSettings usageConfigure usageBudgetList usageBudgetSet usageBudgetDelete"},
     {"checks every key, token and service name of the namespace", "usageIdle"},
     {"a binary protocol, which covers all that an edge node stores", "edgePoll edgeExchange"},
+    {"scores every instance of the services on its page", "portalServices"},
     {"carries other requests and streams", "webSocket"},
 };
 

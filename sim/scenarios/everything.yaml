@@ -54,6 +54,7 @@ spec:
     - {name: mqtt, type: mqtt}
     - {name: edge, type: edge}
     - {name: peering, type: peering}
+    - {name: portal, type: portal-model}
     # Alternatives: a seed takes at most one of them.
     - {name: federation, type: federation, keys: 3, rate: 10/s}
     - {name: global, type: federation, keys: 3, rate: 10/s, globalTokens: true}

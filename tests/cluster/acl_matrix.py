@@ -281,6 +281,8 @@ ROWS = [
         filtered("catalogDependencies", "GET /v1/catalog/dependencies", "$x-db"),
         Row("browseSummary", "GET /v1/browse/summary", denied=200),
         filtered("browseServices", "GET /v1/browse/services", "$x-tag"),
+        filtered("portalServices", "GET /v1/portal/services", "$x-tag"),
+        Row("portalService", "GET /v1/portal/service/$x-svc", "$x-tag"),
         filtered("browseInstances", "GET /v1/browse/instances?service=$x-svc", "$x-output"),
         filtered("browseInstances", "GET /v1/browse/instances?node=$x-node", "$x-output"),
         filtered("browseNodes", "GET /v1/browse/nodes", "$x-meta"),

@@ -35,7 +35,7 @@ SHOWING = {"kvGet", "kvSearch", "historyGet", "sessionList", "eventList", "query
            "agentServices", "agentChecks", "aclTokenList", "aclPolicyRead", "aclRoleList",
            "aclAuthMethodList", "aclBindingRuleList", "browseServices", "browseKv", "browseTokens",
            "stream", "streamServices", "eurekaApps", "discoveryPrometheus", "aclAssignmentList",
-           "schemaGet", "schemaList"}
+           "schemaGet", "schemaList", "portalServices", "portalService"}
 
 
 def send(node: Server, secret: str, request: str, way: str = "", name: str = "", mode: str = "") -> Reply:

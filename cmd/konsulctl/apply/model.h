@@ -148,6 +148,7 @@ struct Change {
   Live live;
   Value value;
   std::string record;
+  bool unowned = false;  // it has and gets no record, so it needs no permission to write one
 
   bool Writes() const;  // the object, and not only its record
   // "create", "update", "delete", "adopt" or "release".

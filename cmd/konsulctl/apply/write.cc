@@ -74,7 +74,7 @@ class Writer {
   // Adds a change of a key to the current transaction.
   absl::Status Batch(const Change& change) {
     json::array operations;
-    operations.push_back(RecordOperation(change));
+    if (!change.unowned) operations.push_back(RecordOperation(change));
     const uint64_t index = Number(change.live.raw, "ModifyIndex");
     if (change.Writes()) {
       operations.push_back(change.value ? KeyOperation("cas", change.id.name, index,
@@ -119,12 +119,14 @@ class Writer {
     }
     const absl::Status written = fresh.Writes() ? Write(fresh) : absl::OkStatus();
     if (!written.ok()) {
-      if (fresh.live.record.empty()) Unclaim(fresh, absl::IsUnavailable(written)).IgnoreError();
+      if (fresh.live.record.empty() && !change.unowned)
+        Unclaim(fresh, absl::IsUnavailable(written)).IgnoreError();
       return written;
     }
     if (id.type == Type::kService && !fresh.value) KONSUL_RETURN_IF_ERROR(RemoveEmptyNode(id));
-    return fresh.record.empty() ? cluster_.Commit(id.scope, RecordOperation(fresh))
-                                : absl::OkStatus();
+    return fresh.record.empty() && !change.unowned
+               ? cluster_.Commit(id.scope, RecordOperation(fresh))
+               : absl::OkStatus();
   }
 
   // Deleting an edge node would delete the devices that are retained or have registered themselves.

@@ -50,6 +50,7 @@ absl::StatusOr<std::vector<Change>> PlanUnowned(const Api& api, const std::strin
   auto documents = ValidDocuments(ParseDocuments("resources", yaml, problems), false, problems);
   PlaceInNamespace(documents, cluster.home().name_space);
   const Desired desired = ObjectsOf(documents, cluster.home(), problems);
+  if (problems.empty() && desired.objects.empty()) problems.emplace_back("there is no resource");
   if (desired.rollout) problems.emplace_back("only `konsulctl apply` runs a Rollout");
   KONSUL_RETURN_IF_ERROR(Refusal(problems));
   std::vector<Id> ids;
@@ -59,7 +60,10 @@ absl::StatusOr<std::vector<Change>> PlanUnowned(const Api& api, const std::strin
   KONSUL_ASSIGN_OR_RETURN(
       Plan plan, MakePlan(cluster, {.name = ".tools", .named = true, .adopts = true}, desired));
   std::erase_if(plan.changes, [](const Change& each) { return !each.Writes() || !each.value; });
-  for (Change& each : plan.changes) each.record = each.live.record;
+  for (Change& each : plan.changes) {
+    each.record.clear();
+    each.unowned = true;
+  }
   return std::move(plan.changes);
 }
 

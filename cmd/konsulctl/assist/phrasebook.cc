@@ -125,11 +125,12 @@ class BookBuilder {
   void AddLine(absl::string_view line) {
     const char mark = line[0];
     line.remove_prefix(1);
-    if (mark == '-' || mark == '=') {
+    if (mark == '-' || mark == '=' || mark == '+') {
       const Phrasebook::Phrase group = Intern(line);
       for (const size_t term : group) {
         Phrasebook::Word& word = book_.words[term];
         word.ignored = mark == '-';
+        word.topic |= mark == '+';
         if (mark == '=') word.synonyms.insert(word.synonyms.end(), group.begin(), group.end());
       }
     } else if (mark == ' ') {

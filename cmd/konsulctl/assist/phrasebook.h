@@ -25,7 +25,7 @@ struct Phrasebook {
   };
   struct Word {
     size_t entries = 0;  // whose phrases have it
-    bool ignored = false;
+    bool ignored = false, topic = false;
     Phrase synonyms = {};
   };
 

@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <cmath>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "cmd/konsulctl/assist/phrasebook.h"
@@ -17,11 +19,19 @@ namespace konsul::ctl {
 namespace {
 
 constexpr size_t kSuggestionsMax = 5;
-// Weights of a synonym, of a word in the longer help or the manual, of the best phrase, and of a
-// write when the question asks for information.
-constexpr double kSynonym = 0.7, kMention = 0.25, kBestPhrase = 1.2, kUnwantedWrite = 0.7;
-// What the best command needs: this score, and so much more for each word that it cannot explain.
-constexpr double kScoreMin = 4, kPerUnknownWord = 2.5;
+// Weights, fitted to tests/bench/questions/tuning.tsv.
+constexpr double kSynonym = 0.8;
+
+constexpr double kMention = 0.25;   // a word in the longer help or the manual
+constexpr double kLoneWord = 0.33;  // without the rest of its phrase
+constexpr double kBestPhrase = 0.85;
+constexpr double kUnwantedWrite = 0.55;  // when the question asks for information
+constexpr double kOffTopic = 0.85;       // a command without the question's topics
+constexpr double kTakesName = 1.4;       // one with a place for a name in the question
+
+// Without a topic, the best command needs this score, and more for each unknown word per known one.
+constexpr double kScoreMin = 3;
+constexpr double kIfUnknown = 6;
 
 // The words that a name counts as.
 constexpr std::pair<absl::string_view, const char*> kSlotWords[] = {
@@ -38,10 +48,19 @@ class Ranker {
                          token.slot == "NUMBER";
       if (wordy && !AddWords(token.text, token.slot == "SERVICE" ? 0.5 : 1) && token.slot.empty())
         token.slot = "NAME";
+      if (token.slot == "KEY") AddWords("value", 0.5);
       if (token.slot == "FILE") AddWords(token.text, 0.7);
       for (const auto& [slot, words] : kSlotWords) {
         if (slot == token.slot) AddWords(words, 1);
       }
+    }
+    // "roll back" is also "rollback".
+    for (size_t i = 1; i < tokens_.size(); ++i) {
+      const std::string joined = tokens_[i - 1].text + tokens_[i].text;
+      if (joined.size() > 4 && book_.terms.contains(joined)) AddWords(joined, 1);
+    }
+    for (size_t term = 0; term < hits_.size(); ++term) {
+      if (book_.words[term].topic && hits_[term].strength >= kSynonym / 2) topics_.push_back(term);
     }
     // Without a cluster, an unknown word is most often a service.
     const bool guesses = Count("SERVICE") + Count("NODE") + Count("KEY") + Count("PREFIX") == 0;
@@ -61,10 +80,9 @@ class Ranker {
     for (const Phrasebook::Entry& entry : book_.entries) ranked.emplace_back(Score(entry), &entry);
     std::ranges::stable_sort(ranked, std::greater(), [](const auto& each) { return each.first; });
     std::vector<Suggestion> best;
-    const double doubts = Count("SERVICE") + Count("NODE") + Count("KEY") > 0
-                              ? 0
-                              : static_cast<double>(Count("NAME"));
-    if (ranked[0].first < kScoreMin + kPerUnknownWord * doubts) return best;
+    const double unknown =
+        static_cast<double>(Count("NAME")) / static_cast<double>(std::max<size_t>(sources_, 1));
+    if (topics_.empty() && ranked[0].first < kScoreMin + kIfUnknown * unknown) return best;
     for (const auto& [score, entry] : ranked) {
       if (best.size() == kSuggestionsMax || score < ranked[0].first / 4) break;
       if (std::ranges::count(best, entry->help, &Suggestion::help) == 0)
@@ -98,14 +116,17 @@ class Ranker {
       std::string swapped = stem;
       std::swap(swapped[at - 1], swapped[at]);
       spellings.push_back(swapped);
-      if (stem.size() < 6) continue;
+
       spellings.push_back(std::string(stem).erase(at, 1));
       for (char c = 'a'; c <= 'z'; ++c) spellings.push_back(std::string(stem).insert(at, 1, c));
       for (const char vowel : {'a', 'e', 'i'})
         spellings.push_back(std::string(stem).replace(at, 1, 1, vowel));
     }
     for (const std::string& each : spellings) {
-      if (const auto found = book_.terms.find(each); found != book_.terms.end())
+      const auto found = book_.terms.find(each);
+      // A short word resembles many rare ones.
+      if (found != book_.terms.end() &&
+          (each == stem || stem.size() > 5 || book_.words[found->second].entries > 8))
         return found->second;
     }
     return std::nullopt;
@@ -140,6 +161,7 @@ class Ranker {
     };
     for (const size_t term : entry.mentions) count(term, kMention);
     double best = 0;
+    std::set<size_t> shared;
     for (const Phrasebook::Phrase& phrase : entry.phrases) {
       double matched = 0, all = 0;
       for (const size_t term : phrase) {
@@ -148,10 +170,23 @@ class Ranker {
       }
       if (matched == 0) continue;
       const double share = matched / all;
-      for (const size_t term : phrase) count(term, 0.4 + 0.6 * share);
+      for (const size_t term : phrase) {
+        count(term, kLoneWord + (1 - kLoneWord) * share);
+        if (absl::c_linear_search(topics_, term)) shared.insert(term);
+      }
       best = std::max(best, matched * share * share);
     }
-    return (absl::c_accumulate(explained, 0.0) + kBestPhrase * best) * entry.prior *
+    const bool takes_name = absl::c_any_of(tokens_, [&](const Question::Token& token) {
+      return !token.slot.empty() && token.slot != "NAME" &&
+             absl::c_any_of(entry.pattern, [&](const std::string& word) {
+               return absl::StrContains(word, token.slot);
+             });
+    });
+    const double on_topic =
+        topics_.empty() ? 1
+                        : static_cast<double>(shared.size()) / static_cast<double>(topics_.size());
+    return (absl::c_accumulate(explained, 0.0) + kBestPhrase * best) *
+           (kOffTopic + (1 - kOffTopic) * on_topic) * entry.prior * (takes_name ? kTakesName : 1) *
            (inquires_ && !entry.reads ? kUnwantedWrite : 1);
   }
 
@@ -217,6 +252,7 @@ class Ranker {
   const Phrasebook& book_ = Phrasebook::Get();
   std::vector<Question::Token> tokens_;
   std::vector<Hit> hits_;  // by term
+  Phrasebook::Phrase topics_;
   size_t sources_ = 0;
   bool inquires_ = false;
 };
