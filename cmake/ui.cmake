@@ -39,7 +39,8 @@ add_custom_command(OUTPUT ${stage}/installed
   WORKING_DIRECTORY ${stage}/ui
   COMMENT "Installing the web UI's npm packages")
 
-file(GLOB_RECURSE ui_sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR} ${ui}/src/* ${ui}/public/*)
+file(GLOB_RECURSE ui_sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR} ${ui}/src/* ${ui}/public/*
+  ${CMAKE_SOURCE_DIR}/cmd/konsulctl/portal/templates/template.yaml)
 list(FILTER ui_sources EXCLUDE REGEX "\\.test\\.[a-z]+$|/(test|testing|__snapshots__)/|/\\.|~$")
 list(APPEND ui_sources ui/index.html ui/tsconfig.json ui/vite.config.ts docs/reference/openapi.yaml)
 # The list is an input too, so that deleting a file causes a rebuild.

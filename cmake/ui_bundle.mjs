@@ -11,7 +11,7 @@ const [source, stage, npm] = process.argv.slice(2);
 const ui = path.join(stage, "ui");
 const dist = path.join(ui, "dist");
 
-for (const name of ["src", "public", "dist"]) {
+for (const name of ["src", "public", "dist", "../cmd"]) {
   fs.rmSync(path.join(ui, name), { recursive: true, force: true });
 }
 for (const name of fs.readFileSync(path.join(stage, "sources.txt"), "utf8").trim().split("\n")) {

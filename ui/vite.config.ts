@@ -39,6 +39,6 @@ export default defineConfig(({ command }) => ({
     modulePreload: { polyfill: false },
     reportCompressedSize: false,
   },
-  server: { proxy },
+  server: { proxy, fs: { allow: ['.', '../cmd/konsulctl/portal/templates'] } },
   preview: { proxy, headers: { 'Content-Security-Policy': CSP } },
 }));

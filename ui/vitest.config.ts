@@ -4,6 +4,7 @@ import { openapi } from './src/pages/api/openapi-plugin';
 export default defineConfig({
   cacheDir: '.cache/vite',
   plugins: [openapi()],
+  server: { fs: { allow: ['.', '../cmd/konsulctl/portal/templates'] } },
   test: {
     include: ['src/**/*.test.{ts,tsx}'],
     environment: 'happy-dom',

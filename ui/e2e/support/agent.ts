@@ -1,5 +1,5 @@
 // One konsul process, and a client for its HTTP API.
-import { spawn, type ChildProcess } from 'node:child_process';
+import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -85,6 +85,14 @@ export class Agent {
     if (!this.running) return;
     this.child!.kill(signal);
     await once(this.child!, 'exit');
+  }
+
+  /** Runs konsulctl with the management token, and returns all that it printed. */
+  ctl(...args: string[]) {
+    const env = { ...ENV, KONSUL_HTTP_ADDR: this.url, KONSUL_HTTP_TOKEN: ROOT_TOKEN };
+    const run = spawnSync(`${PROGRAM}ctl`, args, { env, encoding: 'utf8', timeout: DEADLINE_MS });
+    if (run.error) throw run.error;
+    return run.stdout + run.stderr;
   }
 
   log = () => readFileSync(join(this.home, 'log'), { encoding: 'utf8', flag: 'a+' });

@@ -48,6 +48,7 @@ export const test = base.extend<TestFixtures, WorkerFixtures>({
   guard: [
     async ({ context, token, sandbox }, provide, info) => {
       const guard = new Guard();
+      guard.allowStatus(404, '/v1/portal/service/'); // Not every service has a profile.
       await guard.watch(context);
       if (token) {
         await context.addInitScript((secret) => {

@@ -24,6 +24,9 @@ function useEntries(q: string): Entry[] {
     '/v1/browse/services?fold-sidecars',
     q,
   );
+  const labelled = useMatches<{ Name: string }>('/v1/portal/services', q).filter(
+    ({ Name }) => !services.some((each) => each.Name === Name),
+  );
   const nodes = useMatches<{ Node: string; Status: string }>('/v1/browse/nodes', q);
   const pages = SECTIONS.filter((s) =>
     `${s.label} ${s.id}`.toLowerCase().includes(q.toLowerCase()),
@@ -36,6 +39,9 @@ function useEntries(q: string): Entry[] {
     }),
     ...nodes.map(({ Node: label, Status: status }) => {
       return { label, status, kind: 'Node', icon: Server, url: href(['nodes', label]) };
+    }),
+    ...labelled.map(({ Name: label }) => {
+      return { label, kind: 'Service', icon: Boxes, url: href(['services', label]) };
     }),
     ...(q ? [{ ...search, url: href(['search'], { q }) }] : []),
   ];

@@ -29,7 +29,7 @@ export function useShortcuts(open: (overlay: Overlay) => void): void {
       if (typing || ctrlKey || metaKey || altKey || !singleKeys.get()) return;
 
       const section = Date.now() < chordUntil && SECTIONS.find((s) => s.key === key);
-      chordUntil = key === 'g' ? Date.now() + CHORD_TIMEOUT_MS : 0;
+      chordUntil = key === 'g' && !section ? Date.now() + CHORD_TIMEOUT_MS : 0;
       if (section) navigate(href([section.id]));
       else if (key === '?') open('help');
       else if (key === '/') {

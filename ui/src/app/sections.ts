@@ -3,6 +3,7 @@ import {
   ArrowRightLeft,
   Bell,
   Blocks,
+  BookUser,
   Boxes,
   Braces,
   Coins,
@@ -67,6 +68,7 @@ export const GROUPS: Record<string, Section[]> = {
     section('events', 'Events', Radio, 'e', () => import('../pages/events')),
   ],
   Teams: [
+    section('portal', 'Portal', BookUser, 'g', () => import('../pages/portal')),
     section('namespaces', 'Namespaces', Blocks, 't', () => import('../pages/namespaces')),
     section('acls', 'Access control', ShieldCheck, 'a', () => import('../pages/acls')),
     section('segments', 'Segments', Network, 'w', () => import('../pages/segments')),

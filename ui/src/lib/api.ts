@@ -151,8 +151,8 @@ const call =
 export const api = {
   get: call('GET'),
   /** Like `get`, but null after a 404 response. */
-  find: <T>(path: string) =>
-    call('GET')<T>(path).catch((error: unknown) => {
+  find: <T>(path: string, options?: RequestOptions) =>
+    call('GET')<T>(path, options).catch((error: unknown) => {
       if (error instanceof ApiError && error.status === 404) return null;
       throw error;
     }),

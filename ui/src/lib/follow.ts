@@ -49,6 +49,7 @@ export function follow<T>(
   token: string,
   mode: 'live' | number,
   onChange: (snapshot: Snapshot<T>) => void,
+  allPages = false,
 ): { refresh: () => void; stop: () => void } {
   let state: Snapshot<T> = EMPTY;
   let cancel = () => {};
@@ -109,7 +110,15 @@ export function follow<T>(
     const get = async (stale: boolean) => {
       const options = { signal, token, local: true };
       const { data, index, filtered } = await request<T>(apiPath(path, { stale }), options);
-      return { data, index, filtered, stale };
+      const result = { data, index, filtered, stale };
+      const all = data as { Items: unknown[]; Next: string };
+      while (allPages && all.Next) {
+        const page = await request<typeof all>(apiPath(path, { stale, cursor: all.Next }), options);
+        all.Items.push(...page.data.Items);
+        all.Next = page.data.Next;
+        result.filtered ||= page.filtered;
+      }
+      return result;
     };
     if (NEEDS_NO_LEADER.test(path) || /[?&](consistent|stale)\b/.test(path)) return get(false);
     if (leaderless.get() && targetsSelectedDc(path)) return get(true);

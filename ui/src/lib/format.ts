@@ -33,5 +33,8 @@ export function formatRelative(time: number, now: number): string {
   return time < now ? `${span} ago` : `in ${span}`;
 }
 
+/** Folds a name as the servers do. */
+export const lowerAscii = (text: string) => text.replace(/[A-Z]/g, (c) => c.toLowerCase());
+
 /** Joins the class names that are set. */
 export const cx = (...names: unknown[]) => names.filter(Boolean).join(' ');

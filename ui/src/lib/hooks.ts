@@ -14,12 +14,14 @@ export interface ResourceOptions {
   local?: boolean;
   /** Keeps the previous path's data while `loading`, but only within a token, datacenter and namespace. */
   keepPrevious?: boolean;
+  /** Joins the `Items` of every page. Not for `useLive`. */
+  allPages?: boolean;
 }
 
 function useResource<T>(
   path: string | null,
   mode: 'live' | number,
-  { local, keepPrevious }: ResourceOptions = {},
+  { local, keepPrevious, allPages }: ResourceOptions = {},
 ): Resource<T> {
   const token = useToken();
   const dc = useDc();
@@ -31,13 +33,19 @@ function useResource<T>(
 
   useLayoutEffect(() => {
     if (url === null) return;
-    const current = follow<T>(url, token, mode, (snapshot) => setLast({ scope, url, snapshot }));
+    const current = follow<T>(
+      url,
+      token,
+      mode,
+      (snapshot) => setLast({ scope, url, snapshot }),
+      allPages,
+    );
     follower.current = current;
     return () => {
       follower.current = undefined;
       current.stop();
     };
-  }, [url, token, scope, mode]);
+  }, [url, token, scope, mode, allPages]);
 
   const refresh = useCallback(() => follower.current?.refresh(), []);
   if (url === null) return { ...EMPTY, loading: false, refresh };

@@ -6,6 +6,7 @@ export interface Alert {
   Rule: string;
   Namespace: string;
   Service: string;
+  Owner?: string;
   Subject: string;
   Severity: 'critical' | 'warning';
   Status: 'firing' | 'resolved';

@@ -16,7 +16,10 @@ import { api, apiPath, formatCount, usePolled } from '../../lib';
 import { ALERT_COLUMNS, byUrgency, POLL_MS, type Alert } from './Firing';
 
 type Silence = Record<'Name' | 'Rule' | 'Service' | 'Comment' | 'EndsAt', string>;
-type Destination = Record<'Name' | 'Type' | 'Host' | 'Error', string> & { Pending: number };
+type Destination = Record<'Name' | 'Type' | 'Host' | 'Error', string> & {
+  Pending: number;
+  Owners?: string[];
+};
 type Rule = Record<'Name' | 'Type' | 'Service' | 'For' | 'Severity' | 'Description', string> & {
   Threshold: number;
   Disabled: boolean;
@@ -77,6 +80,10 @@ const DESTINATION_COLUMNS: Column<Destination>[] = [
   { header: 'Name', cell: (d) => d.Name },
   { header: 'Type', cell: (d) => d.Type },
   { header: 'Host', cell: (d) => d.Host },
+  {
+    header: 'Owners',
+    cell: (d) => !WITHOUT_ALERTS.includes(d.Type) && (d.Owners?.join(', ') || 'All'),
+  },
   {
     header: 'Pending',
     align: 'right',

@@ -73,7 +73,8 @@ function DeleteDialog({
       onConfirm={remove}
       onClose={onClose}
     >
-      This deletes the {kind} entry <strong>{name}</strong>. Proxies apply the change at once.
+      This deletes the {kind} entry <strong>{name}</strong>.
+      {!['catalog-entry', 'scorecard'].includes(kind) && ' Proxies apply the change at once.'}
     </Confirm>
   );
 }

@@ -75,6 +75,23 @@ export const KINDS = new Map<string, [about: string, starter: Partial<Entry>]>(
       { Listeners: [{ Port: 8080, Protocol: 'tcp', Services }] },
     ],
     'terminating-gateway': ['Services outside the mesh.', { Services }],
+    'catalog-entry': [
+      "A service's owner, links and Markdown page.",
+      {
+        Owner: '',
+        System: '',
+        Lifecycle: '',
+        Description: '',
+        Repository: '',
+        Runbook: '',
+        APIDocs: '',
+        Page: '',
+      },
+    ],
+    scorecard: [
+      'Rules by which the portal scores services.',
+      { Rules: [{ Name: 'runbook', Expression: 'Runbook != ""', Fix: 'Link a runbook.' }] },
+    ],
   }),
 );
 

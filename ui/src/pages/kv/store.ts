@@ -51,18 +51,27 @@ interface TxnResponse {
   Errors: { What: string }[] | null;
 }
 
+/** Replaces the selected datacenter, namespace and token. */
+export type Scope = Record<'dc' | 'ns' | 'token', string>;
+
 /** Runs one operation. Resolves to undefined if its CAS index is stale. */
 async function txn(
   Verb: string,
   Key: string,
   fields: { Index?: number; Value?: string } = {},
   flags = '0',
+  scope?: Scope,
 ) {
   if (isAmbiguous(Key)) throw new Error(AMBIGUOUS);
   // JSON.stringify cannot write a uint64.
   const body = `[{"KV":${JSON.stringify({ Verb, Key, ...fields }).slice(0, -1)},"Flags":${flags}}}]`;
+  return transact(body, scope);
+}
+
+/** Like `txn`, for a JSON list of operations. */
+export async function transact(body: string, { token, ...place }: Partial<Scope> = {}) {
   try {
-    return (await api.put<TxnResponse>('/v1/txn', { body })).Results ?? [];
+    return (await api.put<TxnResponse>(apiPath('/v1/txn', place), { body, token })).Results ?? [];
   } catch (error) {
     if (!(error instanceof ApiError && error.status === 409 && error.message[0] === '{'))
       throw error;
@@ -72,8 +81,8 @@ async function txn(
   }
 }
 
-export async function readKey(key: string): Promise<Entry | null> {
-  const raw = (await txn('get-or-empty', key))?.[0]?.KV;
+export async function readKey(key: string, scope?: Scope): Promise<Entry | null> {
+  const raw = (await txn('get-or-empty', key, {}, '0', scope))?.[0]?.KV;
   if (!raw) throw new ApiError(403, 'Permission denied');
   return raw.ModifyIndex ? toEntry(raw) : null;
 }

@@ -9,6 +9,7 @@ import {
   Meter,
   PageHeader,
   Pager,
+  RelativeTime,
   SearchInput,
   StatusBadge,
   Table,
@@ -20,6 +21,7 @@ import { useCanWrite } from '../acls/checks';
 import { namespaceHref, pathOf, STORED, type Namespace, type Quota } from './model';
 
 const REFRESH_MS = 15_000;
+const EXPIRES = 'konsul.io/expires';
 
 /** The use of the listed namespaces. They are read one at a time, to spare the request quota. */
 function useStoredByName(names: string[]) {
@@ -64,11 +66,16 @@ export function NamespaceList() {
     {
       header: 'Namespace',
       width: '30%',
-      cell: ({ Name, Description, Suspended }) => (
+      cell: ({ Name, Description, Suspended, Meta }) => (
         <>
           <div class="row">
             <a href={namespaceHref(Name)}>{Name}</a>
             {Suspended && <StatusBadge status="warning">Suspended</StatusBadge>}
+            {Meta?.[EXPIRES] && (
+              <StatusBadge status="info">
+                Expires <RelativeTime time={Meta[EXPIRES]} />
+              </StatusBadge>
+            )}
           </div>
           <div class="muted small">{Description}</div>
         </>

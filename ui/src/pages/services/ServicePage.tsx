@@ -15,6 +15,7 @@ import {
 } from '../../components';
 import { apiPath, formatCount, href, plural, useAgent, useDc, usePaged } from '../../lib';
 import { ServiceRejections } from '../mesh/Rejections';
+import { Labels, useProfile } from '../portal/profile';
 import { InstanceList } from './InstanceList';
 import { dashboardUrl, SERVICES, serviceTone, type Service } from './model';
 import { Counts } from './parts';
@@ -25,6 +26,7 @@ const TABS: {
   label: string;
   View: ComponentType<{ service: string; kind?: string }>;
 }[] = [
+  { id: 'about', label: 'About', View: lazy(() => import('../portal/About')) },
   { id: 'intentions', label: 'Intentions', View: lazy(() => import('./Intentions')) },
   { id: 'upstreams', label: 'Upstreams', View: lazy(() => import('./Upstreams')) },
   { id: 'routing', label: 'Routing', View: lazy(() => import('./Routing')) },
@@ -55,6 +57,8 @@ function Description({ service }: { service: Service }) {
 export function ServicePage({ name, tab }: { name: string; tab?: string }) {
   const found = usePaged<Service>(apiPath(SERVICES, { name }), { limit: 1 });
   const service = found.data?.[0];
+  // Sidecars have no profile, and older servers lack the route.
+  const profile = useProfile(name).data;
   const primaries = service?.Primaries ?? 0;
   const dashboard = dashboardUrl(useAgent().DashboardURLTemplates?.service, name, useDc());
   const tabs = [
@@ -65,10 +69,10 @@ export function ServicePage({ name, tab }: { name: string; tab?: string }) {
       count: service?.Instances,
     },
     ...TABS.map(({ id, label }) => ({ id, label, href: href(['services', name, id]) })),
-  ];
+  ].filter(({ id }) => id !== 'about' || profile);
   const current = TABS.find(({ id }) => id === tab);
   const missing = (
-    <Empty icon={SearchX} title="Service not found">
+    <Empty icon={SearchX} title={profile ? 'No instances' : 'Service not found'}>
       It has no registered instances, or your token cannot read them.
     </Empty>
   );
@@ -78,7 +82,14 @@ export function ServicePage({ name, tab }: { name: string; tab?: string }) {
         title={service?.Name ?? name}
         crumbs={[{ label: 'Services', href: href(['services']) }]}
         badge={service && <StatusBadge status={serviceTone(service)} />}
-        description={service && <Description service={service} />}
+        description={
+          (service || profile) && (
+            <>
+              {service && <Description service={service} />}
+              {profile && <Labels of={profile} />}
+            </>
+          )
+        }
         actions={
           dashboard && (
             <LinkButton external href={dashboard} icon={ExternalLink}>

@@ -29,7 +29,7 @@ const SORTS = [
   { value: 'name', label: 'By name' },
 ];
 
-const NO_FILTERS = { q: '', status: '', tag: '', filter: '', 'node-meta': '' };
+const NO_FILTERS = { q: '', status: '', tag: '', filter: '', owner: '', 'node-meta': '' };
 
 /** The list parameters of the page's URL, which have the same names in /v1/browse. */
 export function useListQuery(...extra: (keyof typeof NO_FILTERS)[]) {
