@@ -2548,7 +2548,7 @@ export const responseShapes: Record<string, Shape> = {
     "PUT /v1/acl/auth-method": "AclAuthMethod",
     "GET /v1/acl/replication": "AclReplication",
     "GET /v1/portal/services": {"Items":"PortalService"},
-    "GET /v1/portal/service/{service}": "PortalService",
+    "GET /v1/portal/service/{name}": "PortalService",
     "PUT /v1/session/renew/{id}": "Session",
     "GET /v1/health/checks/{service}": "Check",
     "GET /v1/cluster/status": "ClusterStatus",
