@@ -174,7 +174,8 @@ TEST(SearchTest, TellsOfTheRunThatEndedItsProcess) {
   // ASan would catch the signal and exit with a code.
   setenv("ASAN_OPTIONS", "handle_segv=0", 1);
   const Output out =
-      Sim("search default --seeds 1000000 & search=$!; sleep 0.5; "
+      Sim("search default --seeds 1000000 & search=$!; "
+          "until pgrep -P $search >/dev/null; do sleep 0.1; done; sleep 0.5; "
           "kill -SEGV $(pgrep -P $search | head -n 1); wait $search");
   EXPECT_EQ(out.code, 5);
   EXPECT_THAT(out.text, HasSubstr("finding   the process was ended by signal 11"));
