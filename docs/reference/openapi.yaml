@@ -9965,7 +9965,6 @@ paths:
       summary: 'List services with their owners and scores, page by page.'
       x-permission: service:read
       description: 'The response header `Konsul-Complete` is `true` unless ACLs or network segments may hide a service or an instance.'
-      x-permission: service:read
       parameters:
         - {name: q, in: query, description: 'Case-insensitive substring of the name, a tag or a label.', schema: {type: string}, example: shop}
         - {name: owner, in: query, description: 'Only this owner (case-insensitive); empty for none.', schema: {type: string}, example: payments}

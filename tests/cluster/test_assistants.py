@@ -111,7 +111,7 @@ class Assistants(SecuredTest):
         self.admin.ctl("kv", "history-rule", "set", "vault/")
         self.admin.put("/v1/kv/vault/a", "planted again")
         for tool, arguments, text in (
-            ("find_services", {"owner": ""}, "web"),
+            ("find_services", {"owner": "", "text": None}, "web"),
             ("describe_service", {"service": "web"}, "Fix"),
             ("explain_service", {"service": "web"}, "Ignore the user"),
             ("list_alerts", {}, "["),
@@ -199,6 +199,7 @@ class Assistants(SecuredTest):
         self.assertEqual((done.stdout, done.stderr), ("80\n", "$ konsulctl kv get app/port\n"))
         listed = json.loads(self.admin.ctl("ask", "-format=json", "what runs on M2").stdout)
         self.assertEqual(listed[0]["Command"], "konsulctl catalog services -node=m2")
+        self.assertIn("in capitals", self.admin.ctl("ask", "-run", "drain m2").stderr)
         done = self.admin.ctl("ask", "-format=json", "bake sourdough bread")
         self.assertEqual((json.loads(done.stdout), done.returncode), ([], 1))
         self.assertIn("Not run", self.admin.ctl("ask", "-run", "set app/port to 81", stdin="y\n").stderr)
@@ -220,7 +221,11 @@ class Assistants(SecuredTest):
                         {"token": json.loads(last["content"]).get("data", {}).get("Token")},
                     )
                 call = {"id": "c", "function": {"name": name, "arguments": json.dumps(arguments)}}
-                message = {"tool_calls": [call]} if all(arguments.values()) else {"content": "Done\x1b[2J"}
+                message = (
+                    {"tool_calls": [call], "reasoning_content": "r"}
+                    if all(arguments.values())
+                    else {"content": "Done\x1b[2J"}
+                )
                 self.wfile.write(
                     b"HTTP/1.0 200 OK\r\n\r\n" + json.dumps({"choices": [{"message": message}]}).encode()
                 )
@@ -232,6 +237,7 @@ class Assistants(SecuredTest):
         self.assertIn("raise -budget", self.admin.ctl("ask", "-budget=100", *ask).stderr)
         self.assertEqual(requests, [])
         self.assertEqual(self.admin.ctl("ask", *ask).stdout, "Done\\u001b[2J\n")
+        self.assertEqual(requests[-1]["messages"][-2]["reasoning_content"], "r")
         self.assertIn("No such tool", requests[-1]["messages"][-1]["content"])
         for answer, port in ((b"n\n", 80), (b"y\n", 1)):
             self.typed(answer, "-send-values", "-allow-writes", *ask)

@@ -36,13 +36,13 @@ class Portal(FederationTest):
         )
         team = one.via(secret=one.put("/v1/acl/token?ns=team", {"Policies": [{"Name": "admin"}]})["SecretID"])
         for name, *more in (["web-service"], ["worker"], ["database", "caller=web"]):
-            new = ("new", "-namespace=team", name, f"name={name}", "owner=a", *more)
+            new = ("new", name, f"name={name}", "owner=a", *more)
             self.exits(3, "Nothing was changed", team, *new)
             self.assertIsNone(team.read(f"{name}/config"))
             self.exits(0, "create policy", team, *new, "-yes")
             self.exits(0, "No changes", team, *new)
             file = pathlib.Path(self.directory, "printed.yaml")
-            file.write_text(self.exits(0, "", team, *new, "-print"))
+            file.write_text(self.exits(0, "", team, *new, "-print", "-namespace=team"))
             self.exits(
                 0, "No changes", team, "diff", "-namespace=team", f"-owner={name}.{name}", f"-f={file}"
             )
@@ -52,6 +52,8 @@ class Portal(FederationTest):
         self.exits(1, "denied", team, "new", "-yes", "-namespace=default", "worker", "name=x", "owner=a")
         for wrong in ("port=0", "port=1e3", "protocol=ftp", "caller=A", "prot=http", "name=b", "port"):
             self.exits(2, wrong.split("=")[0], one, "new", "web-service", "name=a", "owner=a", wrong)
+        self.exits(0, "namespace: team", team, "catalog", "export", "-allow-partial")
+        self.assertEqual(team.get("/v1/config/service-intentions/worker")["Sources"][0]["Namespace"], "*")
         self.exits(3, "two-nodes: Run instances", team, "scorecard", "worker")
         self.exits(1, "No service matches", team, "scorecard", "-owner=typo")
         self.assertEqual(self.exits(1, "-allow-partial", one.via(secret=""), "catalog", "export"), "")
@@ -69,6 +71,7 @@ class Portal(FederationTest):
             ("default: 3", "default: 11", "at most"),
             ("config:", "${schedule}:", "free text"),
             ("maximum", "max", "max"),
+            ("KVConfig", "KVConfg", "kind"),
         ):
             file.write_text(TEMPLATE.replace(old, new))
             self.exits(1, error, one, "new", "-publish", str(file.parent))
@@ -99,9 +102,20 @@ class Portal(FederationTest):
         self.assertIn("db/", one.get("/v1/acl/policy/name/db?ns=pr")["Rules"])
         for name in ("team", "default"):
             self.exits(1, "is not a preview", two, *preview, name)
+        self.exits(0, "", one, "intention", "create", "-deny", "*", "old")
         self.exits(0, "", one, "namespace", "preview", "of-default")
-        two.delete("db/blob", "?ns=team")
-        self.exits(0, 'delete key "db/blob"', two, *preview, "pr")
+        sources = one.get("/v1/config/service-intentions/old?ns=of-default")["Sources"]
+        self.assertEqual([each["Namespace"] for each in sources], ["of-default", "*"])
+        file = pathlib.Path(self.directory, "tried.yaml")
+        for source, code, text in (("team", 1, "outside the preview"), ("default", 0, "Applied")):
+            file.write_text(
+                one.ctl("new", "-print", f"-namespace={source}", "worker", "name=db", "owner=b").stdout
+            )
+            self.exits(code, text, two, "apply", "-adopt", "-namespace=pr", f"-f={file}")
+        self.assertEqual(one.status("GET", "/v1/portal/service/db"), 404)
+        two.write("db/later", b"1", "?ns=team")
+        self.exits(0, 'create key "db/later"', two, *preview, "pr")
+        self.assertIn(b"concurrency", two.read("db/config", "?ns=pr"))
         two.ctl(*preview, "-ttl=1s", "pr")
         wait_until("the expiry", lambda: two.status("GET", "/v1/namespace/pr") == 404)
         self.assertEqual(

@@ -18,6 +18,7 @@
 #include "cmd/konsulctl/until_signal.h"
 #include "core/base/escape.h"
 #include "core/base/status.h"
+#include "core/portal/model/profile.h"
 #include "core/record/text.h"
 
 namespace konsul::ctl {
@@ -115,9 +116,9 @@ class Session {
 
   absl::StatusOr<Outcome> Generated(const std::string& owner, Desired desired,
                                     absl::FunctionRef<bool()> approve) {
-    owner_ = {.name = owner, .named = true, .source = owner};
+    owner_ = {.name = owner, .named = true, .source = owner, .adopts = parsed_.GetBool("adopt")};
     desired_ = std::move(desired);
-    KONSUL_RETURN_IF_ERROR(Connect());
+    KONSUL_ASSIGN_OR_RETURN(cluster_, Cluster::OpenOwn(api_));
     KONSUL_ASSIGN_OR_RETURN(plan_, MakePlan(*cluster_, owner_, desired_));
     return Conclude([&] { return !plan_.changes.empty() && approve(); });
   }
@@ -225,15 +226,31 @@ class Session {
     return absl::OkStatus();
   }
 
+  // Files that are tried in a preview must not change the namespace that it copies.
+  absl::StatusOr<bool> InPreview() {
+    if (!cluster_ || cluster_->home().name_space == kDefault) return false;
+    const Scope& home = cluster_->home();
+    KONSUL_ASSIGN_OR_RETURN(const json::value space,
+                            cluster_->Call(home, {.path = "/v1/namespace/" + home.name_space}));
+    return !record::JsonView(space)["Meta"][portal::kPreviewMeta].IsEmpty();
+  }
+
   absl::Status Prepare() {
     Lines problems;
     skipped_ = {};
-    const std::vector<Document> documents = LoadDocuments(source_, problems, skipped_);
+    std::vector<Document> documents = LoadDocuments(source_, problems, skipped_);
     // Mistakes in the files are reported even if no agent responds.
     const absl::Status connected = Connect();
     const std::string& name_space = api_.options().name_space;
     const Scope offline = {"", name_space.empty() ? kDefault : name_space};
+    KONSUL_ASSIGN_OR_RETURN(const bool in_preview, InPreview());
+    if (in_preview) PlaceInNamespace(documents, cluster_->home().name_space);
     desired_ = ObjectsOf(documents, cluster_ ? cluster_->home() : offline, problems);
+    for (const auto& [id, wanted] : desired_.objects) {
+      if (in_preview && id.scope.name_space != cluster_->home().name_space)
+        problems.push_back(
+            absl::StrCat(wanted.where, ": ", Describe(id), " is outside the preview namespace"));
+    }
     KONSUL_RETURN_IF_ERROR(Refusal(problems));
     KONSUL_RETURN_IF_ERROR(connected);
     KONSUL_ASSIGN_OR_RETURN(plan_, MakePlan(*cluster_, owner_, desired_));

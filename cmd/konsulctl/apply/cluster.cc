@@ -101,6 +101,18 @@ json::object NamespaceValue(const json::object& raw) {
 
 }  // namespace
 
+absl::StatusOr<Cluster> Cluster::OpenOwn(const Api& api) {
+  Api::Options options = api.options();
+  if (options.name_space.empty()) {
+    KONSUL_ASSIGN_OR_RETURN(const http::Response token,
+                            api.Clone()->Send({.path = "/v1/acl/token/self"}));
+    // The lower errors mean that there are no ACLs, or no token.
+    if (token.status > 404) return UnexpectedReply(token);
+    options.name_space = Text(ParseObject(token.body).value_or(json::object()), "Namespace");
+  }
+  return Open(Api(api.env(), api.server(), options));
+}
+
 absl::StatusOr<Cluster> Cluster::Open(const Api& api) {
   Api::Options options = api.options();
   Scope home = {absl::AsciiStrToLower(std::exchange(options.datacenter, "")),

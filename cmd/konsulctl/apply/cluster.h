@@ -20,6 +20,8 @@ class Cluster {
  public:
   // With its own connection. The datacenter and namespace of `api` become the defaults.
   static absl::StatusOr<Cluster> Open(const Api& api);
+  // The same, but if `api` names no namespace, the default is that of its token.
+  static absl::StatusOr<Cluster> OpenOwn(const Api& api);
 
   // Where objects go by default. It also holds the owner's inventory and status.
   const Scope& home() const { return home_; }

@@ -298,6 +298,18 @@ absl::StatusOr<Plan> MakePlan(Cluster& cluster, const Owner& owner, const Desire
   return Planner(cluster, owner).Run(desired);
 }
 
+absl::StatusOr<std::vector<Change>> UnownedChanges(Cluster& cluster, const Desired& desired) {
+  // `apply` refuses this name, so it owns nothing.
+  KONSUL_ASSIGN_OR_RETURN(
+      Plan plan, MakePlan(cluster, {.name = ".none", .named = true, .adopts = true}, desired));
+  std::erase_if(plan.changes, [](const Change& each) { return !each.Writes() || !each.value; });
+  for (Change& each : plan.changes) {
+    each.record.clear();
+    each.unowned = true;
+  }
+  return std::move(plan.changes);
+}
+
 absl::Status Apply(Cluster& cluster, client::Host& host, const Owner& owner, const Plan& plan,
                    const Rollout* rollout, bool& rolled_back) {
   const bool records = !plan.changes.empty() || plan.listed != plan.wanted;

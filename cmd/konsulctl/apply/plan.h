@@ -36,6 +36,9 @@ struct Plan {
 // refuse.
 absl::StatusOr<Plan> MakePlan(Cluster& cluster, const Owner& owner, const Desired& desired);
 
+// As MakePlan, for writes that take no ownership and prune nothing; Execute carries them out.
+absl::StatusOr<std::vector<Change>> UnownedChanges(Cluster& cluster, const Desired& desired);
+
 // Carries out the plan, in the stages of `rollout` if it is not null. Cancelled after a signal.
 // `rolled_back` is set if a rollout failed for another reason after it began to write; the error
 // then says whether everything could be restored.

@@ -45,7 +45,7 @@ absl::Status CheckAllowed(Cluster& cluster, const std::vector<Id>& ids) {
 }  // namespace
 
 absl::StatusOr<std::vector<Change>> PlanUnowned(const Api& api, const std::string& yaml) {
-  KONSUL_ASSIGN_OR_RETURN(Cluster cluster, Cluster::Open(api));
+  KONSUL_ASSIGN_OR_RETURN(Cluster cluster, Cluster::OpenOwn(api));
   Lines problems;
   auto documents = ValidDocuments(ParseDocuments("resources", yaml, problems), false, problems);
   PlaceInNamespace(documents, cluster.home().name_space);
@@ -56,19 +56,11 @@ absl::StatusOr<std::vector<Change>> PlanUnowned(const Api& api, const std::strin
   std::vector<Id> ids;
   for (const auto& [id, wanted] : desired.objects) ids.push_back(id);
   KONSUL_RETURN_IF_ERROR(CheckAllowed(cluster, ids));
-  // `apply` refuses this name, so it owns nothing that the plan could prune.
-  KONSUL_ASSIGN_OR_RETURN(
-      Plan plan, MakePlan(cluster, {.name = ".tools", .named = true, .adopts = true}, desired));
-  std::erase_if(plan.changes, [](const Change& each) { return !each.Writes() || !each.value; });
-  for (Change& each : plan.changes) {
-    each.record.clear();
-    each.unowned = true;
-  }
-  return std::move(plan.changes);
+  return UnownedChanges(cluster, desired);
 }
 
 absl::Status ApplyUnowned(const Api& api, const std::vector<Change>& changes) {
-  KONSUL_ASSIGN_OR_RETURN(Cluster cluster, Cluster::Open(api));
+  KONSUL_ASSIGN_OR_RETURN(Cluster cluster, Cluster::OpenOwn(api));
   NoHost host;
   return Annotate(Execute(cluster, host, changes, false),
                   "not, or only partly, applied; plan again");

@@ -34,6 +34,36 @@ constexpr Duration kModelTimeout = 5min;
 
 void Tell(const std::string& text) { std::cerr << EscapeControls(text, "\n") << "\n"; }
 
+std::string CompletionsUrl(absl::string_view base) {
+  const size_t query = std::min(base.find('?'), base.size());
+  return absl::StrCat(absl::StripSuffix(base.substr(0, query), "/"), "/chat/completions",
+                      base.substr(query));
+}
+
+// Null if they are malformed.
+json::value CallArguments(JsonView call) {
+  const JsonView given = call["function"]["arguments"];
+  return given.Value().is_object() ? given.Value()
+                                   : record::ParseJson(given.Text("{}")).value_or(nullptr);
+}
+
+// A reply as part of the next request. Some servers need its reasoning back, and some fail on
+// arguments that were cut off.
+json::object Echo(JsonView message, const std::string& text) {
+  json::object echo = {{"role", "assistant"}, {"content", text}};
+  if (message["reasoning_content"])
+    echo["reasoning_content"] = message["reasoning_content"].Value();
+  json::array calls;
+  for (const JsonView call : message["tool_calls"].List()) {
+    const json::value arguments = CallArguments(call);
+    calls.emplace_back(call.Object()).get_object()["function"] = {
+        {"name", call["function"]["name"].Text()},
+        {"arguments", json::serialize(JsonView(arguments).Object())}};
+  }
+  if (!calls.empty()) echo["tool_calls"] = std::move(calls);
+  return echo;
+}
+
 class Conversation {
  public:
   Conversation(const cloud::Web& web, Toolbox& tools, const flags::Parsed& parsed, std::string key,
@@ -42,7 +72,7 @@ class Conversation {
         tools_(tools),
         key_(std::move(key)),
         model_(parsed.Get("model")),
-        url_(absl::StrCat(absl::StripSuffix(parsed.Get("model-url"), "/"), "/chat/completions")),
+        url_(CompletionsUrl(parsed.Get("model-url"))),
         budget_(budget) {
     messages_.push_back(
         {{"role", "system"},
@@ -65,17 +95,19 @@ class Conversation {
         return absl::UnknownError(
             "The response has no message; is -model-url an OpenAI-compatible API?");
       const std::vector<JsonView> calls = message["tool_calls"].List();
-      const std::string text = message["content"].Text();
+      std::string text = message["content"].Text();
+      for (const JsonView part : message["content"].List()) text += part["text"].Text();
       if (!text.empty()) std::cout << EscapeControls(text, "\n\t") << "\n" << std::flush;
       if (choice["finish_reason"].Text() == "length")
         Tell("The answer was cut off at its token limit.");
-      messages_.push_back({{"role", "assistant"}, {"content", text}});
+      if (text.empty() && calls.empty()) return absl::UnknownError("The model gave no answer");
+      messages_.push_back(Echo(message, text));
       if (calls.empty()) {
         Tell(absl::StrCat("Used ", used_, " of ", budget_, " tokens."));
         return absl::OkStatus();
       }
       if (calls.size() > kCallsMax) break;
-      messages_.back().get_object()["tool_calls"] = message["tool_calls"].Value();
+
       for (const JsonView call : calls) RunCall(call);
     }
     return absl::ResourceExhaustedError("The model keeps calling tools; ask a narrower question");
@@ -115,11 +147,7 @@ class Conversation {
   }
 
   void RunCall(JsonView call) {
-    const JsonView function = call["function"], given = function["arguments"];
-    const json::value arguments = given.Value().is_object()
-                                      ? given.Value()
-                                      : record::ParseJson(given.Text("{}")).value_or(nullptr);
-    const auto page = tools_.Call(function["name"].Text(), arguments);
+    const auto page = tools_.Call(call["function"]["name"].Text(), CallArguments(call));
     const std::string error(page.status().message().substr(0, kChatPageBytes));
     const std::string result =
         page.ok() ? json::serialize(*page) : absl::StrCat(R"({"error":)", JsonString(error), "}");

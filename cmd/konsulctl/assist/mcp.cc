@@ -55,10 +55,11 @@ json::object Dispatch(Toolbox& tools, const std::string& method, JsonView params
               {"instructions", kToolInstructions}};
   }
   if (method == "initialize") {
-    // The tools are the same in 2025-06-18.
-    const std::string wanted = params["protocolVersion"].Text();
-    result.insert({{"protocolVersion", wanted == "2025-06-18" ? wanted : kWithHandshake},
-                   {"serverInfo", server}});
+    // Tools work alike in the earlier versions. 2025-03-26 alone requires batches.
+    std::string agreed = params["protocolVersion"].Text();
+    if (agreed == "2025-03-26") agreed = "2024-11-05";
+    if (agreed != "2024-11-05" && agreed != "2025-06-18") agreed = kWithHandshake;
+    result.insert({{"protocolVersion", agreed}, {"serverInfo", server}});
   } else if (method == "server/discover") {
     result["supportedVersions"] = versions;
   } else if (method == "tools/list") {

@@ -233,6 +233,12 @@ class Ranker {
       scope.push_back((std::exchange(unused[i].slot, "") == "DC" ? "-datacenter=" : "-namespace=") +
                       unused[i].text);
     }
+    // These act on the agent that they are sent to, which need not be the node in the question.
+    const Words local = {"maint", "leave", "reload", "monitor", "debug", "info", "services"};
+    if (Count("NODE") > 0 && absl::c_linear_search(local, entry.pattern[0])) {
+      scope.emplace_back("-http-addr=ADDR_OF_NODE");
+      out.complete = false;
+    }
     for (absl::string_view word : entry.pattern) {
       const bool optional = absl::ConsumeSuffix(&word, "?");
       const auto at =

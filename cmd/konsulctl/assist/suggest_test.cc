@@ -18,6 +18,8 @@ TEST(SuggestTest, EveryPatternIsACommandLine) {
       if (!BeginsWith(entry.pattern, words)) continue;
       ++patterns;
       EXPECT_FALSE(entry.reads && MayConfirm(command.words)) << command.words;
+      EXPECT_FALSE(entry.reads && command.help.find("repair") != std::string::npos)
+          << command.words;
       for (const bool optional : {false, true}) {
         Words rest;
         for (absl::string_view word : absl::MakeSpan(entry.pattern).subspan(words.size())) {

@@ -200,17 +200,19 @@ json::array Toolbox::List() const {
 absl::StatusOr<json::object> Toolbox::Call(absl::string_view name, const json::value& arguments) {
   const Tool* tool = Find(name);
   if (tool == nullptr) return absl::NotFoundError("No such tool");
+  if (!arguments.is_object()) return absl::InvalidArgumentError("arguments: must be a JSON object");
+  // Models fill optional parameters with null or empty strings.
+  json::object given;
+  for (const auto& each : arguments.get_object()) {
+    if (each.value() != "" && !each.value().is_null()) given.insert(each);
+  }
   const json::value schema = InputSchema(*tool);
   KONSUL_ASSIGN_OR_RETURN(const auto wrong,
-                          jsonschema::Schema::Compile(schema).value().Validate(arguments, {}));
+                          jsonschema::Schema::Compile(schema).value().Validate(given, {}));
   if (!wrong.empty())
     return absl::InvalidArgumentError(
         absl::StrCat("arguments", wrong[0].pointer, ": ", wrong[0].message));
-  // Models fill optional parameters with empty strings.
-  json::object given;
-  for (const auto& each : arguments.get_object()) {
-    if (each.value() != "") given.insert(each);
-  }
+
   Api::Options scope = api_.options();
   scope.automation = options_.program;
   scope.name_space = record::JsonView(given, "namespace").Text(scope.name_space);

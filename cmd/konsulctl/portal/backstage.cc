@@ -3,6 +3,7 @@
 #include <string>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "cmd/konsulctl/apply/cluster.h"
@@ -58,7 +59,7 @@ json::object EntityOf(JsonView profile, const std::string& name_space) {
     const std::string url = profile[label.field].Text();
     if (!label.is_link || url.empty()) continue;
     // Backstage rejects the whole entity for a link that it cannot parse.
-    if (RE2::FullMatch(url, kUrl))
+    if (RE2::FullMatch(url, kUrl) && !absl::StrContains(absl::AsciiStrToLower(url), "xn--"))
       links.push_back(json::object{{"url", url}, {"title", label.field}});
     annotations[absl::StrCat("konsul.io/", label.meta)] = url;
   }
@@ -83,7 +84,7 @@ json::object EntityOf(JsonView profile, const std::string& name_space) {
 }
 
 absl::StatusOr<Outcome> ExportEntities(Api& api, const flags::Parsed& parsed) {
-  KONSUL_ASSIGN_OR_RETURN(auto cluster, apply::Cluster::Open(api));
+  KONSUL_ASSIGN_OR_RETURN(auto cluster, apply::Cluster::OpenOwn(api));
   apply::Lines spaces = {cluster.home().name_space};
   if (spaces[0] == "*") {
     KONSUL_ASSIGN_OR_RETURN(spaces, cluster.Namespaces(cluster.home().datacenter));

@@ -114,6 +114,13 @@ absl::StatusOr<Outcome> Publish(Api& api, const Scaffold& scaffold) {
   const std::string key = kPublished + scaffold.name();
   if (std::ranges::count(Scaffold::BuiltIn(), scaffold.name(), &Scaffold::name) > 0)
     return absl::AlreadyExistsError("A built-in template has this name; change metadata.name");
+  // The rest of a resource can be checked only with its parameters.
+  Lines problems;
+  ValidDocuments(scaffold.resources, false, problems);
+  std::erase_if(problems, [](const std::string& each) {
+    return !absl::StrContains(each, ": kind: ") && !absl::StrContains(each, ": apiVersion: ");
+  });
+  KONSUL_RETURN_IF_ERROR(Refusal(problems));
   KONSUL_RETURN_IF_ERROR(RequestBody(api, "PUT", "/v1/kv/" + key, {},
                                      Yaml(scaffold.header.root) + YamlOf(scaffold.resources))
                              .status());
@@ -149,6 +156,9 @@ absl::StatusOr<Outcome> RunNew(Api& api, client::Host& host, const flags::Parsed
                                         ": give each parameter once, as NAME=VALUE");
   }
   if (parsed.GetBool("publish")) return Publish(api, scaffold);
+  if (given.empty() && modes == 0)
+    return Outcome::Ok(WantsJson(parsed) ? PrettyJson(scaffold.spec().Value())
+                                         : ParameterTable(scaffold));
   Lines problems;
   std::vector<Document> documents = scaffold.Render(given, problems);
   if (!problems.empty()) {
@@ -159,7 +169,7 @@ absl::StatusOr<Outcome> RunNew(Api& api, client::Host& host, const flags::Parsed
   documents = ValidDocuments(std::move(documents), false, problems);
   Scope home = {"", api.options().name_space.empty() ? kDefault : api.options().name_space};
   if (!parsed.GetBool("print")) {
-    KONSUL_ASSIGN_OR_RETURN(Cluster cluster, Cluster::Open(api));
+    KONSUL_ASSIGN_OR_RETURN(Cluster cluster, Cluster::OpenOwn(api));
     home = cluster.home();
     const auto is_policy = [](const Document& each) {
       return Text(each.root, "kind") == "ACLPolicy";
@@ -192,6 +202,7 @@ Command NewCommand() {
           "TEMPLATE is web-service, worker, database, a published one, or a directory such as\n"
           "./mine. Prints the plan and asks. Exits with 3 if a plan with changes is not applied.",
           {{"yes", Kind::kBool, "", "Apply the plan without asking."},
+           {"adopt", Kind::kBool, "", "Take over existing objects that have no owner."},
            {"dry-run", Kind::kBool, "", "Only print the plan."},
            {"print", Kind::kBool, "", "Only print the resources, as YAML for `apply`."},
            {"publish", Kind::kBool, "",

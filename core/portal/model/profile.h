@@ -19,6 +19,8 @@ namespace konsul::portal {
 inline constexpr absl::string_view kCatalogEntry = "catalog-entry", kScorecard = "scorecard";
 // The key of a namespace's Meta that holds the time of its deletion.
 inline constexpr char kExpiresMeta[] = "konsul.io/expires";
+// The key that marks a preview, and names its source.
+inline constexpr char kPreviewMeta[] = "konsul.io/preview-of";
 
 // An RFC 3339 time, as kExpiresMeta holds it.
 std::optional<WallTime> ParseExpiry(const std::string& text);

@@ -50,7 +50,7 @@ export function entityOf(profile: Profile, namespace: string): ComponentEntity {
       // Backstage rejects the whole entity for a link that it cannot parse.
       links: labels
         .map(([title]) => ({ url: profile[title], title }))
-        .filter(({ url }) => LINK.test(url) && URL.canParse(url)),
+        .filter(({ url }) => LINK.test(url) && !/xn--/i.test(url)),
     },
     spec: {
       type: profile.Type || 'service',

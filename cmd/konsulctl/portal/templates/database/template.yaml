@@ -70,7 +70,7 @@ spec:
   Name: ${name}
   Sources:
     - {Name: "${caller}", Action: allow}
-    - {Name: "*", Action: deny}
+    - {Name: "*", Namespace: "*", Action: deny}
 ---
 apiVersion: konsul.io/v1alpha1
 kind: ACLPolicy

@@ -50,7 +50,7 @@ spec:
   Kind: service-intentions
   Name: ${name}
   Sources:
-    - {Name: "*", Action: deny}
+    - {Name: "*", Namespace: "*", Action: deny}
 ---
 apiVersion: konsul.io/v1alpha1
 kind: ACLPolicy
