@@ -177,7 +177,7 @@ void Monitor::Propose(size_t bytes) {
   const raft::Payload payload = raft::MakePayload(std::string(bytes, 'x'));
   const auto result = core_->Propose(Now(), payload);
   Code code = Code::kOk;
-  if (!leads() || reign_.successor != kNobody) {
+  if (!leads() || reign_.successor != kNobody || !configuration().IsMember(kSelf)) {
     code = Code::kUnavailable;
   } else if (last() - commit_ >= options_.uncommitted_entries_max ||
              PayloadBytes(commit_, last()) >= options_.uncommitted_bytes_max) {
