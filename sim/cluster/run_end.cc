@@ -82,7 +82,7 @@ checkers::ResourceLimits LimitsOf(const chaos::Experiment& experiment, const Tun
     limits.fibers[each] = peers;
   }
   limits.fibers["stop"] = limits.fibers["receipts"] = 1;
-  limits.fibers["milestones"] = limits.fibers["alerts"] = 1;
+  limits.fibers["milestones"] = limits.fibers["alerts"] = limits.fibers["namespace-expiry"] = 1;
   limits.fibers["anomalies"] = limits.fibers["remediation"] = limits.fibers["edge"] = 1;
   limits.fibers["http-server"] += experiment.Get("https");
   for (const char* one : {"ca-leaves", "ca-request", "ca-roots"}) limits.fibers[one] = 1;
