@@ -104,7 +104,7 @@ spec:
     refused tcp-route | "Services": [{"Name": "a"}, {"Name": "b"}] | only one service
 
     # A built-in proxy's report reaches the servers, and expires unless it is repeated.
-    on a1
+    on $(any a1 | n1)
     PUT /v1/agent/service/register {"Name": "plain", "Port": 81, "Connect": {"SidecarService": {}}}
     PUT /v1/agent/connect/proxy-status/plain-sidecar-proxy {}
       < 400 Service
