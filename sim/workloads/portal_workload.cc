@@ -4,6 +4,7 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "core/record/json_view.h"
 #include "core/record/text.h"
 #include "sim/workloads/episode.h"
 
@@ -52,8 +53,14 @@ void RunPortal(Episode& episode, const std::string&) {
   CheckOwners(episode, space);
   episode.Sleep(episode.calm() ? 11s : 1s);
   episode.Put(path, lasting(-24h));
-  if (episode.calm())
-    episode.Await(30s, [&] { return Json(episode.Get(path + "?consistent", {0}).status); }, 404);
+  if (!episode.calm()) return;
+  episode.Await(30s, [&] { return Json(episode.Get(path + "?consistent", {0}).status); }, 404);
+  // Those of interrupted episodes would keep their fibers for a day.
+  const Reply spaces = episode.Get("/v1/namespaces");
+  for (const record::JsonView each : record::JsonView(spaces.json).List()) {
+    if (each["Meta"]["konsul.io/expires"])
+      episode.Write("DELETE", "/v1/namespace/" + each["Name"].Text());
+  }
 }
 
 constexpr Model kPortalModel = {"portalModel", "portal-model", &RunPortal};
