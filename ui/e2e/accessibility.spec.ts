@@ -25,6 +25,7 @@ const PAGES: [path: string, text: string, link?: string | RegExp][] = [
   ['intentions', 'The default policy is deny'],
   ['config', 'No config entries'],
   ['peers', 'No peers'],
+  ['portal', 'shop-web'],
   ['kv/shop/', 'settings.json'],
   ['kv/shop/create', 'Empty value'],
   ['kv/shop/?tab=history', 'shop/db/url'],
