@@ -92,7 +92,7 @@ for (const [path, text, name] of PAGES) {
 test('the pages above include every section', async ({ page }) => {
   await page.goto('overview');
   await settle(page);
-  const links = await link(page.getByRole('navigation', { name: 'Main' })).all();
+  const links = await page.getByRole('navigation', { name: 'Main' }).locator('a').all();
   const sections = await Promise.all(links.map((a) => a.getAttribute('href')));
   expect(sections.length).toBeGreaterThan(0);
   const audited = PAGES.map(([path]) => /\w+/.exec(path)![0]);

@@ -186,8 +186,17 @@ test('upstreams and routing follow config entries', async ({ page }) => {
   await audit(page);
 });
 
-test('the sidebar shows every link at a height of 800 px', async ({ page }) => {
+test('the sidebar opens the current group, and fits a height of 620 px', async ({ page }) => {
+  await page.setViewportSize({ width: 1366, height: 620 });
   await page.goto(at('config'));
-  await expect(link(page, 'API explorer')).toBeVisible();
-  expect(await page.getByLabel('Sidebar').evaluate((bar) => bar.scrollHeight)).toBe(800);
+  const bar = page.getByLabel('Sidebar');
+  await expect(link(bar, 'Config entries')).toBeVisible();
+  for (const group of await bar.locator('details').all()) {
+    await group.locator('summary').press('Enter');
+    await expect(link(group).last()).toBeInViewport();
+    expect(await bar.evaluate((element) => element.scrollHeight)).toBe(620);
+  }
+  await expect(link(bar, 'Intentions')).toBeHidden();
+  await page.keyboard.type('gi');
+  await expect(link(bar, 'Intentions')).toBeVisible();
 });

@@ -1,4 +1,5 @@
-import { Keyboard, Monitor, Moon, Sun } from 'lucide-preact';
+import { ChevronRight, Keyboard, Monitor, Moon, Sun } from 'lucide-preact';
+import { useId } from 'preact/hooks';
 import { Button, Segmented } from '../components';
 import { href, useAgent, useRoute } from '../lib';
 import { useStore } from '../lib/store';
@@ -30,24 +31,34 @@ export function Navigation({ open }: Props) {
   // Key search is a view of Key/Value.
   const route = useRoute();
   const section = route.section === 'search' ? 'kv' : route.section;
+  const accordion = useId();
   const agent = useAgent();
   const theme = useStore(themeChoice);
   return (
     <>
       <nav class="nav" aria-label="Main">
-        {Object.entries(GROUPS).map(([group, sections]) => (
-          <div key={group}>
-            {group && <div class="nav-group">{group}</div>}
-            {sections
-              .filter(({ id }) => id !== 'search')
-              .map(({ id, label, icon: Icon }) => (
-                <a key={id} href={href([id])} aria-current={id === section ? 'page' : undefined}>
-                  <Icon size={16} aria-hidden />
-                  {label}
-                </a>
-              ))}
-          </div>
-        ))}
+        {Object.entries(GROUPS).map(([group, sections]) => {
+          const links = sections
+            .filter(({ id }) => id !== 'search')
+            .map(({ id, label, icon: Icon }) => (
+              <a key={id} href={href([id])} aria-current={id === section ? 'page' : undefined}>
+                <Icon size={16} aria-hidden />
+                {label}
+              </a>
+            ));
+          if (!group) return links;
+          const current = sections.some(({ id }) => id === section);
+          // The key reopens the current group after a navigation.
+          return (
+            <details key={`${group}/${section}`} name={accordion} open={current}>
+              <summary>
+                <ChevronRight size={16} aria-hidden />
+                {group}
+              </summary>
+              {links}
+            </details>
+          );
+        })}
       </nav>
       <div class="nav-footer">
         <div class="row spread">

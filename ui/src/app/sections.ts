@@ -48,24 +48,27 @@ const section = (
   load: () => Promise<{ default: ComponentType }>,
 ): Section => ({ id, label, icon, key, Page: lazy(load) });
 
+/** The first group is always visible; one of the others is open at a time. */
 export const GROUPS: Record<string, Section[]> = {
-  '': [section('overview', 'Overview', LayoutDashboard, 'o', () => import('../pages/overview'))],
-  Catalog: [
+  '': [
+    section('overview', 'Overview', LayoutDashboard, 'o', () => import('../pages/overview')),
     section('services', 'Services', Boxes, 's', () => import('../pages/services')),
     section('nodes', 'Nodes', Server, 'n', () => import('../pages/nodes')),
-    section('dependencies', 'Dependencies', Workflow, 'd', () => import('../pages/dependencies')),
+    section('kv', 'Key/Value', FolderTree, 'k', () => import('../pages/kv')),
+    section('search', 'Key search', TextSearch, 'q', () => import('../pages/kv')),
   ],
-  Mesh: [
+  Incidents: [
+    section('alerts', 'Alerts', Bell, 'r', () => import('../pages/alerts')),
+    section('anomalies', 'Anomalies', Radar, 'y', () => import('../pages/anomalies')),
+    section('remediation', 'Remediation', HeartPulse, 'v', () => import('../pages/remediation')),
+    section('metrics', 'Metrics', Activity, 'm', () => import('../pages/metrics')),
+    section('capacity', 'Capacity', TrendingUp, 'p', () => import('../pages/capacity')),
+  ],
+  Traffic: [
+    section('dependencies', 'Dependencies', Workflow, 'd', () => import('../pages/dependencies')),
     section('mesh', 'Service mesh', Waypoints, 'h', () => import('../pages/mesh')),
     section('intentions', 'Intentions', ArrowRightLeft, 'i', () => import('../pages/intentions')),
     section('config', 'Config entries', FileCog, 'j', () => import('../pages/config')),
-    section('peers', 'Peers', Handshake, 'z', () => import('../pages/peers')),
-  ],
-  Data: [
-    section('kv', 'Key/Value', FolderTree, 'k', () => import('../pages/kv')),
-    section('search', 'Key search', TextSearch, 'q', () => import('../pages/kv')),
-    section('sessions', 'Sessions', LockKeyhole, 'l', () => import('../pages/sessions')),
-    section('events', 'Events', Radio, 'e', () => import('../pages/events')),
   ],
   Teams: [
     section('portal', 'Portal', BookUser, 'g', () => import('../pages/portal')),
@@ -74,14 +77,14 @@ export const GROUPS: Record<string, Section[]> = {
     section('segments', 'Segments', Network, 'w', () => import('../pages/segments')),
     section('usage', 'Usage', Coins, 'u', () => import('../pages/usage')),
   ],
-  Operations: [
-    section('alerts', 'Alerts', Bell, 'r', () => import('../pages/alerts')),
-    section('anomalies', 'Anomalies', Radar, 'y', () => import('../pages/anomalies')),
-    section('remediation', 'Remediation', HeartPulse, 'v', () => import('../pages/remediation')),
-    section('capacity', 'Capacity', TrendingUp, 'p', () => import('../pages/capacity')),
-    section('metrics', 'Metrics', Activity, 'm', () => import('../pages/metrics')),
+  Sites: [
     section('federation', 'Federation', Globe, 'f', () => import('../pages/federation')),
+    section('peers', 'Peers', Handshake, 'z', () => import('../pages/peers')),
     section('edge', 'Edge', Cpu, 'b', () => import('../pages/edge')),
+  ],
+  Tools: [
+    section('sessions', 'Sessions', LockKeyhole, 'l', () => import('../pages/sessions')),
+    section('events', 'Events', Radio, 'e', () => import('../pages/events')),
     section('chaos', 'Chaos results', FlaskConical, 'c', () => import('../pages/chaos')),
     section('api', 'API explorer', Braces, 'x', () => import('../pages/api')),
   ],
