@@ -3,11 +3,12 @@
     dist.py BUILD OUTPUT [CROSS_BUILD...]
 
 The SBOM and the license texts come from the Debian packages that own the linked archives, and
-from the npm packages of the web UI.
+from the npm packages of the web UI. Files are dated SOURCE_DATE_EPOCH, by default the commit's time.
 """
 
 import hashlib
 import json
+import os
 import platform
 import re
 import shutil
@@ -127,12 +128,17 @@ def tarball(build: Path, part: str, name: str, output: Path) -> Path:
     path = output / f"{name}.tar.gz"
     with tempfile.TemporaryDirectory() as stage:
         run("cmake", "--install", build, "--component", part, "--strip", "--prefix", f"{stage}/{name}")
-        run("tar", "--owner=0", "--group=0", "--sort=name", "-czf", path, "-C", stage, name)
+        run("tar", "--owner=0", "--group=0", "--sort=name", f"--mtime=@{os.environ['SOURCE_DATE_EPOCH']}",
+            "-czf", path, "-C", stage, name)
     return path
 
 
 def pack(native: Path, output: Path, crossed: list[Path]) -> None:
     version = run(native / "bin/konsul", "version").split()[1].removeprefix("v")
+    os.umask(0o022)
+    if not os.environ.get("SOURCE_DATE_EPOCH"):
+        failed, committed = subprocess.getstatusoutput("git log -1 --no-show-signature --format=%ct")
+        os.environ["SOURCE_DATE_EPOCH"] = str(int(os.path.getmtime(__file__))) if failed else committed
     # The other architectures have the same packages.
     required = shared_libraries(native, "konsul", "konsulctl", "konsul-chaos")
     recommended = shared_libraries(native, "konsul-identity")

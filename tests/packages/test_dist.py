@@ -10,6 +10,7 @@ import re
 import shutil
 import subprocess
 import sys
+import tarfile
 import tempfile
 
 DIST = pathlib.Path(__file__).resolve().parents[2] / "out/dist"
@@ -42,6 +43,16 @@ def check_resolves(root):
     assert found.split() == ["10.1.2.3", "web.service.consul"], found
 
 
+def check_reproducible(again):
+    """Packing at another time and with another umask gives the same files."""
+    top = DIST.parents[1]
+    with tarfile.open(DIST / (DIST / "SHA256SUMS").read_text().split()[1]) as packed:
+        env = {**os.environ, "SOURCE_DATE_EPOCH": str(packed.next().mtime)}
+    run(sys.executable, "cmd/packages/dist.py", "build/dist", again, cwd=top, env=env, umask=0o077)
+    first, second = (set(pathlib.Path(each, "SHA256SUMS").read_text().splitlines()) for each in (DIST, again))
+    assert second and second <= first, second - first
+
+
 def test(root):
     files = re.findall(r"(.*): OK", run("sha256sum", "--check", "SHA256SUMS", cwd=DIST))
     tarball, deb, sbom = (DIST / name for name in files[:3])
@@ -69,4 +80,5 @@ if os.getuid() != 0 or not shutil.which("mmdebstrap"):
     sys.exit(SKIPPED)
 with tempfile.TemporaryDirectory() as directory:
     os.chmod(directory, 0o755)
+    check_reproducible(f"{directory}/again")
     test(f"{directory}/root")
