@@ -7,13 +7,14 @@
 # A phase that passes without skips on a clean tree writes the commit to build/test-logs/passed/PHASE.
 # `full` skips the phases that have passed on the same code; phases that are named always run.
 #
-# Logs are in build/test-logs. KONSUL_FUZZ_SECONDS (20), KONSUL_SEARCH_SEEDS (50 of each scenario) and
-# KONSUL_DETERMINISM_SEEDS (8) make the full run shorter or longer; such a run is not recorded.
+# Logs are in build/test-logs. KONSUL_FUZZ_SECONDS (20), KONSUL_SEARCH_SEEDS (50 of each scenario),
+# KONSUL_DETERMINISM_SEEDS (8) and KONSUL_SOAK_MINUTES (60) make the full run shorter or longer;
+# such a run is not recorded.
 # shellcheck disable=SC2317,SC2329  # phases are called by name
 set -u
 cd "$(dirname "$0")/.." || exit 1
 quick="lint ui unit seeds planted corpora smoke"
-full="$quick timing determinism search mutants cluster browser netem conformance clients sdk operator upgrades packages fuzz asan tsan"
+full="$quick timing determinism search mutants cluster browser netem conformance clients sdk operator upgrades packages soak fuzz asan tsan"
 simulated="search determinism mutants"  # these use the CPU time that the process tests leave idle
 alone="timing fuzz asan tsan"           # these run against the clock, so nothing runs beside them
 PATH=$PWD/build/tools/bin:$PATH:/usr/sbin:/sbin
@@ -222,9 +223,18 @@ phase_upgrades() {
 phase_packages() {
   must .ci/install-tools packages
   must make --no-print-directory dist
+  counted workflows actionlint
   labelled packages
   must cmake/build.sh build/dist-arm64 konsul-sim
   counted arm64 python3 -B tests/sim/every_scenario.py build/release/bin/konsul-sim tests/sim/arm64-sim.sh
+}
+
+phase_soak() {
+  local previous
+  must .ci/install-tools conformance
+  must make --no-print-directory dist CROSS=
+  previous=$(tests/cluster/build-earlier.sh e7af7d6) || { count "build e7af7d6" 0 1; exit 1; }
+  counted soak isolated python3 -B tests/soak/test_soak.py out/dist "$previous" build/soak
 }
 
 phase_search() {
@@ -291,7 +301,7 @@ phase_secrets() {
 
 phases=${*:-full}
 [[ $phases != full ]] || resume=yes
-[ -z "${KONSUL_FUZZ_SECONDS:-}${KONSUL_SEARCH_SEEDS:-}${KONSUL_DETERMINISM_SEEDS:-}" ] || record=
+[ -z "${KONSUL_FUZZ_SECONDS:-}${KONSUL_SEARCH_SEEDS:-}${KONSUL_DETERMINISM_SEEDS:-}${KONSUL_SOAK_MINUTES:-}" ] || record=
 phases=${phases/full/$full}
 phases=${phases/quick/$quick}
 needs=--test
