@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/api/endpoint.h"
+#include "core/api/flag.h"
 #include "core/api/page.h"
 #include "core/base/status.h"
 #include "core/kv/access.h"
@@ -83,6 +84,7 @@ api::Answer Search(api::Call& call) {
   const std::string prefix(request.Query("prefix").value_or(""));
   KONSUL_RETURN_IF_ERROR(AuthorizeList(call.caller, call.node, prefix));
 
+  KONSUL_ASSIGN_OR_RETURN(const bool reveal, api::ParseFlag(request, "reveal"));
   SecretPrefixes secrets;
   std::vector<Match> matches;
   size_t rows = 0;
@@ -111,7 +113,7 @@ api::Answer Search(api::Call& call) {
   };
   std::optional<std::string> next;
   const auto query = [&](const state::ReadTxn& txn, state::WatchSet&) -> absl::StatusOr<Index> {
-    KONSUL_ASSIGN_OR_RETURN(secrets, SecretPrefixes::Read(txn, request.HasQuery("reveal")));
+    KONSUL_ASSIGN_OR_RETURN(secrets, SecretPrefixes::Read(txn, reveal));
     KONSUL_ASSIGN_OR_RETURN(next, Scan(txn, prefix, std::max(prefix, page.from), visit));
     return Index(index);
   };

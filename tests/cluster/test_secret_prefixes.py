@@ -61,6 +61,20 @@ class SecretPrefixes(SecuredTest):
         self.assertIn('"reveal"', audit)
         self.assertNotIn(PLANTED, audit)
 
+    def test_reveal_is_a_boolean(self):
+        self.ctl("kv", "history-rule", "set", "app/")
+        self.ctl("kv", "secret", "mark", "app/")
+        self.ctl("kv", "put", "app/key", "0")
+        index = self.admin.call("GET", "/v1/kv/app/key")[0]["ModifyIndex"]
+        self.ctl("kv", "put", "app/key", PLANTED)
+        encoded = base64.b64encode(PLANTED.encode()).decode()
+        for target, value in ((f"/v1/search/kv?q={PLANTED}", PLANTED),
+                              (f"/v1/history/diff?key=app/key&from={index}", encoded)):
+            with self.subTest(target):
+                self.assertIn(value, str(self.admin.call("GET", target + "&reveal=true")))
+                self.assertNotIn(value, str(self.admin.call("GET", target + "&reveal=false")))
+                self.assertEqual(self.admin.request("GET", target + "&reveal=maybe").status, 400)
+
     def test_a_mark_takes_effect_in_the_plan_that_creates_it(self):
         file = pathlib.Path(self.directory, "keys.yaml")
         file.write_text(json.dumps({

@@ -12,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
 #include "core/api/execute.h"
+#include "core/api/flag.h"
 #include "core/api/page.h"
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
@@ -258,8 +259,8 @@ Answer PageByKey(Call& call, const std::vector<Point>& points, bool unchanged,
   const auto query = [&](const ReadTxn& txn, WatchSet&) -> absl::StatusOr<Index> {
     KONSUL_ASSIGN_OR_RETURN(const uint64_t now, LatestIndex(txn));
     if (secrets != nullptr) {
-      KONSUL_ASSIGN_OR_RETURN(*secrets,
-                              kv::SecretPrefixes::Read(txn, call.request.HasQuery("reveal")));
+      KONSUL_ASSIGN_OR_RETURN(const bool reveal, api::ParseFlag(call.request, "reveal"));
+      KONSUL_ASSIGN_OR_RETURN(*secrets, kv::SecretPrefixes::Read(txn, reveal));
     }
     const auto visible = [&](absl::string_view key) {
       return call.caller.Sees(Resource::kKey, key);
