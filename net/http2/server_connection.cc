@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
 #include "core/base/status.h"
@@ -71,6 +72,10 @@ void ServerConnection::OnHead(const std::shared_ptr<Exchange>& exchange) {
     Begin(work);
   } else if (work->received_all) {
     Begin(work);
+  }
+  if (!work->received_all &&
+      absl::EqualsIgnoreCase(work->request.headers.Get("Expect").value_or(""), "100-continue")) {
+    session_.SendContinue(*work);
   }
 }
 

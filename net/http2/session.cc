@@ -222,6 +222,16 @@ absl::Status Session::Begin(const std::shared_ptr<Exchange>& exchange, const Fie
   return absl::OkStatus();
 }
 
+void Session::SendContinue(Exchange& exchange) {
+  Fields head;
+  head.Add(":status", "100");
+  const LibraryFields fields = ForLibrary(head);
+  // If this fails, the client sends the body after its own timeout.
+  nghttp2_submit_headers(session_, NGHTTP2_FLAG_NONE, exchange.id, nullptr, fields.data(),
+                         fields.size(), nullptr);
+  Flush();
+}
+
 void Session::Answer(Exchange& exchange, const Fields& head, bool has_body) {
   if (exchange.over) return;
   const nghttp2_data_provider body = BodyOf(exchange);

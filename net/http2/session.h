@@ -113,6 +113,8 @@ class Session {
 
   // For clients: begins a request. `has_body`: it follows through Send.
   absl::Status Begin(const std::shared_ptr<Exchange>& exchange, const Fields& head, bool has_body);
+  // For servers: sends the interim response 100 (RFC 9110, 10.1.1).
+  void SendContinue(Exchange& exchange);
   // For servers: begins the answer.
   void Answer(Exchange& exchange, const Fields& head, bool has_body);
   // More of the body; `last`: nothing follows.

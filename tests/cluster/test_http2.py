@@ -74,6 +74,15 @@ class Http2(ClusterTest):
         self.assertEqual(put(server, "/v1/snapshot", archive)[0], "2 200")
         self.assertEqual(server.get("a"), b"1")
 
+    def test_expect_100_continue(self):  # h2o/h2o#3306
+        server = self.single()
+        server.put("a", b"1")
+        for target, body in (("/v1/kv/a", b"2"), ("/v1/snapshot", curl(server, "/v1/snapshot")[1])):
+            status, output = result(start_curl(
+                server, target, "-i", "-X", "PUT", "-H", "Expect: 100-continue", "--data-binary", "@-"), body)
+            self.assertEqual(status, "2 200")
+            self.assertIn(b"HTTP/2 100", output)
+
     def test_the_default_token_applies(self):
         tokens = 'tokens { initial_management = "m" default = "m" }'
         server = self.single(f'-hcl=acl {{ enabled = true default_policy = "deny" {tokens} }}')
