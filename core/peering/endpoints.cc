@@ -6,6 +6,7 @@
 #include "core/api/reply.h"
 #include "core/base/status.h"
 #include "core/mesh/ca/trust_domain.h"
+#include "core/mesh/config/request.h"
 #include "core/mesh/defaults/name.h"
 #include "core/peering/exports.h"
 #include "core/peering/feature.h"
@@ -25,11 +26,6 @@ constexpr auto kPeeringRead =
     api::Needs("peering:read", api::Resource::kPeering, api::Access::kRead);
 constexpr auto kPeeringWrite =
     api::Needs("peering:write", api::Resource::kPeering, api::Access::kWrite);
-
-http::Response Reply(const Call& call, const json::value& body) {
-  return api::JsonReply(call.request,
-                        [&](record::JsonWriter& out) { catalog::CopyJson(body, out); });
-}
 
 // The new peering that a request describes. `value` receives its member `key`.
 absl::StatusOr<Peering> ReadRequest(Call& call, absl::string_view key, auto& value) {
@@ -79,7 +75,7 @@ Answer GenerateToken(Call& call) {
   }));
   KONSUL_ASSIGN_OR_RETURN(token.addresses, ServerAddresses(node));
   token.cluster = ToHex(node.cluster.Stats().cluster.value);
-  return Reply(call, json::object{{"PeeringToken", token.Text()}});
+  return mesh::ValueReply(call.request, json::object{{"PeeringToken", token.Text()}});
 }
 
 // Whether `wanted` may be stored next to `other`, or in its place.
@@ -125,7 +121,7 @@ Answer Establish(Call& call) {
     row = wanted;
     return absl::OkStatus();
   }));
-  return Reply(call, json::object());
+  return mesh::ValueReply(call.request, json::object());
 }
 
 Answer Delete(Call& call) {
@@ -238,13 +234,13 @@ absl::StatusOr<json::array> DescribePeerings(Call& call) {
 
 Answer List(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(const json::value list, DescribePeerings(call));
-  return Reply(call, list);
+  return mesh::ValueReply(call.request, list);
 }
 
 Answer Get(Call& call) {
   KONSUL_RETURN_IF_ERROR(ValidateName(call.rest));
   KONSUL_ASSIGN_OR_RETURN(const json::array list, DescribePeerings(call));
-  if (!list.empty()) return Reply(call, list.front());
+  if (!list.empty()) return mesh::ValueReply(call.request, list.front());
   return http::Response::Text(404, absl::StrCat("Peering not found for \"", call.rest, "\""));
 }
 
@@ -263,7 +259,7 @@ Answer ListExported(Call& call) {
     each["Consumers"] = json::object{{"Peers", json::value_from(service.peers)}};
     list.push_back(std::move(each));
   }
-  return Reply(call, std::move(list));
+  return mesh::ValueReply(call.request, std::move(list));
 }
 
 Answer ListMeshPeers(Call& call) {
@@ -295,7 +291,7 @@ Answer ListMeshPeers(Call& call) {
                                 {"Imported", std::move(imported)}});
   }
   KONSUL_RETURN_IF_ERROR(tables->status());
-  return Reply(call, std::move(list));
+  return mesh::ValueReply(call.request, std::move(list));
 }
 
 template <api::Handler kHandler>
