@@ -85,10 +85,6 @@ absl::StatusOr<std::unique_ptr<Store>> Store::Open(const std::string& path, cons
 
 absl::Status Store::Remove(const std::string& path) { return RemoveFiles(path); }
 
-absl::StatusOr<std::unique_ptr<Store>> Store::OpenInMemory(const Options& options) {
-  return OpenInMemory(options, "");
-}
-
 absl::StatusOr<std::unique_ptr<Store>> Store::OpenInMemory(const Options& options,
                                                            const std::string& path) {
   if (!path.empty()) {

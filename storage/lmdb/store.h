@@ -49,10 +49,9 @@ class Store final : public state::TableStore {
   // Deletes the tables in directory `path`, if there are any.
   static absl::Status Remove(const std::string& path);
   // Empty tables in memory, of which nothing is left behind.
-  static absl::StatusOr<std::unique_ptr<Store>> OpenInMemory(const Options& options);
-  // The same, in place of the tables in directory `path`, which are deleted. Needs no $TMPDIR.
+  // With `path`, they replace the tables in that directory, and need no $TMPDIR.
   static absl::StatusOr<std::unique_ptr<Store>> OpenInMemory(const Options& options,
-                                                             const std::string& path);
+                                                             const std::string& path = "");
   // Every transaction must have ended.
   ~Store() override;
 
