@@ -66,7 +66,13 @@ absl::StatusOr<wal::Identity> IdentityOf(const env::Env& env, const std::string&
     KONSUL_RETURN_IF_ERROR(wal::UpdateIdentity(env.disk, *before));
   }
   env::Random random = env.random.Fork("identity");
-  return wal::LoadOrCreateIdentity(env.disk, name, random);
+  absl::StatusOr<wal::Identity> identity = wal::LoadOrCreateIdentity(env.disk, name, random);
+  if (identity.ok() && identity->has_log && !identity->left) {
+    env.logger.Warn("agent",
+                    "starting as a client agent in a server's data directory; add -server, or use "
+                    "an empty -data-dir");
+  }
+  return identity;
 }
 
 // By the server to which this agent is connected.

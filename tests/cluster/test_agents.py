@@ -68,6 +68,16 @@ class Agents(ClusterTest):
         wait_until("its node to be gone", lambda: agent.name not in [
             node["Node"] for node in cluster[1].api.request("GET", "/v1/catalog/nodes").json()])
 
+    def test_a_forgotten_server_flag_is_reported(self):
+        server = self.single()
+        server.put("a", b"1")
+        server.stop()
+        server.args = [each for each in server.args
+                       if each != "-server" and not each.startswith("-bootstrap")]
+        server.start()
+        wait_until("the agent to serve", lambda: "agent: serving" in server.log())
+        self.assertIn("client agent in a server's data directory", server.log())
+
     def test_agents_go_with_servers_that_begin_anew(self):
         cluster = self.cluster(1)
         server, agents = cluster[0], [self.agent(cluster), self.agent(cluster)]
