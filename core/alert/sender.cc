@@ -50,6 +50,8 @@ absl::Status Sender::Dispatch(const std::map<std::string, Alert>& alerts,
   const size_t group_max = to_.type == kSlack ? 25 : 100;
   std::vector<std::vector<Alert>> messages;
   std::map<std::string, size_t> groups;  // with their last message
+  std::multimap<uint64_t, Alert> refused;
+  std::erase_if(refusals_, [&](const auto& each) { return !alerts.contains(each.first); });
   bool waits = false;
   for (const auto& [id, alert] : alerts) {
     KONSUL_RETURN_IF_ERROR(node_.long_reads.Work(0));
@@ -60,6 +62,10 @@ absl::Status Sender::Dispatch(const std::map<std::string, Alert>& alerts,
     } else if (!refreshes || !alert.fires() || std::ranges::count(alert.routed, to_.name) == 0) {
       continue;
     }
+    if (const auto found = refusals_.find(id); found != refusals_.end()) {
+      refused.emplace(found->second, alert);
+      continue;
+    }
     const auto [group, is_new] =
         groups.try_emplace(absl::StrCat(alert.name_space, "/", alert.rule, "/", alert.severity));
     if (is_new || messages[group->second].size() == group_max) {
@@ -68,6 +74,7 @@ absl::Status Sender::Dispatch(const std::map<std::string, Alert>& alerts,
     }
     messages[group->second].push_back(alert);
   }
+  for (auto& each : refused) messages.emplace_back().push_back(std::move(each.second));
   if (!waits) grouped_ = Instant::Never();
   // It comes last, so that it also stops if only the alerts are refused.
   if (now >= heartbeat_ && record::ParseDuration(to_.heartbeat) > 0s) messages.emplace_back();
@@ -104,11 +111,17 @@ absl::Status Sender::Deliver(const std::vector<std::vector<Alert>>& messages) {
     KONSUL_ASSIGN_OR_RETURN(const http::Response response,
                             runtime.Post(to_, MessageFor(to_, alerts, node_.options.datacenter,
                                                          node_.env.clock.WallNow())));
+    if (response.status == 400 || response.status == 413 || response.status == 422) {
+      for (const Alert& each : alerts) ++refusals_[each.id];
+    }
     if (response.status / 100 != 2)
       return absl::UnavailableError(absl::StrCat("HTTP status ", response.status));
     ++runtime.sent;
-    backoff_.Reset();
-    for (const Alert& each : alerts) delivered[each.id] = each.status;
+    for (const Alert& each : alerts) {
+      delivered[each.id] = each.status;
+      refusals_.erase(each.id);
+    }
+    if (refusals_.empty()) backoff_.Reset();
     if (alerts.empty())
       heartbeat_ = node_.env.After(record::ParseDuration(to_.heartbeat).value_or(0s));
   }

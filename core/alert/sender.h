@@ -59,6 +59,9 @@ class Sender {
   const Destination to_;
   env::Random random_;
   env::Backoff backoff_{2s, 1min};
+  // By alert ID: how often the destination has refused the content of its message. These alerts are
+  // sent alone and last, the least refused first, so that none of them blocks the others.
+  std::map<std::string, uint64_t> refusals_;
   std::optional<absl::Status> result_;
   Instant retry_ = Instant::Past(), refresh_ = Instant::Past(), heartbeat_ = Instant::Past();
   Instant grouped_ = Instant::Never();  // the end of GroupWait

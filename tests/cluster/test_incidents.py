@@ -112,6 +112,27 @@ class Incidents(FederationTest):
             wait_until("the limit", lambda n=omitted: dc.metric("konsul_alerts_omitted") == n)
             self.assertEqual(len(dc.get("/v1/alerts?all&ns=team")), 1000)
 
+    def test_a_refused_alert_does_not_block_the_others(self):
+        dc, received, refused = self.datacenter("dc1"), set(), {"a"}
+
+        def hook(request):
+            services = {alert["Service"] for alert in json.loads(request.body)["Alerts"]}
+            return (400, {}) if services & refused else received.update(services) or ""
+
+        rule = {"Type": "healthy-instances", "Threshold": 2, "For": "0s"}
+        for name in ("a", "ab"):
+            node = {"Node": "host", "Address": "192.0.2.1"}
+            dc.put("/v1/catalog/register", {**node, "Service": {"Service": name}})
+        dc.put("/v1/alert/rule/first", {**rule, "Service": "a*"})
+        dc.put("/v1/alert/rule/second", {**rule, "Service": "b"})
+        wait_until("three alerts", lambda: len(dc.get("/v1/alerts")) == 3)
+        url = stubs.Web(self, dc.node.host, hook).url
+        dc.put("/v1/alert/destination/hook", {"Type": "webhook", "URL": url, "Secret": "A" * 32})
+        wait_until("the other alerts", lambda: received == {"ab", "b"})
+        wait_until("the error", lambda: "400" in dc.get("/v1/alert/destinations")[0]["Error"])
+        refused.clear()
+        wait_until("the refused alert", lambda: "a" in received)
+
     def test_deployments_are_posted_to_grafana_once(self):
         dc, stored = self.datacenter("dc1"), []
 
