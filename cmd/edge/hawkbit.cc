@@ -143,7 +143,7 @@ Response Hawkbit::Handle(const http::Request& request) {
     for (const auto& [name, value] : data.Members())
       mode == "remove" ? void(reported.erase(name)) : void(reported[name] = value.Value());
     if (!data.Value().is_object() || !status.reported.ReadFrom(reported).ok() || !status.IsValid())
-      return Response::Text(400, "data must be a JSON object of at most 8 KiB");
+      return Response::Text(400, "data must be a JSON object of at most 8 KiB and 20 levels");
     return Record(*device, status);
   }
   if (path.size() < 6 || rollout.action == 0 || path[5] != absl::StrCat(rollout.action))

@@ -196,7 +196,8 @@ class Topics(DeviceTest):
         desired, reported = "$konsul/device/a/desired", "$konsul/device/a/reported"
         with self.offline():
             self.publish(reported, '{"firmware": "1.0"}')
-            self.publish(reported, "[1]", "Payload format")
+            for bad in ("[1]", '{"a": [1e999]}', '{"a":' * 21 + "1" + "}" * 21):
+                self.publish(reported, bad, "Payload format")
             self.publish(desired, "{}", "Not authorized")
             self.publish("$konsul/device/b/reported", "{}", "Not authorized")
             self.edge.restart()

@@ -89,6 +89,13 @@ class Commands(EdgeTest):
         self.assert_fields("rollout", Paused=True, ErrorPercent=5)
         self.assertEqual(["retry=true" in each for each in writes], [True, True])
 
+    def test_the_deepest_state_can_be_listed(self):
+        self.create()
+        deepest = '{"a":[' * 10 + "]}" * 10
+        self.cli(f"device set shop.A:1 -desired='{deepest}'")
+        self.fails(f"device set shop.A:1 -desired='{deepest.replace('[]', '[[]]')}'", "20 levels")
+        self.assertEqual(self.read("device list")[0]["Desired"], json.loads(deepest))
+
     def test_bad_input_changes_nothing(self):
         self.create()
         before = self.everything()

@@ -1,6 +1,7 @@
 #include "core/edge/store/records.h"
 
 #include <algorithm>
+#include <cmath>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
@@ -21,6 +22,22 @@ namespace konsul::edge {
 namespace {
 
 constexpr size_t kListMax = 64, kPrefixBytesMax = 200, kMetaBytesMax = 4 << 10;
+constexpr int kDocumentLevelsMax = 20;
+
+// Whether clients can parse it within a list of devices. konsulctl parses at most 32 levels.
+bool FitsInResponse(const boost::json::value& value, int levels) {
+  if (value.is_double()) return std::isfinite(value.get_double());
+  if (value.is_object()) {
+    for (const auto& member : value.get_object()) {
+      if (!FitsInResponse(member.value(), levels - 1)) return false;
+    }
+  } else if (value.is_array()) {
+    for (const boost::json::value& item : value.get_array()) {
+      if (!FitsInResponse(item, levels - 1)) return false;
+    }
+  }
+  return levels > 0 || !value.is_structured();
+}
 
 void CheckLabel(alert::Checks& checks, const char* field, absl::string_view name) {
   checks.Require(!name.empty() && name.size() <= 56 &&
@@ -73,6 +90,9 @@ void Document::WriteTo(record::JsonWriter& json) const {
 
 absl::Status Document::ReadFrom(const boost::json::value& value) {
   if (!value.is_object()) return absl::InvalidArgumentError("use a JSON object");
+  if (!FitsInResponse(value, kDocumentLevelsMax))
+    return absl::InvalidArgumentError(absl::StrCat("use at most ", kDocumentLevelsMax,
+                                                   " levels, and no number that is too large"));
   record::JsonWriter json(false);
   if (!value.get_object().empty()) catalog::CopyJson(value, json);
   assign(json.Take());
