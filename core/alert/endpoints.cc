@@ -10,6 +10,7 @@
 #include "core/alert/objects.h"
 #include "core/alert/store/feature.h"
 #include "core/api/execute.h"
+#include "core/api/flag.h"
 #include "core/api/list.h"
 #include "core/api/parameters.h"
 #include "core/api/reply.h"
@@ -31,7 +32,7 @@ std::string TimeIn(const Call& call, Duration time) {
 
 Answer ListAlerts(Call& call) {
   KONSUL_ASSIGN_OR_RETURN(auto tables, FreezeTable(call, Alert::kTable));
-  const bool all = call.request.Query("all").value_or("false") != "false";
+  KONSUL_ASSIGN_OR_RETURN(const bool all, api::ParseFlag(call.request, "all"));
   api::Rows rows = api::AllRows<Alert>(&api::AlwaysVisible);
   std::vector<std::string>& keys = rows.keys.emplace();
   KONSUL_RETURN_IF_ERROR(state::ScanRows<Alert>(*tables, "", [&](const Alert& alert) {

@@ -7,6 +7,7 @@
 #include "core/anomaly/feature.h"
 #include "core/anomaly/prometheus.h"
 #include "core/anomaly/task_loop.h"
+#include "core/api/flag.h"
 #include "core/api/list.h"
 #include "core/record/json_reader.h"
 #include "core/record/text.h"
@@ -60,6 +61,8 @@ void WriteSeries(const Series& series, bool values, JsonWriter& json) {
 template <typename Row>
 Answer ListState(Call& call) {
   constexpr bool kIsSeries = std::is_same_v<Row, Series>;
+  const absl::StatusOr<bool> all = api::ParseFlag(call.request, "all");
+  KONSUL_RETURN_IF_ERROR(all.status());
   KONSUL_ASSIGN_OR_RETURN(auto tables, alert::FreezeTable(call, kStateTable));
   const std::string service = state::ServiceNameKey(call.request.Query("service").value_or(""));
   const auto write = [](const api::FrozenTables&, auto, auto bytes,
@@ -79,7 +82,7 @@ Answer ListState(Call& call) {
       return true;
     if constexpr (kIsSeries) {
       keys.push_back(kSeriesRow + SeriesKey(row.service, row.metric));
-    } else if (row.ends.empty() || call.request.Query("all").value_or("false") != "false") {
+    } else if (row.ends.empty() || *all) {
       keys.push_back(kAnomalyRow + row.id);
     }
     return true;

@@ -3,6 +3,7 @@
 #include "absl/strings/match.h"
 #include "core/agent/url.h"
 #include "core/alert/objects.h"
+#include "core/api/flag.h"
 #include "core/api/list.h"
 #include "core/base/status.h"
 #include "core/edge/feature.h"
@@ -118,8 +119,9 @@ absl::StatusOr<bool> Edit(Call& call, absl::FunctionRef<absl::Status(std::option
 
 absl::Status ContinueRollout(const Call& call, const Rollout& before, Rollout& rollout) {
   KONSUL_RETURN_IF_ERROR(Annotate(agent::Url::Parse(rollout.url).status(), "URL"));
-  const bool restarts = before.version != rollout.version || before.sha256 != rollout.sha256 ||
-                        call.request.Query("retry").value_or("false") != "false";
+  KONSUL_ASSIGN_OR_RETURN(const bool retry, api::ParseFlag(call.request, "retry"));
+  const bool restarts =
+      before.version != rollout.version || before.sha256 != rollout.sha256 || retry;
   // Some clients keep the ID in 31 bits.
   rollout.action = restarts ? 1 + call.node.ids.NewRandom() % INT32_MAX : before.action;
   if (!restarts) rollout.progress = before.progress;

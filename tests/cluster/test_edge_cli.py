@@ -96,6 +96,14 @@ class Commands(EdgeTest):
         self.fails(f"device set shop.A:1 -desired='{deepest.replace('[]', '[[]]')}'", "20 levels")
         self.assertEqual(self.read("device list")[0]["Desired"], json.loads(deepest))
 
+    def test_only_a_true_retry_restarts_a_rollout(self):
+        self.create()
+        body = {"Version": FILE["version"], "URL": FILE["url"], "SHA256": FILE["sha256"]}
+        before = self.read("rollout show lamp")["ModifyIndex"]
+        for value in ("false", "0", "False", "1"):
+            self.dc.put(f"/v1/edge/rollout/lamp?retry={value}", body)
+            self.assertEqual(self.read("rollout show lamp")["ModifyIndex"] != before, value == "1", value)
+
     def test_bad_input_changes_nothing(self):
         self.create()
         before = self.everything()
