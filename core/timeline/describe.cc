@@ -44,8 +44,9 @@ std::string KeyArgument(absl::string_view key) {
 void Flatten(record::JsonView value, const std::string& path, record::Texts& out) {
   if (value.Value().is_object()) {
     for (const auto& [name, member] : value.Members()) {
-      if (name == "Name" || name == "Precedence" || name == "Type" || name.starts_with("Legacy") ||
-          (path.empty() && (name == "Kind" || name.ends_with("Index"))))
+      if (path.empty() && (name == "Kind" || name == "Name" || name.ends_with("Index"))) continue;
+      if (path.starts_with("Sources[") && path.ends_with(']') &&
+          (name == "Name" || name == "Precedence" || name == "Type" || name.starts_with("Legacy")))
         continue;
       Flatten(member, absl::StrCat(path, path.empty() ? "" : ".", name.substr(0, 64)), out);
     }

@@ -133,6 +133,17 @@ class Incidents(FederationTest):
         refused.clear()
         wait_until("the refused alert", lambda: "a" in received)
 
+    def test_details_show_members_called_name_or_type(self):
+        dc = self.datacenter("dc1")
+        dc.put("/v1/alert/rule/service-down", {})  # waits for the feature level
+        for value in "ab":
+            instance(dc, "passing", Type=value)
+            entry = {"Kind": "terminating-gateway", "Name": "web", "Services": [{"Name": value}]}
+            dc.put("/v1/config", entry)
+        details = {each["Kind"]: each["Detail"] for each in dc.get("/v1/timeline/web")["Changes"]}
+        self.assertIn('Meta.Type: "a" -> "b"', details["update"])
+        self.assertIn('Services[a].Name: "a" -> unset', details["config"])
+
     def test_deployments_are_posted_to_grafana_once(self):
         dc, stored = self.datacenter("dc1"), []
 
