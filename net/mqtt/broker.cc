@@ -10,7 +10,8 @@
 namespace konsul::mqtt {
 namespace {
 
-constexpr size_t kClientIdBytesMax = 256;
+constexpr size_t kClientIdBytesMax = 256, kSessionsMax = 20'000, kSessionsPerUserMax = 64;
+constexpr size_t kSubscriptionsMax = 100'000, kSubscriptionsPerSessionMax = 1000;
 
 Content ContentOf(const Packet& packet, absl::string_view user) {
   return {packet.topic,
@@ -103,8 +104,8 @@ Session* Broker::Attach(const Packet& connect, const std::vector<std::string>& n
   Session* session = sessions_.Find(name);
   connack.session_present = session != nullptr;
   if (session == nullptr) {
-    if (sessions_.all().size() >= options_.sessions_max ||
-        (!user.empty() && SessionsOf(user).size() >= options_.sessions_per_user_max))
+    if (sessions_.all().size() >= kSessionsMax ||
+        (!user.empty() && SessionsOf(user).size() >= kSessionsPerUserMax))
       return refuse(kOverQuota);
     session = &sessions_.Create(name, expiry > 0);
   }
@@ -268,8 +269,8 @@ Reason Broker::Subscribe(Session& session, const std::string& filter,
   if (!edge::IsFilter(filter) || plain.empty()) return kBadFilter;
   if (!policy_.MaySubscribe(session.user(), plain)) return kNotAuthorized;
   const bool is_new = !session.subscriptions.contains(filter);
-  if (is_new && (sessions_.subscriptions() >= options_.subscriptions_max ||
-                 session.subscriptions.size() >= options_.subscriptions_per_session_max))
+  if (is_new && (sessions_.subscriptions() >= kSubscriptionsMax ||
+                 session.subscriptions.size() >= kSubscriptionsPerSessionMax))
     return kOverQuota;
   std::vector<Delivery> retained;
   size_t bytes = 0;

@@ -34,8 +34,7 @@ class Broker {
  public:
   struct Options {
     size_t queue_bytes = 64 << 20;  // retained messages may take a quarter of this on top
-    size_t connections_max = 10'000, sessions_max = 20'000, sessions_per_user_max = 64;
-    size_t subscriptions_max = 100'000, subscriptions_per_session_max = 1000;
+    size_t connections_max = 10'000;
   };
   struct Stats {
     size_t connections = 0;
