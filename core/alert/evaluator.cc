@@ -185,9 +185,14 @@ class Evaluator {
     return Evaluate(space, rules, measured_[space.scope], note);
   }
 
+  // Null if its namespace is deleted.
+  std::shared_ptr<api::Node> SpaceOf(const Alert& alert) const {
+    if (alert.name_space != node_.name_space) return node_.namespaces->Find(alert.name_space);
+    return {std::shared_ptr<api::Node>(), &node_};  // not owned
+  }
+
   absl::Status FindOwner(Alert& alert) const {
-    const std::shared_ptr<api::Node> held = node_.namespaces->Find(alert.name_space);
-    const api::Node* space = alert.name_space == node_.name_space ? &node_ : held.get();
+    const auto space = SpaceOf(alert);
     if (space == nullptr || alert.service.empty()) return absl::OkStatus();
     const api::FrozenTables tables(space->long_reads, space->store);
     KONSUL_ASSIGN_OR_RETURN(
@@ -199,16 +204,15 @@ class Evaluator {
 
   // Attaches the likely causes. An alert fires without them rather than not at all.
   void Diagnose(Alert& alert) const {
-    const std::shared_ptr<api::Node> held = node_.namespaces->Find(alert.name_space);
-    if (held == nullptr && alert.name_space != node_.name_space) return;
-    const api::Node& space = held == nullptr ? node_ : *held;
-    const api::FrozenTables tables(space.long_reads, space.store);
-    auto found = timeline::Read(space, tables, {}, {.service = alert.service, .limit = 0});
+    const auto space = SpaceOf(alert);
+    if (space == nullptr) return;
+    const api::FrozenTables tables(space->long_reads, space->store);
+    auto found = timeline::Read(*space, tables, {}, {.service = alert.service, .limit = 0});
     if (found.ok() && found->failure.ongoing) {
       alert.output = found->failure.detail;
     } else {
       found =
-          timeline::Read(space, tables, {},
+          timeline::Read(*space, tables, {},
                          {.service = alert.service, .limit = 0, .at = timeline::Question::kNow});
     }
     if (!found.ok()) return;
@@ -225,8 +229,7 @@ class Evaluator {
   std::string FinalSummary(const Alert& alert) const {
     if (in_maintenance_.contains(IdentityOf(alert)))
       return absl::StrCat(alert.service, " has not recovered, but ", kInMaintenance);
-    const std::shared_ptr<api::Node> held = node_.namespaces->Find(alert.name_space);
-    const api::Node* space = alert.name_space == node_.name_space ? &node_ : held.get();
+    const auto space = SpaceOf(alert);
     if (!alert.service.empty() &&
         (space == nullptr ||
          !space->store.Read()->Get(state::Table::kServiceChanges, alert.service)))
