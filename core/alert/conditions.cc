@@ -44,7 +44,7 @@ absl::Status CountFailures(const state::ReadTxn& tables, Duration since, Measure
     const auto row = record::Decode<catalog::HealthChange>(bytes);
     status = row.status();
     if (!row.ok() || row->time < since || row->status != catalog::kCritical ||
-        row->service.empty() || row->check.starts_with(std::string(catalog::kServiceMaintenance)))
+        row->service.empty() || catalog::IsMaintenance(row->check))
       return row.ok();
     if (const double failures = ++checks[state::CheckKey(row->node, row->check)]; failures > 1) {
       double& most = services[state::ServiceNameKey(row->service)];

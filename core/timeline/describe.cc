@@ -121,8 +121,7 @@ Change Describer::OfHealth(const catalog::HealthChange& row) const {
   out.object += row.check + '\0';
   out.effect = fails ? Change::Effect::kFails : Change::Effect::kRecovers;
   out.weight = !fails ? 0 : of_node ? 1 : 0.4;
-  if (row.check != catalog::kNodeMaintenance &&
-      !absl::StartsWith(row.check, catalog::kServiceMaintenance)) {
+  if (!catalog::IsMaintenance(row.check)) {
     out.kind = "health";
     out.summary = absl::StrCat(who, ": check ", row.check, " is ", row.status);
     return out;
