@@ -69,36 +69,10 @@ absl::StatusOr<http::Response> Upload(Api& api, const std::string& path,
 // The reply to a dry run (docs/reference/api/snapshot.md) as text.
 std::string DiffText(const object& diff, uint64_t lines) {
   std::vector<std::vector<std::string>> rows = {{"", "Added", "Changed", "Removed", "Unchanged"}};
-  for (const char* kind : {"Keys",
-                           "Sessions",
-                           "Nodes",
-                           "Checks",
-                           "Services",
-                           "Queries",
-                           "Policies",
-                           "Roles",
-                           "AuthMethods",
-                           "BindingRules",
-                           "Tokens",
-                           "HistoryRules",
-                           "Versions",
-                           "KVSchemas",
-                           "AlertRules",
-                           "Silences",
-                           "AlertDestinations",
-                           "AnomalyWatches",
-                           "RemediationPolicies",
-                           "RemediationRuns",
-                           "EdgeNodes",
-                           "DeviceTypes",
-                           "Devices",
-                           "Rollouts",
-                           "VirtualAddresses",
-                           "Peerings"}) {
-    const boost::json::value* value = diff.if_contains(kind);
-    if (value == nullptr || !value->is_object()) continue;
-    const object& counts = value->get_object();
-    std::vector<std::string> row = {kind};
+  for (const auto& member : diff) {
+    if (!member.value().is_object()) continue;
+    const object& counts = member.value().get_object();
+    std::vector<std::string> row = {std::string(member.key())};
     for (const char* field : {"Added", "Changed", "Removed", "Unchanged"}) {
       row.push_back(absl::StrCat(Number(counts, field)));
     }

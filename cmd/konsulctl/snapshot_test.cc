@@ -390,6 +390,12 @@ TEST_F(RestoreTest, WhatIsNotStaysHere) {
   EXPECT_EQ(Run({"snapshot", "restore", "x", "-limit=3"}).code, kExitUsage);
 }
 
+TEST_F(RestoreTest, ADryRunCountsEveryKindThatTheServerReports) {
+  Serve([&](const http::Request&) { return Json(R"({"Namespaces":{"Removed":7}})"); });
+  EXPECT_THAT(Run({"snapshot", "restore", "-dry-run", Put("a.snap", archive)}).out,
+              HasSubstr("Namespaces  0      0        7        0\n"));
+}
+
 TEST_F(RestoreTest, ADryRunShowsWhatTheServerSays) {
   const std::string diff =
       R"({"SnapshotIndex":42,"Keys":{"Added":1,"Changed":2,"Removed":3,"Unchanged":4},)"
