@@ -6,6 +6,7 @@
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "cmd/cloud/aws.h"
 #include "cmd/cloud/oauth.h"
@@ -71,7 +72,11 @@ absl::Status FindInAzure(const Web& web, record::Texts options, Instant deadline
   }
   return OAuthApi::Azure(web, options).List(url, deadline, [&](JsonView page) {
     for (const JsonView card : page["value"].List()) {
-      if (!tag.empty() && card["tags"][tag].Text() != options["tag_value"]) continue;
+      // Azure ignores the case of a tag's name, but not of its value.
+      bool selected = tag.empty();
+      for (const auto& [name, value] : card["tags"].Members())
+        selected |= absl::EqualsIgnoreCase(name, tag) && value.Text() == options["tag_value"];
+      if (!selected) continue;
       for (const JsonView each : card["properties"]["ipConfigurations"].List()) {
         found.push_back(each["properties"]["privateIPAddress"].Text());
       }

@@ -252,6 +252,15 @@ class Sync(SyncTest):
                          [[(f"10.0.0.{n}", 80)] for n in range(5)])
         self.assertEqual(cloud.grants[0]["client_secret"], "a&b")
 
+    def test_an_azure_id_in_another_case_is_the_same_instance(self):
+        group = {"name": "web", "properties": {"ipAddress": {"ip": "10.0.0.1"}}}
+        server, cloud = self.single(), Cloud(self, lambda *_: {"value": [group]})
+        self.environment(AZURE_POD_IDENTITY_AUTHORITY_HOST=cloud.web.url)
+        for name, action in (("Shop", "create"), ("SHOP", "update")):
+            group["id"] = f"/subscriptions/1/resourceGroups/{name}/web"
+            out = self.ctl(server, "sync", "azure-containers", "1", f"-endpoint={cloud.web.url}")
+            self.assertIn(f"{action} web", out)
+
 
 class AutoJoin(SyncTest):
     def test_each_provider_finds_the_server(self):
@@ -273,7 +282,7 @@ class AutoJoin(SyncTest):
                 }
             },
         )
-        azure = Cloud(self, lambda *_: {"value": [{"tags": {"role": "konsul"}, "properties": {
+        azure = Cloud(self, lambda *_: {"value": [{"tags": {"Role": "konsul"}, "properties": {
             "ipConfigurations": [{"properties": {"privateIPAddress": found}}]}}]})
         pods = stubs.Web(
             self,

@@ -169,8 +169,9 @@ absl::StatusOr<Outcome> RunAzure(Api& api, client::Host& host, const flags::Pars
       for (const JsonView each : page["value"].List()) {
         const JsonView address = each["properties"]["ipAddress"];
         if (address["ip"].IsEmpty()) continue;
+        // Azure does not preserve the case of IDs.
         instances.push_back(
-            {each["id"].Text(),
+            {absl::AsciiStrToLower(each["id"].Text()),
              each["tags"].Option("konsul-service").Text(LabelOf(each["name"].Text())),
              {address["ip"].Text(), static_cast<uint16_t>(address.At("/ports/0/port").Unsigned())},
              each["properties"]["provisioningState"].Text() == "Succeeded",
