@@ -175,8 +175,7 @@ absl::StatusOr<Api::Options> ApiOptions(const flags::Parsed& parsed, const Varia
   }
   if (options.token.empty() && !file.empty()) {
     KONSUL_ASSIGN_OR_RETURN(const std::string content, ReadFile(file));
-    options.token =
-        std::string(absl::StripAsciiWhitespace(absl::StripPrefix(content, "\xEF\xBB\xBF")));
+    options.token = TrimSecret(content);
     if (options.token.empty()) {
       std::cerr << "Warning: the token file " << file << " is empty, so no token is sent\n";
     }

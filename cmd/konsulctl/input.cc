@@ -3,9 +3,11 @@
 #include <iostream>
 #include <iterator>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
+#include "absl/strings/strip.h"
 #include "cmd/flags/read_file.h"
 
 namespace konsul::ctl {
@@ -23,6 +25,10 @@ absl::StatusOr<std::string> ReadValue(const std::string& argument) {
   if (argument == "-") return std::string(std::istreambuf_iterator<char>(std::cin), {});
   if (!absl::StartsWith(argument, "@")) return argument;
   return ReadFile(argument.substr(1));
+}
+
+std::string TrimSecret(absl::string_view text) {
+  return std::string(absl::StripAsciiWhitespace(absl::StripPrefix(text, "\xEF\xBB\xBF")));
 }
 
 }  // namespace konsul::ctl

@@ -13,6 +13,8 @@ namespace konsul::ctl {
 absl::StatusOr<std::string> ReadFile(const std::string& path);
 // The content of "@FILE", of standard input for "-", else the argument itself. Blocks.
 absl::StatusOr<std::string> ReadValue(const std::string& argument);
+// A token or key from a file, without the byte order mark and whitespace that editors add.
+std::string TrimSecret(absl::string_view text);
 
 }  // namespace konsul::ctl
 

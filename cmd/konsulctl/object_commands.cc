@@ -1,6 +1,5 @@
 #include "cmd/konsulctl/object_commands.h"
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
@@ -26,8 +25,7 @@ absl::StatusOr<boost::json::object> BodyOfFlags(const flags::Parsed& parsed,
         item != nullptr ? list.emplace_back(item(each)) : list.emplace_back(each);
     } else if (flag.placeholder == "FILE") {
       KONSUL_ASSIGN_OR_RETURN(const std::string text, ReadFile(parsed.Get(flag.name)));
-      body[member] =
-          std::string(absl::StripAsciiWhitespace(absl::StripPrefix(text, "\xEF\xBB\xBF")));
+      body[member] = TrimSecret(text);
       if (body[member] == "")
         return absl::InvalidArgumentError("the file of -" + flag.name + " is empty");
     } else if (uint64_t number = 0;

@@ -374,9 +374,7 @@ void CompleteOptions(TemplateOptions& options) {
   const char* home = std::getenv("HOME");
   if (!vault.address.empty() && vault.token.empty() && vault.token_file.empty() &&
       home != nullptr) {
-    vault.token = ReadFile(absl::StrCat(home, "/.vault-token")).value_or("");
-    vault.token =
-        std::string(absl::StripAsciiWhitespace(absl::StripPrefix(vault.token, "\xEF\xBB\xBF")));
+    vault.token = TrimSecret(ReadFile(absl::StrCat(home, "/.vault-token")).value_or(""));
   }
 }
 

@@ -4,12 +4,12 @@
 #include <utility>
 
 #include "absl/cleanup/cleanup.h"
-#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "cmd/client/real_host.h"
 #include "cmd/flags/read_file.h"
 #include "cmd/konsulctl/api.h"
+#include "cmd/konsulctl/input.h"
 #include "core/base/status.h"
 #include "core/env/backoff.h"
 #include "core/env/named_network.h"
@@ -37,7 +37,7 @@ env::Env OnNetwork(const env::Env& env, env::Network* network) {
 
 absl::StatusOr<std::string> ReadVaultCredential(const std::string& path) {
   KONSUL_ASSIGN_OR_RETURN(const std::string content, flags::ReadFile(path));
-  std::string text(absl::StripAsciiWhitespace(absl::StripPrefix(content, "\xEF\xBB\xBF")));
+  std::string text = TrimSecret(content);
   if (text.empty()) return absl::UnavailableError(path + " is empty");
   return text;
 }

@@ -9,6 +9,7 @@ import subprocess
 import threading
 import unittest
 
+import stubs
 from acl_support import Client, rules
 from harness import BIN, DEADLINE, wait_until
 from secured import DENY, MANAGEMENT, SecuredTest, configure
@@ -243,6 +244,20 @@ class Assistants(SecuredTest):
             self.typed(answer, "-send-values", "-allow-writes", *ask)
             self.assertEqual(self.port(), port)
         self.assertNotIn(MANAGEMENT, json.dumps(requests))
+
+    def converse(self, respond, questions, *flags):
+        model = stubs.Web(self, self.server.host, respond)
+        return subprocess.run(
+            [f"{BIN}/konsulctl", "ask", f"-http-addr={self.server.http_address()}", "-model=m",
+             f"-model-url={model.url}", *flags],
+            input=questions, capture_output=True, text=True, timeout=DEADLINE)
+
+    def test_the_key_file_may_have_a_byte_order_mark(self):
+        def respond(request):
+            return {"choices": [{"message": {"content": request.headers["Authorization"]}}]}
+        key = pathlib.Path(self.directory, "api-key")
+        key.write_bytes(b"\xef\xbb\xbfabc\r\n")
+        self.assertEqual(self.converse(respond, "hello\n", f"-api-key-file={key}").stdout, "Bearer abc\n")
 
 
 if __name__ == "__main__":

@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "absl/algorithm/container.h"
-#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -36,7 +35,7 @@ using flags::Kind;
 // `path` may be "-". An empty file is an error.
 absl::StatusOr<std::string> ReadSecret(const std::string& path) {
   KONSUL_ASSIGN_OR_RETURN(std::string secret, path == "-" ? ReadValue(path) : ReadFile(path));
-  absl::StripAsciiWhitespace(&secret);
+  secret = TrimSecret(secret);
   if (secret.empty()) return absl::NotFoundError(absl::StrCat("Error! No token found in ", path));
   return secret;
 }
@@ -75,7 +74,7 @@ absl::StatusOr<Outcome> RunSetAgentToken(Api& api, const flags::Parsed& parsed) 
     return absl::InvalidArgumentError("TYPE must be one of " + absl::StrJoin(kTypes, ", "));
   }
   KONSUL_ASSIGN_OR_RETURN(std::string token, ReadValue(parsed.positional[1]));
-  token = std::string(absl::StripAsciiWhitespace(absl::StripPrefix(token, "\xEF\xBB\xBF")));
+  token = TrimSecret(token);
   const char* const prefix = type == "recovery" || type == "master" ? "agent_" : "";
   KONSUL_RETURN_IF_ERROR(CallAcl(api, {.method = "PUT",
                                        .path = absl::StrCat("/v1/agent/token/", prefix, type),

@@ -181,7 +181,7 @@ absl::StatusOr<Outcome> Converse(Api& api, const flags::Parsed& parsed) {
   std::string key;
   if (parsed.Has("api-key-file")) {
     KONSUL_ASSIGN_OR_RETURN(key, ReadFile(parsed.Get("api-key-file")));
-    absl::StripAsciiWhitespace(&key);
+    key = TrimSecret(key);
   }
   KONSUL_ASSIGN_OR_RETURN(const auto outside, Outside::Open(api.env(), "", "SSL_CERT_FILE"));
   const auto confirm = [&](const std::string& preview) {

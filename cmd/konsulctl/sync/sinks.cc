@@ -9,7 +9,6 @@
 #include <memory>
 
 #include "absl/cleanup/cleanup.h"
-#include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
@@ -165,7 +164,7 @@ absl::StatusOr<Sink> OpenSink(const cloud::Web& web, const flags::Parsed& parsed
   std::string secret;
   if (parsed.Has("secret-file")) {
     KONSUL_ASSIGN_OR_RETURN(secret, ReadFile(parsed.Get("secret-file")));
-    secret = std::string(absl::StripAsciiWhitespace(absl::StripPrefix(secret, "\xEF\xBB\xBF")));
+    secret = TrimSecret(secret);
   }
   if (!absl::StrContains(destination, "://")) {
     if (parsed.Has("secret-file"))
