@@ -259,6 +259,15 @@ class Assistants(SecuredTest):
         key.write_bytes(b"\xef\xbb\xbfabc\r\n")
         self.assertEqual(self.converse(respond, "hello\n", f"-api-key-file={key}").stdout, "Bearer abc\n")
 
+    def test_a_conversation_outlasts_a_rate_limit(self):
+        def respond(request):
+            if json.loads(request.body)["messages"][1]["content"] == "first":
+                return 429, {}, {"Retry-After": "3600"}
+            return {"choices": [{"message": {"content": "ok"}}]}
+        done = self.converse(respond, "first\nsecond\n")
+        self.assertIn("returned 429", done.stderr)
+        self.assertEqual((done.stdout, done.returncode), ("ok\n", 1))
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -89,8 +89,11 @@ class Conversation {
     KONSUL_RETURN_IF_ERROR(CheckQuestion(question));
     messages_.push_back({{"role", "user"}, {"content", question}});
     for (size_t round = 0; round < kRoundsMax; ++round) {
-      KONSUL_ASSIGN_OR_RETURN(const json::value reply, Complete());
-      const JsonView choice = JsonView(reply).At("/choices/0"), message = choice["message"];
+      const absl::StatusOr<json::value> reply = Complete();
+      // Some models refuse two questions in a row.
+      if (!reply.ok() && round == 0) messages_.pop_back();
+      KONSUL_RETURN_IF_ERROR(reply.status());
+      const JsonView choice = JsonView(*reply).At("/choices/0"), message = choice["message"];
       if (!message)
         return absl::UnknownError(
             "The response has no message; is -model-url an OpenAI-compatible API?");
@@ -200,12 +203,18 @@ absl::StatusOr<Outcome> Converse(Api& api, const flags::Parsed& parsed) {
     KONSUL_RETURN_IF_ERROR(conversation.Answer(absl::StrJoin(parsed.positional, " ")));
     return Outcome();
   }
+  Outcome outcome;
   while (true) {
     std::cerr << "> ";
     const std::optional<std::string> question = ReadLine(kQuestionBytesMax);
-    if (!question) return Outcome();
-    if (!absl::StripAsciiWhitespace(*question).empty())
-      KONSUL_RETURN_IF_ERROR(conversation.Answer(*question));
+    if (!question) return outcome;
+    if (absl::StripAsciiWhitespace(*question).empty()) continue;
+    const absl::Status status = conversation.Answer(*question);
+    if (status.ok()) continue;
+    // The conversation outlasts a rate limit or an outage of the model.
+    if (!absl::IsUnavailable(status)) return status;
+    Tell(absl::StrCat("Error! ", status.message()));
+    outcome.code = kExitFailure;
   }
 }
 
