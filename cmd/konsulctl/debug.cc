@@ -92,8 +92,10 @@ absl::StatusOr<Settings> SettingsOf(const flags::Parsed& parsed, WallTime now) {
     return absl::InvalidArgumentError(
         absl::StrCat("-capture is one of ", absl::StrJoin(all, ", "), "; not \"", capture, "\""));
   }
-  settings.path = parsed.Get("output", absl::StrCat("konsul-debug-", now.ns / 1'000'000'000));
+  const std::string name = absl::StrCat("konsul-debug-", now.ns / 1'000'000'000);
+  settings.path = parsed.Get("output", name);
   settings.archive = parsed.Get("archive", "true") == "true";
+  if (settings.archive && settings.path.ends_with('/')) settings.path += name;
   if (settings.archive && !absl::EndsWith(settings.path, ".tar.gz")) settings.path += ".tar.gz";
   return settings;
 }

@@ -72,6 +72,11 @@ class Debug(ClusterTest):
             self.assertIn("-capture is one of agent", process.communicate(timeout=DEADLINE)[0])
         self.assertEqual(process.returncode, 2)
 
+    def test_an_archive_in_a_directory_gets_the_default_name(self):
+        with self.debug(f"-output={self.directory}/", "-capture=agent", "-duration=1s") as process:
+            self.assertIn(f"Saved debug archive: {self.directory}/konsul-debug-",
+                          process.communicate(timeout=DEADLINE)[0])
+
     def test_without_an_archive_the_files_are_in_a_directory(self):
         directory = os.path.join(self.directory, "files")
         def debug():
