@@ -15,6 +15,7 @@
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/input.h"
 #include "cmd/konsulctl/json.h"
+#include "cmd/konsulctl/listing.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/status.h"
 #include "core/gossip/pool.h"
@@ -32,11 +33,10 @@ using record::JsonView;
 absl::StatusOr<boost::json::value> Operate(Api& api, const char* method, const std::string& path,
                                            const boost::json::object& body = {},
                                            std::vector<http::QueryParameter> query = {}) {
-  KONSUL_ASSIGN_OR_RETURN(const http::Response reply,
-                          api.Call(method, "/v1/operator/" + path, std::move(query),
-                                   body.empty() ? "" : boost::json::serialize(body)));
-  if (reply.status != 200) return UnexpectedReply(reply);
-  return record::ParseJson(reply.body).value_or(nullptr);
+  KONSUL_ASSIGN_OR_RETURN(const std::string text,
+                          RequestBody(api, method, "/v1/operator/" + path, std::move(query),
+                                      body.empty() ? "" : boost::json::serialize(body)));
+  return record::ParseJson(text).value_or(nullptr);
 }
 
 Outcome JsonOr(const Parsed& parsed, const boost::json::value& json, const std::string& text) {
@@ -76,9 +76,9 @@ absl::Status CheckNoMemberFailed(Api& api) {
   const auto get =
       [&](const char* path,
           std::vector<http::QueryParameter> query) -> absl::StatusOr<boost::json::value> {
-    KONSUL_ASSIGN_OR_RETURN(const http::Response reply, api.Call("GET", path, std::move(query)));
-    if (reply.status != 200) return UnexpectedReply(reply);
-    return record::ParseJson(reply.body);
+    KONSUL_ASSIGN_OR_RETURN(const std::string text,
+                            RequestBody(api, "GET", path, std::move(query)));
+    return record::ParseJson(text);
   };
   KONSUL_ASSIGN_OR_RETURN(const auto datacenters, get("/v1/catalog/datacenters", {}));
   for (const std::string& name : JsonView(datacenters).Texts()) {

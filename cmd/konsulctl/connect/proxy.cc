@@ -15,7 +15,6 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/ascii.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
@@ -28,6 +27,7 @@
 #include "cmd/konsulctl/api.h"
 #include "cmd/konsulctl/command.h"
 #include "cmd/konsulctl/common_flags.h"
+#include "cmd/konsulctl/connect/registration.h"
 #include "cmd/konsulctl/connect/xds_client.h"
 #include "cmd/konsulctl/json.h"
 #include "cmd/konsulctl/until_signal.h"
@@ -158,25 +158,6 @@ absl::StatusOr<json::object> ServiceOf(const flags::Parsed& parsed) {
   return service;
 }
 
-absl::StatusOr<std::string> SidecarOf(Api& api, const std::string& service) {
-  KONSUL_ASSIGN_OR_RETURN(const http::Response response, api.Call("GET", "/v1/agent/services"));
-  KONSUL_ASSIGN_OR_RETURN(const json::object services, ParseObject(response.body));
-  std::vector<std::string> ids;
-  for (const auto& [id, each] : services) {
-    const json::object& proxy = JsonView(each)["Proxy"].Object();
-    if (absl::EqualsIgnoreCase(JsonView(proxy, "DestinationServiceID").Text(), service))
-      ids.emplace_back(id);
-  }
-  if (ids.size() == 1) return ids.front();
-  return absl::FailedPreconditionError(
-      ids.empty() ? absl::StrCat("No sidecar proxy registered for ", service,
-                                 ": add connect.sidecar_service to its definition, and check that "
-                                 "the token may read it")
-                  : absl::StrCat("More than one sidecar proxy registered for ", service,
-                                 ". Start proxy with -proxy-id and one of the following IDs: ",
-                                 absl::StrJoin(ids, ", ")));
-}
-
 // The one that was chosen, or else the token's.
 std::string NamespaceOf(Api& api) {
   if (!api.options().name_space.empty()) return api.options().name_space;
@@ -207,7 +188,7 @@ absl::StatusOr<proxycfg::Identity> IdentityOf(Api& api, const flags::Parsed& par
     if (service.empty()) {
       return absl::InvalidArgumentError("one of -sidecar-for, -proxy-id and -service is required");
     }
-    KONSUL_ASSIGN_OR_RETURN(id, SidecarOf(api, service));
+    KONSUL_ASSIGN_OR_RETURN(id, FindProxy(api, "connect-proxy", service));
   }
   return proxycfg::Identity{.id = id};
 }

@@ -11,6 +11,7 @@
 #include "cmd/konsulctl/command.h"
 #include "cmd/konsulctl/common_flags.h"
 #include "cmd/konsulctl/json.h"
+#include "cmd/konsulctl/listing.h"
 #include "cmd/konsulctl/pretty_json.h"
 #include "cmd/konsulctl/table.h"
 #include "core/base/escape.h"
@@ -22,12 +23,6 @@ namespace {
 
 namespace json = boost::json;
 using Rows = std::vector<std::vector<std::string>>;
-
-absl::StatusOr<std::string> Get(Api& api, const std::string& path) {
-  KONSUL_ASSIGN_OR_RETURN(http::Response reply, api.Call("GET", path));
-  if (reply.status != 200) return UnexpectedReply(reply);
-  return std::move(reply.body);
-}
 
 // Proxies choose most of these texts.
 std::string Cell(const json::object& object, const char* key) {
@@ -51,14 +46,16 @@ std::string Streams(const json::object& all) {
 
 absl::StatusOr<Outcome> Status(Api& api, const flags::Parsed& parsed) {
   if (!parsed.positional.empty()) {
-    KONSUL_ASSIGN_OR_RETURN(const std::string body,
-                            Get(api, "/v1/agent/connect/xds/" + parsed.positional[0]));
+    KONSUL_ASSIGN_OR_RETURN(
+        const std::string body,
+        RequestBody(api, "GET", "/v1/agent/connect/xds/" + parsed.positional[0], {}));
     KONSUL_ASSIGN_OR_RETURN(const json::object dump, ParseObject(body));
     return Outcome::Ok(PrettyJson(dump));
   }
-  KONSUL_ASSIGN_OR_RETURN(const std::string streams, Get(api, "/v1/agent/connect/proxies"));
+  KONSUL_ASSIGN_OR_RETURN(const std::string streams,
+                          RequestBody(api, "GET", "/v1/agent/connect/proxies", {}));
   // The local streams matter most when no server is reachable.
-  const absl::StatusOr<std::string> reports = Get(api, "/v1/connect/rejections");
+  const absl::StatusOr<std::string> reports = RequestBody(api, "GET", "/v1/connect/rejections", {});
   json::object all;
   KONSUL_ASSIGN_OR_RETURN(all["Proxies"], ParseArray(streams));
   KONSUL_ASSIGN_OR_RETURN(all["Rejections"], ParseArray(reports.value_or("[]")));
