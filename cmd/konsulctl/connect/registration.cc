@@ -29,7 +29,8 @@ absl::StatusOr<std::string> FindProxy(Api& api, const std::string& kind,
                                         wanted.empty() ? "" : " for ", wanted);
   if (!ids.empty()) {
     return absl::FailedPreconditionError(absl::StrCat(
-        "More than one ", what, ": ", absl::StrJoin(ids, ", "), ". Choose one with -proxy-id."));
+        "More than one ", what,
+        ". Start proxy with -proxy-id and one of the following IDs: ", absl::StrJoin(ids, ", ")));
   }
   return absl::NotFoundError(absl::StrCat(
       "No ", what, " with this agent, or the token cannot read it. ",
