@@ -250,7 +250,7 @@ class Assistants(SecuredTest):
         return subprocess.run(
             [f"{BIN}/konsulctl", "ask", f"-http-addr={self.server.http_address()}", "-model=m",
              f"-model-url={model.url}", *flags],
-            input=questions, capture_output=True, text=True, timeout=DEADLINE)
+            input=questions, check=False, capture_output=True, text=True, timeout=DEADLINE)
 
     def test_the_key_file_may_have_a_byte_order_mark(self):
         def respond(request):
