@@ -22,6 +22,7 @@
 #include "cmd/konsul-sim/common.h"
 #include "cmd/konsulctl/chaos.h"
 #include "cmd/konsulctl/common_flags.h"
+#include "core/base/escape.h"
 #include "core/base/status.h"
 #include "sim/cluster/runner.h"
 #include "sim/workloads/workload.h"
@@ -33,12 +34,6 @@ namespace fs = std::filesystem;
 
 bool IsPlain(char c) {
   return absl::ascii_isalnum(static_cast<unsigned char>(c)) || c == '-' || c == '_' || c == '.';
-}
-
-std::string ShellWord(const std::string& word) {
-  const auto safe = [](char c) { return IsPlain(c) || c == '/' || c == ':' || c == ','; };
-  if (!word.empty() && std::ranges::all_of(word, safe)) return word;
-  return absl::StrCat("'", absl::StrReplaceAll(word, {{"'", "'\\''"}}), "'");
 }
 
 // One path component that is neither hidden nor "..".

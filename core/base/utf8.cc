@@ -36,4 +36,13 @@ void AppendRune(uint32_t value, std::string& out) {
   push(0x80 | (value & 0x3f));
 }
 
+bool IsUtf8(absl::string_view text) {
+  while (!text.empty()) {
+    const Rune rune = FirstRune(text);
+    if (!rune.valid) return false;
+    text.remove_prefix(rune.size);
+  }
+  return true;
+}
+
 }  // namespace konsul

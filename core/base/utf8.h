@@ -17,6 +17,7 @@ struct Rune {
 };
 // `text` is not empty.
 Rune FirstRune(absl::string_view text);
+bool IsUtf8(absl::string_view text);
 
 // Appends a code point in UTF-8. It must be below 0x110000 and no surrogate.
 void AppendRune(uint32_t value, std::string& out);

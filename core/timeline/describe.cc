@@ -11,6 +11,7 @@
 #include "absl/strings/strip.h"
 #include "core/anomaly/store/runs.h"
 #include "core/api/federation.h"
+#include "core/base/escape.h"
 #include "core/base/status.h"
 #include "core/catalog/instances.h"
 #include "core/mesh/config/entry.h"
@@ -21,18 +22,6 @@
 
 namespace konsul::timeline {
 namespace {
-
-// One word for a shell, on one line.
-std::string ShellWord(absl::string_view text) {
-  const auto plain = [](unsigned char c) {
-    return absl::ascii_isalnum(c) || absl::StrContains("-_./:", static_cast<char>(c));
-  };
-  if (!text.empty() && std::ranges::all_of(text, plain)) return std::string(text);
-  if (std::ranges::all_of(text, &absl::ascii_isprint))
-    return absl::StrCat("'", absl::StrReplaceAll(text, {{"'", R"('\'')"}}), "'");
-  // Without \', so that a shell that lacks $'...' still sees one quoted word.
-  return absl::StrCat("$'", absl::StrReplaceAll(absl::CEscape(text), {{R"(\')", R"(\047)"}}), "'");
-}
 
 // konsulctl drops a leading slash, and takes a leading dash for a flag.
 std::string KeyArgument(absl::string_view key) {

@@ -22,15 +22,6 @@ void AppendBigEndian(uint64_t value, size_t bytes, std::string& out) {
   while (bytes-- > 0) out.push_back(static_cast<char>(value >> (8 * bytes)));
 }
 
-bool IsUtf8(absl::string_view text) {
-  while (!text.empty()) {
-    const Rune rune = FirstRune(text);
-    if (!rune.valid) return false;
-    text.remove_prefix(rune.size);
-  }
-  return true;
-}
-
 bool IsControl(Opcode opcode) { return opcode >= Opcode::kClose; }
 
 // The codes that a peer may send: section 7.4 and the IANA registry.

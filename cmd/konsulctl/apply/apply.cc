@@ -18,6 +18,7 @@
 #include "cmd/konsulctl/until_signal.h"
 #include "core/base/escape.h"
 #include "core/base/status.h"
+#include "core/base/utf8.h"
 #include "core/portal/model/profile.h"
 #include "core/record/text.h"
 

@@ -144,15 +144,6 @@ bool Same(const Value& a, const Value& b) {
   return a == b || (a.has_value() && b.has_value() && SameJson(*a, *b));
 }
 
-bool IsUtf8(absl::string_view text) {
-  while (!text.empty()) {
-    const Rune rune = FirstRune(text);
-    if (!rune.valid) return false;
-    text.remove_prefix(rune.size);
-  }
-  return true;
-}
-
 bool IsPrintable(absl::string_view text) {
   return IsUtf8(text) && !absl::StrContains(text, '\x7f') && EscapeControls(text, "\n\t") == text;
 }

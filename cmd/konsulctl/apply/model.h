@@ -168,7 +168,6 @@ const json::array& ArrayAt(const json::object& object, absl::string_view key);
 std::string TextOf(const json::value& value);
 // Equality, except that decimals may differ by the rounding error of a JSON parser.
 bool Same(const Value& a, const Value& b);
-bool IsUtf8(absl::string_view text);
 // UTF-8 without control characters other than tabs and line feeds.
 bool IsPrintable(absl::string_view text);
 

@@ -26,6 +26,8 @@ namespace fs = std::filesystem;
 constexpr size_t kFileBytesMax = 64 << 20, kSourceBytesMax = 256 << 20;
 constexpr char kSchemaText[] =
 #include <resources_schema.inc>
+
+#include "core/base/utf8.h"
     ;
 
 // Null for a string.

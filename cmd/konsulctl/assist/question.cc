@@ -9,6 +9,7 @@
 #include "absl/strings/strip.h"
 #include "cmd/konsulctl/apply/model.h"
 #include "cmd/konsulctl/assist/suggest.h"
+#include "core/base/utf8.h"
 #include "core/record/json_reader.h"
 #include "core/record/json_view.h"
 #include "re2/re2.h"
@@ -136,8 +137,7 @@ class Lookup {
 }  // namespace
 
 absl::Status CheckQuestion(absl::string_view text) {
-  if (!absl::StripAsciiWhitespace(text).empty() && text.size() <= kQuestionBytesMax &&
-      apply::IsUtf8(text))
+  if (!absl::StripAsciiWhitespace(text).empty() && text.size() <= kQuestionBytesMax && IsUtf8(text))
     return absl::OkStatus();
   return absl::InvalidArgumentError("give a question of up to 4096 bytes of UTF-8");
 }

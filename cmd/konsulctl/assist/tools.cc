@@ -18,6 +18,7 @@
 #include "cmd/konsulctl/pretty_json.h"
 #include "cmd/konsulctl/usage.h"
 #include "core/base/status.h"
+#include "core/base/utf8.h"
 #include "core/jsonschema/schema.h"
 #include "core/record/json_reader.h"
 #include "core/record/json_view.h"
@@ -170,7 +171,7 @@ absl::StatusOr<json::value> ReadPublicKey(Api& api, const std::string& key) {
   const KvPair& pair = pairs[0];
   if (secrets.Hides(pair.key))
     return absl::PermissionDeniedError("The key is below a secret prefix");
-  const bool text = apply::IsUtf8(pair.value);
+  const bool text = IsUtf8(pair.value);
   return json::object{
       {"Key", pair.key},
       {"ModifyIndex", pair.modify_index},

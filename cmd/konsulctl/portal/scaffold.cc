@@ -178,6 +178,7 @@ Scaffold Scaffold::Of(std::vector<Document> documents, Lines& problems) {
 
 std::vector<Scaffold> Scaffold::BuiltIn() {
   static constexpr const char* kTexts[] = {
+#include "core/base/utf8.h"
 #include "templates.inc"
   };
   std::vector<Scaffold> all;

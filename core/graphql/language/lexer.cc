@@ -40,15 +40,6 @@ std::string Dedent(absl::string_view raw) {
 
 }  // namespace
 
-bool IsUtf8(absl::string_view text) {
-  while (!text.empty()) {
-    const Rune rune = FirstRune(text);
-    if (!rune.valid) return false;
-    text.remove_prefix(rune.size);
-  }
-  return true;
-}
-
 Lexer::Lexer(absl::string_view source, size_t tokens_max)
     : source_(source), tokens_max_(tokens_max) {
   if (!IsUtf8(source)) Malformed("the document is not UTF-8");

@@ -14,8 +14,6 @@
 
 namespace konsul::graphql {
 
-bool IsUtf8(absl::string_view text);
-
 struct Token {
   enum class Kind : uint8_t { kEnd, kPunctuator, kName, kInt, kFloat, kString };
   Kind kind = Kind::kEnd;

@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "core/base/status.h"
+#include "core/base/utf8.h"
 #include "core/catalog/node.h"
 #include "core/graphql/language/lexer.h"
 #include "core/graphql/resolvers/loader.h"
@@ -99,7 +100,7 @@ Resolved EntryText(const Call& call) {
   const absl::string_view encoded = Text(MemberOf(call.parent, "Value"));
   KONSUL_RETURN_IF_ERROR(LoaderOf(call).Work(encoded.size()));
   std::string text;
-  if (!absl::Base64Unescape(encoded, &text) || !graphql::IsUtf8(text)) return nullptr;
+  if (!absl::Base64Unescape(encoded, &text) || !IsUtf8(text)) return nullptr;
   return &(call.scratch = text);
 }
 

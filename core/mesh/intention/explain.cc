@@ -17,6 +17,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "core/api/mesh.h"
+#include "core/base/escape.h"
 #include "core/base/status.h"
 #include "core/catalog/scans.h"
 #include "core/mesh/config/request.h"
@@ -50,16 +51,10 @@ bool IsHealthy(const json::value& instance) {
   return absl::c_none_of(JsonView(instance)["Checks"].Array(), IsCritical);
 }
 
-// As one word of a shell command.
-std::string Quoted(absl::string_view word) {
-  const bool plain = absl::c_all_of(
-      word, [](char c) { return absl::ascii_isalnum(c) || absl::StrContains("-_./:", c); });
-  return plain ? std::string(word) : StrCat("'", absl::StrReplaceAll(word, {{"'", "'\\''"}}), "'");
-}
-
 // For the commands that take a namespace only as a flag.
 std::string Argument(const Name& name) {
-  return StrCat(Quoted(name.name), name.in_default() ? "" : " -namespace=" + Quoted(name.space));
+  return StrCat(ShellWord(name.name),
+                name.in_default() ? "" : " -namespace=" + ShellWord(name.space));
 }
 
 absl::StatusOr<HttpRequest> ParseHttpRequest(const http::Request& request) {
@@ -119,7 +114,7 @@ class Explainer {
   std::string Qualified(const Name& name) const {
     const bool plain =
         from_.in_default() && to_.in_default() && call_.caller.name_space == "default";
-    return Quoted((plain ? name : Name(name.space + "/" + name.name, "", name.peer)).Text());
+    return ShellWord((plain ? name : Name(name.space + "/" + name.name, "", name.peer)).Text());
   }
 
   // For a conclusion from the absence of instances, which ACLs may hide.
@@ -237,7 +232,7 @@ class Explainer {
   void AddNotInMesh(const char* kind, bool blocking, const std::string& service) {
     AddMissing(kind, blocking, StrCat(service, " has no sidecar proxy and no mesh-native instance"),
                StrCat("konsulctl services register FILE  # with connect { sidecar_service {} } in ",
-                      "the definition of ", Quoted(service)));
+                      "the definition of ", ShellWord(service)));
   }
 
   void AddNotRegistered(const std::string& service) {
@@ -296,7 +291,7 @@ class Explainer {
                StrCat(without, " of ", total, " instances of ", source_,
                       " declare no upstream for ", destination_),
                StrCat("konsulctl services register FILE  # with an upstream for ",
-                      Quoted(destination_), " in connect.sidecar_service.proxy.upstreams"));
+                      ShellWord(destination_), " in connect.sidecar_service.proxy.upstreams"));
   }
 
   // A source without a sidecar may be a gateway, whose config entries name its upstreams.
@@ -344,8 +339,8 @@ class Explainer {
                  ", whose intentions and instances then apply"),
           datacenter.empty()
               ? ""
-              : StrCat("konsulctl intention explain -datacenter=", Quoted(datacenter), " ",
-                       Quoted(source_), " ", Quoted(service)));
+              : StrCat("konsulctl intention explain -datacenter=", ShellWord(datacenter), " ",
+                       ShellWord(source_), " ", ShellWord(service)));
     }
     return !others.empty();
   }
@@ -389,9 +384,9 @@ class Explainer {
                       " fails: it has no failover and no healthy instance in the mesh",
                       filter.empty() ? "" : StrCat(" that matches ", filter)),
                service.peer.empty()
-                   ? StrCat("konsulctl explain service -datacenter=", Quoted(datacenter), " ",
+                   ? StrCat("konsulctl explain service -datacenter=", ShellWord(datacenter), " ",
                             Argument(service))
-                   : "konsulctl peering read -name=" + Quoted(service.peer));
+                   : "konsulctl peering read -name=" + ShellWord(service.peer));
   }
 
   void CheckDestination() {
@@ -451,7 +446,7 @@ class Explainer {
       if (report && report["Program"].TextView() != "built-in") continue;
       (report ? replace : start) =
           StrCat("konsulctl connect envoy -proxy-id ", Argument(Name(id, service.space)), "  # on ",
-                 Quoted(node));
+                 ShellWord(node));
       ++(report ? built_in : silent);
       down += !report && !IsHealthy(instance);
     }
@@ -493,7 +488,7 @@ class Explainer {
             StrCat("Proxy ", proxy, " on ", node, " rejected an ", rejection["Type"].TextView(),
                    " update and uses an outdated configuration: ", rejection["Message"].TextView()),
             StrCat("konsulctl connect status ", Argument(Name(proxy, name_space)), "  # on ",
-                   Quoted(node)));
+                   ShellWord(node)));
       }
     }
   }
