@@ -11,6 +11,7 @@
 #include "core/acl/listing.h"
 #include "core/acl/tenancy.h"
 #include "core/api/execute.h"
+#include "core/api/flag.h"
 #include "core/api/list.h"
 #include "core/api/reply.h"
 #include "core/record/json_reader.h"
@@ -142,7 +143,7 @@ Answer Read(Call& call) {
       object->config.clear();
   }
   if constexpr (kIsToken<Record>) {
-    if (call.request.Query("expanded").value_or("false") != "false")
+    if (api::ParseFlag(call.request, "expanded").value_or(true))
       return ExpandedReply(call, *tables, *object);
   }
   if (object->name_space.empty()) object->name_space = call.request.name_space;

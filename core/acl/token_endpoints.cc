@@ -10,6 +10,7 @@
 #include "core/acl/runtime.h"
 #include "core/acl/tenancy.h"
 #include "core/api/execute.h"
+#include "core/api/flag.h"
 #include "core/api/reply.h"
 #include "core/base/uuid.h"
 #include "core/record/json_reader.h"
@@ -71,7 +72,7 @@ Answer ReadSelf(Call& call) {
     return Index(token.modify_index);  // the caller's identity watches the row
   };
   KONSUL_ASSIGN_OR_RETURN(const auto tables, api::Freeze(call, query));
-  if (call.request.Query("expanded").value_or("false") == "false")
+  if (!api::ParseFlag(call.request, "expanded").value_or(true))
     return api::RecordReply(call.request, token);
   api::Caller at_home = call.caller;
   if (!token.name_space.empty()) {

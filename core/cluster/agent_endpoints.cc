@@ -14,6 +14,7 @@
 #include "core/api/endpoint.h"
 #include "core/api/federation.h"
 #include "core/api/filtering.h"
+#include "core/api/flag.h"
 #include "core/api/long_reads.h"
 #include "core/api/mesh.h"
 #include "core/api/reply.h"
@@ -305,7 +306,7 @@ Answer Monitor(Call& call) {
     return absl::InvalidArgumentError(
         absl::StrCat("Unknown log level: ", absl::Utf8SafeCEscape(name)));
   }
-  const bool json = call.request.Query("logjson").value_or("false") != "false";
+  const bool json = api::ParseFlag(call.request, "logjson").value_or(true);
   fiber::Scheduler& scheduler = call.node.env.scheduler;
   KONSUL_ASSIGN_OR_RETURN(auto reader, call.node.process.FollowLog(scheduler, *level, json));
   Response response = Response::Text(200, "");

@@ -3,6 +3,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "core/api/federation.h"
+#include "core/api/flag.h"
 #include "core/api/reply.h"
 #include "core/base/status.h"
 #include "core/cluster/feature.h"
@@ -37,7 +38,7 @@ absl::StatusOr<std::vector<gossip::KeyAnswer>> ChangeKeys(const api::Node& node,
 bool IsLocal(const Call& call) {
   const auto* secure = call.node.Find<secure::Runtime>();
   return call.node.datacenters == nullptr || (secure != nullptr && secure->settings.federates) ||
-         call.request.Query("local-only").value_or("false") != "false";
+         api::ParseFlag(call.request, "local-only").value_or(true);
 }
 
 // The bodies of the other datacenters' responses to the same request, unless it is local.
