@@ -270,7 +270,7 @@ std::vector<Setting> MakeSettings() {
          "performance.clock_drift_max_ppm", Whole(&Config::clock_drift_max_ppm, 0, 1'000'000)),
       Live(&Config::raft_snapshot_threshold,
            {"raft-snapshot-threshold", Kind::kString, "N",
-            "Log entries between two snapshots. Default: 200000, or 256 MiB of entries."},
+            "Log entries between two snapshots. Default: 200000, or 64 to 256 MiB of entries."},
            "raft_snapshot_threshold", Whole(&Config::raft_snapshot_threshold, 0, 1'000'000'000)),
       Live(&Config::raft_trailing_logs,
            {"raft-trailing-logs", Kind::kString, "N",

@@ -107,7 +107,7 @@ std::string OracleOf(const SearchOutcome& outcome) {
   return outcome.found.failed ? finding.substr(0, finding.find(':')) : "NOT FOUND";
 }
 
-// Rows of docs/development/mutants.md.
+// The results as a Markdown table.
 class Page {
  public:
   void Begin() const {

@@ -42,10 +42,8 @@ void AddState(const ServerStats& stats, Collector& out) {
             static_cast<double>(stats.digest_mismatches));
   out.Counter("konsul_raft_leader_changes_total", "Changes of leader that this server has seen.",
               stats.leader_changes);
-  out.Counter("konsul_raft_elections_total", "Elections that this server has stood in.",
-              stats.elections);
-  out.Counter("konsul_raft_leaderships_total", "Times that this server became the leader.",
-              stats.leaderships);
+  out.Counter("konsul_raft_elections_total", "Elections started.", stats.elections);
+  out.Counter("konsul_raft_leaderships_total", "Elections won.", stats.leaderships);
   out.Gauge("konsul_raft_leader_last_contact_seconds",
             "Time since this server heard from the leader; 0 on it.",
             ToSeconds(stats.last_contact));
@@ -60,20 +58,16 @@ void AddLog(const ServerStats& stats, Collector& out) {
             Value(stats.applied));
   out.Gauge("konsul_raft_durable_index", "The last entry that is durable on this server.",
             Value(stats.durable));
-  out.Gauge("konsul_raft_log_base_index", "The log begins behind this entry.",
-            Value(stats.log_base));
+  out.Gauge("konsul_raft_log_base_index", "The last compacted entry.", Value(stats.log_base));
   out.Counter("konsul_raft_log_entries_total", "Entries written to this server's log.",
               stats.log_entries);
-  out.Gauge("konsul_raft_uncommitted_bytes", "Proposed on this server and not committed yet.",
+  out.Gauge("konsul_raft_uncommitted_bytes", "Proposed, uncommitted data.",
             static_cast<double>(stats.uncommitted_bytes));
   out.Counter("konsul_raft_rejected_proposals_total",
-              "Proposals that were refused because too much was under way.",
-              stats.rejected_proposals);
-  out.Counter("konsul_raft_refused_messages_total",
-              "Messages that came in a member's name and cannot be from one.",
+              "Writes rejected for overload or low disk space.", stats.rejected_proposals);
+  out.Counter("konsul_raft_refused_messages_total", "Implausible Raft messages that were dropped.",
               stats.refused_messages);
-  out.Timing("konsul_raft_follower_silence",
-             "Time since a follower answered, whenever a heartbeat is due; on the leader",
+  out.Timing("konsul_raft_follower_silence", "Time since a follower responded, at each heartbeat",
              stats.follower_silence);
   out.Timing("konsul_raft_commit_time", "Time from proposal to commit, on the leader",
              stats.commit_time);
@@ -142,7 +136,7 @@ void AddRows(state::TableStore& tables, Collector& out) {
     samples.push_back(
         {.labels = {{"kind", kind}}, .value = static_cast<double>(tables.CountRows(table))});
   }
-  out.Gauges("konsul_state_entries", "What this server holds, by kind.", std::move(samples));
+  out.Gauges("konsul_state_entries", "Stored objects, by kind.", std::move(samples));
 }
 
 void AddSnapshots(const ServerStats& stats, Collector& out) {
@@ -151,12 +145,10 @@ void AddSnapshots(const ServerStats& stats, Collector& out) {
   out.Gauge("konsul_raft_snapshot_size_bytes", "The size of the latest snapshot.",
             static_cast<double>(stats.snapshot_bytes));
   out.Timing("konsul_raft_snapshot_time", "Time to write one snapshot", stats.snapshot_time);
-  out.Counter("konsul_raft_snapshot_sent_total", "Snapshots sent to followers, complete.",
-              stats.snapshots_sent);
-  out.Counter("konsul_raft_snapshot_installed_total", "Snapshots taken over from a leader.",
+  out.Counter("konsul_raft_snapshot_sent_total", "Raft snapshots sent.", stats.snapshots_sent);
+  out.Counter("konsul_raft_snapshot_installed_total", "Raft snapshots installed.",
               stats.snapshots_installed);
-  out.Counter("konsul_raft_followers_gone_back_total",
-              "Followers that had lost what they had acknowledged to this leader.",
+  out.Counter("konsul_raft_followers_gone_back_total", "Followers that lost acknowledged entries.",
               stats.followers_gone_back);
 }
 
@@ -182,7 +174,7 @@ void AddMembers(const server::Membership& members, Collector& out) {
              "Entries of the leader's log that a follower does not have durably; on the leader.",
              std::move(lags));
   out.Gauges("konsul_raft_peer_last_contact_seconds",
-             "Time since a follower answered; on the leader.", std::move(contacts));
+             "Time since a follower responded; on the leader.", std::move(contacts));
 }
 
 void AddHealth(const ClusterHealth& health, Collector& out) {
@@ -194,16 +186,14 @@ void AddHealth(const ClusterHealth& health, Collector& out) {
 }
 
 void AddProcess(const api::ProcessUse& use, Collector& out) {
-  out.Counter("process_cpu_seconds_total", "Time that processors worked for this process.",
-              ToSeconds(use.cpu));
-  out.Gauge("process_resident_memory_bytes", "Memory that this process occupies.",
+  out.Counter("process_cpu_seconds_total", "CPU time.", ToSeconds(use.cpu));
+  out.Gauge("process_resident_memory_bytes", "Resident memory.",
             static_cast<double>(use.resident_bytes));
-  out.Gauge("process_virtual_memory_bytes", "Address space that this process uses.",
+  out.Gauge("process_virtual_memory_bytes", "Virtual memory.",
             static_cast<double>(use.virtual_bytes));
   out.Gauge("process_open_fds", "Open file descriptors.", static_cast<double>(use.descriptors));
-  out.Gauge("process_max_fds", "File descriptors that may be open.",
-            static_cast<double>(use.descriptors_max));
-  out.Gauge("process_start_time_seconds", "When this process began, since 1970.",
+  out.Gauge("process_max_fds", "File descriptor limit.", static_cast<double>(use.descriptors_max));
+  out.Gauge("process_start_time_seconds", "Unix time of the start.",
             static_cast<double>(use.began.ns) / 1e9);
 }
 
@@ -225,14 +215,11 @@ void AddGossip(const gossip::Gossip& gossip, Collector& out) {
   for (const auto& [key, count] : members) {
     samples.push_back({.labels = {{"status", key.first}, {"role", key.second}}, .value = count});
   }
-  out.Gauges("konsul_gossip_members", "Members of the pool, as this one sees them.",
-             std::move(samples));
-  out.Gauge("konsul_gossip_health_score",
-            "How much this member doubts its own health; 0 is good, 8 is bad.", gossip.health());
-  out.Counter("konsul_gossip_failed_probes_total", "Members that did not answer this one in time.",
+  out.Gauges("konsul_gossip_members", "Known gossip members.", std::move(samples));
+  out.Gauge("konsul_gossip_health_score", "Local health, from 0 (healthy) to 8.", gossip.health());
+  out.Counter("konsul_gossip_failed_probes_total", "Probes that timed out.",
               gossip.counters().failed_probes);
-  out.Counter("konsul_gossip_refutations_total",
-              "Times that others took this member for failed, and it objected.",
+  out.Counter("konsul_gossip_refutations_total", "Refuted suspicions of this node.",
               gossip.counters().refutations);
 }
 
@@ -262,53 +249,45 @@ void AddGossipTraffic(const gossip::Pool& pool, Collector& out) {
 
 void AddHttp(const api::HttpLoad& http, bool server, Collector& out) {
   if (server) {
-    out.Gauge("konsul_connected_agents", "Agents that are no servers, and ask this one.",
+    out.Gauge("konsul_connected_agents", "Connected client agents.",
               static_cast<double>(http.agents));
   }
-  out.Gauge("konsul_http_connections", "Open connections of clients, with the parked ones.",
+  out.Gauge("konsul_http_connections", "Open connections, including parked ones.",
             static_cast<double>(http.connections));
-  out.Gauge(
-      "konsul_http_parked_connections",
-      "Connections that wait without a fiber: for a change, or for the next request of a client "
-      "that waited once.",
-      static_cast<double>(http.parked));
-  out.Gauge("konsul_http_request_bytes", "Memory for requests that arrive or are being answered.",
+  out.Gauge("konsul_http_parked_connections", "Connections waiting in or between blocking queries.",
+            static_cast<double>(http.parked));
+  out.Gauge("konsul_http_request_bytes", "Memory for buffered requests.",
             static_cast<double>(http.request_bytes));
   out.Counter("konsul_http_accepted_connections_total", "Connections that were accepted.",
               http.accepted);
   out.Counter("konsul_http_refused_connections_total",
               "Connections that were refused or ended because of a limit.", http.refused);
   out.Counter("konsul_http_requests_total", "Well-formed requests.", http.requests);
-  out.Counter("konsul_http_malformed_requests_total", "Requests that were not HTTP as it must be.",
-              http.malformed);
+  out.Counter("konsul_http_malformed_requests_total", "Malformed requests.", http.malformed);
   out.Counter("konsul_http_timed_out_requests_total", "Requests that did not arrive in time.",
               http.timed_out);
 }
 
 void AddDns(const api::DnsLoad& dns, Collector& out) {
-  out.Counter("konsul_dns_questions_total", "DNS questions, by UDP and TCP.", dns.questions);
-  out.Counter("konsul_dns_dropped_questions_total", "Of these, those that were not answered.",
-              dns.dropped);
-  out.Counter("konsul_dns_shortened_answers_total",
-              "DNS answers that said no more than that they are to be had by TCP.", dns.shortened);
-  out.Gauge("konsul_dns_names", "Names that DNS remembers.", static_cast<double>(dns.names));
+  out.Counter("konsul_dns_questions_total", "DNS queries received.", dns.questions);
+  out.Counter("konsul_dns_dropped_questions_total", "DNS queries dropped.", dns.dropped);
+  out.Counter("konsul_dns_shortened_answers_total", "DNS responses truncated by the rate limit.",
+              dns.shortened);
+  out.Gauge("konsul_dns_names", "Cached DNS names.", static_cast<double>(dns.names));
 }
 
 void AddAnswers(const api::Node& node, Collector& out) {
-  out.Gauge("konsul_http_reply_bytes", "Memory for answers that clients have not taken yet.",
+  out.Gauge("konsul_http_reply_bytes", "Memory for buffered responses.",
             static_cast<double>(node.replies.used()));
-  out.Counter("konsul_http_refused_replies_total",
-              "Large answers that were refused because too much was on its way to clients.",
+  out.Counter("konsul_http_refused_replies_total", "Responses rejected at -http-reply-memory.",
               node.replies.refused());
-  out.Gauge("konsul_long_reads", "Reads of many rows that are under way.",
-            static_cast<double>(node.long_reads.open()));
+  out.Gauge("konsul_long_reads", "Active long reads.", static_cast<double>(node.long_reads.open()));
   std::vector<Sample> samples;
   for (const auto& [endpoint, answers] : node.answers) {
     samples.push_back(SampleOf(answers.times, out.now()));
     samples.back().labels = {{"endpoint", std::string(endpoint)}};
   }
-  out.Summaries("konsul_api_answer_time_seconds",
-                "Time to answer a request, by endpoint; without the time that a read waited.",
+  out.Summaries("konsul_api_answer_time_seconds", "Latency by endpoint, excluding blocking time.",
                 std::move(samples));
 }
 
@@ -351,21 +330,19 @@ absl::StatusOr<std::vector<Metric>> Metrics(api::Node& node) {
     AddLog(stats, out);
     AddSnapshots(stats, out);
     AddRows(node.store, out);
-    out.Counter("konsul_reads_total", "Reads of what the servers hold, answered by this one.",
-                node.reads);
+    out.Counter("konsul_reads_total", "State reads served.", node.reads);
   }
-  out.Gauge("konsul_blocking_queries", "Reads that wait for a change.",
+  out.Gauge("konsul_blocking_queries", "Waiting blocking queries.",
             static_cast<double>(node.blocking.waiting()));
   if (const absl::StatusOr<uint64_t> free = node.env.disk.FreeBytes();
       free.ok() && *free != UINT64_MAX) {
-    out.Gauge("konsul_disk_free_bytes", "Room on the file system of the data directory.",
+    out.Gauge("konsul_disk_free_bytes", "Free space for the data directory.",
               static_cast<double>(*free));
   }
   out.Gauges("konsul_build_info", "1, with the version that runs.",
              {{.labels = {{"version", node.options.version}}, .value = 1}});
   if (use) AddProcess(*use, out);
-  out.Gauge("konsul_fibers", "Things that this process does at a time.",
-            static_cast<double>(node.env.scheduler.fiber_count()));
+  out.Gauge("konsul_fibers", "Live fibers.", static_cast<double>(node.env.scheduler.fiber_count()));
   if (node.pool != nullptr) AddGossip(node.pool->gossip(), out);
   if (node.pool != nullptr) AddGossipTraffic(*node.pool, out);
   AddHttp(node.http_load(), node.options.server, out);

@@ -1621,7 +1621,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/ns'
         - {name: of, in: query, description: Only this service and its transitive dependencies. Conflicts with `on`., schema: {type: string}, example: shop}
-        - {name: on, in: query, description: Only this service and its transitive dependents. Conflicts with `of`., schema: {type: string}, example: db}
+        - {name: 'on', in: query, description: Only this service and its transitive dependents. Conflicts with `of`., schema: {type: string}, example: db}
         - {name: format, in: query, description: 'Output as a list, or as a Graphviz or Mermaid graph.', schema: {type: string, enum: [json, dot, mermaid]}, example: dot}
         - $ref: '#/components/parameters/dc'
         - $ref: '#/components/parameters/pretty'
