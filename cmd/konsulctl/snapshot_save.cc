@@ -167,7 +167,7 @@ Command SnapshotSave() {
           WithReadFlags(keys::WithKeyFlags(
               {{"append-filename", flags::Kind::kString, "WHAT",
                 "Add any of the agent's version,dc,node,status to the filename, before "
-                "the extension: backup-0.1.0-dc1-n1-leader.snap."}})),
+                "the extension: backup-1.0.0-dc1-n1-leader.snap."}})),
           1,
           1,
           RunSave};

@@ -135,7 +135,7 @@ class Kube:
         old = {name: pathlib.Path(os.environ.get("KONSUL_PREVIOUS", built), name)
                for name in ("konsul", "konsulctl")}
         self.image = image
-        return {f"{OPERATOR}:0.1.0": (image(OPERATOR, operator=os.environ["KONSUL_OPERATOR"]), ["operator"]),
+        return {f"{OPERATOR}:1.0.0": (image(OPERATOR, operator=os.environ["KONSUL_OPERATOR"]), ["operator"]),
                 "konsul:1": (image("1", **programs | old), ["entry"]),
                 "konsul:2": (image("2", konsul=built / "konsul", **programs), ["entry"]),
                 "konsul:crash": (image("crash", konsul="/bin/false", **programs), ["entry"]),

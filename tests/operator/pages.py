@@ -15,8 +15,8 @@ NAME_IN_USE = "name that is still in use"
 def open_page(k, name):
     """The page's text, and a Reader in a directory that has the checkout's charts."""
     images = k.kubelet.images
-    images["registry.test/konsul:0.1.0"] = images["konsul:2"]
-    images["registry.test/konsul-operator:0.1.0"] = images["konsul-operator:0.1.0"]
+    images["registry.test/konsul:1.0.0"] = images["konsul:2"]
+    images["registry.test/konsul-operator:1.0.0"] = images["konsul-operator:1.0.0"]
     (k.directory / "cmd").symlink_to(kube.ROOT / "cmd")
 
     def kubectl():

@@ -9,10 +9,10 @@ from test_recovery import Base
 
 RUNTIME = "needs a container runtime and a registry"
 NOT_RUN = {
-    "podman build -f cmd/packages/container/Containerfile -t registry.test/konsul:0.1.0 .": RUNTIME,
-    "podman build -f cmd/konsul-operator/Containerfile -t registry.test/konsul-operator:0.1.0 .": RUNTIME,
-    "podman push registry.test/konsul:0.1.0": RUNTIME,
-    "podman push registry.test/konsul-operator:0.1.0": RUNTIME,
+    "podman build -f cmd/packages/container/Containerfile -t registry.test/konsul:1.0.0 .": RUNTIME,
+    "podman build -f cmd/konsul-operator/Containerfile -t registry.test/konsul-operator:1.0.0 .": RUNTIME,
+    "podman push registry.test/konsul:1.0.0": RUNTIME,
+    "podman push registry.test/konsul-operator:1.0.0": RUNTIME,
     "kubectl -n konsul port-forward service/main 8501 &": "needs a kubelet",
 }
 DIRECT = "export KONSUL_HTTP_ADDR=https://main.konsul.svc:8501 KONSUL_TLS_SERVER_NAME=localhost"

@@ -12,7 +12,7 @@ import zipfile
 from cluster import ROOT, SdkCluster
 
 SDK = ROOT / "sdk/go"
-MODULE, VERSION = "konsul.io/sdk/go", "v0.1.0"
+MODULE, VERSION = "konsul.io/sdk/go", "v1.0.0"
 
 
 def publish(proxy: pathlib.Path) -> None:

@@ -7,7 +7,7 @@ metadata:
   annotations:
     argocd.argoproj.io/sync-wave: "0"
 spec:
-  image: registry.example.com/konsul:0.1.0
+  image: registry.example.com/konsul:1.0.0
   servers:
     replicas: 3
   serviceSync:
