@@ -175,6 +175,7 @@ spec:
     delete role/$(role) | 200
     get role/$(role) | 404
     get token/self?expanded&token=$(uuid)2 | 403 acl:read
+    get token/self?expanded=0&token=$(uuid)2 | 200
     delete $(t) | 200
     put $(t)/clone | 403 ACL not found
 
