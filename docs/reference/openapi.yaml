@@ -1283,9 +1283,9 @@ paths:
       parameters:
         - $ref: '#/components/parameters/idempotency_key'
         - $ref: '#/components/parameters/ns'
-        - {name: node, in: query, description: Filter passed on to event consumers., schema: {type: string}, example: '^web'}
-        - {name: service, in: query, description: Filter passed on to event consumers., schema: {type: string}, example: web}
-        - {name: tag, in: query, description: Filter passed on to event consumers., schema: {type: string}, example: v2}
+        - {name: node, in: query, description: Regular expression that selects the receiving agents., schema: {type: string}, example: '^web'}
+        - {name: service, in: query, description: Regular expression that selects the receiving agents., schema: {type: string}, example: web}
+        - {name: tag, in: query, description: Regular expression that selects the receiving agents., schema: {type: string}, example: v2}
       requestBody:
         description: The payload.
         content:
