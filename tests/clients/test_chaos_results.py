@@ -91,7 +91,10 @@ class Porcupine(ChaosTest, ClientTest):
     def test_planted_bug(self):
         file = self.experiment(**{**LOAD, **BLACKOUT}, invariants=[{"type": "linearizability"}])
         found = {"pass": [], "linearizability": []}
-        for seed in range(30):
+        # About one seed in four shows the bug, and each change to the node selects other seeds.
+        for seed in range(90):
+            if seed >= 30 and len(found["linearizability"]) > 5:
+                break
             process = self.start("run", "-json", file, f"-seed={seed}", "-mutant=grow-without-sync")
             result = json.loads(process.stdout.read())
             invariant = result["findings"][0]["invariant"] if result["findings"] else result["verdict"]
