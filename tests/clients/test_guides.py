@@ -108,6 +108,13 @@ PAGES = {
         },
     ),
     "guides/capacity": Page(HURRIED),
+    "guides/portal": Page(DEV + "; echo '# Cart' >README.md", between="konsulctl namespace delete pr-42", steps={
+        "name=checkout": 'konsulctl() { command konsulctl "$@" -yes; }; @; unset -f konsulctl',
+        "scorecard cart": "refused 'FAIL 2/4 cart' 'konsulctl scorecard cart'",
+        "catalog search": "@; grep cart last", "catalog export": "@; grep payments catalog-info.yaml"}),
+    # test_llama.py asks a model.
+    "guides/assistants": Page(DEV + "; konsulctl kv put checkout/config blue", omitted="-model-url", steps={
+        "who owns": "@; grep 'catalog describe' last", "-run": "@; grep -x blue last"}),
     "guides/kv-history": Page(DEV),
     "guides/schemas": Page(DEV),
     "guides/graphql": Page(RUN),

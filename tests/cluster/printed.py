@@ -20,6 +20,7 @@ def commands(text, program=PROGRAM):
             fence = bare[3:] if fence is None else None
         elif found and (
             (fence == "sh" and found[-1].partition(" # ")[0].count("'") % 2)
+            or ("<<'EOF'" in found[-1] and not found[-1].endswith("\nEOF"))
             or (re.match(r"for .*; do\b", found[-1]) and not re.search(r"\bdone\b", found[-1]))
         ):
             found[-1] += "\n" + line
