@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { until, type Agent } from './support/agent';
 import { audit } from './support/audit';
 import { expect, test } from './support/fixtures';
-import { button, dialog, link, table, textbox } from './support/ui';
+import { button, dialog, link, openSection, table, textbox } from './support/ui';
 
 let agent: Agent;
 
@@ -53,7 +53,7 @@ test('a watch leads to a forecast and charts', async ({ page }) => {
     PerInstance: 200,
   });
 
-  await link(page, 'Capacity').click();
+  await openSection(page, 'Capacity');
   await expect(table(page, 'Watches')).toBeHidden();
   await link(page, 'shop orders').click();
   await expect(page.getByRole('img', { name: /Forecast: last \d/ })).toBeVisible();
@@ -61,7 +61,7 @@ test('a watch leads to a forecast and charts', async ({ page }) => {
   await audit(page);
 
   // An anomaly would take 96 samples of learning first.
-  await link(page, 'Anomalies').click();
+  await openSection(page, 'Anomalies');
   await expect(table(page, 'Series')).toContainText('Learning');
   await audit(page);
   await link(page, 'shop orders').click();

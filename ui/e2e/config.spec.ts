@@ -10,6 +10,7 @@ import {
   edit,
   group,
   link,
+  openSection,
   logIn,
   notifications,
   row,
@@ -153,7 +154,7 @@ test('intentions, entries and inferred upstreams cross namespaces', async ({ pag
   await link(page, 'Upstreams').click();
   await expect(row(page, 'Inferred upstreams', 'team/orders')).toContainText('fd6b:');
   await audit(page);
-  await link(page, 'Config entries').click();
+  await openSection(page, 'Config entries');
   await page.getByLabel('Namespace').selectOption('team');
   await expect(table(page, 'Config entries').getByRole('link')).toHaveText(['orders']);
 });

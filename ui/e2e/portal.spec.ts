@@ -5,7 +5,17 @@ import { until, type Agent } from './support/agent';
 import { audit } from './support/audit';
 import { ACL } from './support/cluster';
 import { expect, test } from './support/fixtures';
-import { button, dialog, group, link, notifications, row, table, textbox } from './support/ui';
+import {
+  button,
+  dialog,
+  group,
+  link,
+  openSection,
+  notifications,
+  row,
+  table,
+  textbox,
+} from './support/ui';
 
 const TOKEN = 'e2e00000-0000-4000-8000-000000000056';
 const RULES = `acl = "write"
@@ -103,7 +113,7 @@ test('shows owners, teams, scores and pages', async ({ page, guard }) => {
 
   await page.goto(at('namespaces'));
   await expect(row(page, 'Namespaces', 'shop')).toContainText('Expires in 2 d');
-  await link(page, 'Portal').click();
+  await openSection(page, 'Portal');
   await expect(row(page, 'Services', 'cards')).toContainText('0 of 1 healthy');
   await audit(page);
   await page.getByLabel('Filter by exact owner').fill('payments');

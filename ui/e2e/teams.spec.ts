@@ -12,6 +12,7 @@ import {
   download,
   edit,
   link,
+  openSection,
   logIn,
   notifications,
   row,
@@ -161,7 +162,7 @@ test("a team's token starts in its namespace, and sees its limits", async ({
   await logIn(page, robot.SecretID);
   await expect(page).toHaveURL(/ns=search/);
   await expect(link(page, 'index').last()).toBeVisible();
-  await link(page, 'Segments').click();
+  await openSection(page, 'Segments');
   await expect(page.getByText('The token belongs to the namespace search')).toBeVisible();
 
   await link(page, 'Key/Value').click();
@@ -173,7 +174,7 @@ test("a team's token starts in its namespace, and sees its limits", async ({
     Quota: { RequestsPerSecond: 1, Burst: 1 },
   });
   await link(page, 'Overview').click();
-  await link(page, 'Sessions').click();
+  await openSection(page, 'Sessions');
   await expect(page.getByText(/Quota exceeded/).first()).toBeVisible();
 });
 
@@ -261,7 +262,7 @@ test.describe(() => {
     await expect(textbox(page, 'Value')).toHaveText('1');
     await expect(page).toHaveURL('kv/welcome/edit?ns=sso');
     expect(await page.evaluate(() => Object.keys(sessionStorage))).toEqual(['konsul.token']);
-    await link(page, 'Access control').click();
+    await openSection(page, 'Access control');
     await link(page, 'Your permissions').click();
     await expect(row(page, 'Effective roles', 'admin')).toContainText('sso-admins');
 

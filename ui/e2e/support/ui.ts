@@ -63,3 +63,11 @@ export async function expectDiff(scope: Locator, removed: string, added: string)
   await expect(scope.locator('.cm-deletedLine')).toHaveText([removed]);
   await expect(scope.locator('.cm-changedLine')).toHaveText([added]);
 }
+
+/** Follows a link of the sidebar, after opening its group. */
+export async function openSection(page: Page, name: string): Promise<void> {
+  const bar = page.getByLabel('Sidebar');
+  const group = bar.locator('details', { has: page.getByText(name, { exact: true }) });
+  if ((await group.getAttribute('open')) === null) await group.locator('summary').click();
+  await link(bar, name).click();
+}
