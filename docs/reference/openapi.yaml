@@ -2600,10 +2600,10 @@ paths:
                     # HELP konsul_raft_leader_changes_total Changes of leader that this server has seen.
                     # TYPE konsul_raft_leader_changes_total counter
                     konsul_raft_leader_changes_total 0
-                    # HELP konsul_raft_elections_total Elections that this server has stood in.
+                    # HELP konsul_raft_elections_total Elections started.
                     # TYPE konsul_raft_elections_total counter
                     konsul_raft_elections_total 0
-                    # HELP konsul_raft_leaderships_total Times that this server became the leader.
+                    # HELP konsul_raft_leaderships_total Elections won.
                     # TYPE konsul_raft_leaderships_total counter
                     konsul_raft_leaderships_total 0
                     # HELP konsul_raft_leader_last_contact_seconds Time since this server heard from the leader; 0 on it.
@@ -2617,7 +2617,7 @@ paths:
                     # TYPE konsul_raft_replication_lag_entries gauge
                     konsul_raft_replication_lag_entries{peer="0000000000000002",node="n2"} 0
                     konsul_raft_replication_lag_entries{peer="0000000000000003",node="n3"} 0
-                    # HELP konsul_raft_peer_last_contact_seconds Time since a follower answered; on the leader.
+                    # HELP konsul_raft_peer_last_contact_seconds Time since a follower responded; on the leader.
                     # TYPE konsul_raft_peer_last_contact_seconds gauge
                     konsul_raft_peer_last_contact_seconds{peer="0000000000000002",node="n2"} 0.0015
                     konsul_raft_peer_last_contact_seconds{peer="0000000000000003",node="n3"} 0.0015
@@ -2653,26 +2653,26 @@ paths:
                     # HELP konsul_raft_durable_index The last entry that is durable on this server.
                     # TYPE konsul_raft_durable_index gauge
                     konsul_raft_durable_index 120
-                    # HELP konsul_raft_log_base_index The log begins behind this entry.
+                    # HELP konsul_raft_log_base_index The last compacted entry.
                     # TYPE konsul_raft_log_base_index gauge
                     konsul_raft_log_base_index 0
                     # HELP konsul_raft_log_entries_total Entries written to this server's log.
                     # TYPE konsul_raft_log_entries_total counter
                     konsul_raft_log_entries_total 0
-                    # HELP konsul_raft_uncommitted_bytes Proposed on this server and not committed yet.
+                    # HELP konsul_raft_uncommitted_bytes Proposed, uncommitted data.
                     # TYPE konsul_raft_uncommitted_bytes gauge
                     konsul_raft_uncommitted_bytes 0
-                    # HELP konsul_raft_rejected_proposals_total Proposals that were refused because too much was under way.
+                    # HELP konsul_raft_rejected_proposals_total Writes rejected for overload or low disk space.
                     # TYPE konsul_raft_rejected_proposals_total counter
                     konsul_raft_rejected_proposals_total 0
-                    # HELP konsul_raft_refused_messages_total Messages that came in a member's name and cannot be from one.
+                    # HELP konsul_raft_refused_messages_total Implausible Raft messages that were dropped.
                     # TYPE konsul_raft_refused_messages_total counter
                     konsul_raft_refused_messages_total 0
-                    # HELP konsul_raft_follower_silence_seconds Time since a follower answered, whenever a heartbeat is due; on the leader.
+                    # HELP konsul_raft_follower_silence_seconds Time since a follower responded, at each heartbeat.
                     # TYPE konsul_raft_follower_silence_seconds summary
                     konsul_raft_follower_silence_seconds_sum 0
                     konsul_raft_follower_silence_seconds_count 0
-                    # HELP konsul_raft_follower_silence_max_seconds Time since a follower answered, whenever a heartbeat is due; on the leader: the longest since the start.
+                    # HELP konsul_raft_follower_silence_max_seconds Time since a follower responded, at each heartbeat: the longest since the start.
                     # TYPE konsul_raft_follower_silence_max_seconds gauge
                     konsul_raft_follower_silence_max_seconds 0
                     # HELP konsul_raft_commit_time_seconds Time from proposal to commit, on the leader.
@@ -2772,16 +2772,16 @@ paths:
                     # HELP konsul_raft_snapshot_time_max_seconds Time to write one snapshot: the longest since the start.
                     # TYPE konsul_raft_snapshot_time_max_seconds gauge
                     konsul_raft_snapshot_time_max_seconds 0
-                    # HELP konsul_raft_snapshot_sent_total Snapshots sent to followers, complete.
+                    # HELP konsul_raft_snapshot_sent_total Raft snapshots sent.
                     # TYPE konsul_raft_snapshot_sent_total counter
                     konsul_raft_snapshot_sent_total 0
-                    # HELP konsul_raft_snapshot_installed_total Snapshots taken over from a leader.
+                    # HELP konsul_raft_snapshot_installed_total Raft snapshots installed.
                     # TYPE konsul_raft_snapshot_installed_total counter
                     konsul_raft_snapshot_installed_total 0
-                    # HELP konsul_raft_followers_gone_back_total Followers that had lost what they had acknowledged to this leader.
+                    # HELP konsul_raft_followers_gone_back_total Followers that lost acknowledged entries.
                     # TYPE konsul_raft_followers_gone_back_total counter
                     konsul_raft_followers_gone_back_total 0
-                    # HELP konsul_state_entries What this server holds, by kind.
+                    # HELP konsul_state_entries Stored objects, by kind.
                     # TYPE konsul_state_entries gauge
                     konsul_state_entries{kind="keys"} 4
                     konsul_state_entries{kind="sessions"} 0
@@ -2789,19 +2789,19 @@ paths:
                     konsul_state_entries{kind="services"} 0
                     konsul_state_entries{kind="service-instances"} 0
                     konsul_state_entries{kind="checks"} 0
-                    # HELP konsul_reads_total Reads of what the servers hold, answered by this one.
+                    # HELP konsul_reads_total State reads served.
                     # TYPE konsul_reads_total counter
                     konsul_reads_total 18
-                    # HELP konsul_blocking_queries Reads that wait for a change.
+                    # HELP konsul_blocking_queries Waiting blocking queries.
                     # TYPE konsul_blocking_queries gauge
                     konsul_blocking_queries 0
                     # HELP konsul_build_info 1, with the version that runs.
                     # TYPE konsul_build_info gauge
                     konsul_build_info{version=""} 1
-                    # HELP konsul_fibers Things that this process does at a time.
+                    # HELP konsul_fibers Live fibers.
                     # TYPE konsul_fibers gauge
                     konsul_fibers 1
-                    # HELP konsul_gossip_members Members of the pool, as this one sees them.
+                    # HELP konsul_gossip_members Known gossip members.
                     # TYPE konsul_gossip_members gauge
                     konsul_gossip_members{status="alive",role="client"} 0
                     konsul_gossip_members{status="alive",role="server"} 2
@@ -2809,13 +2809,13 @@ paths:
                     konsul_gossip_members{status="failed",role="server"} 1
                     konsul_gossip_members{status="left",role="client"} 0
                     konsul_gossip_members{status="left",role="server"} 0
-                    # HELP konsul_gossip_health_score How much this member doubts its own health; 0 is good, 8 is bad.
+                    # HELP konsul_gossip_health_score Local health, from 0 (healthy) to 8.
                     # TYPE konsul_gossip_health_score gauge
                     konsul_gossip_health_score 0
-                    # HELP konsul_gossip_failed_probes_total Members that did not answer this one in time.
+                    # HELP konsul_gossip_failed_probes_total Probes that timed out.
                     # TYPE konsul_gossip_failed_probes_total counter
                     konsul_gossip_failed_probes_total 0
-                    # HELP konsul_gossip_refutations_total Times that others took this member for failed, and it objected.
+                    # HELP konsul_gossip_refutations_total Refuted suspicions of this node.
                     # TYPE konsul_gossip_refutations_total counter
                     konsul_gossip_refutations_total 0
                     # HELP konsul_gossip_bytes_total Gossip traffic.
@@ -2881,16 +2881,16 @@ paths:
                     konsul_gossip_exchange_duration_seconds_bucket{le="+Inf"} 0
                     konsul_gossip_exchange_duration_seconds_sum 0
                     konsul_gossip_exchange_duration_seconds_count 0
-                    # HELP konsul_connected_agents Agents that are no servers, and ask this one.
+                    # HELP konsul_connected_agents Connected client agents.
                     # TYPE konsul_connected_agents gauge
                     konsul_connected_agents 4
-                    # HELP konsul_http_connections Open connections of clients, with the parked ones.
+                    # HELP konsul_http_connections Open connections, including parked ones.
                     # TYPE konsul_http_connections gauge
                     konsul_http_connections 3
-                    # HELP konsul_http_parked_connections Connections that wait without a fiber: for a change, or for the next request of a client that waited once.
+                    # HELP konsul_http_parked_connections Connections waiting in or between blocking queries.
                     # TYPE konsul_http_parked_connections gauge
                     konsul_http_parked_connections 2
-                    # HELP konsul_http_request_bytes Memory for requests that arrive or are being answered.
+                    # HELP konsul_http_request_bytes Memory for buffered requests.
                     # TYPE konsul_http_request_bytes gauge
                     konsul_http_request_bytes 0
                     # HELP konsul_http_accepted_connections_total Connections that were accepted.
@@ -2902,22 +2902,22 @@ paths:
                     # HELP konsul_http_requests_total Well-formed requests.
                     # TYPE konsul_http_requests_total counter
                     konsul_http_requests_total 7
-                    # HELP konsul_http_malformed_requests_total Requests that were not HTTP as it must be.
+                    # HELP konsul_http_malformed_requests_total Malformed requests.
                     # TYPE konsul_http_malformed_requests_total counter
                     konsul_http_malformed_requests_total 0
                     # HELP konsul_http_timed_out_requests_total Requests that did not arrive in time.
                     # TYPE konsul_http_timed_out_requests_total counter
                     konsul_http_timed_out_requests_total 0
-                    # HELP konsul_dns_questions_total DNS questions, by UDP and TCP.
+                    # HELP konsul_dns_questions_total DNS queries received.
                     # TYPE konsul_dns_questions_total counter
                     konsul_dns_questions_total 0
-                    # HELP konsul_dns_dropped_questions_total Of these, those that were not answered.
+                    # HELP konsul_dns_dropped_questions_total DNS queries dropped.
                     # TYPE konsul_dns_dropped_questions_total counter
                     konsul_dns_dropped_questions_total 0
-                    # HELP konsul_dns_shortened_answers_total DNS answers that said no more than that they are to be had by TCP.
+                    # HELP konsul_dns_shortened_answers_total DNS responses truncated by the rate limit.
                     # TYPE konsul_dns_shortened_answers_total counter
                     konsul_dns_shortened_answers_total 0
-                    # HELP konsul_dns_names Names that DNS remembers.
+                    # HELP konsul_dns_names Cached DNS names.
                     # TYPE konsul_dns_names gauge
                     konsul_dns_names 0
                     # HELP konsul_config_entries Config entries that are stored.
@@ -2990,16 +2990,16 @@ paths:
                     # HELP konsul_anomalies_total Anomalies that this server has detected.
                     # TYPE konsul_anomalies_total counter
                     konsul_anomalies_total 0
-                    # HELP konsul_http_reply_bytes Memory for answers that clients have not taken yet.
+                    # HELP konsul_http_reply_bytes Memory for buffered responses.
                     # TYPE konsul_http_reply_bytes gauge
                     konsul_http_reply_bytes 0
-                    # HELP konsul_http_refused_replies_total Large answers that were refused because too much was on its way to clients.
+                    # HELP konsul_http_refused_replies_total Responses rejected at -http-reply-memory.
                     # TYPE konsul_http_refused_replies_total counter
                     konsul_http_refused_replies_total 0
-                    # HELP konsul_long_reads Reads of many rows that are under way.
+                    # HELP konsul_long_reads Active long reads.
                     # TYPE konsul_long_reads gauge
                     konsul_long_reads 0
-                    # HELP konsul_api_answer_time_seconds Time to answer a request, by endpoint; without the time that a read waited.
+                    # HELP konsul_api_answer_time_seconds Latency by endpoint, excluding blocking time.
                     # TYPE konsul_api_answer_time_seconds summary
                     konsul_api_answer_time_seconds_sum{endpoint="kvGet"} 0.003
                     konsul_api_answer_time_seconds_count{endpoint="kvGet"} 2
