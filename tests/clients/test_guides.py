@@ -108,7 +108,8 @@ PAGES = {
         },
     ),
     "guides/capacity": Page(HURRIED),
-    "guides/portal": Page(DEV + "; echo '# Cart' >README.md", between="konsulctl namespace delete pr-42", steps={
+    "guides/portal": Page(DEV + "; echo '# Cart' >README.md",
+                          between="konsulctl namespace delete pr-42", steps={
         "name=checkout": 'konsulctl() { command konsulctl "$@" -yes; }; @; unset -f konsulctl',
         "scorecard cart": "refused 'FAIL 2/4 cart' 'konsulctl scorecard cart'",
         "catalog search": "@; grep cart last", "catalog export": "@; grep payments catalog-info.yaml"}),

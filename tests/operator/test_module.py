@@ -46,7 +46,8 @@ class Module(unittest.TestCase):
         self.assertEqual(missing.stdout, template("konsul").stdout)
 
     def test_base_images_name_their_registry(self):
-        self.assertNotRegex((MODULE / "Containerfile").read_text(), r"(?m)^FROM (?!scratch$|(--platform=\S+ )?docker\.io/)")
+        self.assertNotRegex((MODULE / "Containerfile").read_text(),
+                            r"(?m)^FROM (?!scratch$|(--platform=\S+ )?docker\.io/)")
 
 
 if __name__ == "__main__":

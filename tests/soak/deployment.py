@@ -1,4 +1,4 @@
-"""A directory with the packaged programs, a shell as the administrator has it, and the processes started there.
+"""A directory with the packaged programs, the administrator's shell, and the processes started there.
 
 It uses fixed loopback addresses and nftables, so it runs only in a network namespace of its own.
 """
@@ -62,15 +62,27 @@ class Deployment:
         routes = subprocess.check_output(["ip", "route"])
         assert not routes, "run this with `make test-full PHASES=soak`, which creates a network namespace"
         self.home, self.commands, self.processes = home, {}, {}
-        self.env = {"PATH": f"{home}/root/usr/bin:{os.environ['PATH']}", "HOME": str(home),
-                    **HOSTS, **{f"at_{name}": f"-http-addr=http://{host}:8500" for name, host in HOSTS.items()}}
+        self.env = {
+            "PATH": f"{home}/root/usr/bin:{os.environ['PATH']}",
+            "HOME": str(home),
+            **HOSTS,
+            **{f"at_{name}": f"-http-addr=http://{host}:8500" for name, host in HOSTS.items()},
+        }
         socket.getfqdn = str  # HTTPServer would wait for a resolver that the namespace lacks
         application = http.server.ThreadingHTTPServer(("127.0.0.1", 8080), Application)
         threading.Thread(target=application.serve_forever, daemon=True).start()
 
     def attempt(self, command):
-        return subprocess.run(["bash", "-eo", "pipefail", "-c", command], cwd=self.home, env=self.env, input="",
-                              capture_output=True, text=True, timeout=5 * DEADLINE, check=False)
+        return subprocess.run(
+            ["bash", "-eo", "pipefail", "-c", command],
+            cwd=self.home,
+            env=self.env,
+            input="",
+            capture_output=True,
+            text=True,
+            timeout=5 * DEADLINE,
+            check=False,
+        )
 
     def run(self, script):
         """Each line must succeed. One that starts with `until` is repeated for two minutes."""
@@ -78,7 +90,9 @@ class Deployment:
             say("$", line)
             end = time.monotonic() + 2 * DEADLINE
             while (done := self.attempt(line.removeprefix("until "))).returncode:
-                assert line.startswith("until ") and time.monotonic() < end, f"{line}\n{done.stdout}{done.stderr}"
+                assert line.startswith("until ") and time.monotonic() < end, (
+                    f"{line}\n{done.stdout}{done.stderr}"
+                )
                 time.sleep(1)
         return done.stdout.strip()
 
@@ -86,8 +100,14 @@ class Deployment:
         self.commands[name] = command or self.commands[name]
         say("$", self.commands[name], "&")
         with (self.home / f"{name}.log").open("ab") as log:
-            self.processes[name] = subprocess.Popen(["bash", "-c", "exec " + self.commands[name]], cwd=self.home,
-                                                    env=self.env, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+            self.processes[name] = subprocess.Popen(
+                ["bash", "-c", "exec " + self.commands[name]],
+                cwd=self.home,
+                env=self.env,
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+            )
 
     def stop(self, name):
         self.processes[name].terminate()
@@ -104,12 +124,18 @@ class Deployment:
         return Client(name, (self.home / f"{token}.token").read_text().strip())
 
     def wait_until_healthy(self, servers):
-        self.run(f"until curl -fsS -H \"X-Consul-Token: $(<admin.token)\" ${servers[0]}:8500/v1/operator/autopilot/health"
-                 " | jq -e '.FailureTolerance == 1'")
+        self.run(
+            f'until curl -fsS -H "X-Consul-Token: $(<admin.token)" '
+            f"${servers[0]}:8500/v1/operator/autopilot/health"
+            " | jq -e '.FailureTolerance == 1'"
+        )
 
     def usage(self, name):
         """Private memory and disk in MiB, and open descriptors."""
         proc = pathlib.Path(f"/proc/{self.processes[name].pid}")
         disk = self.attempt(f"du -sk {name}").stdout.split()
-        return {"memory": int((proc / "status").read_text().partition("RssAnon:")[2].split()[0]) / 1024,
-                "descriptors": len(os.listdir(proc / "fd")), "disk": int(disk[0]) / 1024 if disk else 0}
+        return {
+            "memory": int((proc / "status").read_text().partition("RssAnon:")[2].split()[0]) / 1024,
+            "descriptors": len(os.listdir(proc / "fd")),
+            "disk": int(disk[0]) / 1024 if disk else 0,
+        }

@@ -19,8 +19,11 @@ def agent(name, flags):
 
 def start_secure_cluster(site):
     site.start("s1", "previous/" + agent("s1", f"-secure {SERVER}"))
-    site.env |= {"KONSUL_HTTP_ADDR": "https://127.0.0.1:8501", "KONSUL_CACERT": "s1/secure/ca.pem",
-                 "KONSUL_HTTP_TOKEN_FILE": "admin.token"}
+    site.env |= {
+        "KONSUL_HTTP_ADDR": "https://127.0.0.1:8501",
+        "KONSUL_CACERT": "s1/secure/ca.pem",
+        "KONSUL_HTTP_TOKEN_FILE": "admin.token",
+    }
     site.run("""
         until cp s1/secure/management.token admin.token && previous/konsulctl acl token read -self
         mkdir a1.d""")
@@ -34,7 +37,8 @@ def migrate_from_consul(site):
     site.start("consul", "consul agent -dev -bind=$consul -client=$consul -hcl='disable_update_check = true'")
     site.run("""
         until consul kv put $at_consul legacy/greeting 'grüß dich'
-        curl -fsS -X PUT $consul:8500/v1/catalog/register -d '{"Node": "mainframe", "Address": "127.0.1.7", "Service": {"Service": "billing"}}'
+        curl -fsS -X PUT $consul:8500/v1/catalog/register \
+            -d '{"Node": "mainframe", "Address": "127.0.1.7", "Service": {"Service": "billing"}}'
         curl -fsS $consul:8500/v1/query -d '{"Name": "invoices", "Service": {"Service": "billing"}}'
         konsulctl migrate check -from=$consul
         konsulctl migrate copy -from=$consul""")
@@ -47,23 +51,45 @@ def add_team(site):
         konsulctl acl token create -namespace=payments -role-name=admin {SECRET} > team.token
         konsulctl kv put -token-file=team.token config/color blue
         until konsulctl services register $at_a1 -token-file=team.token -name=checkout -port=8081
-        konsulctl acl policy create -name=dns -rules='namespace_prefix "" {{ service_prefix "" {{ policy = "read" }} node_prefix "" {{ policy = "read" }} query_prefix "" {{ policy = "read" }} }}'
+        konsulctl acl policy create -name=dns -rules='namespace_prefix "" {{ \
+            service_prefix "" {{ policy = "read" }} \
+            node_prefix "" {{ policy = "read" }} query_prefix "" {{ policy = "read" }} }}'
         konsulctl acl token create -policy-name=dns {SECRET} > dns.token
         konsulctl acl set-agent-token $at_a1 dns @dns.token""")
 
 
 def add_mesh_service(site):
-    tokens = {name: site.run(f"konsulctl acl token create -service-identity={name} {SECRET} | tee {name}.token")
-              for name in ("api", "web")}
+    tokens = {
+        name: site.run(f"konsulctl acl token create -service-identity={name} {SECRET} | tee {name}.token")
+        for name in ("api", "web")
+    }
     upstreams = [{"destination_name": "api", "local_bind_port": 9191}]
-    (site.home / "a1.d/services.json").write_text(json.dumps({"services": [
-        {"name": "api", "port": 8080, "token": tokens["api"], "connect": {"sidecar_service": {}},
-         "check": {"http": "http://127.0.0.1:8080/", "interval": "1s"}},
-        {"name": "web", "port": 8000, "token": tokens["web"],
-         "connect": {"sidecar_service": {"proxy": {"upstreams": upstreams}}}}]}))
+    (site.home / "a1.d/services.json").write_text(
+        json.dumps(
+            {
+                "services": [
+                    {
+                        "name": "api",
+                        "port": 8080,
+                        "token": tokens["api"],
+                        "connect": {"sidecar_service": {}},
+                        "check": {"http": "http://127.0.0.1:8080/", "interval": "1s"},
+                    },
+                    {
+                        "name": "web",
+                        "port": 8000,
+                        "token": tokens["web"],
+                        "connect": {"sidecar_service": {"proxy": {"upstreams": upstreams}}},
+                    },
+                ]
+            }
+        )
+    )
     site.run("konsulctl reload $at_a1")
     for name in tokens:
-        site.start(name, f"previous/konsulctl connect proxy $at_a1 -token-file={name}.token -sidecar-for {name}")
+        site.start(
+            name, f"previous/konsulctl connect proxy $at_a1 -token-file={name}.token -sidecar-for {name}"
+        )
     site.run("""
         previous/konsulctl intention create -allow web api
         until curl -fsS -m 5 127.0.0.1:9191""")
@@ -94,10 +120,12 @@ def add_database(site):
     site.start("db1", REDIS.format("db1"))
     site.start("db2", REDIS.format("db2") + " --replicaof $db1 6379")
     token = site.run(f"""
-        konsulctl acl policy create -name=checks -rules='node_prefix "" {{ policy = "write" }} service_prefix "" {{ policy = "write" }}'
+        konsulctl acl policy create -name=checks -rules='node_prefix "" {{ policy = "write" }} \
+            service_prefix "" {{ policy = "write" }}'
         konsulctl acl token create -policy-name=checks {SECRET}""")
     (site.home / "a1.d/checks.hcl").write_text(
-        f'external_checks = ["127.0.0.0/24"]\nacl {{ tokens {{ external_checks = "{token}" }} }}')
+        f'external_checks = ["127.0.0.0/24"]\nacl {{ tokens {{ external_checks = "{token}" }} }}'
+    )
     site.stop("a1")
     site.start("a1")
     site.run("""
@@ -117,19 +145,24 @@ def add_edge_node(site):
     site.run("""
         konsulctl edge set shop -prefix=legacy/ -shared-prefix=sales/ -service=billing
         cat s1/secure/ca.pem t1/secure/ca.pem > both.pem
-        konsulctl edge token -ca-file=both.pem -server=https://{$s1,$s2,$s3,$t1,$t2,$t3}:8501 shop > shop.token
+        konsulctl edge token -ca-file=both.pem -server=https://{$s1,$s2,$s3,$t1,$t2,$t3}:8501 \
+            shop > shop.token
         konsulctl device type set sensor -publish='sensors/{device}/#' -subscribe='sensors/{device}/#'
         konsulctl device set shop.t1 -type=sensor
         konsulctl device token shop.t1 > sensor.token""")
-    site.start("shop", "konsul-edge -data-dir=shop -token-file=shop.token -http-addr=$shop:8500 "
-                       "-dns-addr=$shop:8600 -mqtt-addr=$shop:1883")
+    site.start(
+        "shop",
+        "konsul-edge -data-dir=shop -token-file=shop.token -http-addr=$shop:8500 "
+        "-dns-addr=$shop:8600 -mqtt-addr=$shop:1883",
+    )
     site.run(f"until mosquitto_pub {MQTT} -r -m 21.5")
 
 
 def add_alert(site):
     site.run("""
         konsulctl keygen > hook.key
-        konsulctl alert destination write -type=webhook -url=http://127.0.0.1:8080/ -secret-file=hook.key -group-wait=1s hook
+        konsulctl alert destination write -type=webhook -url=http://127.0.0.1:8080/ \
+            -secret-file=hook.key -group-wait=1s hook
         konsulctl alert rule write -type=healthy-instances -service=api -threshold=1 -for=1s api-down""")
     break_service(site)
 
@@ -138,8 +171,13 @@ def break_service(_site):
     for status, state in ((500, "firing"), (200, "resolved")):
         Application.alerts.clear()
         Application.status = status
-        wait_until(f"a notification that api-down is {state}", lambda state=state: any(
-            (alert["Rule"], alert["Status"]) == ("api-down", state) for alert in Application.alerts), 120)
+        wait_until(
+            f"a notification that api-down is {state}",
+            lambda state=state: any(
+                (alert["Rule"], alert["Status"]) == ("api-down", state) for alert in Application.alerts
+            ),
+            120,
+        )
 
 
 def check_everything(site):
@@ -196,6 +234,19 @@ def restore_backup(site):
         until konsulctl kv get $at_shop legacy/greeting""")
 
 
-STEPS = [start_secure_cluster, migrate_from_consul, add_team, add_mesh_service, upgrade, federate, add_database,
-         add_edge_node, add_alert, check_everything, lose_datacenter, check_everything, restore_backup,
-         check_everything]
+STEPS = [
+    start_secure_cluster,
+    migrate_from_consul,
+    add_team,
+    add_mesh_service,
+    upgrade,
+    federate,
+    add_database,
+    add_edge_node,
+    add_alert,
+    check_everything,
+    lose_datacenter,
+    check_everything,
+    restore_backup,
+    check_everything,
+]

@@ -23,13 +23,15 @@ from harness import wait_until
 
 # A restart would hide a leak, so these are killed only in the first quarter.
 MEASURED = ["s1", "s2", "t1", "t2", "a1", "shop", "api", "web"]
-# Growth from the third quarter to the last: MiB, or descriptors. Logs are compacted, so disk use is a sawtooth.
+# Growth from the third quarter to the last: MiB, or descriptors. Disk use is a sawtooth.
 ALLOWED = {"memory": (statistics.median, 4), "descriptors": (statistics.median, 8), "disk": (max, 16)}
 
 
 def inject_fault(site, rng, killable):
     seconds = rng.uniform(2, 20)
-    kind = rng.choice(["kill", "kill", "pause", "isolate", "cut", "transfer", "database", "service", "backup"])
+    kind = rng.choice(
+        ["kill", "kill", "pause", "isolate", "cut", "transfer", "database", "service", "backup"]
+    )
     say("fault:", kind)
     if kind == "kill":
         names = rng.sample(killable, rng.randint(1, len(killable)))
@@ -45,9 +47,15 @@ def inject_fault(site, rng, killable):
         time.sleep(seconds)
         process.send_signal(signal.SIGCONT)
     elif kind in ("isolate", "cut"):
-        side = "{" + ",".join(HOSTS[name] for name in (DC2 if kind == "cut" else [rng.choice([*DC1[1:], "a1"])])) + "}"
-        site.run(f"nft 'table ip fault {{ chain out {{ type filter hook input priority 0; "
-                 f"ip saddr {side} ip daddr != {side} drop; ip daddr {side} ip saddr != {side} drop; }}; }}'")
+        side = (
+            "{"
+            + ",".join(HOSTS[name] for name in (DC2 if kind == "cut" else [rng.choice([*DC1[1:], "a1"])]))
+            + "}"
+        )
+        site.run(
+            f"nft 'table ip fault {{ chain out {{ type filter hook input priority 0; "
+            f"ip saddr {side} ip daddr != {side} drop; ip daddr {side} ip saddr != {side} drop; }}; }}'"
+        )
         time.sleep(seconds)
         site.run("nft delete table ip fault")
     elif kind == "transfer":
@@ -82,7 +90,11 @@ def soak(site, seconds, rng):
         assert not ended, f"exited: {ended}"
         for loop in loops:
             goal = loop.successes + 3
-            wait_until(f"{loop.name} to recover", lambda at=loop, goal=goal: at.successes >= goal or not at.is_alive(), 120)
+            wait_until(
+                f"{loop.name} to recover",
+                lambda at=loop, goal=goal: at.successes >= goal or not at.is_alive(),
+                120,
+            )
             assert loop.is_alive(), f"{loop.name} failed; see above"
         for servers in (DC1, DC2):
             site.wait_until_healthy(servers)
@@ -96,8 +108,10 @@ def soak(site, seconds, rng):
         say(f"{loop.name}: {loop.successes} operations")
     for ledger in ledgers:
         for name in (*DC1, *DC2):
-            wait_until(f"all acknowledged writes of {ledger.prefix} on {name}",
-                       lambda ledger=ledger, name=name: ledger.is_in(site.client(name, ledger.token)))
+            wait_until(
+                f"all acknowledged writes of {ledger.prefix} on {name}",
+                lambda ledger=ledger, name=name: ledger.is_in(site.client(name, ledger.token)),
+            )
     journey.check_everything(site)
     grown = growth(*quarters[2:])
     assert not grown, f"grew: {grown}"

@@ -10,7 +10,7 @@ from harness import Api, HttpError, quietly
 
 
 class Loop(threading.Thread):
-    """Calls step(number) until `stop` is set. Faults may fail a request; a failed assertion ends the thread."""
+    """Calls step(number) until `stop` is set. Faults may fail a request; an assertion ends the thread."""
 
     def __init__(self, name, pause, step):
         super().__init__(name=name, daemon=True)
@@ -33,7 +33,9 @@ class Ledger:
         client, key = self.clients[number % len(self.clients)], f"{self.prefix}{number % 499}"
         reply = client.kv("GET", key)
         entry = reply.json()[0] if reply.status == 200 else {"Flags": 0, "ModifyIndex": 0}
-        assert entry["Flags"] >= self.acknowledged.get(key, 0), f"{key} lost write {self.acknowledged[key]}: {entry}"
+        assert entry["Flags"] >= self.acknowledged.get(key, 0), (
+            f"{key} lost write {self.acknowledged[key]}: {entry}"
+        )
         # A write that timed out may arrive later. An edge node has one writer, and no check-and-set.
         guard = "" if client.host == HOSTS["shop"] else f"&cas={entry['ModifyIndex']}"
         written = client.put(key, str(number).ljust(4096), f"?flags={number}{guard}")
@@ -47,26 +49,42 @@ class Ledger:
 
 
 def ledgers(site):
-    return [Ledger(prefix, token, [site.client(name, token) for name in names]) for prefix, token, names in (
-        ("orders/", "admin", DC1), ("invoices/", "team", ["a1"]), ("sales/till/", "admin", ["shop"]))]
+    return [
+        Ledger(prefix, token, [site.client(name, token) for name in names])
+        for prefix, token, names in (
+            ("orders/", "admin", DC1),
+            ("invoices/", "team", ["a1"]),
+            ("sales/till/", "admin", ["shop"]),
+        )
+    ]
 
 
 def churn(client, number):
     """Objects with names that are never used again, and a blocking query whose caller disconnects."""
+
     def put(path, body=None):
         reply = client.request("PUT", "/v1/" + path, body and json.dumps(body))
         if reply.status != 200:
             raise HttpError(reply.body)
         return reply
 
-    put("agent/service/register", {"ID": f"job{number % 10}", "Name": "job", "Meta": {"run": str(number)},
-                                   "Check": {"TTL": "10m", "Status": "passing"}})
+    put(
+        "agent/service/register",
+        {
+            "ID": f"job{number % 10}",
+            "Name": "job",
+            "Meta": {"run": str(number)},
+            "Check": {"TTL": "10m", "Status": "passing"},
+        },
+    )
     session = put("session/create", {"TTL": "10s", "Behavior": "delete"}).json()["ID"]
     put(f"kv/locks/{number}?acquire={session}")
     token = put("acl/token", {"ExpirationTTL": "1m"}).json()["SecretID"]
     with socket.create_connection((client.host, client.port), 5) as connection:
-        connection.sendall(f"GET /v1/health/service/s{number}?index={2**40} HTTP/1.1\r\n"
-                           f"Host: localhost\r\nX-Consul-Token: {token}\r\n\r\n".encode())
+        connection.sendall(
+            f"GET /v1/health/service/s{number}?index={2**40} HTTP/1.1\r\n"
+            f"Host: localhost\r\nX-Consul-Token: {token}\r\n\r\n".encode()
+        )
         return put("event/fire/deploy")
 
 
@@ -83,5 +101,9 @@ def call_through_mesh(_number):
 
 def loops(site, writers):
     team = site.client("a1", "team")
-    return [*(Loop(each.prefix, 0.1, each) for each in writers), Loop("churn", 1, lambda number: churn(team, number)),
-            Loop("dns", 0.1, resolve), Loop("mesh", 0.5, call_through_mesh)]
+    return [
+        *(Loop(each.prefix, 0.1, each) for each in writers),
+        Loop("churn", 1, lambda number: churn(team, number)),
+        Loop("dns", 0.1, resolve),
+        Loop("mesh", 0.5, call_through_mesh),
+    ]
