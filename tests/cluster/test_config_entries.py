@@ -44,7 +44,6 @@ REFUSED = [
     (500, "needs one of", entry("service-defaults", "a", RateLimits={"InstanceLevel": {"Routes": [{}]}})),
     (400, "20 levels", entry("proxy-defaults", "global", Config=json.loads('{"a":' * 25 + "1" + "}" * 25))),
     (500, "control character", entry("service-defaults", "a\0b")),
-    (500, "unprintable character", entry("service-defaults", "a\u200bb")),
     (500, "longer than 256", entry("service-defaults", "a" * 257)),
     (500, "not a wildcard", entry("service-defaults", "*")),
     (500, "element count 64", entry("mesh", "mesh", Meta={str(n): "" for n in range(65)})),

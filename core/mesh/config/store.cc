@@ -25,7 +25,6 @@
 #include "core/base/status.h"
 #include "core/base/time.h"
 #include "core/env/backoff.h"
-#include "core/http/uri.h"
 #include "core/mesh/config/chain.h"
 #include "core/mesh/config/entry.h"
 #include "core/mesh/config/entry_watch.h"
@@ -120,16 +119,6 @@ absl::Status CheckPermissive(Entries& before, const Entry& entry) {
       "mesh config entry");
 }
 
-// Entries are read and deleted by a URL path. One that exists already can still be changed.
-absl::Status CheckAddressable(Entries& before, const Entry& entry) {
-  if (http::IsPrintable(Name::FromKey(entry.name).name)) return absl::OkStatus();
-  KONSUL_ASSIGN_OR_RETURN(const object* present, before.Find(entry.kind, entry.name));
-  if (present != nullptr) return absl::OkStatus();
-  return absl::FailedPreconditionError(
-      absl::StrCat("config entry ", entry.kind, " ", InQuotes(entry.name),
-                   ": Name contains an unprintable character, such as a non-breaking space"));
-}
-
 // The table is shared, so one namespace must not fill it.
 absl::Status CheckShare(const state::ReadTxn& txn, const Entry& entry) {
   const Name all("", Name::FromKey(entry.name).space);
@@ -158,7 +147,6 @@ absl::StatusOr<bool> Check(StoredEntries& before, const Change& change) {
     const uint64_t index = present != nullptr ? present->at("ModifyIndex").get_uint64() : 0;
     if (index != *change.cas || (change.remove && present == nullptr)) return false;
   }
-  if (!change.remove) KONSUL_RETURN_IF_ERROR(CheckAddressable(before, entry));
   KONSUL_RETURN_IF_ERROR(CheckPermissive(before, entry));
   Changed after(before, change);
   const absl::Status valid = CheckChains(after, entry.kind, entry.name);
