@@ -148,6 +148,8 @@ spec:
     put service-defaults | app | "Protocol": "http2", "MutualTLSMode": "strict", "MaxInboundConnections": 3, "MeshGateway": {"Mode": "remote"},
       ... "UpstreamConfig": {"Defaults": {"ConnectTimeoutMs": 5, "Limits": {"MaxConnections": 6}}, "Overrides": {"Name": "DB", "Protocol": "tcp",
       ... "MeshGateway": {"Mode": "local"}, "PassiveHealthCheck": {"Interval": "2s"}}}
+    GET /v1/mesh/service-config/app?inferred=perhaps
+      < 400 true or false
     GET /v1/mesh/service-config/app?upstream=ext
       == /ProxyConfig {"protocol": "http2", "a": 1, "b": 1, "max_inbound_connections": 3}
       = /UpstreamConfigs {"*": {"protocol": "http", "connect_timeout_ms": 5, "mesh_gateway": {"Mode": "remote"}}, "ext": {"protocol": "grpc"}}

@@ -180,6 +180,7 @@ class OneDatacenter(SidecarTest):
         self.wait_for(upstream, "db")
         self.succeeds(self.api, "intention", "explain", "peer:west/web", "db")
         wait_until("the report", lambda: other.get("/v1/connect/rejections?all"))
+        self.assertEqual(other.get("/v1/connect/rejections?all=false"), [])
         self.succeeds(other, "troubleshoot", "proxy", "-upstream=peer:east/db")
 
         root, = (each["RootCert"] for each in other.get("/v1/connect/ca/roots")["Roots"] if each["Active"])

@@ -16,6 +16,7 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/string_view.h"
 #include "core/api/endpoint.h"
+#include "core/api/flag.h"
 #include "core/api/permission.h"
 #include "core/base/ids.h"
 #include "core/base/status.h"
@@ -179,8 +180,8 @@ api::Answer ReadChain(api::Call& call) {
 api::Answer ReadServiceConfig(api::Call& call) {
   if (call.rest.empty()) return absl::InvalidArgumentError("Missing service name");
   KONSUL_RETURN_IF_ERROR(CheckTenancy(call.request));
-  central::Subject subject{.service = KeyIn(call, call.rest),
-                           .inferred = call.request.HasQuery("inferred")};
+  central::Subject subject{.service = KeyIn(call, call.rest)};
+  KONSUL_ASSIGN_OR_RETURN(subject.inferred, api::ParseFlag(call.request, "inferred"));
   for (const absl::string_view name : call.request.QueryAll("upstream")) {
     subject.upstreams.emplace(name);
   }

@@ -16,6 +16,7 @@
 #include "absl/strings/string_view.h"
 #include "core/api/endpoint.h"
 #include "core/api/execute.h"
+#include "core/api/flag.h"
 #include "core/api/list.h"
 #include "core/api/mesh.h"
 #include "core/api/namespaces.h"
@@ -185,10 +186,11 @@ Answer ListReports(Call& call) {
     return rights.Reads(api::Resource::kService, report.service) &&
            rights.Reads(api::Resource::kNode, report.node);
   };
+  KONSUL_ASSIGN_OR_RETURN(const bool all, api::ParseFlag(call.request, "all"));
   return api::ListAll<Report>(
       call, visible,
       [service = std::string(call.request.Query("service").value_or("")),
-       all = call.request.HasQuery("all")](const Report& report) {
+       all](const Report& report) {
         return (all || !report.rejections.empty()) &&
                (service.empty() || absl::EqualsIgnoreCase(report.service, service));
       });
