@@ -169,5 +169,20 @@ TEST(ConsulKeys, TheGuideNamesThoseOfWhatIsNotThereYet) {
   EXPECT_THAT(unused, testing::IsEmpty());
 }
 
+// Keys without a flag have no help text from which their rows could be generated.
+TEST(Settings, EveryKeyIsInTheManual) {
+  std::set<std::string> words;
+  for (const char* page : {"reference/configuration", "reference/compatibility",
+                           "reference/metrics", "reference/audit", "guides/telemetry"}) {
+    std::ifstream file(absl::StrCat(KONSUL_SOURCE_DIR "/docs/", page, ".md"));
+    for (std::string word; file >> word;) {
+      for (const absl::string_view part : absl::StrSplit(word, absl::ByAnyChar("`.\"")))
+        words.emplace(part);
+    }
+  }
+  for (const Setting& setting : Settings())
+    EXPECT_TRUE(words.contains(setting.key.substr(setting.key.rfind('.') + 1))) << setting.key;
+}
+
 }  // namespace
 }  // namespace konsul::agent
