@@ -15,6 +15,7 @@ import signal
 import statistics
 import sys
 import time
+import unittest
 
 import journey
 import traffic
@@ -78,7 +79,18 @@ def growth(before, after):
     return grown
 
 
+def check_that_a_lost_write_is_noticed(site):
+    client = site.client("s1", "admin")
+    ledger = traffic.Ledger("lost/", "admin", [client])
+    wait_until("two writes", lambda: ledger(1) and ledger(2) and ledger.is_in(client))
+    client.kv("DELETE", "lost/1")
+    wait_until("the final check to fail", lambda: not ledger.is_in(client))
+    with unittest.TestCase().assertRaisesRegex(AssertionError, "lost write 1"):
+        ledger(1)
+
+
 def soak(site, seconds, rng):
+    check_that_a_lost_write_is_noticed(site)
     ledgers = traffic.ledgers(site)
     loops = traffic.loops(site, ledgers)
     for loop in loops:
