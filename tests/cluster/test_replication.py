@@ -563,7 +563,8 @@ class Shared(KvTest):
         for each in (one, two):
             each.write_all({f"s/{n}": each.name.encode() for n in range(10_100)})
         self.relay.heal()
-        one.wait_for("s/10099", b"dc2")
+        # The last key need not arrive last: dc2 journals each key again when it overrules dc1's value.
+        self.wait_for_tree("s/", {f"s/{n}": b"dc2" for n in range(10_100)}, one)
         reply = one.request("GET", f"{REPLICATION}/conflicts")
         self.assertEqual((len(reply.json()), reply.headers["X-Konsul-Conflicts-Dropped"]), (10_000, "100"))
 
