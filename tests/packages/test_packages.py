@@ -9,6 +9,7 @@ depends on is not looked at here, as these are Debian's packages.
 
 import os
 import pathlib
+import re
 import shutil
 import socket
 import subprocess
@@ -177,7 +178,8 @@ def main():
         print("skipped: rpmbuild is not there (Debian's package is called rpm)")
         sys.exit(SKIPPED)
     with tempfile.TemporaryDirectory() as directory:
-        packages = [package(directory, version) for version in ("0.1.0", "0.1.1")]
+        current = re.search(r"project\(.* VERSION (.*)\)", (DOCS.parent / "CMakeLists.txt").read_text())[1]
+        packages = [package(directory, version) for version in (current, f"{current}.1")]
         sys.exit(subprocess.run([*own, sys.executable, __file__, BUILD, KIND, directory,
                                  *packages]).returncode)
 
