@@ -45,7 +45,7 @@ class GoSdk(unittest.TestCase):
             "GOFLAGS": "-modcacherw -buildvcs=false",
             "GOWORK": "off",
         }
-        cls.go("mod", "edit", f"-dropreplace={MODULE}")
+        cls.go("mod", "edit", f"-dropreplace={MODULE}", f"-droprequire={MODULE}")
         cls.go("get", f"{MODULE}@{VERSION}")
 
     @classmethod
