@@ -15,6 +15,7 @@
 #include "cmd/flags/nearest.h"
 #include "cmd/flags/read_file.h"
 #include "cmd/konsulctl/json.h"
+#include "core/base/utf8.h"
 #include "core/jsonschema/schema.h"
 #include "core/yaml/load.h"
 
@@ -27,7 +28,6 @@ constexpr size_t kFileBytesMax = 64 << 20, kSourceBytesMax = 256 << 20;
 constexpr char kSchemaText[] =
 #include <resources_schema.inc>
 
-#include "core/base/utf8.h"
     ;
 
 // Null for a string.

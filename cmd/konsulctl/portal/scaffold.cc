@@ -11,6 +11,7 @@
 #include "cmd/konsulctl/api.h"
 #include "cmd/konsulctl/json.h"
 #include "core/base/check.h"
+#include "core/base/utf8.h"
 #include "core/jsonschema/schema.h"
 #include "core/record/json_view.h"
 #include "re2/re2.h"
@@ -178,7 +179,6 @@ Scaffold Scaffold::Of(std::vector<Document> documents, Lines& problems) {
 
 std::vector<Scaffold> Scaffold::BuiltIn() {
   static constexpr const char* kTexts[] = {
-#include "core/base/utf8.h"
 #include "templates.inc"
   };
   std::vector<Scaffold> all;
