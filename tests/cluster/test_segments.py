@@ -14,7 +14,7 @@ from harness import HTTP_PORT, Api, ClusterTest, Reply, Server, wait_until
 from test_websocket import WebSocket
 
 META = "consul-network-segment"
-SOURCE = "127.67.1.1"
+SOURCE = "127.17.1.1"  # outside the subnets that the harness gives to agents
 FAST = "-raft-multiplier=1"
 # Each shows "vault" to a client that may discover the segment db.
 TARGETS = """/v1/catalog/nodes /v1/catalog/nodes?node-meta=rack:1 /v1/catalog/services
@@ -229,9 +229,9 @@ class Discovery(SegmentTest):
                 "GET", "/v1/segments/self").json()["Segment"] == wanted)
 
     def test_cidrs_decide_for_direct_clients_and_pin_nodes(self) -> None:
-        self.define("web", cidrs=("127.67.0.0/16",))
-        self.define("db", cidrs=("127.67.1.0/31",))
-        near, far = api_from(SOURCE, self.server), api_from("127.67.1.2", self.server)
+        self.define("web", cidrs=("127.17.0.0/16",))
+        self.define("db", cidrs=("127.17.1.0/31",))
+        near, far = api_from(SOURCE, self.server), api_from("127.17.1.2", self.server)
         self.addCleanup(near.close)
         self.addCleanup(far.close)
         for _ in range(2):
@@ -239,14 +239,14 @@ class Discovery(SegmentTest):
                              [["vault-host"], ["front-host"], []])
             for transport in ("+tcp", "+notcp"):
                 self.assertEqual([dig(self.server, transport, "-b", source, "api.service.consul")
-                                  for source in (SOURCE, "127.67.1.2", "127.0.0.1")],
+                                  for source in (SOURCE, "127.17.1.2", "127.0.0.1")],
                                  [["192.0.2.9"], ["192.0.2.1"], []])
         self.assertEqual(self.ids(far, **{"X-Forwarded-For": SOURCE}), ["front-host"])
         self.assertEqual(near.request("GET", "/v1/segments/self").json(),
                          {"Segment": "db", "Source": "cidr", "Restricted": True, "Discover": ["db"]})
-        self.define("db", cidrs=("127.67.1.0/31", "192.0.2.1/32"))
+        self.define("db", cidrs=("127.17.1.0/31", "192.0.2.1/32"))
         self.assertEqual([self.ids(near), self.ids(far)], [["front-host", "vault-host"], []])
-        self.assertEqual(dig(self.server, "-b", "127.67.1.2", "api.service.consul"), [])
+        self.assertEqual(dig(self.server, "-b", "127.17.1.2", "api.service.consul"), [])
 
         saved = f"{self.directory}/snapshot"
         self.assertEqual(self.server.ctl("snapshot", "save", saved).returncode, 0)
