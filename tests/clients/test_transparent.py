@@ -17,6 +17,7 @@ import clients  # noqa: F401  (it extends the path)
 from acl_support import ROOT, AclTest, Client
 from envoy_mesh import ADMIN_PORT, APP_PORT, GRPC_PORT, PROXY_PORT, Json, Mesh, Proxy
 from harness import BIN, DEADLINE, Server, wait_until
+from secured import Authority
 
 ISOLATED = "KONSUL_TEST_TRANSPARENT"
 AGENT, AGENT6 = "10.78.0.1", "fd78::1"
@@ -32,16 +33,21 @@ ip address add {AGENT}/24 dev hub
 ip address add {AGENT6}/64 dev hub nodad
 exec "$@"
 """
-# Responds with its name and the address that the connection came from.
+# Responds with its name and the address that the connection came from. A certificate and key turn on TLS.
 APP = f"""
-import http.server, socket, socketserver, sys
+import http.server, socket, socketserver, ssl, sys
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         self.send_response(200)
         self.end_headers()
         self.wfile.write(f"{{sys.argv[1]}} {{self.client_address[0].removeprefix('::ffff:')}}".encode())
 socketserver.TCPServer.address_family = socket.AF_INET6
-socketserver.ThreadingTCPServer(("::", {APP_PORT}), Handler).serve_forever()
+server = socketserver.ThreadingTCPServer(("::", 443 if sys.argv[2:] else {APP_PORT}), Handler)
+if sys.argv[2:]:
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(*sys.argv[2:])
+    server.socket = context.wrap_socket(server.socket, server_side=True)
+server.serve_forever()
 """
 GUIDE = pathlib.Path(__file__).resolve().parents[2] / "docs/guides/transparent-proxy.md"
 
@@ -85,7 +91,7 @@ class Pods(Mesh):
     def curl(self, source: str, address: str, *flags: str) -> str:
         """The response; empty after a failure."""
         return subprocess.run(
-            [*self.enter(source), "setpriv", "--reuid=1000", "curl", "-fsm3", *flags, f"http://{address}"],
+            [*self.enter(source), "setpriv", "--reuid=1000", "curl", "-fsm3", *flags, address],
             capture_output=True, text=True, check=False).stdout
 
 
@@ -192,6 +198,26 @@ class BuiltIn(PodTest):
         self.prints("app can reach ext", 0, "intention", "explain", "app", "ext")
         pods.intentions("ext", app="deny")
         self.gets("", "app", outside[0])
+
+    def test_a_service_of_a_peer(self) -> None:
+        host = "10.78.0.254"
+        shell(f"ip address replace {host}/24 dev hub")
+        west = Pods(self.pods.stack, Client(self.adopt(Server("west", host, self.directory, [
+            "-dev", f"-bind={host}", f"-client={host}"]).start())))
+        token = wait_until("a token", lambda: west.agent.call(
+            "POST", "/v1/peering/token", {"PeerName": "east"}))
+        self.root.call("POST", "/v1/peering/establish", {"PeerName": "west", **token})
+        west.register_with_sidecar("web", "far")
+        west.run("far", "proxy", "-sidecar-for=far")
+        west.write("exported-services", "default",
+                   Services=[{"Name": "web", "Consumers": [{"Peer": "east"}]}])
+        self.service("app")
+        self.service("web")
+        self.pods.intentions("web", app="allow")
+        self.gets(f"far {west.host('far')}", "app", "web.virtual.west.peer.consul")
+        self.gets("web 127.0.0.1", "app", "web.virtual.consul")
+        west.intentions("web", {"Name": "app", "Peer": "east", "Action": "deny"})
+        self.gets("", "app", "web.virtual.west.peer.consul")
 
     def test_dialed_directly_and_permissive(self) -> None:
         pods = self.pods
@@ -304,6 +330,30 @@ class Envoy(BuiltIn):
         self.gets(f"outside {pods.host('exit')}", "app", f"ext.test:{APP_PORT}")
         self.gets(f"outside {pods.host('app')}", "app", f"other.test:{APP_PORT}")
         self.gets("web 127.0.0.1", "app", f"web.virtual.consul:{APP_PORT}")
+
+    def test_a_destination_with_tls(self) -> None:
+        pods, authority = self.pods, Authority(self.directory)
+        name, pair = "server.dc1.consul", authority.issue("server")
+        pathlib.Path("/etc/hosts").write_text(f"{pods.host('outside')} {name} other.test\n")
+        app = self.enterContext(subprocess.Popen(
+            [*pods.enter("outside"), sys.executable, "-c", APP, "secure", pair.cert, pair.key],
+            stderr=subprocess.DEVNULL))
+        self.addCleanup(app.kill)
+        destination = {"Addresses": [name], "Port": 443}
+        pods.write("service-defaults", "ext", Destination=destination)
+        pods.write("terminating-gateway", "exit", Services=[{"Name": "ext"}])
+        pods.register("exit", Kind="terminating-gateway", Port=PROXY_PORT)
+        pods.envoy("exit", "-gateway=terminating")
+        pods.intentions("ext", app="allow")
+        self.service("app")
+        self.gets(f"secure {pods.host('exit')}", "app", f"https://{name}", "-k")
+        self.gets(f"secure {pods.host('app')}", "app", "https://other.test", "-k")
+        # Now the gateway encrypts, and verifies the server's name.
+        pods.write("service-defaults", "ext", Protocol="http", Destination=destination)
+        for sni, expected in ((name, f"secure {pods.host('exit')}"), ("other.test", "")):
+            pods.write("terminating-gateway", "exit",
+                       Services=[{"Name": "ext", "CAFile": authority.file, "SNI": sni}])
+            self.gets(expected, "app", f"{name}:443")
 
     def test_an_api_gateway_as_the_source(self) -> None:
         pods = self.pods

@@ -169,6 +169,13 @@ class Assistants(SecuredTest):
         self.assertIn("data", preview)
         self.assertIn("ID", call("apply", token=preview["data"]["Token"])["data"])
 
+    def test_only_the_newest_previews_are_kept(self):
+        call = self.mcp("-allow-writes")
+        tokens = [call("plan", resources=keys({"app/port": str(n)}))["data"]["Token"] for n in range(33)]
+        self.assertIn("error", call("apply", token=tokens[0]))
+        self.assertEqual(call("apply", token=tokens[1]), {"data": {"Applied": 1}})
+        self.assertEqual(self.port(), 1)
+
     def test_the_token_is_limited_suspended_and_audited(self):
         token = self.admin.token(rules(key_prefix={"app/": "write", "konsul/owners/": "read"}))
         call = self.mcp("-allow-writes", token=token["SecretID"])

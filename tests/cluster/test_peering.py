@@ -5,6 +5,7 @@ import json
 import pathlib
 import unittest
 
+from federated import FederationTest, acls
 from harness import Cluster, Server, wait_until
 from secured import DENY, VERIFY, Authority, Client, SecuredTest, configure
 
@@ -108,6 +109,33 @@ class Peering(SecuredTest):
 
     def wait_for_peering(self, node: Server, text: str) -> None:
         wait_until(text, lambda: text in self.ctl(node, "peering read -name=other"))
+
+
+class Standby(FederationTest):
+    def test_its_peering_outlasts_the_promotion(self) -> None:
+        primary, standby = self.federation(**acls())
+        other = self.datacenter("dc3")
+        primary.ctl("dr", "setup", "-standby=dc2").check_returncode()
+        standby.wait_for_stream("dr")
+        for ours, name in (primary, "one"), (standby, "two"):
+            token = ours.call("POST", "/v1/peering/token", {"PeerName": "other"})
+            other.call("POST", "/v1/peering/establish", {"PeerName": name, **token})
+        for each, peer in (primary, "other"), (other, "two"):
+            each.put("/v1/config", {"Kind": "exported-services", "Name": "default",
+                                    "Services": [{"Name": "web", "Consumers": [{"Peer": peer}]}]})
+
+        def exchange(address: str) -> None:
+            for each in standby, other:
+                each.register("host", address, "web")
+            wait_until("both imports", lambda: [address, address] == [
+                row["Address"] for each, peer in ((standby, "other"), (other, "two"))
+                for row in each.get(f"/v1/catalog/service/web?peer={peer}")])
+
+        exchange("192.0.2.1")
+        self.assertEqual(other.get("/v1/catalog/service/web?peer=one"), [])
+        primary.kill()
+        standby.ctl("dr", "promote", "-force", "-yes").check_returncode()
+        exchange("192.0.2.2")
 
 
 if __name__ == "__main__":

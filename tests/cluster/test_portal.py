@@ -81,6 +81,13 @@ class Portal(FederationTest):
             self.exits(0, "", one, "new", "-yes", "cron-job", "name=007", f"schedule={text}")
             self.assertEqual(json.loads(one.read("007/config")), {"schedule": text, "retries": 3})
 
+    def test_a_search_continues_after_a_page_without_matches(self):
+        one = self.datacenter("dc1")
+        for name in (*(f"s-{number}" for number in range(2048)), "wanted"):
+            one.register(name[-1], "192.0.2.1", name)
+        self.assertEqual(one.get("/v1/portal/services?q=wanted")["Items"], [])
+        self.exits(0, '"wanted"', one, "catalog", "search", "-format=json", "wanted")
+
     def test_preview_in_a_secondary_datacenter(self):
         one, two = self.federation(**acls())
         wait_until(
