@@ -43,6 +43,20 @@ def ask(method, path, body=None):
             time.sleep(0.1)
 
 
+def check_release_image_is_reproducible(directory):
+    storage = pathlib.Path(directory, "storage.conf")
+    storage.write_text(f'[storage]\ndriver="vfs"\ngraphroot="{directory}/store"\nrunroot="{directory}/run"\n')
+    env = {"SOURCE_DATE_EPOCH": "1700000000", **os.environ,
+           "CONTAINERS_STORAGE_CONF": str(storage), "BUILDAH_ISOLATION": "chroot"}
+    architecture, sums = run("dpkg", "--print-architecture").strip(), []
+    for copy in ("first", "second"):
+        dist = shutil.copytree(ROOT / "out/dist", pathlib.Path(directory, copy))
+        run(ROOT / "cmd/packages/images.sh", dist, architecture, "konsul", env=env)
+        assert ".oci.tar: OK" in run("sha256sum", "--check", "SHA256SUMS", cwd=dist)
+        sums.append((dist / "SHA256SUMS").read_text())
+    assert sums[0] == sums[1], sums
+
+
 def test(directory):
     def buildah(*words, **more):
         return run("buildah", "--root", f"{directory}/store", "--runroot", f"{directory}/run",
@@ -59,6 +73,7 @@ def test(directory):
     buildah("commit", "--rm", container, "docker.io/library/debian:12-slim")
 
     buildah("tag", "docker.io/library/debian:12-slim", "docker.io/library/debian:12")
+    check_release_image_is_reproducible(directory)
     cache = run("ccache", "--get-config", "cache_dir").strip()
     mounts = ["-v", f"{cache}:/root/.cache/ccache"]
     # Behind a TLS proxy, npm in the build stage needs the CAs that this machine's npm trusts.
