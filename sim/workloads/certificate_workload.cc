@@ -2,7 +2,6 @@
 // an operator who is sometimes late; agents renew theirs by auto_encrypt. In the end every agent
 // must be able to connect again. With `autoConfig`, agents join by a JWT, and invalid ones must be
 // refused.
-#include <algorithm>
 #include <boost/json.hpp>
 #include <functional>
 #include <list>
@@ -62,6 +61,7 @@ class CertificateWorkload final : public Workload {
             .verify_incoming = true, .verify_outgoing = true, .verify_server_hostname = true});
     options.signs_agents = !auto_config_;
     if (auto_config_) UseAutoConfig(options, true);
+    on_host_[options.http.front().host] = &servers_.back();
     names_[&servers_.back()] = absl::StrCat("server.", options.datacenter, ".consul");
     if (options.datacenter == context_.experiment.datacenters[0].name)
       addresses_.push_back(options.server_address);
@@ -138,15 +138,24 @@ class CertificateWorkload final : public Workload {
     ++rotated_;
   }
 
+  // A deployed one: a server that was removed early never learned the agents' CA.
+  sim::Tls& ServerFor(const sim::Tls& agent) {
+    for (const Site& site : context_.sites) {
+      for (const Site::Node& each : site.servers) {
+        sim::Tls* server = on_host_.at(each.http.host);
+        if (names_.at(server) == names_.at(&agent)) return *server;
+      }
+    }
+    KONSUL_CHECK(false, "no server is named ", names_.at(&agent));
+  }
+
   // A handshake between the agent and a server, over a connection of the auditor's own.
   absl::Status Connect(const env::Env& env, sim::Tls& agent) {
     KONSUL_ASSIGN_OR_RETURN(const auto listener, env.network.Listen({context_.auditor->ip(), 0}));
     KONSUL_ASSIGN_OR_RETURN(auto dialled, env.network.Dial(listener->local(), env.After(1s)));
     KONSUL_ASSIGN_OR_RETURN(auto accepted, listener->Accept(env.After(1s)));
     const auto client = agent.Connect(std::move(dialled), true, "");
-    const auto is_local = [&](const sim::Tls& each) { return names_[&each] == names_[&agent]; };
-    const auto server = std::ranges::find_if(servers_, is_local)
-                            ->Accept(env::NodeTls::Port::kRpc, std::move(accepted));
+    const auto server = ServerFor(agent).Accept(env::NodeTls::Port::kRpc, std::move(accepted));
     fiber::Group dials(env.scheduler);
     dials.Spawn("dial", [&] { client->Handshake(env.After(1s)).IgnoreError(); });
     KONSUL_RETURN_IF_ERROR(server->Handshake(env.After(1s)));
@@ -184,6 +193,7 @@ class CertificateWorkload final : public Workload {
   sim::Host& host_;
   std::list<sim::Tls> servers_, agents_;
   std::map<const sim::Tls*, std::string> names_;  // of each node's servers; never iterated
+  std::map<std::string, sim::Tls*> on_host_;      // the server at each IP address
   bool is_late_ = false;
   uint64_t rotated_ = 0;
 };
