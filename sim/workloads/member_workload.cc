@@ -71,6 +71,16 @@ absl::StatusOr<boost::json::array> GetList(const env::Env& env, const env::Endpo
   return value.as_array();
 }
 
+// Gossip reconnects to failed members, but not to those that left: the agent has to join again.
+bool KnowsServer(const gossip::Gossip& pool) {
+  bool known = false;
+  pool.ForEachServer(
+      [&](const gossip::Member& server) { known |= server.state != gossip::State::kLeft; });
+  return known;
+}
+
+bool MustJoin(const gossip::Gossip& pool) { return pool.members_up() < 2 || !KnowsServer(pool); }
+
 class MemberWorkload final : public Workload {
  public:
   MemberWorkload(Context& context, uint64_t agents)
@@ -140,9 +150,9 @@ class MemberWorkload final : public Workload {
     if (!AwaitRemoval(env, agent)) return;
     fiber::Group serving(env.scheduler);
     serving.Spawn("gossip", [&] { driver.Run(*ports); });
-    while (driver.gossip().members_up() < 2 || !agent.registered) {
+    while (MustJoin(driver.gossip()) || !agent.registered) {
       const env::Endpoint server = AnyServer();
-      if (driver.gossip().members_up() < 2) {
+      if (MustJoin(driver.gossip())) {
         (void)driver.Join({{server.host, kGossipPort}});
       } else {
         Register(env, server, agent);
@@ -152,7 +162,8 @@ class MemberWorkload final : public Workload {
     const bool leaves = &agent != &agents_.front() && random_.Chance(1, 3);
     const Duration there = std::chrono::milliseconds(random_.Between(1, kThereMaxMs));
     if (!leaves || !env.Sleep(there).ok() || healed_) {
-      while (env.Sleep(1min).ok()) {  // it may wake early
+      while (env.Sleep(kTimeout).ok()) {
+        if (!KnowsServer(driver.gossip())) (void)driver.Join({{AnyServer().host, kGossipPort}});
       }
       return;
     }

@@ -81,6 +81,18 @@ class Gossip(ClusterTest):
                 "PUT", f"/v1/agent/force-leave/{agent.name}?prune") and agent.name not in members(server))
         wait_until("only the server", lambda: len(server.api.request("GET", "/v1/catalog/nodes").json()) == 1)
 
+    def test_agents_that_know_only_each_other_rejoin_the_server(self):
+        cluster = self.cluster(3, start=False)
+        server = cluster[0]
+        server.start()
+        agents = [self.agent(cluster) for _ in range(2)]
+        everybody = {each.name: ALIVE for each in (server, *agents)}
+        self.wait_for_members(agents, everybody)
+        self.assertEqual(server.stop(), 0)  # before bootstrap, it leaves and forgets its peers
+        self.wait_for_members(agents, {**everybody, "n1": LEFT})
+        server.start()
+        self.wait_for_members([server, *agents], everybody)
+
     def test_a_server_that_was_removed_has_left_once_it_ends(self):
         cluster = self.cluster(4)
         self.wait_for_members(cluster, {"n1": ALIVE, "n2": ALIVE, "n3": ALIVE, "n4": ALIVE})
