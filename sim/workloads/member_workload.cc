@@ -31,6 +31,7 @@ constexpr uint64_t kThereMaxMs = 20'000;
 constexpr Duration kGoodBye = 10s;  // takes less
 constexpr Duration kRemoval = 20s;
 constexpr Duration kTimeout = 5s;
+constexpr Duration kRejoinInterval = 5s;
 constexpr Duration kBetweenLooks = 500ms;
 // Who was taken for failed is tried again, refutes it, and everybody hears of that.
 constexpr Duration kAgreement = 60s;
@@ -162,7 +163,7 @@ class MemberWorkload final : public Workload {
     const bool leaves = &agent != &agents_.front() && random_.Chance(1, 3);
     const Duration there = std::chrono::milliseconds(random_.Between(1, kThereMaxMs));
     if (!leaves || !env.Sleep(there).ok() || healed_) {
-      while (env.Sleep(kTimeout).ok()) {
+      while (env.Sleep(kRejoinInterval).ok()) {
         if (!KnowsServer(driver.gossip())) (void)driver.Join({{AnyServer().host, kGossipPort}});
       }
       return;
