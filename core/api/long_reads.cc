@@ -94,7 +94,10 @@ const absl::Status& FrozenTables::BecomeLong() const {
 
 bool FrozenTables::GiveWay() const {
   fiber::Scheduler& scheduler = reads_.env_.scheduler;
-  const bool goes_on = room_ > 0 || mutation::On(Mutation::kListInOneTurn);
+  // A task may open several FrozenTables in one turn. They share that turn's budget.
+  const bool spent =
+      reads_.turn_ == scheduler.switches() && reads_.turn_bytes_ >= reads_.options_.piece_bytes;
+  const bool goes_on = (room_ > 0 && !spent) || mutation::On(Mutation::kListInOneTurn);
   if (goes_on && !scheduler.Fires(BuggifySite::kForcedYield)) return status_.ok();
   if (!BecomeLong().ok()) return false;
   status_ = scheduler.YieldInBackground();

@@ -168,6 +168,25 @@ TEST_F(LongReadsTest, ATransactionThatWritesReadsNoMoreInATurn) {
   EXPECT_LE(store.most_in_a_turn, 2);
 }
 
+TEST_F(LongReadsTest, ReadsOfOneFiberShareATurn) {
+  constexpr int kReads = 100, kRowsPerTurn = 10;
+  CountingStore store(store_, scheduler_);
+  api::Node node(node_.env, PartsWith(store),
+                 {.long_reads = {.piece_bytes = kRowsPerTurn * api::LongReads::kRowBytes}});
+  fiber::Group group(scheduler_);
+  group.Spawn("task", [&] {
+    const api::FrozenTables outer(node.long_reads, store);
+    for (int i = 0; i < kReads; ++i) {
+      EXPECT_FALSE(api::FrozenTables(node.long_reads, store).Get(state::Table::kKv, "a"));
+      EXPECT_FALSE(outer.Get(state::Table::kKv, "a"));
+    }
+  });
+  for (int i = 0; i < kReads; ++i) scheduler_.RunTurn(clock_.Now(), 1'000'000);
+  EXPECT_EQ(store.all, 2 * kReads);
+  EXPECT_EQ(store.most_in_a_turn, kRowsPerTurn);
+  EXPECT_EQ(node.long_reads.open(), 0u);
+}
+
 TEST_F(LongReadsTest, RequestsThatComeTogetherShareATurn) {
   constexpr int kRows = 20, kPiece = 4000;
   Fill(kRows);
