@@ -50,7 +50,8 @@ class UpgradeWorkload final : public Workload, public checkers::ServerOracle {
   }
 
   void Healed(bool all) override {
-    if (!all || alone_) return;
+    // An operator may have added an old server, which cannot join until it is upgraded.
+    if (!all || (alone_ && !context_.experiment.has_operator())) return;
     const std::vector<Machine> machines = context_.provisioner->Machines();
     for (size_t i = 0; i < machines.size(); ++i) {
       if (std::exchange(*levels_[i], state::kLevelMax) == state::kLevelMax) continue;
