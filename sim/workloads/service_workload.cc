@@ -40,8 +40,6 @@ constexpr uint64_t kChangesInARow = 4;
 constexpr Duration kBetweenRounds = 200ms;
 constexpr Duration kChangeTimeout = 20s;
 constexpr uint64_t kPauseMaxMs = 100;
-// A server may still apply the last request of a killed client, for example after a failed accept.
-constexpr Duration kLateRequest = 2s;
 
 // The text or number there; empty when there is none.
 std::string TextAt(const boost::json::value& value, const char* pointer) {
@@ -212,7 +210,7 @@ class ServiceWorkload final : public Workload {
     // Connections of before may lead nowhere, without anybody's fault.
     host_.Kill();
     if (context_.may_be_ruined()) return;
-    context_.stage.RunUntilTrue([this] { return context_.failed(); }, kLateRequest);
+    AwaitHeldWrites(context_);
     context_.Phase("services are watched");
     context_.Checks("watch-completeness");
     watchers_.longest_wait = kLongWait;

@@ -229,6 +229,7 @@ class TreeWorkload final : public Workload {
   void Settle() override {
     host_.Kill();
     if (context_.may_be_ruined()) return;
+    AwaitHeldWrites(context_);
     context_.Phase("trees are deleted");
     context_.Checks("watch-completeness");
     watchers_.longest_wait = kLongWait;

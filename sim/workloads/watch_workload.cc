@@ -203,6 +203,7 @@ class WatchWorkload final : public Workload {
     // Connections of before may lead nowhere, without anybody's fault.
     host_.Kill();
     if (context_.may_be_ruined()) return;
+    AwaitHeldWrites(context_);
     context_.Phase("changes are watched");
     context_.Checks("watch-completeness");
     watchers_.longest_wait = kLongWait;

@@ -32,6 +32,10 @@ constexpr Duration kLookEvery = 20ms;
 constexpr int kTries = 5;
 // What was under way has happened by then, or never will.
 constexpr Duration kSettled = 3s;
+// A server may still apply the last request of a killed client, for example after a failed accept.
+constexpr Duration kLateRequest = 2s;
+// An agent holds a request while it has no server, even if the client has timed out.
+constexpr Duration kAgentHoldMax = 10s;
 
 class Watcher {
  public:
@@ -140,6 +144,11 @@ absl::StatusOr<WatchedValues> ReadKeys(const std::string&, absl::string_view bod
 
 void RunWatcher(const env::Env& env, size_t watcher, Watchers& shared) {
   Watcher(env, watcher, shared).Run();
+}
+
+void AwaitHeldWrites(Context& context) {
+  context.stage.RunUntilTrue([&] { return context.failed(); },
+                             context.agents.empty() ? kLateRequest : kAgentHoldMax);
 }
 
 absl::Status UntilDone(const env::Env& env, absl::FunctionRef<absl::Status()> change) {

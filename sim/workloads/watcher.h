@@ -44,6 +44,8 @@ void RunWatcher(const env::Env& env, size_t watcher, Watchers& shared);
 
 // For whoever makes the changes that watchers have to learn of, when all is well.
 
+// Call first, outside a fiber: an abandoned write of the fault phase could overwrite the changes.
+void AwaitHeldWrites(Context& context);
 // Makes a change, again while it is Unavailable: where links have long tails and elections come
 // early, leaders change without any fault, and what was under way may have been done or not.
 absl::Status UntilDone(const env::Env& env, absl::FunctionRef<absl::Status()> change);
