@@ -174,7 +174,8 @@ std::vector<std::unique_ptr<Workload>> MakeWorkloads(Context& context) {
   for (size_t i = 0; i < WorkloadTypes().size(); ++i) {
     const WorkloadType& type = WorkloadTypes()[i];
     context.BeginWorkload(i);
-    std::unique_ptr<Workload> workload = type.make == nullptr ? nullptr : type.make(context);
+    if (type.make == nullptr || context.skipped.contains(type.name)) continue;
+    std::unique_ptr<Workload> workload = type.make(context);
     if (workload == nullptr) continue;
     for (const auto& each : type.invariants) context.in_use.push_back(each.name);
     out.push_back(std::move(workload));

@@ -72,6 +72,8 @@ TEST(Composition, AConflictIsRefusedWithItsReason) {
 TEST(Composition, WhatIsSwitchedOffIsReported) {
   EXPECT_THAT(RunCombined(Combined("{name: a, type: program}", 0)).unchecked,
               ElementsAre(Pair("program", "the first datacenter has no agents")));
+  EXPECT_THAT(RunCombined(Combined("{name: a, type: peering}", 0)).unchecked,
+              ElementsAre(Pair("peering", "the topology has one datacenter")));
   EXPECT_THAT(
       RunCombined(Combined("{name: a, type: stale-read}", 0, "  invariants: [{type: quorums}]"))
           .unchecked,
