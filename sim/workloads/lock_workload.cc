@@ -98,7 +98,11 @@ class LockWorkload final : public Workload, private checkers::ServerOracle {
   }
   void Decided(const Output& output) override {
     const Duration now = clients_.context.Now();
-    if (output.status.role == raft::Role::kLeader) clients_.expiry.OnLeader(now, doubt_);
+    if (output.status.role == raft::Role::kLeader) {
+      // A single server sends no heartbeats, so it leads even while it has no output.
+      clients_.expiry.OnLeader(now, output.status.term == single_term_ ? now : doubt_);
+      single_term_ = output.raft.configuration().voters.size() == 1 ? output.status.term : Term();
+    }
     if (clients_.context.restores.Since(now)) clients_.leases.OnRestore();
     if (output.status.configuration_index != configuration_) {
       configuration_ = output.status.configuration_index;
@@ -158,6 +162,7 @@ class LockWorkload final : public Workload, private checkers::ServerOracle {
   LockClients clients_;
   uint64_t count_ = 0;
   Index configuration_;
+  Term single_term_;                     // of the last leader, if it was the only voter
   std::map<NodeId, std::string> hosts_;  // of all servers so far
   Duration doubt_{};                     // see SessionExpiry::OnLeader
 };
