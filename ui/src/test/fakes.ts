@@ -56,7 +56,7 @@ export async function fakeFetch(input: string, init: RequestInit = {}): Promise<
 
   const name = `${method} ${path}`;
   const matches = (key: string) => key.endsWith('*') && name.startsWith(key.slice(0, -1));
-  const key = routes.has(name) ? name : [...routes.keys()].findLast(matches);
+  const key = routes.has(name) ? name : [...routes.keys()].filter(matches).at(-1);
   const handler = key ? routes.get(key) : reply(501, `No mock for ${name}`);
   const result: unknown = typeof handler === 'function' ? await handler(request) : handler;
   if (result instanceof Response) return result;

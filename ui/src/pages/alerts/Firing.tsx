@@ -72,7 +72,7 @@ export function FiringAlerts() {
           <Table
             label="Firing alerts"
             columns={ALERT_COLUMNS}
-            rows={rows.toSorted(byUrgency).slice(0, SHOWN)}
+            rows={[...rows].sort(byUrgency).slice(0, SHOWN)}
             rowKey={(a) => a.ID}
           />
         )}

@@ -61,7 +61,7 @@ const AnomalyList = ({ of }: { of: Resource<Anomaly[]> }) => (
   <List
     title="Open and past anomalies"
     of={of}
-    select={(rows) => rows.toSorted(byUrgency)}
+    select={(rows) => [...rows].sort(byUrgency)}
     columns={COLUMNS}
     rowKey={(a) => a.ID}
   />
@@ -115,7 +115,7 @@ export default function Anomalies() {
             <List
               title="Watches"
               of={watches}
-              select={(rows) => rows.toSorted((a, b) => Number(!a.Error) - Number(!b.Error))}
+              select={(rows) => [...rows].sort((a, b) => Number(!a.Error) - Number(!b.Error))}
               columns={WATCH_COLUMNS}
               rowKey={(w) => w.Name}
             />

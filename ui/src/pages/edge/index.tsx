@@ -79,7 +79,7 @@ function Nodes() {
           </>
         }
         of={conflicts}
-        select={(rows) => rows.toReversed()}
+        select={(rows) => [...rows].reverse()}
         columns={CONFLICT_COLUMNS}
         rowKey={(c) => c.ID}
       />

@@ -11,7 +11,7 @@ interface Verdict {
 /** Whether the draft satisfies the JSON Schemas that cover the key. Renders nothing without any. */
 export function SchemaStatus({ name, bytes }: { name: string; bytes: Content['bytes'] }) {
   const schemas = useFetch<{ Prefix: string }[]>('/v1/schemas').data;
-  const prefix = schemas?.findLast(({ Prefix }) => name.startsWith(Prefix))?.Prefix;
+  const prefix = schemas?.filter(({ Prefix }) => name.startsWith(Prefix)).at(-1)?.Prefix;
   const settled = useDebounced(bytes, 300);
   const [result, setResult] = useState<{ bytes: Content['bytes']; verdict: Verdict }>();
   useEffect(() => {

@@ -41,7 +41,7 @@ const ENCODINGS = [
   { value: 'base64', label: 'Base64' },
 ] as const;
 
-export const fileName = (key: string) => key.split('/').findLast(Boolean) ?? 'value';
+export const fileName = (key: string) => key.split('/').filter(Boolean).at(-1) ?? 'value';
 
 /** Validates after a pause in typing. Undefined until there is a result for this text. */
 function useValidation(format: Language, text: string) {

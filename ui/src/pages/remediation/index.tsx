@@ -139,7 +139,7 @@ function Overview() {
         title="Runs"
         description="Newest first. Open a run to see its events, approve it or cancel it."
         of={runs}
-        select={(rows) => rows.toReversed()}
+        select={(rows) => [...rows].reverse()}
         columns={RUN_COLUMNS}
         rowKey={(r) => r.ID}
       />

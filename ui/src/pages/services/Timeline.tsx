@@ -105,7 +105,7 @@ export default function Timeline({ service }: { service: string }) {
             <Changes
               title="Changes"
               note={`Newest first.${r.Truncated ? ' Older changes are omitted.' : ''}`}
-              changes={r.Changes?.toReversed()}
+              changes={r.Changes?.slice().reverse()}
             />
           </>
         )}
