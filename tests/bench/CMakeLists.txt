@@ -20,5 +20,5 @@ set_target_properties(linearizability-bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY 
 
 if(KONSUL_TESTS)
   konsul_test(tests_bench_test SRCS history_test.cc siege_verdict_test.cc statistics_test.cc DEPS tests_bench)
-  konsul_script_tests(bench SMOKE results)
+  konsul_script_tests(bench SMOKE fleet results)
 endif()

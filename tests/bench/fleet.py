@@ -1,7 +1,7 @@
 """A large datacenter: three servers, many gossip members, and lightweight agents.
 
 All agents connect to the leader and hold one blocking query. Then the leader is killed, and all of them
-reconnect to the other servers. Every process needs a descriptor for each agent, and 2,100 more.
+reconnect to the other servers. Every process needs a descriptor for each agent, and 3,072 more.
 """
 
 import argparse
@@ -20,6 +20,11 @@ from deployment import Datacenter, Server, cpu_seconds, memory_bytes, program, s
 from report import figure
 
 TIMEOUT = 300
+
+
+def most_agents(descriptors: int) -> int:
+    """A server keeps 2,816 descriptors for itself, and at least 256 for HTTP clients."""
+    return min(25_000, descriptors - 2816 - 256)
 
 
 def registrations(count: int) -> Iterator[str]:
@@ -164,7 +169,7 @@ def measure(options: argparse.Namespace) -> report.Outcome:
 
 
 def main(arguments: list[str]) -> int:
-    most = min(25_000, resource.getrlimit(resource.RLIMIT_NOFILE)[1] - 2100)
+    most = most_agents(resource.getrlimit(resource.RLIMIT_NOFILE)[1])
     parser = report.parser_for("agents", __doc__)
     parser.add_argument("--members", type=report.positive, default=100_000, help="default: 100000")
     parser.add_argument("--agents", type=report.positive, default=most, help=f"default: {most}")
